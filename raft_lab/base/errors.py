@@ -1,12 +1,44 @@
 """The errors that raft_lab raises. Their messages name the cause, and what would help."""
 
+from enum import StrEnum, auto
+
+
+class FailureKind(StrEnum):
+    """How a user's code has failed, if searches or the grader must treat that differently from an ordinary error."""
+
+    STEP_LIMIT = auto()  # it did too much work in one step
+    TOTAL_LIMIT = auto()  # it did too much work in all steps together
+    ENDLESS = auto()  # its calls, its retries or the nesting of a value never end
+    TIMED_OUT = auto()  # its process did not reply in time
+    FLOOD = auto()  # its process writes, or sends messages, without bounds
+    KILLED = auto()  # something else ended its process
+    NOT_STARTED = auto()  # its process could not be started
+
+
+TOO_MUCH_WORK = (FailureKind.STEP_LIMIT, FailureKind.TOTAL_LIMIT, FailureKind.ENDLESS)
+"""The failures that are found by counting, and so do not depend on the machine."""
+
 
 class RaftLabError(Exception):
     """The base class of raft_lab's own errors. A wrong argument may raise `ValueError` or `TypeError` instead."""
 
 
 class HandlerError(RaftLabError):
-    """A `Server` subclass declares something invalid, or its handler failed or left something invalid behind."""
+    """A `Server` subclass declares something invalid, or its handler failed or left something invalid behind.
+
+    Args:
+        *args: the message, as for any exception.
+        kind: how it failed, such as "step_limit" for an endless loop. It is None for an ordinary error.
+
+    Attributes:
+        kind: as above.
+    """
+
+    kind: FailureKind | None = None
+
+    def __init__(self, *args: object, kind: FailureKind | None = None) -> None:
+        super().__init__(*args)
+        self.kind = kind
 
 
 class ImpureHandler(HandlerError):
@@ -15,3 +47,10 @@ class ImpureHandler(HandlerError):
 
 class TraceError(RaftLabError):
     """A file or share line cannot be read or written."""
+
+
+def failure_kind_of(error: BaseException) -> FailureKind | None:
+    """Return how a user's code has failed if it raised this error, or None for an ordinary error."""
+    if isinstance(error, RecursionError):
+        return FailureKind.ENDLESS
+    return error.kind if isinstance(error, HandlerError) else None

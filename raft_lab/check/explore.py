@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import field, replace
 from typing import Literal
 
-from raft_lab.base.errors import HandlerError, ImpureHandler, RaftLabError
+from raft_lab.base.errors import FailureKind, HandlerError, ImpureHandler, RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample, Run, as_wrapping_html
 from raft_lab.compare.differences import Difference, single_step_difference
@@ -66,6 +66,7 @@ class Report(Value):
         promises: in words, which invariants it checked, and which of Raft's it left out. It is '' for a class that
             makes all of Raft's promises.
         refused: the names of the bounds that it has set to 0, because the servers refuse such actions.
+        failure_kind: if a handler raised an error, the `kind` of its `HandlerError`.
     """
 
     states: int
@@ -88,6 +89,7 @@ class Report(Value):
     levels: tuple[int, ...] = ()
     promises: str = ""
     refused: tuple[str, ...] = ()
+    failure_kind: FailureKind | None = None
 
     @property
     def states_per_second(self) -> int:
@@ -341,7 +343,12 @@ class _Exploration:
         try:
             violation = self._find_violation()
         except HandlerError as error:
-            return replace(self._report(began_s), failure=self._explain(error), failing=self._failing_run())
+            return replace(
+                self._report(began_s),
+                failure=self._explain(error),
+                failure_kind=error.kind,
+                failing=self._failing_run(),
+            )
         report = self._report(began_s)
         start = self.system.start
         if violation is not None:

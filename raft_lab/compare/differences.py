@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import field, replace
 from typing import Any, NamedTuple, TypeGuard, cast
 
-from raft_lab.base.errors import HandlerError
+from raft_lab.base.errors import FailureKind, HandlerError
 from raft_lab.base.values import Value
 from raft_lab.compare.allowances import is_allowed
 from raft_lab.compare.case import Case, Contrast
@@ -63,6 +63,8 @@ class Difference(Value):
         tried: how many situations had been compared by then.
         step: the state and the event as values, or None if the class cannot be trusted.
         rules_on: the optional rules that were on.
+        failure_kind: if the handler raised an error, the `kind` of its `HandlerError`.
+        step_number: which step of a verdict's run this is, or None if the situation is not from that run.
     """
 
     situation: str
@@ -74,6 +76,8 @@ class Difference(Value):
     tried: int = field(default=0, compare=False)
     step: Situation | None = field(default=None, compare=False, repr=False)
     rules_on: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    failure_kind: FailureKind | None = field(default=None, compare=False, repr=False)
+    step_number: int | None = field(default=None, compare=False, repr=False)
 
     def __str__(self) -> str:
         return f"{self.situation} {self.expected} {self.found} {self.rule}".strip()
@@ -234,7 +238,8 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
         actual = stepped(server, _with_initial_own_fields(server, situation))
     except HandlerError as error:
         contrast = Contrast("Raft can handle this event;", f"your code cannot: {error}.")
-        return Comparison(_describe(server, situation, contrast, hint(situation), about="error"))
+        failure = _describe(server, situation, contrast, hint(situation), about="error")
+        return Comparison(replace(failure, failure_kind=error.kind))
     if _fingerprint(situation.event) != event_before:  # the handler has modified its message
         _forget_situations()
         return Comparison(_impure(mistake("changed message", server), kind_of(situation)))

@@ -18,7 +18,7 @@ from typing import Any, NamedTuple, cast
 from weakref import WeakKeyDictionary
 
 from raft_lab.base.authorship import is_ours
-from raft_lab.base.errors import HandlerError, ImpureHandler
+from raft_lab.base.errors import TOO_MUCH_WORK, HandlerError, ImpureHandler
 from raft_lab.base.values import FrozenMap
 from raft_lab.compare.situations.situation import Situation, make_state
 from raft_lab.compare.situations.small import KINDS, small_situations
@@ -228,17 +228,9 @@ def _try_step(server: type[Server], situation: Situation) -> Outcome | None:
     try:
         return server.step(situation.state, event, situation.now)
     except HandlerError as error:
-        if _is_about_endless_work(error):
+        if error.kind in TOO_MUCH_WORK:
             raise
         return None
-
-
-def _is_about_endless_work(error: HandlerError) -> bool:
-    """Return whether an error reports endless work or an endlessly nested value. Only its text shows that.
-
-    The texts come from `work_limit.py` and `step.py` in `raft/guard/`.
-    """
-    return "takes too long" in str(error) or "without an end" in str(error)
 
 
 def as_bag(outcome: Outcome | None) -> object:

@@ -12,6 +12,7 @@ from raft_lab.game.play import Made, Play
 from raft_lab.game.reasons import false_confirmations, is_applied_by_follower, why_no_ticket, why_no_vote
 from raft_lab.raft import Command, State
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, Envelope, RequestVote, RequestVoteReply
+from raft_lab.raft.reconfiguration import CHANGE_IN_PROGRESS, NO_COMMIT_IN_TERM
 from raft_lab.raft.state import Leader, Rejected
 from raft_lab.sim.actions import Deliver, Drop, Hold
 from raft_lab.sim.shop.backup import has_backup
@@ -25,10 +26,8 @@ from raft_lab.sim.world import World
 _WORDS = ShopVocabulary()
 
 _REASONS_FOR_VISITORS = {
-    "the previous change is not committed yet": "it does not yet know that enough servers have the previous change",
-    "the leader has not committed an entry of its own term yet": (
-        "it is a new leader, and does not yet know that enough servers have its records"
-    ),
+    CHANGE_IN_PROGRESS: "it does not yet know that enough servers have the previous change",
+    NO_COMMIT_IN_TERM: "it is a new leader, and does not yet know that enough servers have its records",
 }
 
 

@@ -6,22 +6,23 @@ from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
 from raft_lab import HandlerError
+from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.purity import as_bag
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.course.proxies.asking import NO_ANSWER, Ended
-from raft_lab.course.proxies.protocol import TOO_LONG, Description, Request, StepInput
+from raft_lab.course.proxies.asking import NO_ANSWER, AnswerFailure, Ended
+from raft_lab.course.proxies.protocol import Description, Request, StepInput, read_failure_kind
 from raft_lab.course.proxies.proxy import verdict_on
 from raft_lab.grading.drafts import is_the_draft, names_to_assign
 from raft_lab.grading.forms import Cell
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import OURS, Course
-from raft_lab.grading.results import LONGEST_CODE, UNTESTED, Mark
+from raft_lab.grading.results import LONGEST_CODE, UNTESTED, Doubt, Mark
 from raft_lab.grading.sandbox.fork_server import JUDGES, REPEATS
 from raft_lab.grading.sandbox.obstacles import OUT_OF_WORK, UNDEFINED
-from raft_lab.grading.sandbox.sandbox import LOST, SILENT, Sandbox
+from raft_lab.grading.sandbox.sandbox import Sandbox
 from raft_lab.programs.machine import MachineFault, refuse_shortage
 from raft_lab.raft import Outcome
 
@@ -36,8 +37,6 @@ NOT_THE_SAME_VALUE = (
     "arguments: no random numbers, clock or globals, and not the order of a set (use sorted(…), min(…) or max(…))."
 )
 _OR_THE_ANSWER = "If this always happens at the same answer, move that file away and grade it by hand"
-_SOUNDS_ENDLESS = re.compile("without an end|takes too long")
-_STEP_LIMIT = "loop iterations and calls in one step"  # from the message in `raft/guard/work_limit.py`
 _WHILE_LOOP = re.compile(r"^[ \t]*while\b", re.MULTILINE)
 _ADDRESS = re.compile(" at 0x[0-9a-f]+")  # an object's address in memory, which differs each time
 
@@ -78,26 +77,36 @@ class AnswerChecker:
     def digest_and_mark(self, number: int) -> tuple[str, Mark]:
         """Return an answer's digest, and its mark with its file and code. Answers are numbered from 0."""
         self.digest = f"{self.notebook.name} {number}"  # unless the answer's process sends a better one
-        mark = _tidied(self._mark_with_second_chance(number))
+        mark = _without_addresses(self._mark_with_second_chance(number))
         return self.digest, replace(mark, notebook=self.notebook.name, code=self.fingerprint, source=self.source)
 
     def _mark_with_second_chance(self, number: int) -> Mark:
         """Try again if the answer's process was killed or silent, since the machine may have been busy or asleep."""
-        mark = self.mark(number)
-        if mark.summary == LOST or mark.summary.startswith(SILENT):
-            mark = self.mark(number)
-        if mark.summary == LOST:
-            raise MachineFault(f"{LOST}. {_OR_THE_ANSWER}")
-        return mark
+        try:
+            return self.mark(number)
+        except Ended as ended:
+            if ended.kind not in (FailureKind.KILLED, FailureKind.TIMED_OUT):
+                return self.refused(str(ended))
+        try:
+            return self.mark(number)
+        except Ended as ended:
+            if ended.kind is FailureKind.KILLED:
+                raise MachineFault(f"{ended}. {_OR_THE_ANSWER}") from None
+            return self.refused(str(ended), is_endless=ended.kind is FailureKind.TIMED_OUT)
 
     def mark(self, number: int) -> Mark:
-        """Check one answer in a new sandbox. Only a fault of the machine raises an error."""
+        """Check one answer in a new sandbox.
+
+        Raises:
+            Ended: the answer's process is gone.
+            MachineFault: this machine cannot check the answer.
+        """
         with Sandbox(JUDGES, self.silence_s) as sandbox:
             try:
                 return self._mark_in(sandbox, number)
-            except (Ended, HandlerError) as error:
-                return self.refused(str(error))
-            except MachineFault:
+            except HandlerError as error:
+                return self.refused(str(error), is_endless=error.kind in TOO_MUCH_WORK)
+            except (Ended, MachineFault):
                 raise
             except Exception as error:  # an error in the check must not affect other marks
                 refuse_shortage(error)
@@ -112,29 +121,37 @@ class AnswerChecker:
         self._remember(description)
         if self.digest in self.known:
             return self.known[self.digest]
-        mark = mark_of(self.task, verdict_on(self.task, description, sandbox, self.seed))
+        verdict = verdict_on(self.task, description, sandbox, self.seed)
+        mark = mark_of(self.task, verdict)
         if sandbox.trouble:
-            return self.refused(sandbox.trouble)
+            raise Ended(*sandbox.trouble)
         if difference := self._differs_elsewhere(sandbox, number):
             return self.refused(difference)
+        failures = _failures_in(verdict)
+        if not mark.passed and not failures.isdisjoint(
+            TOO_MUCH_WORK
+        ):  # so that tables list all endless answers together
+            mark = replace(mark, property=ENDLESS)
         started = description.get("started") is not False  # the key is there only if no answer was found
         if started and not mark.passed and not mark.points:
-            mark = replace(mark, shown=self._doubt_about(mark, description, sandbox))
+            remark = self._doubt_about(mark, failures, description, sandbox)
+            mark = replace(mark, shown=remark, doubt=Doubt.UNTESTED if remark else None)
         return replace(mark, started=started, note=str(description.get("note", ""))[:200])
 
-    def _doubt_about(self, mark: Mark, description: Description, sandbox: Sandbox) -> str:
+    def _doubt_about(self, mark: Mark, failures: set[FailureKind], description: Description, sandbox: Sandbox) -> str:
         """Return why an instructor should look at an answer without points, or '' if it is known to be wrong."""
-        if cause := description.get("left_out") or self._obstacle(mark, sandbox):
+        if cause := description.get("left_out") or self._obstacle(failures, sandbox):
             return f"{UNTESTED} {str(cause)[:300]}".encode(errors="replace").decode()
         is_replayed_puzzle = isinstance(self.task.exercise, RunExercise) and description.get("kind") == "value"
-        is_endless = _SOUNDS_ENDLESS.search(str(description.get("impure")))  # the check of purity tries cases, too
+        # The check of purity tries cases, too.
+        is_endless = description.get("impure") and read_failure_kind(description.get("failure_kind"))
         if mark.layer or is_endless or is_replayed_puzzle or is_the_draft(self.task.name, self.source, self.course):
             return ""
         return UNTESTED
 
-    def _obstacle(self, mark: Mark, sandbox: Sandbox) -> str:
+    def _obstacle(self, failures: set[FailureKind], sandbox: Sandbox) -> str:
         """Return why a right answer could have failed as this one did, or ''."""
-        if _STEP_LIMIT in f"{mark.summary} {mark.found}" and not _WHILE_LOOP.search(self.source):
+        if FailureKind.STEP_LIMIT in failures and not _WHILE_LOOP.search(self.source):
             return OUT_OF_WORK  # a `for` loop usually ends, so the answer may just be slow
         obstacle = str(sandbox.ask(Request.OBSTACLE) or "")
         own_mistakes = map(UNDEFINED.format, names_to_assign(self.task.name, self.course))
@@ -157,9 +174,10 @@ class AnswerChecker:
         self.source = source.encode(errors="replace").decode()  # half of a surrogate pair could not be saved
         self.digest = str(description.get("digest", self.digest))[:100]
 
-    def refused(self, reason: str) -> Mark:
+    def refused(self, reason: str, is_endless: bool = False) -> Mark:
         """Return a mark without points that gives the reason, and asks the instructor to look at the answer."""
-        return Mark(self.task.name, 0.0, self.task.points, passed=False, summary=reason, shown=UNTESTED)
+        mark = Mark(self.task.name, 0.0, self.task.points, passed=False, summary=reason)
+        return replace(mark, property=ENDLESS if is_endless else "", shown=UNTESTED, doubt=Doubt.UNTESTED)
 
     def _differs_elsewhere(self, first: Sandbox, number: int) -> str:
         """Repeat a sample in a process whose sets have another order. Return what to say if results differ, or ''."""
@@ -176,28 +194,32 @@ class AnswerChecker:
         return ""  # there is nothing to repeat, as for a plain value
 
 
-def _sample_of(steps: Mapping[StepInput, Outcome | str]) -> dict[StepInput, Outcome | str]:
+def _sample_of(steps: Mapping[StepInput, Outcome | AnswerFailure]) -> dict[StepInput, Outcome | AnswerFailure]:
     """Return evenly spread steps, without those that were refused because the earlier ones had used up the time."""
     stride = max(1, len(steps) // REPEATED_STEPS)
     spread = list(steps.items())[::stride]
     return {step: outcome for step, outcome in spread if not _had_no_time(outcome)}
 
 
-def _had_no_time(outcome: Outcome | str) -> bool:
-    return isinstance(outcome, str) and outcome.startswith(TOO_LONG)
+def _had_no_time(outcome: Outcome | AnswerFailure) -> bool:
+    return isinstance(outcome, AnswerFailure) and outcome.kind is FailureKind.TOTAL_LIMIT
 
 
-def _are_alike(first: Outcome | str | None, second: Outcome | str | None) -> bool:
+def _are_alike(first: Outcome | AnswerFailure | None, second: Outcome | AnswerFailure | None) -> bool:
     """Compare two outcomes as a notebook's check does. Messages may leave in any order, such as that of a set."""
-    if isinstance(first, str) or isinstance(second, str):
+    if isinstance(first, AnswerFailure) or isinstance(second, AnswerFailure):
         return first == second
     return as_bag(first) == as_bag(second)
 
 
-def _tidied(mark: Mark) -> Mark:
-    """Let equal mistakes look equal: give all endless answers the same property, and remove addresses in memory."""
-    if not mark.passed and (_SOUNDS_ENDLESS.search(mark.summary) or _SOUNDS_ENDLESS.search(mark.found)):
-        mark = replace(mark, property=ENDLESS)
+def _failures_in(verdict: Verdict) -> set[FailureKind]:
+    """Return how the answer's code has failed in the check, in the verdict's situation, and in its run."""
+    violation = verdict.counterexample.violation if verdict.counterexample else None
+    return {part.failure_kind for part in (verdict, verdict.difference, violation) if part and part.failure_kind}
+
+
+def _without_addresses(mark: Mark) -> Mark:
+    """Remove addresses in memory, so that equal mistakes look equal."""
     return replace(mark, summary=_ADDRESS.sub("", mark.summary), found=_ADDRESS.sub("", mark.found))
 
 

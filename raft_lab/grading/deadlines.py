@@ -109,7 +109,7 @@ def unchecked(submissions: Sequence[Submission], due: str, roster: Roster | None
     students = []
     unread = []
     for submission in submissions:
-        if any(remark.startswith(_UNKNOWN) for remark in in_time(submission, due, roster).remarks):
+        if _has_work_of_unknown_time(submission, due, roster):
             students.append(roster.listed_as(submission.student) if roster else submission.student)
             unread += _unreadable_times(submission, roster)
     if students:
@@ -119,6 +119,15 @@ def unchecked(submissions: Sequence[Submission], due: str, roster: Roster | None
         yield f"A time such as {unread[0]!r} cannot be read, or can mean two days. Use the platform in English."
     if any(map(_is_marked_by_canvas, submissions)):
         yield "Canvas's file names have no times. Its mark LATE decides, so check that Canvas has the same due date."
+
+
+def _has_work_of_unknown_time(submission: Submission, due: str, roster: Roster | None) -> bool:
+    """Return whether a file counts only because its time is not known."""
+    for as_read, dated in zip(submission.notebooks, in_time(submission, due, roster).notebooks, strict=True):
+        reported = _reported_time(as_read, submission.student, roster)
+        if not dated.too_late and _is_work_of_unknown_time(dated, reported, dated.handed_in):
+            return True
+    return False
 
 
 def _unreadable_times(submission: Submission, roster: Roster | None) -> list[str]:

@@ -21,7 +21,7 @@ from raft_lab.grading.nbgrader_cells import plays
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.programs import judge
 from raft_lab.grading.register import OURS, Course
-from raft_lab.grading.results import NOTHING_HANDED_IN, TOO_LATE, TOO_MANY, Mark
+from raft_lab.grading.results import NOTHING_HANDED_IN, TOO_LATE, TOO_MANY, Doubt, Mark
 from raft_lab.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.grading.shown import compared_with_output, records_of, shows_a_result
 from raft_lab.grading.skipped_answers import with_skipped_answer
@@ -181,7 +181,7 @@ def _with_doubt_about_others(best: Mark, marks: Sequence[Mark]) -> Mark:
     if doubtful is None or best.passed or best.shown:
         return best
     remark = f"{doubtful.shown} This is about another answer in {doubtful.notebook}: {doubtful.summary}"
-    return replace(best, shown=remark, started=True)
+    return replace(best, shown=remark, doubt=doubtful.doubt, started=True)
 
 
 def _grade_programs(level: str, programs: Sequence[Notebook], files_note: str, grading: _Grading) -> Mark:
@@ -275,7 +275,7 @@ def _note_on_several_files(started: Sequence[Notebook], counting: Sequence[Noteb
 def _with_note(best: Mark, graded: _Marks, files_note: str) -> Mark:
     """If a student has several answers, add a sentence that says which one counts; see `_note_on_several_files`."""
     if graded.has_more and not best.passed:
-        return replace(best, shown=TOO_MANY)
+        return replace(best, shown=TOO_MANY, doubt=Doubt.TOO_MANY)
     if files_note:
         note = files_note
     elif len(graded.marks) > 1:

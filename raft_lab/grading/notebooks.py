@@ -18,11 +18,14 @@ from raft_lab.grading.names import students_named_in
 MOST_NOTEBOOKS = 200  # the most notebooks that are read for one student
 TOO_MANY_FILES = f"the submission has more than {MOST_NOTEBOOKS} files, so this one and any later ones were skipped"
 LARGEST_FILE_BYTES = 64 * 2**20  # larger files are not graded
-WHOLE_CLASS = "it contains the homework of {} students; unpack it"
 FIRST_LINE_OF_CHECKS = "# Made by `raft-lab assign`. Keep this file beside the notebook, and do not change it."
 _MAY_BE_AN_EXTRA = re.compile(r"\.(py|html?|json)$", re.IGNORECASE)
 
 AnyFile = TypeVar("AnyFile", File, NamedBytes)
+
+
+class _WholeClass(Unreadable):
+    """An archive has the work of several students."""
 
 
 class Notebook(Value):
@@ -35,6 +38,7 @@ class Notebook(Value):
         handed_in: when it came, as far as that is known.
         too_late: whether it came too late to count.
         files: if it is a program, the program itself, followed by the files beside it.
+        is_whole_class: whether it was not read because it is an archive with the work of several students.
     """
 
     name: str
@@ -43,11 +47,13 @@ class Notebook(Value):
     handed_in: str = ""
     too_late: bool = False
     files: tuple[NamedBytes, ...] = ()
+    is_whole_class: bool = False
 
     @classmethod
     def from_error(cls, name: str, error: Unreadable | OSError) -> "Notebook":
         """Return a file that could not be read. The reason does not include a path on the grader's machine."""
-        return cls(name, trouble=getattr(error, "strerror", None) or str(error))
+        trouble = getattr(error, "strerror", None) or str(error)
+        return cls(name, trouble=trouble, is_whole_class=isinstance(error, _WholeClass))
 
     @property
     def is_unreadable(self) -> bool:
@@ -171,7 +177,7 @@ def _refuse_whole_class(files: Sequence[NamedBytes]) -> None:
         inner_names.update(file.name.split("/")[1:])
     students = students_named_in(inner_names)
     if len(students) > 1:
-        raise Unreadable(WHOLE_CLASS.format(len(students)))
+        raise _WholeClass(f"it contains the homework of {len(students)} students; unpack it")
 
 
 def _parsed(file: NamedBytes) -> Notebook:

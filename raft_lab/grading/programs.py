@@ -4,23 +4,21 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from raft_lab.base.errors import HandlerError
+from raft_lab.base.errors import FailureKind, HandlerError
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.proxies.encoding import DAMAGE
 from raft_lab.grading.checking import playable
 from raft_lab.grading.confined import RESTRICTIONS, confined_copy, mentions_a_refusal
 from raft_lab.grading.register import LEVEL_OF, POINTS
 from raft_lab.grading.results import FAILED, NOT_REACHED, PASSED, ScenarioMark
-from raft_lab.programs import levels, lives, process, server
+from raft_lab.programs import levels, lives, server
 from raft_lab.programs.attempts import Attempt
 from raft_lab.programs.machine import MachineFault
 from raft_lab.programs.reporting.reports import lines_of_run, verdict_of
 from raft_lab.programs.scenarios.results import ScenarioResult
 
-# Parts of the messages about a program that has failed
-_KILLED = "ended with exit code -9"
-_NOT_STARTED = "could not start"
-_BAD_LUCK = (process.HANGS, _NOT_STARTED, _KILLED)  # a busy machine can cause these
+_BAD_LUCK = (FailureKind.KILLED, FailureKind.TIMED_OUT, FailureKind.NOT_STARTED)
+"""The failures that a busy machine can cause. The one that is most surely its fault comes first."""
 _FOREIGN = "Was it built for the grader's system? If it is a script, does its #! line name an interpreter there?"
 
 
@@ -51,9 +49,9 @@ def judge(files: Sequence[tuple[str, bytes]], exercise: str, seed: int) -> Level
     """
     with confined_copy(files) as copy:
         verdict = _attempt(copy.runner(), exercise, seed)
-        if _mentions(verdict, _BAD_LUCK):  # give it a second chance
+        if verdict.failure_kind in _BAD_LUCK:  # give it a second chance
             verdict = _attempt(copy.runner(), exercise, seed)
-    if _mentions(verdict, [_KILLED]):  # a confined program cannot send a signal, so it was not the student
+    if verdict.failure_kind is FailureKind.KILLED:  # a confined program cannot send a signal, so it is not to blame
         raise MachineFault("something else ended a program. If this machine is short of memory, use fewer workers")
     summary = copy.without_its_path(verdict.summary)
     if mentions_a_refusal(summary):
@@ -62,10 +60,11 @@ def judge(files: Sequence[tuple[str, bytes]], exercise: str, seed: int) -> Level
     return replace(verdict, summary=summary, scenarios=scenarios, story=copy.without_its_path(verdict.story))
 
 
-def _mentions(verdict: LevelVerdict, phrases: Sequence[str]) -> bool:
-    """Return whether one of the phrases is in the summary, or in the reason why a scenario failed."""
-    texts = [verdict.summary, *(scenario.reason for scenario in verdict.scenarios if scenario.outcome == FAILED)]
-    return any(phrase in text for phrase in phrases for text in texts)
+def _bad_luck_in(attempt: Attempt) -> FailureKind | None:
+    """Return a failure that the machine may have caused, in the run that goes wrong or in any scenario; or None."""
+    runs = [attempt.counterexample, *(scenario.counterexample for scenario in attempt.scenarios)]
+    failures = {run.violation.failure_kind for run in runs if run is not None}
+    return next((kind for kind in _BAD_LUCK if kind in failures), attempt.failure_kind)
 
 
 def _attempt(runner: lives.Runner, exercise: str, seed: int) -> LevelVerdict:
@@ -74,11 +73,12 @@ def _attempt(runner: lives.Runner, exercise: str, seed: int) -> LevelVerdict:
         program = server.Program.of(runner, "program")
         # The grader has workers and a progress bar of its own.
         attempt = levels.attempt(program, LEVEL_OF[exercise], seed, levels.RUNS, workers=1, progress=False)
-        return _verdict_on(attempt, exercise)
+        return replace(_verdict_on(attempt, exercise), failure_kind=_bad_luck_in(attempt))
     except HandlerError as error:
-        if _NOT_STARTED in str(error):
-            return LevelVerdict(False, f"The program did not start properly. {error} {_FOREIGN}")
-        return LevelVerdict(False, f"The program did not start properly. {error}")
+        summary = f"The program did not start properly. {error}"
+        if error.kind is FailureKind.NOT_STARTED:
+            summary += f" {_FOREIGN}"
+        return LevelVerdict(False, summary, failure_kind=error.kind)
     except DAMAGE as error:  # one odd program must not stop the grading of a class
         return LevelVerdict(False, f"The check itself failed, which is a bug in raft_lab: {error!r}"[:300])
     finally:

@@ -9,6 +9,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import field, replace
+from enum import StrEnum, auto
 from os import PathLike
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -33,16 +34,31 @@ NOT_STARTED = "not started"  # replaces the mistake in tables
 UNREAD = "notebook"  # replaces the exercise's name in tables if a whole notebook could not be read
 UNREAD_PROGRAM = "program"  # replaces it if programs are graded
 _NO_LAYER = "–"
-_REASONS_TO_CHECK = {  # by the sentence with which `Mark.shown` begins
-    TOO_MANY: "there are too many to grade them all",
-    UNTESTED: "they got no points although no case showed a mistake",
-    SKIPPED: "they seem to be in a file that was not graded",
-}
 
 # What can come of a scenario. Saved results contain these words.
 PASSED = "passed"
 FAILED = "failed"
 NOT_REACHED = "not reached"
+
+
+class Doubt(StrEnum):
+    """Why the grader may have missed a right answer. Saved results contain these names."""
+
+    TOO_MANY = auto()
+    UNTESTED = auto()
+    SKIPPED = auto()
+
+
+_REASONS_TO_CHECK = {
+    Doubt.TOO_MANY: "there are too many to grade them all",
+    Doubt.UNTESTED: "they got no points although no case showed a mistake",
+    Doubt.SKIPPED: "they seem to be in a file that was not graded",
+}
+_DOUBTS_IN_OLD_FILES = {  # by the words with which `shown` begins there. Never reword them.
+    "There are too many answers to grade": Doubt.TOO_MANY,
+    "An answer got no points although": Doubt.UNTESTED,
+    "A file that was not graded": Doubt.SKIPPED,
+}
 
 
 class ScenarioMark(Value):
@@ -91,6 +107,7 @@ class Mark(Value):
         scenarios: for a program, how it did in each named scenario of the level.
         credit: a sentence that explains partial credit for these scenarios.
         story: for a program, the `steps` with the lines that it read and wrote, or with the steps that repeat.
+        doubt: the kind of remark in `shown`: "too_many", "untested" or "skipped". It is None for all others.
     """
 
     exercise: str
@@ -119,6 +136,7 @@ class Mark(Value):
     scenarios: tuple[ScenarioMark, ...] = ()
     credit: str = ""
     story: str = ""
+    doubt: Doubt | None = None
 
     def passed_scenarios(self) -> list[str]:
         """Return the names of the scenarios that the program passed."""
@@ -210,7 +228,7 @@ class Result(Value):
         """Return the result without what only the instructor may read. Remarks on a quiz can name other students."""
         if not course.is_quiz:
             return self
-        return replace(self, marks=tuple(replace(mark, shown="") for mark in self.marks))
+        return replace(self, marks=tuple(replace(mark, shown="", doubt=None) for mark in self.marks))
 
     def gradescope(self, course: Course = OURS) -> str:
         """Return the result in the format of Gradescope's `results.json`, with one test for each exercise.
@@ -241,8 +259,16 @@ class Result(Value):
 
 def _mark_from_json(fields: Mapping[str, Any]) -> Mark:
     scenarios = tuple(ScenarioMark(**scenario) for scenario in fields.get("scenarios", ()))  # older files have none
-    with_tuples = {**fields, "steps": tuple(fields["steps"]), "scenarios": scenarios}
-    return Mark(**with_tuples)
+    converted = {**fields, "steps": tuple(fields["steps"]), "scenarios": scenarios, "doubt": _doubt_in(fields)}
+    return Mark(**converted)
+
+
+def _doubt_in(fields: Mapping[str, Any]) -> Doubt | None:
+    """Return the doubt of a saved mark. Older files have only its sentence."""
+    if "doubt" in fields:
+        return Doubt(fields["doubt"]) if fields["doubt"] else None
+    remark = fields.get("shown", "")
+    return next((doubt for words, doubt in _DOUBTS_IN_OLD_FILES.items() if remark.startswith(words)), None)
 
 
 def _as_plain_text(mark: Mark) -> str:
@@ -356,9 +382,8 @@ class Results(Value):
         return [f"Look at the sheets of these students. The table and the class page say why: {names}."]
 
     def _reason_to_check(self, mark: Mark) -> str:
-        for remark, reason in _REASONS_TO_CHECK.items():
-            if mark.shown.startswith(remark):
-                return reason
+        if mark.doubt:
+            return _REASONS_TO_CHECK[mark.doubt]
         if mark.exercise in self.course.questions:
             return "it is unclear what they choose"
         return "the notebook shows a better result"

@@ -283,6 +283,6 @@ def _merged(so_far: Result, other: Result, remarks: tuple[str, ...]) -> Result:
     Of two marks with equal points, prefer one that was started, and then one with a remark for the instructor.
     """
     pairs = zip(other.marks, so_far.marks, strict=True)
-    marks = tuple(max(pair, key=lambda mark: (mark.points, mark.started, mark.shown)) for pair in pairs)
+    marks = tuple(max(pair, key=lambda mark: (mark.points, mark.started, bool(mark.shown))) for pair in pairs)
     unread = so_far.unread + other.unread
     return Result(so_far.student, so_far.key + other.key, marks, unread, so_far.remarks + remarks, other.graded_with)

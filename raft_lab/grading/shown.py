@@ -143,7 +143,7 @@ def _flagged(mark: Mark, remark: str, records: Sequence[Record], cell_source: st
     if records:
         remark += _possible_causes(records[0])
     checked = next((record.program for record in records if record.program), cell_source)
-    return replace(mark, shown=remark, checked=checked[:LONGEST_CODE], started=True)
+    return replace(mark, shown=remark, doubt=None, checked=checked[:LONGEST_CODE], started=True)
 
 
 def _possible_causes(record: Record) -> str:

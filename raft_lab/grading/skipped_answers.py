@@ -9,7 +9,7 @@ from raft_lab.grading.choices import answer_in
 from raft_lab.grading.drafts import begun, handed_out
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import Course
-from raft_lab.grading.results import SKIPPED, Mark
+from raft_lab.grading.results import SKIPPED, Doubt, Mark
 from raft_lab.grading.shown import shows_a_result
 from raft_lab.grading.skipped_files import is_backup
 from raft_lab.grading.submission import Submission
@@ -29,7 +29,7 @@ def with_skipped_answer(mark: Mark, submission: Submission, course: Course) -> M
             has_answer = _has_new_definition(task, file, submission, course)
         if has_answer:
             remark = f"{SKIPPED} The file is {file.name}."
-            return replace(mark, shown=remark, started=True, notebook=mark.notebook or file.name)
+            return replace(mark, shown=remark, doubt=Doubt.SKIPPED, started=True, notebook=mark.notebook or file.name)
     return mark
 
 

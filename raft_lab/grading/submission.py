@@ -14,7 +14,7 @@ from raft_lab.grading.folders import File, Folders
 from raft_lab.grading.forms import stem_of
 from raft_lab.grading.listing import Parts, visible
 from raft_lab.grading.names import is_person, may_be_called, plain, students_named_in
-from raft_lab.grading.notebooks import WHOLE_CLASS, Notebook, read_notebooks
+from raft_lab.grading.notebooks import Notebook, read_notebooks
 from raft_lab.grading.program_files import read_programs
 from raft_lab.grading.register import OURS, Course, cells_of_others
 from raft_lab.grading.roster import Roster
@@ -108,7 +108,7 @@ def submissions(
 def refuse_packed_class(folder: Path, handed_in: Sequence[Submission]) -> None:
     """Raise a `RaftLabError` if all that was found in a folder or zip file are archives of whole classes."""
     files = [file for submission in handed_in for file in submission.notebooks]
-    if files and all(re.fullmatch(WHOLE_CLASS.format(r"\d+"), file.trouble) for file in files):
+    if files and all(file.is_whole_class for file in files):
         raise RaftLabError(
             f"{files[0].name} in {folder} contains the work of several students. Unpack it, and grade that folder"
         )

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import Value
 from raft_lab.base.words import inflected
 from raft_lab.check.counterexample import Counterexample, as_wrapping_html
@@ -29,6 +30,7 @@ class Attempt(Value):
         failure: why the level could not be judged, or ''.
         scenarios: how it did in each of the level's directed scenarios.
         cost: the messages and bytes per command, if the program has passed a level with commands; otherwise None.
+        failure_kind: if the `failure` is that the program failed in only one of two tries, how it failed.
     """
 
     level: Level
@@ -37,6 +39,7 @@ class Attempt(Value):
     failure: str = ""
     scenarios: tuple[ScenarioResult, ...] = ()
     cost: Cost | None = None
+    failure_kind: FailureKind | None = None
 
     @property
     def passed(self) -> bool:

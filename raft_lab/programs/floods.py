@@ -3,9 +3,11 @@
 A flood is no mistake in itself. But if a run goes wrong, it is the likely cause, and it makes each repetition slow.
 """
 
+from dataclasses import replace
+
+from raft_lab.base.errors import FailureKind
 from raft_lab.sim import Violation, World
 
-FLOODS = "The program floods the network"
 _MANY_MESSAGES = 1000
 
 
@@ -14,5 +16,8 @@ def with_remark_on_flood(violation: Violation, world: World) -> Violation:
     waiting = sum(copies for message, copies in world.network.items() if not world.blocked(message))
     if waiting <= _MANY_MESSAGES:
         return violation
-    remark = f"{FLOODS}: in the end, {waiting:,} messages are in flight. Does each message cause several new ones?"
-    return Violation(violation.invariant, f"{violation.reason} {remark}")
+    reason = (
+        f"{violation.reason} The program floods the network: in the end, {waiting:,} messages are in flight. "
+        "Does each message cause several new ones?"
+    )
+    return replace(violation, reason=reason, failure_kind=violation.failure_kind or FailureKind.FLOOD)

@@ -99,7 +99,7 @@ def _attempt(server: type[Program], level: Level, seed: int, runs: int, team: Wo
             result = replace(_make_runs(server, level, seed, runs, team, advance), scenarios=scenarios)
             return replace(result, cost=cost_of(server, level)) if result.passed else result
     except NotRepeatable as error:
-        return Attempt(level, 0, failure=str(error))
+        return Attempt(level, 0, failure=str(error), failure_kind=error.failure_kind)
 
 
 def _play_scenarios(

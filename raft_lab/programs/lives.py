@@ -15,7 +15,7 @@ from itertools import zip_longest
 from typing import Any, NamedTuple
 from weakref import WeakValueDictionary
 
-from raft_lab.base.errors import HandlerError, RaftLabError
+from raft_lab.base.errors import FailureKind, HandlerError, RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.base.words import printable
 from raft_lab.programs.machine import refuse_full_disk, refuse_shortage
@@ -27,7 +27,19 @@ MOST_KNOWN = 30_000  # for how many lives a runner remembers what the program wr
 
 
 class NotRepeatable(RaftLabError):
-    """A program has read the same lines twice, and wrote something else the second time."""
+    """A program has read the same lines twice, and wrote something else the second time.
+
+    Args:
+        *args: the message, as for any exception.
+        failure_kind: if it failed in one of the two tries, the `kind` of that `HandlerError`.
+
+    Attributes:
+        failure_kind: as above.
+    """
+
+    def __init__(self, *args: object, failure_kind: FailureKind | None = None) -> None:
+        super().__init__(*args)
+        self.failure_kind = failure_kind
 
 
 class Life:
@@ -102,11 +114,13 @@ class _Response(NamedTuple):
         messages: what it wrote to stdout, with `done` last. It is empty if there is a problem.
         problem: how it failed, as the end of a sentence about it; or ''.
         printed: what it wrote to stderr.
+        failure_kind: the kind of the problem, as for a `HandlerError`.
     """
 
     messages: list[JsonMessage]
     problem: str
     printed: str
+    failure_kind: FailureKind | None = None
 
 
 _WAITING: dict[tuple["Runner", Life], Process] = {}  # by what each has read, the longest waiting first
@@ -150,7 +164,7 @@ class Runner:
             response = self._responses[life.digest]
             life.printed = response.printed
         if response.problem:
-            raise failure(life, response.problem)
+            raise failure(life, response.problem, response.failure_kind)
         return response.messages
 
     def check_repeatable(self) -> None:
@@ -216,7 +230,7 @@ class Runner:
     def _note_earlier_failure(self, life: Life, failed: _Response) -> None:
         """Store a response for a life whose latest line the program never got to read."""
         problem = f"could not go on, because at an earlier line it {failed.problem}"
-        self._responses.setdefault(life.digest, _Response([], problem, failed.printed))
+        self._responses.setdefault(life.digest, _Response([], problem, failed.printed, failed.failure_kind))
 
     def _nearest_process(self, life: Life) -> tuple[Process, list[Life]]:
         """Go back through a life, to a step at which a process waits, or else to the latest `init`.
@@ -242,7 +256,7 @@ class Runner:
             reason = str(error.strerror if isinstance(error, OSError) else error)
             if isinstance(error, FileNotFoundError):  # the program exists, so its interpreter does not
                 reason += ". Check its #! line, and its line endings"
-            raise failure(init, f"could not start: {reason}") from None
+            raise failure(init, f"could not start: {reason}", FailureKind.NOT_STARTED) from None
 
     def _disk_at(self, init: Life) -> Disk:
         """Return what a process finds on its disk when it reads this `init`: what the process before it has left."""
@@ -263,7 +277,8 @@ class Runner:
         response = _respond(process, life.line)
         earlier = self._responses.setdefault(life.digest, self._earlier_responses.get(life.digest, response))
         if (earlier.messages, earlier.problem) != (response.messages, response.problem):
-            raise NotRepeatable(_describe_difference(life, earlier, response))
+            kind = response.failure_kind or earlier.failure_kind
+            raise NotRepeatable(_describe_difference(life, earlier, response), failure_kind=kind)
         return earlier
 
     def _forget(self) -> None:
@@ -280,7 +295,7 @@ def _respond(process: Process, line: str) -> _Response:
         *sent, done = process.read(line)
     except Failed as failed:
         refuse_full_disk()
-        return _Response([], str(failed), _printed_by(process))
+        return _Response([], str(failed), _printed_by(process), failed.kind)
     # Go visits the keys of a map in a random order, and messages to different servers have no order anyway.
     sent.sort(key=lambda message: message["dest"])
     return _Response([*sent, done], "", _printed_by(process))
@@ -291,7 +306,7 @@ def _printed_by(process: Process) -> str:
     return "\n".join(map(printable, lines))
 
 
-def failure(life: Life, what: str) -> HandlerError:
+def failure(life: Life, what: str, kind: FailureKind | None = None) -> HandlerError:
     """Return the error for a program that did `what` after the latest line of this life."""
     text = f"{_when(life)}, it {what}"
     if not text.endswith("?"):
@@ -299,7 +314,7 @@ def failure(life: Life, what: str) -> HandlerError:
     if life.printed:
         text += " It printed:"
         text += "".join(f"\n    {line}" for line in life.printed.splitlines())
-    return HandlerError(text)
+    return HandlerError(text, kind=kind)
 
 
 def _when(life: Life) -> str:

@@ -20,8 +20,8 @@ from itertools import islice
 from pathlib import Path
 from typing import IO, Any, Generic, Self, TypeVar
 
+from raft_lab.base.errors import FailureKind
 from raft_lab.programs.lives import NotRepeatable, Runner
-from raft_lab.programs.process import HANGS
 from raft_lab.programs.server import Program
 from raft_lab.programs.tasks import Result, Task
 from raft_lab.sim import Violation
@@ -171,10 +171,15 @@ class _Job(Generic[R]):
     def _repeat(self, server: type[Program], expected: Violation | None) -> R:
         result = self._task.perform(server)
         # A busy machine can cause a hang. So after one, the second try counts, as in the grader.
-        if expected is not None and result.counterexample is None and HANGS not in expected.reason:
+        if (
+            expected is not None
+            and result.counterexample is None
+            and expected.failure_kind is not FailureKind.TIMED_OUT
+        ):
             raise NotRepeatable(
                 "A run went wrong, but not when it was repeated. A program must not use random numbers, the time, "
-                f"threads that race, or files outside its working directory. The first time: {expected}"
+                f"threads that race, or files outside its working directory. The first time: {expected}",
+                failure_kind=expected.failure_kind,
             )
         return result
 

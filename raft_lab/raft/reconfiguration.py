@@ -9,6 +9,10 @@ from raft_lab.raft.membership import Configuration
 from raft_lab.raft.messages import TimeoutNow
 from raft_lab.raft.state import Accepted, ChangeConfiguration, Follower, Leader, Progress, Rejected
 
+# Refusals that callers recognize by comparing `Rejected.reason` with these names
+CHANGE_IN_PROGRESS = "the previous change is not committed yet"
+NO_COMMIT_IN_TERM = "the leader has not committed an entry of its own term yet"
+
 
 class Reconfiguration(Leadership):
     """Change the members without ever allowing two independent majorities."""
@@ -35,9 +39,9 @@ class Reconfiguration(Leadership):
         if not wanted.voters:
             return "a cluster needs at least one voter"
         if not self.last_change_is_done():
-            return "the previous change is not committed yet"
+            return CHANGE_IN_PROGRESS
         if wanted.single and not self.may_change_one():
-            return "the leader has not committed an entry of its own term yet"
+            return NO_COMMIT_IN_TERM
         if wanted.single and len(wanted.voters ^ voters) > 1:
             return "without joint consensus, only one voting member can be added or removed at a time"
         behind = sorted(name for name in wanted.voters - voters if not self.has_caught_up(name))

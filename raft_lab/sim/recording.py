@@ -108,6 +108,7 @@ class Record(Action):
         restarts: whether the server has forgotten what is not on its disk.
         is_down: whether the server is crashed now.
         unknown: for each server, which of `UNKNOWABLE` the recording does not tell at this step.
+        tells_changes: whether the `words` tell a change of the state, and not only a stop, a restart or messages.
     """
 
     state: State
@@ -117,6 +118,7 @@ class Record(Action):
     restarts: bool = False
     is_down: bool = False
     unknown: Mapping[str, tuple[str, ...]] = FrozenMap()
+    tells_changes: bool = True
 
     @property
     def actor(self) -> str:

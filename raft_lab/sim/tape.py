@@ -6,11 +6,14 @@ Only a cluster that runs for hours deletes its oldest steps (`let_go`). The othe
 import itertools
 import textwrap
 from collections.abc import Iterator
-from dataclasses import replace
+from dataclasses import field, replace
+from enum import StrEnum, auto
 from typing import TYPE_CHECKING, Any
 
+from raft_lab.base.errors import FailureKind
 from raft_lab.base.showing import print_lines
 from raft_lab.base.values import Value
+from raft_lab.raft.log import Entry
 from raft_lab.raft.switching import modified
 from raft_lab.sim.actions import Action, Instruct, Propose, Read, Swap, Wait
 from raft_lab.sim.schedule import Schedule
@@ -22,16 +25,35 @@ if TYPE_CHECKING:
 _LINE_IN_A_CELL = 88  # characters
 
 
+class ViolationKind(StrEnum):
+    """In which way an invariant is broken, for the few whose cases are treated differently."""
+
+    APPLIED_WENT_BACK = auto()
+    DELETED_UNKNOWINGLY = auto()  # a server deleted an entry without knowing that it was committed
+    NO_LEADER = auto()
+    NO_COMMIT = auto()
+    MEMBERS_BEHIND = auto()
+    STAYS_JOINT = auto()
+
+
 class Violation(Value):
-    """A broken invariant.
+    """A broken invariant. Violations are equal if they have the same name and reason, and files keep only these two.
 
     Attributes:
         invariant: its name, such as "Election Safety".
         reason: how it is broken, in words.
+        servers: the servers that it is about, if a step broke one of our invariants.
+        kind: which of the invariant's cases it is, such as "no_leader"; or None.
+        entry: the committed entry that a leader lacks, or None.
+        failure_kind: if a handler or a program failed, the `kind` of its `HandlerError`.
     """
 
     invariant: str
     reason: str
+    servers: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    kind: ViolationKind | None = field(default=None, compare=False, repr=False)
+    entry: Entry | None = field(default=None, compare=False, repr=False)
+    failure_kind: FailureKind | None = field(default=None, compare=False, repr=False)
 
     def __str__(self) -> str:
         return f"{self.invariant} is broken: {self.reason}"

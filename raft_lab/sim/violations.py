@@ -1,6 +1,7 @@
 """Find the invariants that an action, or a whole world, breaks."""
 
 from collections.abc import Collection, Iterable
+from dataclasses import replace
 
 from raft_lab.raft import State
 from raft_lab.sim.actions import Action
@@ -13,7 +14,7 @@ from raft_lab.sim.invariants.promised import (
     promised_by,
     promised_by_scope,
 )
-from raft_lab.sim.invariants.registry import INVARIANTS, Change, Invariant, Scope
+from raft_lab.sim.invariants.registry import INVARIANTS, Change, Invariant, Reason, Scope
 from raft_lab.sim.tape import Violation
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
@@ -134,8 +135,16 @@ def _check(invariants: Iterable[Invariant], *subjects: object) -> list[Violation
     for invariant in invariants:
         reason = next(invariant.reasons(*subjects), None) if invariant.reasons else invariant.ask(*subjects)
         if reason is not None:
-            violations.append(Violation(invariant.name, reason))
+            violations.append(_violation(invariant.name, reason, subjects))
     return violations
+
+
+def _violation(invariant: str, reason: str, subjects: Iterable[object]) -> Violation:
+    """Return the violation for a reason. A plain string is about the servers that the invariant has looked at."""
+    if isinstance(reason, Reason):
+        return Violation(invariant, str(reason), reason.servers, reason.kind, reason.entry)
+    states = (subject.new if isinstance(subject, Change) else subject for subject in subjects)
+    return Violation(invariant, reason, tuple(state.id for state in states if isinstance(state, State)))
 
 
 def _with_note_on_lost_disks(violations: list[Violation], world: World) -> list[Violation]:
@@ -146,4 +155,8 @@ def _with_note_on_lost_disks(violations: list[Violation], world: World) -> list[
     algorithm = ServerTraits(world.behaviour).algorithm
     note = f"{algorithm} keeps its promises only if no server loses its disk, but {wiped} did."
     # Reverse the order: violations that concern all servers are found last, but explain such a run best.
-    return [Violation(violation.invariant, f"{violation.reason} {note}") for violation in reversed(violations)]
+    noted = []
+    for violation in reversed(violations):
+        servers = tuple(sorted({*violation.servers, *world.ghosts.wiped}))
+        noted.append(replace(violation, reason=f"{violation.reason} {note}", servers=servers))
+    return noted

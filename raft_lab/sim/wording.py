@@ -20,6 +20,7 @@ class Grammar(Enum):
     SENTENCE = "sentences"  # stands alone: "S1's election timer runs out."
     PHRASE = "phrases"  # continues a sentence about a server: "votes for S2"
     REASON = "reasons"  # continues the phrase before it: "because S1 is the leader"
+    CONCESSION = "concessions"  # does the same after a comma: "although S2's log is shorter"
 
 
 class Wording(NamedTuple):
@@ -180,8 +181,9 @@ def _sentence(facts: list[Fact]) -> str:
         return facts[0].text
     phrases: list[str] = []
     for fact in facts:
-        if phrases and WORDS[fact.kind].grammar is Grammar.REASON:
-            separator = ", " if fact.text.startswith("although") else " "
+        grammar = WORDS[fact.kind].grammar
+        if phrases and grammar in (Grammar.REASON, Grammar.CONCESSION):
+            separator = ", " if grammar is Grammar.CONCESSION else " "
             phrases[-1] += separator + fact.text
         else:
             phrases.append(fact.text)

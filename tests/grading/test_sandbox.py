@@ -19,9 +19,11 @@ import raft_lab
 from course import answer_cells
 from course.wrong import WRONG
 from grading.handed_in import RIGHT, SETUP, VOTE, submission
+from raft_lab.base.errors import FailureKind
 from raft_lab.compare.situations.small import small_situations
 from raft_lab.course.proxies import encoding
-from raft_lab.course.proxies.protocol import TOO_LONG, Request, StepInput
+from raft_lab.course.proxies.asking import AnswerFailure
+from raft_lab.course.proxies.protocol import Request, StepInput
 from raft_lab.course.proxies.proxy import for_class
 from raft_lab.grading.assign import split
 from raft_lab.grading.checking import NOT_THE_SAME, AnswerChecker, mark_of
@@ -503,13 +505,13 @@ def test_a_crash_is_told_by_the_name_of_its_signal(name):
     """A bus error has the number 7 on Linux and 10 on macOS."""
     crash = f"import os, signal; os.kill(os.getpid(), signal.{name})"
     with subprocess.Popen([sys.executable, "-c", crash], start_new_session=True) as crashes:
-        assert _ending(worker._end(crashes.pid, patience_s=60)) == "It crashed the interpreter."
+        assert _ending(worker._end(crashes.pid, patience_s=60)) == AnswerFailure("It crashed the interpreter.")
 
 
 @pytest.mark.parametrize("how", ["SIGKILL", "SIGTERM"])
 def test_an_answer_is_not_blamed_for_what_the_system_ended(how):
     """A process that was killed is started again, for example if memory was short."""
-    assert _ending(how) == LOST
+    assert _ending(how) == AnswerFailure(LOST, FailureKind.KILLED)
 
 
 @pytest.mark.slow
@@ -591,9 +593,9 @@ def test_what_was_not_done_since_all_took_too_long_is_not_compared_with_what_ano
     situation = small_situations("RequestVote")[0]
     asked = StepInput(((), ()), situation.state, situation.event, 0)
     with Sandbox() as box:
-        box.known[asked] = f"{TOO_LONG} it went through more than that"
+        box.known[asked] = AnswerFailure("it did too much", FailureKind.TOTAL_LIMIT)
         assert not checker._differs_elsewhere(box, 0)
-        box.known[asked] = "it failed"
+        box.known[asked] = AnswerFailure("it failed")
         assert checker._differs_elsewhere(box, 0) == NOT_THE_SAME
 
 

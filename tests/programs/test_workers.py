@@ -13,11 +13,11 @@ import pytest
 
 import raft_lab
 from raft_lab import program
+from raft_lab.base.errors import FailureKind
 from raft_lab.cli.dispatch import main
 from raft_lab.programs import workers
 from raft_lab.programs.levels import LEVELS, attempt
 from raft_lab.programs.lives import NotRepeatable
-from raft_lab.programs.process import HANGS
 from raft_lab.programs.workers import Workers, available_cores
 from raft_lab.sim import Violation
 
@@ -48,7 +48,9 @@ class Meeting:
         if os.getpid() != self.first_worker and self.elsewhere == "go wrong":
             run = SimpleNamespace(violation=Violation("Election Safety", "S1 and S2 lead term 1."))
         if os.getpid() != self.first_worker and self.elsewhere == "hang":
-            run = SimpleNamespace(violation=Violation("No Handler Fails", f"It {HANGS}."))
+            run = SimpleNamespace(
+                violation=Violation("No Handler Fails", "It hangs.", failure_kind=FailureKind.TIMED_OUT)
+            )
         return SimpleNamespace(number=self.number, worker=os.getpid(), counterexample=run)
 
 

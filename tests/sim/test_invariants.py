@@ -336,7 +336,8 @@ def _yielded_by(function):
     """Yield the source of everything that a function yields, also through the functions that it yields from."""
     for node in ast.walk(ast.parse(inspect.getsource(function))):
         if isinstance(node, ast.Yield):
-            yield ast.unparse(node.value)
+            is_reason = isinstance(node.value, ast.Call)
+            yield ast.unparse(node.value.args[0] if is_reason else node.value)
         elif isinstance(node, ast.YieldFrom):
             yield from _yielded_by(function.__globals__[node.value.func.id])
 

@@ -14,6 +14,7 @@ from raft_lab.raft.messages import AppendEntries, InstallSnapshot
 from raft_lab.sim import Violation, World
 from raft_lab.sim.actions import Action, Crash, Heal, Heartbeat, Partition, Propose, Restart, Stall, Timeout
 from raft_lab.sim.schedule import Schedule, draw
+from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.timing import Timing
 from raft_lab.sim.traits import ServerTraits
 
@@ -22,6 +23,7 @@ ELECTION = "A Leader Is Elected"
 PROGRESS = "Progress"  # a new command is committed, and every healthy member applies it
 ANSWERS = "Clients Get Answers"
 GOALS = (ELECTION, PROGRESS, ANSWERS)
+AFTER_THE_RUN = "after this run, "  # a report leaves these words out if the run has no actions
 
 STEPS = 3000  # how many timers and messages may come before progress. None of 3,000 runs of Raft needed over 1,000.
 PROGRAM_TIMERS = 80  # programs are slow, so they get only this many timers,
@@ -311,21 +313,26 @@ class _QuietPeriod:
     def _missed(self, goal: str, command: str | None) -> Violation:
         """Return the violation for a missed goal."""
         healthy = ", ".join(sorted(self.healthy))
-        opening = f"Enough servers are running and connected ({healthy}), but after this run,"
+        opening = f"Enough servers are running and connected ({healthy}), but {AFTER_THE_RUN}"
+        kind, why = self._why_no_progress()
         if goal == ELECTION:
-            return Violation(ELECTION, f"{opening} {self._why_no_progress()}.")
+            return Violation(ELECTION, f"{opening}{why}.", kind=kind)
         if goal == ANSWERS and self._asked is not None:
             problem = f'a client that asks the leader, {self._asked.leader}, for "{command}" never gets a result'
-            return Violation(ANSWERS, f"{opening} {problem}.")
+            return Violation(ANSWERS, f"{opening}{problem}.")
         # If the client has found no leader to ask, progress is missing, and not only answers.
-        return Violation(PROGRESS, f"{opening} {self._why_no_progress()}.")
+        return Violation(PROGRESS, f"{opening}{why}.", kind=kind)
 
-    def _why_no_progress(self) -> str:
+    def _why_no_progress(self) -> tuple[ViolationKind, str]:
+        """Return where the servers are stuck, and the same as the end of a sentence."""
         if self._entry is not None and self._is_committed(self._entry):
             if self._stepper.world.ghosts.committed.configuration.is_joint:
-                return "the joint configuration never ends"
+                return ViolationKind.STAYS_JOINT, "the joint configuration never ends"
             if behind := self._members_without(self._entry):
-                return f"{names(behind)} never {inflected(len(behind), 'learns', 'learn')} what is committed"
+                return (
+                    ViolationKind.MEMBERS_BEHIND,
+                    f"{names(behind)} never {inflected(len(behind), 'learns', 'learn')} what is committed",
+                )
         if self._asked is not None:
-            return f"the leader, {self._asked.leader}, commits nothing new"
-        return "no leader is elected"
+            return ViolationKind.NO_COMMIT, f"the leader, {self._asked.leader}, commits nothing new"
+        return ViolationKind.NO_LEADER, "no leader is elected"

@@ -118,7 +118,7 @@ def _counterexample_in(report: Report) -> Counterexample | None:
     failing = report.failing
     if failing is None:
         return report.counterexample
-    violation = Violation(NO_HANDLER_FAILS, report.failure)
+    violation = Violation(NO_HANDLER_FAILS, report.failure, failure_kind=report.failure_kind)
     return Counterexample(failing.start, failing.actions, violation, shortest=True, origin=failing.origin)
 
 

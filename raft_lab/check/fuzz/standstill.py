@@ -16,6 +16,7 @@ from raft_lab.compare.wording import log_in_words, role_in_words
 from raft_lab.raft import Server, State
 from raft_lab.raft.switching import turned
 from raft_lab.sim import Action, World, actions as act
+from raft_lab.sim.tape import ViolationKind
 
 REPLAYS = 600  # how many candidates to try
 PATIENCE = 300  # how many steps a candidate gets to make progress. The result is checked with the full number.
@@ -80,9 +81,9 @@ def _run_until_wrong(run: RandomRun) -> Counterexample | None:
     return None
 
 
-def _symptom(run: Counterexample) -> tuple[str, str]:
-    """Return the missed goal, and the last two words of its reason, which name no servers: "is elected."."""
-    return run.violation.invariant, " ".join(run.violation.reason.split()[-2:])
+def _symptom(run: Counterexample) -> tuple[str, ViolationKind | None]:
+    """Return the missed goal, and where the servers are stuck."""
+    return run.violation.invariant, run.violation.kind
 
 
 def _smaller(found: Counterexample, server: type[Server]) -> Counterexample:

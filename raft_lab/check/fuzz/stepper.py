@@ -97,7 +97,7 @@ class Stepper:
         try:
             done = self.perform(action)
         except HandlerError as error:
-            return None, [Violation(NO_HANDLER_FAILS, str(error))]
+            return None, [Violation(NO_HANDLER_FAILS, str(error), failure_kind=error.kind)]
         return done, broken_by(before, action, done, self.also)
 
     def check_clients(self) -> Violation | None:

@@ -24,7 +24,6 @@ DISSERTATION = "https://github.com/ongardie/dissertation"
 _SOURCES = re.compile(r"(?P<ours>Figure 2\b)|(?P<paper>§\d+(?:\.\d+)*|Figure \d+)|dissertation(?: \d+(?:\.\d+)*)?")
 _NAME_IN_CODE = re.compile(r"\b(?:self\.)?[a-z]+(?:_[a-z]+)+\b")
 _SMALLEST = "The smallest case"
-_PLACE = re.compile(rf"(?P<place>Step \d+|{_SMALLEST})(?: of the run)?: ")
 _START_TAG = re.compile(r'<(?P<tag>\w+) class="rl-verdict-(?P<part>\w+)"')
 
 # As in view/static/frame/theme.css. White text is readable on the first three in both themes.
@@ -73,6 +72,11 @@ def card_for_lab(verdict: "Verdict") -> dict[str, str]:
     """Return the `html` of a verdict for a lab's aside, and the `id` by which the lab finds the card of `card_of`."""
     content = _content(verdict)
     return {"id": _id_of(content), "html": content}
+
+
+def situation_prefix(step_number: int | None) -> str:
+    """Return the words that say where a verdict's difference comes from. A card has a heading in their place."""
+    return f"{_SMALLEST}: " if step_number is None else f"Step {step_number} of the run: "
 
 
 def _content(verdict: "Verdict") -> str:
@@ -126,12 +130,12 @@ def _tag(verdict: "Verdict") -> str:
 
 def _situation(difference: "Difference", *, is_open: bool, has_a_lab: bool) -> str:
     """Return a box with the situation in which the answer differs from Raft."""
-    place = _PLACE.match(difference.situation)
-    title = place["place"] if place else _SMALLEST
-    is_another_story = has_a_lab and title == _SMALLEST
+    number = difference.step_number
+    title = _SMALLEST if number is None else f"Step {number}"
+    is_another_story = has_a_lab and number is None
     if is_another_story:
         title = "A smaller case than this run"
-    situation = difference.situation[place.end() :] if place else difference.situation
+    situation = difference.situation.removeprefix(situation_prefix(number))
     heading = "How these servers differ from Raft" if is_open else f"{title}: your code differs from Raft"
     seen = _paragraph(heading, "heading") + _paragraph(_marked_up(situation))
     contrast = _paragraph(_marked_up(f"{difference.expected} {difference.found}"))

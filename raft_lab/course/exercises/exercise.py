@@ -26,6 +26,7 @@ from raft_lab.compare.situations.small import small_situations
 from raft_lab.compare.situations.topics import Topic, topics_of
 from raft_lab.compare.wording import extent_in_words
 from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
+from raft_lab.course.exercises.card import situation_prefix
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.harmful_runs import SAFETY as SAFETY, harm_after_a_mistake, preferring_safety
@@ -50,6 +51,8 @@ Opening = Callable[[type[Server]], Cluster]
 
 StartingPoint = tuple[Opening, Bounds]
 """A situation from which to explore, and how far."""
+
+_PRAISE = "Your {method} does what "
 
 
 class Looked(NamedTuple):
@@ -180,7 +183,7 @@ class Exercise:
     @property
     def praise(self) -> str:
         """A regular expression for the beginning of the sentence that a right answer gets."""
-        return f"Your {self.missing[0]} does what "
+        return _PRAISE.format(method=self.missing[0])
 
     @property
     def compares(self) -> int:
@@ -202,7 +205,7 @@ class Exercise:
         try:
             return self._judge(answer, seed)
         except HandlerError as error:
-            return Verdict(False, str(error), layer=SITUATIONS)
+            return Verdict(False, str(error), layer=SITUATIONS, failure_kind=error.kind)
 
     def refusal(self, answer: object) -> str:
         """Return why `answer` cannot be checked, or ''."""
@@ -268,7 +271,7 @@ class Exercise:
             counterexample, _ = self.shortest_run(answer)
             missed_goal = None if counterexample else self._missed_goal(answer)
         except HandlerError as error:
-            return Verdict(False, str(error), layer=SITUATIONS, states=difference.tried)
+            return Verdict(False, str(error), layer=SITUATIONS, states=difference.tried, failure_kind=error.kind)
         if not (counterexample or missed_goal or difference.about in ("error", "purity") or needs_own_runs(answer)):
             counterexample = harm_after_a_mistake(answer, self._drawn(answer, seed), self.invariants)
         return self._failed(_Mistake(SITUATIONS, difference.tried, difference, counterexample, missed_goal))
@@ -279,7 +282,7 @@ class Exercise:
             counterexample, states = self.shortest_run(answer)
             missed_goal = None if counterexample else self._missed_goal(answer)
         except HandlerError as error:
-            return Verdict(False, str(error), layer=EXPLORATION)
+            return Verdict(False, str(error), layer=EXPLORATION, failure_kind=error.kind)
         if counterexample or missed_goal:
             return self._failed(_Mistake(EXPLORATION, states, None, counterexample, missed_goal))
         return None
@@ -289,7 +292,7 @@ class Exercise:
         try:
             counterexample, actions = self.random_run(answer, seed)
         except HandlerError as error:
-            return Verdict(False, str(error), layer=WALKS)
+            return Verdict(False, str(error), layer=WALKS, failure_kind=error.kind)
         return self._failed(_Mistake(WALKS, actions, counterexample=counterexample)) if counterexample else None
 
     def _known_to_pass(self, answer: type[Server], seed: int) -> Looked | None:
@@ -327,7 +330,7 @@ class Exercise:
         reports = explore_from(starts, invariants=self.invariants)  # it stops at the first counterexample
         for report, (begin, bounds) in zip(reports, self.stages, strict=False):
             if report.failure:
-                raise HandlerError(report.failure)
+                raise HandlerError(report.failure, kind=report.failure_kind)
             states += report.states
             if report.counterexample is not None:
                 counterexample = retold(preferring_safety(report.counterexample, report.bounds), answer, begin, bounds)
@@ -376,7 +379,10 @@ class Exercise:
         """Return the verdict on a right answer, which was tried in these situations, and in the `runs` if any."""
         tried = ", plus ".join(part for part in (extent_in_words(situations), runs) if part)
         return Verdict(
-            True, f"Your {self.missing[0]} does what {self.source} says.", looked=evidence(tried), points=self.points
+            True,
+            f"{_PRAISE.format(method=self.missing[0])}{self.source} says.",
+            looked=evidence(tried),
+            points=self.points,
         )
 
     def _failed(self, mistake: _Mistake) -> Verdict:
@@ -399,7 +405,8 @@ class Exercise:
         for number, step in enumerate(counterexample.cluster().history):
             difference = departure(step) if isinstance(step.action, Deliver) else None
             if difference is not None and difference.kind in self.kinds:
-                return replace(difference, situation=f"Step {number} of the run: {difference.situation}")
+                situation = situation_prefix(number) + difference.situation
+                return replace(difference, situation=situation, step_number=number)
         if smallest is None:
             return None
-        return replace(smallest, situation=f"The smallest case: {smallest.situation}")
+        return replace(smallest, situation=situation_prefix(None) + smallest.situation)

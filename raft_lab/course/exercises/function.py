@@ -4,9 +4,9 @@ import functools
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Self
 
-from raft_lab.base.errors import HandlerError
+from raft_lab.base.errors import FailureKind, HandlerError, failure_kind_of
 from raft_lab.base.words import counted
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
@@ -19,6 +19,21 @@ Case = Callable[[Callable[..., Any]], str]
 """Calls the student's function, and returns what is wrong with the result, or ''. A second line has the details."""
 
 _BEFORE_THE_RULE = "\nRule: "
+
+
+class CaseFailure(str):
+    """What a case returns in place of a plain text if the student's function has failed.
+
+    Attributes:
+        kind: how it has failed, or None for an ordinary error.
+    """
+
+    kind: FailureKind | None
+
+    def __new__(cls, text: str, kind: FailureKind | None = None) -> Self:
+        failure = super().__new__(cls, text)
+        failure.kind = kind
+        return failure
 
 
 def with_rule(mistake: str, rule: str) -> str:
@@ -76,9 +91,12 @@ class FunctionExercise:
         tried = 0
         for tried, case in enumerate(self.cases(seed), start=1):
             if mistake := self._mistake_in(case, watched):
-                seen, _, rule = mistake.partition(_BEFORE_THE_RULE)
+                seen, _, rule = str(mistake).partition(_BEFORE_THE_RULE)
                 summary, _, details = seen.partition("\n")
-                return Verdict(False, summary, looked=details, rule=rule, layer=SITUATIONS, states=tried)
+                kind = mistake.kind if isinstance(mistake, CaseFailure) else None
+                return Verdict(
+                    False, summary, looked=details, rule=rule, layer=SITUATIONS, states=tried, failure_kind=kind
+                )
         return Verdict(True, self.right, looked=evidence(self._cases_text(tried)), points=self.points)
 
     def _cases_text(self, count: int) -> str:
@@ -92,7 +110,8 @@ class FunctionExercise:
             mistake = case(watched.function)
         except (Exception, SystemExit) as error:
             arguments = ", ".join(f"{argument!r:.200}" for argument in watched.latest_arguments)
-            mistake = f"{self.name}({arguments}) fails: {where_it_failed(error)}"[:600]
+            text = f"{self.name}({arguments}) fails: {where_it_failed(error)}"
+            mistake = CaseFailure(text[:600], failure_kind_of(error))
         # A case may hide that the answer was stopped: a simulation treats the error as the crash of a pod.
         return mistake if watched.why_stopped is None else watched.why_stopped
 
@@ -119,7 +138,7 @@ class _WatchedAnswer:
                 return without_numpy(limited(answer, "your function", answer, *arguments))
             except HandlerError as error:
                 if self.why_stopped is None:
-                    self.why_stopped = str(error)
+                    self.why_stopped = CaseFailure(str(error), error.kind)
                 raise
 
         return guarded

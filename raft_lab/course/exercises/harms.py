@@ -5,10 +5,10 @@ import tomllib
 from pathlib import Path
 
 from raft_lab.sim import Violation
+from raft_lab.sim.invariants.reading import order_in
 
 _TEXTS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 _BY_INVARIANT = {invariant: harm for harm in _TEXTS["harm"] for invariant in harm["invariants"]}
-_ORDER = re.compile(r"(?P<customer>\w+)'s order for seat (?P<seat>\d+)")
 _ORDINARY_FIRST_WORD = re.compile(r"(A|An|After|At|Entry|For|In|No|The)\b")  # unlike the name of a server or a class
 
 
@@ -21,7 +21,7 @@ def what_went_wrong(violation: Violation) -> str:
 def harm_of(violation: Violation) -> str:
     """Return how the violation can harm customers, or '' if it has no direct consequence for them."""
     harm = _BY_INVARIANT.get(violation.invariant, {})
-    order = _ORDER.search(violation.reason)
+    order = order_in(violation.entry) if violation.entry else None
     if order and "with_a_customer" in harm:
-        return str(harm["with_a_customer"].format(**order.groupdict()))
+        return str(harm["with_a_customer"].format(customer=order.customer, seat=order.seat))
     return str(harm.get("words", ""))

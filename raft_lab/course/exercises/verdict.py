@@ -2,6 +2,7 @@
 
 from dataclasses import field
 
+from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.differences import Difference
@@ -42,6 +43,7 @@ class Verdict(Value):
         harm: what the `counterexample` means for the shop's customers, or ''.
         picture: HTML that a notebook shows, or ''. For a wrong answer, it takes the place of `looked`.
         show: the parts that the lab with the `counterexample` opens with, as for `cluster.lab()`.
+        failure_kind: if the answer's code failed, the `kind` of its `HandlerError`.
 
     Example:
         >>> from raft_lab.course import MAY_WRITE
@@ -67,6 +69,7 @@ class Verdict(Value):
     harm: str = ""
     picture: str = field(default="", compare=False)
     show: tuple[str, ...] = field(default=("logs",), compare=False)
+    failure_kind: FailureKind | None = field(default=None, compare=False, kw_only=True)
 
     @property
     def headline(self) -> str:

@@ -4,6 +4,7 @@ from collections.abc import Callable, Generator, Sequence
 from typing import Any
 
 from raft_lab import HandlerError, RaftLabError, Server, State
+from raft_lab.base.errors import FailureKind, failure_kind_of
 from raft_lab.compare.differences import stepped
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.situation import Situation
@@ -11,7 +12,6 @@ from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.own_methods import is_plain, own_methods
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.protocol import (
-    TOO_LONG,
     Description,
     Failure,
     Request,
@@ -50,7 +50,7 @@ class Answerer:
         try:
             return encoding.dumps(self.handlers[request](*arguments))
         except HandlerError as error:
-            return encoding.dumps(Failure(error=str(error)))
+            return encoding.dumps(Failure(error=str(error), kind=error.kind))
 
     def describe(self, exercise: Any) -> Description:
         """Return what the grader needs to make a proxy of the answer, and why the answer is refused, if it is."""
@@ -75,7 +75,7 @@ class Answerer:
             try:
                 replies.append(self._step(step))
             except HandlerError as error:
-                replies.append(Failure(error=str(error)))
+                replies.append(Failure(error=str(error), kind=error.kind))
                 if not to_the_end:
                     break
         return replies
@@ -138,11 +138,14 @@ class Answerer:
     def _run(self, call: Callable[[], Any]) -> Any:
         """Return the result of `call`, or raise a `HandlerError` for any failure."""
         if work_limit.work_done() > self.work_allowed:
-            raise HandlerError(f"{TOO_LONG} it needed more than {MOST_WORK:,} loop iterations and calls")
+            raise HandlerError(
+                f"it takes too long: in total it needed more than {MOST_WORK:,} loop iterations and calls",
+                kind=FailureKind.TOTAL_LIMIT,
+            )
         try:
             return call()
         except (Exception, SystemExit, GeneratorExit) as error:
-            raise HandlerError(error_message(error)) from None
+            raise HandlerError(error_message(error), kind=failure_kind_of(error)) from None
 
 
 def error_message(error: BaseException) -> str:
@@ -167,9 +170,11 @@ def _describe_class(answer: type, exercise: Any) -> Description:
         has_a_sample = hasattr(exercise, "_sample_for_purity")  # only a `LessonExercise` has one
         refuse_impure(answer, exercise._sample_for_purity(answer) if has_a_sample else None)
         impure = ""
+        failure_kind = None
     except HandlerError as error:  # the answer is refused, so its fields do not matter
         durable = volatile = encoding.pack({})
         impure = str(error)
+        failure_kind = error.kind
     return Description(
         kind="class",
         name=answer.__name__,
@@ -178,6 +183,7 @@ def _describe_class(answer: type, exercise: Any) -> Description:
         is_plain=is_plain(answer, base),
         names_used=sorted(student_code(answer).names),
         impure=impure,
+        failure_kind=failure_kind,
         durable=durable,
         volatile=volatile,
     )

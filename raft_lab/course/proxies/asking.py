@@ -8,11 +8,12 @@ import operator
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from itertools import islice
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab import HandlerError, TraceError
+from raft_lab.base.errors import FailureKind
 from raft_lab.course.proxies import encoding
-from raft_lab.course.proxies.protocol import BATCH, Request, Rules, StepInput
+from raft_lab.course.proxies.protocol import BATCH, Request, Rules, StepInput, read_failure_kind
 from raft_lab.raft import Event, Outcome, State
 from raft_lab.sim.saved import outcomes
 
@@ -22,24 +23,48 @@ NO_ANSWER = "It sent the grader something that is not an answer."
 Here = Callable[[State, Event, int], Outcome | None]
 """Does a step in the grader's own process, or returns None if the step needs one of the answer's methods."""
 Alike = Callable[[Any, Any], bool]
-"""Compares two outcomes or error messages."""
+"""Compares two outcomes or failures."""
+
+
+class AnswerFailure(NamedTuple):
+    """How an answer has failed. Unlike an exception, it can be compared, and it keeps no frames alive.
+
+    Attributes:
+        message: what the student reads.
+        kind: what the grader goes by; None for an ordinary error.
+    """
+
+    message: str
+    kind: FailureKind | None = None
+
+    def error(self) -> HandlerError:
+        """Return the error that the answer would raise in a notebook."""
+        return HandlerError(self.message, kind=self.kind)
 
 
 class Ended(Exception):
-    """The answer cannot be asked any longer, usually because its process is gone. The message says why."""
+    """The answer cannot be asked any longer, usually because its process is gone.
+
+    Attributes:
+        kind: whether the process was killed or has timed out; None for other endings.
+    """
+
+    def __init__(self, why: str, kind: FailureKind | None = None) -> None:
+        super().__init__(why)
+        self.kind = kind
 
 
 class Asker(ABC):
     """The grader's end of a conversation with one answer.
 
     Attributes:
-        known: every step that was asked for, and its outcome or error message.
+        known: every step that was asked for, and its outcome or failure.
         repeats: a sample of the calls so far. Each item repeats some of them with another `Asker`, and returns whether
             the results are the same.
     """
 
     def __init__(self) -> None:
-        self.known: dict[StepInput, Outcome | str] = {}
+        self.known: dict[StepInput, Outcome | AnswerFailure] = {}
         self.repeats: list[Callable[[Asker], bool]] = []
         self._call_count = 0
 
@@ -60,7 +85,7 @@ class Asker(ABC):
         """
         reply = self.exchange(request)
         if _is_failure(reply):
-            raise HandlerError(_message_of(reply))
+            raise _read_failure(reply).error()
         return reply
 
     # Steps
@@ -73,8 +98,8 @@ class Asker(ABC):
                 return local_outcome
             self._ask_for([step])
         outcome = self.known[step]
-        if isinstance(outcome, str):
-            raise HandlerError(outcome)
+        if isinstance(outcome, AnswerFailure):
+            raise outcome.error()
         return outcome
 
     def foresee(self, steps: Iterable[StepInput], here: Here) -> None:
@@ -83,12 +108,15 @@ class Asker(ABC):
         self._ask_for([step for step in new_steps if not here(step.state, step.event, step.now)])
 
     def does(
-        self, steps: Mapping[StepInput, Outcome | str], to_the_end: bool = False, are_alike: Alike = operator.eq
+        self,
+        steps: Mapping[StepInput, Outcome | AnswerFailure],
+        to_the_end: bool = False,
+        are_alike: Alike = operator.eq,
     ) -> bool:
         """Return whether the answer has the expected outcome in each of these steps.
 
         Args:
-            steps: steps that need one of the answer's methods, each with the expected outcome or error message.
+            steps: steps that need one of the answer's methods, each with the expected outcome or failure.
             to_the_end: whether the answer goes on after a step that fails.
             are_alike: compares the answer's outcome with the expected one.
         """
@@ -154,18 +182,18 @@ class Asker(ABC):
 
 
 def _is_failure(reply: Any) -> bool:
-    return isinstance(reply, dict) and set(reply) == {"error"}
+    return isinstance(reply, dict) and set(reply) == {"error", "kind"}
 
 
-def _message_of(failure: Mapping[str, Any]) -> str:
-    return str(failure["error"])[:2000]
+def _read_failure(reply: Mapping[str, Any]) -> AnswerFailure:
+    return AnswerFailure(str(reply["error"])[:2000], read_failure_kind(reply["kind"]))
 
 
-def _read_outcome(before: State, reply: Any) -> Outcome | str:
-    """Return the outcome of a step, or its error message."""
+def _read_outcome(before: State, reply: Any) -> Outcome | AnswerFailure:
+    """Return the outcome of a step, or its failure."""
     if _is_failure(reply):
-        return _message_of(reply)
+        return _read_failure(reply)
     try:
         return outcomes.unpack_outcome(before, reply, encoding.read)
     except (*encoding.DAMAGE, TraceError) as error:
-        return f"a step left a value that does not fit into a server's state: {error}"[:400]
+        return AnswerFailure(f"a step left a value that does not fit into a server's state: {error}"[:400])

@@ -12,11 +12,11 @@ import struct
 from enum import StrEnum, auto
 from typing import Any, Literal, NamedTuple, TypedDict
 
+from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
 from raft_lab.raft import Event, Server, State, switched
 
 REPLY_LENGTH = struct.Struct(">I")  # the number of bytes in the reply that follows
 BATCH = 50  # the number of steps that are sent in one request, if they are known beforehand
-TOO_LONG = "it takes too long: in total"  # begins the message for a step that the earlier ones left no time for
 
 Rules = tuple[tuple[str, ...], tuple[str, ...]]  # the rules that are off, and the optional ones that are on
 
@@ -59,9 +59,15 @@ class StepInput(NamedTuple):
 
 
 class Failure(TypedDict):
-    """The reply to any request during which the answer failed. `error` is the message that a notebook would show."""
+    """The reply to any request during which the answer failed.
+
+    Attributes:
+        error: the message that a notebook would show.
+        kind: the `kind` of the `HandlerError`.
+    """
 
     error: str
+    kind: FailureKind | None
 
 
 class Returned(TypedDict):
@@ -98,6 +104,7 @@ class Description(TypedDict, total=False):
         names_used: the names that the student's code uses.
         is_plain: whether each step that calls none of these methods is the same as Raft's.
         impure: why the class's steps depend on more than the state and the event, or ''.
+        failure_kind: the kind of the error in `failed` or `impure`.
         durable: the durable fields that the class declares, as `encoding.pack` writes them.
         volatile: the same for its volatile fields.
     """
@@ -120,8 +127,14 @@ class Description(TypedDict, total=False):
     names_used: list[str]
     is_plain: bool
     impure: str
+    failure_kind: FailureKind | None
     durable: Any
     volatile: Any
+
+
+def read_failure_kind(sent: object) -> FailureKind | None:
+    """Return the kind of failure in a reply. An answer may admit that it works too much, but not blame the machine."""
+    return next((kind for kind in TOO_MUCH_WORK if kind == sent), None)
 
 
 @functools.lru_cache(maxsize=256)

@@ -25,7 +25,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import Asker, Here
-from raft_lab.course.proxies.protocol import Description, Request, Rules, StepInput, with_rules
+from raft_lab.course.proxies.protocol import Description, Request, Rules, StepInput, read_failure_kind, with_rules
 from raft_lab.raft import Event, Outcome, Server, State
 
 if TYPE_CHECKING:  # the check of a function need not load the searches
@@ -155,10 +155,13 @@ _NEVER_FORWARDED = {"durable", "volatile", "step", "initial", "rules_on", "rules
 
 def verdict_on(task: Task, description: Description, sandbox: Asker, seed: int) -> Verdict:
     """Check an answer through a proxy, unless its description already says what is wrong with it."""
+    kind = read_failure_kind(description.get("failure_kind"))
     if error := description.get("failed"):
-        return Verdict(False, f"The answer's code could not be run: {str(error)[:1000]}")
-    if reason := description.get("missing") or description.get("refused") or description.get("impure"):
+        return Verdict(False, f"The answer's code could not be run: {str(error)[:1000]}", failure_kind=kind)
+    if reason := description.get("missing") or description.get("refused"):
         return Verdict(False, str(reason)[:1000])
+    if reason := description.get("impure"):
+        return Verdict(False, str(reason)[:1000], failure_kind=kind)
     answer = _proxy(task.exercise, description, sandbox)
     with without_records():
         return task.exercise.check(answer, seed=seed)

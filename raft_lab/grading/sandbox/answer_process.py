@@ -16,6 +16,7 @@ from typing import Any
 
 import raft_lab
 from raft_lab import HandlerError, Server, course, kv
+from raft_lab.base.errors import failure_kind_of
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies.answer import Answerer, error_message
@@ -126,7 +127,7 @@ class AnswerProcess(Answerer):
         except ModuleNotFoundError as error:
             return Description(refused=f"Not allowed: {error}.")
         except (Exception, SystemExit, GeneratorExit) as error:
-            return Description(failed=error_message(error))
+            return Description(failed=error_message(error), failure_kind=failure_kind_of(error))
         return self.describe(self.tasks[task].exercise) if describe else Description()
 
 

@@ -9,8 +9,9 @@ from contextlib import AbstractContextManager
 from types import SimpleNamespace
 from typing import Any
 
+from raft_lab.base.errors import FailureKind
 from raft_lab.course.proxies import encoding
-from raft_lab.course.proxies.asking import NO_ANSWER, SAMPLED as SAMPLED, Asker, Ended, Here as Here
+from raft_lab.course.proxies.asking import NO_ANSWER, SAMPLED as SAMPLED, AnswerFailure, Asker, Ended, Here as Here
 from raft_lab.course.proxies.protocol import REPLY_LENGTH, Request
 from raft_lab.grading.sandbox.fork_server import JUDGES, give_back, take
 from raft_lab.grading.sandbox.limits import PROCESSOR_S, missing_protections
@@ -19,7 +20,6 @@ SILENCE_S = 60.0  # how long to wait for a reply; this is a safety net, since in
 LARGEST = 16 << 20  # the most bytes in one reply
 
 LOST = "something else ended the process in which an answer ran. If this machine is short of memory, use fewer workers"
-SILENT = "It takes too long: it did not reply for"
 ENDED_ITSELF = "It ended its own process or its connection to the grader, for example with os._exit."
 _HUNG_UP = ""  # in place of a reason to give up: the process has closed the connection, and how it ended tells why
 
@@ -32,7 +32,7 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         silence_s: how long to wait for each reply.
 
     Attributes:
-        trouble: why the process is gone, or ''.
+        trouble: why the process is gone, or None.
         server: the fork server whose child the process is.
         line: the connection to the process.
     """
@@ -40,7 +40,7 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
     def __init__(self, hash_seed: int = JUDGES, silence_s: float = SILENCE_S) -> None:
         super().__init__()
         self.silence_s = silence_s
-        self.trouble = ""
+        self.trouble: AnswerFailure | None = None
         self.server = take(hash_seed)
         self.line = self.server.begin()
         line_as_file = SimpleNamespace(write=self.line.sendall)
@@ -67,7 +67,7 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
 
     def exchange(self, request: tuple[Any, ...]) -> Any:
         if self.trouble:
-            raise Ended(self.trouble)
+            raise Ended(*self.trouble)
         deadline = time.monotonic() + self.silence_s
         try:
             self.line.settimeout(self.silence_s)
@@ -77,18 +77,19 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
                 raise encoding.Garbage("more than an answer can be")
             return encoding.loads(self._receive(size, deadline))
         except TimeoutError:
-            raise self.give_up(f"{SILENT} {self.silence_s:g} s.") from None
+            why = f"It takes too long: it did not reply for {self.silence_s:g} s."
+            raise self.give_up(why, FailureKind.TIMED_OUT) from None
         except (EOFError, OSError):
             raise self.give_up(_HUNG_UP) from None
         except (encoding.Garbage, ValueError, RecursionError) as error:
             raise self.give_up(f"{NO_ANSWER.removesuffix('.')}: {error}"[:300]) from None
 
-    def give_up(self, why: str) -> Ended:
+    def give_up(self, why: str, kind: FailureKind | None = None) -> Ended:
         """End the process, and return the error to raise. `why` is a sentence for the student, or `_HUNG_UP`."""
         has_hung_up = why == _HUNG_UP
         how = self.close(has_hung_up)
-        self.trouble = _ending(how) if has_hung_up else why
-        return Ended(self.trouble)
+        self.trouble = _ending(how) if has_hung_up else AnswerFailure(why, kind)
+        return Ended(*self.trouble)
 
     def _receive(self, count: int, deadline: float) -> bytes:
         while len(self._received) < count:
@@ -108,12 +109,12 @@ def unprotected() -> list[str]:
         return missing_protections(box.ask(Request.PROTECTIONS))
 
 
-def _ending(how: str) -> str:
+def _ending(how: str) -> AnswerFailure:
     """Explain why a process has hung up, given how it ended."""
     if how in ("", "SIGKILL", "SIGTERM", "SIGHUP", "SIGINT"):
-        return LOST
+        return AnswerFailure(LOST, FailureKind.KILLED)
     if how == "SIGXCPU":
-        return f"The system stopped it after {PROCESSOR_S} s of processor time."
+        return AnswerFailure(f"The system stopped it after {PROCESSOR_S} s of processor time.")
     if how in ("SIGSEGV", "SIGBUS", "SIGABRT", "SIGILL", "SIGTRAP", "SIGFPE"):
-        return "It crashed the interpreter."
-    return ENDED_ITSELF
+        return AnswerFailure("It crashed the interpreter.")
+    return AnswerFailure(ENDED_ITSELF)

@@ -212,7 +212,8 @@ class PodLifecycle:
         restart_after = pod.settings.restart_after
         if restart_after is not None and state != DELETED:
             self._clients.at(self.now_us + to_us(restart_after), lambda: self._restart(pod))
-        self._changed(pod, event)
+        self.timeline.note(self.now_us, pod.name, event, is_exit=state == ENDED)
+        self._changed(pod)
 
     def _restart(self, pod: Pod) -> None:
         """Perform a planned restart, unless the user has restarted or deleted the pod in the meantime."""

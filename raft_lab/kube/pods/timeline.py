@@ -91,11 +91,13 @@ class PodEvent(Value):
         us: when it happened, in the cluster's time.
         who: the pod's name, or "api" for the API server.
         what: what happened, in a few words.
+        is_exit: whether the pod's program has ended by itself.
     """
 
     us: int
     who: str
     what: str
+    is_exit: bool = False
 
     def __str__(self) -> str:
         return f"{self.us / 1e6:9.3f} s  {self.who}: {self.what}"
@@ -116,9 +118,9 @@ class Timeline:
         self._closed: list[Interval] = []
         self._open: dict[tuple[str, str], int] = {}  # when each interval began, by its `what` and `who`
 
-    def note(self, us: int, who: str, what: str) -> None:
-        """Record an event."""
-        self.events.append(PodEvent(us, who, what))
+    def note(self, us: int, who: str, what: str, is_exit: bool = False) -> None:
+        """Record an event. The arguments are the attributes of a `PodEvent`."""
+        self.events.append(PodEvent(us, who, what, is_exit))
 
     def mark(self, us: int, who: str, what: str, is_true: bool) -> None:
         """Record that something becomes true or false for a pod."""

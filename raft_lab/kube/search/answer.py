@@ -313,7 +313,7 @@ def _answer_for_usual_faults(question: Question, most: int) -> ElectionAnswer:
     names = [name for name, answer in answers.items() if answer.possible is verdict]
     deciding = answers[names[-1] if verdict is False else names[0]]  # only the last "Never" rests on the fence alone
     reason = deciding.reason
-    if verdict and names[0] != "no fault":
+    if verdict and usual[names[0]] != Allowed():
         reason = f"It can happen with {assumptions.joined(names, 'or')}."
 
     lines = [f"{_VERDICTS[deciding.possible]}. {reason}", "The usual faults give these answers:"]

@@ -38,11 +38,13 @@ def _after_restart(old: State, new: State) -> Iterator[Violation]:
     last = old.log.last_index
     if new.log.last_index != last:
         had, has = _length_in_words(old.log), _length_in_words(new.log)
-        yield Violation(_DISK, f"Before its crash, {new.id} had {had}, but it restarted with {has}.")
+        yield Violation(_DISK, f"Before its crash, {new.id} had {had}, but it restarted with {has}.", (new.id,))
     elif not new.log.same_prefix(old.log, last):
         index = next(index for index in range(1, last + 1) if not new.log.same_prefix(old.log, index))
         had, has = _entry_in_words(old.log, index), _entry_in_words(new.log, index)
-        yield Violation(_DISK, f"Before its crash, {new.id}'s entry {index} was {had}, but it restarted with {has}.")
+        yield Violation(
+            _DISK, f"Before its crash, {new.id}'s entry {index} was {had}, but it restarted with {has}.", (new.id,)
+        )
 
 
 def _length_in_words(log: Log) -> str:
@@ -72,7 +74,7 @@ def _after_message_of_leader(message: Message, new: State, done: Transition) -> 
     is_from_its_leader = message.term == new.current_term and not new.is_leader
     if is_from_its_leader and not done.timer_reset:
         reason = f'{new.id} heard from its leader, {message.src}, but did not say "reset_timer": true.'
-        yield Violation(_HEARTBEATS, reason)
+        yield Violation(_HEARTBEATS, reason, (new.id, message.src))
 
 
 def _after_heartbeat(leader: State, done: Transition) -> Iterator[Violation]:
@@ -82,7 +84,7 @@ def _after_heartbeat(leader: State, done: Transition) -> Iterator[Violation]:
         if "members" in ServerTraits(done.world.behaviour).announced_features:
             # It may still use members whose entry it has deleted.
             reason += f" According to its own log, the members are {names(leader.configuration.members)}."
-        yield Violation(_HEARTBEATS, reason)
+        yield Violation(_HEARTBEATS, reason, (leader.id, *left_out))
 
 
 def _after_compaction(old: State, new: State, committed: Log) -> Iterator[Violation]:
@@ -90,10 +92,10 @@ def _after_compaction(old: State, new: State, committed: Log) -> Iterator[Violat
     term = new.log.snapshot.last_included_term
     if not committed.matches(index, term):
         reason = f"{new.id}'s snapshot ends with entry {index} of term {term}, which is not committed."
-        yield Violation(_SNAPSHOT, reason)
+        yield Violation(_SNAPSHOT, reason, (new.id,))
     if new.log.last_index != old.log.last_index:
         reason = (
             f"{new.id}'s log ended with entry {old.log.last_index}, but after its snapshot it ends with "
             f'{new.log.last_index}. If "log" begins with a dummy entry, write its index as "from".'
         )
-        yield Violation(_SNAPSHOT, reason)
+        yield Violation(_SNAPSHOT, reason, (new.id,))

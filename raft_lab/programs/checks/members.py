@@ -50,7 +50,7 @@ def broken_rules_of_members(before: World, action: Action, done: Transition) -> 
             f"{new.id} still leads term {new.current_term}, "
             f"but it has committed {old.log.configuration}, which does not include it."
         )
-        yield Violation(_REMOVED_LEADER, reason)
+        yield Violation(_REMOVED_LEADER, reason, (new.id, *old.log.configuration.members))
     if new.is_leader:
         yield from _leading_with_wrong_members(old, new)
 
@@ -65,14 +65,14 @@ def _leading_with_wrong_members(old: State, leader: State) -> Iterator[Violation
             f"{leader.id} leads with the members {names(leader.configuration.members)}, although its log has two later "
             "changes, so two majorities may not overlap. Save the commit index, and restore it after a restart."
         )
-        yield Violation(_IN_USE, reason)
+        yield Violation(_IN_USE, reason, (leader.id, *leader.configuration.members))
     was_waiting = MEMBERS_IN_USE in old.extra and old.log.configuration_index == index
     if was_waiting and not is_waiting and index > leader.commit_index:
         reason = (
             f"{leader.id} did not use the members of entry {index} at once, "
             "but now it uses them before that entry is committed."
         )
-        yield Violation(_IN_USE, reason)
+        yield Violation(_IN_USE, reason, (leader.id, *leader.configuration.members))
 
 
 def _commits_own_removal(old: State, new: State) -> bool:

@@ -4,6 +4,7 @@ import textwrap
 from itertools import groupby
 
 from raft_lab.check.counterexample import Counterexample
+from raft_lab.check.fuzz.liveness import AFTER_THE_RUN, GOALS
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.programs.lives import Life
 from raft_lab.programs.narration.events import event_in_words
@@ -45,9 +46,9 @@ def verdict_of(run: Counterexample) -> str:
     rule, reason = run.violation.invariant, run.violation.reason
     if rule == NO_HANDLER_FAILS:
         return f"The program fails. {reason}"
-    if "after this run, " not in reason:
+    if rule not in GOALS:
         return f'The rule "{rule}" is broken: {reason}'
-    return reason if run.actions else reason.replace("after this run, ", "")
+    return reason if run.actions else reason.replace(AFTER_THE_RUN, "")
 
 
 def lines_of_run(run: Counterexample) -> list[str]:

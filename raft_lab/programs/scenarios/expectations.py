@@ -2,6 +2,7 @@
 
 import contextlib
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 
 from raft_lab.base.words import names
 from raft_lab.check.fuzz.liveness import ELECTION, PROGRESS, can_make_progress
@@ -70,7 +71,7 @@ def insist(
         raise NotReached(f"{names(group)} are no majority")
     del director.actions[shown:]
     waited = f"The lab waited for {patience} heartbeats without faults. The run ends after the first two."
-    raise WentWrong(Violation(violation.invariant, f"{violation.reason} {waited}"))
+    raise WentWrong(replace(violation, reason=f"{violation.reason} {waited}"))
 
 
 def give_own_entry(director: Director, leader: str) -> None:

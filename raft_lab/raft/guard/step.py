@@ -8,7 +8,7 @@ from functools import partial
 from typing import TypeVar
 
 from raft_lab.base.authorship import is_ours
-from raft_lab.base.errors import HandlerError
+from raft_lab.base.errors import HandlerError, failure_kind_of
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.core import Core
 from raft_lab.raft.guard.checks import check_results, mistake
@@ -37,7 +37,7 @@ def step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
             raise HandlerError(f"{failed}: {mistake('returned nothing', cls, method=method)}") from error
         if isinstance(error, HandlerError):
             raise
-        raise HandlerError(f"{failed}: {where_it_failed(error)}") from error
+        raise HandlerError(f"{failed}: {where_it_failed(error)}", kind=failure_kind_of(error)) from error
 
 
 def _checked_outcome(server: Core, before: State, event_name: str) -> Outcome:
@@ -50,7 +50,9 @@ def _checked_outcome(server: Core, before: State, event_name: str) -> Outcome:
         return server._outcome(before)
     except (AttributeError, RecursionError) as error:
         why = "a value is nested without an end" if isinstance(error, RecursionError) else str(error)
-        raise HandlerError(f"{cls.__name__} left {before.id} invalid while handling {event_name}: {why}") from error
+        raise HandlerError(
+            f"{cls.__name__} left {before.id} invalid while handling {event_name}: {why}", kind=failure_kind_of(error)
+        ) from error
 
 
 def _methods_with_results() -> set[str]:

@@ -23,13 +23,15 @@ from typing import Any
 
 import raft_lab
 from raft_lab.base.authorship import home
-from raft_lab.base.errors import HandlerError
+from raft_lab.base.errors import FailureKind, HandlerError
 
 MOST_WORK = 100_000  # loop rounds and calls that a handler may use in one step; a correct one needs a few dozen
 LONG_LOG = 100  # entries
 FACTOR_FOR_LONG_LOGS = 5  # so that a handler may compare each entry with every other in the checks' longest logs
-_ENDLESS_LOOP = "after {:,} loop iterations and calls in one step. Which loop never ends?"
-_ENDLESS_RECURSION = "because it calls itself again and again. Which call never returns?"
+_WHY_STOPPED = {
+    FailureKind.STEP_LIMIT: "after {:,} loop iterations and calls in one step. Which loop never ends?",
+    FailureKind.ENDLESS: "because it calls itself again and again. Which call never returns?",
+}
 _DEPTH_CHECKED_EVERY = 50  # loop rounds and calls
 _RECURSION_MARGIN = 100
 """A handler is stopped this many calls before the recursion limit. Otherwise, one that catches RecursionError and
@@ -55,14 +57,14 @@ class _Budget(threading.local):
         spent: the work of all handlers of this thread so far.
         stopped_in: the code that used up the budget.
         stopped_at: the offset in that code.
-        why: what the code did too often, as the end of an error message.
+        why: what the code did too often.
     """
 
     left: int | None = None
     spent = 0
     stopped_in: CodeType
     stopped_at: int
-    why: str
+    why: FailureKind
 
     def charge(self, code: CodeType, offset: int) -> bool:
         """Count one loop round or call at an offset in `code`. Return whether the budget is used up."""
@@ -72,14 +74,14 @@ class _Budget(threading.local):
             return True
         self.left -= 1
         if self.left < 0:
-            self._stop(code, offset, _ENDLESS_LOOP)
+            self._stop(code, offset, FailureKind.STEP_LIMIT)
             return True
         if self.left % _DEPTH_CHECKED_EVERY == 0 and _is_near_recursion_limit():
-            self._stop(code, offset, _ENDLESS_RECURSION)
+            self._stop(code, offset, FailureKind.ENDLESS)
             return True
         return False
 
-    def _stop(self, code: CodeType, offset: int, why: str) -> None:
+    def _stop(self, code: CodeType, offset: int, why: FailureKind) -> None:
         self.left = -1
         self.stopped_in = code
         self.stopped_at = offset
@@ -134,7 +136,8 @@ def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: A
     name = getattr(definition, "__name__", type(definition).__name__)
     raise HandlerError(
         f"{name} takes too long: {_budget.stopped_in.co_name} on {where} "
-        f"was stopped in line {_budget.stopped_line()}, {_budget.why.format(allowed)}"
+        f"was stopped in line {_budget.stopped_line()}, {_WHY_STOPPED[_budget.why].format(allowed)}",
+        kind=_budget.why,
     )
 
 

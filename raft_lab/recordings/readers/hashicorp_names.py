@@ -11,6 +11,10 @@ from itertools import chain, pairwise, permutations
 
 from raft_lab.recordings.readers.hashicorp_lines import Event, HashicorpLine, Peer
 
+# The parts of a name such as "the server in a.log" or "[::]:8300 in a.log"
+NO_ADDRESS = "the server"
+IN_LOG = " in "
+
 _LISTENS_EVERYWHERE = re.compile(r"(?:\[::\]|0\.0\.0\.0|):\d+")
 _LOOPBACK = re.compile(r"(?:127(?:\.\d+){3}|localhost|\[::1\]):\d+")
 _GOSSIP_HOST = re.compile(r"EventMemberJoin: \S+ (\S+?):? *$")
@@ -147,7 +151,7 @@ class Names:
         found = self._address_by_own_id(stream) or self._address_by_elimination(stream)
         if found and found not in self._claims:
             return found
-        return self._name_in(stream, stated) if stated else f"the server in {stream}"
+        return self._name_in(stream, stated) if stated else f"{NO_ADDRESS}{IN_LOG}{stream}"
 
     def _has_other_writers(self, stream: str, own_addresses: set[str]) -> bool:
         """Return whether a stream has several own ids or simultaneous starts, or replicates to its own address."""
@@ -160,7 +164,7 @@ class Names:
     def _name_in(self, stream: str, address: str) -> str:
         """Name a server by its address. Add its stream if servers on other machines may have the same address."""
         is_ambiguous = listens_everywhere(address) or (is_loopback(address) and self._claims[address] > 1)
-        return f"{address} in {stream}" if is_ambiguous else address
+        return f"{address}{IN_LOG}{stream}" if is_ambiguous else address
 
     def _address_by_own_id(self, stream: str) -> str:
         ids = self._own_ids(stream)

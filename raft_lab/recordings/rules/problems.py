@@ -1,6 +1,5 @@
 """List the rules of Raft that a recorded run breaks, each with the log lines that show it."""
 
-import re
 from collections.abc import Iterable, Iterator
 from enum import Enum, auto
 
@@ -9,6 +8,7 @@ from raft_lab.raft import State
 from raft_lab.sim import Cluster, Violation
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.state_diff import StateDiff
+from raft_lab.sim.tape import ViolationKind
 
 
 class Problem(Value):
@@ -74,14 +74,12 @@ def problems_in(cluster: Cluster) -> list[Problem]:
 
 def _contradicted(violation: Violation, actor: str, servers: Iterable[str]) -> tuple[str, _Part]:
     """Return the server and the part of its state that the actor's step contradicts."""
-    if "lastApplied went" in violation.reason:  # only the reason tells this case from others of the same rule
+    if violation.kind is ViolationKind.APPLIED_WENT_BACK:
         return actor, _Part.LAST_APPLIED
     part = _SHOWN_BY.get(violation.invariant, _Part.LOG)
-    if part in (_Part.ROLE, _Part.LOG):  # these rules compare two servers, and the reason names the other one
-        # A name may be an address, such as [::1]:8300, and a colon may follow it.
-        words = {word.rstrip(":") for word in re.findall(r"[\w.:\[\]-]+", violation.reason)}
+    if part in (_Part.ROLE, _Part.LOG):  # these rules compare two servers
         for server in servers:
-            if server in words and server != actor:
+            if server in violation.servers and server != actor:
                 return server, part
     return actor, part
 

@@ -17,6 +17,7 @@ from raft_lab.recordings.seen import Seen
 from raft_lab.recordings.sorting.times import SECOND_US
 from raft_lab.sim import Step, Violation
 from raft_lab.sim.recording import COMMIT_RULE, MAJORITY
+from raft_lab.sim.tape import ViolationKind
 
 _COMPARE_WITH_STATE_BEFORE = ("Terms Only Grow", "Votes Stay", "Leader Append-Only", "Committed Stays")
 _COMPARE_WITH_OTHER_SERVERS = (MAJORITY, COMMIT_RULE, "Leader Completeness", "Committed Stays")
@@ -173,7 +174,7 @@ def _needs_time_of_commit(violation: Violation, server: str, step: Step) -> bool
         last = ghosts.committed_by_term(new.current_term - 1)
         is_in_snapshot = last < max(new.log.first_index, ghosts.committed.first_index)
         return is_in_snapshot or new.log.same_prefix(ghosts.committed, last)
-    if violation.invariant == "Committed Stays" and violation.reason.endswith("which was committed."):
+    if violation.kind is ViolationKind.DELETED_UNKNOWINGLY:
         first_lost = new.log.common_with(old.log) + 1
         return first_lost > max(old.commit_index, ghosts.committed_by_term(new.current_term))
     return False

@@ -10,7 +10,7 @@ from raft_lab.raft import Configuration, Log, Snapshot, State
 from raft_lab.recordings.rules.checkable import behaviour_of, in_natural_order
 from raft_lab.recordings.rules.judging import Doubt, Judge
 from raft_lab.recordings.rules.knowledge import Knowledge
-from raft_lab.recordings.rules.states import check_log, next_state, words_for
+from raft_lab.recordings.rules.states import changes_in_words, check_log, next_state, words_for
 from raft_lab.recordings.seen import LoggedRole, MessageId, ReplayError, Seen
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.ghosts import Ghosts
@@ -193,4 +193,6 @@ class _RunBuilder:
         was_down = old.id in world.crashed
         if new == old and is_down == was_down and not restarts and not sent:
             return None
-        return Record(new, words_for(old, new, restarts, is_down, sent), str(line.source), sent, restarts, is_down)
+        changes = changes_in_words(old, new)
+        words = words_for(new, changes, restarts, is_down, sent)
+        return Record(new, words, str(line.source), sent, restarts, is_down, tells_changes=bool(changes))

@@ -196,16 +196,20 @@ def check_log(old: State, line: Seen, follows_restart: bool) -> None:
 # --- Words ---
 
 
-def words_for(old: State, new: State, restarts: bool, is_down: bool, sent: tuple[RecordedMessage, ...]) -> str:
-    """Say in one sentence what a server did between two states."""
+def changes_in_words(old: State, new: State) -> list[str]:
+    """Return a phrase for each change between two states of a server that is worth telling."""
+    diff = StateDiff(old, new)
+    return [*_about_elections(diff), *_about_entries(diff)]
+
+
+def words_for(new: State, changes: list[str], restarts: bool, is_down: bool, sent: tuple[RecordedMessage, ...]) -> str:
+    """Say in one sentence what a server did to reach a state. The `changes` come from `changes_in_words`."""
     phrases = []
     if is_down:
         phrases.append("stops")
     elif restarts:
         phrases.append("restarts")
-    diff = StateDiff(old, new)
-    phrases += _about_elections(diff)
-    phrases += _about_entries(diff)
+    phrases += changes
     if phrases:
         return f"{new.id} {names(phrases)}."
     if sent:

@@ -2,14 +2,17 @@
 
 import re
 
-_NAME = re.compile(r"\S+:\d+(?: in .+)?|the server in .+")
+from raft_lab.recordings.readers.hashicorp_names import IN_LOG, NO_ADDRESS
+
+_ADDRESS = re.compile(r"\S+:\d+")
 
 
 def is_hashicorp_server(name: str) -> bool:
     """Return whether this is the name of such a server."""
-    return _NAME.fullmatch(name) is not None
+    address, _, _ = name.partition(IN_LOG)
+    return address == NO_ADDRESS or _ADDRESS.fullmatch(address) is not None
 
 
 def is_anonymous(server: str) -> bool:
     """Return whether a server is known only by its log. Other logs may mention it under its address."""
-    return " in " in server
+    return IN_LOG in server

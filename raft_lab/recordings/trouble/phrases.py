@@ -7,6 +7,7 @@ from pathlib import Path
 
 from raft_lab.base.values import Value
 from raft_lab.base.words import names, printable
+from raft_lab.recordings.readers.hashicorp_names import NO_ADDRESS
 from raft_lab.recordings.seen import Seen, Source
 from raft_lab.recordings.trouble.members import is_member
 from raft_lab.recordings.trouble.sign_kinds import SignKind
@@ -104,7 +105,7 @@ class Phrases:
 
 def as_sentence(text: str) -> str:
     """Begin with a capital letter, unless the text begins with a name."""
-    return text[0].upper() + text[1:] if text.startswith((_UNKNOWN_MEMBER, "the server in ")) else text
+    return text[0].upper() + text[1:] if text.startswith((_UNKNOWN_MEMBER, NO_ADDRESS)) else text
 
 
 def each_once(texts: Iterable[str]) -> list[str]:

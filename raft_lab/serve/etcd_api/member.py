@@ -15,7 +15,8 @@ from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import TIMED_OUT, EtcdError, server_error
 from raft_lab.kv.protocol.requests import Range, Request
 from raft_lab.kv.store.store import Store
-from raft_lab.raft import Rejected
+from raft_lab.raft import Leader, Rejected
+from raft_lab.raft.reconfiguration import CHANGE_IN_PROGRESS
 from raft_lab.serve.live import Live, Stopped
 from raft_lab.sim import Action, World
 
@@ -28,7 +29,6 @@ UNHEALTHY = server_error("UNAVAILABLE", "unhealthy cluster")
 
 _POLL_SECONDS = 0.005
 _RETRY_US = 50_000
-_TEMPORARY_REASONS = ("not committed yet", "handing over")  # parts of the reasons that a leader gives in `Rejected`
 
 A = TypeVar("A", bound=Action)
 
@@ -160,7 +160,8 @@ class Member:
         for _ in range(PATIENCE.deadline_us // _RETRY_US):
             self.refuse_if_disk_failed()
             with cluster.lock:
-                action = action_for(self.leader_in(cluster.world))
+                leader = self.leader_in(cluster.world)
+                action = action_for(leader)
                 try:
                     step = cluster.perform(action)
                 except ActionRefused:
@@ -168,7 +169,8 @@ class Member:
             reply = step.transition.reply
             if not isinstance(reply, Rejected):
                 return action
-            if not any(words in reply.reason for words in _TEMPORARY_REASONS):
+            is_handing_over = isinstance(leader.role, Leader) and leader.role.transferee is not None
+            if not is_handing_over and reply.reason != CHANGE_IN_PROGRESS:
                 raise if_refused
             await asyncio.sleep(_RETRY_US / 1e6)
         raise TIMED_OUT

@@ -19,7 +19,7 @@ def recorded_caption(before: World, action: Record | Arrive) -> Caption:
         return caption_of(Fact("recorded_message", action.actor, data))
     kind = _kind_of_change(before.servers.get(action.actor, action.state), action)
     data |= {"term": action.state.current_term, "candidate": action.state.voted_for, "sends": bool(action.sent)}
-    if action.words in (f"{action.actor} stops.", f"{action.actor} restarts."):
+    if (action.is_down or action.restarts) and not action.tells_changes:
         data["words"] = ""  # the headline says the same
     return caption_of(Fact(kind, action.actor, data))
 

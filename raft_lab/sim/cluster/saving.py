@@ -21,6 +21,7 @@ from raft_lab.sim.saved.server_classes import servers_by_name
 from raft_lab.sim.saved.share import Part
 from raft_lab.sim.saved.situation import Situation
 from raft_lab.sim.saved.values import decode
+from raft_lab.sim.saved.violations import with_servers
 from raft_lab.sim.tape import Step
 
 
@@ -133,7 +134,8 @@ class Saving(Clock, TimeTravel):
         local_us = parent.schedule.timing.local(action.actor, recorded.now_us)
         done = perform(parent, action, recorded.outcome, read, local_us)
         schedule = parent.schedule.follow(parent.world, action, done, recorded.now_us)
-        self.tape.add(Step(number, parent, action, recorded.timed, done, schedule, recorded.violations))
+        violations = tuple(with_servers(saved, done.world.servers) for saved in recorded.violations)
+        self.tape.add(Step(number, parent, action, recorded.timed, done, schedule, violations))
 
     def share(self, *, with_clients: bool = False, site: str | None = None) -> str:
         """Return the steps up to the present one as a short line of text or as a link, for `Cluster.from_share`.

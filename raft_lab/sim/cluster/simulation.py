@@ -3,6 +3,7 @@
 import contextlib
 import threading
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from typing import Protocol, Self
 
 from raft_lab.base.showing import ShownList
@@ -355,7 +356,7 @@ def _only_harms(violations: list[Violation]) -> tuple[Violation, ...]:
     """Return the harms to customers, with a note on why the lease has not protected them."""
     note = "A lease is not safe if a timer runs out early."
     harms = (violation for violation in violations if violation.invariant == TOLD_FREE)
-    return tuple(Violation(harm.invariant, f"{harm.reason} {note}") for harm in harms)
+    return tuple(replace(harm, reason=f"{harm.reason} {note}") for harm in harms)
 
 
 def _is_lease_read(action: Action) -> bool:

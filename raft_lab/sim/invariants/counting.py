@@ -6,7 +6,7 @@ from raft_lab.raft import Configuration, Log
 from raft_lab.raft.quorums import Quorums
 from raft_lab.raft.state import MEMBERS_IN_USE, State
 from raft_lab.sim.invariants.reading import commits
-from raft_lab.sim.invariants.registry import Change, Reasons
+from raft_lab.sim.invariants.registry import Change, Reason, Reasons
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
@@ -46,9 +46,14 @@ def too_few_votes(change: Change, after: World) -> Reasons:
         return
     listed = ", ".join(voters) or "nobody"
     if quorums.elect is None:
-        yield f"{leader.id} leads term {term} without a majority: it has votes from {listed}."
+        yield Reason(
+            f"{leader.id} leads term {term} without a majority: it has votes from {listed}.", [leader.id, *voters]
+        )
     else:
-        yield f"{leader.id} leads term {term} with votes from {listed}, but it needs {quorums.elect}."
+        yield Reason(
+            f"{leader.id} leads term {term} with votes from {listed}, but it needs {quorums.elect}.",
+            [leader.id, *voters],
+        )
 
 
 def electing_group(world: World, servers: Collection[str]) -> str:
@@ -82,7 +87,8 @@ def too_few_copies(change: Change, after: World, stores: Callable[[State, Log, i
             continue
         if index == leader.commit_index and quorums.can_commit(_configuration_at_commit(change), holders):
             continue  # the leader appended its latest configuration only after this commit
-        yield f"{leader.id} committed entry {index} {_with_too_few_copies(holders, latest, quorums)}."
+        shortage, servers = _with_too_few_copies(holders, latest, quorums)
+        yield Reason(f"{leader.id} committed entry {index} {shortage}.", [leader.id, *servers])
 
 
 def _leaves_as_leader(change: Change) -> bool:
@@ -91,14 +97,17 @@ def _leaves_as_leader(change: Change) -> bool:
     return old.is_leader and old.current_term == new.current_term and not new.configuration.is_voter(new.id)
 
 
-def _with_too_few_copies(holders: Collection[str], configuration: Configuration, quorums: Quorums) -> str:
-    """Say why these servers are no quorum. With a single list of voters, two numbers say it best."""
+def _with_too_few_copies(
+    holders: Collection[str], configuration: Configuration, quorums: Quorums
+) -> tuple[str, Collection[str]]:
+    """Say why these servers are no quorum, and return the servers that this names."""
     copies = len(configuration.voters.intersection(holders))
+    listed = ", ".join(holders) or "no server"
     if quorums.commit is not None:
-        return f"when it was on {', '.join(holders) or 'no server'}, but a commit needs {quorums.commit} of the voters"
-    if copies and not configuration.is_joint:
-        return f"when only {copies} of {len(configuration.voters)} voters had stored it"
-    return f"without a majority of {configuration}: it is on {', '.join(holders) or 'no server'}"
+        return f"when it was on {listed}, but a commit needs {quorums.commit} of the voters", holders
+    if copies and not configuration.is_joint:  # with a single list of voters, two numbers say it best
+        return f"when only {copies} of {len(configuration.voters)} voters had stored it", ()
+    return f"without a majority of {configuration}: it is on {listed}", (*configuration.members, *holders)
 
 
 def _quorums_needed(change: Change) -> dict[int, Configuration]:

@@ -19,7 +19,7 @@ from raft_lab.sim.invariants.reading import (
     progress_of,
     writes_or_commits,
 )
-from raft_lab.sim.invariants.registry import Change, Invariant, Reasons, Scope, listed_in
+from raft_lab.sim.invariants.registry import Change, Invariant, Reason, Reasons, Scope, listed_in
 from raft_lab.sim.world import World
 
 CONSENSUS_INVARIANTS: list[Invariant] = []
@@ -128,7 +128,10 @@ def a_quorum_has_the_commands(world: World) -> Reasons:
     last = committed.last_index
     lacking = [state.id for state in world.servers.values() if not _stores_commands(state, committed, last)]
     if last > 0 and (group := electing_group(world, lacking)):
-        yield f"The commands up to entry {last} are committed, but {group} lacks some of them: {', '.join(lacking)}."
+        yield Reason(
+            f"The commands up to entry {last} are committed, but {group} lacks some of them: {', '.join(lacking)}.",
+            lacking,
+        )
 
 
 @_invariant("Followers Have the Commands", Scope.PAIR)
@@ -140,7 +143,9 @@ def followers_have_the_commands(a: State, b: State) -> Reasons:
             continue
         index = progress.match_index
         if index >= progress.next_index:
-            yield f"For {follower.id}, match_index {index} is not below next_index {progress.next_index}."
+            yield Reason(
+                f"For {follower.id}, match_index {index} is not below next_index {progress.next_index}.", [follower.id]
+            )
         if index > leader.log.last_index or not _stores_commands(follower, leader.log, index):
             yield f"{leader.id} believes that {follower.id} stores its commands up to {index}, but it does not."
 
@@ -176,4 +181,4 @@ def one_candidate_per_term(change: Change, after: World) -> Reasons:
     candidate, term = change.new.id, change.new.current_term
     for rival in after.servers:
         if rival != candidate and after.ghosts.votes.get((rival, term)) == rival:
-            yield f"{rival} and {candidate} both started an election in term {term}."
+            yield Reason(f"{rival} and {candidate} both started an election in term {term}.", [rival, candidate])

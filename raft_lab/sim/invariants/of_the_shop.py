@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator
 
 from raft_lab.base.values import MAX_COPIED_ITEMS
-from raft_lab.sim.invariants.registry import Change, Invariant, Scope
+from raft_lab.sim.invariants.registry import Change, Invariant, Reason, Scope
 from raft_lab.sim.shop import harms
 from raft_lab.sim.shop.customers import Customers, affected_part
 
@@ -20,7 +20,7 @@ def _promise(name: str, find: Callable[[Customers], Iterator[harms.Harm]]) -> In
             return None
         found = list(find(diary))
         known = set(find(change.customers_before)) if found else set()
-        return next((harm.reason for harm in found if harm not in known), None)
+        return next((Reason(harm.reason, harm.servers) for harm in found if harm not in known), None)
 
     return Invariant(name, Scope.STEP, section="the shop", statement=find.__doc__ or name, ask=ask)
 

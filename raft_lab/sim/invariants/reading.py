@@ -1,10 +1,11 @@
 """What several invariants read from a step or a log, and how they describe an entry."""
 
-from raft_lab.raft import Command, Log
+from raft_lab.raft import Command, Entry, Log
 from raft_lab.raft.state import Leader, Progress, State
 from raft_lab.sim.actions import Crash, Restart
-from raft_lab.sim.invariants.registry import Change, Reasons
-from raft_lab.sim.shop.orders import order_of
+from raft_lab.sim.invariants.registry import Change, Reason, Reasons
+from raft_lab.sim.shop.orders import Order, order_of
+from raft_lab.sim.tape import ViolationKind
 
 
 def still_leads(change: Change) -> bool:
@@ -48,12 +49,20 @@ def first_difference(log: Log, other: Log) -> int:
     return index
 
 
+def order_in(entry: Entry) -> Order | None:
+    """Return the order for a numbered seat that an entry contains, or None."""
+    order = order_of(entry.value.op) if isinstance(entry.value, Command) else None
+    if order is None or order.kind == "show" or not order.seat.isdecimal():
+        return None
+    return order
+
+
 def command_in_words(log: Log, index: int) -> str:
     """Describe an entry without its term. Both "buy 14 Ben" and "set seat14 Ben" read as Ben's order for seat 14."""
-    value = log.entry(index).value
-    order = order_of(value.op) if isinstance(value, Command) else None
-    if order is None or order.kind == "show" or not order.seat.isdecimal():
-        return str(value)
+    entry = log.entry(index)
+    order = order_in(entry)
+    if order is None:
+        return str(entry.value)
     return f"{order.customer}'s order for seat {order.seat}"
 
 
@@ -74,4 +83,8 @@ def indexes_going_back(change: Change) -> Reasons:
     if new.commit_index < old.commit_index:
         yield f"{new.id}'s commit_index went back from {old.commit_index} to {new.commit_index}."
     if new.last_applied < old.last_applied:
-        yield f"{new.id}'s last_applied went back from {old.last_applied} to {new.last_applied}."
+        yield Reason(
+            f"{new.id}'s last_applied went back from {old.last_applied} to {new.last_applied}.",
+            [new.id],
+            ViolationKind.APPLIED_WENT_BACK,
+        )

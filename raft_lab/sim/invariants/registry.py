@@ -3,13 +3,14 @@
 Raft's own invariants are in of_raft/. The package imports that folder, so the list always contains them.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from enum import StrEnum
 from functools import partial
-from typing import TypeVar
+from typing import Self, TypeVar
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
+from raft_lab.raft.log import Entry
 from raft_lab.raft.messages import Message
 from raft_lab.raft.state import Answer, State
 from raft_lab.sim.actions import Action
@@ -17,10 +18,40 @@ from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.questions import takes_arguments, why_no_answer
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
+from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.world import World
 
-Reasons = Iterator[str]  # sentences that say how an invariant is broken
+Reasons = Iterator[str]  # sentences that say how an invariant is broken; see also `Reason`
 Check = TypeVar("Check", bound=Callable[..., Reasons])
+
+
+class Reason(str):
+    """A sentence that says how an invariant is broken, with the data for its `Violation`.
+
+    An invariant can yield a plain string instead, if that is only about the servers whose states it was given.
+
+    Attributes:
+        servers: all servers that it is about.
+        kind: which of the invariant's cases it is, or None.
+        entry: the committed entry that a leader lacks, or None.
+    """
+
+    servers: tuple[str, ...]
+    kind: ViolationKind | None
+    entry: Entry | None
+
+    def __new__(
+        cls,
+        text: str,
+        servers: Iterable[str | None] = (),
+        kind: ViolationKind | None = None,
+        entry: Entry | None = None,
+    ) -> Self:
+        reason = super().__new__(cls, text)
+        reason.servers = tuple(dict.fromkeys(server for server in servers if server))
+        reason.kind = kind
+        reason.entry = entry
+        return reason
 
 
 class Scope(StrEnum):

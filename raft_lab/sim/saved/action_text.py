@@ -11,7 +11,6 @@ from collections.abc import Callable
 from typing import Any, cast
 from urllib.parse import unquote_plus
 
-from raft_lab.base.errors import TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server
 from raft_lab.raft.messages import Envelope, Message
@@ -21,7 +20,7 @@ from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.server_classes import ServerClasses
 from raft_lab.sim.saved.share_settings import escape, read_handlers, read_names, write_handlers, write_names
-from raft_lab.sim.saved.values import decode, encode
+from raft_lab.sim.saved.values import Unsavable, decode, encode
 from raft_lab.sim.tape import Step
 
 FindAction = Callable[[Step], Action]  # returns the action that a text means, given the step before it
@@ -65,7 +64,7 @@ def _write_field(value: Any, before: Step) -> str:
             return _write_message(cast("Message", value), before)
         case _ if dataclasses.is_dataclass(value):
             return escape(json.dumps(encode(value), separators=(",", ":")))
-    raise TraceError(f"a {type(value).__name__} cannot be saved; a command must be text or a dataclass")
+    raise Unsavable(f"a {type(value).__name__}", "a command must be text or a dataclass")
 
 
 def _write_text(text: str) -> str:

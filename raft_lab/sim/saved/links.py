@@ -26,6 +26,7 @@ from raft_lab.sim.saved.limits import OF_LINKS, Limits
 from raft_lab.sim.saved.pasted import line_in
 from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name
 from raft_lab.sim.saved.share_settings import escape
+from raft_lab.sim.saved.values import Unsavable
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 
@@ -84,9 +85,8 @@ def write(now: Step, with_clients: bool = False, view: Iterable[str] = ()) -> st
         raise TraceError(why)
     try:
         moves = share.write_moves(now, with_clients)
-    except TraceError as error:
-        what, _, _ = str(error).partition(" cannot be saved")
-        raise TraceError(f"This run needs {what}, and a link never contains code.") from None
+    except Unsavable as error:
+        raise TraceError(f"This run needs {error.what}, and a link never contains code.") from None
     parts = [share.beginning(path[0]), *view, *map(_with_listed_arguments, moves), share.ending(now)]
     text = "".join(_SPELLING.get(character, character) for character in ";".join(parts))
     text = f"{text}-{_checksum(text)}"

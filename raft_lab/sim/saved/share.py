@@ -232,6 +232,21 @@ def _read_move(text: str, known: ServerClasses, limits: Limits) -> Part:
     return Part(text, read_action(text, known, limits))
 
 
+class BadLink(TraceError):
+    """A link cannot be opened. The site's `run_place.js` knows this class by its name.
+
+    Attributes:
+        why: the reason alone, as the end of a sentence.
+    """
+
+    def __init__(self, why: str) -> None:
+        super().__init__(why)
+        self.why = why
+
+    def __str__(self) -> str:
+        return f"this link cannot be opened: {self.why}"
+
+
 @contextlib.contextmanager
 def explained(text: str, is_link: bool = False) -> Iterator[None]:
     """Turn every error about a share line or a link into a `TraceError` that explains it in one sentence."""
@@ -242,8 +257,9 @@ def explained(text: str, is_link: bool = False) -> Iterator[None]:
         yield
     except _SIGNS_OF_DAMAGE as error:
         why = str(error.args[0] if isinstance(error, KeyError) else error)
-        what = "this link cannot be opened" if is_link else f"the share string {shown!r} cannot be read"
-        raise TraceError(f"{what}: {why[:400]}") from None
+        if is_link:
+            raise BadLink(why[:400]) from None
+        raise TraceError(f"the share string {shown!r} cannot be read: {why[:400]}") from None
 
 
 # The final state

@@ -28,6 +28,23 @@ _PLAIN: dict[type, Callable[[Any], Any]] = {}  # for a class of `register_as`, w
 _FROM_PLAIN: dict[type, Callable[[Any], Any]] = {}  # for such a plain class, what converts it back
 
 
+class Unsavable(TraceError):
+    """A run contains a value that cannot be saved.
+
+    Attributes:
+        what: a name for the value, such as "the program count".
+        advice: what a run can contain instead.
+    """
+
+    def __init__(self, what: str, advice: str) -> None:
+        super().__init__(what, advice)
+        self.what = what
+        self.advice = advice
+
+    def __str__(self) -> str:
+        return f"{self.what} cannot be saved; {self.advice}"
+
+
 def register(*kinds: type) -> None:
     """Allow values of these dataclasses in files, in fields of type `Any`.
 
@@ -101,7 +118,7 @@ def encode(value: Any) -> Any:
         return {"snapshot": encode(value.snapshot), "entries": [encode(entry) for _, entry in value]}
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return _encode_dataclass(value)
-    raise TraceError(f"{_describe(value)} cannot be saved; a run can contain numbers, strings and similar values")
+    raise Unsavable(_describe(value), "a run can contain numbers, strings and similar values")
 
 
 def encode_any(value: Any) -> Any:

@@ -1,6 +1,7 @@
 """The four ways in which a shop can cheat its customers. They are found in the diary alone, never in a server."""
 
 from collections.abc import Iterator
+from dataclasses import field
 
 from raft_lab.base.values import Value
 from raft_lab.sim.shop.customers import Customers, Status, Visit
@@ -22,12 +23,14 @@ class Harm(Value):
         victims: the customers who were harmed.
         seat: the seat that it is about.
         reason: what happened, in one sentence.
+        servers: the server that gave a wrong answer, if the harm is such an answer.
     """
 
     invariant: str
     victims: tuple[str, ...]
     seat: str
     reason: str
+    servers: tuple[str, ...] = field(default=(), compare=False, repr=False)
 
 
 def harms(world: World) -> list[Harm]:
@@ -58,7 +61,7 @@ def unknown_tickets(diary: Customers) -> Iterator[Harm]:
         if visit.after_sale and visit.answer == UNKNOWN_TICKET:
             name, seat = visit.customer, visit.order.seat
             reason = f"{name} is turned away at the door: {visit.server} does not know {pronoun(name)} ticket"
-            yield Harm(UNKNOWN_AT_THE_DOOR, (name,), seat, f"{reason} for seat {seat}.")
+            yield Harm(UNKNOWN_AT_THE_DOOR, (name,), seat, f"{reason} for seat {seat}.", (visit.server,))
 
 
 def double_payments(diary: Customers) -> Iterator[Harm]:
@@ -94,4 +97,4 @@ def told_free(diary: Customers) -> Iterator[Harm]:
         if visit.after_sale and visit.answer == FREE:
             name, seat = visit.customer, visit.order.seat
             reason = f"{visit.server} told {name} that seat {seat} is free, but its ticket had already been handed out."
-            yield Harm(TOLD_FREE, (name,), seat, reason)
+            yield Harm(TOLD_FREE, (name,), seat, reason, (visit.server,))

@@ -169,7 +169,7 @@ class ElectionRecording:
     def _began_with_exit(self, down: Interval) -> bool:
         """Return whether a pod is down because its program has ended, and not because of a crash."""
         events = (event for event in self.electors.timeline.events if event.us == down.begin_us)
-        return any(event.who == self._pod_of(down.who) and event.what.startswith("ends") for event in events)
+        return any(event.who == self._pod_of(down.who) and event.is_exit for event in events)
 
     def _token_label(self, work: Interval) -> str:
         """Name the fencing token of the first write that a pod sent after it began to work, if there is one."""

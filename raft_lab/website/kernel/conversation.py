@@ -63,12 +63,14 @@ def _runner_of_cells() -> Callable[[str, str], bool]:
 
 def _show_link(text: str, _cell: str) -> bool:
     """Show the run that a link describes, or why it cannot be opened. Return whether it could."""
+    from raft_lab.sim.saved.share import BadLink
     from raft_lab.website.kernel.links import open_link  # it imports widgets, so the stand-ins come first
 
     try:
         display(open_link(text))
     except Exception as error:
-        why = error_text(error)[:_LONGEST_REFUSAL]
-        PAGE.add_output({"output_type": "error", "ename": type(error).__name__, "evalue": why, "traceback": [why]})
+        text = error_text(error)[:_LONGEST_REFUSAL]
+        why = error.why[:_LONGEST_REFUSAL] if isinstance(error, BadLink) else text
+        PAGE.add_output({"output_type": "error", "ename": type(error).__name__, "evalue": why, "traceback": [text]})
         return False
     return True

@@ -7,8 +7,8 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from raft_lab import ActionRefused, Cluster
-from raft_lab.base.errors import HandlerError
-from raft_lab.course.exercises.function import Case, FunctionExercise
+from raft_lab.base.errors import FailureKind, HandlerError, failure_kind_of
+from raft_lab.course.exercises.function import Case, CaseFailure, FunctionExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.lesson_06.race import Exchange, Increment, Race
 from raft_lab.kv.clients.clients import Clients
@@ -29,7 +29,9 @@ _MOST_DEFEATS = 130  # in a row. An answer may retry by recursion, so this must 
 _LONGEST_BACK_OFF_US = 10**14  # the rival stops then, before pauses that double outgrow 64 bits
 _MOST_STEPS = 6_000  # give up on programs that are not done after this many steps of the cluster
 _MOST_REQUESTS_SHOWN = 12
-_TOO_LONG = "It takes too long. Return after a success. After a failure, read again and retry."
+_TOO_LONG = CaseFailure(
+    "It takes too long. Return after a success. After a failure, read again and retry.", FailureKind.ENDLESS
+)
 
 
 class CountingExercise(FunctionExercise):
@@ -149,8 +151,8 @@ def _in_a_race(start: _Start, play: Callable[[Race], None], increment: Increment
         play(race)
         mistake = _mistake_in_count(start, race) if race.finish() else _TOO_LONG
     except HandlerError as error:
-        mistake = f"It fails: {error}"
-    return f"{mistake}\n{_start_text(start)}{_requests_text(start.key, race.exchanges)}" if mistake else ""
+        mistake = _failure(error)
+    return _with_details(mistake, _start_text(start) + _requests_text(start.key, race.exchanges)) if mistake else ""
 
 
 def _mistake_in_count(start: _Start, race: Race) -> str:
@@ -174,14 +176,14 @@ def _with_a_crash(seed: int, increment: Increment) -> str:
         clients.run_until(lambda: any(process.done for process in processes), _MOST_STEPS)
         cluster.crash(cluster.leader or "S1")  # if an election is going on, any server will do
         clients.run_until(lambda: all(process.done for process in processes), _MOST_STEPS)
-        mistake = next((f"It fails: {process.error}" for process in processes if process.error is not None), "")
+        mistake = next((_failure(process.error) for process in processes if process.error is not None), "")
     except ActionRefused:
         mistake = _TOO_LONG
     if not mistake:
         store = cluster.world.ghosts.machine(cluster.world.ghosts.committed.last_index).data
         mistake = _miscount(None, store.keys.get(_KEY.encode()), [process.name for process in processes])
     exchanges = [Exchange(asked.client, asked.call.request, asked.call.outcome) for asked in clients.asked]
-    return f"{mistake}\n{_requests_text(_KEY, exchanges)}" if mistake else ""
+    return _with_details(mistake, _requests_text(_KEY, exchanges)) if mistake else ""
 
 
 def _counting(increment: Increment) -> Program:
@@ -190,10 +192,19 @@ def _counting(increment: Increment) -> Program:
     except HandlerError:  # in the grader, the answer's process has already said where it failed
         raise
     except Exception as error:
-        raise HandlerError(where_it_failed(error)) from None
+        raise HandlerError(where_it_failed(error), kind=failure_kind_of(error)) from None
 
 
 # --- Words ---
+def _failure(error: BaseException) -> str:
+    return CaseFailure(f"It fails: {error}", failure_kind_of(error))
+
+
+def _with_details(mistake: str, details: str) -> str:
+    text = f"{mistake}\n{details}"
+    return CaseFailure(text, mistake.kind) if isinstance(mistake, CaseFailure) else text
+
+
 def _miscount(before: KeyValue | None, after: KeyValue | None, visitors: Sequence[str]) -> str:
     """Say how the counter is wrong, or return ''. `visitors` has the client of each count."""
     expected = (int(before.value) if before else 0) + len(visitors)

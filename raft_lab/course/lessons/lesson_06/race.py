@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
 from raft_lab import Cluster
-from raft_lab.base.errors import HandlerError
+from raft_lab.base.errors import HandlerError, failure_kind_of
 from raft_lab.kv.clients.process import Pause, Program, Until
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.etcdctl import parse_request
@@ -133,7 +133,7 @@ class Race:
         except HandlerError:  # in the grader, the answer's process has already said where it failed
             raise
         except Exception as error:
-            raise HandlerError(where_it_failed(error)) from None
+            raise HandlerError(where_it_failed(error), kind=failure_kind_of(error)) from None
 
 
 def _world_with(store: Store) -> World:

@@ -70,7 +70,7 @@ class HideABug(Exercise):
         try:
             return self._hunt(answer)
         except HandlerError as error:
-            return Verdict(False, str(error), layer=SITUATIONS)
+            return Verdict(False, str(error), layer=SITUATIONS, failure_kind=error.kind)
 
     def _hunt(self, answer: type[Server]) -> Verdict:
         refuse_impure(answer)
@@ -92,7 +92,7 @@ class HideABug(Exercise):
             difference = next(filter(None, map(mistake_in, harm.cluster().history)), difference)
             steps = counted(len(harm.actions), "step")
             summary = (
-                "Well hidden: your servers work on a good day, and pass Ravi's tests. "
+                f"{self.praise}your servers work on a good day, and pass Ravi's tests. "
                 f"But a run of {steps} breaks {harm.violation.invariant}."
             )
             looked = f"Tried a good day and Ravi's {len(RAVIS_TESTS)} tests, and then searched for this run."

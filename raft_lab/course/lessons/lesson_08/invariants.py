@@ -5,6 +5,7 @@ from dataclasses import replace
 from itertools import combinations
 
 from raft_lab import Bounds, Counterexample, RaftLabError, Server
+from raft_lab.base.errors import failure_kind_of
 from raft_lab.check.counterexample import Run
 from raft_lab.check.fuzz.short_search import explore_from
 from raft_lab.course.exercises.allowed import not_allowed
@@ -61,7 +62,9 @@ class InvariantExercise:
         except RaftLabError as error:
             # The explorer wraps an error of the predicate in one of its own. Show the original one.
             reason = error.__cause__ if isinstance(error.__cause__, RaftLabError) else error
-            return Verdict(False, f"Your invariant fails: {reason}", layer=SITUATIONS)
+            return Verdict(
+                False, f"Your invariant fails: {reason}", layer=SITUATIONS, failure_kind=failure_kind_of(reason)
+            )
 
     def _judge(self, is_violated: Predicate, seed: int) -> Verdict:
         states = 0
@@ -82,7 +85,7 @@ class InvariantExercise:
             if not is_violated(world):
                 summary = "Two servers have applied different entries at one index, but your invariant returns True."
                 return self._partly_right(summary, world, 1, states)
-        summary = "Your invariant holds for Raft, and fails in each of the broken runs."
+        summary = f"{self.praise} in each of the broken runs."
         looked = evidence(f"{states:,} states of up to {MOST_SERVERS} servers, some correct and some broken")
         return Verdict(True, summary, looked=looked, points=self.points)
 

@@ -5,7 +5,7 @@ from raft_lab.raft.clients import ANSWERED
 from raft_lab.raft.state import Applied, ReadDone, State
 from raft_lab.sim.actions import Read
 from raft_lab.sim.ghosts import Ghosts
-from raft_lab.sim.invariants.registry import Change, Reasons, Scope, raft_invariant
+from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
 from raft_lab.sim.shop.orders import Ticket
 from raft_lab.sim.world import World
 
@@ -33,9 +33,10 @@ def snapshot_is_the_prefix(state: State, ghosts: Ghosts) -> Reasons:
             f"but that entry is of term {committed.term(index)}."
         )
     if snapshot.configuration != committed.configuration_at(index):
-        yield (
+        yield Reason(
             f"{state.id}'s snapshot contains {snapshot.configuration}, "
-            f"which was not the configuration at entry {index}."
+            f"which was not the configuration at entry {index}.",
+            [state.id, *snapshot.configuration.members],
         )
     if snapshot.machine != ghosts.machine(index):
         yield f"{state.id}'s snapshot does not contain the result of the entries up to {index}."
@@ -110,4 +111,7 @@ def lease(change: Change, after: World) -> Reasons:
     term = change.new.current_term
     for other in after.servers.values():
         if other.is_leader and other.current_term > term:
-            yield f"{change.new.id} used its lease of term {term}, but {other.id} already leads a later term."
+            yield Reason(
+                f"{change.new.id} used its lease of term {term}, but {other.id} already leads a later term.",
+                [change.new.id, other.id],
+            )

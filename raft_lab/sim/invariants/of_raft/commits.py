@@ -12,7 +12,8 @@ from raft_lab.sim.invariants.reading import (
     is_restart,
     writes_or_commits,
 )
-from raft_lab.sim.invariants.registry import Change, Reasons, Scope, raft_invariant
+from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
+from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.world import World
 
 
@@ -40,9 +41,11 @@ def leader_completeness(state: State, ghosts: Ghosts) -> Reasons:
     is_after_both_snapshots = last >= max(log.first_index, committed.first_index)
     if is_after_both_snapshots and not log.same_prefix(committed, last):
         index = first_difference(log, committed)
-        yield (
+        yield Reason(
             f"{state.id} leads term {state.current_term}, "
-            f"but its log lacks entry {index}, {entry_in_words(committed, index)}, which is already committed."
+            f"but its log lacks entry {index}, {entry_in_words(committed, index)}, which is already committed.",
+            [state.id],
+            entry=committed.entry(index),
         )
 
 
@@ -71,7 +74,11 @@ def _lost_committed_entries(change: Change) -> Reasons:
     # The leader of an earlier term than the commit's may lack an entry, and may still overwrite a spare copy of it.
     last_protected = min(last, change.ghosts.committed_by_term(new.current_term))
     if not new.log.same_prefix(committed, last_protected):
-        yield f"{new.id} deleted entry {min(new.log.last_index + 1, last)}, which was committed."
+        yield Reason(
+            f"{new.id} deleted entry {min(new.log.last_index + 1, last)}, which was committed.",
+            [new.id],
+            ViolationKind.DELETED_UNKNOWINGLY,
+        )
 
 
 @raft_invariant("Commit Rule", Scope.WHOLE, "§5.3, §5.4.2", matters=commits)
@@ -97,4 +104,4 @@ def a_quorum_has_it(world: World) -> Reasons:
     last = committed.last_index
     lacking = [state.id for state in world.servers.values() if not has_on_disk(state, committed, last)]
     if last > 0 and (group := electing_group(world, lacking)):
-        yield f"Entry {last} is committed, but {group} does not have it: {', '.join(lacking)}."
+        yield Reason(f"Entry {last} is committed, but {group} does not have it: {', '.join(lacking)}.", lacking)

@@ -7,7 +7,7 @@ from raft_lab.sim.actions import Crash
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.counting import has_durable_vote, too_few_votes
 from raft_lab.sim.invariants.reading import begins_to_lead
-from raft_lab.sim.invariants.registry import Change, Reasons, Scope, raft_invariant
+from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
@@ -17,7 +17,9 @@ def election_safety(state: State, ghosts: Ghosts) -> Reasons:
     """At most one server ever leads a given term."""
     first_leader = ghosts.leader_of.get(state.current_term)
     if state.is_leader and first_leader != state.id:
-        yield f"{first_leader} and {state.id} both became leader of term {state.current_term}."
+        yield Reason(
+            f"{first_leader} and {state.id} both became leader of term {state.current_term}.", [first_leader, state.id]
+        )
 
 
 @raft_invariant("One Vote", Scope.HISTORY, "§5.2")
@@ -25,7 +27,10 @@ def one_vote(state: State, ghosts: Ghosts) -> Reasons:
     """A server votes for at most one candidate per term, even if it crashes in between."""
     first_vote = ghosts.votes.get((state.id, state.current_term), state.voted_for)
     if state.voted_for is not None and first_vote != state.voted_for:
-        yield f"In term {state.current_term}, {state.id} voted for {first_vote} and then for {state.voted_for}."
+        yield Reason(
+            f"In term {state.current_term}, {state.id} voted for {first_vote} and then for {state.voted_for}.",
+            [state.id, first_vote, state.voted_for],
+        )
 
 
 @raft_invariant("Terms Only Grow", Scope.STEP, "§5.1")
@@ -48,9 +53,14 @@ def votes_stay(change: Change) -> Reasons:
     if isinstance(change.action, Crash) and old.disk is not None:
         return  # a vote that was not on disk had not been sent
     if new.voted_for:
-        yield f"In term {new.current_term}, {new.id} changed its vote from {old.voted_for} to {new.voted_for}."
+        yield Reason(
+            f"In term {new.current_term}, {new.id} changed its vote from {old.voted_for} to {new.voted_for}.",
+            [new.id, old.voted_for, new.voted_for],
+        )
     else:
-        yield f"In term {new.current_term}, {new.id} forgot its vote for {old.voted_for}."
+        yield Reason(
+            f"In term {new.current_term}, {new.id} forgot its vote for {old.voted_for}.", [new.id, old.voted_for]
+        )
 
 
 def _is_changed_candidate(change: Change) -> bool:
@@ -73,11 +83,13 @@ def votes_are_real(change: Change, after: World) -> Reasons:
         counted = f"{candidate.id} counts a vote from {voter} in term {term}"
         voted_for = after.ghosts.votes.get((voter, term))
         if voted_for == candidate.id:
-            yield f"{counted}, but {voter} has not saved it to disk yet."
+            yield Reason(f"{counted}, but {voter} has not saved it to disk yet.", [candidate.id, voter])
         elif voted_for:
-            yield f"{counted}, but {voter} voted for {voted_for} in that term."
+            yield Reason(
+                f"{counted}, but {voter} voted for {voted_for} in that term.", [candidate.id, voter, voted_for]
+            )
         else:
-            yield f"{counted}, but {voter} has not voted in that term."
+            yield Reason(f"{counted}, but {voter} has not voted in that term.", [candidate.id, voter])
 
 
 @raft_invariant("Elected by a Majority", Scope.WHOLE, "§5.2", matters=begins_to_lead)
@@ -139,7 +151,8 @@ def candidates_term_is_unused(world: World) -> Reasons:
         for other in world.servers.values():
             index = other.log.last_index_of_term(term)
             if index >= other.log.first_index and other.log.term(index) == term:
-                yield (
+                yield Reason(
                     f"{other.id} has entry {index} of term {term}, "
-                    f"but {candidate.id} can still win that term's election."
+                    f"but {candidate.id} can still win that term's election.",
+                    [other.id, candidate.id],
                 )

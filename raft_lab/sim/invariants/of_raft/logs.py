@@ -3,7 +3,7 @@
 from raft_lab.raft import Server
 from raft_lab.raft.state import Leader, State
 from raft_lab.sim.invariants.reading import entry_in_words, first_difference, has_on_disk, progress_of, still_leads
-from raft_lab.sim.invariants.registry import Change, Reasons, Scope, raft_invariant
+from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
 
 _RECENT_ENTRIES = 2 * Server.max_entries_per_message  # a step appends fewer; earlier entries were checked already
 
@@ -80,7 +80,9 @@ def progress_is_true(a: State, b: State) -> Reasons:
             continue
         index = progress.match_index
         if index >= progress.next_index:
-            yield f"For {follower.id}, match_index {index} is not below next_index {progress.next_index}."
+            yield Reason(
+                f"For {follower.id}, match_index {index} is not below next_index {progress.next_index}.", [follower.id]
+            )
         if index > 0 and not has_on_disk(follower, leader.log, index):
             yield f"{leader.id} believes that {follower.id}'s log matches its own up to {index}, but it does not."
 
@@ -101,4 +103,7 @@ def match_only_grows(change: Change) -> Reasons:
         for peer, after in new.role.progress.items():
             before = old.role.progress.get(peer)
             if before is not None and after.match_index < before.match_index:
-                yield f"{new.id}'s match_index for {peer} went back from {before.match_index} to {after.match_index}."
+                yield Reason(
+                    f"{new.id}'s match_index for {peer} went back from {before.match_index} to {after.match_index}.",
+                    [new.id, peer],
+                )

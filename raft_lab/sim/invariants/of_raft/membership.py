@@ -7,7 +7,7 @@ from raft_lab.raft.state import State
 from raft_lab.sim.actions import Crash
 from raft_lab.sim.invariants.counting import waits_for_commit
 from raft_lab.sim.invariants.reading import begins_to_lead, still_leads
-from raft_lab.sim.invariants.registry import Change, Reasons, Scope, raft_invariant
+from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
 from raft_lab.sim.traits import ServerTraits
 
 
@@ -16,7 +16,10 @@ def configuration_in_use(state: State) -> Reasons:
     """A server uses the latest configuration in its log, committed or not. If there is none, its snapshot has it."""
     latest = state.log.configuration_at(state.log.last_index)
     if latest != state.configuration:
-        yield f"{state.id} uses {state.configuration}, not {latest}."
+        yield Reason(
+            f"{state.id} uses {state.configuration}, not {latest}.",
+            [state.id, *state.configuration.members, *latest.members],
+        )
 
 
 @raft_invariant("Removed Leader Goes", Scope.SERVER, "dissertation 4.2.2")
@@ -27,9 +30,10 @@ def removed_leader_goes(state: State) -> Reasons:
     configuration = state.configuration
     change_is_done = state.log.configuration_index <= state.commit_index and not configuration.is_joint
     if change_is_done and not configuration.is_voter(state.id):
-        yield (
+        yield Reason(
             f"{state.id} still leads term {state.current_term}, "
-            f"but it has committed {configuration}, which does not include it."
+            f"but it has committed {configuration}, which does not include it.",
+            [state.id, *configuration.members],
         )
 
 
@@ -50,7 +54,10 @@ def only_voters_lead(change: Change) -> Reasons:
     if any(configuration.is_voter(leader.id) for configuration in _configurations_from(old.log, oldest_in_use)):
         return
     what = "only a learner in" if leader.id in old.configuration.learners else "not a member of"
-    yield f"{leader.id} became leader of term {leader.current_term}, but it is {what} {old.configuration}."
+    yield Reason(
+        f"{leader.id} became leader of term {leader.current_term}, but it is {what} {old.configuration}.",
+        [leader.id, *old.configuration.members],
+    )
 
 
 @raft_invariant("Configuration Rolls Back", Scope.STEP, "dissertation 4.1")
@@ -65,9 +72,10 @@ def configuration_rolls_back(change: Change) -> Reasons:
     _committed, *uncommitted = _configurations_from(old.log, old.commit_index)
     for configuration in uncommitted:
         if configuration not in remaining and _uses(change, configuration):
-            yield (
+            yield Reason(
                 f"{new.id} deleted the entry with the configuration {configuration}, but still uses it. "
-                f"Its log now says {new.configuration}."
+                f"Its log now says {new.configuration}.",
+                [new.id, *configuration.members, *new.configuration.members],
             )
 
 
@@ -107,9 +115,15 @@ def one_change_at_a_time(change: Change) -> Reasons:
     leader = change.new
     previous_index = change.old.log.configuration_index
     if previous_index > leader.commit_index:
-        yield f"{leader.id} appended {new} before the change in entry {previous_index} was committed."
+        yield Reason(
+            f"{leader.id} appended {new} before the change in entry {previous_index} was committed.",
+            [leader.id, *new.members],
+        )
     if previous.is_joint and (new.is_joint or new.voters != previous.voters):
-        yield f"{leader.id} appended {new} as entry {index}, but {previous} must end with its new half."
+        yield Reason(
+            f"{leader.id} appended {new} as entry {index}, but {previous} must end with its new half.",
+            [leader.id, *previous.members, *new.members],
+        )
 
 
 @raft_invariant("Configurations Overlap", Scope.STEP, "§6; dissertation 4.1")
@@ -122,9 +136,10 @@ def configurations_overlap(change: Change) -> Reasons:
     enters_joint = new.old == previous.voters
     differs_by_one_at_most = len(new.voters ^ previous.voters) <= 1  # also true when it leaves a joint one
     if not enters_joint and not differs_by_one_at_most:
-        yield (
+        yield Reason(
             f"{change.new.id}'s entry {index} changes {previous} to {new} in one step: "
-            "their majorities may not overlap."
+            "their majorities may not overlap.",
+            [change.new.id, *previous.members, *new.members],
         )
 
 
@@ -140,4 +155,7 @@ def own_commit_before_change(change: Change) -> Reasons:
         return  # the change counts only once it is committed, and it is itself an entry of the leader's term
     is_single_change = not new.is_joint and not previous.is_joint and new.voters != previous.voters
     if is_single_change and old.log.term(old.commit_index) != leader.current_term:
-        yield f"{leader.id} appended {new} as entry {index} before it had committed an entry of its own term."
+        yield Reason(
+            f"{leader.id} appended {new} as entry {index} before it had committed an entry of its own term.",
+            [leader.id, *new.members],
+        )

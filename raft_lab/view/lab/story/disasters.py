@@ -1,12 +1,12 @@
 """Broken promises, in words for a person. disasters.toml has the texts."""
 
-import re
 import tomllib
 from collections.abc import Sequence
 from enum import IntEnum, auto
 from pathlib import Path
 from typing import NamedTuple
 
+from raft_lab.raft.state import Answer, ReadDone
 from raft_lab.relatives.promises import NOTHING_LOST
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.invariants.registry import INVARIANTS, Scope
@@ -64,7 +64,8 @@ def disaster_after(
     """
     found = [earlier] if earlier else []
     if step.violations:
-        found += [_of_violation(violation, step.world, answered) for violation in _most_telling_first(step.violations)]
+        violations = _most_telling_first(step.violations)
+        found += [_of_violation(violation, step.world, answered, step.transition.answers) for violation in violations]
     if found and (cause := _first_of_the_worst(found)).gravity < Gravity.SALE_ERASED:
         found += [_erased(sale, cause) for sale in sales if _is_erased(sale, step.world)]
     if answered:
@@ -100,11 +101,13 @@ def _gravity_of(name: str) -> Gravity:
     return Gravity.USERS_OWN if is_users_own else Gravity.HELPER
 
 
-def _of_violation(violation: Violation, world: World, answered: Sequence[Request]) -> Disaster:
+def _of_violation(
+    violation: Violation, world: World, answered: Sequence[Request], answers: Sequence[Answer] = ()
+) -> Disaster:
     name, reason = violation.invariant, violation.reason
     gravity = _gravity_of(name)
     texts = _TEXTS["other"] | _TEXTS["invariants"].get(name, {})
-    if name == "Fresh Reads" and "already committed" not in reason:
+    if name == "Fresh Reads" and not any(_is_stale(answer, world) for answer in answers):
         texts = _TEXTS["wrong_read"]
     reads = [request for request in answered if request.command is None]
     victims = (reads[0].client,) if name == "Fresh Reads" and len(reads) == 1 else ()
@@ -112,20 +115,22 @@ def _of_violation(violation: Violation, world: World, answered: Sequence[Request
     if algorithm == "Paxos":
         stakes = stakes | _TEXTS["stakes_in_paxos"]
     stake = "" if victims or gravity is Gravity.USERS_OWN else stakes[texts.get("stake", "any")]
+    if not violation.servers:  # the reason of a user's invariant begins in lowercase. Others may begin with a name.
+        reason = reason[:1].upper() + reason[1:]
     return Disaster(
         gravity,
         name,
         texts["stamp"],
         headline=cut(texts["headline"].format(invariant=name, algorithm=algorithm)),
-        reason=f"{_as_sentence(reason)} {stake}".strip(),
+        reason=f"{reason} {stake}".strip(),
         victims=victims,
-        servers=_servers_named_in(reason, world),
+        servers=tuple(server for server in world.servers if server in violation.servers),
     )
 
 
-def _as_sentence(reason: str) -> str:
-    """Capitalize the reasons of users' invariants, which begin with "it". Others may begin with a server's name."""
-    return f"It {reason.removeprefix('it ')}" if reason.startswith("it ") else reason
+def _is_stale(answer: Answer, world: World) -> bool:
+    """Return whether this is the answer to a strong read, and misses an entry that was committed before the read."""
+    return isinstance(answer, ReadDone) and answer.index < world.ghosts.reads.get(answer.id, 0)
 
 
 def _of_harm(harm: Harm, step: Step) -> Disaster:
@@ -144,13 +149,9 @@ def _of_harm(harm: Harm, step: Step) -> Disaster:
         texts["headline"],
         cut(reason),
         victims,
-        servers=_servers_named_in(harm.reason, step.world),
+        servers=tuple(server for server in harm.servers if server in step.world.servers),
         seat=shortened(harm.seat),
     )
-
-
-def _servers_named_in(reason: str, world: World) -> tuple[str, ...]:
-    return tuple(server for server in world.servers if re.search(rf"(?<!\w){re.escape(server)}(?!\w)", reason))
 
 
 def _is_erased(sale: Sale, world: World) -> bool:

@@ -16,7 +16,6 @@ const OPEN_WITHIN_MS = 30_000;
 const MOST_CHARACTERS_READ = 100_000;
 const NO_LINK = { text: "", whyNot: "There is no run to share yet." };
 const CANNOT_OPEN = "This link cannot be opened";
-const PYTHONS_BEGINNING = "this link cannot be opened: ";
 
 export const PREPARED = "This run begins in a prepared situation. The lab does not check whether Raft can reach it.";
 
@@ -193,8 +192,7 @@ export class RunPlace extends EventTarget {
  * @param {Output | undefined} error
  */
 function reasonIn(error) {
-  const text = error?.evalue ?? "";
-  if (!text.startsWith(PYTHONS_BEGINNING)) return "It describes a run that cannot happen.";
-  const reason = text.slice(PYTHONS_BEGINNING.length).replace(/\.$/, "");
+  if (error?.ename !== "BadLink") return "It describes a run that cannot happen.";
+  const reason = (error.evalue ?? "").replace(/\.$/, "");
   return `${reason.charAt(0).toUpperCase()}${reason.slice(1)}.`;
 }
