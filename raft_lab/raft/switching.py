@@ -187,6 +187,11 @@ def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -
     return derived(server.__name__, (server,), {**methods, **marks}, again)
 
 
+# Saved pictures contain these words of `modified`, and `view/static/lab/step_caption.js` recognizes the first.
+HANDLERS_OF = "handlers of "
+WITHOUT = "without "
+
+
 def modified(server: Any) -> str:
     """Describe how `server` differs from Raft, or return ''. Pictures, reports and saved runs show this.
 
@@ -199,10 +204,10 @@ def modified(server: Any) -> str:
     if is_all_ours(own) and "known_as" in vars(own):
         parts.append(own.known_as)
     elif _has_other_handlers(own):
-        parts.append(f"handlers of {own.__name__}")
+        parts.append(HANDLERS_OF + own.__name__)
     if isinstance(server.quorums, Quorums) and not server.quorums.are_majorities:
         parts.append(str(server.quorums))
-    parts += [f"without {name}" for name in server.rules_off]
+    parts += [WITHOUT + name for name in server.rules_off]
     return ", ".join(parts)
 
 

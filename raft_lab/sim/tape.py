@@ -22,6 +22,7 @@ from raft_lab.sim.world import Transition, World
 if TYPE_CHECKING:
     from raft_lab.sim.wording import Sentence
 
+UNTIL_STEP = " until step "  # in `Step.modified`, between an earlier modification and its end
 _LINE_IN_A_CELL = 88  # characters
 
 
@@ -114,7 +115,7 @@ class Step(Value, _WeaklyReferable):
             if step.parent is not None and isinstance(step.action, Swap):
                 before = modified(step.parent.world.behaviour)
                 if before not in ("", at_present):
-                    earlier[before] = f"{before} until step {step.id}"
+                    earlier[before] = f"{before}{UNTIL_STEP}{step.id}"
         return "; ".join(words for words in (at_present, *earlier.values()) if words)
 
     def path(self) -> list["Step"]:

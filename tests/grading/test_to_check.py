@@ -11,14 +11,16 @@ from pathlib import Path
 
 import pytest
 
+from raft_lab.base.errors import FailureKind
 from raft_lab.course import MAY_WRITE
+from raft_lab.course.proxies.protocol import read_failure_kind
 from raft_lab.grading.drafts import handed_out
 from raft_lab.grading.forms import Cell, result_shown
 from raft_lab.grading.marking import IN_FILES, grade_answer
 from raft_lab.grading.notebooks import Notebook
 from raft_lab.grading.register import GRADED
 from raft_lab.grading.reports import class_page, student_page
-from raft_lab.grading.results import LEFT_OUT, Mark, Result, Results
+from raft_lab.grading.results import LEFT_OUT, Doubt, Mark, Result, Results
 from raft_lab.grading.submission import Submission
 
 PASSED = "✓ Your on_request_vote does what Figure 2 says."
@@ -153,3 +155,19 @@ def test_an_answer_that_was_changed_after_its_check_is_one_to_look_at() -> None:
     assert mark.points == 0
     assert "“✓ It works.”" in mark.shown
     assert "return (True, _2)" in mark.code
+
+
+def test_a_doubt_is_saved_and_is_also_found_in_a_file_without_that_field(tmp_path: Path) -> None:
+    file = graded(doubt=Doubt.UNTESTED).results[0].save(tmp_path / "ada.json")
+    assert Result.load(file).marks[0].doubt is Doubt.UNTESTED
+
+    old = json.loads(file.read_text(encoding="utf-8"))
+    del old["marks"][0]["doubt"]
+    old["marks"][0]["shown"] = "A file that was not graded seems to contain an answer."
+    file.write_text(json.dumps(old), encoding="utf-8")
+    assert Result.load(file).marks[0].doubt is Doubt.SKIPPED
+
+
+def test_an_answer_cannot_blame_the_machine() -> None:
+    assert read_failure_kind("step_limit") is FailureKind.STEP_LIMIT
+    assert not any(map(read_failure_kind, ["killed", "timed_out", [], None]))

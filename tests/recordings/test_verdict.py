@@ -259,3 +259,15 @@ def test_the_lab_and_its_page_withhold_their_check_mark_too(replayed, tmp_path):
     page = replayed(run=[*HEALTHY, "ERROR <b>oddity"]).lab().save_html(tmp_path / "run.html").read_text("utf-8")
     assert '"withholds_all_clear":true' in page.replace(" ", "")
     assert "<b>oddity" not in page
+
+
+@pytest.mark.parametrize("name", ["S{}", "node {}", "raft@{}", "[::1]:830{}"])
+def test_both_leaders_are_cited_whatever_their_names(replayed, name):
+    lines = [{"time": number, "server": name.format(number), "term": 1, "role": "leader"} for number in (1, 2)]
+    assert replayed(run=lines).violations[0].sources == ("run.log, line 1", "run.log, line 2")
+
+
+def test_the_line_that_applied_an_entry_is_cited_when_last_applied_goes_back(replayed):
+    state = {"server": "S1", "term": 1, "role": "leader", "servers": 1, "log": [{"term": 1}] * 2, "commit": 2}
+    lines = [{**state, "time": time, "applied": applied} for time, applied in enumerate((1, 2, 1))]
+    assert replayed(run=lines).violations[0].sources == ("run.log, line 2", "run.log, line 3")

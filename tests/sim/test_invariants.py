@@ -442,3 +442,14 @@ def test_a_read_must_return_the_state_at_its_index():
 
     reasons = [violation.reason for _, violation in cluster.violations]
     assert reasons == ["S1 answered a read with data that is not the state at entry 1."]
+
+
+def test_a_violation_knows_its_servers_also_after_loading(tmp_path):
+    cluster = Cluster(4, without=["durable vote"])
+    cluster.timeout("S1")
+    cluster.deliver("S1", "S2")
+    cluster.crash("S2")
+    cluster.save(tmp_path / "run.json")
+    for run in (cluster, Cluster.load(tmp_path / "run.json")):
+        servers = {violation.invariant: set(violation.servers) for violation in run.now.violations}
+        assert servers == {"Votes Stay": {"S1", "S2"}, "Crash Keeps the Disk": {"S2"}}

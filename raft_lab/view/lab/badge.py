@@ -1,7 +1,9 @@
 """The badge in a lab's band, which says how the servers differ from Raft."""
 
 from raft_lab.base.authorship import is_all_ours
+from raft_lab.raft.switching import HANDLERS_OF, WITHOUT
 from raft_lab.sim import Step
+from raft_lab.sim.tape import UNTIL_STEP
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.relatives import name_of_relative
 
@@ -9,9 +11,9 @@ YOUR_CODE = "your code"
 
 # Readers meet these faults before they learn the names of the rules that prevent them.
 _PLAIN_WORDS = {
-    "without a tail must fit the snapshot": "a follower keeps any entries after a snapshot",
-    "without read-index round": "a leader answers from memory",
-    "without session de-duplication": "a retry counts as a new request",
+    WITHOUT + "a tail must fit the snapshot": "a follower keeps any entries after a snapshot",
+    WITHOUT + "read-index round": "a leader answers from memory",
+    WITHOUT + "session de-duplication": "a retry counts as a new request",
 }
 
 
@@ -22,7 +24,7 @@ def badge_of(step: Step) -> str:
         return ""  # such servers do not claim to be Raft
     modified = _without_name_of_relative(step) if is_relative else step.modified
     parts = modified.split(", ")
-    if parts[0].startswith("handlers of ") and is_the_readers(step.world.behaviour):
+    if parts[0].startswith(HANDLERS_OF) and is_the_readers(step.world.behaviour):
         parts[0] = YOUR_CODE
     return ", ".join(_PLAIN_WORDS.get(part, part) for part in parts)
 
@@ -33,7 +35,7 @@ def _without_name_of_relative(step: Step) -> str:
     names = {ServerTraits(behaviour).known_as, *str(ServerTraits(behaviour).quorums).split(", ")}
     periods = []
     for period in step.modified.split("; "):
-        changes, until, last_step = period.partition(" until step ")
+        changes, until, last_step = period.partition(UNTIL_STEP)
         if others := [change for change in changes.split(", ") if change not in names]:
             periods.append(", ".join(others) + until + last_step)
     return "; ".join(periods)

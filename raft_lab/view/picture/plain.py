@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from raft_lab.base.words import inflected
 from raft_lab.raft import State
+from raft_lab.raft.switching import HANDLERS_OF
 from raft_lab.sim import Cluster, Step
 from raft_lab.view.lab.badge import YOUR_CODE, badge_of
 from raft_lab.view.lab.relatives import name_of_relative
@@ -59,4 +60,4 @@ def label_of(modified: str) -> str:
     """Say how the servers differ from ours. A student's own handlers may be Raft, so they are no modification."""
     if modified.startswith(YOUR_CODE):
         return f"running {modified}"
-    return f"running the {modified}" if modified.startswith("handlers of ") else f"modified Raft: {modified}"
+    return f"running the {modified}" if modified.startswith(HANDLERS_OF) else f"modified Raft: {modified}"
