@@ -7,16 +7,39 @@ times the memory. So the versions of a large `FrozenMap` share one log, as the v
 from __future__ import annotations
 
 from bisect import bisect_left, insort
-from collections.abc import Callable, Hashable, Iterable
+from collections import defaultdict
+from collections.abc import Callable, Collection, Hashable
 from typing import Any
 from weakref import WeakKeyDictionary
 
 ABSENT: Any = object()  # the value of a key that was deleted, or never set
 
-TagsOf = Callable[[Any], Iterable[Hashable]]
-"""Returns the tags by which an index finds a value. Each such function gets an index, so it must not be a closure."""
+TagsOf = Callable[[Any, Any], Collection[Hashable]]
+"""Returns the distinct tags of a key and its value. Each such function gets an index, so it must not be a closure."""
 
 _MAX_CACHED_DICTS = 3  # readers compare a step with its neighbors
+
+
+class _TagIndex:
+    """The positions of the changes by which an item gained or lost each tag. The first items have the position -1."""
+
+    def __init__(self, first: dict[Any, Any], tags_of: TagsOf) -> None:
+        self.version = 0  # later changes are not in the index yet
+        self.gained: defaultdict[Hashable, list[int]] = defaultdict(list)
+        self.lost: defaultdict[Hashable, list[int]] = defaultdict(list)
+        self._tags_of = tags_of
+        for key, value in first.items():
+            for tag in tags_of(key, value):
+                self.gained[tag].append(-1)
+
+    def add(self, key: object, old: object, new: object) -> None:
+        """Note the next change."""
+        before, after = (set() if value is ABSENT else set(self._tags_of(key, value)) for value in (old, new))
+        for tag in after - before:
+            self.gained[tag].append(self.version)
+        for tag in before - after:
+            self.lost[tag].append(self.version)
+        self.version += 1
 
 
 class ChangeLog:
@@ -28,7 +51,7 @@ class ChangeLog:
         self._positions: dict[Any, list[int]] = {}  # of each key's changes, in ascending order
         self._cached_dicts: list[tuple[int, dict[Any, Any]]] = []  # each with its version
         self._equal_versions: WeakKeyDictionary[ChangeLog, dict[int, int]] = WeakKeyDictionary()  # ours to theirs
-        self._indexes: dict[TagsOf, tuple[int, dict[Hashable, set[Any]]]] = {}  # each with the version that it covers
+        self._indexes: dict[TagsOf, _TagIndex] = {}
 
     def extend(self, version: int, key: object, value: object) -> bool:
         """Try to make this the change after `version`. Return False if the caller must begin a new log instead.
@@ -93,20 +116,14 @@ class ChangeLog:
             known[version] = other_version
         return is_equal
 
-    def keys_ever_tagged(self, version: int, tags_of: TagsOf, tag: Hashable) -> list[Any]:
-        """Return the keys whose values have `tag` in `version`, and some that have it in other versions."""
-        if tags_of in self._indexes:
-            covered, index = self._indexes[tags_of]
-            new_items = self._changes[covered:version]
-        else:
-            covered, index = 0, {}
-            new_items = [*self._first.items(), *self._changes[:version]]
-        for key, value in new_items:
-            if value is not ABSENT:
-                for its_tag in tags_of(value):
-                    index.setdefault(its_tag, set()).add(key)
-        self._indexes[tags_of] = (max(covered, version), index)
-        return list(index.get(tag, ()))
+    def count_tagged(self, version: int, tags_of: TagsOf, tag: Hashable) -> int:
+        """Return how many items of a version have a tag."""
+        # Take the index out while it changes, so that neither another thread nor an interrupt finds half a change.
+        index = self._indexes.pop(tags_of, None) or _TagIndex(self._first, tags_of)
+        for key, value in self._changes[index.version : version]:
+            index.add(key, self.value(index.version, key), value)
+        self._indexes[tags_of] = index
+        return bisect_left(index.gained.get(tag, ()), version) - bisect_left(index.lost.get(tag, ()), version)
 
 
 def _is_same(one: object, other: object) -> bool:

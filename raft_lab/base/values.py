@@ -232,12 +232,11 @@ def changed_keys(old: Mapping[K, V], new: Mapping[K, V]) -> list[K]:
     return [key for key in candidates if key in new and new[key] is not old.get(key, ABSENT)]
 
 
-def tagged(items: Mapping[K, V], tags_of: TagsOf, tag: Hashable) -> dict[K, V]:
-    """Return the items for which `tags_of(value)` contains `tag`, in any order. A large map uses an index for this."""
+def count_tagged(items: Mapping[K, V], tags_of: TagsOf, tag: Hashable) -> int:
+    """Return for how many items `tags_of(key, value)` contains `tag`. A large map uses an index for this."""
     if isinstance(items, SharedMap):
-        candidates = items._log.keys_ever_tagged(items._version, tags_of, tag)
-        items = {key: items[key] for key in candidates if key in items}
-    return {key: value for key, value in items.items() if tag in tags_of(value)}
+        return items._log.count_tagged(items._version, tags_of, tag)
+    return sum(tag in tags_of(key, value) for key, value in items.items())
 
 
 class Chain(Generic[T]):

@@ -8,11 +8,11 @@ import pandas as pd
 import pytest
 
 from raft_lab.base import values
-from raft_lab.base.values import FrozenMap, SharedMap, changed_keys, tagged
+from raft_lab.base.values import FrozenMap, SharedMap, changed_keys, count_tagged
 from raft_lab.sim.saved.values import encode
 
 
-def parity(value):
+def parity(_key, value):
     return [value % 2]
 
 
@@ -36,7 +36,7 @@ def test_every_version_keeps_its_items_however_the_run_branches(seed, monkeypatc
         assert FrozenMap(expected) == version == copy.deepcopy(version)
         assert hash(version) == hash(FrozenMap(expected))
         assert encode(version) == encode(FrozenMap(expected))
-        assert tagged(version, parity, 1) == tagged(expected, parity, 1)
+        assert count_tagged(version, parity, 1) == count_tagged(expected, parity, 1)
         for other, its_items in versions:
             assert (version != other) == (expected != its_items)
             assert sorted(changed_keys(other, version)) == sorted(changed_keys(its_items, expected))

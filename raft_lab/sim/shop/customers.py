@@ -10,13 +10,14 @@ only in who came first.
 from __future__ import annotations
 
 import itertools
+import operator
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import field, replace
 from enum import StrEnum
 from typing import Any
 
-from raft_lab.base.values import FrozenMap, Value, changed_keys, tagged
+from raft_lab.base.values import FrozenMap, Value, changed_keys, count_tagged
 from raft_lab.raft import Command, State
 from raft_lab.raft.state import Accepted, Answer, Applied, ClientRequest, Event, ReadDone, ReadRequest, Rejected
 from raft_lab.sim.shop.orders import Order, Ticket, look, owners, question_of, shop_order_of
@@ -208,7 +209,7 @@ class Customers(Value, repr=False):
         if question is None:
             return self
         may_be_stale = read.how == "local"
-        after_sale = not may_be_stale and bool(tagged(self.visits, _seats_with_ticket, question.seat))
+        after_sale = not may_be_stale and ticket_holders(self, question.seat) > 0
         return self._with_new_visit(Visit(question, server, read=read.id, after_sale=after_sale), reply)
 
     def _with_new_visit(self, visit: Visit, reply: Accepted | Rejected | None) -> Customers:
@@ -241,7 +242,8 @@ class Customers(Value, repr=False):
     def _tell(self, server: str, order: Order, answer: object, is_meant: Callable[[Visit], bool]) -> Customers:
         """Give an answer to the latest visit that waits for it at this server. If there is none, nobody hears it."""
         visits = list(self.visits.get(order.customer, ()))
-        for number, visit in reversed(list(enumerate(visits))):
+        for number in reversed(range(len(visits))):
+            visit = visits[number]
             if visit.status is Status.WAITING and (visit.server, visit.order) == (server, order) and is_meant(visit):
                 visits[number] = replace(visit, status=Status.ANSWERED, answer=answer)
                 return replace(self, visits=self.visits.with_item(order.customer, tuple(visits)))
@@ -270,18 +272,22 @@ class Customers(Value, repr=False):
 NO_CUSTOMERS = Customers()
 
 
-def affected_part(diary: Customers, earlier: Customers) -> Customers:
-    """Return the diary of the customers whose visits have changed, and of all who have tickets for their new seats."""
-    visits = {}
+def changed_visits(diary: Customers, earlier: Customers) -> Iterator[Visit]:
+    """Yield the visits that were added or replaced after the diary was `earlier`."""
     for customer in changed_keys(earlier.visits, diary.visits):
-        visits[customer] = diary.visits[customer]
-        for seat in _seats_with_ticket(visits[customer]) - _seats_with_ticket(earlier.visits.get(customer, ())):
-            visits.update(tagged(diary.visits, _seats_with_ticket, seat))
-    return replace(diary, visits=FrozenMap(visits))
+        old, new = earlier.visits.get(customer, ()), diary.visits[customer]
+        yield from itertools.compress(new, map(operator.is_not, old, new))
+        yield from new[len(old) :]
 
 
-def _seats_with_ticket(visits: tuple[Visit, ...]) -> set[str]:
-    return {visit.ticket.seat for visit in visits if visit.ticket}
+def ticket_holders(diary: Customers, seat: str) -> int:
+    """Return how many customers have received a ticket for a seat."""
+    return count_tagged(diary.visits, _seats_with_ticket, seat)
+
+
+def _seats_with_ticket(customer: str, visits: tuple[Visit, ...]) -> set[str]:
+    answers = [visit.answer for visit in visits]
+    return {answer.seat for answer in answers if isinstance(answer, Ticket) and answer.customer == customer}
 
 
 def new_diary(servers: Iterable[State]) -> Customers:

@@ -67,12 +67,12 @@ def unknown_tickets(diary: Customers) -> Iterator[Harm]:
 def double_payments(diary: Customers) -> Iterator[Harm]:
     """A customer who repeats an order within a session pays for it only once."""
     for name, visits in diary.visits.items():
-        tickets = [visit.ticket for visit in visits if visit.ticket]
+        tickets = [ticket for visit in visits if (ticket := visit.ticket)]
         if not tickets:
             continue
         # A ticket also shows the payments whose answers were lost. But a server may not know of the other tickets.
         last = max(reversed(tickets), key=lambda ticket: ticket.payments)
-        payments = max(last.payments, len(diary.tickets(name)))
+        payments = max(last.payments, len({ticket.seat for ticket in tickets}))
         orders = [visit for visit in visits if visit.order.kind == "buy" and visit.status is not Status.REFUSED]
         meant = _orders_meant(orders)
         if payments <= meant + diary.earlier_orders.get(name, 0):

@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from raft_lab.base.values import Value
+from raft_lab.base.values import Value, count_tagged
 from raft_lab.sim.saved import values
 
 ANY = "any"  # in place of a seat: the first free one of the hall
@@ -123,6 +123,16 @@ def owners(data: Mapping[Any, Any]) -> dict[str, str]:
     """Return the owner of each seat that is sold in a state machine's data."""
     keys = [key for key in data if isinstance(key, str) and key.startswith(_KEY_PREFIX)]
     return {key.removeprefix(_KEY_PREFIX): data[key] for key in keys}
+
+
+def seats_owned(data: Mapping[Any, Any], customer: str) -> int:
+    """Return how many seats a customer owns in a state machine's data."""
+    return count_tagged(data, _owner_in, customer)
+
+
+def _owner_in(key: object, value: object) -> tuple[object, ...]:
+    is_sold_seat = isinstance(key, str) and key.startswith(_KEY_PREFIX) and isinstance(value, str)
+    return (value,) if is_sold_seat else ()
 
 
 def look(data: object, seat: str) -> str:

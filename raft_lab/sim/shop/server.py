@@ -2,7 +2,7 @@
 
 from typing import Any, ClassVar
 
-from raft_lab.base.values import FrozenMap, tagged
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server
 from raft_lab.raft.vocabulary import Vocabulary
 from raft_lab.sim.shop.orders import (
@@ -14,7 +14,7 @@ from raft_lab.sim.shop.orders import (
     Order,
     Ticket,
     key_of,
-    owners,
+    seats_owned,
     shop_order_of,
 )
 from raft_lab.sim.shop.words import ShopVocabulary
@@ -76,13 +76,7 @@ def _sell(data: Seats, order: Order) -> tuple[Seats, Ticket | str]:
     if seat is None or data.get(key_of(seat), order.customer) != order.customer:
         return data, SOLD_OUT
     data = data.with_item(key_of(seat), order.customer)
-    own_seats = owners(tagged(data, _customer_in, order.customer))
-    return data, Ticket(seat, order.customer, len(own_seats))
-
-
-def _customer_in(value: object) -> tuple[str, ...]:
-    """Return the customer that a value of the data may name. A subclass can also store other things there."""
-    return (value,) if isinstance(value, str) else ()
+    return data, Ticket(seat, order.customer, seats_owned(data, order.customer))
 
 
 def _first_free_seat(data: Seats) -> str | None:
