@@ -125,7 +125,8 @@ def pack(step: Step, write: Writer) -> list[Any]:
     before = world.servers[name]
     outcome = Outcome(after, done.sent, done.timer_reset == name, done.answers)
     # The reader computes the state machine from the log, unless the changes contain it.
-    if after is not before and after.machine == _machine_from_log(world.behaviour, before, after):
+    # Keep the new one on the left: a `Chain` in it then adopts the list of the run, so the next comparison is quick.
+    if after is not before and _machine_from_log(world.behaviour, before, after) == after.machine:
         with_same_machine = replace(before, machine=after.machine)  # so that it does not appear among the changes
         return pack_outcome(with_same_machine, outcome, write)
     changes, *rest = pack_outcome(before, outcome, write)
