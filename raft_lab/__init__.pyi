@@ -11,7 +11,6 @@ from .histories.linearizability import Linearizability as Linearizability, check
 from .histories.models import MODELS as MODELS, Model as Model
 from .histories.operation import Operation as Operation
 from .histories.recorder import history_of as history_of
-from .programs.starting import program as program
 from .raft.log import Command as Command, Entry as Entry, Log as Log, Noop as Noop, Snapshot as Snapshot
 from .raft.machine import Machine as Machine, Session as Session
 from .raft.membership import Configuration as Configuration
@@ -39,7 +38,6 @@ from .raft.state import (
     State as State,
 )
 from .raft.switching import with_rules as with_rules, without as without
-from .recordings.replaying import replay as replay
 from .relatives.flexible import with_quorums as with_quorums
 from .relatives.paxos import Paxos as Paxos
 from .search.moves import Bounds as Bounds
@@ -53,6 +51,8 @@ from .sim.shop.paxos import PaxosShop as PaxosShop
 from .sim.shop.server import Shop as Shop
 from .sim.timing import Timing as Timing
 from .sim.violations import broken_by as broken_by
+from .tools.programs.starting import program as program
+from .tools.replay.replaying import replay as replay
 from .view.charts import styled as styled
 from .view.game.widget import play as play
 

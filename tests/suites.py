@@ -3,12 +3,16 @@
 A test is quick unless it has a mark from `NOT_QUICK`. `pytest --suite quick` and `pytest --suite rest` together run
 exactly the tests of plain `pytest`.
 
+`--core` keeps only the tests that work without raft_lab/tools: those in `CORE_FOLDERS` that lack the mark `tools`.
+A test with that mark imports its tool inside the function, so that its file can be collected without the tools.
+
 PYTEST_DONT_REWRITE: `conftest.py` imports this plugin before pytest does.
 """
 
 from __future__ import annotations
 
 from collections import Counter
+from pathlib import Path
 
 import pytest
 
@@ -19,7 +23,12 @@ NOT_QUICK = {
 }
 MARKS_OF_FIXTURES = {"chromium_path": "browser", "live_site": "external", "go_compiler": "external"}
 """A test gets these marks if it uses the fixture, directly or through another one."""
+CORE_FOLDERS = (
+    *("base", "raft", "relatives", "sim", "histories", "search", "compare", "check", "bugs"),
+    *("kv", "kube", "game", "view", "course", "lessons"),
+)
 
+_TESTS = Path(__file__).parent
 _LEFT_OUT = pytest.StashKey[dict[str, int]]()
 
 
@@ -32,6 +41,13 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         help="which tests to run. The default is all for plain pytest, and quick for `python3 raft_lab test`",
     )
     group.addoption("--repetitions", action="store_true", help="also run the long repetitions of other tests")
+    group.addoption("--core", action="store_true", help="run only the tests that work without raft_lab/tools")
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    if config.getoption("--core") and collection_path.parent == _TESTS and collection_path.name not in CORE_FOLDERS:
+        return True
+    return None  # other plugins may still ignore it
 
 
 def why_not_quick(test: pytest.Item) -> str | None:
@@ -57,6 +73,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def _why_left_out(test: pytest.Item, config: pytest.Config) -> str | None:
+    if config.getoption("--core") and test.get_closest_marker("tools"):
+        return "tools"
     wants_repetitions = config.getoption("--repetitions") or "repetition" in config.getoption("-m")
     if test.get_closest_marker("repetition") and not wants_repetitions:
         return "repetition"

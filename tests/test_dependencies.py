@@ -23,8 +23,8 @@ EXTRAS = PROJECT["optional-dependencies"]
 PACKAGE_OF_MODULE = {"google": "protobuf", "grpc": "grpcio", "rpds": "rpds-py", "yaml": "pyyaml"}
 USERS_OF_EXTRA = {
     "cluster": ("cli/grade.py",),
-    "serve": ("serve/", "kv/protocol/", "kv/remote/", "kube/api/patches.py"),
-    "site": ("website/",),
+    "serve": ("tools/serve/", "kv/protocol/", "kv/remote/", "kube/api/patches.py"),
+    "site": ("tools/website/",),
 }
 """The files and folders that may import the packages of each extra."""
 NEVER_IMPORTED = {

@@ -19,7 +19,7 @@ from browser import busy_kernel
 from browser.jupyter import await_answer, free_port, own_env, stop
 from environments import new_environment, uv
 from manual.links import pages_of_the_manual
-from raft_lab.website.wheel import build_wheel
+from raft_lab.tools.website.python.wheel import build_wheel
 
 ROOT = Path(__file__).parents[1]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
@@ -48,10 +48,10 @@ def fresh_venv(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def test_the_wheel_holds_everything_that_is_not_python(wheel: Path) -> None:
     inside = set(zipfile.ZipFile(wheel).namelist())
-    files = ROOT.glob("raft_lab/*/static/**/*.*")
+    files = ROOT.glob("raft_lab/**/static/**/*.*")
     browser = {path.relative_to(ROOT).as_posix() for path in files if path.suffix in {".js", ".css"}}
     lessons = {path.name for path in (ROOT / "lessons").glob("*.ipynb")}
-    assert {"raft_lab/view/static/lab/lab.js", "raft_lab/website/static/site.css"} <= browser
+    assert {"raft_lab/view/static/lab/lab.js", "raft_lab/tools/website/static/site.css"} <= browser
     assert browser <= inside
     assert {f"raft_lab/_lessons/{name}" for name in lessons} <= inside
     assert "raft_lab/py.typed" in inside

@@ -22,7 +22,7 @@ TOOLS = {
     "types": ["mypy"],
     "format of the browser's scripts": ["deno", "fmt", "--check"],
     "lint of the browser's scripts": ["deno", "lint"],
-    "types of the browser's scripts": ["deno", "check", "raft_lab/view/static", "raft_lab/website/static"],
+    "types of the browser's scripts": ["deno", "check", "raft_lab/view/static", "raft_lab/tools/website/static"],
     "unit tests of the browser's scripts": ["deno", "test", "--no-check", "--allow-read"],
     "notebooks without outputs": ["nbstripout", "--verify", "--keep-id", *LESSONS],
 }
@@ -32,6 +32,14 @@ TOOLS = {
 def test_no_tool_has_a_complaint(tool: str) -> None:
     needs.package(TOOLS[tool][0])
     done = subprocess.run([sys.executable, "-m", *TOOLS[tool]], cwd=ROOT, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_the_imports_keep_to_the_layers() -> None:
+    needs.package("importlinter")
+    lint_imports = "from importlinter.cli import lint_imports_command; lint_imports_command()"  # it has no `__main__`
+    command = [sys.executable, "-X", "utf8", "-c", lint_imports, "--no-cache"]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, encoding="utf-8", check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 
 
@@ -49,6 +57,17 @@ cluster.tables.mesages
 cluster.timeline().shwo()
 cluster.operations.operatons
 TALLY.chekc
+
+from raft_lab import serve
+from raft_lab.grading import grade
+from raft_lab.grading.assign import assign
+from raft_lab.kube import lease_report
+from raft_lab.recordings import Replay
+from raft_lab.serve.etcd_api.port import PortTaken
+
+serve.etcd(cluster)
+serve.etcd(cluster, prot=0)
+lease_report("15 10 2").shwo()
 """
 
 
@@ -59,4 +78,4 @@ def test_the_type_checker_finds_the_typing_errors_in_a_users_script_and_nothing_
 
     done = subprocess.run([sys.executable, "-m", "mypy", script], cwd=ROOT, capture_output=True, text=True, check=False)
 
-    assert re.findall(r"script\.py:(\d+): error", done.stdout) == ["9", "10", "11", "12", "13"], done.stdout
+    assert re.findall(r"script\.py:(\d+): error", done.stdout) == ["9", "10", "11", "12", "13", "23", "24"], done.stdout

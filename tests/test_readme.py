@@ -11,7 +11,7 @@ from packaging.requirements import Requirement
 
 from manual.links import pages_of_the_manual
 from raft_lab.game import LEVELS
-from raft_lab.programs.level_mixes import LEVELS as LEVELS_FOR_PROGRAMS
+from raft_lab.tools.programs.level_mixes import LEVELS as LEVELS_FOR_PROGRAMS
 
 ROOT = Path(__file__).parents[1]
 LESSONS = ROOT / "lessons"

@@ -49,7 +49,7 @@ def add_command(commands: Commands) -> None:
 
 def run(options: argparse.Namespace) -> int:
     """Write the notebooks, and say how to grade them later."""
-    from raft_lab.grading.assign import assign
+    from raft_lab.tools.grading.assign import assign
 
     if options.quiz or options.roster:
         return _assign_quiz(options)
@@ -63,10 +63,10 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _assign_quiz(options: argparse.Namespace) -> int:
-    from raft_lab.grading.class_list import ClassList
-    from raft_lab.grading.quiz.handing_out import KEY, assign_quiz, sheets_of_others
-    from raft_lab.grading.quiz.owners import HANDOUT, SHEETS
-    from raft_lab.grading.quiz.secret import FILE_NAME
+    from raft_lab.tools.grading.classroom.class_list import ClassList
+    from raft_lab.tools.grading.quiz.handing_out import KEY, assign_quiz, sheets_of_others
+    from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
+    from raft_lab.tools.grading.quiz.secret import FILE_NAME
 
     if not (options.quiz and options.roster):
         raise RaftLabError("a quiz needs both --quiz and --roster CLASS.csv")

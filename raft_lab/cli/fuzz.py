@@ -17,8 +17,8 @@ from typing import TYPE_CHECKING
 from raft_lab.base.defaults import Default
 from raft_lab.base.errors import HandlerError, RaftLabError
 from raft_lab.base.terminal import own_command
+from raft_lab.check.fuzz.generation.relatives import RELATIVES_MIXES
 from raft_lab.check.fuzz.mixes import LEAD, MIXES
-from raft_lab.check.fuzz.relatives import RELATIVES_MIXES
 from raft_lab.cli.argument_types import Commands, whole_number
 from raft_lab.cli.output import INTERRUPTED, refuse_to_overwrite, say
 from raft_lab.raft import Server, switched
@@ -27,8 +27,8 @@ from raft_lab.relatives.flexible import with_quorums
 if TYPE_CHECKING:
     from raft_lab.check.counterexample import Counterexample
     from raft_lab.check.fuzz.report import Finding, FuzzReport
-    from raft_lab.programs.attempts import Attempt
-    from raft_lab.programs.server import Program
+    from raft_lab.tools.programs.attempts import Attempt
+    from raft_lab.tools.programs.server import Program
 
 _DEFAULT_RUNS = 100
 _DEFAULT_ACTIONS = 400
@@ -342,7 +342,7 @@ def _fuzz_program(options: argparse.Namespace) -> int:
 
 def _rehearse(options: argparse.Namespace) -> "Attempt | None":
     """Try the levels under the grader's restrictions. Return the attempt that fails, if any."""
-    from raft_lab.grading.rehearsal import about_the_rehearsal, hint_after, rehearsed
+    from raft_lab.tools.grading.levels.dry_run import about_the_rehearsal, hint_after, rehearsed
 
     with rehearsed(options.server) as server:
         say(about_the_rehearsal())
@@ -354,7 +354,7 @@ def _rehearse(options: argparse.Namespace) -> "Attempt | None":
 
 def _try_levels(server: "type[Program]", options: argparse.Namespace) -> "Attempt | None":
     """Try one level after the other, and print each result. Return the attempt that fails, if any."""
-    from raft_lab.programs.level_reports import chosen_attempts
+    from raft_lab.tools.programs.level_reports import chosen_attempts
 
     workers = None if options.workers is _DEFAULT_WORKERS else options.workers  # None means all cores
     results = chosen_attempts(server, options.level, options.seed, options.seeds, workers=workers)
@@ -373,7 +373,7 @@ def _try_levels(server: "type[Program]", options: argparse.Namespace) -> "Attemp
 
 def _load_program(place: str) -> "type[Program]":
     """Return the class of servers that run this program. If that fails, add advice to the error."""
-    from raft_lab.programs.starting import program
+    from raft_lab.tools.programs.starting import program
 
     try:
         return program(place)

@@ -21,27 +21,27 @@ from raft_lab.base.terminal import pip_install
 from raft_lab.cli.argument_types import DEFAULT_LEVELS, comma_separated
 from raft_lab.cli.grade_summary import summary
 from raft_lab.cli.output import say
-from raft_lab.grading.confined import unprotected_programs
-from raft_lab.grading.corrections import corrected
-from raft_lab.grading.deadlines import extensions, in_time, local_time, missing_from_download, unchecked
-from raft_lab.grading.folders import Folders
-from raft_lab.grading.grader import grade, known_names
-from raft_lab.grading.names import file_name
-from raft_lab.grading.outdated import tidy, write_page
-from raft_lab.grading.own.loading import course_of
-from raft_lab.grading.own.trial import try_before_grading
-from raft_lab.grading.quiz.handing_out import KEY
-from raft_lab.grading.quiz.marking import QUIZ, grade_quiz
-from raft_lab.grading.quiz.owners import HANDOUT, Owners
-from raft_lab.grading.quiz.secret import FILE_NAME, read_secret
-from raft_lab.grading.register import LEVEL_OF, Course
-from raft_lab.grading.reports import page_name, student_page, write_gradescope, write_reports
-from raft_lab.grading.results import Results
-from raft_lab.grading.roster import Roster
-from raft_lab.grading.sandbox.fork_server import NOT_HERE
-from raft_lab.grading.sandbox.sandbox import unprotected
-from raft_lab.grading.submission import Submission, refuse_packed_class, submission_of, submissions
-from raft_lab.grading.unknown_tasks import unknown_tasks_of_class
+from raft_lab.tools.grading.classroom.corrections import corrected
+from raft_lab.tools.grading.classroom.deadlines import extensions, in_time, local_time, missing_from_download, unchecked
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.grader import grade, known_names
+from raft_lab.tools.grading.levels.confined import unprotected_programs
+from raft_lab.tools.grading.marks.unknown_tasks import unknown_tasks_of_class
+from raft_lab.tools.grading.own.loading import course_of
+from raft_lab.tools.grading.own.trial import try_before_grading
+from raft_lab.tools.grading.quiz.handing_out import KEY
+from raft_lab.tools.grading.quiz.marking import QUIZ, grade_quiz
+from raft_lab.tools.grading.quiz.owners import HANDOUT, Owners
+from raft_lab.tools.grading.quiz.secret import FILE_NAME, read_secret
+from raft_lab.tools.grading.register import LEVEL_OF, Course
+from raft_lab.tools.grading.reporting.outdated import tidy, write_page
+from raft_lab.tools.grading.reporting.reports import page_name, student_page, write_gradescope, write_reports
+from raft_lab.tools.grading.results import Results
+from raft_lab.tools.grading.sandbox.fork_server import NOT_HERE
+from raft_lab.tools.grading.sandbox.sandbox import unprotected
+from raft_lab.tools.grading.submissions.folders import Folders
+from raft_lab.tools.grading.submissions.names import file_name
+from raft_lab.tools.grading.submissions.submission import Submission, refuse_packed_class, submission_of, submissions
 
 _BYTE_ORDER_MARK = "\ufeff"
 _FEEDBACK_PAGE = "report.html"

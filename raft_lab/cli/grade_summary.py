@@ -3,9 +3,9 @@
 from collections.abc import Collection, Iterator
 
 from raft_lab.base.words import inflected
-from raft_lab.grading.deadlines import has_uncounted_files
-from raft_lab.grading.results import TOO_LATE, Mark, Results
-from raft_lab.grading.similar import BY_CHANCE, equal_to_published
+from raft_lab.tools.grading.classroom.deadlines import has_uncounted_files
+from raft_lab.tools.grading.reporting.similar import BY_CHANCE, equal_to_published
+from raft_lab.tools.grading.results import TOO_LATE, Mark, Results
 
 
 def summary(results: Results, unmatched: bool = False, lost: Collection[str] = ()) -> str:

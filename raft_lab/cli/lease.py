@@ -63,8 +63,8 @@ def add_command(commands: Commands) -> None:
 
 def run(options: argparse.Namespace) -> int:
     """Print the report. Without a file or a LeaseDuration, read the standard input, unless it is a terminal."""
-    from raft_lab.kube.lease.durations import NAMES, listed_in
-    from raft_lab.kube.lease.report import lease_report
+    from raft_lab.tools.lease.durations import NAMES, listed_in
+    from raft_lab.tools.lease.report import lease_report
 
     settings = {
         name: getattr(options, name) for name in (*NAMES, "release_on_cancel", "request_timeout", "time_to_stop")

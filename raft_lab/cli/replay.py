@@ -10,7 +10,7 @@ from raft_lab.cli.argument_types import Commands
 from raft_lab.cli.output import INTERRUPTED, complain, say
 
 if TYPE_CHECKING:
-    from raft_lab.recordings.result import Replay
+    from raft_lab.tools.replay.result import Replay
 
 # Exit codes
 _NO_RULE_BROKEN = 0
@@ -68,7 +68,7 @@ def add_command(commands: Commands) -> None:
 
 def run(options: argparse.Namespace) -> int:
     """Print the report, and return the exit code. No error may escape: its exit code 1 would be taken for a verdict."""
-    from raft_lab.recordings.seen import ReplayError
+    from raft_lab.tools.replay.observation import ReplayError
 
     try:
         return _exit_code(_report(options), options.strict)
@@ -86,7 +86,7 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _report(options: argparse.Namespace) -> "Replay":
-    from raft_lab.recordings.replaying import replay
+    from raft_lab.tools.replay.replaying import replay
 
     # With `replay -o *.log`, the first log would be taken for the output.
     if options.output and options.output.is_file() and not _is_web_page(options.output):
@@ -102,7 +102,7 @@ def _report(options: argparse.Namespace) -> "Replay":
 
 
 def _exit_code(result: "Replay", is_strict: bool) -> int:
-    from raft_lab.recordings.account.verdict import Verdict
+    from raft_lab.tools.replay.account.verdict import Verdict
 
     if result.verdict is Verdict.BROKEN:
         return _RULE_BROKEN

@@ -21,7 +21,7 @@ from raft_lab.sim.timing import Timing
 if TYPE_CHECKING:
     from raft_lab import Cluster
     from raft_lab.kv.client import KV
-    from raft_lab.serve.live import Live
+    from raft_lab.tools.serve.live import Live
 
 AS_ETCD = Timing(election_timeout_us=(1_000_000, 2_000_000), heartbeat_us=100_000, latency_us=(100, 300))
 """Timing like that of an etcd in one data center."""
@@ -76,9 +76,9 @@ def run(options: argparse.Namespace) -> int:
 
 def _serve_etcd(options: argparse.Namespace) -> None:
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # we report a port that is taken ourselves, in one line
-    from raft_lab.serve.commands import etcdctl
-    from raft_lab.serve.etcd_api.endpoints import etcd
-    from raft_lab.serve.journal import Journal
+    from raft_lab.tools.serve.commands import etcdctl
+    from raft_lab.tools.serve.etcd_api.endpoints import etcd
+    from raft_lab.tools.serve.journal import Journal
 
     cluster = _new_cluster(options.servers)
     with contextlib.ExitStack() as stack:
@@ -101,7 +101,7 @@ def _serve_etcd(options: argparse.Namespace) -> None:
 
 
 def _serve_kubernetes(options: argparse.Namespace) -> None:
-    from raft_lab.serve.kubernetes_api.kubeconfig import check_replaceable
+    from raft_lab.tools.serve.kubernetes_api.kubeconfig import check_replaceable
 
     if options.kubeconfig is not None:
         check_replaceable(options.kubeconfig)  # before a cluster starts, or an etcd is contacted
@@ -112,8 +112,8 @@ def _serve_kubernetes(options: argparse.Namespace) -> None:
 
 
 def _serve_kubernetes_on_new_cluster(options: argparse.Namespace) -> None:
-    from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
-    from raft_lab.serve.live import living
+    from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
+    from raft_lab.tools.serve.live import living
 
     with (
         _orderly_stop() as stop,
@@ -126,7 +126,7 @@ def _serve_kubernetes_on_new_cluster(options: argparse.Namespace) -> None:
 
 
 def _serve_kubernetes_on_etcd(options: argparse.Namespace) -> None:
-    from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
+    from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 
     client = _connect(options.etcd)
     with (

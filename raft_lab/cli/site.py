@@ -49,8 +49,8 @@ def add_command(commands: Commands) -> None:
 
 def run(options: argparse.Namespace) -> int:
     """Build the site, and say how to view it."""
-    from raft_lab.website.publishing import publish
-    from raft_lab.website.pyodide import version_warning
+    from raft_lab.tools.website.publishing import publish
+    from raft_lab.tools.website.python.pyodide import version_warning
 
     source = options.notebooks or original_lessons()
     notebooks = publish(source, options.folder, options.lessons, options.pyodide, options.repository)

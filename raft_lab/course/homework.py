@@ -1,4 +1,4 @@
-"""Declare an instructor's own lesson and its tasks. `grading/own/` turns these declarations into a course."""
+"""Declare an instructor's own lesson and its tasks. `tools/grading/own/` turns these declarations into a course."""
 
 import inspect
 import re

@@ -10,7 +10,7 @@ from os import PathLike
 from typing import Any
 
 from raft_lab.base.showing import history_picture
-from raft_lab.base.slips import warns_on_instances
+from raft_lab.base.usage_warnings import warns_on_instances
 from raft_lab.base.values import Value
 from raft_lab.base.words import inflected
 from raft_lab.histories.errors import HistoryError, WrongFile

@@ -11,7 +11,7 @@ from math import inf
 from typing import Any, NamedTuple
 
 from raft_lab.base.showing import history_picture
-from raft_lab.base.slips import warn
+from raft_lab.base.usage_warnings import warn
 from raft_lab.base.values import Value
 from raft_lab.base.words import counted
 from raft_lab.histories.errors import HistoryError

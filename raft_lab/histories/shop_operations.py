@@ -1,7 +1,7 @@
 """The requests of a `Shop`'s customers as operations. The client is the customer, and the key is the seat."""
 
 from raft_lab.histories.operation import Operation
-from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.shop.orders import ANY, Order, Ticket
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.shop.words import question_asked

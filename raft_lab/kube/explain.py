@@ -15,7 +15,7 @@ from raft_lab.kube.records import TRANSITIONS_IN_ANNOTATION, TRANSITIONS_IN_SPEC
 
 Row: TypeAlias = tuple[str, str, str]
 
-_FILE_READER = "raft_lab.kube.lease.texts"
+_FILE_READER = "raft_lab.tools.lease.texts"
 """For files, `explain` is a lazy entry point of the lease tool, like `lease_report`. Objects and texts need no tool."""
 _WORDS: dict[str, str] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 

@@ -10,7 +10,7 @@ from functools import cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
-from raft_lab.base.slips import warns_on_instances
+from raft_lab.base.usage_warnings import warns_on_instances
 from raft_lab.base.values import Value
 from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.process import Program, one_request

@@ -5,7 +5,7 @@ from contextlib import AbstractContextManager, ContextDecorator
 from types import TracebackType
 from typing import Any, NoReturn, TypeVar
 
-from raft_lab.base.slips import warn
+from raft_lab.base.usage_warnings import warn
 from raft_lab.kv.clients.concurrency import Turn
 
 Holding = AbstractContextManager[Turn]

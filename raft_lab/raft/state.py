@@ -3,7 +3,7 @@
 from dataclasses import field, replace
 from typing import Any, Self, TypeAlias
 
-from raft_lab.base.slips import warn_if_compared
+from raft_lab.base.usage_warnings import warn_if_compared
 from raft_lab.base.values import NEVER, FrozenMap, ShownValue, Value
 from raft_lab.raft.log import Command, Log
 from raft_lab.raft.machine import Machine

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from numbers import Integral, Real
 from typing import Any
 
-from raft_lab.base.slips import warn
+from raft_lab.base.usage_warnings import warn
 from raft_lab.raft import Server
 from raft_lab.sim.actions.requests import MOST_SERVERS, misnamed
 from raft_lab.sim.errors import ActionRefused

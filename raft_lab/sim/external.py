@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from raft_lab.raft import Server, State
 
 if TYPE_CHECKING:
-    from raft_lab.sim.wording import Sentence
+    from raft_lab.sim.narration.wording import Sentence
 
 REFUSED = "an error that promises no effect"
 """The reply in the answer of a program that refuses a request later than at once."""

@@ -20,7 +20,7 @@ from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.world import Transition, World
 
 if TYPE_CHECKING:
-    from raft_lab.sim.wording import Sentence
+    from raft_lab.sim.narration.wording import Sentence
 
 UNTIL_STEP = " until step "  # in `Step.modified`, between an earlier modification and its end
 _LINE_IN_A_CELL = 88  # characters
@@ -100,7 +100,7 @@ class Step(Value, _WeaklyReferable):
     @property
     def sentence(self) -> "Sentence":
         """What happened, in plain English."""
-        from raft_lab.sim.narrator import narrate, opening  # only runs that are shown need words
+        from raft_lab.sim.narration.narrator import narrate, opening  # only runs that are shown need words
 
         if self.parent is None or self.action is None:
             return opening(self.world, self.schedule.timing.regions)

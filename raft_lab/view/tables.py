@@ -11,9 +11,9 @@ from raft_lab.raft import Accepted, Log, State
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.actions import Drop, Propose
 from raft_lab.sim.flights import Flight
+from raft_lab.sim.narration.wording import message_text
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.sim.wording import message_text
-from raft_lab.view.lab.answers import content_by_key
+from raft_lab.view.lab.encoding.answers import content_by_key
 from raft_lab.view.lab.story.proposed_again import is_committed_in
 from raft_lab.view.leaders import Period, periods_of
 

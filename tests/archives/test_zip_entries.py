@@ -5,8 +5,8 @@ import zipfile
 
 import pytest
 
-from raft_lab.archives.obstacles import Corrupt
-from raft_lab.archives.zip_archives import zip_entries
+from raft_lab.tools.archives.obstacles import Corrupt
+from raft_lab.tools.archives.zip_archives import zip_entries
 
 
 def zipped(method):

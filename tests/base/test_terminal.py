@@ -7,14 +7,12 @@ import os
 import subprocess
 import sys
 from pathlib import Path
-from subprocess import CompletedProcess
 from types import SimpleNamespace
 
 import pytest
 
 import needs
 from raft_lab.base import terminal
-from raft_lab.serve import etcdctl
 
 SHELLS = ["cmd", "powershell -Command -"] if os.name == "nt" else ["bash", "dash", "zsh", "fish"]
 WORDS = [
@@ -49,25 +47,6 @@ def test_on_windows_all_quotes_are_double(monkeypatch: pytest.MonkeyPatch) -> No
     assert (
         terminal.shell_command("kubectl", "--kubeconfig", r"C:\My files\k") == r'kubectl --kubeconfig "C:\My files\k"'
     )
-
-
-@pytest.mark.parametrize(
-    ("answer", "is_new"),
-    [(b"etcdctl version: 3.4.23\nAPI version: 3.4\n", True), (b"No help topic for 'version'", False)],
-)
-def test_who_has_an_old_etcdctl_is_told_what_it_needs(
-    monkeypatch: pytest.MonkeyPatch, answer: bytes, is_new: bool
-) -> None:
-    monkeypatch.setattr(subprocess, "run", lambda *_, **__: CompletedProcess([], 0, answer))
-    command, *remark = etcdctl("http://127.0.0.1:20000", "put", "colour", "#ccc").splitlines()
-    assert command == 'etcdctl --endpoints http://127.0.0.1:20000 put colour "#ccc"'
-    assert ("    In PowerShell: $env:ETCDCTL_API=3" in remark) is not is_new
-    assert bool(remark) is not is_new
-
-
-def test_without_etcdctl_it_is_told_too(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    monkeypatch.setenv("PATH", str(tmp_path))
-    assert "ETCDCTL_API=3" in etcdctl("http://127.0.0.1:20000", "put", "colour", "red")
 
 
 @pytest.mark.external

@@ -18,8 +18,8 @@ from pathlib import Path
 from playwright.sync_api import sync_playwright
 
 from browser.chromium import ARGUMENTS, find_chromium
-from raft_lab.website.jupyterlite import build_lite
-from raft_lab.website.publishing import publish
+from raft_lab.tools.website.publishing import publish
+from raft_lab.tools.website.python.jupyterlite import build_lite
 
 ROUNDS = 5
 EMPTY = {

@@ -15,8 +15,8 @@ from collections.abc import Callable
 from concurrent.futures import ProcessPoolExecutor
 
 from raft_lab import Server, fuzz
+from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.mixes import MIXES
-from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.cli.fuzz import prepare_worker
 
 ACTIONS = 400

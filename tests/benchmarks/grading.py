@@ -23,10 +23,10 @@ from course import answer_cells
 from course.right import RIGHT
 from course.wrong import WRONG
 from raft_lab.cli import dispatch as cli
-from raft_lab.grading.grader import grade
-from raft_lab.grading.nbgrader_cells import with_nbgrader_cells
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.sandbox.fork_server import close_fork_servers
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
+from raft_lab.tools.grading.grader import grade
+from raft_lab.tools.grading.sandbox.fork_server import close_fork_servers
 
 SOLUTIONS = {name: graded.solution for name, graded in GRADED.items()}
 

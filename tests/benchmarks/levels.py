@@ -65,7 +65,7 @@ def main():
     checkouts = {"this": HERE} | ({"other": options.other.resolve()} if options.other else {})
     times = {(name, True): [] for name in checkouts}
     for name, checkout in checkouts.items():
-        if (checkout / "raft_lab/programs/workers.py").exists():
+        if any(checkout.glob("raft_lab/**/programs/workers.py")):
             times[name, False] = []
     with tempfile.TemporaryDirectory() as folder:
         (program,) = built("go", folder)

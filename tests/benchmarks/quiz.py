@@ -23,8 +23,8 @@ from game.cheating import is_solved_by, is_solved_by_the_clock, with_other_names
 from grading.quizzes import SECRET, filled_in
 from raft_lab.cli import main
 from raft_lab.game.personal.making import Solved
-from raft_lab.grading.class_list import ClassList
-from raft_lab.grading.quiz.handing_out import Sheet, assign_quiz
+from raft_lab.tools.grading.classroom.class_list import ClassList
+from raft_lab.tools.grading.quiz.handing_out import Sheet, assign_quiz
 
 
 def make(folder: Path, students: int) -> list[Sheet]:

@@ -26,7 +26,7 @@ from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import expect, sync_playwright
 from course import answer_cells
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 from website import live
 from website.reader import Bench
 

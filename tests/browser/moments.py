@@ -15,7 +15,7 @@ from raft_lab import Cluster
 from raft_lab.raft.server import Server
 from raft_lab.raft.switching import with_rules, without
 from raft_lab.sim import scenarios
-from raft_lab.view.lab import frames
+from raft_lab.view.lab.encoding import frames
 
 THEMES = {
     "light": ":root{--jp-layout-color1:white;--jp-ui-font-color1:rgba(0,0,0,.87)}",

@@ -24,7 +24,7 @@ from course.answer_cells import filled_in
 from course.wrong import WRONG
 from grading.handed_in import cell, notebook
 from manual.examples import examples_of
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 
 TESTS = Path(__file__).parents[1]
 WIDTH = 838  # of a README on GitHub

@@ -8,7 +8,7 @@ from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 
 DRAFT = """\
         if m.prev_log_index > self.log.last_index:

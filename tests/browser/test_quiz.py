@@ -2,9 +2,9 @@
 
 from browser.driver import expect
 from raft_lab.game.personal.puzzle import PersonalPuzzle
-from raft_lab.grading.notebooks import read_notebook
-from raft_lab.grading.quiz.answers import answer_in
-from raft_lab.grading.quiz.secret import Secret
+from raft_lab.tools.grading.quiz.answers import answer_in
+from raft_lab.tools.grading.quiz.secret import Secret
+from raft_lab.tools.grading.submissions.notebooks import read_notebook
 
 CODE = Secret(b"key").sealed(PersonalPuzzle.read("old-leader||ticket:Ben:S2"), "ada", 1)
 

@@ -4,10 +4,10 @@ import pytest
 
 from raft_lab import Server, with_rules
 from raft_lab.check.fuzz.arguments import make_plan
+from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.mixes import MIXES
-from raft_lab.check.fuzz.overtaking import overtake_aside
 from raft_lab.check.fuzz.playing import play
-from raft_lab.check.fuzz.random_run import RandomRun
+from raft_lab.check.fuzz.recovery.overtaking import overtake_aside
 from raft_lab.compare.differences import differences
 from raft_lab.raft.state import Leader
 from raft_lab.sim.actions import Read

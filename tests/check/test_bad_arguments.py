@@ -14,7 +14,6 @@ from raft_lab import (
     history_of,
     shrink,
 )
-from raft_lab.cli.fuzz import load_server
 
 
 def small(**arguments):
@@ -162,12 +161,6 @@ def test_a_handler_that_does_what_no_handler_may_is_told_the_same_way_each_time(
         cluster.deliver("S1", "S2")
     assert len(cluster.tape) == 2
     assert sentence in str(explore(Cluster(3, server=server), depth=2))
-
-
-def test_a_file_that_ends_the_program_is_not_a_class(tmp_path):
-    (tmp_path / "leaving.py").write_text("import sys\nsys.exit(5)\n")
-    with pytest.raises(RaftLabError, match=r"cannot be imported \(SystemExit: 5\)"):
-        load_server(f"{tmp_path / 'leaving.py'}:Mine")
 
 
 @pytest.mark.parametrize("name", ["step", "initial"])

@@ -6,10 +6,10 @@ import pytest
 
 from bugs.libraries import LeaseWithoutPromise
 from raft_lab import Server, fuzz
-from raft_lab.check.fuzz import leads, runs
-from raft_lab.check.fuzz.continuation import continue_aside
-from raft_lab.check.fuzz.random_run import RandomRun
-from raft_lab.cli.dispatch import main
+from raft_lab.check.fuzz import runs
+from raft_lab.check.fuzz.generation import leads
+from raft_lab.check.fuzz.generation.random_run import RandomRun
+from raft_lab.check.fuzz.recovery.continuation import continue_aside
 
 FOCI = [focus for focus in vars(leads).values() if isinstance(focus, leads.Focus)]
 
@@ -26,17 +26,6 @@ def test_the_lead_is_named_and_is_the_same_for_any_number_of_workers():
     assert "To find out whether the differing step does harm, 3 runs concentrated on lease reads." in str(report)
     with ProcessPoolExecutor(2) as pool:
         assert str(fuzz(LeaseWithoutPromise, 4, 100, executor=pool, progress=False)) == str(report)
-
-
-@pytest.mark.slow
-@pytest.mark.usefixtures("no_short_searches")
-def test_the_printed_command_repeats_a_run_that_followed_the_lead(capsys):
-    server = ["--server", "bugs.libraries:LeaseWithoutPromise"]
-    assert main(["fuzz", "--findings", "1", *server]) == 1
-    [finding] = [line for line in capsys.readouterr().out.splitlines() if line.startswith("seed ")]
-    assert finding.endswith("--mix lead")
-    assert main(["fuzz", *finding.partition(" fuzz ")[2].split()]) == 1
-    assert finding in capsys.readouterr().out
 
 
 def test_a_mix_that_the_user_has_chosen_is_kept():

@@ -9,7 +9,7 @@ import os
 import pytest
 
 from raft_lab import INVARIANTS, Cluster, Server, fuzz
-from raft_lab.check.fuzz.random_run import scenario
+from raft_lab.check.fuzz.generation.random_run import scenario
 from raft_lab.raft.log import Entry, Noop
 from raft_lab.raft.state import Leader
 from raft_lab.sim import scenarios

@@ -252,4 +252,4 @@ def test_the_help_imports_none_of_the_heavy_folders() -> None:
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True)
     folders = {module.split(".")[1] for module in done.stdout.split() if module.startswith("raft_lab.")}
     assert "cli" in folders
-    assert folders.isdisjoint({"kv", "kube", "recordings", "programs", "view", "course", "grading", "website", "serve"})
+    assert folders.isdisjoint({"kv", "kube", "view", "course", "tools"})

@@ -17,7 +17,7 @@ import grpc
 import pytest
 
 from raft_lab.cli import dispatch as cli, serve as command
-from raft_lab.serve.live import RULES_OF_ETCD
+from raft_lab.tools.serve.live import RULES_OF_ETCD
 from serve.served import ask
 
 takes_ctrl_c = pytest.mark.skipif(os.name == "nt", reason="Windows cannot send Ctrl-C to one process")
@@ -133,7 +133,7 @@ def test_in_a_terminal_a_warning_is_a_line(capsys: pytest.CaptureFixture[str], m
 STARTING = """
 import signal, sys, threading
 from raft_lab import cli
-from raft_lab.serve import journal
+from raft_lab.tools.serve import journal
 
 def opens(self, fresh):
     print("opening", flush=True)

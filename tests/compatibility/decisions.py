@@ -12,11 +12,11 @@ from grading.handed_in import RIGHT, VOTE, hand_in
 from programs.mistakes import built
 from raft_lab import Cluster, program, replay
 from raft_lab.cli.dispatch import main
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.results import Result, Results
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.kube import can_two_work
-from raft_lab.programs.level_mixes import LEVELS
-from raft_lab.programs.levels import attempt
+from raft_lab.tools.grading.results import Result, Results
+from raft_lab.tools.programs.level_mixes import LEVELS
+from raft_lab.tools.programs.levels import attempt
 
 Decisions = Iterator[tuple[str, object]]
 

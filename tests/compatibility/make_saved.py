@@ -16,9 +16,9 @@ from raft_lab.game import LEVELS, Play
 from raft_lab.game.links import link_to
 from raft_lab.kube import Electors, Patch, stages
 from raft_lab.kv import KV, KVServer, Put, Range, Txn, mod_revision
-from raft_lab.serve.journal import Journal
 from raft_lab.sim import scenarios
-from raft_lab.website.kernel.links import STARTS
+from raft_lab.tools.serve.journal import Journal
+from raft_lab.tools.website.kernel.links import STARTS
 
 
 def faults() -> Cluster:

@@ -21,7 +21,7 @@ WIN_TWO_LEVELS = """async () => {
   memory.noteSeen("send");
   return { ...localStorage };
 }"""
-COPY_A_LESSON = "async (lesson) => (await import('./website/static/notebook/merge.js')).freshCopy(lesson)"
+COPY_A_LESSON = "async (lesson) => (await import('./tools/website/static/notebook/merge.js')).freshCopy(lesson)"
 
 
 def work_on_lesson_07(page: Page) -> dict[str, str]:

@@ -7,14 +7,14 @@ import json
 import sys
 from pathlib import Path
 
-from raft_lab.grading.assign import BEGIN, split
-from raft_lab.grading.forms import Cell
-from raft_lab.grading.marking import grade_answer
-from raft_lab.grading.notebooks import Notebook, read_notebook
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.results import Result, Results
-from raft_lab.grading.similar import equal_to_published
-from raft_lab.grading.submission import Submission
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.assign import BEGIN, split
+from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.reporting.similar import equal_to_published
+from raft_lab.tools.grading.results import Result, Results
+from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.notebooks import Notebook, read_notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 FOLDER = Path(__file__).parent / "lessons" / "72fde016"
 DRAFTS = json.loads((FOLDER / "drafts.json").read_text(encoding="utf-8"))

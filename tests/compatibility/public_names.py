@@ -30,6 +30,7 @@ from types import ModuleType
 from typing import Any
 
 import raft_lab
+from raft_lab._moved import PUBLIC_PATHS
 from raft_lab.base.values import NEVER
 from raft_lab.cli import dispatch
 
@@ -78,9 +79,10 @@ def added(listing: Iterable[str], earlier: Iterable[str]) -> Iterator[str]:
 
 
 def packages() -> set[str]:
-    """The package and its folders."""
+    """The package and its folders. The tools count under their public paths."""
     found = pkgutil.walk_packages(raft_lab.__path__, "raft_lab.")
-    return {"raft_lab", *(module.name for module in found if module.ispkg)}
+    folders = {module.name for module in found if module.ispkg and not module.name.startswith("raft_lab.tools")}
+    return {"raft_lab", *folders, *PUBLIC_PATHS}
 
 
 def imported() -> set[str]:

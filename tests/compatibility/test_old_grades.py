@@ -7,7 +7,7 @@ import pytest
 
 from compatibility.old_class import FOLDER, STUDENTS, grade_of
 from course import answer_cells
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 
 GRADES = json.loads((FOLDER / "grades.json").read_text(encoding="utf-8"))
 ONE_OF_EACH_KIND = ("up-to-date", "figure-8", "left-behind", "move-house", "stale-read", "increment")

@@ -10,7 +10,7 @@ from raft_lab import Cluster
 from raft_lab.game import LEVELS, Play
 from raft_lab.game.links import read_link
 from raft_lab.sim.saved.limits import OF_LINKS
-from raft_lab.website.kernel.links import open_link
+from raft_lab.tools.website.kernel.links import open_link
 
 OLD_LINKS = json.loads(Path(__file__).with_name("links.json").read_text(encoding="utf-8"))
 SAVED = Path(__file__).with_name("saved-d5bcf69a") / "links"

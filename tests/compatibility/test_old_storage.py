@@ -20,18 +20,18 @@ READ_GAME = """async (storage) => {
 }"""
 READ_WORK = """async (storage) => {
   Object.assign(localStorage, storage);
-  const { readItems, ticksIn } = await import("./website/static/workbook/store.js");
+  const { readItems, ticksIn } = await import("./tools/website/static/workbook/store.js");
   const kinds = ["draft", "result", "earned", "guess", "file"];
   const items = kinds.map((kind) => [kind, Object.fromEntries(readItems(kind))]);
   return { items: Object.fromEntries(items), ticks: ticksIn("07") };
 }"""
 UPDATE_COPY = """async (copy) => {
-  const { freshCopy, updated } = await import("./website/static/notebook/merge.js");
+  const { freshCopy, updated } = await import("./tools/website/static/notebook/merge.js");
   const lesson = { metadata: {}, cells: copy.cells.map((cell) => ({ ...cell, source: "corrected" })) };
   return updated(copy, freshCopy(lesson), []).cells.map((cell) => cell.source);
 }"""
 UPDATE_EDITION = """async ([earlier, lesson, edited]) => {
-  const { freshCopy, updated } = await import("./website/static/notebook/merge.js");
+  const { freshCopy, updated } = await import("./tools/website/static/notebook/merge.js");
   const copy = freshCopy(earlier);
   copy.cells.find(({ id }) => id === edited).source = "mine";
   return updated(copy, freshCopy(lesson), []).cells.map(({ source }) => [source].flat().join(""));

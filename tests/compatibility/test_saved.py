@@ -11,12 +11,12 @@ import pytest
 
 from compatibility.facts import Counting, facts, history_facts, stored
 from raft_lab import Cluster, History, Model, check_linearizable
-from raft_lab.grading.reports import write_reports
-from raft_lab.grading.results import Result, Results
 from raft_lab.kube import Electors
 from raft_lab.kv import KVServer, etcd
-from raft_lab.serve.journal import Journal
 from raft_lab.sim.actions import ACTIONS
+from raft_lab.tools.grading.reporting.reports import write_reports
+from raft_lab.tools.grading.results import Result, Results
+from raft_lab.tools.serve.journal import Journal
 
 SAVED = Path(__file__).parent / "saved"
 RUNS = sorted(path for path in (SAVED / "runs").glob("*.json") if path.stem != "shared")

@@ -10,9 +10,9 @@ from typing import Any
 
 import nbformat
 
+from raft_lab.course.lessons.answer_cells import between
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.answer_cells import between
-from raft_lab.grading.nbgrader_cells import with_nbgrader_cells
+from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 
 LESSONS = Path(__file__).parents[2] / "lessons"
 

@@ -6,9 +6,9 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from course.answer_cells import LESSONS, solved
-from grading.kernel import Kernel
+from course.kernel import Kernel
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress import answers
-from raft_lab.grading.register import GRADED
 
 
 def copy_lessons(home: Path, *numbers: str) -> Path:

@@ -9,8 +9,7 @@ from course.blind import with_blind_answers
 from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import MISSED_AT_FIRST, WRONG_TOO
-from raft_lab.grading.own.mutants import passes
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 
 ALL_RIGHT = with_blind_answers("right", RIGHT)
 ALL_WRONG = {name: WRONG[name] | WRONG_TOO.get(name, {}) for name in WRONG}
@@ -45,7 +44,10 @@ def test_a_wrong_answer_is_caught_and_told(name: str, title: str) -> None:
 
 @pytest.mark.slow
 @each(NEARLY_RIGHT)
+@pytest.mark.tools
 def test_a_nearly_right_answer_gets_no_tick(name: str, title: str) -> None:
+    from raft_lab.tools.grading.own.mutants import passes
+
     answer = answer_cells.handed_in(GRADED[name], NEARLY_RIGHT[name][title])
     assert not passes(lambda: GRADED[name].exercise.check(answer))
 

@@ -7,7 +7,7 @@ import pytest
 
 from raft_lab import Cluster, Shop, explore, without
 from raft_lab.course import FIND_THE_STEP
-from raft_lab.course.exercises.card import card_of
+from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.scenes import breaking
 
 

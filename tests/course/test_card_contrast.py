@@ -2,7 +2,7 @@
 
 from browser.driver import Axe
 from raft_lab.course import LOG_IS_UP_TO_DATE
-from raft_lab.course.exercises.card import card_of
+from raft_lab.course.exercises.feedback.card import card_of
 
 
 class UpToDate(LOG_IS_UP_TO_DATE.base):

@@ -12,8 +12,8 @@ from raft_lab import Cluster
 from raft_lab.course import question
 from raft_lab.course.claims import CLAIMS
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.questions import questions
-from raft_lab.grading.register import GRADED
 from raft_lab.view.lab.ask import asked
 
 ASKED_IN_A_LAB = re.compile(r'ask=question\("([\w-]+)"\)')

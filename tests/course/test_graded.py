@@ -5,12 +5,11 @@ import ast
 import pytest
 
 from course import answer_cells, answers
-from grading.handed_in import RIGHT
 from raft_lab import RequestVoteReply
 from raft_lab.course import APPEND_ENTRIES, INCREMENT, REQUEST_VOTE
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 
 
 @pytest.mark.parametrize("graded", GRADED.values(), ids=GRADED)
@@ -32,7 +31,10 @@ def test_a_mistake_in_one_step_is_caught_by_the_small_situations():
 
 
 @pytest.mark.slow
+@pytest.mark.tools
 def test_a_right_answer_is_caught_by_no_layer():
+    from grading.handed_in import RIGHT
+
     verdict = REQUEST_VOTE.check(answer_cells.handed_in(GRADED["request-vote"], RIGHT["request-vote"]))
     assert verdict.passed
     assert verdict.layer == ""

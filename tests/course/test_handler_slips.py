@@ -4,7 +4,7 @@ import pytest
 
 from course import answer_cells
 from raft_lab.course.exercises.exercise import Exercise
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 
 pytestmark = pytest.mark.slow
 

@@ -3,7 +3,7 @@
 import pytest
 
 from course.outcomes import lesson_10 as facts
-from raft_lab import Cluster, replay
+from raft_lab import Cluster
 from raft_lab.course.runs import lesson_10 as runs
 from raft_lab.course.scenes import incident
 from raft_lab.course.scenes._incident_logs import LOGS, MEMBER_NAMES, case_of
@@ -71,7 +71,10 @@ def test_a_case_quotes_each_line_of_its_log_with_names_in_place_of_ids(path):
 
 
 @pytest.mark.parametrize("name", ["22-22", "04-23"])
+@pytest.mark.tools
 def test_the_lanes_end_in_the_terms_that_a_replay_finds(name):
+    from raft_lab import replay
+
     replayed = replay(LOGS / f"{name}.txt")
     terms = {MEMBER_NAMES[member]: replayed.cluster[member].current_term for member in replayed.cluster}
 

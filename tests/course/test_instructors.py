@@ -9,7 +9,7 @@ import pytest
 
 from course.test_minutes import update_minutes
 from lessons.sittings import LESSONS, sittings
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 
 ROOT = Path(__file__).parents[2]
 MANUAL = ROOT / "lessons" / "manual"

@@ -10,7 +10,7 @@ from raft_lab.course.disputes import disputes
 from raft_lab.course.scenes import relatives
 from raft_lab.raft import switched
 from raft_lab.sim.scenarios.relatives import figure_8_of_three, one_cut_link
-from raft_lab.view.lab.badge import badge_of
+from raft_lab.view.lab.encoding.badge import badge_of
 from raft_lab.view.lab.story.story import story_of
 
 

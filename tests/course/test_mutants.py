@@ -12,14 +12,15 @@ import pytest
 from course import answer_cells
 from course.blind import with_blind_answers
 from course.right import RIGHT
-from raft_lab.grading.own.mutants import mutants_of, passes
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 
 SURVIVORS = tomllib.loads(Path(__file__).with_name("survivors.toml").read_text(encoding="utf-8"))
 ANSWERS = [(name, title) for name, answers in SURVIVORS.items() for title in answers]
 
 
 def survivors_of(name, title):
+    from raft_lab.tools.grading.own.mutants import mutants_of, passes
+
     task = GRADED[name]
     code = task.solution if title == "solution" else with_blind_answers("right", RIGHT)[name][title]
     mutants = mutants_of(answer_cells.source(task), code)
@@ -30,6 +31,7 @@ def survivors_of(name, title):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "title"), ANSWERS)
+@pytest.mark.tools
 def test_only_mutants_that_are_right_survive(name, title):
     listed = [change for changes in SURVIVORS[name][title].values() for change in changes]
     assert sorted(survivors_of(name, title)) == sorted(listed)
@@ -41,7 +43,10 @@ def test_every_task_has_its_solution_and_another_answer_mutated():
     assert all("solution" in answers and len(answers) > 1 for answers in SURVIVORS.values())
 
 
+@pytest.mark.tools
 def test_only_the_code_between_the_marks_is_changed():
+    from raft_lab.tools.grading.own.mutants import mutants_of
+
     draft = "def f(a):\n    a += 1\n    # YOUR CODE\n    pass\n    # END OF YOUR CODE"
     assert [str(mutant) for mutant in mutants_of(draft, "return a < 3")] == [
         "line 1: return a < 3 → pass",

@@ -7,16 +7,16 @@ import runpy
 import pytest
 
 from course.answer_cells import between, solved, source
+from course.kernel import Kernel
 from course.student import copy_lessons, new_kernel, solve
 from course.wrong import WRONG
-from grading.kernel import Kernel
 from raft_lab import RaftLabError
 from raft_lab.base import files
 from raft_lab.course import FIGURE_8_RUN, MAY_WRITE, TALLY, Verdict, course_map, my_answer
 from raft_lab.course.earlier_cells import EarlierCellNeeded
 from raft_lab.course.exercises.record import records_in
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress import answers, passed_answer, remember, tick
-from raft_lab.grading.register import GRADED
 
 FILE = "my_raft/lesson_07_may_write.py"
 PASSED = Verdict(True, "Solved.", points=3)

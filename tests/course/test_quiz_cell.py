@@ -8,11 +8,11 @@ from raft_lab import RaftLabError
 from raft_lab.course import quiz_puzzle
 from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.course.quiz import cell
+from raft_lab.course.quiz.codes import PuzzleCode, content_of
 from raft_lab.course.quiz.lines import in_standard_form
 from raft_lab.game.personal.puzzle import PersonalPuzzle
-from raft_lab.grading.quiz.secret import Secret
 
-CODE = str(Secret(b"key").sealed(PersonalPuzzle.read("old-leader||ticket:Ben:S2"), "ada", 1))
+CODE = str(PuzzleCode(1, "quiz", "ada", "seal", content_of(PersonalPuzzle.read("old-leader||ticket:Ben:S2"))))
 SOLUTION = "timer S2, Ben to S2"
 
 

@@ -6,7 +6,7 @@ import pytest
 
 from raft_lab import AppendEntries, AppendEntriesReply, Cluster, Server, Shop, without
 from raft_lab.course import APPEND_ENTRIES, BACK_UP, FIGURE_8_RUN
-from raft_lab.course.exercises.card import card_of
+from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.lessons.lesson_02 import BEN_LOSES_HIS_SEAT
 from raft_lab.course.scenes.replication import labs
 from raft_lab.course.scenes.replication.mos_shop import after_bens_ticket, before_bens_order, cheating_ben

@@ -8,7 +8,7 @@ from raft_lab.course.scenes import compaction
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios.director import committed
 from raft_lab.view.lab import requests
-from raft_lab.view.lab.slips import encode_snapshot
+from raft_lab.view.lab.encoding.slips import encode_snapshot
 
 
 def slip_after(server: type[Server], *commands: str) -> list[str] | None:

@@ -8,14 +8,12 @@ import pytest
 
 from course import answer_cells
 from raft_lab import INVARIANTS
-from raft_lab.course.exercises import harms
-from raft_lab.course.exercises.card import card_of
 from raft_lab.course.exercises.exercise import Exercise
+from raft_lab.course.exercises.feedback import harms
+from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.exercises.function import FunctionExercise, with_rule
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.grading.checking import mark_of
-from raft_lab.grading.forms import result_shown
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.sim.actions import Propose
 from raft_lab.sim.shop.orders import order_of
 
@@ -99,7 +97,10 @@ def test_sources_are_links():
     ]
 
 
+@pytest.mark.tools
 def test_the_rule_of_a_function_is_folded_and_reaches_the_report():
+    from raft_lab.tools.grading.marks.checking import mark_of
+
     exercise = FunctionExercise("f", lambda _: iter([lambda _: with_rule("Wrong.\nDetails.", "Add <1>.")]), "Right.")
     verdict = exercise.check(lambda: None)
 
@@ -109,7 +110,10 @@ def test_the_rule_of_a_function_is_folded_and_reaches_the_report():
     assert mark_of("may-write", verdict).rule == "Add <1>."
 
 
+@pytest.mark.tools
 def test_the_grader_finds_exactly_the_praise_in_a_card():
+    from raft_lab.tools.grading.submissions.forms import result_shown
+
     praise = "Your on_request_vote does what Figure 2 says."
 
     assert result_shown("", card_of(Verdict(True, praise, points=5))) == f"✓ {praise}"

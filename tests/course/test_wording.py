@@ -4,7 +4,7 @@ import pytest
 
 from course import answer_cells
 from course.wrong import WRONG
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 
 
 def verdict(name: str, written: str):

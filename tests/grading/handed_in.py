@@ -6,10 +6,10 @@ import json
 from pathlib import Path
 from typing import Any
 
-from raft_lab.grading.forms import Cell
-from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.submission import Submission
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 VOTE = """
 class Mine(REQUEST_VOTE.base):

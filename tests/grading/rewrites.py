@@ -17,7 +17,7 @@ from textwrap import indent
 
 from course import answer_cells
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.register import called
+from raft_lab.course.lessons.graded import called
 
 ANY = {
     "check in the next cell": """

@@ -11,8 +11,8 @@ import pytest
 from dead_links import dead_links
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.cli.dispatch import main
-from raft_lab.grading.assign import assign
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.assign import assign
 
 
 def files(folder):

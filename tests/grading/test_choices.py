@@ -4,12 +4,12 @@ import pytest
 
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.grading.forms import Cell
-from raft_lab.grading.marking import grade_answer
-from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.register import Course
-from raft_lab.grading.results import Result, Results
-from raft_lab.grading.submission import Submission
+from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.results import Result, Results
+from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 CHOICE = Choice(("none", "one", "two"), points=2)
 COURSE = Course(

@@ -10,11 +10,11 @@ from grading.handed_in import cell, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.cli.grade_summary import summary
-from raft_lab.grading.deadlines import extensions, in_time, local_time, missing_from_download, unchecked
-from raft_lab.grading.marking import IN_FILES, THE_LATEST, grade_answer
-from raft_lab.grading.results import Mark, Result, Results
-from raft_lab.grading.roster import Roster
-from raft_lab.grading.submission import Submission, submissions
+from raft_lab.tools.grading.classroom.deadlines import extensions, in_time, local_time, missing_from_download, unchecked
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.marks.marking import IN_FILES, THE_LATEST, grade_answer
+from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.submissions.submission import Submission, submissions
 
 DUE = "2026-10-05 23:59"
 CANVAS, LATE = "leeada_12_56_07-kubernetes.ipynb", "leeada_LATE_12_57_07-kubernetes.ipynb"

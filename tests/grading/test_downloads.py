@@ -12,8 +12,9 @@ import pytest
 from grading.handed_in import cell, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
-from raft_lab.grading import downloads, grader as grading
-from raft_lab.grading.submission import submission_of, submissions
+from raft_lab.tools.grading import grader as grading
+from raft_lab.tools.grading.submissions import downloads
+from raft_lab.tools.grading.submissions.submission import submission_of, submissions
 
 WORK = notebook([cell("a", "x = 1")])
 ALAN, ADA = "turingalan_1235_5679_06-etcd.ipynb", "leeada_LATE_1236_5680_06-etcd.ipynb"

@@ -11,11 +11,11 @@ from grading.handed_in import RIGHT, submission
 from raft_lab import Shop
 from raft_lab.course import REQUEST_VOTE
 from raft_lab.course.exercises.own_methods import is_plain
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies.proxy import expected_steps
-from raft_lab.grading.checking import mark_of
-from raft_lab.grading.marking import grade_answer
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.sandbox.sandbox import Sandbox
+from raft_lab.tools.grading.marks.checking import mark_of
+from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.sandbox.sandbox import Sandbox
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 

@@ -8,9 +8,9 @@ from unicodedata import normalize
 
 import pytest
 
-from raft_lab.grading.folders import Folders
-from raft_lab.grading.roster import Roster
-from raft_lab.grading.submission import submissions
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.submissions.folders import Folders
+from raft_lab.tools.grading.submissions.submission import submissions
 
 LESSONS = ["01-leader-election", "07-kubernetes"]
 FIRST, LAST = "01-leader-election.ipynb", "07-kubernetes.ipynb"

@@ -22,14 +22,14 @@ from grading.handed_in import RIGHT, cell, hand_in, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli import grade as grade_command
 from raft_lab.cli.dispatch import main
-from raft_lab.grading.checking import NOT_THE_SAME_VALUE
-from raft_lab.grading.grader import grade
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.reports import class_page, student_page, write_gradescope, write_reports
-from raft_lab.grading.results import Mark, Result, Results
-from raft_lab.grading.sandbox import fork_server
-from raft_lab.grading.sandbox.fork_server import JUDGES
-from raft_lab.grading.submission import submission_of
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.grader import grade
+from raft_lab.tools.grading.marks.checking import NOT_THE_SAME_VALUE
+from raft_lab.tools.grading.reporting.reports import class_page, student_page, write_gradescope, write_reports
+from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.sandbox import fork_server
+from raft_lab.tools.grading.sandbox.fork_server import JUDGES
+from raft_lab.tools.grading.submissions.submission import submission_of
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
@@ -436,7 +436,7 @@ def test_whoever_stops_it_does_not_wait_for_what_is_being_graded():
 @pytest.mark.slow
 def test_a_grader_that_is_killed_leaves_no_folder_behind(tmp_path):
     code = """
-from raft_lab.grading.sandbox.fork_server import ForkServer
+from raft_lab.tools.grading.sandbox.fork_server import ForkServer
 server = ForkServer()
 print(server.folder, flush=True)
 input()

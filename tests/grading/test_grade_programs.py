@@ -17,10 +17,12 @@ import pytest
 import needs
 from raft_lab.cli import grade as command
 from raft_lab.cli.dispatch import main
-from raft_lab.grading import confined, marking, programs as graded
-from raft_lab.grading.programs import LevelVerdict
-from raft_lab.grading.submission import submissions
-from raft_lab.programs import levels, process, starting as programs
+from raft_lab.tools.grading.levels import confined, programs as graded
+from raft_lab.tools.grading.levels.programs import LevelVerdict
+from raft_lab.tools.grading.marks import marking
+from raft_lab.tools.grading.submissions.submission import submissions
+from raft_lab.tools.programs import levels, starting as programs
+from raft_lab.tools.programs.processes import process
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the kernel's rules are those of Linux")
 ROOT = Path(__file__).parents[2]

@@ -11,9 +11,14 @@ from grading.handed_in import hand_in
 from grading.quizzes import SECRET
 from raft_lab import RaftLabError, __version__
 from raft_lab.cli import grade as command, main
-from raft_lab.grading import grade, grader, result_keys
-from raft_lab.grading.reports import class_page, student_page
-from raft_lab.grading.results import Result, Results
+from raft_lab.course.lessons import lesson_01
+from raft_lab.grading import grade
+from raft_lab.raft import election
+from raft_lab.tools.grading import grader, result_keys
+from raft_lab.tools.grading.marks import marking
+from raft_lab.tools.grading.reporting.reports import class_page, student_page
+from raft_lab.tools.grading.results import Result, Results
+from raft_lab.tools.grading.submissions.submission import Submission
 
 OLD_RESULT = Path(__file__).parents[1] / "compatibility" / "saved" / "grades" / "results" / "bob.json"
 SENTENCE = f"Graded with raft_lab {__version__}."
@@ -86,3 +91,16 @@ def test_a_cluster_with_another_version_is_refused():
     command._refuse_other_versions([__version__, __version__])
     with pytest.raises(RaftLabError, match=r"the cluster's workers have 0\.1\.0\. Install the same version"):
         command._refuse_other_versions([__version__, "0.1.0"])
+
+
+@pytest.mark.parametrize("module", [election, lesson_01, marking], ids=["engine", "lesson", "grader"])
+def test_a_change_of_the_code_changes_the_key_of_saved_results(module, monkeypatch):
+    changed = Path(module.__file__).resolve()
+    read = Path.read_bytes
+    monkeypatch.setattr(result_keys, "grader_version", result_keys.grader_version.__wrapped__)  # without its cache
+    submission = Submission("ada", ())
+    before = result_keys.key_of(submission, ["tally"], seed=0)
+
+    monkeypatch.setattr(Path, "read_bytes", lambda path: b"other code" if path == changed else read(path))
+
+    assert result_keys.key_of(submission, ["tally"], seed=0) != before

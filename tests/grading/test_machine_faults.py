@@ -10,10 +10,10 @@ import pytest
 
 from grading.handed_in import RIGHT, hand_in
 from raft_lab.cli.dispatch import main
-from raft_lab.grading.grader import grade
-from raft_lab.grading.sandbox.sandbox import Sandbox
-from raft_lab.programs import lives, process
-from raft_lab.programs.machine import MachineFault
+from raft_lab.tools.grading.grader import grade
+from raft_lab.tools.grading.sandbox.sandbox import Sandbox
+from raft_lab.tools.programs.processes import input_history, process
+from raft_lab.tools.programs.processes.machine import MachineFault
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
@@ -51,7 +51,7 @@ def test_a_program_is_not_blamed_if_the_system_cannot_start_it(grade_program, tm
     def refuses(*_):
         raise OSError(number, os.strerror(number))
 
-    monkeypatch.setattr(lives, "Process", refuses)
+    monkeypatch.setattr(input_history, "Process", refuses)
     assert grade_program() == 1
     assert "this machine has run out of" in capsys.readouterr().err
     assert written(tmp_path) == []

@@ -19,8 +19,8 @@ import pytest
 import needs
 from course.answer_cells import between
 from raft_lab import RaftLabError
-from raft_lab.grading.assign import assign
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.assign import assign
 
 pytestmark = pytest.mark.external
 

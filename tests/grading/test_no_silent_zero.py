@@ -7,16 +7,16 @@ from dataclasses import replace
 import pytest
 
 from grading.handed_in import VOTE, cell, notebook, submission
-from raft_lab.grading.answer_cells import between
-from raft_lab.grading.deadlines import in_time
-from raft_lab.grading.drafts import handed_out, is_the_draft
-from raft_lab.grading.forms import Cell
-from raft_lab.grading.marking import grade_answer
-from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.results import SKIPPED, UNTESTED, Result, Results
-from raft_lab.grading.sandbox.definitions import NoAnswer, find
-from raft_lab.grading.submission import Submission, submissions
+from raft_lab.course.lessons.answer_cells import between
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.classroom.deadlines import in_time
+from raft_lab.tools.grading.marks.drafts import handed_out, is_the_draft
+from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.results import SKIPPED, UNTESTED, Result, Results
+from raft_lab.tools.grading.sandbox.definitions import NoAnswer, find
+from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission, submissions
 
 TASK = GRADED["may-write"]
 OWN = TASK.cell

@@ -6,12 +6,12 @@ import pytest
 
 from raft_lab._moved import MOVED
 from raft_lab.course.exercises.record import Record
-from raft_lab.grading.forms import Cell
-from raft_lab.grading.marking import FROM_THE_RECORD, grade_answer
-from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.results import Mark
-from raft_lab.grading.submission import Submission
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.marks.marking import FROM_THE_RECORD, grade_answer
+from raft_lab.tools.grading.results import Mark
+from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 

@@ -8,8 +8,8 @@ import pytest
 
 from grading.quizzes import SECRET
 from raft_lab.cli import main
-from raft_lab.grading import outdated, reports
-from raft_lab.grading.outdated import tidy, write_page
+from raft_lab.tools.grading.reporting import outdated, reports
+from raft_lab.tools.grading.reporting.outdated import tidy, write_page
 
 WORKSHEET = "Identifier,Full name,Email address,Status,Grade,Maximum Grade\n"
 WORKSHEET += "Participant 501,Ada,ada@uni.edu,,,9\nParticipant 502,Ben,ben@uni.edu,,,9\n"

@@ -9,12 +9,12 @@ from raft_lab import Cluster, RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.course import ever
 from raft_lab.grading import grade
-from raft_lab.grading.assign import assign
-from raft_lab.grading.forms import Cell, code_cells
-from raft_lab.grading.marking import grade_answer
-from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.own.loading import course_of
-from raft_lab.grading.submission import Submission
+from raft_lab.tools.grading.assign import assign
+from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.own.loading import course_of
+from raft_lab.tools.grading.submissions.forms import Cell, code_cells
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 OPTIONS = '["None", "One", "Two"]'
 

@@ -7,9 +7,9 @@ import pytest
 from grading.handed_in import cell, notebook
 from grading.own_tasks import EXAMPLE, LESSONS, write_example
 from raft_lab import RaftLabError
-from raft_lab.grading.assign import assign
-from raft_lab.grading.own.loading import course_of, read_tasks
-from raft_lab.grading.own.trial import try_out
+from raft_lab.tools.grading.assign import assign
+from raft_lab.tools.grading.own.loading import course_of, read_tasks
+from raft_lab.tools.grading.own.trial import try_out
 
 MAJORITY = 'HOMEWORK.exercise(\n    "majority"'
 FUNCTION_AND_PUZZLE = EXAMPLE[: EXAMPLE.index("def three_servers")] + EXAMPLE[EXAMPLE.index("def s1_leads") :]

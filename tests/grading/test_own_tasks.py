@@ -23,17 +23,19 @@ from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.grading import grade, grader, known_names
-from raft_lab.grading.assign import assign
-from raft_lab.grading.checking import mark_of
-from raft_lab.grading.forms import Cell
-from raft_lab.grading.marking import FROM_THE_LAB, FROM_THE_RECORD, grade_answer
-from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.own.loading import course_of
-from raft_lab.grading.register import GRADED, OURS, POINTS
-from raft_lab.grading.results import Result
-from raft_lab.grading.shown import shows_a_result
-from raft_lab.grading.submission import Submission
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.grading import grade, known_names
+from raft_lab.tools.grading import grader
+from raft_lab.tools.grading.assign import assign
+from raft_lab.tools.grading.marks.checking import mark_of
+from raft_lab.tools.grading.marks.marking import FROM_THE_LAB, FROM_THE_RECORD, grade_answer
+from raft_lab.tools.grading.marks.shown import shows_a_result
+from raft_lab.tools.grading.own.loading import course_of
+from raft_lab.tools.grading.register import OURS, POINTS
+from raft_lab.tools.grading.results import Result
+from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 

@@ -8,13 +8,14 @@ from pathlib import Path
 import pytest
 
 from raft_lab.cli.dispatch import main
-from raft_lab.grading import marking, programs
-from raft_lab.grading.partial_credit import with_partial_credit
-from raft_lab.grading.programs import LevelVerdict
-from raft_lab.grading.results import FAILED, NOT_REACHED, PASSED, Mark, Result, ScenarioMark
-from raft_lab.programs.attempts import Attempt
-from raft_lab.programs.level_mixes import LEVELS
-from raft_lab.programs.scenarios.results import ScenarioResult
+from raft_lab.tools.grading.levels import programs
+from raft_lab.tools.grading.levels.partial_credit import with_partial_credit
+from raft_lab.tools.grading.levels.programs import LevelVerdict
+from raft_lab.tools.grading.marks import marking
+from raft_lab.tools.grading.results import FAILED, NOT_REACHED, PASSED, Mark, Result, ScenarioMark
+from raft_lab.tools.programs.attempts import Attempt
+from raft_lab.tools.programs.level_mixes import LEVELS
+from raft_lab.tools.programs.scenarios.results import ScenarioResult
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="grading needs Linux or macOS")
 NAMES = ("Figure 8", "Second <reign>", "Late reply")

@@ -7,21 +7,21 @@ import zipfile
 import pytest
 
 from course import answer_cells
+from course.kernel import Kernel
 from course.test_puzzles import two_leaders
 from grading.handed_in import cell, notebook
-from grading.kernel import Kernel
 from raft_lab import RaftLabError
 from raft_lab.course import TWO_LEADERS
 from raft_lab.course.exercises.puzzle import RunExercise
-from raft_lab.grading.archives import unpacked
-from raft_lab.grading.drafts import begun
-from raft_lab.grading.forms import Cell, code_cells
-from raft_lab.grading.marking import FROM_THE_LAB, NOT_SOLVED, grade_answer
-from raft_lab.grading.nbgrader_cells import with_nbgrader_cells
-from raft_lab.grading.notebooks import Notebook, read_notebook
-from raft_lab.grading.register import GRADED, called
-from raft_lab.grading.similar import published
-from raft_lab.grading.submission import Submission
+from raft_lab.course.lessons.graded import GRADED, called
+from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
+from raft_lab.tools.grading.marks.drafts import begun
+from raft_lab.tools.grading.marks.marking import FROM_THE_LAB, NOT_SOLVED, grade_answer
+from raft_lab.tools.grading.reporting.similar import published
+from raft_lab.tools.grading.submissions.archives import unpacked
+from raft_lab.tools.grading.submissions.forms import Cell, code_cells
+from raft_lab.tools.grading.submissions.notebooks import Notebook, read_notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 PUZZLES = [name for name, task in GRADED.items() if isinstance(task.exercise, RunExercise)]
 

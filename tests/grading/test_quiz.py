@@ -19,15 +19,15 @@ from raft_lab import RaftLabError
 from raft_lab.cli import main
 from raft_lab.course.quiz.codes import codes_in
 from raft_lab.game.personal.puzzle import PersonalPuzzle
-from raft_lab.grading.class_list import ClassList
-from raft_lab.grading.quiz import marking, replay
-from raft_lab.grading.quiz.handing_out import Sheet, assign_quiz
-from raft_lab.grading.quiz.owners import Owners
-from raft_lab.grading.quiz.secret import Secret, create_secret, read_secret
-from raft_lab.grading.quiz.sheets import NAME, sheet
-from raft_lab.grading.results import TOO_LATE, Mark
-from raft_lab.grading.roster import Roster
-from raft_lab.grading.submission import submissions
+from raft_lab.tools.grading.classroom.class_list import ClassList
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.quiz import marking, replay
+from raft_lab.tools.grading.quiz.handing_out import Sheet, assign_quiz
+from raft_lab.tools.grading.quiz.owners import Owners
+from raft_lab.tools.grading.quiz.secret import Secret, create_secret, read_secret
+from raft_lab.tools.grading.quiz.sheets import NAME, sheet
+from raft_lab.tools.grading.results import TOO_LATE, Mark
+from raft_lab.tools.grading.submissions.submission import submissions
 
 CLASS = "Name,Email\nAda Lovelace,ada@uni.edu\nKim Lee,kim@uni.edu\nKim Lee,lee@uni.edu\n"
 

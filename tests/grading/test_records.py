@@ -11,20 +11,20 @@ from nbconvert import HTMLExporter
 
 from course import answer_cells
 from course.careful import CAREFUL
+from course.kernel import Kernel
 from grading.handed_in import notebook
-from grading.kernel import Kernel
 from raft_lab import Log
 from raft_lab.course.exercises.record import Record, records_in
+from raft_lab.course.lessons.graded import GRADED, called
 from raft_lab.course.records.program import program_of, run_program
 from raft_lab.course.records.recording import MAY_GET_NO_POINTS
-from raft_lab.grading.forms import code_cells
-from raft_lab.grading.marking import FROM_THE_RECORD, grade_answer
-from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.register import GRADED, called
-from raft_lab.grading.reports import class_page, student_page
-from raft_lab.grading.results import Mark, Result, Results
-from raft_lab.grading.submission import Submission
 from raft_lab.kv import KeyValue
+from raft_lab.tools.grading.marks.marking import FROM_THE_RECORD, grade_answer
+from raft_lab.tools.grading.reporting.reports import class_page, student_page
+from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.submissions.forms import code_cells
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 

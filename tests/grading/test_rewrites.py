@@ -16,19 +16,19 @@ from unittest.mock import patch
 
 import pytest
 
+from course.kernel import Kernel
 from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
-from grading.kernel import Kernel
 from grading.rewrites import WAYS, Written, written
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
-from raft_lab.grading.forms import Cell
-from raft_lab.grading.marking import grade_answer
-from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.results import Mark
-from raft_lab.grading.submission import Submission
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.results import Mark
+from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 

@@ -10,11 +10,11 @@ import pytest
 
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
-from raft_lab.grading.names import file_name, student_of
-from raft_lab.grading.reports import class_page, write_reports
-from raft_lab.grading.results import Mark, Result, Results
-from raft_lab.grading.roster import Roster
-from raft_lab.grading.tables import as_csv, read_table
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.classroom.tables import as_csv, read_table
+from raft_lab.tools.grading.reporting.reports import class_page, write_reports
+from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.submissions.names import file_name, student_of
 
 LESSONS = ["06-etcd", "07-kubernetes"]
 CANVAS = """\

@@ -21,24 +21,24 @@ from course.wrong import WRONG
 from grading.handed_in import RIGHT, SETUP, VOTE, submission
 from raft_lab.base.errors import FailureKind
 from raft_lab.compare.situations.small import small_situations
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import AnswerFailure
 from raft_lab.course.proxies.protocol import Request, StepInput
 from raft_lab.course.proxies.proxy import for_class
-from raft_lab.grading.assign import split
-from raft_lab.grading.checking import NOT_THE_SAME, AnswerChecker, mark_of
-from raft_lab.grading.forms import Cell
-from raft_lab.grading.marking import MOST_ANSWERS, THE_BEST, TOO_MANY, grade_answer
-from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.results import UNTESTED
-from raft_lab.grading.sandbox import confinement, fork_server, seccomp, worker
-from raft_lab.grading.sandbox.fork_server import ForkServer
-from raft_lab.grading.sandbox.sandbox import LOST, Sandbox, _ending
-from raft_lab.grading.submission import Submission
 from raft_lab.raft.state import Disk
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.saved import outcomes
+from raft_lab.tools.grading.assign import split
+from raft_lab.tools.grading.marks.checking import NOT_THE_SAME, AnswerChecker, mark_of
+from raft_lab.tools.grading.marks.marking import MOST_ANSWERS, THE_BEST, TOO_MANY, grade_answer
+from raft_lab.tools.grading.results import UNTESTED
+from raft_lab.tools.grading.sandbox import confinement, fork_server, seccomp, worker
+from raft_lab.tools.grading.sandbox.fork_server import ForkServer
+from raft_lab.tools.grading.sandbox.sandbox import LOST, Sandbox, _ending
+from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 
 def mark(answer: str, name: str = "request-vote", silence_s: float = 20.0):
@@ -161,7 +161,7 @@ def test_the_kernel_refuses_what_gets_around_python(call, within_reach):
 
 ENDS_ANOTHER = """
 import ctypes, os, sys
-from raft_lab.grading.sandbox import confinement, landlock
+from raft_lab.tools.grading.sandbox import confinement, landlock
 if sys.argv[2] == "without Landlock":
     landlock.restrict = lambda allowed: 0
 held = confinement.confine(os.dup(1))
@@ -351,7 +351,7 @@ def test_the_report_speaks_of_too_many_answers_only_if_one_was_not_graded(count,
 
 
 def test_the_report_speaks_of_too_many_answers_if_copies_hide_the_others(monkeypatch):
-    monkeypatch.setattr("raft_lab.grading.marking.MOST_LOADED", 2)
+    monkeypatch.setattr("raft_lab.tools.grading.marks.marking.MOST_LOADED", 2)
     assert graded([(WHERE, "Mine = 1")] * 3).shown == TOO_MANY
 
 
@@ -627,7 +627,7 @@ def test_the_grader_starts_without_the_libraries_of_the_extra_serve():
     program = """
         import sys
         sys.modules.update(dict.fromkeys(["grpc", "google", "google.protobuf", "jsonpatch"]))  # importing them fails
-        from raft_lab.grading.sandbox import worker
+        from raft_lab.tools.grading.sandbox import worker
         worker._load_everything(judges=False)
     """
     done = subprocess.run([sys.executable, "-c", textwrap.dedent(program)], capture_output=True, text=True, check=False)

@@ -13,14 +13,14 @@ import pytest
 
 from grading.handed_in import RIGHT, hand_in
 from raft_lab.cli.dispatch import main
-from raft_lab.grading.assign import for_instructors
-from raft_lab.grading.forms import code_cells
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.results import Mark, Result, Results
-from raft_lab.grading.sandbox.answer_process import _predefined_names
-from raft_lab.grading.sandbox.definitions import find
-from raft_lab.grading.sandbox.fingerprint import fingerprint
-from raft_lab.grading.similar import PUBLISHED, Equal, equal_to_published, published, same_answers
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.assign import for_instructors
+from raft_lab.tools.grading.reporting.similar import PUBLISHED, Equal, equal_to_published, published, same_answers
+from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.sandbox.answer_process import _predefined_names
+from raft_lab.tools.grading.sandbox.definitions import find
+from raft_lab.tools.grading.sandbox.fingerprint import fingerprint
+from raft_lab.tools.grading.submissions.forms import code_cells
 
 LESSONS = Path(__file__).parents[2] / "lessons"
 

@@ -9,12 +9,12 @@ import pytest
 from grading.handed_in import RIGHT, cell, hand_in, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli import main
-from raft_lab.grading import marking
-from raft_lab.grading.notebooks import MOST_NOTEBOOKS, TOO_MANY_FILES, Notebook
-from raft_lab.grading.programs import LevelVerdict
-from raft_lab.grading.reports import class_page
-from raft_lab.grading.results import TOO_MANY, Result, Results
-from raft_lab.grading.submission import Submission, submission_of, submissions
+from raft_lab.tools.grading.levels.programs import LevelVerdict
+from raft_lab.tools.grading.marks import marking
+from raft_lab.tools.grading.reporting.reports import class_page
+from raft_lab.tools.grading.results import TOO_MANY, Result, Results
+from raft_lab.tools.grading.submissions.notebooks import MOST_NOTEBOOKS, TOO_MANY_FILES, Notebook
+from raft_lab.tools.grading.submissions.submission import Submission, submission_of, submissions
 
 OTHER = notebook([cell("notes", "print(1)")])
 

@@ -4,7 +4,7 @@ import ast
 
 import pytest
 
-from raft_lab.grading.sandbox.slicing import Slicer
+from raft_lab.tools.grading.sandbox.slicing import Slicer
 
 
 def needed(notebook: str, value: str = "answer") -> list[str]:

@@ -11,9 +11,9 @@ import pytest
 
 from grading import handed_in
 from raft_lab import RaftLabError
-from raft_lab.grading.folders import Folders
-from raft_lab.grading.notebooks import read_notebook
-from raft_lab.grading.submission import submissions
+from raft_lab.tools.grading.submissions.folders import Folders
+from raft_lab.tools.grading.submissions.notebooks import read_notebook
+from raft_lab.tools.grading.submissions.submission import submissions
 
 LESSONS = ["01-leader-election", "02-log-replication"]
 EMPTY = handed_in.notebook([])

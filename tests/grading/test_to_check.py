@@ -13,15 +13,15 @@ import pytest
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.course import MAY_WRITE
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies.protocol import read_failure_kind
-from raft_lab.grading.drafts import handed_out
-from raft_lab.grading.forms import Cell, result_shown
-from raft_lab.grading.marking import IN_FILES, grade_answer
-from raft_lab.grading.notebooks import Notebook
-from raft_lab.grading.register import GRADED
-from raft_lab.grading.reports import class_page, student_page
-from raft_lab.grading.results import LEFT_OUT, Doubt, Mark, Result, Results
-from raft_lab.grading.submission import Submission
+from raft_lab.tools.grading.marks.drafts import handed_out
+from raft_lab.tools.grading.marks.marking import IN_FILES, grade_answer
+from raft_lab.tools.grading.reporting.reports import class_page, student_page
+from raft_lab.tools.grading.results import LEFT_OUT, Doubt, Mark, Result, Results
+from raft_lab.tools.grading.submissions.forms import Cell, result_shown
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
 
 PASSED = "✓ Your on_request_vote does what Figure 2 says."
 CHECK = "REQUEST_VOTE.check(Mine)"

@@ -86,6 +86,7 @@ def test_every_form_gives_the_same_record(form, pasting):
 
 
 @pytest.mark.parametrize("form", FORMS)
+@pytest.mark.tools
 def test_every_form_can_be_a_file_and_has_the_name_of_its_object(form, tmp_path):
     (tmp_path / "lease").write_text(FORMS[form], encoding="utf-16")
     (tmp_path / "lease.gz").write_bytes(gzip.compress(FORMS[form].encode()))
@@ -140,7 +141,7 @@ def test_a_lease_without_a_record_is_free():
         ("spec:\n  holderIdentity: !!python/name:os.getcwd", "could not determine a constructor"),
         ("spec: &loop\n  holderIdentity: *loop", "aliases repeat more than"),
         pytest.param("holderIdentity: " + "[" * 60 + "]" * 60, "more than 50 levels", id="deep record"),
-        ("missing.json", "there is no file"),
+        pytest.param("missing.json", "there is no file", marks=pytest.mark.tools),
         pytest.param("x" * (LONGEST_TEXT + 9), "more than 5,000,000 characters", id="too long"),
         pytest.param("[" * 100_000, "holds no record", id="deep JSON"),
         pytest.param("".join(f"{' ' * depth}a:\n" for depth in range(2000)), "holds no record", id="deep YAML"),

@@ -13,7 +13,7 @@ from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.network import Faults
 from raft_lab.kv import KVServer
 from raft_lab.sim.actions import Instruct
-from raft_lab.sim.narrator import narrate
+from raft_lab.sim.narration.narrator import narrate
 from sim.explanation_facts import is_true
 
 LEASE = ("leases", "default", "demo")

@@ -12,7 +12,6 @@ from raft_lab.kv import KV, KVServer, etcd
 from raft_lab.kv.clients.clients import Clients, clients_of
 from raft_lab.kv.clients.process import Pause, Program, one_request
 from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, Put, Range, Txn, WatchCreate
-from raft_lab.serve.live import Live
 
 
 def counting(key: str, times: int, *pauses: int, unit: int = 1) -> Program:
@@ -163,7 +162,10 @@ def test_after_the_beginning_was_deleted_clients_begin_anew(clients: Clients) ->
     assert store.get("x").kvs[0].value == b"2"
 
 
+@pytest.mark.tools
 def test_writes_of_others_stay_in_the_history_after_going_back() -> None:
+    from raft_lab.tools.serve.live import Live
+
     cluster = Cluster(3, server=KVServer, seed=3)
     cluster.run_until(leader=True)
     store = KV(cluster)

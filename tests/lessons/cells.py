@@ -7,6 +7,7 @@ from importlib import import_module
 from pathlib import Path
 
 import nbformat
+import pytest
 
 LESSONS = sorted((Path(__file__).parents[2] / "lessons").glob("*.ipynb"))
 
@@ -53,3 +54,8 @@ def experiment(number, first_seed=0):
     exec(compile(source, "<experiment>", "exec"), names)
     assert names["results"].seed.min() == first_seed
     return names
+
+
+def marks_of(lesson: Path) -> list[pytest.MarkDecorator]:
+    """Return the marks for a test that runs a lesson. Those on etcd and Kubernetes use tools."""
+    return [pytest.mark.tools] if lesson.name.startswith(("06-", "07-")) else []

@@ -5,9 +5,9 @@ import re
 import nbformat
 
 from lessons.cells import LESSONS, with_its_scenes
+from raft_lab.course.lessons.graded import GRADED, called
 from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
-from raft_lab.grading.register import GRADED, called
 
 LAB = re.compile(
     r"\.lab\(|\b(?:Lab|(?:box_office|put_route|log_reading|mailer)_picture|ElectorsLab|Demo|side_by_side)\("

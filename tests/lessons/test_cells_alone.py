@@ -5,11 +5,11 @@ import re
 import nbformat
 import pytest
 
-from lessons.cells import LESSONS, code_cells, run_alone
+from lessons.cells import LESSONS, code_cells, marks_of, run_alone
 from raft_lab.course.earlier_cells import EarlierCellNeeded
 
 CELLS = [
-    pytest.param(lesson, cell, id=f"{lesson.name[:3]}{cell.id}")
+    pytest.param(lesson, cell, id=f"{lesson.name[:3]}{cell.id}", marks=marks_of(lesson))
     for lesson in LESSONS
     for cell in code_cells(lesson)
     if "needs-installation" not in cell.metadata.get("tags", [])

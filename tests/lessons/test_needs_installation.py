@@ -15,6 +15,7 @@ LESSONS = Path(__file__).parents[2] / "lessons"
 
 
 @pytest.mark.parametrize("lesson", ["06-etcd", "07-kubernetes"])
+@pytest.mark.tools
 def test_they_do_not_fail_in_a_tab(
     lesson: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -14,8 +14,8 @@ from lessons.cells import run_alone
 from raft_lab import Cluster, RaftLabError
 from raft_lab.course.earlier_cells import EarlierCellNeeded
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.questions import questions
-from raft_lab.grading.register import GRADED
 from raft_lab.sim.cluster.simulation import Simulation
 
 LESSONS = Path(__file__).parents[2] / "lessons"

@@ -7,10 +7,11 @@ from pathlib import Path
 import nbformat
 import pytest
 
+from lessons.cells import marks_of
 from lessons.running import run
 
 LESSONS = sorted((Path(__file__).parents[2] / "lessons").glob("*.ipynb"))
-
+LESSONS_TO_RUN = [pytest.param(path, id=path.stem, marks=marks_of(path)) for path in LESSONS]
 
 GRADED = {"schema_version": int, "grade": bool, "solution": bool, "locked": bool, "grade_id": str}
 
@@ -33,14 +34,14 @@ def test_a_lesson_is_stored_clean_and_its_graded_cells_are_as_nbgrader_has_them(
     assert len({cell["grade_id"] for cell in graded}) == len(graded)
 
 
-@pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", LESSONS_TO_RUN)
 def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path) -> None:
     """Windows offers the least, so they run in its imitation. In the tests in browser/, they run on the real system."""
     run(nbformat.read(path, as_version=4), tmp_path, as_on_windows=True)
 
 
 @pytest.mark.repetition
-@pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", LESSONS_TO_RUN)
 def test_nor_does_it_fail_if_each_cell_runs_twice(path: Path, tmp_path: Path) -> None:
     book = nbformat.read(path, as_version=4)
     again = [{**cell, "id": f"{cell.id}-again"} for cell in book.cells]

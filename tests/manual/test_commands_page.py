@@ -37,7 +37,7 @@ def test_site_builds_the_chosen_lessons(monkeypatch: pytest.MonkeyPatch, capsys:
         calls.append((source, folder, list(lessons)))
         return lessons
 
-    monkeypatch.setattr("raft_lab.website.publishing.publish", publish)
+    monkeypatch.setattr("raft_lab.tools.website.publishing.publish", publish)
 
     assert main(["site", "public", "--lessons", "01,02"]) == 0
     assert calls == [(original_lessons(), Path("public"), ["01", "02"])]

@@ -7,10 +7,10 @@ import pytest
 from raft_lab import Cluster, Server
 from raft_lab.kv.clients.forwarding import PATIENCE
 from raft_lab.kv.store.leases import SHORTEST_TTL
-from raft_lab.serve.etcd_api.member import VERSION
-from raft_lab.serve.journal import SNAPSHOT_EVERY
-from raft_lab.serve.kubernetes_api.discovery import documents
-from raft_lab.serve.live import RULES_OF_ETCD
+from raft_lab.tools.serve.etcd_api.member import VERSION
+from raft_lab.tools.serve.journal import SNAPSHOT_EVERY
+from raft_lab.tools.serve.kubernetes_api.discovery import documents
+from raft_lab.tools.serve.live import RULES_OF_ETCD
 
 PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "departures.md").read_text(encoding="utf-8")
 

@@ -7,10 +7,10 @@ from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.course.progress import saving
 from raft_lab.course.quiz import codes
 from raft_lab.game import links
-from raft_lab.grading import results
 from raft_lab.histories.formats import own_json
-from raft_lab.serve import journal
 from raft_lab.sim.saved import share, trace
+from raft_lab.tools.grading import results
+from raft_lab.tools.serve import journal
 
 PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "file-formats.md").read_text(encoding="utf-8")
 

@@ -1,7 +1,7 @@
 """Each number on the page of limits is the one in the code.
 
 A comment beside a value names the source of each number: `game.board.MOST_SERVERS` is a constant of raft_lab, and
-`serve/live.py: speed <= N` is a piece of a file, in which N is the number.
+`tools/serve/live.py: speed <= N` is a piece of a file, in which N is the number.
 """
 
 from __future__ import annotations

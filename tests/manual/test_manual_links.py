@@ -13,7 +13,9 @@ from manual.links import broken_links, page_at, pages_of_the_manual, problem_wit
 ROOT = Path(__file__).parents[2]
 LESSONS = ROOT / "lessons"
 MANUAL = LESSONS / "manual"
-TEMPLATES = ROOT / "raft_lab" / "website" / "templates"  # tests/website follows the links of the finished site
+TEMPLATES = (
+    ROOT / "raft_lab" / "tools" / "website" / "templates"
+)  # tests/website follows the links of the finished site
 OLD_LESSONS = ROOT / "tests" / "browser" / "saved"
 MOVED = ("for-instructors", "write-your-own-raft", "your-own-raft", "your-own-tasks")
 SIGNPOSTS = [f"lessons/{name}.md" for name in MOVED]

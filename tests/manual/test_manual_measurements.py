@@ -10,7 +10,7 @@ from course.careful import CAREFUL
 from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 
 
 def test_the_page_counts_our_collections_of_answers() -> None:

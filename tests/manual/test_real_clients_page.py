@@ -17,10 +17,10 @@ from raft_lab.kube.api.kinds import KINDS
 from raft_lab.kv import KV, KVServer
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.serve.etcd_api import auth
-from raft_lab.serve.etcd_api.service import service_name
-from raft_lab.serve.kubernetes_api.discovery import VERBS
-from raft_lab.serve.kubernetes_api.rest import parse_path
+from raft_lab.tools.serve.etcd_api import auth
+from raft_lab.tools.serve.etcd_api.service import service_name
+from raft_lab.tools.serve.kubernetes_api.discovery import VERBS
+from raft_lab.tools.serve.kubernetes_api.rest import parse_path
 from serve.clusters import output_of, wait_until
 from serve.served import MAIN
 

@@ -9,13 +9,13 @@ from raft_lab import program
 @pytest.fixture(autouse=True)
 def one_core(monkeypatch):
     """Let a level use one worker by default, since the tests themselves run side by side."""
-    monkeypatch.setattr("raft_lab.programs.workers.available_cores", lambda: 1)
+    monkeypatch.setattr("raft_lab.tools.programs.workers.available_cores", lambda: 1)
 
 
 @pytest.fixture
 def without_scenarios(monkeypatch):
     """Let a level make only its random runs."""
-    monkeypatch.setattr("raft_lab.programs.levels.scenarios_of", lambda _level: ())
+    monkeypatch.setattr("raft_lab.tools.programs.levels.scenarios_of", lambda _level: ())
 
 
 @pytest.fixture(scope="session")

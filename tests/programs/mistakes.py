@@ -10,8 +10,8 @@ import time
 from pathlib import Path
 
 from raft_lab import program
-from raft_lab.programs.level_mixes import LEVELS
-from raft_lab.programs.levels import attempt
+from raft_lab.tools.programs.level_mixes import LEVELS
+from raft_lab.tools.programs.levels import attempt
 
 HERE = Path(__file__).parent
 MISTAKES = {

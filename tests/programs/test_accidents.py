@@ -6,11 +6,12 @@ import pytest
 
 from raft_lab import Cluster, program
 from raft_lab.base.errors import RaftLabError
-from raft_lab.check.fuzz import liveness
-from raft_lab.programs import floods, process
-from raft_lab.programs.levels import LEVELS, attempt
-from raft_lab.programs.scenarios.catalog import scenarios_of
-from raft_lab.programs.states import entries_of
+from raft_lab.check.fuzz.recovery import liveness
+from raft_lab.tools.programs import floods
+from raft_lab.tools.programs.levels import LEVELS, attempt
+from raft_lab.tools.programs.lines.states import entries_of
+from raft_lab.tools.programs.processes import process
+from raft_lab.tools.programs.scenarios.catalog import scenarios_of
 
 AFTER_INIT = "if 'init' in line: print(done, flush=True); continue\n    "
 

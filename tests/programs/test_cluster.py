@@ -4,7 +4,7 @@ import pytest
 
 from raft_lab import ActionRefused, Cluster, HandlerError, RaftLabError, check_linearizable, explore, program
 from raft_lab.histories.models import machine
-from raft_lab.programs.lives import NotRepeatable
+from raft_lab.tools.programs.processes.input_history import NotRepeatable
 
 
 def with_a_value(server):
@@ -96,7 +96,7 @@ def test_what_a_program_prints_belongs_to_its_step(changed):
 
 
 def test_a_server_restarts_however_long_it_was_down(python, monkeypatch):
-    monkeypatch.setattr("raft_lab.programs.lives.MOST_KNOWN", 40)
+    monkeypatch.setattr("raft_lab.tools.programs.processes.input_history.MOST_KNOWN", 40)
     cluster = with_a_value(program(*python))
     follower = next(name for name in ("S1", "S2") if name != cluster.leader)
     log = cluster[follower].log

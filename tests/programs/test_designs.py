@@ -4,8 +4,8 @@ import pytest
 
 from programs.designs import COMBINATIONS, DESIGNS
 from raft_lab import Cluster, program
-from raft_lab.programs.level_mixes import LEVELS
-from raft_lab.programs.levels import attempt
+from raft_lab.tools.programs.level_mixes import LEVELS
+from raft_lab.tools.programs.levels import attempt
 
 
 def test_each_design_is_in_a_combination():

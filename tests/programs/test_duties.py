@@ -1,8 +1,8 @@
 """The rules that a program must keep itself are reported with what is needed to find the mistake."""
 
 from raft_lab import Server
-from raft_lab.programs.checks.duties import neglected_duties
 from raft_lab.sim import scenarios
+from raft_lab.tools.programs.checks.duties import neglected_duties
 
 
 class HasOldMembers(Server):

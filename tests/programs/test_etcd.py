@@ -9,10 +9,10 @@ import pytest
 import needs
 from programs.test_members import deliver_all, led_by_s1
 from raft_lab import Cluster, RaftLabError, program
-from raft_lab.programs.levels import LEVELS, attempt
-from raft_lab.programs.scenarios.catalog import play, scenarios_of
 from raft_lab.raft import messages as rpc
 from raft_lab.raft.state import PreCandidate
+from raft_lab.tools.programs.levels import LEVELS, attempt
+from raft_lab.tools.programs.scenarios.catalog import play, scenarios_of
 
 DEBIAN_GOPATH = Path("/usr/share/gocode")
 PLAIN = ()

@@ -15,8 +15,8 @@ from manual.examples import examples_of, missing_line
 from programs.mistakes import MISTAKES
 from raft_lab import Cluster, check_linearizable, fuzz, program
 from raft_lab.cli.dispatch import main
-from raft_lab.programs.level_mixes import LEVELS
-from raft_lab.programs.levels import RUNS, attempt
+from raft_lab.tools.programs.level_mixes import LEVELS
+from raft_lab.tools.programs.levels import RUNS, attempt
 
 SKELETONS = Path(__file__).parents[2] / "lessons" / "skeletons"
 QUICK = ("votes-twice", "no-timer-reset", "candidate-gives-up", "always-truncates", "commits-old-terms", "forgets-vote")
@@ -116,7 +116,7 @@ def test_an_interrupted_level_is_not_passed(python, monkeypatch):
     def interrupt(*_):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("raft_lab.check.fuzz.random_run.RandomRun.choose", interrupt)
+    monkeypatch.setattr("raft_lab.check.fuzz.generation.random_run.RandomRun.choose", interrupt)
     with pytest.raises(KeyboardInterrupt):
         attempt(program(*python), LEVELS[0])
 

@@ -3,7 +3,7 @@
 import pytest
 
 from raft_lab import RaftLabError, program
-from raft_lab.programs import maelstrom, process
+from raft_lab.tools.programs.processes import maelstrom, process
 
 INIT_OK = 'print(json.dumps({"dest": "lab", "body": {"type": "init_ok", "in_reply_to": 1}}), flush=True)'
 

@@ -3,7 +3,7 @@
 import pytest
 
 from raft_lab import Cluster, RaftLabError, program
-from raft_lab.check.fuzz.liveness import PROGRESS, can_make_progress, recover
+from raft_lab.check.fuzz.recovery.liveness import PROGRESS, can_make_progress, recover
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.sim.actions import Timeout
 

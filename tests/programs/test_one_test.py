@@ -9,13 +9,14 @@ import pytest
 import needs
 from raft_lab import RaftLabError, Server, fuzz, program
 from raft_lab.cli.dispatch import main
-from raft_lab.programs import levels
-from raft_lab.programs.attempts import Attempt
+from raft_lab.tools.programs import levels
+from raft_lab.tools.programs.attempts import Attempt
 
 if sys.platform == "linux":
-    from raft_lab.grading import confined, program_files, rehearsal
-    from raft_lab.grading.checking import playable
-from raft_lab.grading.programs import judge
+    from raft_lab.tools.grading.levels import confined, dry_run
+    from raft_lab.tools.grading.marks.checking import playable
+    from raft_lab.tools.grading.submissions import program_files
+from raft_lab.tools.grading.levels.programs import judge
 
 on_linux = pytest.mark.skipif(sys.platform != "linux", reason="the kernel's rules are those of Linux")
 BESIDE = "os.path.join(os.path.dirname(__file__), 'debug.log')"
@@ -163,14 +164,14 @@ def test_a_right_program_passes_the_rehearsal_with_workers(go, tmp_path, capsys)
 
 @on_linux
 def test_a_rehearsal_names_the_restrictions_that_this_system_lacks(monkeypatch):
-    monkeypatch.setattr(rehearsal, "unprotected_programs", lambda: ["files", "network"])
-    assert "cannot fully limit: files, network" in rehearsal.about_the_rehearsal()
+    monkeypatch.setattr(dry_run, "unprotected_programs", lambda: ["files", "network"])
+    assert "cannot fully limit: files, network" in dry_run.about_the_rehearsal()
 
 
 @on_linux
 def test_the_copy_is_read_only_if_the_system_does_not_protect_files(script, monkeypatch):
-    monkeypatch.setattr(rehearsal, "unprotected_programs", lambda: ["files"])
-    with rehearsal.rehearsed(str(script(ANSWER))) as server:
+    monkeypatch.setattr(dry_run, "unprotected_programs", lambda: ["files"])
+    with dry_run.rehearsed(str(script(ANSWER))) as server:
         folder = Path(server.runner.command[-1]).parent
         assert folder.stat().st_mode & 0o222 == 0
     assert not folder.exists()

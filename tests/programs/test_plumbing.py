@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from raft_lab import Cluster, RaftLabError, program
-from raft_lab.programs import process
+from raft_lab.tools.programs.processes import process
 
 SAYS = 'print(json.dumps({{"dest": "lab", "body": {}}}), flush=True)'
 

@@ -4,14 +4,14 @@ import pytest
 
 from raft_lab import Cluster, check_linearizable, fuzz, program
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.fuzz.liveness import ANSWERS, PROGRESS
+from raft_lab.check.fuzz.recovery.liveness import ANSWERS, PROGRESS
 from raft_lab.histories.models import machine
-from raft_lab.programs.attempts import Attempt
-from raft_lab.programs.levels import LEVELS
-from raft_lab.programs.reporting.cost import cost_of
-from raft_lab.programs.scenarios.catalog import scenarios_of
-from raft_lab.programs.scenarios.results import ScenarioResult
 from raft_lab.sim import Violation
+from raft_lab.tools.programs.attempts import Attempt
+from raft_lab.tools.programs.levels import LEVELS
+from raft_lab.tools.programs.reporting.cost import cost_of
+from raft_lab.tools.programs.scenarios.catalog import scenarios_of
+from raft_lab.tools.programs.scenarios.results import ScenarioResult
 
 STANDSTILL = "Enough servers are running and connected, but after this run, nothing happens."
 

@@ -4,9 +4,9 @@ import pytest
 
 from programs.mistakes import MISTAKES
 from raft_lab import Cluster, check_linearizable, history_of, program
-from raft_lab.programs.level_mixes import LEVELS, levels_for
-from raft_lab.programs.levels import attempt
-from raft_lab.programs.scenarios.catalog import play, scenarios_of
+from raft_lab.tools.programs.level_mixes import LEVELS, levels_for
+from raft_lab.tools.programs.levels import attempt
+from raft_lab.tools.programs.scenarios.catalog import play, scenarios_of
 
 LEVEL = LEVELS[6]
 SCENARIOS = {scenario.name: scenario for scenario in scenarios_of(LEVEL)}

@@ -6,10 +6,10 @@ import pytest
 
 from programs.designs import COMBINATIONS
 from raft_lab import program
-from raft_lab.check.fuzz.liveness import PROGRESS
-from raft_lab.programs.level_mixes import LEVELS
-from raft_lab.programs.scenarios.catalog import Scenario, play, scenarios_of
-from raft_lab.programs.scenarios.stage import S1, S2, S3
+from raft_lab.check.fuzz.recovery.liveness import PROGRESS
+from raft_lab.tools.programs.level_mixes import LEVELS
+from raft_lab.tools.programs.scenarios.catalog import Scenario, play, scenarios_of
+from raft_lab.tools.programs.scenarios.stage import S1, S2, S3
 
 SCENARIOS = {scenario.name: scenario for level in LEVELS for scenario in scenarios_of(level)}
 PAGE = Path(__file__).parents[2] / "lessons" / "manual" / "write-your-own-raft.md"
@@ -59,7 +59,7 @@ def test_a_leader_may_refuse_to_remove_itself(changed):
 
 
 def test_a_pretender_does_not_escape_by_using_up_the_steps(changed, monkeypatch):
-    monkeypatch.setattr("raft_lab.programs.scenarios.stage.MOST_ACTIONS", 200)
+    monkeypatch.setattr("raft_lab.tools.programs.scenarios.stage.MOST_ACTIONS", 200)
     run = play(SCENARIOS["A server is added"], changed(*ignoring("on_change_members")), shorten=False).counterexample
     assert run.violation.invariant == "Members Change"
 

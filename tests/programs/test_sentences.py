@@ -4,10 +4,10 @@ import pytest
 
 from programs.designs import COMBINATIONS
 from raft_lab import Cluster, program
-from raft_lab.check.fuzz.random_run import RandomRun
-from raft_lab.programs.levels import LEVELS
-from raft_lab.sim.captions.choice import LONGEST_HEADLINE, LONGEST_REASON
-from raft_lab.sim.narrator import narrate
+from raft_lab.check.fuzz.generation.random_run import RandomRun
+from raft_lab.sim.narration.captions.choice import LONGEST_HEADLINE, LONGEST_REASON
+from raft_lab.sim.narration.narrator import narrate
+from raft_lab.tools.programs.levels import LEVELS
 
 VOTES = 'self.send(src, type="request_vote_res", term=self.term, vote_granted=granted)'
 

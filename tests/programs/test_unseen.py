@@ -6,9 +6,9 @@ import pytest
 
 from programs.unseen import DESIGNS, HERE, MISTAKES, built
 from raft_lab import program
-from raft_lab.programs.levels import LEVELS, attempt
-from raft_lab.programs.scenarios.catalog import play, scenarios_of
 from raft_lab.sim.actions import Duplicate
+from raft_lab.tools.programs.levels import LEVELS, attempt
+from raft_lab.tools.programs.scenarios.catalog import play, scenarios_of
 
 pytestmark = pytest.mark.usefixtures("go_compiler")
 

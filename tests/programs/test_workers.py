@@ -15,11 +15,11 @@ import raft_lab
 from raft_lab import program
 from raft_lab.base.errors import FailureKind
 from raft_lab.cli.dispatch import main
-from raft_lab.programs import workers
-from raft_lab.programs.levels import LEVELS, attempt
-from raft_lab.programs.lives import NotRepeatable
-from raft_lab.programs.workers import Workers, available_cores
 from raft_lab.sim import Violation
+from raft_lab.tools.programs import workers
+from raft_lab.tools.programs.levels import LEVELS, attempt
+from raft_lab.tools.programs.processes.input_history import NotRepeatable
+from raft_lab.tools.programs.workers import Workers, available_cores
 
 
 def wait_until(holds):

@@ -19,7 +19,7 @@ from raft_lab import (
     Server,
 )
 from raft_lab.base.values import FrozenMap
-from raft_lab.check.fuzz.random_run import RandomRun
+from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.raft.log import Log, Snapshot
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.state import ClientRequest, ElectionTimeout, HeartbeatTimeout, Receive, Restart

@@ -1,4 +1,4 @@
-"""Small logs, and ways to pack them, for the tests of `recordings/files`."""
+"""Small logs, and ways to pack them, for the tests of `tools/replay/files`."""
 
 import io
 import json
@@ -6,7 +6,7 @@ import tarfile
 import zipfile
 from pathlib import Path
 
-from raft_lab.recordings.files.finding import logs_in
+from raft_lab.tools.replay.files.finding import logs_in
 
 
 def log_of(server: str, line_count: int = 3) -> bytes:

@@ -11,8 +11,8 @@ from random import Random
 
 import pytest
 
-from raft_lab.recordings.files import archives, folders, unpacking, zip_archives
-from raft_lab.recordings.files.limits import MIB, MOST_LAYERS
+from raft_lab.tools.replay.files import archives, folders, unpacking, zip_archives
+from raft_lab.tools.replay.files.limits import MIB, MOST_LAYERS
 from recordings.packing import S1, S2, S3, as_tar, as_zip, log_of, read, saved
 
 BOTH = {"s1.log": S1, "s2.log": S2}
@@ -50,7 +50,7 @@ def test_text_after_compressed_data_is_not_dropped_silently(compress, beside_s3)
 
 
 def test_a_sound_xz_file_that_needs_too_much_memory_is_not_called_damaged(beside_s3, monkeypatch):
-    monkeypatch.setattr("raft_lab.archives.compressions._MOST_MEMORY_FOR_XZ_BYTES", 1000)
+    monkeypatch.setattr("raft_lab.tools.archives.compressions._MOST_MEMORY_FOR_XZ_BYTES", 1000)
     assert beside_s3(lzma.compress(S1)) == ({}, {"packed": "unpacking it needs too much memory"})
 
 

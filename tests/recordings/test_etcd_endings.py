@@ -15,7 +15,7 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay
-from raft_lab.recordings.trouble.ending import Ending
+from raft_lab.tools.replay.diagnosis.ending import Ending
 from recordings.record_etcd import CLUSTERS, ENDINGS
 from recordings.variants import Logs, one_file, recorded
 

@@ -12,7 +12,7 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay
-from raft_lab.recordings.readers import sign_patterns
+from raft_lab.tools.replay.readers import symptom_patterns
 
 A, B, C = "aaaaaaaaaaaaaaa1", "bbbbbbbbbbbbbbb2", "ccccccccccccccc3"
 ALL_CLEAR = ("no trouble", "nothing that needs repair", "✓")
@@ -119,7 +119,7 @@ def test_a_line_of_trouble_is_the_first_thing_that_the_report_says(line, says, c
 
 
 def test_the_quick_test_of_each_pattern_looks_for_words_of_the_pattern():
-    for _, key_words, pattern in sign_patterns._PATTERNS:
+    for _, key_words, pattern in symptom_patterns._PATTERNS:
         assert len(key_words) >= 6, pattern
         assert not set(key_words) & set("()[]{}|\\"), pattern
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from raft_lab.recordings.readers.lease_lines import Kind, lease_line
+from raft_lab.tools.replay.readers.lease_lines import Kind, lease_line
 
 KLOG = "I0412 07:00:18.300000       1 leaderelection.go:260] "
 URL = "https://192.0.2.1/apis/coordination.k8s.io/v1/namespaces/shop/leases/billing?timeout=5s"

@@ -10,7 +10,7 @@ import pytest
 
 from raft_lab import Cluster
 from raft_lab.recordings import ReplayError
-from raft_lab.recordings.files.finding import logs_in
+from raft_lab.tools.replay.files.finding import logs_in
 from recordings.packing import S1, S2, S3, as_tar, as_zip, log_of, read, saved
 
 needs_unix = pytest.mark.skipif(os.name != "posix", reason="it needs the links and pipes of Unix")

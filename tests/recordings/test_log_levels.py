@@ -6,7 +6,7 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Coverage
-from raft_lab.recordings.account.levels import Level
+from raft_lab.tools.replay.account.levels import Level
 
 LEADS = '{"server": "S1", "term": 1, "role": "leader"}'
 WARNING, ERROR, FATAL = Level.WARNING, Level.ERROR, Level.FATAL

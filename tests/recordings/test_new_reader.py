@@ -7,10 +7,10 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import ReplayError
-from raft_lab.recordings.readers import reading
-from raft_lab.recordings.seen import LoggedRole, LogLine, Says, Seen, Source
-from raft_lab.recordings.trouble.finding_rules import FINDING_RULES
-from raft_lab.recordings.trouble.phrases import EXPLANATIONS
+from raft_lab.tools.replay.diagnosis.finding_rules import FINDING_RULES
+from raft_lab.tools.replay.diagnosis.phrases import EXPLANATIONS
+from raft_lab.tools.replay.observation import LoggedRole, LogLine, Says, Seen, Source
+from raft_lab.tools.replay.readers import reading
 
 TWO_LEADERS = """\
 2026-01-01 10:00:00,100 [node 1] now Candidate, epoch 1

@@ -13,7 +13,7 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay, ReplayError
-from raft_lab.recordings.rules import run as building
+from raft_lab.tools.replay.rules import run as building
 from recordings.hashicorp_samples import samples
 from recordings.reshaping import Files, facts, joined, joined_with_headings, overlapping, redated, rotated, write
 from recordings.variants import recorded

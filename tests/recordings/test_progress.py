@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from raft_lab.raft.log import Command, Entry
-from raft_lab.recordings.readers.sign_patterns import PROGRAM_ERROR
-from raft_lab.recordings.seen import Clue, LoggedEntries, LoggedRole, Says, Seen, Source
-from raft_lab.recordings.trouble.progress import pauses
-from raft_lab.recordings.trouble.sign_kinds import SignKind
+from raft_lab.tools.replay.diagnosis.progress import pauses
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
+from raft_lab.tools.replay.observation import Clue, LoggedEntries, LoggedRole, Says, Seen, Source
+from raft_lab.tools.replay.readers.symptom_patterns import PROGRAM_ERROR
 
 SERVERS = ("S1", "S2", "S3")
 

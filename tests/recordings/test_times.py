@@ -10,7 +10,7 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay
-from raft_lab.recordings.sorting.times import date_of, time_of
+from raft_lab.tools.replay.sorting.times import date_of, time_of
 
 
 def led(folder: Path, *times: object) -> Replay:

@@ -8,8 +8,8 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay, ReplayError, Verdict
-from raft_lab.recordings.readers import reading
-from raft_lab.recordings.readers.harmless import Harmless
+from raft_lab.tools.replay.readers import reading
+from raft_lab.tools.replay.readers.harmless import Harmless
 
 ALL_CLEARS = ("✓", "no trouble", "nothing that needs repair")
 A, B, C = "aaaaaaaaaaaaaaa1", "bbbbbbbbbbbbbbb2", "ccccccccccccccc3"

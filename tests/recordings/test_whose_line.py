@@ -6,7 +6,7 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay, ReplayError
-from raft_lab.recordings.account.levels import Level, level_of_text
+from raft_lab.tools.replay.account.levels import Level, level_of_text
 
 A, B = "a1a1a1a1a1a1a1a1", "b2b2b2b2b2b2b2b2"
 

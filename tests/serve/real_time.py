@@ -15,7 +15,7 @@ from raft_lab.kube.api.requests import Create, Get, Update
 from raft_lab.kube.election.context import Context
 from raft_lab.kube.election.elector import LeaderCallbacks, LeaderElectionConfig, LeaderElector
 from raft_lab.kube.election.locks import ObjectLock
-from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
+from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 
 
 class RealClock:

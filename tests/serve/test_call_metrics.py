@@ -9,10 +9,10 @@ from raft_lab import Cluster
 from raft_lab.kv import KVServer
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import NO_LEADER
-from raft_lab.serve.etcd_api.member import Directory, Member
-from raft_lab.serve.etcd_api.metrics import Metrics
-from raft_lab.serve.etcd_api.service import Service
-from raft_lab.serve.live import Live
+from raft_lab.tools.serve.etcd_api.member import Directory, Member
+from raft_lab.tools.serve.etcd_api.metrics import Metrics
+from raft_lab.tools.serve.etcd_api.service import Service
+from raft_lab.tools.serve.live import Live
 
 CONTEXT = SimpleNamespace(invocation_metadata=tuple)
 

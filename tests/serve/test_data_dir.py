@@ -11,7 +11,7 @@ import pytest
 
 from raft_lab import Cluster
 from raft_lab.kv.server import KVServer
-from raft_lab.serve.journal import FILE, Journal, JournalError
+from raft_lab.tools.serve.journal import FILE, Journal, JournalError
 from serve.clusters import LONG, wait_until
 from serve.served import MAIN, Served
 

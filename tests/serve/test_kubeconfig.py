@@ -8,8 +8,8 @@ import pytest
 from raft_lab import Cluster, RaftLabError, serve
 from raft_lab.cli import main
 from raft_lab.kv import KVServer
-from raft_lab.serve.kubernetes_api import apiserver
-from raft_lab.serve.kubernetes_api.kubeconfig import write_kubeconfig
+from raft_lab.tools.serve.kubernetes_api import apiserver
+from raft_lab.tools.serve.kubernetes_api.kubeconfig import write_kubeconfig
 
 URL = "http://127.0.0.1:4001"
 OURS = {

@@ -19,7 +19,7 @@ from lightkube.resources.coordination_v1 import Lease
 
 from raft_lab import Cluster, serve
 from raft_lab.kv import KVServer
-from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
+from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 from serve.real_time import RealElector
 
 CANDIDATE = Path(__file__).parent / "candidate.py"

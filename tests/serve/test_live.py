@@ -17,7 +17,7 @@ from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.requests import LeaseExpire, LeaseExtend, LeaseGrant, LeaseRevoke, Put, Range, WatchCreate
 from raft_lab.kv.server import KVServer
 from raft_lab.raft.log import Command
-from raft_lab.serve.live import Live, Stopped, living
+from raft_lab.tools.serve.live import Live, Stopped, living
 from raft_lab.view.lab import Lab
 from serve.clusters import wait_until
 

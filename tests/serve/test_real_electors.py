@@ -10,7 +10,7 @@ import pytest
 from raft_lab import Cluster, serve
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kv import KVServer
-from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
+from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 from serve.kubectl import Kubectl
 from serve.real_time import RealElector
 

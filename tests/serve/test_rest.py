@@ -19,7 +19,7 @@ from raft_lab.kube.api.errors import timeout
 from raft_lab.kube.api.requests import ApiResponse, Delete, Request
 from raft_lab.kv import KV, KVServer
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.serve.kubernetes_api.apiserver import Kubernetes
+from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 MAPS = "/api/v1/namespaces/default/configmaps"
@@ -345,7 +345,7 @@ def test_a_watch_ends_when_its_time_is_over_with_a_last_bookmark(k8s: Kubernetes
 def test_a_bookmark_tells_how_far_the_store_has_come_whatever_else_was_written(
     k8s: Kubernetes, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("raft_lab.serve.kubernetes_api.watches.BOOKMARK_SECONDS", 0.1)
+    monkeypatch.setattr("raft_lab.tools.serve.kubernetes_api.watches.BOOKMARK_SECONDS", 0.1)
     with Watching(k8s, "timeoutSeconds=60&allowWatchBookmarks=true&fieldSelector=metadata.name%3Dnobody") as watching:
         _, written, _ = ask(k8s, "POST", MAPS, {"metadata": {"name": "elsewhere"}})
         version = int(written["metadata"]["resourceVersion"])  # type: ignore[index]
@@ -364,7 +364,7 @@ def test_a_bookmark_tells_how_far_the_store_has_come_whatever_else_was_written(
 def test_a_watcher_that_never_reads_is_cut_off_when_its_time_is_over_or_too_much_waits(
     k8s: Kubernetes, monkeypatch: pytest.MonkeyPatch, seconds: int, most_waiting: int
 ) -> None:
-    monkeypatch.setattr("raft_lab.serve.kubernetes_api.watches.MOST_WAITING", most_waiting)
+    monkeypatch.setattr("raft_lab.tools.serve.kubernetes_api.watches.MOST_WAITING", most_waiting)
     rest = k8s.rest
     assert rest is not None
     with socket.create_connection((urlsplit(k8s.url).hostname, urlsplit(k8s.url).port)) as silent:

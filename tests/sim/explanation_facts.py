@@ -15,7 +15,7 @@ from raft_lab.raft.switching import base
 from raft_lab.relatives.paxos import OwnTerms
 from raft_lab.sim.actions import Action
 from raft_lab.sim.copies import Copy
-from raft_lab.sim.wording import Fact, shortened
+from raft_lab.sim.narration.wording import Fact, shortened
 from raft_lab.sim.world import Transition, World
 from sim.relative_facts import CHANGES_OF_LOG, CHECKS_OF_RELATIVES, can_commit, can_elect, is_paxos, votes_needed
 

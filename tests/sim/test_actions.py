@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import ActionRefused, AppendEntries, Cluster, Follower, RequestVote, RequestVoteReply, Server, explore
+from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.mixes import MIXES
-from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.raft.machine import Machine
 from raft_lab.sim.actions import (
     Compact,
@@ -22,6 +22,7 @@ from raft_lab.sim.actions import (
     enabled,
     every,
 )
+from sim.core_names import core_names
 
 
 def campaigning(servers: int = 3) -> Cluster:
@@ -294,9 +295,7 @@ def test_every_action_comes_with_the_reason_why_not():
 
 @pytest.mark.parametrize("seed", range(3))
 def test_an_action_prints_as_the_call_that_performs_it(seed):
-    import raft_lab
-
-    names = {name: getattr(raft_lab, name) for name in raft_lab.__all__}
+    names = core_names()
     walk = RandomRun(f"print {seed}")
     for _ in walk.steps(80):
         for action in enabled(walk.world)[::7]:

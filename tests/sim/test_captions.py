@@ -9,21 +9,21 @@ from dataclasses import replace
 
 import pytest
 
-from raft_lab import Cluster, PrimaryAndBackup, RaftLabError, Server, Shop, replay, with_rules, without
+from raft_lab import Cluster, PrimaryAndBackup, RaftLabError, Server, Shop, with_rules, without
+from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.mixes import MIXES, SWARM
-from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.kv import KV, KVServer
 from raft_lab.raft.rules import RULES
 from raft_lab.raft.switching import modified
 from raft_lab.raft.vocabulary import Vocabulary
 from raft_lab.sim import scenarios
-from raft_lab.sim.captions.choice import HEADLINES, REASONS
-from raft_lab.sim.captions.paxos_details import PaxosDetails
 from raft_lab.sim.copies import Copy
-from raft_lab.sim.machine_words import words_of
-from raft_lab.sim.narrator import narrate
+from raft_lab.sim.narration.captions.choice import HEADLINES, REASONS
+from raft_lab.sim.narration.captions.paxos_details import PaxosDetails
+from raft_lab.sim.narration.machine_words import words_of
+from raft_lab.sim.narration.narrator import narrate
+from raft_lab.sim.narration.wording import WORDS
 from raft_lab.sim.scenarios import relatives
-from raft_lab.sim.wording import WORDS
 from sim.caption_claims import CLAIMS, answered, false_claims
 from sim.explanation_facts import Step, is_true, untold
 from sim.test_narration import elect, steps_of, well_said
@@ -257,7 +257,10 @@ def test_the_captions_of_copies_do_not_speak_of_terms_or_logs(seed):
         assert not re.search(r"\b(terms?|vot\w+|logs?)\b", " ".join(caption(step))), caption(step)
 
 
+@pytest.mark.tools
 def test_a_recorded_step_names_its_line_and_claims_no_cause(tmp_path):
+    from raft_lab import replay
+
     lines = [{"role": "candidate", "term": 1}, {"role": "leader", "term": 1}, {"role": "follower", "term": 2}]
     log = tmp_path / "s1.log"
     log.write_text(

@@ -7,6 +7,7 @@ import pytest
 import raft_lab
 from raft_lab import ActionRefused, Cluster, Server, Timing
 from raft_lab.sim import scenarios
+from sim.core_names import core_names
 
 
 def mixed(seed: int, steps: int = 60, **options) -> Cluster:
@@ -142,9 +143,8 @@ def test_listeners_hear_of_every_change_until_they_stop():
 
 
 def retaken(code: str, **names) -> Cluster:
-    """Return the cluster that `code` creates in a fresh namespace after `from raft_lab import *`."""
-    namespace = dict(names)
-    exec("from raft_lab import *", namespace)
+    """Return the cluster that `code` creates in a fresh namespace with the names of raft_lab."""
+    namespace = names | core_names()
     exec(code, namespace)
     return namespace["cluster"]
 

@@ -11,7 +11,7 @@ import pytest
 from check.broken import VotesTwice
 from raft_lab import INVARIANTS, Cluster, Configuration, Log, Server
 from raft_lab.base.values import FrozenMap
-from raft_lab.check.fuzz.random_run import RandomRun
+from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.raft import ReadDone
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Restart

@@ -3,7 +3,7 @@
 import pytest
 
 from raft_lab import ActionRefused, Cluster, UnknownName
-from raft_lab.view.lab import frames
+from raft_lab.view.lab.encoding import frames
 
 
 def long_run(steps=2000, keep=600):

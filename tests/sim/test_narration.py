@@ -8,13 +8,13 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import Candidate, Cluster, Leader, Server, with_rules, without
+from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.mixes import MIXES
-from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.raft.rules import RULES
 from raft_lab.raft.state import Rejected
 from raft_lab.sim.actions import Hold, Pause, Release, Swap, Wake, Wipe, enabled
-from raft_lab.sim.narrator import narrate
-from raft_lab.sim.wording import WORDS, Entries, Fact, Grammar, message_text
+from raft_lab.sim.narration.narrator import narrate
+from raft_lab.sim.narration.wording import WORDS, Entries, Fact, Grammar, message_text
 from sim.explanation_facts import CHECKS, is_true, shown_rule, untold
 
 PLACE = r"(§[\d.]+|Figure \d+|dissertation [\d.]+)"

@@ -11,14 +11,14 @@ from functools import cache
 import pytest
 
 from raft_lab import Cluster, Entry, Paxos, PaxosShop, Server, Shop, with_quorums
+from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.mixes import Mix
-from raft_lab.check.fuzz.random_run import RandomRun
 from raft_lab.check.quorum_pairs import search_pair
 from raft_lab.raft.messages import VoteWithEntries
 from raft_lab.relatives.paxos import OwnTerms
-from raft_lab.sim.narrator import narrate
+from raft_lab.sim.narration.narrator import narrate
+from raft_lab.sim.narration.wording import WORDS, Entries, Fact
 from raft_lab.sim.scenarios import relatives
-from raft_lab.sim.wording import WORDS, Entries, Fact
 from sim.caption_claims import CLAIMS
 from sim.explanation_facts import Step, is_true, untold
 from sim.relative_claims import RELATIVE_CLAIMS

@@ -13,7 +13,6 @@ from raft_lab import (
     Timing,
     TraceError,
     UnknownName,
-    program,
     with_rules,
     without,
 )
@@ -107,9 +106,6 @@ REFUSED = {
     "a line for a file": (lambda c: Cluster.load(c.share()), TraceError, r"Cluster\.from_share"),
     "a file for a line": (lambda c: Cluster.from_share("run.json"), TraceError, r"Cluster\.load"),
     "a puzzle's answer": (lambda c: Cluster.from_share(c.share_way()), TraceError, "the answer to a puzzle"),
-    "a class for a program": (lambda c: program(Server), RaftLabError, r"Cluster\(3, server=Server\)"),
-    "a folder for a program": (lambda c: program("."), RaftLabError, "is a folder"),
-    "a list for a program": (lambda c: program(["no-such-raft", "-v"]), RaftLabError, "no-such-raft was not found"),
 }
 
 

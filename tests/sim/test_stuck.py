@@ -10,7 +10,7 @@ import pytest
 from raft_lab import Cluster, Paxos, Server, with_quorums, without
 from raft_lab.base.errors import RaftLabError
 from raft_lab.sim.errors import ActionRefused
-from raft_lab.sim.stuck import why_stuck
+from raft_lab.sim.narration.stuck import why_stuck
 
 
 def led(servers: int = 5) -> Cluster:

@@ -10,7 +10,6 @@ import sys
 import pytest
 
 from raft_lab import Cluster, History, HistoryError, TraceError
-from raft_lab.cli.dispatch import main
 
 EVENTS = b"{:type :invoke, :f :write, :value 1, :process 0}\n{:type :ok, :f :write, :value 1, :process 0}\n"
 OTHERS = {
@@ -43,7 +42,10 @@ def test_an_archive_is_named(tmp_path, kind):
 
 
 @pytest.mark.parametrize("log", ["12:00:01 S1 became leader\n", '{"server": "S1"}\n{"server": "S2"}\n'])
+@pytest.mark.tools
 def test_export_sends_a_log_to_replay(tmp_path, capsys, log):
+    from raft_lab.cli.dispatch import main
+
     (tmp_path / "s1.log").write_text(log, encoding="utf-8")
     assert main(["export", str(tmp_path / "s1.log")]) != 0
     assert "If it is a log, use raft-lab replay" in capsys.readouterr().err
@@ -65,7 +67,10 @@ def test_runs_and_histories_are_told_apart(tmp_path):
         Cluster.load(tmp_path / "history.json")
 
 
+@pytest.mark.tools
 def test_check_history_reads_the_standard_input(monkeypatch, capsys):
+    from raft_lab.cli.dispatch import main
+
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(EVENTS), encoding="utf-8"))
     assert main(["check-history", "-"]) == 0
     assert "1 operation of 1 client (standard input)" in capsys.readouterr().out

@@ -9,6 +9,7 @@ from raft_lab import Cluster, explore, play
 from raft_lab.course import FIGURE_8_RUN, ask, quiz_puzzle, rule_card
 from raft_lab.course.leases import lease_picture
 from raft_lab.course.majorities import two_majorities_picture
+from raft_lab.course.quiz.codes import PuzzleCode, content_of
 from raft_lab.course.quorum_grid import quorum_grid
 from raft_lab.course.scenes import clients, design, etcd, incident, kubernetes
 from raft_lab.course.scenes.breaking import pictures
@@ -16,7 +17,6 @@ from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from raft_lab.course.scenes.breaking.search_chart import chart
 from raft_lab.course.timeouts import timeout_slider
 from raft_lab.game.personal.puzzle import PersonalPuzzle
-from raft_lab.grading.quiz.secret import Secret
 from raft_lab.view.assets import STATIC
 from raft_lab.view.pair import side_by_side
 from raft_lab.view.widget import Picture, Widget
@@ -39,7 +39,7 @@ def picture_scripts() -> set[str]:
 
 
 def every_widget() -> list[Widget]:
-    quiz_code = Secret(b"key").sealed(PersonalPuzzle.read("old-leader||ticket:Ben:S2"), "ada", 1)
+    quiz_code = PuzzleCode(1, "quiz", "ada", "seal", content_of(PersonalPuzzle.read("old-leader||ticket:Ben:S2")))
     _, _, shop_page = etcd.shop_page()
     widgets = [
         Cluster(3).lab(),

@@ -17,7 +17,7 @@ from pathlib import Path
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Locator, Page
 from browser.fast_forward import fast_forward
-from grading.kernel import Kernel
+from course.kernel import Kernel
 from raft_lab.view.widget import Widget
 from view.fit import fit_problems
 from view.lab_page import DARK, LIGHT, PAGE

@@ -8,7 +8,7 @@ from typing import Any
 
 from raft_lab import Cluster
 from raft_lab.view import assets
-from raft_lab.view.lab import frames
+from raft_lab.view.lab.encoding import frames
 from view.lab_page import LIGHT, lab_styles
 
 READERS = Path(__file__).with_name("stage_readers.js").read_text(encoding="utf-8")

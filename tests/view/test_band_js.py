@@ -9,8 +9,8 @@ import pytest
 
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
-from raft_lab.view.lab import frames
 from raft_lab.view.lab.ask import asked
+from raft_lab.view.lab.encoding import frames
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded
 

@@ -12,7 +12,8 @@ import pytest
 
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
-from raft_lab.view.lab import Lab, frames, requests
+from raft_lab.view.lab import Lab, requests
+from raft_lab.view.lab.encoding import frames
 from view.lab_page import LabPage
 
 

@@ -11,7 +11,6 @@ from raft_lab import Cluster
 from raft_lab.kube import scenarios
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kv import KVServer
-from raft_lab.serve.live import Live
 from raft_lab.sim.timing import Timing
 from raft_lab.view.elections import ElectorsLab
 from raft_lab.view.elections.frames import ElectionRecording
@@ -313,7 +312,10 @@ def test_a_click_in_the_past_that_is_refused_changes_nothing() -> None:
     assert [run["tip"] for run in shown.lab._whole()["runs"]] == [end.id]
 
 
+@pytest.mark.tools
 def test_clicks_on_a_live_cluster_are_lines_of_python_too() -> None:
+    from raft_lab.tools.serve.live import Live
+
     electors = elected()
     shown = Shown(electors)
     with Live(electors.cluster, speed=0.01):

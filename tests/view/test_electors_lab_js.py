@@ -6,10 +6,11 @@ import json
 import re
 from typing import Any
 
+import pytest
+
 from browser.driver import expect
 from raft_lab.kube.api.requests import Delete, Patch
 from raft_lab.kube.pods.electors import Electors
-from raft_lab.serve.live import Live
 from raft_lab.view.elections.frames import ElectionRecording
 from raft_lab.view.elections.requests import perform
 from view.lab_page import LIGHT, LabPage
@@ -207,7 +208,10 @@ def test_a_write_of_another_client_is_drawn_and_named(lab: LabPage) -> None:
     assert lab.text(".re-record").endswith("There is no record yet.")
 
 
+@pytest.mark.tools
 def test_the_button_says_pause_while_time_passes_by_itself(lab: LabPage) -> None:
+    from raft_lab.tools.serve.live import Live
+
     electors = elected()
     picture = Picture(lab, electors)
     play = lab.page.locator(".re-play")
@@ -225,7 +229,10 @@ def test_the_button_says_pause_while_time_passes_by_itself(lab: LabPage) -> None
         expect(play).to_have_text("Play")
 
 
+@pytest.mark.tools
 def test_a_live_cluster_cannot_be_changed_in_its_past(lab: LabPage) -> None:
+    from raft_lab.tools.serve.live import Live
+
     electors = elected()
     with Live(electors.cluster, speed=0.01):
         picture = Picture(lab, electors)

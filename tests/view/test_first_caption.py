@@ -2,7 +2,7 @@
 
 from raft_lab import Cluster, Shop
 from raft_lab.view import picture
-from raft_lab.view.lab import frames
+from raft_lab.view.lab.encoding import frames
 
 
 def caption(cluster):

@@ -15,11 +15,11 @@ from raft_lab import INVARIANTS, Cluster, PrimaryAndBackup, Server, Shop, Timing
 from raft_lab.base.values import FrozenMap
 from raft_lab.course.scenes.compaction import MosShop
 from raft_lab.kv import KV, KVServer
-from raft_lab.programs import program
 from raft_lab.raft import with_rules
 from raft_lab.sim import ActionRefused, UnknownName, scenarios
 from raft_lab.sim.copies import Copy
-from raft_lab.view.lab import frames, requests
+from raft_lab.view.lab import requests
+from raft_lab.view.lab.encoding import frames
 from raft_lab.view.lab.story.leaving import LINGER_STEPS, MOST_ENDED
 from raft_lab.view.lab.story.story import story_of
 
@@ -260,7 +260,10 @@ def test_a_client_of_etcd_has_its_name():
     assert (client["request"], client["answer"], client["is_customer"]) == ("put /lock pod-a", "OK", False)
 
 
+@pytest.mark.tools
 def test_a_program_answers_its_client():
+    from raft_lab.programs import program
+
     cluster = led(server=program([sys.executable, str(RAFT_PROGRAM)]))
     cluster.propose("set seat14 Ben")
     assert states(cluster) == {"client 1": "waiting"}

@@ -16,7 +16,7 @@ from raft_lab.raft import Command, Entry, Leader, Log
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.view.lab import frames
+from raft_lab.view.lab.encoding import frames
 from view.random_runs import random_runs
 from view.test_lab import merged
 

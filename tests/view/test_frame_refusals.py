@@ -4,8 +4,9 @@ import pytest
 
 from raft_lab import ActionRefused, Cluster, PrimaryAndBackup, Shop
 from raft_lab.sim import scenarios
-from raft_lab.view.lab import frames, requests
-from raft_lab.view.lab.clients import encode_layer
+from raft_lab.view.lab import requests
+from raft_lab.view.lab.encoding import frames
+from raft_lab.view.lab.encoding.clients import encode_layer
 
 
 def words_of(cluster: Cluster) -> dict[str, str]:

@@ -9,12 +9,11 @@ from typing import Any
 
 import pytest
 
-from raft_lab import INVARIANTS, Cluster, Server, Shop, replay
+from raft_lab import INVARIANTS, Cluster, Server, Shop
 from raft_lab.kv import KV, KVServer, Unknown
-from raft_lab.programs import program
 from raft_lab.sim import scenarios
 from raft_lab.sim.tape import Violation
-from raft_lab.view.lab import frames
+from raft_lab.view.lab.encoding import frames
 from raft_lab.view.lab.story.disasters import _of_violation
 from view.test_frame_clients import RAFT_PROGRAM, led, shown
 from view.test_lab import merged
@@ -93,7 +92,10 @@ def test_a_client_whose_entry_is_committed_after_a_crash_has_not_been_told():
     assert shown(cluster)["clients"]["client 1"]["copies"]["why"] == "Committed, but S1 crashed before it answered."
 
 
+@pytest.mark.tools
 def test_a_majority_is_not_enough_before_a_program_has_committed():
+    from raft_lab.programs import program
+
     cluster = led(server=program([sys.executable, str(RAFT_PROGRAM)]))
     cluster.propose("set x 1")
     cluster.deliver("S1", "S2")
@@ -147,6 +149,8 @@ def test_a_client_of_etcd_does_not_wait_after_its_deadline():
 
 def unknown_in(folder: Path, *lines: str) -> list[dict[str, list[str]]]:
     """Return what is unknown about each server at each step of the run in these lines."""
+    from raft_lab import replay
+
     path = folder / "run.log"
     path.write_text("\n".join(lines), encoding="utf-8")
     return [
@@ -155,6 +159,7 @@ def unknown_in(folder: Path, *lines: str) -> list[dict[str, list[str]]]:
     ]
 
 
+@pytest.mark.tools
 def test_our_own_format_tells_everything_about_a_server_from_its_first_line_on(tmp_path):
     line = {"term": 1, "vote": "S1", "log": [], "commit": 0}
     lines = [
@@ -171,6 +176,7 @@ def test_our_own_format_tells_everything_about_a_server_from_its_first_line_on(t
     ]
 
 
+@pytest.mark.tools
 def test_the_role_of_a_member_of_etcd_without_lines_is_unknown_once_a_later_term_begins(tmp_path):
     own, other = "8e9e05c52164694d", "91bc3c398fb3c146"
     texts = [
@@ -183,6 +189,7 @@ def test_the_role_of_a_member_of_etcd_without_lines_is_unknown_once_a_later_term
     assert steps[-1][own] == ["votes", "log"]
 
 
+@pytest.mark.tools
 def test_hashicorps_logs_tell_only_roles(tmp_path):
     text = 'agent.server.raft: entering candidate state: node="Node at 10.9.0.1:8300 [Candidate]" term=2'
     steps = unknown_in(tmp_path, f"2024-03-02T10:00:00.102Z [INFO]  {text}")

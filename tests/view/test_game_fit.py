@@ -5,9 +5,9 @@ from collections.abc import Iterator
 import pytest
 
 from raft_lab.course import quiz_puzzle
+from raft_lab.course.quiz.codes import PuzzleCode, content_of
 from raft_lab.game import LEVELS, Level
 from raft_lab.game.personal.puzzle import PersonalPuzzle
-from raft_lab.grading.quiz.secret import Secret
 from raft_lab.view.payload import Json
 from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
@@ -53,7 +53,7 @@ def test_each_level_fits_from_its_first_hint_to_the_end_of_its_rematch(window):
 
 
 def test_a_puzzle_of_a_quiz_fits_with_all_that_is_still_to_do(window):
-    code = Secret(b"key").sealed(WORDIEST_PUZZLE, "ada", 2)
+    code = PuzzleCode(2, "quiz", "ada", "seal", content_of(WORDIEST_PUZZLE))
     shown = Shown(window, quiz_puzzle(moves="timer S2", code=str(code)))
     assert "Still to do" in shown.root.inner_text()
     assert fit_problems(shown.root) == []

@@ -12,7 +12,7 @@ from raft_lab.game import LEVELS, Board, Level, MoveRefused, Play
 from raft_lab.sim.shop.orders import Order
 from raft_lab.view.game.session import GameSession
 from raft_lab.view.game.widget import linked_game
-from raft_lab.view.lab import frames
+from raft_lab.view.lab.encoding import frames
 from view.test_sessions import result_in_a_new_process
 
 WINNABLE = [level for level in LEVELS if level.par]

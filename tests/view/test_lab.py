@@ -15,9 +15,10 @@ from raft_lab.kv import KV, KVServer
 from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim.copies import Copy
 from raft_lab.view import picture
-from raft_lab.view.lab import Lab, frames
+from raft_lab.view.lab import Lab
 from raft_lab.view.lab.ask import QUESTIONS
-from raft_lab.view.lab.marks import EVENTS, marks
+from raft_lab.view.lab.encoding import frames
+from raft_lab.view.lab.encoding.marks import EVENTS, marks
 from raft_lab.view.lab.parts import PARTS
 
 

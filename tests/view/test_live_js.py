@@ -3,7 +3,7 @@
 import pytest
 
 from raft_lab import Cluster
-from raft_lab.view.lab import frames
+from raft_lab.view.lab.encoding import frames
 from view.lab_page import LabPage
 from view.test_driving_js import Run
 

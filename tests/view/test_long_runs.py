@@ -9,7 +9,7 @@ import pytest
 from raft_lab import Cluster, Shop
 from raft_lab.game import LEVELS, Play
 from raft_lab.kv import KV, KVServer
-from raft_lab.view.lab import frames
+from raft_lab.view.lab.encoding import frames
 from view.gallery import Shown
 from view.test_lab import Heard, eventful, merged
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
-from raft_lab.view.lab import frames, requests
+from raft_lab.view.lab import requests
+from raft_lab.view.lab.encoding import frames
 from raft_lab.view.lab.parts import USUAL
 from view.lab_page import LabPage, Recorded
 

@@ -2,9 +2,9 @@
 
 from raft_lab import Shop, without
 from raft_lab.sim import scenarios
-from raft_lab.view.lab.badge import badge_of
-from raft_lab.view.lab.clients import encode_layer
-from raft_lab.view.lab.servers import encode_log
+from raft_lab.view.lab.encoding.badge import badge_of
+from raft_lab.view.lab.encoding.clients import encode_layer
+from raft_lab.view.lab.encoding.servers import encode_log
 from raft_lab.view.lab.story.story import story_of
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from raft_lab import Cluster
 from raft_lab.kv import KV, KVServer, Put, Range, version
-from raft_lab.view.lab.frames import Recording
+from raft_lab.view.lab.encoding.frames import Recording
 from view.lab_page import LabPage
 
 

@@ -6,7 +6,7 @@ from collections import Counter
 from typing import Any
 
 from raft_lab import Cluster
-from raft_lab.view.lab.marks import marks
+from raft_lab.view.lab.encoding.marks import marks
 from raft_lab.view.lab.requests import run_until
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded

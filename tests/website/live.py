@@ -17,7 +17,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from raft_lab.website import publishing, pyodide
+from raft_lab.tools.website import publishing
+from raft_lab.tools.website.python import pyodide
 
 LESSONS = Path(__file__).parents[2] / "lessons"
 CACHE = Path(tempfile.gettempdir(), "raft-lab-test-packs")

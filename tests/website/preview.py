@@ -8,7 +8,7 @@ from browser.driver import sync_playwright
 from website.live import serving
 from website.test_front import WINNING_TAPS, tap
 
-PICTURE = Path(__file__).parents[2] / "raft_lab" / "website" / "preview.png"
+PICTURE = Path(__file__).parents[2] / "raft_lab" / "tools" / "website" / "preview.png"
 ONLY_TITLE_AND_SHOP = """
 .site-header, .invitation, .doors, .rl-game-flaw, .rl-band { display: none !important; }
 .shopfront { height: 100vh; padding-top: 28px; }

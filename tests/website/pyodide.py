@@ -17,7 +17,7 @@ from pathlib import Path
 
 import yaml
 
-from raft_lab.website.pyodide import core
+from raft_lab.tools.website.python.pyodide import core
 
 STANDINS = Path(__file__).with_name("standins")
 COMPILED = {"rpds-py": "rpds", "pandas": "pandas", "numpy": "numpy", "pyyaml": "yaml"}

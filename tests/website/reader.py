@@ -8,8 +8,8 @@ import nbformat
 
 from browser.driver import expect
 from raft_lab.cli.dispatch import main
-from raft_lab.grading.answer_cells import between
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.answer_cells import between
+from raft_lab.course.lessons.graded import GRADED
 
 PATIENCE_MS = 180_000
 

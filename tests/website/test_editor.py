@@ -2,8 +2,8 @@
 
 import pytest
 
+from raft_lab.tools.website.static_files import SITE_STATIC
 from raft_lab.view.assets import bundle
-from raft_lab.website.static_files import SITE_STATIC
 
 OPEN = """
 const options = { label: "Code", verb: "checks", onInput() {}, onSubmit: () => window.submitted = true };

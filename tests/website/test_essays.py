@@ -11,7 +11,7 @@ import pytest
 import needs
 from browser.driver import Axe, expect
 from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
-from raft_lab.grading.assign import assign
+from raft_lab.tools.grading.assign import assign
 from website import live
 from website.test_prose import ONLY_IN_A_NOTEBOOK
 

@@ -5,9 +5,9 @@ import random
 import pytest
 
 from browser.driver import Axe
+from raft_lab.tools.website.content.front import cards_for
+from raft_lab.tools.website.game_answers import recorded_answers
 from raft_lab.view.game.session import GameSession
-from raft_lab.website.front import cards_for
-from raft_lab.website.game_answers import recorded_answers
 
 SCISSORS = "[data-key=cable]"
 WINNING_TAPS = (

@@ -8,12 +8,12 @@ import pytest
 import rpds
 from hypothesis import given, settings, strategies as st
 
-from raft_lab.website.kernel import persistent
-from raft_lab.website.kernel.widgets import VIEW
+from raft_lab.tools.website.kernel import persistent
+from raft_lab.tools.website.kernel.widgets import VIEW
 
 WORKER = """\
 import json, sys
-from raft_lab.website.kernel.conversation import Conversation
+from raft_lab.tools.website.kernel.conversation import Conversation
 
 news = []
 conversation = Conversation(sys.argv[1], lambda text: news.append(json.loads(text)))
@@ -81,7 +81,7 @@ def test_a_python_for_links_cannot_run_code(talk, tmp_path):
     assert outputs_of(heard, 1)[0]["output_type"] == "error"
     assert VIEW in outputs_of(heard, 2)[0]["data"]
     assert not (tmp_path / "written").exists()
-    assert "raft_lab.website.kernel.cells" not in heard["modules"]
+    assert "raft_lab.tools.website.kernel.cells" not in heard["modules"]
 
 
 def test_the_page_hears_of_the_files_in_my_raft_that_a_cell_has_changed(talk):

@@ -6,7 +6,7 @@ import sys
 import pytest
 
 from browser.driver import expect
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 from website import live
 from website.reader import Bench, expect_to_see, solve
 

@@ -7,10 +7,10 @@ import pytest
 from browser.driver import Axe, expect
 from dead_links import dead_links
 from raft_lab.base import lessons_folder
-from raft_lab.website.addresses import addresses_in
-from raft_lab.website.manual.copying import copy_manual, public_pages
-from raft_lab.website.manual.navigation import entries_of
-from raft_lab.website.manual.prose import ManualProse
+from raft_lab.tools.website.addresses import addresses_in
+from raft_lab.tools.website.manual.copying import copy_manual, public_pages
+from raft_lab.tools.website.manual.navigation import entries_of
+from raft_lab.tools.website.manual.prose import ManualProse
 from website.test_essays import Page
 
 PHONE = {"width": 390, "height": 800}

@@ -14,9 +14,10 @@ import pytest
 
 from browser.driver import Axe, expect
 from raft_lab import RaftLabError
-from raft_lab.website import publishing, pyodide
-from raft_lab.website.offline import write_service_worker
-from raft_lab.website.publishing import publish
+from raft_lab.tools.website import publishing
+from raft_lab.tools.website.offline import write_service_worker
+from raft_lab.tools.website.publishing import publish
+from raft_lab.tools.website.python import pyodide
 from website.lessons import CELLS, count_pythons, open_notebook, run_lesson
 from website.live import CACHE, LESSONS, serving
 from website.pyodide import assemble

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from browser.driver import expect
+from raft_lab.tools.website.offline import write_service_worker
+from raft_lab.tools.website.static_files import SITE_STATIC
 from raft_lab.view.assets import bundle
-from raft_lab.website.offline import write_service_worker
-from raft_lab.website.static_files import SITE_STATIC
 from website.live import serving
 from website.try_out import find_out
 

@@ -8,10 +8,10 @@ from raft_lab.course import TWO_LEADERS
 from raft_lab.course.claims import CLAIMS, review
 from raft_lab.sim.saved import links
 from raft_lab.sim.scenarios import Director
+from raft_lab.tools.website.content.playground import OFFERED
+from raft_lab.tools.website.kernel.links import STARTS, open_link
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.game.widget import Game
-from raft_lab.website.kernel.links import STARTS, open_link
-from raft_lab.website.playground import OFFERED
 
 
 def test_the_page_offers_every_starting_point_and_none_is_renamed():

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from raft_lab.website.github import address_on_github_pages
+from raft_lab.tools.website.github import address_on_github_pages
 
 
 def test_links_lead_to_pages_unless_the_lesson_was_left_out(live_site):

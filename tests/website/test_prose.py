@@ -6,9 +6,9 @@ import nbformat
 import pytest
 
 from lessons.cells import LESSONS
-from raft_lab.website.errors import CannotPublish
-from raft_lab.website.prose import Heading, Prose
-from raft_lab.website.wording import worded_for_page
+from raft_lab.tools.website.content.prose import Heading, Prose
+from raft_lab.tools.website.content.wording import worded_for_page
+from raft_lab.tools.website.errors import CannotPublish
 
 ONLY_IN_A_NOTEBOOK = re.compile(
     r"\b(cells?|kernel|shift\+enter|my_raft|(this|the) notebook|run all)\b|file → ", re.IGNORECASE

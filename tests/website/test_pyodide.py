@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from raft_lab.website import pyodide
-from raft_lab.website.errors import CannotPublish
+from raft_lab.tools.website.errors import CannotPublish
+from raft_lab.tools.website.python import pyodide
 from website.live import serving
 
 PACKAGE = f"pyodide/-/pyodide-{pyodide.VERSION}.tgz"

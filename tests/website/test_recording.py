@@ -5,9 +5,9 @@ from types import SimpleNamespace
 import nbformat
 import pytest
 
-from raft_lab.website.errors import CannotPublish
-from raft_lab.website.kernel.widgets import VIEW
-from raft_lab.website.recording import record
+from raft_lab.tools.website.errors import CannotPublish
+from raft_lab.tools.website.kernel.widgets import VIEW
+from raft_lab.tools.website.recording import record
 
 pytestmark = pytest.mark.slow
 

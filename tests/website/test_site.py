@@ -12,11 +12,11 @@ from packaging.requirements import Requirement
 
 import needs
 from raft_lab import RaftLabError
+from raft_lab.tools.website import publishing
+from raft_lab.tools.website.publishing import publish
+from raft_lab.tools.website.python.wheel import build_wheel
+from raft_lab.tools.website.static_files import SITE_STATIC, minified
 from raft_lab.view.assets import bundle
-from raft_lab.website import publishing
-from raft_lab.website.publishing import publish
-from raft_lab.website.static_files import SITE_STATIC, minified
-from raft_lab.website.wheel import build_wheel
 from website.live import LESSONS
 
 

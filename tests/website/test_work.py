@@ -5,7 +5,7 @@ import json
 import pytest
 
 from browser.driver import Axe, expect
-from raft_lab.grading.register import GRADED
+from raft_lab.course.lessons.graded import GRADED
 from website.reader import Bench, download, expect_to_see, points_graded, points_shown, solve
 
 LESSON = "07-kubernetes.html"

@@ -8,10 +8,10 @@ import pytest
 
 from browser.driver import expect
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress.answers import memory
-from raft_lab.grading.assign import assign
-from raft_lab.grading.register import GRADED
-from raft_lab.website.cells import cell_on_page
+from raft_lab.tools.grading.assign import assign
+from raft_lab.tools.website.content.cells import cell_on_page
 from website import live
 from website.reader import PATIENCE_MS, Bench, download, expect_to_see, points_graded, points_shown, solve
 

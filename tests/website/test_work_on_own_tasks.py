@@ -6,8 +6,8 @@ import pytest
 
 from browser.driver import expect
 from grading.own_tasks import write_example
-from raft_lab.grading.assign import assign
-from raft_lab.grading.own.loading import course_of
+from raft_lab.tools.grading.assign import assign
+from raft_lab.tools.grading.own.loading import course_of
 from website import live
 from website.reader import Bench, download, points_graded, points_shown
 

@@ -15,18 +15,12 @@ made as small as possible. FoundationDB and TigerBeetle test in the same way.
     arguments.py       the checks of its arguments
     plan.py            the settings of a campaign
     mixes.py           the families of runs
-    relatives.py       the families for Paxos and flexible quorums
-    leads.py           the family of runs in which a differing step can do harm
+    generation/        the choice of each action, and the families for leads and relatives
     playing.py         one run from start to end, with all its checks
-    random_run.py      the choice of the next action
-    random_actions.py  the kinds of random actions
     stepper.py         performing an action and checking the invariants
     coverage.py        the names of what happened
-    liveness.py        healing, and the check of progress
-    continuation.py    the same from the middle of a run
-    overtaking.py      whether a leader that was just replaced still answers reads
+    recovery/          healing, and the checks of progress and of a replaced leader's reads
     shrink.py          making a run small
-    standstill.py      making a run without progress small, and describing the stuck state
     short_search.py    the searches before the runs, and the search for a shorter run
     report.py          what the user reads
     extent.py          which promises were checked, for Paxos and flexible quorums

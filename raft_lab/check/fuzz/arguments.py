@@ -5,11 +5,11 @@ from concurrent.futures import Executor
 
 from raft_lab.base.defaults import Default
 from raft_lab.check.fuzz.external import FuzzableProgram
-from raft_lab.check.fuzz.leads import Lead, lead_of
-from raft_lab.check.fuzz.liveness import GOALS
+from raft_lab.check.fuzz.generation.leads import Lead, lead_of
+from raft_lab.check.fuzz.generation.relatives import RELATIVES_MIXES, fewest_servers
 from raft_lab.check.fuzz.mixes import LEAD, MIXES, Mix
 from raft_lab.check.fuzz.plan import Plan
-from raft_lab.check.fuzz.relatives import RELATIVES_MIXES, fewest_servers
+from raft_lab.check.fuzz.recovery.liveness import GOALS
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, NO_HANDLER_FAILS
 from raft_lab.compare.differences import single_step_difference
 from raft_lab.raft import Server

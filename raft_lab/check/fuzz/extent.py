@@ -3,9 +3,9 @@
 from collections.abc import Iterable
 
 from raft_lab.base.words import names
+from raft_lab.check.fuzz.generation.relatives import has_own_quorums
 from raft_lab.check.fuzz.mixes import Mix
 from raft_lab.check.fuzz.plan import Plan
-from raft_lab.check.fuzz.relatives import has_own_quorums
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY
 from raft_lab.sim.invariants.promised import not_promised_by
 from raft_lab.sim.invariants.summary import what_was_checked

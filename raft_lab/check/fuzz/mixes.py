@@ -11,7 +11,7 @@ from dataclasses import field
 from typing import TypeVar
 
 from raft_lab.base.values import FrozenMap, Value
-from raft_lab.check.fuzz.liveness import PROGRESS
+from raft_lab.check.fuzz.recovery.liveness import PROGRESS
 from raft_lab.sim.arguments import server_names
 from raft_lab.sim.schedule import draw
 from raft_lab.sim.timing import Timing
@@ -26,7 +26,7 @@ SCENARIOS = (
 )  # fmt: skip
 """The scenarios in which a run may start, at any step. Random actions would take much longer to get there."""
 
-LEAD = "lead"  # the name of the mix that `leads.py` makes for a class; it is not in `MIXES`
+LEAD = "lead"  # the name of the mix that `generation/leads.py` makes for a class; it is not in `MIXES`
 
 USUAL_COMMANDS = ("set x {digit}", "add x {digit}")
 
@@ -47,7 +47,7 @@ USUAL_WEIGHTS = {
     "silence": 0.5,
     "check": 0.5,
 }
-"""How often each kind of action is tried, relative to the others. `random_actions.py` explains all kinds."""
+"""How often each kind of action is tried, relative to the others. `generation/random_actions.py` explains all kinds."""
 
 _FACTORS: dict[str, tuple[float, ...]] = {
     **dict.fromkeys(("drop", "duplicate", "crash", "cut", "partition"), (0, 0.3, 1, 1)),

@@ -4,9 +4,9 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from raft_lab.base.values import Value
-from raft_lab.check.fuzz import relatives
 from raft_lab.check.fuzz.external import FuzzableProgram
-from raft_lab.check.fuzz.leads import Lead
+from raft_lab.check.fuzz.generation import relatives
+from raft_lab.check.fuzz.generation.leads import Lead
 from raft_lab.check.fuzz.mixes import LEASES, LEASES_AND_CHANGES, SWARM, Mix
 from raft_lab.raft import Server, base
 from raft_lab.sim import Violation

@@ -5,13 +5,13 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.fuzz.continuation import Continuation, continue_aside
 from raft_lab.check.fuzz.coverage import events_of
-from raft_lab.check.fuzz.leads import CONTINUED
-from raft_lab.check.fuzz.liveness import ANSWERS, healing, recover
-from raft_lab.check.fuzz.overtaking import overtake_aside
+from raft_lab.check.fuzz.generation.leads import CONTINUED
+from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.plan import Plan
-from raft_lab.check.fuzz.random_run import RandomRun
+from raft_lab.check.fuzz.recovery.continuation import Continuation, continue_aside
+from raft_lab.check.fuzz.recovery.liveness import ANSWERS, healing, recover
+from raft_lab.check.fuzz.recovery.overtaking import overtake_aside
 from raft_lab.compare.designs import alike
 from raft_lab.compare.differences import difference, situations_in
 from raft_lab.compare.situations.situation import kind_of

@@ -11,13 +11,13 @@ from raft_lab.base.words import counted
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.extent import extent_in_words
 from raft_lab.check.fuzz.external import FuzzableProgram
-from raft_lab.check.fuzz.leads import CONTINUED
-from raft_lab.check.fuzz.liveness import GOALS
+from raft_lab.check.fuzz.generation.leads import CONTINUED
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.playing import RunResult
+from raft_lab.check.fuzz.recovery.liveness import GOALS
+from raft_lab.check.fuzz.recovery.standstill import explain_standstill
 from raft_lab.check.fuzz.short_search import ShortSearches, search_for_shorter
 from raft_lab.check.fuzz.shrink import REPLAYS, shrink
-from raft_lab.check.fuzz.standstill import explain_standstill
 from raft_lab.compare.differences import Difference
 from raft_lab.sim import Violation
 from raft_lab.sim.traits import ServerTraits

@@ -21,7 +21,7 @@ from raft_lab.check.fuzz.arguments import (
     refuse_level,
 )
 from raft_lab.check.fuzz.external import FuzzableProgram
-from raft_lab.check.fuzz.leads import lead_of
+from raft_lab.check.fuzz.generation.leads import lead_of
 from raft_lab.check.fuzz.mixes import Mix
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.playing import RunResult, play

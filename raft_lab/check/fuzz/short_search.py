@@ -8,9 +8,9 @@ from typing import Any
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.explore import Report, explore
+from raft_lab.check.fuzz.generation.random_run import scenario
+from raft_lab.check.fuzz.generation.relatives import applicable, usual_size
 from raft_lab.check.fuzz.mixes import SCENARIOS
-from raft_lab.check.fuzz.random_run import scenario
-from raft_lab.check.fuzz.relatives import applicable, usual_size
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.compare.differences import OPTIONAL
 from raft_lab.raft import Server, with_rules

@@ -11,8 +11,8 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from raft_lab.check.counterexample import Counterexample
-from raft_lab.check.fuzz.liveness import GOALS, STEPS, recover
-from raft_lab.check.fuzz.relatives import has_own_quorums
+from raft_lab.check.fuzz.generation.relatives import has_own_quorums
+from raft_lab.check.fuzz.recovery.liveness import GOALS, STEPS, recover
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, Stepper
 from raft_lab.sim import Transition, Violation, World, actions as act
 from raft_lab.sim.actions import Action, OnMessage

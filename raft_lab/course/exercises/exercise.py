@@ -26,16 +26,16 @@ from raft_lab.compare.situations.small import small_situations
 from raft_lab.compare.situations.topics import Topic, topics_of
 from raft_lab.compare.wording import extent_in_words
 from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
-from raft_lab.course.exercises.card import situation_prefix
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
-from raft_lab.course.exercises.harmful_runs import SAFETY as SAFETY, harm_after_a_mistake, preferring_safety
-from raft_lab.course.exercises.harms import harm_of, what_went_wrong
+from raft_lab.course.exercises.feedback.card import situation_prefix
+from raft_lab.course.exercises.feedback.harmful_runs import SAFETY as SAFETY, harm_after_a_mistake, preferring_safety
+from raft_lab.course.exercises.feedback.harms import harm_of, what_went_wrong
+from raft_lab.course.exercises.feedback.with_orders import begun_by_raft, retold, retold_random_run
 from raft_lab.course.exercises.missing_methods import borrowed_methods, server_without
 from raft_lab.course.exercises.own_methods import of_proxy
 from raft_lab.course.exercises.topics import EVERYTHING, restricted, subject_of, topics_attempted
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict, evidence
-from raft_lab.course.exercises.with_orders import begun_by_raft, retold, retold_random_run
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim import World
 from raft_lab.sim.actions import Deliver

@@ -12,7 +12,7 @@ from raft_lab.compare.situations.topics import Topic
 
 EVERYTHING = frozenset(Topic)
 
-_ACTIONS = {  # the kinds of random actions that lead to each topic; see check/fuzz/random_actions.py
+_ACTIONS = {  # the kinds of random actions that lead to each topic; see check/fuzz/generation/random_actions.py
     Topic.SNAPSHOTS: ("compact",),
     Topic.MEMBERS: ("boot", "learner", "joint", "single", "transfer"),
     Topic.SESSIONS: ("session",),

@@ -6,7 +6,7 @@ from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.differences import Difference
-from raft_lab.course.exercises.card import card_for_lab, card_of
+from raft_lab.course.exercises.feedback.card import card_for_lab, card_of
 from raft_lab.course.exercises.record import Record
 
 # The layers of a check, in order

@@ -1,19 +1,19 @@
 """What a student has achieved: it is kept beside the notebooks, shown as a map, and run as one Raft.
 
-    answers.py          remembers what was checked and what has passed; start here
-    folder.py           finds the folder `my_raft`, and says when there is none
-    saving.py           writes and reads the files in that folder
-    notebooks.py        reads saved notebooks: their headings, and the answers that their outputs record
-    earning.py          tells a right guess or the reader's own move from a run that was only watched
-    outline.py          lists the lessons, with everything that can earn a tick
-    shop.py             combines several answers into one class of servers
-      shared_names.py   keeps their helpers and fields apart
-    places.py           links to lessons and exercises
-    opening_night.py    is the story of the finale, which `scenes/finale.py` shows
-      rehearsal.py      plays it in advance, to see which handlers run
-      cast_html.py      lists them
-    map.py              finds out what the map of the course says
-      map_html.py       draws it, with the styles in `look.py`
+    answers.py         remembers what was checked and what has passed; start here
+    folder.py          finds the folder `my_raft`, and says when there is none
+    saving.py          writes and reads the files in that folder
+    notebooks.py       reads saved notebooks: their headings, and the answers that their outputs record
+    earning.py         tells a right guess or the reader's own move from a run that was only watched
+    outline.py         lists the lessons, with everything that can earn a tick
+    shop.py            combines several answers into one class of servers
+      shared_names.py  keeps their helpers and fields apart
+    places.py          links to lessons and exercises
+    opening_night.py   is the story of the finale, which `scenes/finale.py` shows
+      dry_run.py       plays it in advance, to see which handlers run
+      cast_html.py     lists them
+    map.py             finds out what the map of the course says
+      map_html.py      draws it, with the styles in `look.py`
 
 The folder is for the student alone. The grader never reads it, and the map never runs the code in it.
 """

@@ -1,1 +1,4 @@
-"""The student's side of a quiz: a puzzle's code, typed moves, and the cell that plays them. See `grading/quiz/`."""
+"""The student's side of a quiz: a puzzle's code, typed moves, and the cell that plays them.
+
+The instructor's side is in `tools/grading/quiz/`.
+"""

@@ -2,7 +2,8 @@
 
     quiz1-PLACE-QUIZ-OWNER-SEAL-PUZZLE
 
-Anyone can read the puzzle in it. Only the instructor's secret can make the other parts; see `grading/quiz/secret.py`.
+Anyone can read the puzzle in it. Only the instructor's secret can make the other parts; see
+`tools/grading/quiz/secret.py`.
 """
 
 import base64

@@ -5,10 +5,10 @@ may come from other files. So `check` starts from the answer itself:
 
     recording.py    does the following around each check, and warns the student at once if it fails; start here
     program.py      writes the answer, and everything that it uses, as one small program, with the help of
-      sources.py      for the source code of functions
-      classes.py      for the parts of classes
-      libraries.py    for the values that can be imported
-    rehearsal.py    lets the grader's own code judge that program, inside the kernel
+      sources.py    for the source code of functions
+      classes.py    for the parts of classes
+      libraries.py  for the values that can be imported
+    dry_run.py      lets the grader's own code judge that program, inside the kernel
 
 All this also runs in a browser tab, so it must not import the modules that start or confine processes.
 

@@ -19,8 +19,8 @@ from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task, task_of
 from raft_lab.course.proxies.answer import MOST_WORK
+from raft_lab.course.records.dry_run import rehearse
 from raft_lab.course.records.program import program_of
-from raft_lab.course.records.rehearsal import rehearse
 from raft_lab.course.records.sources import CannotRecord
 from raft_lab.raft.guard.student_code import functions_in
 from raft_lab.raft.guard.work_limit import work_done

@@ -10,11 +10,11 @@ from typing import NamedTuple
 
 from raft_lab.game.moves import Timer
 from raft_lab.game.notation import Choice, line_of
-from raft_lab.game.personal.dice import Dice
 from raft_lab.game.personal.facts import AllOf
 from raft_lab.game.personal.kinds import Kind, Topic
 from raft_lab.game.personal.odds import Guessing
 from raft_lab.game.personal.puzzle import MOVES, PersonalPuzzle
+from raft_lab.game.personal.seeded_random import Dice
 from raft_lab.game.position import Position
 from raft_lab.game.referee import Referee
 from raft_lab.sim.shop.customers import Status

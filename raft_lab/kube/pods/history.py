@@ -4,7 +4,7 @@ from os import PathLike
 from typing import Self
 
 from raft_lab.base.errors import TraceError
-from raft_lab.base.slips import warns_on_instances
+from raft_lab.base.usage_warnings import warns_on_instances
 from raft_lab.base.values import Value
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.election.settings import duration_us, to_us

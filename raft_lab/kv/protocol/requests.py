@@ -13,7 +13,7 @@ from enum import IntEnum
 from types import UnionType
 from typing import NoReturn, TypeAlias
 
-from raft_lab.base.slips import is_called_by_user, warn
+from raft_lab.base.usage_warnings import is_called_by_user, warn
 from raft_lab.kv.protocol.arguments import Checked, Message
 from raft_lab.kv.protocol.keys import (
     FIRST_KEY as FIRST_KEY,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from raft_lab.base.showing import Shown, range_html
-from raft_lab.base.slips import warn_if_compared
+from raft_lab.base.usage_warnings import warn_if_compared
 from raft_lab.kv.protocol.arguments import Message
 from raft_lab.kv.protocol.keys import as_bytes, shown
 

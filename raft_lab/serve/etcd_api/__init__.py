@@ -1,5 +1,1 @@
-"""etcd's API over a live cluster, as gRPC and as JSON.
-
-A request passes through these files: `endpoints.py` opens a `port.py` for each server. `grpc_api.py` or `json_api.py`
-parses the request, and calls a method of a service (`service.py`). The service asks its `member.py` to carry it out.
-"""
+"""A stub for editors; see `_moved.py`. The code is in `tools/serve/etcd_api/`."""

@@ -1,1 +1,1 @@
-"""The Kubernetes API over HTTP, for kubectl and client libraries."""
+"""A stub for editors; see `_moved.py`. The code is in `tools/serve/kubernetes_api/`."""

@@ -12,8 +12,8 @@ from raft_lab.sim.cluster.goals import goal_of
 from raft_lab.sim.cluster.long_runs import MAX_STEPS, expected_steps, why_too_long, with_progress
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused
+from raft_lab.sim.narration.stuck import why_stuck
 from raft_lab.sim.schedule import Due
-from raft_lab.sim.stuck import why_stuck
 from raft_lab.sim.tape import Step
 
 _NO_KNOWN_REASON = "Look for the reason in cluster.lab(). If it only needs more time, raise max_steps."

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.showing import cluster_lab, cluster_operations, cluster_picture, cluster_tables, cluster_timeline
-from raft_lab.base.slips import warn
+from raft_lab.base.usage_warnings import warn
 from raft_lab.raft import Server, switched
 from raft_lab.sim.arguments import check_timing, plain_number, rule_names, server_names
 from raft_lab.sim.cluster.faults import Faults

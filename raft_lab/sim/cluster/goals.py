@@ -10,8 +10,8 @@ from raft_lab.sim import actions
 from raft_lab.sim.arguments import shown
 from raft_lab.sim.cluster.handles import Proposal
 from raft_lab.sim.cluster.simulation import Simulation
+from raft_lab.sim.narration.stuck import why_stuck, why_waiting
 from raft_lab.sim.questions import condition_of
-from raft_lab.sim.stuck import why_stuck, why_waiting
 from raft_lab.sim.traits import ServerTraits
 
 _NEEDS_A_CHANGE = "this will not happen until you change something."

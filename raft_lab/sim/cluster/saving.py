@@ -7,7 +7,7 @@ from typing import Any, Self
 from raft_lab.base.errors import HandlerError, RaftLabError, TraceError
 from raft_lab.base.file_kinds import SHARE_LINE, kind_of
 from raft_lab.base.files import Unreadable, file_named, read_whole
-from raft_lab.base.slips import warn, warns_on_instances
+from raft_lab.base.usage_warnings import warn, warns_on_instances
 from raft_lab.raft import Server, base
 from raft_lab.sim.cluster.clock import Clock
 from raft_lab.sim.cluster.history import TimeTravel

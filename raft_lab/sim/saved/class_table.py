@@ -22,7 +22,7 @@ SERVERS = {
     "TheosShop3": "raft_lab.course.claims",
     "TheosShop4": "raft_lab.course.claims",
     "TheosShop5": "raft_lab.course.claims",
-    "RaftWithOrders": "raft_lab.course.exercises.with_orders",
+    "RaftWithOrders": "raft_lab.course.exercises.feedback.with_orders",
     "Suspect1": "raft_lab.course.lessons.lesson_08.suspects",
     "Suspect2": "raft_lab.course.lessons.lesson_08.suspects",
     "Suspect3": "raft_lab.course.lessons.lesson_08.suspects",
@@ -48,8 +48,8 @@ MODULES = {
     **SERVERS,
     "Clients": "raft_lab.kv.clients.clients",  # they repeat what users asked of the store
     "Electors": "raft_lab.kube.pods.electors",  # they repeat what users asked of pods
-    "Program": "raft_lab.programs.server",  # it stands for a server that was a separate program
-    "KINDS": "raft_lab.programs.protocol",  # the classes of such a program's messages, by name
+    "Program": "raft_lab.tools.programs.server",  # it stands for a server that was a separate program
+    "KINDS": "raft_lab.tools.programs.lines.protocol",  # the classes of such a program's messages, by name
 }
 """For each name, the module that defines it."""
 

@@ -16,7 +16,7 @@ from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.harms import harms
 from raft_lab.sim.shop.orders import ANY, FREE, SOLD, Order, owners
 from raft_lab.sim.state_diff import StateDiff
-from raft_lab.view.lab import frames
+from raft_lab.view.lab.encoding import frames
 from raft_lab.view.payload import Json
 
 _HALFWAY = {"sent_us": 0, "due_us": 2}  # the game has no clock: at the time 1, each message is in the middle of its way

@@ -18,7 +18,7 @@ from raft_lab.game.rematch import Rematch
 from raft_lab.sim.shop.customers import Status
 from raft_lab.view.game import acts, controls
 from raft_lab.view.game.tricks import Tricks
-from raft_lab.view.lab.clients import MOST_CLIENTS
+from raft_lab.view.lab.encoding.clients import MOST_CLIENTS
 from raft_lab.view.payload import Json, error_text
 
 

@@ -11,8 +11,8 @@ from raft_lab.sim import Cluster
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view import picture
 from raft_lab.view.assets import STATIC, bundle
-from raft_lab.view.lab import frames
-from raft_lab.view.lab.relatives import name_of_relative
+from raft_lab.view.lab.encoding import frames
+from raft_lab.view.lab.encoding.relatives import name_of_relative
 from raft_lab.view.payload import Json
 
 _LAB_SCRIPT = "lab/lab.js"

@@ -11,13 +11,13 @@ from raft_lab.raft.state import Rejected
 from raft_lab.raft.switching import turned
 from raft_lab.sim import ActionRefused, Cluster, Step, UnknownName, World, actions
 from raft_lab.sim.learners import caught_up_learners
+from raft_lab.sim.narration.stuck import why_stuck, why_waiting
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.shop.arguments import check_customer, checked_seat
 from raft_lab.sim.shop.orders import order_of
-from raft_lab.sim.stuck import why_stuck, why_waiting
-from raft_lab.view.lab.marks import EVENTS, marks
-from raft_lab.view.lab.messages import flight_id
-from raft_lab.view.lab.servers import role_of
+from raft_lab.view.lab.encoding.marks import EVENTS, marks
+from raft_lab.view.lab.encoding.messages import flight_id
+from raft_lab.view.lab.encoding.servers import role_of
 
 MOST_STEPS = 2000  # how many steps "run until" looks ahead
 MOST_TIMEOUTS = 10  # and how many of the longest election timeouts; for five servers, this takes about 0.1 seconds

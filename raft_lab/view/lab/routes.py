@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.sim import Cluster, Step
-from raft_lab.view.lab.frames import Recording, compress
+from raft_lab.view.lab.encoding.frames import Recording, compress
 
 
 def can_rehearse(cluster: Cluster) -> bool:

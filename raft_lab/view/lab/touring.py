@@ -2,7 +2,7 @@
 
 from raft_lab.sim import ActionRefused, Cluster
 from raft_lab.view.lab import routes
-from raft_lab.view.lab.frames import Recording
+from raft_lab.view.lab.encoding.frames import Recording
 from raft_lab.view.payload import Json
 from raft_lab.view.tours import Detour, Move, Tour
 

@@ -6,8 +6,8 @@ from raft_lab.base.words import inflected
 from raft_lab.raft import State
 from raft_lab.raft.switching import HANDLERS_OF
 from raft_lab.sim import Cluster, Step
-from raft_lab.view.lab.badge import YOUR_CODE, badge_of
-from raft_lab.view.lab.relatives import name_of_relative
+from raft_lab.view.lab.encoding.badge import YOUR_CODE, badge_of
+from raft_lab.view.lab.encoding.relatives import name_of_relative
 
 _ENTRIES_IN_TEXT = 6  # how many of the latest entries of a log the text shows
 

@@ -5,8 +5,8 @@ It is drawn from the same frame as the lab. It brings its own white paper, so it
 
 from raft_lab.base.words import inflected
 from raft_lab.sim import Cluster, Step
-from raft_lab.view.lab import frames
-from raft_lab.view.lab.situation import caption_in_lab
+from raft_lab.view.lab.encoding import frames
+from raft_lab.view.lab.encoding.situation import caption_in_lab
 from raft_lab.view.palette import ALARM, ALARM_WASH, FONT, INK, LINE, PAPER, SOFT
 from raft_lab.view.payload import Json
 from raft_lab.view.picture.clients import clients

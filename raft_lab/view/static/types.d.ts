@@ -46,7 +46,7 @@ interface Model {
 /** The functions that listen to a model, by event. */
 type ModelListeners = Record<string, (...args: any[]) => void>;
 
-// The state of a cluster, as view/lab/frames.py sends it
+// The state of a cluster, as view/lab/encoding/frames.py sends it
 
 /** The whole state after a step. */
 interface Frame {
@@ -314,7 +314,7 @@ interface Step {
   section: string;
   /** The Python code that does the same. */
   code: string;
-  /** The kinds of marks that it has on the timeline; see view/lab/marks.py. */
+  /** The kinds of marks that it has on the timeline; see view/lab/encoding/marks.py. */
   marks: string[];
   /** If it has the mark "order" or "ticket", the customer's name. */
   customer?: string;

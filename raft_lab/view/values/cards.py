@@ -13,7 +13,7 @@ from raft_lab.raft.messages import Envelope
 from raft_lab.raft.state import Progress
 from raft_lab.sim.cluster.handles import Handle
 from raft_lab.sim.world import World
-from raft_lab.view.lab.answers import content_by_key
+from raft_lab.view.lab.encoding.answers import content_by_key
 from raft_lab.view.values.pieces import bold, card, code, in_a_column, in_a_row, name, quiet, slip, table, term_chip
 
 _MOST_ROWS = 16

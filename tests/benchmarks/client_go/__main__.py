@@ -29,8 +29,8 @@ from benchmarks.client_go import attacks
 from benchmarks.client_go.copies import Copy
 from raft_lab import Cluster, serve
 from raft_lab.kube import Settings, can_two_work, scenarios
-from raft_lab.kube.lease import figures
 from raft_lab.kv import KVServer
+from raft_lab.tools.lease import figures
 
 QUESTIONS: list[tuple[tuple[float, float, float], dict[str, Any], dict[str, int]]] = [
     ((15, 10, 2), {}, {"cuts": 1}),

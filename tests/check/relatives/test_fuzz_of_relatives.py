@@ -12,9 +12,8 @@ from bugs.paxos import MISTAKES, PrefersItsOwn
 from raft_lab import Cluster, Paxos, PaxosShop, Server, Shop, fuzz, with_quorums
 from raft_lab.check.fuzz import FuzzReport, play
 from raft_lab.check.fuzz.arguments import DEFAULT_ACTIONS, DEFAULT_SEEDS, make_plan
-from raft_lab.check.fuzz.liveness import can_make_progress
 from raft_lab.check.fuzz.mixes import MIXES, Mix
-from raft_lab.cli import dispatch as cli
+from raft_lab.check.fuzz.recovery.liveness import can_make_progress
 
 RUNS = int(os.environ.get("RAFT_LAB_FUZZ_RUNS", "6"))
 
@@ -156,22 +155,6 @@ def test_the_report_says_that_a_class_without_promises_was_not_checked():
 def test_impossible_arguments_are_refused(server, options, complaint):
     with pytest.raises(ValueError, match=complaint):
         fuzz(server, **options)
-
-
-def test_the_command_line_takes_paxos(capsys):
-    assert cli.main(["fuzz", "--server", "raft_lab:Paxos", "--seed", "0", "--mix", "half done"]) == 0
-    assert "Checked:" in capsys.readouterr().out
-
-
-def test_the_command_line_takes_quorums_and_repeats_them_in_a_finding(capsys):
-    sizes = ["--elect", "1", "--commit", "1", "--size", "2"]
-    assert cli.main(["fuzz", "--seed", "0", "--seeds", "5", "--findings", "1", *sizes]) == 1
-    assert " ".join(sizes) in capsys.readouterr().out
-
-
-def test_the_command_line_needs_both_quorums(capsys):
-    assert cli.main(["fuzz", "--elect", "2"]) == 1
-    assert "give both --elect and --commit" in capsys.readouterr().err
 
 
 def test_raft_can_be_asked_for_a_promise_of_consensus():

@@ -1,8 +1,9 @@
 """Explain the checks that reports name like invariants, but that the code keeps in no list."""
 
-from raft_lab.check.fuzz import liveness, stepper
-from raft_lab.programs.checks import near_misses, snapshot_data
-from raft_lab.programs.scenarios import elections, expectations, members, snapshots
+from raft_lab.check.fuzz import stepper
+from raft_lab.check.fuzz.recovery import liveness
+from raft_lab.tools.programs.checks import near_misses, snapshot_data
+from raft_lab.tools.programs.scenarios import elections, expectations, members, snapshots
 
 OF_RANDOM_RUNS = {
     liveness.PROGRESS: "Once enough servers are healed, a new command is committed, and all of them apply it.",

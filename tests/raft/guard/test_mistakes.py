@@ -7,7 +7,7 @@ import pytest
 from bugs.catalogue import CATALOGUE
 from check import broken
 from raft_lab import INVARIANTS, HandlerError, Server
-from raft_lab.check.fuzz.random_run import RandomRun
+from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.sim.violations import broken_by
 from repetitions import batches
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { countOwnCells, freshCopy, updated } from "../../../raft_lab/website/static/notebook/merge.js";
+import { countOwnCells, freshCopy, updated } from "../../../raft_lab/tools/website/static/notebook/merge.js";
 
 const SOLVED = [{ output_type: "stream", name: "stdout", text: "Solved" }];
 

@@ -5,8 +5,8 @@ import itertools
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
+from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.course.exercises.function import Case, FunctionExercise, with_rule
-from raft_lab.course.exercises.shrinking import shrunk
 from raft_lab.kv.protocol.requests import DeleteRange, Put, Txn
 from raft_lab.kv.protocol.responses import KeyValue
 from raft_lab.kv.store.keyspace import keyspace

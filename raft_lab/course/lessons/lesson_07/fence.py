@@ -5,8 +5,8 @@ import itertools
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value
-from raft_lab.course.exercises.shrinking import shrunk
 from raft_lab.sim.choices import Choices
 
 _Tokens = tuple[int, ...]

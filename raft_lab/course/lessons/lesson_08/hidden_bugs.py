@@ -12,8 +12,8 @@ from raft_lab.course.exercises.allowed import changes_the_checks, not_allowed
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import Exercise, StartingPoint, new_cluster
-from raft_lab.course.exercises.harmful_runs import harm_after_a_mistake
-from raft_lab.course.exercises.harms import what_went_wrong
+from raft_lab.course.exercises.feedback.harmful_runs import harm_after_a_mistake
+from raft_lab.course.exercises.feedback.harms import what_went_wrong
 from raft_lab.course.exercises.own_methods import of_proxy
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS

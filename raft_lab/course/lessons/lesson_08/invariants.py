@@ -11,9 +11,9 @@ from raft_lab.check.fuzz.short_search import explore_from
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import StartingPoint
+from raft_lab.course.exercises.feedback.with_orders import RaftWithOrders
 from raft_lab.course.exercises.function import is_truth_value
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, Verdict, evidence
-from raft_lab.course.exercises.with_orders import RaftWithOrders
 from raft_lab.course.lessons.lesson_02 import figure_8
 from raft_lab.course.lessons.lesson_08.broken_runs import STORIES, broken_run, led_by_three, two_candidates
 from raft_lab.course.lessons.lesson_08.broken_worlds import broken_worlds

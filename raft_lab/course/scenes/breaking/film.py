@@ -3,7 +3,7 @@
 from raft_lab.course.lessons.lesson_08.hidden_bugs import mistake_in
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.shop.harms import two_tickets
-from raft_lab.view.lab.frames import Recording, compress
+from raft_lab.view.lab.encoding.frames import Recording, compress
 from raft_lab.view.payload import Json
 
 

@@ -10,11 +10,11 @@ from raft_lab.raft import Command, Entry, Log, Server, State
 from raft_lab.raft.clients import EXPIRED
 from raft_lab.raft.state import Applied
 from raft_lab.sim import Step, World, actions
-from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.shop.orders import ANY, Order, Ticket
 from raft_lab.sim.shop.server import Shop
-from raft_lab.view.lab.badge import is_the_readers
-from raft_lab.view.lab.slips import SOLD, order_in, shortened
+from raft_lab.view.lab.encoding.badge import is_the_readers
+from raft_lab.view.lab.encoding.slips import SOLD, order_in, shortened
 from raft_lab.view.lab.story.proposed_again import last_kept_index
 
 MOST_OUTCOMES = 100  # of each server; older slips are too small to show theirs

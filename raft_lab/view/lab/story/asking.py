@@ -7,10 +7,10 @@ from dataclasses import replace
 from raft_lab.raft import Command
 from raft_lab.raft.state import Accepted, Rejected
 from raft_lab.sim import Step, World, actions
-from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.shop.orders import question_of
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.view.lab.slips import OPEN_SESSION, client_name, opens_session, order_in, shortened
+from raft_lab.view.lab.encoding.slips import OPEN_SESSION, client_name, opens_session, order_in, shortened
 from raft_lab.view.lab.story.callers import Callers, announced_request, with_caller
 from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.lab.story.visits import with_latest_visit

@@ -10,9 +10,9 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from raft_lab.sim import Step, actions
-from raft_lab.sim.machine_words import words_of
-from raft_lab.view.lab.slips import client_name, shortened
-from raft_lab.view.lab.stores import holds_store
+from raft_lab.sim.narration.machine_words import words_of
+from raft_lab.view.lab.encoding.slips import client_name, shortened
+from raft_lab.view.lab.encoding.stores import holds_store
 from raft_lab.view.lab.story.requests import Request
 
 _SESSION_SUFFIX = re.compile(r"( after \d+|\.\d+)$")  # a client's later sessions are "kv.1" or "kv after 12"

@@ -13,7 +13,7 @@ from raft_lab.sim.invariants.registry import INVARIANTS, Scope
 from raft_lab.sim.shop.harms import TOLD_FREE, TWO_TICKETS, Harm, harms
 from raft_lab.sim.tape import Violation
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.view.lab.slips import shortened
+from raft_lab.view.lab.encoding.slips import shortened
 from raft_lab.view.lab.story.requests import Request
 from raft_lab.view.lab.story.tickets import Sale
 from raft_lab.view.payload import cut

@@ -10,7 +10,7 @@ from raft_lab.sim import Step, World, actions
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.orders import ANY, REGULARS, WANTED_SEAT, Order
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.view.lab.slips import order_in, shortened
+from raft_lab.view.lab.encoding.slips import order_in, shortened
 from raft_lab.view.lab.story.applied import NO_WORK, Work, work_after, work_at_start
 from raft_lab.view.lab.story.asking import new_request
 from raft_lab.view.lab.story.callers import Callers, callers_after

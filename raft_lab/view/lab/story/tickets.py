@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from raft_lab.raft import State
 from raft_lab.sim.shop.orders import key_of
-from raft_lab.view.lab.slips import shortened
+from raft_lab.view.lab.encoding.slips import shortened
 from raft_lab.view.lab.story.requests import Request
 
 MOST_SALES = 100  # how many tickets are remembered

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 from raft_lab.raft import Command, Entry, Log
 from raft_lab.sim import World
-from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.shop import customers as diary
 from raft_lab.sim.shop.orders import COME_IN
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.view.lab.slips import shortened
+from raft_lab.view.lab.encoding.slips import shortened
 from raft_lab.view.lab.story.requests import Request, Status
 
 

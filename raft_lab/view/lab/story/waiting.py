@@ -9,10 +9,10 @@ from raft_lab.raft.clients import ANSWERED, EXPIRED
 from raft_lab.raft.state import Answer, Applied, ReadDone
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.external import REFUSED
-from raft_lab.sim.machine_words import words_of
+from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.state_diff import StateDiff
-from raft_lab.view.lab.answers import content_in_one_line
-from raft_lab.view.lab.slips import opens_session, shortened
+from raft_lab.view.lab.encoding.answers import content_in_one_line
+from raft_lab.view.lab.encoding.slips import opens_session, shortened
 from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.lab.story.visits import as_told, visit_of
 

@@ -54,7 +54,7 @@ interface GameOptions {
   repeats_tips?: boolean;
 }
 
-/** The answers that a site's build has recorded; see website/game_answers.py. */
+/** The answers that a site's build has recorded; see tools/website/game_answers.py. */
 interface GameRecording {
   /** The state of a new game. */
   start: RecordedStep;

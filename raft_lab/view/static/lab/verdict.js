@@ -12,7 +12,7 @@ const OUTPUT = ".jp-OutputArea-child, .outputs > .output";
 
 /**
  * @param {HTMLElement} aside
- * @param {{id: string, html: string}} verdict from course/exercises/card.py, which has escaped all of its texts
+ * @param {{id: string, html: string}} verdict from course/exercises/feedback/card.py, which has escaped all of its texts
  * @returns {() => void} a function that shows the plain copy again
  */
 export function showVerdict(aside, { id, html }) {

@@ -1,0 +1,154 @@
+"""Make a run without progress readable: few servers, few actions, and an end at which the cluster is visibly stuck."""
+
+from dataclasses import replace
+from typing import cast
+
+from raft_lab.base.words import names
+from raft_lab.check.counterexample import Counterexample
+from raft_lab.check.fuzz.generation.random_run import RandomRun
+from raft_lab.check.fuzz.generation.relatives import has_own_quorums
+from raft_lab.check.fuzz.mixes import Mix
+from raft_lab.check.fuzz.recovery.continuation import continue_aside
+from raft_lab.check.fuzz.recovery.liveness import healthy_servers, recover
+from raft_lab.check.fuzz.shrink import Shrinker, replay
+from raft_lab.check.fuzz.stepper import Stepper
+from raft_lab.compare.wording import log_in_words, role_in_words
+from raft_lab.raft import Server, State
+from raft_lab.raft.switching import turned
+from raft_lab.sim import Action, World, actions as act
+from raft_lab.sim.tape import ViolationKind
+
+REPLAYS = 600  # how many candidates to try
+PATIENCE = 300  # how many steps a candidate gets to make progress. The result is checked with the full number.
+MOST_SETTLING = 20  # how many actions may be added, to show how the servers get stuck
+SHORT_RUNS = 80  # how many runs of three servers to try. About one in ten reaches a deadlock of pre-votes.
+SHORT_ACTIONS = 150
+CONTINUATION_GAP = 15
+
+_THREE_SERVERS = Mix(
+    "three servers",
+    weights={"isolate": 0.6, "lose": 3.0, "drop": 2.0, "timeout": 2.5, "heartbeat": 0.5, "read": 0, "duplicate": 0},
+    sizes=(3,),
+)
+
+
+def explain_standstill(found: Counterexample, server: type[Server]) -> Counterexample:
+    """Return a small run that misses the same goal, with the stuck state as its `ending`.
+
+    Args:
+        found: a run after which there is no progress.
+        server: the class as the user gave it, without the optional rules that this run has added.
+    """
+    run = _smaller(_with_three_servers(found, server), server)
+    stepper = _after(run)
+    world = stepper.world
+    waiting = recover(stepper, run.violation.invariant).actions
+    healthy = healthy_servers(world)
+    settling = _until_settled(run, waiting, healthy)
+    if run.actions and 0 < len(settling) <= MOST_SETTLING:
+        longer = replay(run, run.start, (*run.actions, *settling))
+        run = run if longer is None else replace(longer, minimal=False)
+    return replace(run, ending=_describe(stepper.world, healthy, waiting))
+
+
+def _with_three_servers(found: Counterexample, server: type[Server]) -> Counterexample:
+    """Return a short run of three servers that gets stuck in the same way, or else `found`.
+
+    Shrinking seldom removes servers from such a run, because that changes the majorities.
+    """
+    if len(found.start.servers) <= 3 or has_own_quorums(server):
+        return found
+    classes = (server, _class_of(found))
+    for seed in range(SHORT_RUNS):
+        if run := _run_until_wrong(RandomRun(seed, classes[seed % 2], _THREE_SERVERS)):
+            return run if _symptom(run) == _symptom(found) else found
+    return found
+
+
+def _run_until_wrong(run: RandomRun) -> Counterexample | None:
+    """Make a short run, and try a continuation after every few actions. Return the first thing that goes wrong."""
+    actions = []
+    while run.number < SHORT_ACTIONS:
+        actions.append(run.next_action())
+        done, broken = run.stepper.check(actions[-1])
+        if done is None or broken:
+            return Counterexample(run.start, tuple(actions), broken[0], shortest=False)
+        run.note_answers(done)
+        if run.number % CONTINUATION_GAP == 0:
+            rest, violation = continue_aside(run, loses_messages=True)
+            if violation is not None:
+                return Counterexample(run.start, (*actions, *rest), violation, shortest=False)
+    return None
+
+
+def _symptom(run: Counterexample) -> tuple[str, ViolationKind | None]:
+    """Return the missed goal, and where the servers are stuck."""
+    return run.violation.invariant, run.violation.kind
+
+
+def _smaller(found: Counterexample, server: type[Server]) -> Counterexample:
+    """Shrink the run with little patience. If that has mistaken a slow cluster for a stuck one, take more."""
+    shrinker = Shrinker(found, REPLAYS, ignores_others=False, patience=PATIENCE)
+    for rule in _class_of(found).rules_on:
+        if rule not in server.rules_on:  # the run has turned it on, and may not need it
+            plainer = turned(_class_of(shrinker.best), rule, on=False)
+            shrinker.attempt(shrinker.best.actions, replace(shrinker.best.start, behaviour=plainer))
+    small = shrinker.shrink()
+    if checked := replay(small, small.start, small.actions):
+        return checked
+    return Shrinker(found, REPLAYS // 6, ignores_others=False).shrink()
+
+
+def _class_of(run: Counterexample) -> type[Server]:
+    return cast("type[Server]", run.start.behaviour)
+
+
+def _after(run: Counterexample) -> Stepper:
+    stepper = Stepper(run.start, run.timing)
+    for action in run.actions:
+        stepper.perform(action)
+    return stepper
+
+
+def _until_settled(run: Counterexample, waiting: list[Action], healthy: frozenset[str]) -> list[Action]:
+    """Return what the healthy servers do in `waiting`, up to the last change of a term, a role or a log."""
+    stepper = _after(run)
+    actions: list[Action] = []
+    needed = 0
+    for action in waiting[:PATIENCE]:
+        before = stepper.world
+        done = stepper.perform(action)
+        has_effect = bool(done.sent) or done.world.servers != before.servers
+        if (action.actor in healthy and has_effect) or isinstance(action, act.Stall):
+            actions.append(action)
+        if any(_outline(before.servers[name]) != _outline(stepper.world.servers[name]) for name in healthy):
+            needed = len(actions)
+    return actions[:needed]
+
+
+def _outline(state: State) -> tuple[object, ...]:
+    return state.current_term, type(state.role), state.log.last_index, state.commit_index
+
+
+def _describe(world: World, healthy: frozenset[str], waiting: list[Action]) -> str:
+    """Describe the healthy servers after the long wait, and what they still send to each other."""
+    lines = [f"Then no more faults happen. After {len(waiting):,} more steps:"]
+    for name in sorted(healthy):
+        state = world.servers[name]
+        role = role_in_words(state.role, state.current_term)
+        log = f"Its log has {log_in_words(state.log)}, and its commit_index is {state.commit_index}."
+        line = f"  {name} is {role}. {log}"
+        lines.append(f"{line} {_still_sends(name, healthy, waiting)}" if len(healthy) > 1 else line)
+    return "\n".join(lines)
+
+
+def _still_sends(sender: str, healthy: frozenset[str], waiting: list[Action]) -> str:
+    """Say which messages of this server have reached healthy servers in the second half of the wait."""
+    receivers: dict[str, set[str]] = {}
+    for action in waiting[len(waiting) // 2 :]:
+        if isinstance(action, act.Deliver) and action.message.src == sender and action.actor in healthy:
+            receivers.setdefault(type(action.message).__name__, set()).add(action.actor)
+    if not receivers:
+        return "It sends nothing to the other connected servers."
+    kinds = [f"{kind} to {names(sorted(receivers[kind]))}" for kind in sorted(receivers)]
+    return f"It keeps sending {'; '.join(kinds)}."

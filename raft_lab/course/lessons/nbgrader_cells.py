@@ -1,0 +1,149 @@
+"""Add the cells to a lesson that only nbgrader needs. Readers who learn by themselves never see them.
+
+    NAME-setup     locked; it imports what the answer needs, even if a student deletes these lines from the answer
+    NAME           the answer. The lesson has this cell, except for a puzzle, whose line students paste here
+    NAME-points    locked; its value is the number of points
+
+These are the cells' `grade_id`s. nbgrader keeps them in its database, so they must never change.
+"""
+
+import ast
+import copy
+from collections.abc import Mapping
+from typing import Any
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.answer_cells import BEGIN, END
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.lessons.graded import GRADED
+
+Json = dict[str, Any]
+
+_HOW_TO_HAND_IN = (
+    "**Does your course grade with nbgrader?** Then solve the puzzle and run the cell with `{name}` below. It shows "
+    "your solution as one line: paste that between the quotes. In other courses, just save the notebook."
+)
+
+
+def with_nbgrader_cells(notebook: Json, lesson: str, tasks: Mapping[str, Task] = GRADED) -> Json:
+    """Return a copy of a lesson with the cells for its part of `tasks`. Cells that it already has stay as they are.
+
+    Raises:
+        RaftLabError: the notebook lacks the cell of one of its exercises.
+    """
+    notebook = copy.deepcopy(notebook)
+    cells = notebook["cells"]
+    for task in tasks.values():
+        if task.lesson != lesson:
+            continue
+        if isinstance(task.exercise, RunExercise) and _place_of(task.cell, cells) is None:
+            _add_cell_for_the_line(task, cells)
+        _add_locked_cells(task, cells)
+    return notebook
+
+
+def plays(task: Task, source: str) -> bool:
+    """Return whether a cell with this code opens the lab of the task's puzzle."""
+    return f"{task.called}.play(" in source
+
+
+def cell_for_the_line(task: Task) -> str:
+    """Return the code of the cell into which students paste the line that solves a puzzle."""
+    return f'{BEGIN}\n{task.defines} = ""\n{END}\n\n{task.called}.check({task.defines})'
+
+
+def _add_cell_for_the_line(task: Task, cells: list[Json]) -> None:
+    """Add the answer's cell and its instruction below the puzzle's lab and its folded hints."""
+    labs = [place for place, cell in enumerate(cells) if cell["cell_type"] == "code" and plays(task, _source_of(cell))]
+    if not labs:
+        raise RaftLabError(f"the lesson {task.lesson} has no cell that calls {task.called}.play()")
+    place = labs[0] + 1
+    while place < len(cells) and _is_folded(cells[place]):
+        place += 1
+    cells.insert(place, code_cell(task.cell, cell_for_the_line(task), nbgrader_metadata(task.name, is_answer=True)))
+    if _place_of(_id_of(task, "task"), cells) is None:
+        text = _HOW_TO_HAND_IN.format(name=task.defines)
+        on_page = {  # see tools/website/content/wording.py
+            f"run the cell with `{task.defines}` below": "press **Check** below",
+            "just save the notebook": "just download your work",
+        }
+        cells.insert(place, markdown_cell(_id_of(task, "task"), text) | {"metadata": {"on_page": on_page}})
+
+
+def _add_locked_cells(task: Task, cells: list[Json]) -> None:
+    """Put the setup above the answer's cell, and the points below it."""
+    place = _place_of(task.cell, cells)
+    if place is None:
+        raise RaftLabError(f"the lesson {task.lesson} has no cell {task.cell!r} for the exercise {task.name!r}")
+    if _place_of(_id_of(task, "points"), cells) is None:
+        points = _locked_cell(task, "points", _code_for_the_points(task), grade=True, points=_whole(task.points))
+        cells.insert(place + 1, points)
+    if _place_of(_id_of(task, "setup"), cells) is None:
+        imports = _imports_in(_source_of(cells[place])) or [f"from {task.module} import {task.called}"]
+        cells.insert(
+            place, _locked_cell(task, "setup", "\n".join(["# For courses that grade with nbgrader", *imports]))
+        )
+
+
+def _code_for_the_points(task: Task) -> str:
+    """Return the code whose value is an answer's points. A question has only a hidden test, which `assign` adds."""
+    if isinstance(task.exercise, Choice):
+        return "# For courses that grade with nbgrader"
+    points = f"{task.called}.check({task.defines}).points"
+    if task.other_points is not None:
+        points += f" / {_whole(task.exercise.points)} * {_whole(task.points)}"
+    return f"{points}  # for courses that grade with nbgrader"
+
+
+def _locked_cell(task: Task, part: str, code: str, **grading: object) -> Json:
+    """Return a cell that students cannot change. Jupyter folds its code to one grey line."""
+    metadata = nbgrader_metadata(f"{task.name}-{part}", is_answer=False, **grading) | {
+        "jupyter": {"source_hidden": True}
+    }
+    return code_cell(_id_of(task, part), code, metadata)
+
+
+def nbgrader_metadata(grade_id: str, *, is_answer: bool, **grading: object) -> Json:
+    """Return a cell's metadata for nbgrader."""
+    kind = {"grade": False, "locked": not is_answer, "solution": is_answer}
+    return {"nbgrader": {"grade_id": grade_id, "schema_version": 3, **kind, **grading}}
+
+
+def code_cell(cell_id: str, code: str, metadata: Json) -> Json:
+    """Return a code cell that has not been run."""
+    unexecuted: Json = {"cell_type": "code", "execution_count": None, "outputs": []}
+    return {**unexecuted, "id": cell_id, "metadata": metadata, "source": code.splitlines(keepends=True)}
+
+
+def markdown_cell(cell_id: str, text: str) -> Json:
+    """Return a cell with text."""
+    return {"cell_type": "markdown", "id": cell_id, "metadata": {}, "source": text.splitlines(keepends=True)}
+
+
+def _id_of(task: Task, part: str) -> str:
+    """Return the id of a cell beside the answer's, such as "l1-tally-points" beside "l1-tally-answer"."""
+    return f"{task.cell.removesuffix('-answer')}-{part}"
+
+
+def _place_of(cell_id: str, cells: list[Json]) -> int | None:
+    return next((place for place, cell in enumerate(cells) if cell["id"] == cell_id), None)
+
+
+def _source_of(cell: Json) -> str:
+    return "".join(cell["source"])
+
+
+def _is_folded(cell: Json) -> bool:
+    text = _source_of(cell).strip()
+    return cell["cell_type"] == "markdown" and text.startswith("<details") and text.endswith("</details>")
+
+
+def _imports_in(code: str) -> list[str]:
+    return [ast.unparse(node) for node in ast.parse(code).body if isinstance(node, ast.Import | ast.ImportFrom)]
+
+
+def _whole(points: float) -> float:
+    """Return 5 for 5.0, as nbgrader's own editor writes it."""
+    return int(points) if points == int(points) else points

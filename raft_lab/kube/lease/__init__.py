@@ -1,6 +1,0 @@
-"""The report for someone who lost a lease.
-
-`sources` collects what the user gave, with the help of `texts`, `durations`, `configuration` and `guesses`. `story`
-reads a log, `figures` computes outages and takeovers, `report` adds the answers of `can_two_work`, and `layout` prints
-it all.
-"""

@@ -1,6 +1,0 @@
-from .account.coverage import Coverage as Coverage
-from .account.verdict import Verdict as Verdict
-from .replaying import replay as replay
-from .result import Replay as Replay
-from .rules.problems import Problem as Problem
-from .seen import ReplayError as ReplayError

@@ -1,0 +1,100 @@
+"""Facts about what happens inside one server: its timers, its disk, crashes and restarts."""
+
+from raft_lab.base.words import inflected, names
+from raft_lab.raft.state import Leader
+from raft_lab.sim import actions
+from raft_lab.sim.copies import Copy
+from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.facts.state_changes import changes
+from raft_lab.sim.narration.wording import Fact, entries_text
+
+_DURABLE_FIELDS = {"current_term": "its term", "voted_for": "its vote", "log": "its log"}
+
+
+def local_event(step: ServerStep) -> list[Fact]:
+    """Explain an event that is neither a message nor a request."""
+    term = step.new.current_term
+    match step.action:
+        case actions.Timeout():
+            return _election_timeout(step)
+        case actions.Silence():
+            return [step.fact("silence")]
+        case actions.Heartbeat():
+            return [step.fact("sends_heartbeats", term=term), *changes(step)]
+        case actions.CheckQuorum():
+            return [*_quorum_check(step), *changes(step)]
+        case actions.WriteDisk():
+            return _disk_written(step)
+        case actions.Pause():
+            return [step.fact("pause")]
+        case actions.Wake():
+            return [step.fact("wakes_leading" if step.new.is_leader else "wakes", term=term)]
+        case actions.Crash():
+            return [_crash(step)]
+        case actions.Wipe():  # a kind of Restart, so it must come first
+            return [step.fact("wipe")]
+        case actions.Restart():
+            return _restart_with_changes(step)
+        case _:  # such as Compact: the changes say everything
+            return changes(step) or [step.fact("does_nothing")]
+
+
+def _election_timeout(step: ServerStep) -> list[Fact]:
+    timeout = step.fact("timer_ran_out")
+    if changed := changes(step):
+        return [timeout, *changed]
+    is_voter = step.new.configuration.is_voter(step.name)
+    return [timeout, step.fact("does_nothing" if is_voter else "is_no_voter")]
+
+
+def _quorum_check(step: ServerStep) -> list[Fact]:
+    transferee = step.old.role.transferee if isinstance(step.old.role, Leader) else None
+    facts = []
+    if transferee:
+        facts.append(step.fact("gives_up_transfer", to=transferee))
+    if not step.new.is_leader:
+        facts.append(step.fact("lost_majority" if step.quorums.are_majorities else "lost_quorum"))
+    return facts or [step.fact("keeps_majority")]
+
+
+def _disk_written(step: ServerStep) -> list[Fact]:
+    facts = [step.fact("disk_written"), *changes(step)]
+    if waiting := len(step.old.waiting):
+        facts.append(step.fact("sends_waiting", count=f"{waiting} {inflected(waiting, 'message')}"))
+    return facts
+
+
+def _crash(step: ServerStep) -> Fact:
+    old, new = step.old, step.new
+    if step.traits.reports_own_state:  # only its restart shows what it has saved
+        return step.fact("is_killed")
+    if step.changes_data_without_log():
+        return step.fact("loses_data")
+    if old.disk is not None:
+        return step.fact("crashes_and_loses", lost="its latest write")
+    lost = [words for field, words in _DURABLE_FIELDS.items() if getattr(old, field) != getattr(new, field)]
+    if lost:
+        return step.fact("crashes_and_loses", lost=names(lost))
+    return step.fact("crashes_with_snapshot" if new.log.snapshot.last_included_index else "crashes")
+
+
+def _restart_with_changes(step: ServerStep) -> list[Fact]:
+    """Explain a restart. A server that forgets its term comes back in the lower one, and does not move there later."""
+    if step.new.current_term >= step.old.current_term:
+        return [_restart(step, step.old.current_term), *changes(step)]
+    return [_restart(step, step.new.current_term), *(fact for fact in changes(step) if fact.kind != "new_term")]
+
+
+def _restart(step: ServerStep, term: int) -> Fact:
+    saved = step.old  # it has had this state since its crash
+    behaviour = step.before.behaviour
+    snapshot_index = saved.log.snapshot.last_included_index
+    if isinstance(behaviour, type) and issubclass(behaviour, Copy):
+        kind = "restarts_empty"
+    elif snapshot_index:
+        kind = "restarts_with_snapshot"
+    else:
+        kind = "restarts"
+    role = type(saved.role).__name__.lower()
+    entries = entries_text(len(saved.log)) if len(saved.log) else "no entries"
+    return step.fact(kind, role=role, term=term, log=entries, index=snapshot_index)

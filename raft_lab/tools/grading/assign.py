@@ -1,0 +1,215 @@
+"""Make assignments from the lessons: copies for students, and copies for instructors, which are sources for nbgrader.
+
+    OUT/students/01-leader-election.ipynb             the lesson with its drafts, and the pages that it links to
+    OUT/students/manual/                              the manual, without its pages for instructors
+    OUT/students/checks_homework_1.py                 the checks of an instructor's own lesson; also in its source
+    OUT/source/01-leader-election/….ipynb             for nbgrader, with solutions and hidden seeds
+    OUT/nbgrader_config.py
+
+Both copies get the cells that nbgrader needs (`course/lessons/nbgrader_cells.py`), so either grader can grade
+either of them. nbgrader removes everything between its delimiters from the students' copies. So in an instructor's
+copy the draft is a comment in front of the solution.
+"""
+
+import json
+import re
+from collections.abc import Callable, Collection, Sequence
+from os import PathLike
+from pathlib import Path
+from typing import Any
+
+from raft_lab.base.decoding import decode_text
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import file_named, refuse_unwritable, write_whole
+from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, LINK
+from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.answer_cells import BEGIN as BEGIN, END as END, solved as solved, split as split
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
+from raft_lab.course.progress.folder import NAME as PROGRESS
+from raft_lab.tools.grading.marks.choices import right_letters
+from raft_lab.tools.grading.own.loading import read_tasks
+from raft_lab.tools.grading.own.trial import try_out
+from raft_lab.tools.grading.register import OURS, Course
+from raft_lab.tools.grading.students_pages import pages_for_students
+
+_HIDDEN_SEED = re.compile(r'# BEGIN HIDDEN TESTS\\n[\s",]*seed = (\d+)')  # as it is written below, in JSON
+CONFIG = """\
+# Made by `raft-lab assign`. See https://nbgrader.readthedocs.io
+c = get_config()
+c.CourseDirectory.course_id = "raft"
+c.ExecutePreprocessor.timeout = 300  # seconds per cell; the slowest lesson needs a few
+"""
+
+
+def assign(
+    lessons: Path,
+    out: Path,
+    wanted: Collection[str] = (),
+    seed: int = 0,
+    page: bool = False,
+    *,
+    tasks: str | PathLike[str] | None = None,
+    say: Callable[[str], object] = lambda _: None,
+) -> list[Path]:
+    """Write the students' and the instructors' copies of lessons into a course folder.
+
+    Only missing files are written. So one folder can serve for a whole term, no edit is ever lost, and repeating an
+    interrupted call completes it.
+
+        assign(Path("lessons"), Path("course"), ["01"], seed=20260901)
+
+    Args:
+        lessons: the folder with the lessons.
+        out: the course folder, which may contain earlier assignments.
+        wanted: numbers ("01") or names. If it is empty, students get all lessons, even those without exercises.
+        seed: chooses the random cases of the checks in the instructors' copies. Students' copies use 0.
+        page: whether students also get the manual's pages on teaching and grading, except those with answers.
+        tasks: a Python file with your own lessons, and with other points for ours; see `raft_lab.course.Homework`.
+        say: is called with each remark about your tasks, and about files that were there already.
+
+    Returns:
+        All files of the assignment, including those that were there already.
+
+    Raises:
+        RaftLabError: a lesson is unknown, or is in `out` with another seed, or `out` cannot be written. Or one
+            of your tasks has a mistake, such as a solution that fails. Nothing is written then.
+    """
+    if seed < 0:
+        raise RaftLabError("the seed must not be negative")
+    out = file_named(out)
+    refuse_unwritable(out, folder=True)
+    if tasks is not None and file_named(tasks).resolve().is_relative_to((out / "students").resolve()):
+        raise RaftLabError(f"{tasks} has your solutions, and students get that folder. Move the file out of it")
+    own = None if tasks is None else read_tasks(tasks)
+    course = own.course if own else OURS
+    texts = _texts_by_path(lessons, out, wanted, seed, page, course)
+    for path in texts:  # check all files before the first one is written
+        if not path.is_file():
+            refuse_unwritable(path)
+    if own:
+        try_out(own, course.chosen(wanted), seed, say)
+
+    kept = [str(path) for path, text in texts.items() if _differs(path, text)]
+    for path, text in texts.items():
+        _write_if_missing(path, text)
+    _write_if_missing(out / "nbgrader_config.py", CONFIG)
+    if kept:
+        say(
+            f"These files differ from raft_lab's and were kept as they are: {', '.join(kept)}. "
+            "To get a new copy of one, move it away and run this command again."
+        )
+    _warn_about_leftovers(out, say)
+    return list(texts)
+
+
+def _warn_about_leftovers(out: Path, say: Callable[[str], object]) -> None:
+    """Name the files among the students' copies that give answers away."""
+    old_page = out / "students" / FORMER_INSTRUCTORS_PAGE
+    if old_page.exists():
+        say(f"Remove {old_page} before you hand out the folder. It may contain the answers to the exam questions.")
+    progress = out / "students" / PROGRESS
+    if progress.exists():
+        say(f"Remove {progress} before you hand out the folder. It has the answers that passed in these notebooks.")
+
+
+def _texts_by_path(
+    lessons: Path, out: Path, wanted: Collection[str], seed: int, page: bool, course: Course
+) -> dict[Path, str | bytes]:
+    """Return all files of an assignment. The arguments are those of `assign`."""
+    names = course.chosen(wanted)
+    ours = [name for name in names if name not in course.handouts]
+    documents = [lessons / f"{name}.ipynb" for name in ours] if wanted else sorted(lessons.glob("*.*"))
+    texts = {out / "students" / name: text for name, text in _for_students(lessons, documents, page, course).items()}
+    for name in names:
+        source = out / "source" / name / f"{name}.ipynb"
+        if any(not isinstance(task.exercise, Choice) for task in course.tasks_of(name)):  # questions need no seed
+            _refuse_another_seed(source, seed)
+        if handout := course.handouts.get(name):
+            notebook = json.loads(handout.notebook)
+            texts[out / "students" / source.name] = _text(with_nbgrader_cells(notebook, name, course.tasks))
+            for folder in (out / "students", source.parent):
+                texts[folder / f"{handout.module}.py"] = handout.checks
+        else:
+            notebook = _notebook(lessons / source.name)
+        texts[source] = _text(for_instructors(notebook, name, seed, course))
+    return texts
+
+
+def _write_if_missing(path: Path, content: str | bytes) -> None:
+    if not path.exists():
+        path.parent.mkdir(parents=True, exist_ok=True)
+        write_whole(path, content)
+
+
+def _for_students(lessons: Path, documents: Sequence[Path], page: bool, course: Course) -> dict[str, str | bytes]:
+    """Return the students' copies of these notebooks and pages, and all that they need with them, by path."""
+    copies = {}
+    for path in documents:
+        if path.suffix == ".ipynb":
+            text = _text(with_nbgrader_cells(_notebook(path), path.stem, course.tasks))
+            copies[path.name] = text if page else LINK.sub("", text)
+    pages = [path.name for path in documents if path.suffix == ".md"]
+    return {**copies, **pages_for_students(lessons, copies.values(), pages, about_teaching=page)}
+
+
+def _differs(path: Path, content: str | bytes) -> bool:
+    """Return whether the course folder has this file with another content."""
+    if not path.exists():
+        return False
+    return (path.read_bytes() if isinstance(content, bytes) else _present_text(path)) != content
+
+
+def _notebook(path: Path) -> dict[str, Any]:
+    """Read a lesson."""
+    try:
+        notebook: dict[str, Any] = json.loads(decode_text(path.read_bytes()))
+    except (OSError, ValueError) as error:
+        raise RaftLabError(f"the lesson {path} cannot be read: {error}") from None
+    return notebook
+
+
+def _present_text(path: Path) -> str:
+    """Return the text of a file in the course folder, whichever line ends Git or an editor gave it."""
+    return decode_text(path.read_bytes(), if_invalid="replace")
+
+
+def _refuse_another_seed(source: Path, seed: int) -> None:
+    """Check that an instructor's copy from an earlier call has this seed, so that both graders use the same one."""
+    if not source.exists():
+        return
+    hidden = _HIDDEN_SEED.search(_present_text(source))
+    earlier = int(hidden[1]) if hidden else 0
+    if earlier != seed:
+        raise RaftLabError(
+            f"{source} was made with the seed {earlier}, not {seed}. To keep it, use --seed {earlier}. "
+            "To change the seed, move that file away first"
+        )
+
+
+def for_instructors(notebook: dict[str, Any], lesson: str, seed: int = 0, course: Course = OURS) -> dict[str, Any]:
+    """Return a lesson as a source for nbgrader, with solutions between nbgrader's delimiters, and hidden seeds."""
+    notebook = with_nbgrader_cells(notebook, lesson, course.tasks)
+    by_id = {cell["id"]: cell for cell in notebook["cells"]}
+    by_grade_id = {cell["metadata"].get("nbgrader", {}).get("grade_id"): cell for cell in notebook["cells"]}
+    for task in course.tasks_of(lesson):
+        answer = by_id[task.cell]
+        answer["source"] = solved(task, "".join(answer["source"])).splitlines(keepends=True)
+        points = by_grade_id[f"{task.name}-points"]
+        points["source"] = _with_hidden_test(task, "".join(points["source"]), seed).splitlines(keepends=True)
+    return notebook
+
+
+def _with_hidden_test(task: Task, cell: str, seed: int) -> str:
+    """Add to the cell with a task's points what nbgrader hides from students: the seed, or a question's answer."""
+    if isinstance(task.exercise, Choice):
+        test = f'assert {task.called}.letters_in({task.defines}) == "{right_letters(task)}"'
+        return f"{cell}\n# BEGIN HIDDEN TESTS\n{test}\n# END HIDDEN TESTS"
+    if not seed:
+        return cell
+    call = re.sub(r"\.check\((\w+)\)", r".check(\1, seed=seed)", cell)
+    return f"seed = 0\n# BEGIN HIDDEN TESTS\nseed = {seed}\n# END HIDDEN TESTS\n{call}"
+
+
+def _text(notebook: dict[str, Any]) -> str:
+    return json.dumps(notebook, indent=1, ensure_ascii=False, sort_keys=True) + "\n"

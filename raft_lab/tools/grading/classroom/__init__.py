@@ -1,0 +1,11 @@
+"""Read the instructor's tables: the class list, deadlines and corrections.
+
+The files:
+
+    tables.py       CSV files, as spreadsheets write them
+    class_list.py   the students on the class list
+    roster.py       which submission belongs to which of these students
+    dates.py        dates and times in all their forms
+    deadlines.py    which files came in time
+    corrections.py  points that the instructor has changed
+"""

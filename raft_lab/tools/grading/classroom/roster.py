@@ -1,0 +1,288 @@
+"""Decide which student on the class list each submission belongs to, and who handed in nothing."""
+
+import copy
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from pathlib import Path
+from typing import NamedTuple
+
+from raft_lab.tools.grading.classroom.class_list import ClassList, Platform, comparable_id
+from raft_lab.tools.grading.classroom.tables import restored_id
+from raft_lab.tools.grading.reporting import gradebook
+from raft_lab.tools.grading.results import NOTHING_HANDED_IN, Mark, Result, Results
+from raft_lab.tools.grading.submissions.names import fits_damaged, may_be_called, plain, resembles, student_of
+
+_GROUP_NAME = re.compile(r"(project|lab)?[ _]?(group|team|gruppe)[ _]?(\d+|[a-z])", re.IGNORECASE)
+_VERSION = re.compile(r"0?\d")  # the number in ada_2 is not an ID
+_NUMBER_COLUMNS = {Platform.CANVAS: "id", Platform.MOODLE: "identifier"}  # these numbers are also in the files' names
+
+
+class _NameAndId(NamedTuple):
+    """The two parts of a submission's name such as leekim_1237, or "Kate Lee_kl@uni.edu"."""
+
+    name: str
+    id: str
+
+    @classmethod
+    def parse(cls, text: str) -> "_NameAndId | None":
+        match = re.fullmatch(r"(.+?)_(\d+|\S+@\S+)", text)
+        return cls(*match.groups()) if match else None
+
+    def __str__(self) -> str:
+        return f"{self.name}_{self.id}"
+
+    @property
+    def platform(self) -> Platform:
+        """The platform that writes names like this one: leekim_99 is Canvas's, and "Lee Kim_99" is Moodle's."""
+        text = str(self)
+        return Platform.CANVAS if text == text.lower() and " " not in text else Platform.MOODLE
+
+    @property
+    def is_from_gradescope(self) -> bool:
+        """Whether this is like "Kate Lee_kl@uni.edu". In kate_kl@uni.edu, the underscore is part of an address."""
+        return "@" in self.id and " " in self.name
+
+
+class Roster(ClassList):
+    """A class list that can match the names of submissions with its students. See `ClassList` for what it has read."""
+
+    def __init__(self, path: Path) -> None:
+        super().__init__(path)
+        self._spellings = {student: may_be_called(person.name, *person.ids) for student, person in self.people.items()}
+        # Submissions that have the name of a listed student but are someone else's, each with that student; see `among`
+        self._namesakes: dict[str, str] = {}
+
+    # Matching one name
+
+    def students_called(self, name: str) -> list[str]:
+        """Return the students who match a name, an ID, an email address or the name of a submission.
+
+        A submission such as leekim_1237 has a name and a number. It matches a student who has both. Otherwise, the
+        number decides if it is one of the list's IDs. The name alone decides last. A number never gives
+        one student the work that has exactly the name of another.
+        """
+        if name in self.rows:
+            return [name]
+        filed_as = _filed_as(name)
+        if filed_as in self._namesakes:
+            return []
+        if students := self._exactly(filed_as):
+            return students
+        if name_and_id := _NameAndId.parse(filed_as):
+            return self._by_name_and_id(name_and_id)
+        return self._with_id(filed_as) or self._despite_damage(filed_as)
+
+    def listed_as(self, name: str) -> str:
+        """Return the name on the list for a submission, or its own name if it does not match exactly one student."""
+        students = self.students_called(name)
+        return students[0] if len(students) == 1 else name
+
+    def cells(self, name: str, column: str) -> list[str]:
+        """Return what a column says about the student of a submission, or about each member of its group."""
+        if column not in self.titles:
+            return []
+        position = self.titles.index(column)
+        return [row[position] for student in self._owners(name) for row in self.all_rows[student]]
+
+    def _by_name_and_id(self, submission: _NameAndId) -> list[str]:
+        """Return the students who match a submission that has both a name and an ID."""
+        is_group = bool(self._members(str(submission)) or _GROUP_NAME.fullmatch(submission.name))
+        if is_group:
+            return []  # the number is only that of the member who handed in
+        by_id = self._with_id_of(submission)
+        if self._is_decided_by_id(submission):
+            return [] if self._contradiction(submission) else by_id
+        # The number may be from another system and equal an ID by chance, so the name must not contradict it.
+        by_name = self._exactly(submission.name) or self._despite_damage(submission.name)
+        if by_name:
+            by_both = [student for student in by_name if student in by_id]
+            return by_both if by_both else by_name  # the ID can only choose among students with this name
+        return [student for student in by_id if resembles(self.people[student].name, submission.name)]
+
+    def _is_decided_by_id(self, submission: _NameAndId) -> bool:
+        """Return whether only a student with the submission's ID can match it, even if another has its name."""
+        if self._has_number_of_this_platform(submission):
+            return True  # on the list's own platform, another number means another student with that name
+        if submission.is_from_gradescope:
+            return bool(self._with_id_of(submission))  # an email address decides only if it is on the list
+        return False
+
+    def _has_number_of_this_platform(self, submission: _NameAndId) -> bool:
+        return submission.platform is self.platform and submission.id.isdigit()
+
+    def _with_id_of(self, submission: _NameAndId) -> list[str]:
+        """Return the students who have the submission's ID. A platform's own number counts only in its own column."""
+        if not self._has_number_of_this_platform(submission):
+            return self._with_id(submission.id)
+        column = self.titles.index(_NUMBER_COLUMNS[self.platform])
+        # Moodle writes "Participant 501".
+        return [student for student, row in self.rows.items() if re.sub(r"^\D+", "", row[column]) == submission.id]
+
+    def _contradiction(self, submission: _NameAndId) -> str:
+        """Return a sentence if a submission has the name of one student on the list and the ID of another, or ''."""
+        by_name = self._exactly(submission.name)
+        by_id = self._with_id_of(submission)
+        if not by_name or not by_id or set(by_name) & set(by_id):
+            return ""
+        return f"{submission} has the name of {' and '.join(by_name)}, but the ID of {' and '.join(by_id)}."
+
+    def _exactly(self, text: str) -> list[str]:
+        """Return the students who have this name or ID, apart from accents, punctuation and the order of words."""
+        letters = plain(text)
+        return [student for student, spellings in self._spellings.items() if letters in spellings]
+
+    def _with_id(self, text: str) -> list[str]:
+        """Return the students who have this ID in any column."""
+        wanted = comparable_id(restored_id(text))
+        return [student for student, person in self.people.items() if wanted in map(comparable_id, person.ids)]
+
+    def _despite_damage(self, name: str) -> list[str]:
+        """Return the students whose names on the list are this one, apart from letters that were lost."""
+        if name.isascii():
+            return []
+        return [student for student, person in self.people.items() if fits_damaged(person.name, name)]
+
+    def _members(self, name: str) -> list[str]:
+        """Return the members of the group after which a submission is named, or an empty list."""
+        filed_as = _filed_as(name)
+        without_id = re.sub(r"_\d+$", "", filed_as)
+        for text in (plain(without_id), plain(filed_as)):  # a final number may be a member's ID, or the group's own
+            matching = [members for group, members in self.groups.items() if text == _name_in_files(group)]
+            if len(matching) == 1:
+                return matching[0]
+        return []
+
+    def _owners(self, name: str, group_work: bool = False) -> list[str]:
+        """Return the students on the list who get the points of a submission.
+
+        These are the members of the group after which it is named, or its one student. With `group_work`, they are all
+        members of that student's group.
+        """
+        students = self.students_called(name)
+        if len(students) != 1:
+            return self._members(name)
+        if group_work:
+            for members in self.groups.values():
+                if students[0] in members:
+                    return members
+        return students
+
+    # Matching all submissions
+
+    def among(self, names: Iterable[str]) -> "Roster":
+        """Return the class list for these submissions, on which no student gets the work of a namesake.
+
+        If several IDs of one platform match a student, only the one that is on the list still matches.
+        """
+        roster = copy.copy(self)
+        roster._namesakes = dict(self._namesakes)
+        for (student, _), submissions in self._by_student_and_platform(names).items():
+            numbers = {str(submission).rpartition("_")[2] for submission in submissions}
+            if len(numbers) == 1:  # they are all from the same person
+                continue
+            for submission in submissions:
+                has_the_students_id = student in self._with_id_of(submission) + self._exactly(str(submission))
+                if not has_the_students_id:
+                    roster._namesakes[str(submission)] = student
+        return roster
+
+    def _by_student_and_platform(self, names: Iterable[str]) -> dict[tuple[str, Platform], set[_NameAndId]]:
+        """Group the submissions that have an ID and match exactly one student."""
+        groups = defaultdict(set)
+        for name in names:
+            students = self.students_called(name)
+            submission = _NameAndId.parse(_filed_as(name))
+            if submission and len(students) == 1 and not _VERSION.fullmatch(submission.id):
+                groups[students[0], submission.platform].add(submission)
+        return groups
+
+    def doubts(self, names: Iterable[str]) -> Iterator[str]:
+        """Yield remarks about submissions whose name and ID do not agree with the list, and say who gets the points."""
+        for name in names:
+            filed_as = _filed_as(name)
+            submission = _NameAndId.parse(filed_as)
+            if student := self._namesakes.get(filed_as):
+                yield (
+                    f"{name} counts for nobody: submissions with different IDs have the name of {student}, "
+                    "and this ID is not in that student's row."
+                )
+            elif submission and (contradiction := self._contradiction(submission)):
+                owners = " and ".join(self._owners(name)) or "nobody"
+                yield f"{contradiction} It counts for {owners}. Check the IDs on the class list."
+
+    def matched_by_id(self, names: Iterable[str]) -> dict[str, str]:
+        """Return the submissions that match a student who has another name on the list, each with that student."""
+        matches = {}
+        for name in names:
+            student = self.listed_as(name)
+            without_id = name.rpartition("_")[0]
+            matches_by_name = student in self._exactly(name) + self._exactly(without_id)
+            if student != name and not matches_by_name:
+                matches[name] = student
+        return matches
+
+    # Results
+
+    def applied(self, results: Results, group_work: bool = False) -> Results:
+        """Return the best result of each student on the list, followed by the results of unknown students.
+
+        Args:
+            results: the results under the names of the submissions.
+            group_work: whether all members of a group get the best result of the group.
+        """
+        roster = self.among(result.student for result in results.results)
+        blank_marks = tuple(map(_not_handed_in, results.results[0].marks))
+        blank = Result("", key="", marks=blank_marks, graded_with=results.results[0].graded_with)
+        best = {student: replace(blank, student=student) for student in self.rows}
+        for result in results.results:
+            owners = roster._owners(result.student, group_work)
+            if not owners:  # the student is not on the list, and keeps the name of the submission
+                owners = [result.student]
+            for student in owners:
+                so_far = best.get(student, replace(blank, student=student))
+                best[student] = _merged(so_far, result, roster._remarks_for(student, result))
+        return Results(tuple(best.values()), results.course)
+
+    def _remarks_for(self, student: str, result: Result) -> tuple[str, ...]:
+        """Return a result's remarks for a student who gets its points. If it is a group's work, say who handed in."""
+        is_own_work = self.students_called(result.student) == [student]
+        if student in self.rows and not is_own_work:
+            return (*result.remarks, f"This includes the work that {result.student} handed in.")
+        return result.remarks
+
+    def gradebook(self, results: Results, title: str) -> str:
+        """Return the points as CSV that the platform can import; see `gradebook.as_table`."""
+        return gradebook.as_table(self, results, title)
+
+    def moodle_folder(self, student: str) -> str:
+        """Return the name of the folder by which Moodle knows a student of its grading worksheet."""
+        participant = re.sub(r"\D", "", self.rows[student][self.titles.index("identifier")])
+        name = " ".join(re.findall(r"[^\W_]+", student))[:50]  # Moodle expects the number after the first underscore
+        return f"{name}_{participant}_assignsubmission_file_"
+
+
+def _filed_as(name: str) -> str:
+    """Return the student's name and ID in a name that a platform has made. Return any other name unchanged."""
+    return student_of(name, lessons=())
+
+
+def _name_in_files(group: str) -> str:
+    """Return the name of a group's files, as `plain` writes it. The group 7 hands in as group7."""
+    return f"group{group}" if group.isdigit() else plain(group)
+
+
+def _not_handed_in(like: Mark) -> Mark:
+    return Mark(like.exercise, 0.0, like.max_points, passed=False, summary=NOTHING_HANDED_IN, started=False)
+
+
+def _merged(so_far: Result, other: Result, remarks: tuple[str, ...]) -> Result:
+    """Add another submission to a student's result. For each exercise, the better mark counts.
+
+    Of two marks with equal points, prefer one that was started, and then one with a remark for the instructor.
+    """
+    pairs = zip(other.marks, so_far.marks, strict=True)
+    marks = tuple(max(pair, key=lambda mark: (mark.points, mark.started, bool(mark.shown))) for pair in pairs)
+    unread = so_far.unread + other.unread
+    return Result(so_far.student, so_far.key + other.key, marks, unread, so_far.remarks + remarks, other.graded_with)

@@ -1,0 +1,12 @@
+"""Give one student a mark for one task in a notebook.
+
+The files:
+
+    marking.py          which of a student's answers to an exercise counts
+    drafts.py           whether the student has started the exercise
+    checking.py         the mark of one answer, which runs in sandbox/
+    choices.py          the mark of a multiple-choice question
+    unknown_tasks.py    tasks in a submission that the course does not have
+    shown.py            the results that a notebook's saved output shows
+    skipped_answers.py  answers in files that are not graded
+"""

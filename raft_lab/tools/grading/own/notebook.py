@@ -1,0 +1,104 @@
+"""Write the notebook of an instructor's lesson. It has the same kinds of cells as our lessons."""
+
+import json
+import re
+from collections.abc import Sequence
+from html import escape
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import inflected
+from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.exercises.puzzle import Puzzle
+from raft_lab.course.homework import Homework
+from raft_lab.course.lessons.answer_cells import BEGIN, END
+from raft_lab.course.lessons.nbgrader_cells import Json, code_cell, markdown_cell, nbgrader_metadata
+from raft_lab.tools.grading.marks.choices import line_with_options
+from raft_lab.tools.grading.own.declared import OwnTask
+
+ANSWER_CELL = re.compile(r"own-(?P<task>.+)-answer")
+_PLACE_OF_A_TASK = re.compile(r"(?:#\s*)?TASK:\s*(?P<task>\S+)", re.IGNORECASE)
+_SECRET = re.compile(r"BEGIN (SOLUTION|HIDDEN TESTS|MARK SCHEME)")  # nbgrader's marks
+_METADATA = {
+    "kernelspec": {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"},
+    "language_info": {"name": "python"},
+}
+
+
+def answer_cell_of(task: str) -> str:
+    """Return the id of the cell in which students answer the task with this name."""
+    return f"own-{task}-answer"
+
+
+def notebook_of(homework: Homework, module: str, points: Sequence[tuple[OwnTask, float]], written: str | None) -> str:
+    """Return a lesson's notebook as JSON.
+
+    Args:
+        homework: the lesson.
+        module: the name of the module with its checks.
+        points: its tasks in order, each with what it is worth.
+        written: the instructor's own notebook as JSON, or None.
+
+    Raises:
+        RaftLabError: the instructor's notebook is damaged, contains secrets, or has a place for an unknown task.
+    """
+    unplaced = {task.declared.name: _cells_of(task, module, worth) for task, worth in points}
+    cells = []
+    own_cells = [markdown_cell("title", f"# {homework.title}")] if written is None else _cleaned_cells(written)
+    for cell in own_cells:
+        place = _PLACE_OF_A_TASK.fullmatch("".join(cell["source"]).strip())
+        if place is None:
+            cells.append(cell)
+        elif place["task"] in unplaced:
+            cells += unplaced.pop(place["task"])
+        else:
+            raise RaftLabError(f"a cell says {place[0]!r}, but the lesson has no such task, or it has a place already")
+    for task_cells in unplaced.values():
+        cells += task_cells
+    return json.dumps({"cells": cells, "metadata": _METADATA, "nbformat": 4, "nbformat_minor": 5})
+
+
+def _cleaned_cells(written: str) -> list[Json]:
+    """Return the cells of a notebook with new ids, and without their outputs, which may show answers."""
+    try:
+        cells = [_cleaned(cell, number) for number, cell in enumerate(json.loads(written)["cells"], 1)]
+    except (ValueError, LookupError, TypeError, AttributeError):
+        raise RaftLabError("it is not a Jupyter notebook, or it is damaged") from None
+    for number, cell in enumerate(cells, 1):
+        if secret := _SECRET.search("".join(cell["source"])):
+            raise RaftLabError(f"cell {number} has {secret[0]!r}, but students get every cell as it is")
+    return cells
+
+
+def _cleaned(cell: Json, number: int) -> Json:
+    cleaned = {**cell, "id": f"cell-{number}", "source": "".join(cell["source"]).splitlines(keepends=True)}
+    cleaned["metadata"] = {key: value for key, value in cell["metadata"].items() if key not in ("id", "execution")}
+    if cell["cell_type"] == "code":
+        cleaned |= {"execution_count": None, "outputs": []}
+    return cleaned
+
+
+def _cells_of(task: OwnTask, module: str, points: float) -> list[Json]:
+    """Return the cells of a task: its text, and then its draft, its lab, or the place for a question's answer."""
+    declared, check = task.declared, task.declared.check
+    worth = f"{points:g} {inflected(points, 'point')}"
+    paragraphs = [f"## {declared.title} ({worth})", declared.text]
+    importing = f"from {module} import {task.called}"
+    if isinstance(check, Puzzle):
+        cells = [code_cell(f"own-{declared.name}-lab", f"{importing}\n\n{task.called}.play()", {})]
+        if check.hint:
+            hint = f"<details><summary>Hint</summary>\n\n{escape(check.hint, quote=False)}\n\n</details>"
+            cells.append(markdown_cell(f"own-{declared.name}-hint", hint))
+    elif isinstance(check, Choice):
+        options = "\n".join(f"- **{letter}:** {option}" for letter, option in check.by_letter.items())
+        paragraphs += [options, check.instruction]
+        importing += f"\n\n{line_with_options(task.defines, check)}"
+        cells = [_answer_cell(task, [importing, f'{BEGIN}\n{task.defines} = ""\n{END}'])]
+    else:
+        cells = [_answer_cell(task, [importing, declared.draft])]
+    return [markdown_cell(f"own-{declared.name}-text", "\n\n".join(filter(None, paragraphs))), *cells]
+
+
+def _answer_cell(task: OwnTask, paragraphs: Sequence[str]) -> Json:
+    code = "\n\n".join([*paragraphs, f"{task.called}.check({task.defines})"])
+    name = task.declared.name
+    return code_cell(answer_cell_of(name), code, nbgrader_metadata(name, is_answer=True))

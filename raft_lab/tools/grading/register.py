@@ -1,0 +1,124 @@
+"""The tasks that a course grades, by their names and in the order of the lessons.
+
+A `Course` is a value that is passed to everything that needs it. `OURS` has the published tasks, and `own/` makes
+courses with an instructor's tasks, too.
+"""
+
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass, field
+from typing import Any, ClassVar
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
+from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.programs.level_mixes import LEVELS
+
+LEVEL_OF = {f"level-{level.number}": level for level in LEVELS}
+"""The exercises for programs."""
+_LEVEL_POINTS = dict.fromkeys(LEVEL_OF, 5.0)
+IF_IT_IS_YOURS = "If it is one of your own, add --tasks with your file"
+
+
+class Handout(Value):
+    """What students get for an instructor's own lesson. It contains no solutions.
+
+    Attributes:
+        notebook: the notebook as JSON, without the cells for nbgrader.
+        module: the name under which the notebook imports its checks.
+        checks: the code of that module.
+    """
+
+    notebook: str
+    module: str
+    checks: str
+
+
+@dataclass(frozen=True, eq=False, repr=False)
+class Course:
+    """The tasks of one course, and what they are worth.
+
+    Attributes:
+        tasks: the tasks in notebooks, by name.
+        level_points: what each level of a program is worth.
+        handouts: the instructor's own lessons, by name.
+        version: a text that changes with the instructor's files; '' if there are none.
+        recipe: makes the same course again in another process, since checks cannot be pickled. `OURS` needs none.
+        is_quiz: whether it has the personal puzzles of `quiz/` instead of tasks.
+    """
+
+    tasks: Mapping[str, Task]
+    level_points: Mapping[str, float] = field(default_factory=_LEVEL_POINTS.copy)
+    handouts: Mapping[str, Handout] = field(default_factory=dict)
+    version: str = ""
+    recipe: Callable[[], "Course"] | None = None
+    is_quiz: ClassVar[bool] = False
+
+    def __reduce__(self) -> str | tuple[Any, ...]:
+        return (self.recipe, ()) if self.recipe else "OURS"
+
+    def __repr__(self) -> str:
+        return f"<a course with {len(self.tasks)} tasks>"
+
+    @property
+    def points(self) -> dict[str, float]:
+        """The most points that each task and each level can earn."""
+        return {name: task.points for name, task in self.tasks.items()} | dict(self.level_points)
+
+    @property
+    def lessons(self) -> list[str]:
+        """The names of the lessons that can be assigned: ours that have tasks, and then the instructor's."""
+        ours = [task.lesson for task in self.tasks.values() if task.is_ours]
+        return list(dict.fromkeys([*ours, *self.handouts]))
+
+    @property
+    def questions(self) -> set[str]:
+        """The names of the multiple-choice questions."""
+        return {name for name, task in self.tasks.items() if isinstance(task.exercise, Choice)}
+
+    def tasks_of(self, lesson: str) -> list[Task]:
+        """Return the tasks of the lesson with this name."""
+        return [task for task in self.tasks.values() if task.lesson == lesson]
+
+    def title_of(self, name: str) -> str:
+        """Return the title of a task or level, or the name itself if there is none."""
+        if name in self.tasks:
+            return self.tasks[name].title
+        return str(LEVEL_OF.get(name, name))
+
+    def short_name(self, lesson: str) -> str:
+        """Return what `--lessons` calls a lesson: the number of one of ours, or the name of an instructor's."""
+        return lesson if lesson in self.handouts else lesson.partition("-")[0]
+
+    def chosen(self, wanted: Collection[str]) -> list[str]:
+        """Return the names of the lessons with these numbers or names, or of all `lessons` if `wanted` is empty.
+
+        Raises:
+            RaftLabError: one of them is not among `lessons`.
+        """
+        by_short_name = {self.short_name(lesson): lesson for lesson in self.lessons}
+        if not wanted:
+            return self.lessons
+        for lesson in wanted:
+            if lesson not in by_short_name and lesson not in self.lessons:
+                choices = ", ".join(by_short_name)
+                raise RaftLabError(f"there is no lesson {lesson!r} with exercises; choose from {choices}{self.hint}")
+        return [name for short_name, name in by_short_name.items() if name in wanted or short_name in wanted]
+
+    @property
+    def hint(self) -> str:
+        """What to append to a message about an unknown task or lesson."""
+        return "" if self.version else f". {IF_IT_IS_YOURS}"
+
+
+OURS = Course(GRADED)
+"""The course as it is published."""
+POINTS = OURS.points
+title_of = OURS.title_of
+
+
+def cells_of_others(task: Task, tasks: Mapping[str, Task] = GRADED) -> set[str]:
+    """Return the names of the cells in which the answers to all other `tasks` are written."""
+    others = [other for other in tasks.values() if other.name != task.name]
+    return {other.cell for other in others} | {other.name for other in others}  # nbgrader uses the exercise's name

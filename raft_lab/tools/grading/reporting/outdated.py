@@ -1,0 +1,114 @@
+"""Find the pages that earlier grading has left behind, so that nobody sends a student outdated points.
+
+Each page ends with a seal: a hash of its name and its content. A page with an intact seal is ours, and nobody has
+edited, copied or renamed it. Only such a page is ever removed. No list of pages is kept, so none can be wrong after
+an interrupted run.
+"""
+
+import hashlib
+from collections.abc import Collection, Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import NamedTuple
+from unicodedata import normalize
+
+from raft_lab.base.files import Unreadable, read_bytes, write_whole
+from raft_lab.tools.grading.long_lists import listed
+
+_SEAL = "<!-- raft-lab grade may replace or remove this page: {} -->\n"
+_SEAL_LENGTH = len(_SEAL.format(hashlib.sha256().hexdigest()))
+_SIGNS_OF_A_PAGE = (b": Raft</title>", b'<div class="report">')  # pages from before the seal have them, too
+_SIGNS_OF_A_RESULT = (b'"graded_with"', b'"max_score"')  # in a file for Gradescope
+_MOST_NAMED = 9
+
+
+class Outdated(NamedTuple):
+    """The files of earlier runs in one folder, by their paths in it.
+
+    Attributes:
+        folder: the folder.
+        removed: the pages that were removed.
+        kept: the files that are still there.
+    """
+
+    folder: Path
+    removed: list[str]
+    kept: list[str]
+
+    def remarks(self) -> Iterator[str]:
+        """Yield what the instructor must know about these files."""
+        if self.removed:
+            removed = listed(self.removed, _MOST_NAMED)
+            yield f"Removed from {self.folder}, because they were left from an earlier run: {removed}."
+        if self.kept:
+            kept = listed(self.kept, _MOST_NAMED)
+            yield f"These files in {self.folder} are not from this run, so their points may be outdated: {kept}."
+
+
+def write_page(folder: Path, name: str, html: str) -> Path:
+    """Write a page with its seal, and return its path. Its `name` may begin with a subfolder."""
+    file = folder / name
+    file.parent.mkdir(parents=True, exist_ok=True)
+    content = html.encode(errors="backslashreplace")
+    return write_whole(file, content + _seal(name, content))
+
+
+def tidy(folder: Path, pattern: str, current: Collection[str], remove: bool) -> Outdated:
+    """Deal with the students' files of earlier runs. Call this once all files of this run are written.
+
+    Args:
+        folder: where the files are.
+        pattern: a glob pattern for their paths in it.
+        current: the paths that this run has written.
+        remove: whether to remove the pages whose seal is intact. All others are only named.
+    """
+    # Names cannot be compared: on macOS, ben.html and Ben.html are the same file.
+    just_written = {_identity(folder / name) for name in current}
+    outdated = Outdated(folder, removed=[], kept=[])
+    for file in sorted(folder.glob(pattern)):
+        try:
+            if _identity(file) in just_written:
+                continue
+            data = read_bytes(file)
+        except (Unreadable, OSError):  # a folder, a broken link, or another kind of file
+            continue
+        name = file.relative_to(folder).as_posix()
+        if remove and _is_sealed(name, data) and _try_to_remove(file, folder):
+            outdated.removed.append(name)
+        elif _shows_points(data):
+            outdated.kept.append(name)
+    return outdated
+
+
+def _identity(file: Path) -> tuple[int, int]:
+    status = file.stat()
+    return status.st_dev, status.st_ino
+
+
+def _seal(name: str, content: bytes) -> bytes:
+    plain_name = normalize("NFC", name).encode(errors="backslashreplace")  # macOS may write accents separately
+    return _SEAL.format(hashlib.sha256(plain_name + b"\0" + content).hexdigest()).encode()
+
+
+def _is_sealed(name: str, data: bytes) -> bool:
+    content, seal = data[:-_SEAL_LENGTH], data[-_SEAL_LENGTH:]
+    return seal == _seal(name, content)
+
+
+def _shows_points(data: bytes) -> bool:
+    return any(all(sign in data for sign in signs) for signs in (_SIGNS_OF_A_PAGE, _SIGNS_OF_A_RESULT))
+
+
+def _try_to_remove(page: Path, folder: Path) -> bool:
+    """Remove a page, and its subfolder if that is then empty. Return whether the page is gone."""
+    is_in_a_subfolder = page.parent != folder
+    if page.is_symlink() or (is_in_a_subfolder and page.parent.is_symlink()):  # we make no links
+        return False
+    try:
+        page.unlink()
+    except OSError:
+        return False
+    if is_in_a_subfolder:
+        with suppress(OSError):  # it has other files
+            page.parent.rmdir()
+    return True

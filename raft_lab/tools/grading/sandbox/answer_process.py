@@ -1,0 +1,169 @@
+"""The process in which an answer runs: it loads the answer, from cells or from a record, and replies to the grader."""
+
+import ast
+import contextlib
+import dataclasses
+import functools
+import io
+import logging
+import pickle
+import random
+import sys
+import time
+from collections.abc import Callable, Iterable, Sequence
+from socket import socket
+from typing import Any
+
+import raft_lab
+from raft_lab import HandlerError, Server, course, kv
+from raft_lab.base.errors import failure_kind_of
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.proxies.answer import Answerer, error_message
+from raft_lab.course.proxies.protocol import REPLY_LENGTH, Description, Request
+from raft_lab.course.records.program import run_program
+from raft_lab.raft.guard.work_limit import work_done
+from raft_lab.tools.grading.own.modules import run_as_module
+from raft_lab.tools.grading.sandbox.definitions import NoAnswer, find
+from raft_lab.tools.grading.sandbox.fingerprint import fingerprint
+from raft_lab.tools.grading.sandbox.limits import Protection
+from raft_lab.tools.grading.sandbox.obstacles import OUT_OF_WORK, obstacle_behind, silent_obstacle
+from raft_lab.tools.grading.sandbox.running import run_answer
+from raft_lab.tools.grading.sandbox.slicing import Statement
+from raft_lab.tools.grading.submissions.forms import Cell
+
+
+class AnswerProcess(Answerer):
+    """Replies to the grader's requests, which arrive on `line`. The first one says which answer to load."""
+
+    def __init__(self, line: socket, protections: list[Protection]) -> None:
+        super().__init__(answer=None)
+        self.line = line
+        self.protections = protections
+        self.tasks = dict(GRADED)
+        self.statements: Sequence[Statement] = ()  # those of the notebook on which the answer depends
+        self.obstacle: str | None = None  # None until the answer fails for the first time
+        self.handlers = {request: functools.partial(self._watched, do) for request, do in self.handlers.items()}
+        self.handlers |= {
+            Request.IMPORT_CHECKS: self.do_import_checks,
+            Request.PROTECTIONS: self.do_protections,
+            Request.LOAD: self.do_load,
+            Request.LOAD_RECORDED: self.do_load_recorded,
+            Request.OBSTACLE: self.do_obstacle,
+        }
+
+    def serve(self) -> None:
+        """Reply to requests until the grader hangs up."""
+        requests = pickle.Unpickler(self.line.makefile("rb"))  # noqa: S301  the grader wrote them
+        while True:
+            reply = self.reply(*requests.load()).encode()
+            self.line.sendall(REPLY_LENGTH.pack(len(reply)) + reply)
+
+    def do_protections(self) -> list[Protection]:
+        """Return the protections that are in force in this process."""
+        return self.protections
+
+    def do_obstacle(self) -> str:
+        """Return what caused the answer's first failure if that may be no mistake of its own, or ''."""
+        return self.obstacle or silent_obstacle(self.statements, vars(sys.modules["__main__"]))
+
+    def _run(self, call: Callable[[], Any]) -> Any:
+        """Watch each step, too, because a request for steps does not fail when one of them does."""
+        return self._watched(super()._run, call)
+
+    def _watched(self, function: Callable[..., Any], *arguments: Any) -> Any:
+        """Call a function that runs the answer, and note the cause of the first failure."""
+        try:
+            return function(*arguments)
+        except HandlerError as error:
+            if self.obstacle is None:
+                self.obstacle = OUT_OF_WORK if work_done() > self.work_allowed else obstacle_behind(error)
+            raise
+
+    def do_import_checks(self, name: str, code: str) -> None:
+        """Run the module with the checks of an instructor's own lesson, so that an answer can import it."""
+        module = sys.modules[name] = run_as_module(name, code)
+        self.tasks |= {task.name: task for task in module.__lesson__.tasks}
+
+    def do_load(self, cells: Sequence[Cell], task: str, number: int, describe: bool) -> Description:
+        """Find the answers in a notebook, and run the definition of one of them.
+
+        Args:
+            cells: the notebook's code cells.
+            task: the name of the exercise.
+            number: which of the notebook's answers to load, counted from 0.
+            describe: whether the grader needs to make a proxy. It does not if it only repeats some steps.
+        """
+        _prepare_process(self.tasks[task], self.tasks.values())
+        predefined = _predefined_names() | {own.called: own.exercise for own in self.tasks.values() if not own.is_ours}
+        try:
+            notebook = find(cells, self.tasks[task], predefined, self.tasks)
+        except NoAnswer as error:
+            return Description(missing=error.reason, started=error.started)
+        about_code = Description(answers=len(notebook.answers), note=notebook.note, left_out=notebook.left_out)
+        with contextlib.suppress(Exception):  # such as a RecursionError: it must never cost points
+            answer = notebook.answers[number]
+            self.statements = answer.depends
+            about_code["digest"] = answer.digest()
+            about_code["fingerprint"] = fingerprint(statement.node for statement in answer.depends)
+            about_code["source"] = notebook.source_of(answer)
+        return about_code | self._load(lambda: run_answer(notebook, number, predefined), task, describe)
+
+    def do_load_recorded(self, program: str, task: str, describe: bool) -> Description:
+        """Run a program that a check has recorded. The other arguments are those of `do_load`."""
+        _prepare_process(self.tasks[task], self.tasks.values())
+        about_code = Description(source=program)
+        with contextlib.suppress(Exception):  # as above
+            *definitions, answer = ast.parse(program).body  # the last line only names the answer
+            if isinstance(answer, ast.Expr) and isinstance(answer.value, ast.Constant):  # or it is a puzzle's line
+                definitions = ast.parse(f"{self.tasks[task].defines} = {answer.value.value!r}").body
+            about_code["fingerprint"] = fingerprint(definitions)
+        return about_code | self._load(lambda: run_program(program), task, describe)
+
+    def _load(self, run_definition: Callable[[], Any], task: str, describe: bool) -> Description:
+        try:
+            self.answer = run_definition()
+        except ModuleNotFoundError as error:
+            return Description(refused=f"Not allowed: {error}.")
+        except (Exception, SystemExit, GeneratorExit) as error:
+            return Description(failed=error_message(error), failure_kind=failure_kind_of(error))
+        return self.describe(self.tasks[task].exercise) if describe else Description()
+
+
+def _prepare_process(task: Task, tasks: Iterable[Task]) -> None:
+    """Change this process so that a student's code runs quickly, repeatably, and without Raft's own solution."""
+    _switch_off_checks(tasks)
+    _remove_from_raft(getattr(task.exercise, "missing", ()))
+    time.sleep = lambda _: None
+    logging.disable()  # an answer may log, even to a file, but nobody reads that here
+    logging.FileHandler._open = lambda _: io.StringIO()  # type: ignore[method-assign, assignment, return-value]
+    random.seed(0)  # so that a client's random waiting times are the same in every run
+
+
+def _switch_off_checks(tasks: Iterable[Task]) -> None:
+    """Let every `check` return at once. A statement that defines an answer may also check it, which takes long."""
+    for task in tasks:
+        vars(task.exercise)["check"] = lambda *_, **__: Verdict(False, "")  # nobody reads this verdict
+
+
+def _predefined_names() -> dict[str, Any]:
+    """Return the names that an answer may use even if the cell that imports them was deleted."""
+    names: dict[str, Any] = {"replace": dataclasses.replace, "display": lambda *_, **__: None}
+    for module in (kv, course, raft_lab):
+        for name in module.__all__:
+            with contextlib.suppress(ImportError):  # pictures and tables, which are not loaded here
+                names[name] = getattr(module, name)
+    return names
+
+
+def _remove_from_raft(methods: tuple[str, ...]) -> None:
+    """Remove methods from Raft itself, so that an answer cannot call `Server.on_request_vote(self, m)`."""
+
+    def refuse(self: Server, name: str, *_: Any) -> None:
+        raise HandlerError(f"{type(self).__name__} calls {name} of Server, but writing it is the exercise")
+
+    for cls in Server.__mro__:
+        for name in methods:
+            if name in vars(cls):
+                setattr(cls, name, functools.partialmethod(refuse, name))

@@ -1,0 +1,315 @@
+"""Find the answers to an exercise in the cells of a notebook, and the statements on which each depends.
+
+This happens in the process in which the answer will run, since parsing students' code is part of the risk.
+"""
+
+import __future__
+
+import ast
+import hashlib
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import groupby
+
+from IPython.core.inputtransformer2 import TransformerManager
+
+from raft_lab.base.values import Value
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.register import cells_of_others
+from raft_lab.tools.grading.sandbox.slicing import Slicer, Statement
+from raft_lab.tools.grading.submissions.forms import CONFLICT, Cell
+
+_HELPERS = (ast.FunctionDef, ast.ClassDef, ast.Import, ast.ImportFrom)
+_IN_ANOTHER_CELL = "The answer's own cell is missing. Another cell that defines the same name was graded."
+
+
+class NoAnswer(Exception):
+    """There is nothing to grade.
+
+    Attributes:
+        reason: a sentence for the student.
+        started: whether the student has tried.
+    """
+
+    def __init__(self, reason: str, started: bool) -> None:
+        super().__init__(reason)
+        self.reason = reason
+        self.started = started
+
+
+class AnswerInCells(Value):
+    """What a notebook gives to a check, or could have given.
+
+    Attributes:
+        value: the expression for the answer, usually a name.
+        cell: the number of the cell in which the expression is evaluated.
+        depends: the statements that must run before, in order.
+    """
+
+    value: ast.expr
+    cell: int
+    depends: Sequence[Statement]
+
+    def digest(self) -> str:
+        """Return a hash of the answer's code, without its comments and layout."""
+        nodes = [self.value, *(statement.node for statement in self.depends)]
+        return hashlib.sha256("\n".join(map(ast.unparse, nodes)).encode()).hexdigest()
+
+
+class NotebookAnswers(Value):
+    """The answers to one exercise in a notebook, before anything is run.
+
+    Attributes:
+        cells: the notebook's code cells.
+        answers: the different answers, the most likely one first.
+        note: a remark for the report, or ''.
+        compiler_flags: what the notebook imports from `__future__`.
+        left_out: a sentence about code that looks like an answer or its helper, but is not graded, or ''.
+    """
+
+    cells: Sequence[Cell]
+    answers: Sequence[AnswerInCells]
+    note: str
+    compiler_flags: int
+    left_out: str
+
+    def source_of(self, answer: AnswerInCells) -> str:
+        """Return the lines of the notebook on which an answer depends, as the student wrote them."""
+        by_position = {}  # statements on the same line appear once
+        for statement in answer.depends:
+            node = statement.node
+            lines = self.cells[statement.cell].source.split("\n")
+            first_line = min(part.lineno for part in (node, *getattr(node, "decorator_list", ())))
+            by_position[statement.cell, first_line] = "\n".join(lines[first_line - 1 : node.end_lineno])
+        return "\n".join(by_position.values())
+
+
+def find(
+    cells: Sequence[Cell], task: Task, predefined: Collection[str], tasks: Mapping[str, Task] = GRADED
+) -> NotebookAnswers:
+    """Find the answers to a task: what the notebook gives to the check, and what it defines under the expected name.
+
+    Args:
+        cells: the notebook's code cells.
+        task: the exercise.
+        predefined: the names of raft_lab that the notebook need not import.
+        tasks: all tasks that may be in the notebook, by name.
+
+    Raises:
+        NoAnswer: the notebook neither checks nor defines an answer.
+    """
+    search = _Search(cells, task, predefined, tasks)
+    likely_answers = [  # the most likely ones first
+        *search.checked_in(search.own_cells),
+        *search.checked_in(set(range(len(cells))).difference(search.own_cells)),
+        *search.defined_in(search.own_cells),
+    ]
+    answers = [*likely_answers, *search.defined_in(search.other_cells)]
+    if not answers:
+        raise search.why_nothing_was_found()
+    note = "" if likely_answers else _IN_ANOTHER_CELL
+    answers += search.with_later_corrections(answers[0])
+    flags = _compiler_flags(search.slicer.statements)
+    left_out = search.invalid_answer() or search.unchecked_answer(answers) or search.lost_helper(answers[0])
+    return NotebookAnswers(cells, _without_duplicates(answers), note, flags, left_out)
+
+
+class _Search:
+    """Looks for the answers to one task in a notebook. It yields those in lower cells first.
+
+    Attributes:
+        own_cells: the numbers of the cells that are meant for this answer. A copied cell keeps its name.
+        other_cells: the numbers of the other cells, except those of tasks whose answers have the same name.
+        syntax_errors: for each cell that is not valid Python, what is wrong with it.
+    """
+
+    def __init__(
+        self, cells: Sequence[Cell], task: Task, predefined: Collection[str], tasks: Mapping[str, Task]
+    ) -> None:
+        self.cells = cells
+        self.task = task
+        own_names = {task.cell, task.name}
+        namesakes = {name: other for name, other in tasks.items() if other.defines == task.defines}
+        reserved_names = own_names | cells_of_others(task, namesakes)
+        self.own_cells = [number for number, cell in enumerate(cells) if own_names.intersection(cell.names)]
+        self.other_cells = [number for number, cell in enumerate(cells) if reserved_names.isdisjoint(cell.names)]
+        self.syntax_errors: dict[int, str] = {}
+        self.slicer = Slicer(predefined)
+        for number, cell in enumerate(cells):
+            try:
+                self.slicer.add(number, _parse_cell(cell.source, file_name_of(number)).body)
+            except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
+                self.syntax_errors[number] = _explain_syntax_error(error, cell.source)
+
+    def checked_in(self, cells: Collection[int]) -> Iterator[AnswerInCells]:
+        """Yield what these cells give to the exercise's check."""
+        exercise = self.task.called
+        aliases = {name for name, origin in self.slicer.origins.items() if origin == exercise}
+        for statement in self._from_the_bottom(cells):
+            is_block = hasattr(statement.node, "body")  # a block may define the answer before it checks it
+            end = statement.place + 1 if is_block else statement.place
+            for value in _checked_values(statement.node, {exercise, *aliases}):
+                yield from self._answer_if_defined(value, statement.cell, end)
+
+    def defined_in(self, cells: Collection[int]) -> Iterator[AnswerInCells]:
+        """Yield the value of the expected name after each of these cells that defines or changes it."""
+        name = self.task.defines
+        for cell, group in groupby(self._from_the_bottom(cells), key=lambda statement: statement.cell):
+            statements = list(group)
+            if any(name in statement.binds | statement.changes for statement in statements):
+                end_of_cell = max(statement.place for statement in statements) + 1
+                yield from self._answer_if_defined(ast.parse(name, mode="eval").body, cell, end_of_cell)
+
+    def with_later_corrections(self, answer: AnswerInCells) -> Iterator[AnswerInCells]:
+        """Yield the answer as it is at the end of the notebook, unless it was replaced by then.
+
+        A student may correct one of its helpers in a lower cell, and then run the check again.
+        """
+        if not answer.depends:
+            return
+        depends_at_the_end = self.slicer.needed(answer.value, len(self.slicer.statements))
+        is_still_the_same_answer = answer.depends[-1] in depends_at_the_end
+        if is_still_the_same_answer:
+            yield replace(answer, depends=depends_at_the_end)
+
+    def invalid_answer(self) -> str:
+        """Return a sentence about a cell that seems to have an answer but is not valid Python, or ''."""
+        name = self.task.defines
+        sign = re.compile(rf"\b((def|class) {name}\b|{name} ?=|{self.task.called}\.(base\b|check\((?!{name}\b)))")
+        for number, error in self.syntax_errors.items():
+            if number in self.own_cells or sign.search(self.cells[number].source):
+                return f"Code cell {number + 1} is not valid Python: {error}."
+        return ""
+
+    def unchecked_answer(self, answers: Iterable[AnswerInCells]) -> str:
+        """Return a sentence about a renamed answer that is not a part of these `answers`, or ''.
+
+        Such an answer is derived from the exercise's base, or its check has been turned into a comment. It may
+        also be the method that the exercise asks for, without a class around it.
+        """
+        code = "\n".join(cell.source for cell in self.cells)
+        names = set(re.findall(rf"\bclass (\w+)\({self.task.called}\.base\b", code))
+        names.update(re.findall(rf"\b{self.task.called}\.check\((\w+)", code))
+        names.update(getattr(self.task.exercise, "missing", ()))
+        defined = {name for statement in self.slicer.statements for name in statement.binds}
+        graded = {name for answer in answers for statement in answer.depends for name in statement.binds}
+        if unchecked := (names & defined) - graded - {self.task.defines}:
+            return f"{min(unchecked)} looks like an answer, but is neither called {self.task.defines} nor checked."
+        return ""
+
+    def lost_helper(self, answer: AnswerInCells) -> str:
+        """Return a sentence about a helper or module that the answer probably does not get as intended, or ''.
+
+        Either another cell has overwritten it with a value, or its later version is in a cell that is not valid Python.
+        """
+        used = {name for statement in answer.depends for name in statement.needs}
+        last = {name: statement for statement in answer.depends for name in sorted(statement.binds & used)}
+        helpers = [statement for statement in self.slicer.statements if isinstance(statement.node, _HELPERS)]
+        for name, statement in last.items():
+            was_a_helper = any(name in helper.binds and helper.cell < statement.cell for helper in helpers)
+            if was_a_helper and not isinstance(statement.node, _HELPERS) and statement.cell != answer.cell:
+                return f"It uses {name}, but code cell {statement.cell + 1} gives that name another value."
+            definition = re.compile(rf"^((def|class) {name}\b|{name} *=(?!=))", re.MULTILINE)
+            for number, error in self.syntax_errors.items():
+                if number > statement.cell and definition.search(self.cells[number].source):
+                    return f"Code cell {number + 1} defines {name} again, but is not valid Python: {error}."
+        return ""
+
+    def why_nothing_was_found(self) -> NoAnswer:
+        """Return the error for a notebook without an answer."""
+        name = self.task.defines
+        for number, error in self.syntax_errors.items():
+            if number in self.own_cells or re.search(rf"\b{name}\b", self.cells[number].source):
+                return NoAnswer(f"The answer's cell is not valid Python: {error}.", started=True)
+        if not self.own_cells:
+            if left_out := self.invalid_answer() or self.unchecked_answer([]):
+                return NoAnswer(left_out, started=True)
+            return NoAnswer(f"No cell defines {name}. Was the answer's cell deleted?", started=False)
+        other_names: list[str] = []
+        for statement in self._from_the_bottom(self.own_cells):
+            other_names += statement.binds
+        if not other_names:
+            return NoAnswer(f"The answer's cell should define {name}, but it defines nothing.", started=False)
+        listed = ", ".join(sorted(other_names))[:200]
+        return NoAnswer(f"The answer's cell should define {name}, but it defines {listed}.", started=True)
+
+    def _from_the_bottom(self, cells: Collection[int]) -> list[Statement]:
+        return [statement for statement in reversed(self.slicer.statements) if statement.cell in cells]
+
+    def _answer_if_defined(self, value: ast.expr, cell: int, end: int) -> Iterator[AnswerInCells]:
+        """Yield the answer that `value` is before statement number `end`, unless it is a name that nothing defines."""
+        depends = self.slicer.needed(value, end)
+        if depends or not isinstance(value, ast.Name):
+            yield AnswerInCells(value, cell, depends)
+
+
+def _checked_values(statement: ast.stmt, check_names: Collection[str]) -> Iterator[ast.expr]:
+    """Yield the answer in each call of a check, such as `Mine` in `REQUEST_VOTE.check(Mine, seed=1)`."""
+    for node in ast.walk(statement):
+        if isinstance(node, ast.Call) and _check_name(node.func) in check_names:
+            arguments = [*node.args, *(keyword.value for keyword in node.keywords if keyword.arg != "seed")]
+            if arguments:
+                yield arguments[0]
+
+
+def _check_name(function: ast.expr) -> str | None:
+    """Return `NAME` if the called function is `NAME.check`, `course.NAME.check`, or just `NAME`."""
+    match function:
+        case ast.Attribute(value=ast.Name(id=name) | ast.Attribute(attr=name), attr="check"):
+            return name
+        case ast.Name(id=name):  # for example, after `check = REQUEST_VOTE.check`
+            return name
+    return None
+
+
+def _without_duplicates(answers: Iterable[AnswerInCells]) -> list[AnswerInCells]:
+    """Keep the first of all answers that have the same expression and depend on the same statements."""
+    different: dict[tuple[str, tuple[int, ...]], AnswerInCells] = {}
+    for answer in answers:
+        places = tuple(statement.place for statement in answer.depends)
+        different.setdefault((ast.dump(answer.value), places), answer)
+    return list(different.values())
+
+
+def _compiler_flags(statements: Iterable[Statement]) -> int:
+    """Return the flag for `from __future__ import annotations` if any cell has that line. It affects all cells."""
+    for statement in statements:
+        is_from_future = isinstance(statement.node, ast.ImportFrom) and statement.node.module == "__future__"
+        if is_from_future and "annotations" in statement.binds:
+            return __future__.annotations.compiler_flag
+    return 0
+
+
+def _parse_cell(source: str, file_name: str) -> ast.Module:
+    """Parse a cell as IPython does, with %magics, !commands and ?help. Line numbers stay the same."""
+    try:
+        return ast.parse(source, file_name)
+    except SyntaxError:
+        return ast.parse(_as_plain_python(source), file_name)
+
+
+def _as_plain_python(source: str) -> str:
+    # IPython would turn the code after %%time, %%capture or %time into a string, in which we could not find anything.
+    code = re.sub(r"(?m)^%%(?!script).*", "#", source)
+    code = re.sub(r"(?m)^( *)%time +", r"\1", code)
+    leading_space = source.removesuffix(source.lstrip())
+    blank_lines = "\n" * leading_space.count("\n")  # IPython removes these
+    ipython = TransformerManager()  # type: ignore[no-untyped-call]
+    return blank_lines + ipython.transform_cell(code)
+
+
+def _explain_syntax_error(error: Exception, source: str) -> str:
+    """Say why a cell cannot be parsed. Other errors than a `SyntaxError` usually mean that it is nested too deeply."""
+    reason = error.msg if isinstance(error, SyntaxError) else "too deep"
+    if CONFLICT.search(source):
+        reason = "it has marks of a merge conflict"
+    if isinstance(error, SyntaxError):
+        return f"{reason} (line {error.lineno})"
+    return reason
+
+
+def file_name_of(cell: int) -> str:
+    """Return the name under which a cell appears in error messages."""
+    return f"<cell {cell + 1}>"

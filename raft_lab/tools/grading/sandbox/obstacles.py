@@ -1,0 +1,60 @@
+"""Tell an answer's own errors from those that a damaged notebook or the sandbox may have caused."""
+
+import builtins
+import traceback
+from collections.abc import Mapping, Sequence
+
+from raft_lab.course.proxies.encoding import CannotBeSent
+from raft_lab.tools.grading.sandbox.slicing import Statement
+
+OUT_OF_WORK = "It reached the grader's limit on loop iterations and calls."
+UNDEFINED = "It uses {}, which is not defined. Perhaps a cell was deleted or is not valid Python."
+_HIDDEN = "It uses Python's {}, but the notebook gives that name another value."
+_BUILTINS = {name: value for name, value in vars(builtins).items() if not name.startswith("_")}
+
+
+def obstacle_behind(error: BaseException) -> str:
+    """Return a sentence that says why a right answer could have raised this error, or ''."""
+    chain = [error]  # our own errors wrap that of the answer
+    while (cause := chain[-1].__context__) is not None and cause not in chain:
+        chain.append(cause)
+    return next(filter(None, map(_obstacle, chain)), "")
+
+
+def silent_obstacle(statements: Sequence[Statement], namespace: Mapping[str, object]) -> str:
+    """Return a sentence about a built-in that these statements use, but that `import *` has replaced, or ''.
+
+    This can change a result without raising an error. For example, numpy's `all` is true for every generator.
+    """
+    used = {name for statement in statements for name in statement.needs}
+    defined = {name for statement in statements for name in statement.binds}
+    hidden = _replaced_builtins(used - defined, namespace)
+    return _HIDDEN.format(min(hidden)) if hidden else ""
+
+
+def _obstacle(error: BaseException) -> str:
+    match error:
+        case NameError(name=str(name)) if not isinstance(error, UnboundLocalError):
+            return UNDEFINED.format(name)
+        case ImportError() | PermissionError() | MemoryError():
+            return "It needs a module, a right or more memory than the grader gives it."
+        case CannotBeSent():
+            return "It returns a value that cannot be sent to the grader."
+    if hidden := _hidden_builtins(error):
+        return _HIDDEN.format(min(hidden))
+    return ""
+
+
+def _hidden_builtins(error: BaseException) -> set[str]:
+    """Return the built-in names that the notebook has redefined, and that the failing functions use."""
+    hidden = set()
+    for frame, _ in traceback.walk_tb(error.__traceback__):
+        namespace = frame.f_globals
+        if namespace.get("__name__") == "__main__":
+            hidden |= _replaced_builtins(set(frame.f_code.co_names), namespace)
+    return hidden
+
+
+def _replaced_builtins(names: set[str], namespace: Mapping[str, object]) -> set[str]:
+    """Return those of the names that are built in, but have another value in this namespace."""
+    return {name for name in names & _BUILTINS.keys() & namespace.keys() if namespace[name] is not _BUILTINS[name]}

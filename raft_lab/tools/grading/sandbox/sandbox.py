@@ -1,0 +1,120 @@
+"""Run a student's answer in a process of its own, which has almost no rights.
+
+`course/proxies/` says what the grader asks that process, and how it replies. If it is gone, `Ended` says why.
+"""
+
+import pickle
+import time
+from contextlib import AbstractContextManager
+from types import SimpleNamespace
+from typing import Any
+
+from raft_lab.base.errors import FailureKind
+from raft_lab.course.proxies import encoding
+from raft_lab.course.proxies.asking import NO_ANSWER, SAMPLED as SAMPLED, AnswerFailure, Asker, Ended, Here as Here
+from raft_lab.course.proxies.protocol import REPLY_LENGTH, Request
+from raft_lab.tools.grading.sandbox.fork_server import JUDGES, give_back, take
+from raft_lab.tools.grading.sandbox.limits import PROCESSOR_S, missing_protections
+
+SILENCE_S = 60.0  # how long to wait for a reply; this is a safety net, since instructions are counted first
+LARGEST = 16 << 20  # the most bytes in one reply
+
+LOST = "something else ended the process in which an answer ran. If this machine is short of memory, use fewer workers"
+ENDED_ITSELF = "It ended its own process or its connection to the grader, for example with os._exit."
+_HUNG_UP = ""  # in place of a reason to give up: the process has closed the connection, and how it ended tells why
+
+
+class Sandbox(Asker, AbstractContextManager["Sandbox"]):
+    """One answer in a process of its own. Use it in a `with` statement, which ends the process.
+
+    Args:
+        hash_seed: chooses the order of the sets in that process.
+        silence_s: how long to wait for each reply.
+
+    Attributes:
+        trouble: why the process is gone, or None.
+        server: the fork server whose child the process is.
+        line: the connection to the process.
+    """
+
+    def __init__(self, hash_seed: int = JUDGES, silence_s: float = SILENCE_S) -> None:
+        super().__init__()
+        self.silence_s = silence_s
+        self.trouble: AnswerFailure | None = None
+        self.server = take(hash_seed)
+        self.line = self.server.begin()
+        line_as_file = SimpleNamespace(write=self.line.sendall)
+        self._requests = pickle.Pickler(line_as_file, protocol=5)
+        self._received = bytearray()
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self, hung_up: bool = False) -> str:
+        """End the process, and return how it had ended before; see `ForkServer.end`.
+
+        Args:
+            hung_up: whether the process has closed the connection. It then gets a moment to end by itself.
+        """
+        if self.line.fileno() < 0:  # it is already closed
+            return ""
+        self.line.close()
+        self.known.clear()  # a proxy class may stay in a cache for long
+        self._requests.clear_memo()
+        how = self.server.end(hung_up)
+        give_back(self.server)
+        return how
+
+    def exchange(self, request: tuple[Any, ...]) -> Any:
+        if self.trouble:
+            raise Ended(*self.trouble)
+        deadline = time.monotonic() + self.silence_s
+        try:
+            self.line.settimeout(self.silence_s)
+            self._requests.dump(request)
+            [size] = REPLY_LENGTH.unpack(self._receive(REPLY_LENGTH.size, deadline))
+            if size > LARGEST:
+                raise encoding.Garbage("more than an answer can be")
+            return encoding.loads(self._receive(size, deadline))
+        except TimeoutError:
+            why = f"It takes too long: it did not reply for {self.silence_s:g} s."
+            raise self.give_up(why, FailureKind.TIMED_OUT) from None
+        except (EOFError, OSError):
+            raise self.give_up(_HUNG_UP) from None
+        except (encoding.Garbage, ValueError, RecursionError) as error:
+            raise self.give_up(f"{NO_ANSWER.removesuffix('.')}: {error}"[:300]) from None
+
+    def give_up(self, why: str, kind: FailureKind | None = None) -> Ended:
+        """End the process, and return the error to raise. `why` is a sentence for the student, or `_HUNG_UP`."""
+        has_hung_up = why == _HUNG_UP
+        how = self.close(has_hung_up)
+        self.trouble = _ending(how) if has_hung_up else AnswerFailure(why, kind)
+        return Ended(*self.trouble)
+
+    def _receive(self, count: int, deadline: float) -> bytes:
+        while len(self._received) < count:
+            self.line.settimeout(max(deadline - time.monotonic(), 0.001))
+            part = self.line.recv(1 << 16)
+            if not part:
+                raise EOFError
+            self._received += part
+        data = bytes(self._received[:count])
+        del self._received[:count]
+        return data
+
+
+def unprotected() -> list[str]:
+    """Return what this machine's system does not protect from an answer; see `confinement.py`."""
+    with Sandbox() as box:
+        return missing_protections(box.ask(Request.PROTECTIONS))
+
+
+def _ending(how: str) -> AnswerFailure:
+    """Explain why a process has hung up, given how it ended."""
+    if how in ("", "SIGKILL", "SIGTERM", "SIGHUP", "SIGINT"):
+        return AnswerFailure(LOST, FailureKind.KILLED)
+    if how == "SIGXCPU":
+        return AnswerFailure(f"The system stopped it after {PROCESSOR_S} s of processor time.")
+    if how in ("SIGSEGV", "SIGBUS", "SIGABRT", "SIGILL", "SIGTRAP", "SIGFPE"):
+        return AnswerFailure("It crashed the interpreter.")
+    return AnswerFailure(ENDED_ITSELF)

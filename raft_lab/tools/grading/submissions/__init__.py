@@ -1,0 +1,15 @@
+"""Read what students have handed in. None of their code runs here.
+
+The files:
+
+    downloads.py      the zip file of a whole class
+    listing.py        the files in a folder or in such a zip file
+    names.py          students' names and times in the names of files
+    folders.py        which files belong to which student
+    archives.py       a student's own zip or tar file
+    forms.py          the code cells of a notebook, a script or an exported page
+    notebooks.py      one student's notebooks
+    program_files.py  one student's programs
+    skipped_files.py  one student's texts and backups, which are not graded
+    submission.py     all that one student handed in
+"""

@@ -1,0 +1,128 @@
+"""Read a student's own archive into memory, within its limits, and leave out the files that are no homework."""
+
+import io
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import PureWindowsPath
+from typing import NamedTuple
+
+from raft_lab.base.file_kinds import TAR, ZIP, packing_of
+from raft_lab.base.files import Unreadable
+from raft_lab.tools.archives.byte_stream import ByteStream, chunks_of
+from raft_lab.tools.archives.compressions import DECOMPRESSORS, decompressed
+from raft_lab.tools.archives.members import Member
+from raft_lab.tools.archives.obstacles import Obstacle, TrailingData
+from raft_lab.tools.archives.tar_archives import tar_members
+from raft_lab.tools.archives.zip_archives import zip_entries
+
+MOST_FILES = 2_000  # the most files in an archive
+LARGEST_BYTES = 64 * 2**20  # of all of them together
+CHECKPOINTS = ".ipynb_checkpoints"  # the folder in which Jupyter keeps a copy of each notebook
+
+# What the notebooks keep for a student; see `course/progress/saving.py`. A student's program may be in my_raft, too.
+_PROGRESS = re.compile(r"(?:^|/)my_raft/(?:README\.md|lesson_\d\d_\w+\.py|(?:ticks|__pycache__)(?:/.*)?)$")
+
+# Each file in an archive has one of these marks in its header
+_ZIP_ENTRY = b"PK\1\2"
+_TAR_ENTRY = b"ustar"
+
+
+class NamedBytes(NamedTuple):
+    """A file in memory: its path, and its content."""
+
+    name: str
+    data: bytes
+
+
+def unpacked(name: str, data: bytes, with_checkpoints: bool = False) -> Iterator[NamedBytes]:
+    """Yield each file in an archive, without hidden ones. Its path begins with `name`. Yield other files as they are.
+
+    Args:
+        name: the name of the file.
+        data: its content.
+        with_checkpoints: whether to include the hidden copies that Jupyter makes of notebooks.
+
+    Raises:
+        Unreadable: the archive is damaged, too large, or needs a password.
+    """
+    try:
+        if packing_of(data) in DECOMPRESSORS:
+            data = _decompressed(data)
+        if packing_of(data) == ZIP:
+            files = _files_in_zip(data)
+        elif packing_of(data) == TAR:
+            files = _files_in_tar(data)
+        else:
+            yield NamedBytes(name, data)
+            return
+        for file in files:
+            parts = _safe_parts(file.name)
+            names = [part for part in parts if not (with_checkpoints and part == CHECKPOINTS)]
+            is_hidden = any(part.startswith((".", "__MACOSX")) for part in names)
+            if not (is_hidden or is_progress(parts)):
+                yield NamedBytes("/".join((name, *parts)), file.data)
+    except Obstacle as obstacle:
+        raise Unreadable(f"the archive cannot be unpacked: {obstacle.detail}"[:200]) from None
+
+
+def is_progress(parts: Sequence[str]) -> bool:
+    """Return whether a path leads to a file that the notebooks keep in `my_raft`. Such a file is no homework."""
+    return _PROGRESS.search("/".join(parts)) is not None
+
+
+def _safe_parts(name: str) -> list[str]:
+    """Return the parts of a path, without those that would lead out of the archive."""
+    path = PureWindowsPath(name)  # which reads both kinds of slashes
+    return [part for part in path.parts if part not in ("..", path.anchor)]
+
+
+def _refuse_too_large(data: bytes) -> None:
+    """Check an archive's size and its number of files without opening it, since reading a long list takes long.
+
+    The header of each file contains the same few bytes, so counting these estimates the number of files.
+    """
+    file_count = max(data.count(_ZIP_ENTRY), data.count(_TAR_ENTRY))
+    if len(data) > LARGEST_BYTES or file_count > MOST_FILES:
+        raise _too_large()
+
+
+def _too_large() -> Obstacle:
+    return Obstacle(f"more than {MOST_FILES:,} files or {LARGEST_BYTES >> 20} MiB")
+
+
+def _decompressed(data: bytes) -> bytes:
+    content = io.BytesIO()
+    with suppress(TrailingData):  # the homework before it is complete
+        for chunk in decompressed(ByteStream(chunks_of(io.BytesIO(data)))):
+            content.write(chunk)
+            if content.tell() > LARGEST_BYTES:
+                raise _too_large()
+    return content.getvalue()
+
+
+def _files_in_zip(data: bytes) -> Iterator[NamedBytes]:
+    _refuse_too_large(data)
+    entries = zip_entries(io.BytesIO(data))
+    if sum(entry.size for entry in entries) > LARGEST_BYTES:
+        raise Obstacle(f"more than {LARGEST_BYTES >> 20} MiB")
+    for entry in entries:
+        if not entry.is_dir() and not entry.is_symlink():
+            yield NamedBytes(entry.name, b"".join(entry.chunks()))
+
+
+def _files_in_tar(data: bytes) -> Iterator[NamedBytes]:
+    _refuse_too_large(data)
+    for count, member in enumerate(_listed_in_tar(data), start=1):
+        if count > MOST_FILES:
+            raise _too_large()
+        if member.content is not None and member.is_ordinary:
+            yield NamedBytes("/".join(member.path), b"".join(member.content))
+
+
+def _listed_in_tar(data: bytes) -> Iterator[Member]:
+    """Yield the members of a tar archive. Whole files still count if the archive does not end properly after them."""
+    members = tar_members(ByteStream(chunks_of(io.BytesIO(data))))
+    yield next(members)
+    with suppress(Obstacle):
+        yield from members

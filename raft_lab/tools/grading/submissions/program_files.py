@@ -1,0 +1,135 @@
+"""Find a student's program among the files that were handed in, together with the files that it may need."""
+
+import os
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import islice
+from pathlib import Path, PurePosixPath
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import Unreadable
+from raft_lab.tools.grading.submissions.archives import NamedBytes, unpacked
+from raft_lab.tools.grading.submissions.folders import File
+from raft_lab.tools.grading.submissions.names import COPY, PREFIX
+from raft_lab.tools.grading.submissions.notebooks import MOST_NOTEBOOKS, TOO_MANY_FILES, Notebook, refuse_unreadable
+
+MOST_BYTES_BESIDE = 16 * 2**20  # of all files beside a program together; the smallest ones are taken
+MOST_FILES_BESIDE = 10_000  # a rehearsal refuses a folder with more, which is probably a home folder
+_ARCHIVE = re.compile(r"\.(zip|tar|tgz|tar\.\w+)$", re.IGNORECASE)
+
+Upload = dict[PurePosixPath, bytes]  # the files that came at the same time, under the names that the student gave them
+
+
+def read_programs(student: str, files: Sequence[File], names: Sequence[str]) -> list[Notebook]:
+    """Return the files that could not be read, followed by the programs in each upload.
+
+    Args:
+        student: the student's name, which may be in front of the files' names.
+        files: all that the student handed in.
+        names: what the program may be called. In each upload, the first name that is present counts.
+    """
+    uploads, unreadable = _read_uploads(student, files)
+    programs = []
+    for time, upload in uploads.items():
+        main_files = _main_files(upload, names)
+        if skipped := main_files[MOST_NOTEBOOKS:]:
+            unreadable.append(Notebook(str(skipped[0]), trouble=TOO_MANY_FILES))
+        for main in main_files[:MOST_NOTEBOOKS]:
+            needed = (NamedBytes(main.name, upload[main]), *_files_beside(main, upload))
+            programs.append(Notebook(str(main), handed_in=time, files=needed))
+    if not programs:
+        return [*unreadable, _no_program(names, uploads.values())]
+    return unreadable + programs
+
+
+def files_to_hand_in(program: Path) -> list[NamedBytes]:
+    """Return the files that the grader would give to a program if its whole folder were handed in, the program first.
+
+    Raises:
+        RaftLabError: the program cannot be read, or its folder has too many files.
+    """
+    folder = program.absolute().parent
+    paths = list(islice(_visible_files(folder), MOST_FILES_BESIDE + 1))
+    if len(paths) > MOST_FILES_BESIDE:
+        raise RaftLabError(
+            f"{folder} has more than {MOST_FILES_BESIDE:,} files. Put what you will hand in into a folder of its own"
+        )
+    try:
+        main = NamedBytes(program.name, program.read_bytes())
+    except OSError as error:
+        raise RaftLabError(f"{program} cannot be read: {error.strerror}") from None
+    upload: Upload = {}
+    bytes_left = MOST_BYTES_BESIDE
+    for path in sorted(paths, key=lambda path: path.stat().st_size):
+        if bytes_left < path.stat().st_size:  # the grader would leave it out, so do not even read it
+            break
+        bytes_left -= path.stat().st_size
+        upload[PurePosixPath(path.relative_to(folder))] = path.read_bytes()
+    return [main, *_files_beside(PurePosixPath(program.name), upload)]
+
+
+def _visible_files(folder: Path) -> Iterator[Path]:
+    """Yield the readable files in and below a folder. Like the grader, leave out hidden files and links."""
+    for parent, folders, names in os.walk(folder):
+        folders[:] = sorted(name for name in folders if not name.startswith("."))
+        for name in sorted(names):
+            path = Path(parent, name)
+            if not name.startswith(".") and os.access(path, os.R_OK) and path.is_file() and not path.is_symlink():
+                yield path
+
+
+def _read_uploads(student: str, files: Sequence[File]) -> tuple[dict[str, Upload], list[Notebook]]:
+    """Return the uploads by their times, and the files that could not be read."""
+    uploads: defaultdict[str, Upload] = defaultdict(dict)
+    unreadable = []
+    # What a platform or the student's name has added in front of the name of a file or folder
+    prefix = re.compile(rf"(?:^|(?<=/))(?:{PREFIX}|{re.escape(student)}_)(?=\w)", re.IGNORECASE)
+    for file in files:
+        try:
+            for name, data in _contents(file):
+                original_path = PurePosixPath(prefix.sub("", name))
+                uploads[file.time][original_path] = data
+        except (Unreadable, OSError) as error:
+            unreadable.append(Notebook.from_error(file.name, error))
+    return uploads, unreadable
+
+
+def _contents(file: File) -> Iterable[NamedBytes]:
+    refuse_unreadable(file.path)
+    data = file.path.read_bytes()
+    return unpacked(file.name, data) if _ARCHIVE.search(file.name) else [NamedBytes(file.name, data)]
+
+
+def _main_files(upload: Upload, names: Sequence[str]) -> list[PurePosixPath]:
+    """Return the files with the first of these names that any file has. A copy such as raft-1.py is a raft.py, too."""
+    for name in names:
+        if paths := [path for path in upload if COPY.sub("", path.name).lower() == name.lower()]:
+            return paths
+    return []
+
+
+def _files_beside(main: PurePosixPath, upload: Upload) -> Iterator[NamedBytes]:
+    """Yield the files in and below the program's folder, the smallest first, as long as they fit."""
+    beside = {str(path.relative_to(main.parent)): data for path, data in upload.items() if main.parent in path.parents}
+    # A platform renames a second upload of helper.py to helper-1.py, but the program still imports `helper`.
+    under_original_names = {COPY.sub("", name): data for name, data in beside.items()}
+    files = [NamedBytes(name, data) for name, data in (under_original_names | beside).items()]
+    total_bytes = 0
+    for file in sorted(files, key=lambda file: len(file.data)):
+        total_bytes += len(file.data)
+        if total_bytes > MOST_BYTES_BESIDE:
+            return
+        yield file
+
+
+def _no_program(names: Sequence[str], uploads: Iterable[Upload]) -> Notebook:
+    """Return an entry that tells the student which file is missing."""
+    wanted = " or ".join(names)
+    present: list[str] = []
+    for upload in uploads:
+        present += map(str, upload)
+    if not present:
+        return Notebook("The program", trouble=f"the submission has no {wanted}")
+    listed = ", ".join(present)[:200]
+    return Notebook("The program", trouble=f"the submission has no {wanted}, only {listed}")

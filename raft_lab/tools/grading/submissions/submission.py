@@ -1,0 +1,201 @@
+"""Collect all that each student has handed in."""
+
+import hashlib
+import re
+from collections.abc import Collection, Sequence
+from os import PathLike
+from pathlib import Path
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.register import OURS, Course, cells_of_others
+from raft_lab.tools.grading.submissions.downloads import Zipped
+from raft_lab.tools.grading.submissions.folders import File, Folders
+from raft_lab.tools.grading.submissions.forms import stem_of
+from raft_lab.tools.grading.submissions.listing import Parts, visible
+from raft_lab.tools.grading.submissions.names import is_person, may_be_called, plain, students_named_in
+from raft_lab.tools.grading.submissions.notebooks import Notebook, read_notebooks
+from raft_lab.tools.grading.submissions.program_files import read_programs
+from raft_lab.tools.grading.submissions.skipped_files import read_skipped
+
+
+class Submission(Value):
+    """The notebooks or programs that one student handed in.
+
+    Attributes:
+        student: the name under which they are filed.
+        notebooks: the files, including those that could not be read.
+        remarks: sentences about files that came late.
+        latest: whether the latest answers count, and not the best ones.
+        skipped: texts and backups. They are not graded, but the instructor is told of answers in them.
+    """
+
+    student: str
+    notebooks: tuple[Notebook, ...]
+    remarks: tuple[str, ...] = ()
+    latest: bool = False
+    skipped: tuple[Notebook, ...] = ()
+
+    def digest(self) -> str:
+        """Return a text that differs between submissions. Of the cells' outputs, only the results of checks matter."""
+        parts = []
+        for file in (*self.notebooks, *self.skipped):
+            time = file.handed_in if self.latest else None  # otherwise it matters only whether a file is too late
+            parts.append((file.name, file.trouble, file.too_late, file.cells, file.files, time))
+        return hashlib.sha256(repr((self.student, parts)).encode()).hexdigest()
+
+    def notebooks_with(self, task: Task, course: Course = OURS) -> list[Notebook]:
+        """Return the notebooks that have the answer's cell or mention the exercise, else the first of that lesson."""
+        readable = [notebook for notebook in self.notebooks if not notebook.is_unreadable]
+        with_the_cell = [notebook for notebook in readable if task.cell in _cell_names(notebook)]
+        with_a_mention = [notebook for notebook in readable if _may_answer_in_another_cell(notebook, task, course)]
+        if with_the_cell or with_a_mention:
+            return with_the_cell + with_a_mention
+        return [notebook for notebook in readable if _is_named_after_lesson(notebook, task)][:1]
+
+    def counting(self, answers: list[Notebook]) -> list[Notebook]:
+        """Return the notebooks whose answers to an exercise count: all that came in time, or the latest of these."""
+        in_time = [notebook for notebook in answers if not notebook.too_late]
+        if not self.latest:
+            return in_time
+        last_time = max((notebook.handed_in for notebook in in_time), default="")
+        unknown_time = ""  # such a notebook may be the latest, too
+        return [notebook for notebook in in_time if notebook.handed_in in (last_time, unknown_time)]
+
+
+def _cell_names(notebook: Notebook) -> set[str]:
+    return {name for cell in notebook.cells for name in cell.names}
+
+
+def _is_named_after_lesson(notebook: Notebook, task: Task) -> bool:
+    return task.lesson in notebook.name.lower()
+
+
+def _may_answer_in_another_cell(notebook: Notebook, task: Task, course: Course) -> bool:
+    """Return whether a notebook lacks the answer's own cell, but mentions the exercise and is not another lesson."""
+    cell_names = _cell_names(notebook)
+    if task.cell in cell_names:
+        return False
+    of_other_lessons = {name: other for name, other in course.tasks.items() if other.lesson != task.lesson}
+    if cell_names & cells_of_others(task, of_other_lessons) and not _is_named_after_lesson(notebook, task):
+        return False
+    mention = re.compile(rf"\b({task.called}|def {task.defines})\b")
+    return any(mention.search(cell.source) for cell in notebook.cells)
+
+
+def submissions(
+    folder: str | PathLike[str] | Folders, lessons: Collection[str] = (), programs: Sequence[str] = ()
+) -> list[Submission]:
+    """Read all submissions in a folder or zip file, in the order of the students' names.
+
+    A folder for each student may contain notebooks at any depth. A file that is not in such a folder is named after its
+    student: alice.ipynb, alice_01-leader-election.ipynb, or alice.zip. See `Folders` for courses, sections and others.
+
+    Args:
+        folder: a folder or zip file, or the `Folders` that were already found in it.
+        lessons: the names of the work, which are not part of a student's name. By default, those of all lessons.
+        programs: the names of programs to read instead of notebooks.
+
+    Raises:
+        RaftLabError: the folder is missing, or nothing in it names a student.
+    """
+    folders = folder if isinstance(folder, Folders) else Folders(Path(folder), lessons)
+    return [_read(student, folders.students[student], programs) for student in sorted(folders.students)]
+
+
+def refuse_packed_class(folder: Path, handed_in: Sequence[Submission]) -> None:
+    """Raise a `RaftLabError` if all that was found in a folder or zip file are archives of whole classes."""
+    files = [file for submission in handed_in for file in submission.notebooks]
+    if files and all(file.is_whole_class for file in files):
+        raise RaftLabError(
+            f"{files[0].name} in {folder} contains the work of several students. Unpack it, and grade that folder"
+        )
+
+
+def submission_of(
+    folder: str | PathLike[str], student: str, programs: Sequence[str] = (), roster: Roster | None = None
+) -> Submission:
+    """Read the submission of one student.
+
+    Args:
+        folder: the student's own folder, zip file or notebook, or a platform's download with several students.
+        student: the name under which the submission is filed. In a download, it chooses the student.
+        programs: the names of programs to read instead of notebooks.
+        roster: the class list, with which a download's student can also be chosen by ID or email address.
+
+    Raises:
+        RaftLabError: `folder` cannot be read, or has the work of several students, and it is unclear which is meant.
+    """
+    return _read(student, _files_of(student, Path(folder), roster), programs)
+
+
+def _files_of(student: str, root: Path, roster: Roster | None) -> list[File]:
+    """Return all files in `root`, or only this student's if it is a platform's download with several students."""
+    if root.is_file() and root.suffix.lower() != ".zip":
+        return [File(root.name, root)]
+    paths = [(parts, path) for parts, path in visible(root) if parts[-1]]  # without empty folders
+    if _names_several_students([parts for parts, _ in paths]):
+        by_student = Folders(root, roster=roster).students
+        matches = _students_meant_by(student, by_student, roster)
+        if len(matches) == 1:
+            return by_student[matches[0]]
+        # Refuse only a zip file. A student's own folder may have such names by chance, and must still be graded.
+        if root.is_file():
+            raise RaftLabError(
+                f"{root} contains the work of {len(by_student)} students, and {student!r} is not exactly one of them. "
+                f"Choose a name such as {min(by_student)!r}, or leave out --student to grade everyone"
+            )
+    elif _is_among_classmates(student, root, roster):
+        raise RaftLabError(
+            f"{root} seems to contain the work of several students. Give the path of {student}'s own folder or file "
+            "instead. If all of it is one student's work, write --student me"
+        )
+    return [File("/".join(parts), path) for parts, path in paths if not _is_link(path)]
+
+
+def _is_among_classmates(student: str, root: Path, roster: Roster | None) -> bool:
+    """Return whether `root` is not named after this student, and has work under that name and under other people's."""
+    if _students_meant_by(student, [stem_of(root.absolute().name)], roster):
+        return False
+    try:
+        names = Folders(root, roster=roster).students
+    except RaftLabError:  # nothing in it names a student
+        return False
+    own = _students_meant_by(student, names, roster)
+    return bool(own) and any(is_person(name) for name in names if name not in own)
+
+
+def _is_link(path: Path | Zipped) -> bool:
+    """Return whether this is a symbolic link, which may lead to another student's work."""
+    return isinstance(path, Path) and path.is_symlink()
+
+
+def _names_several_students(paths: Sequence[Parts]) -> bool:
+    """Return whether a learning platform has named these files and folders after more than one student."""
+    stems = {stem_of(name) for parts in paths for name in parts}
+    return len(students_named_in(stems)) > 1
+
+
+def _students_meant_by(asked: str, filed_names: Collection[str], roster: Roster | None) -> list[str]:
+    """Return the names in a download, such as turingalan_1235, that an instructor may mean by `asked`."""
+    if roster:
+        roster = roster.among(filed_names)
+        on_the_list = roster.students_called(asked)
+        if len(on_the_list) == 1:
+            return [filed_as for filed_as in filed_names if roster.students_called(filed_as) == on_the_list]
+    spellings = may_be_called(asked)
+    matches = []
+    for filed_as in filed_names:
+        name, _, number = filed_as.rpartition("_")
+        if spellings & {plain(filed_as), plain(name), number}:
+            matches.append(filed_as)
+    return matches
+
+
+def _read(student: str, files: Sequence[File], programs: Sequence[str]) -> Submission:
+    if programs:
+        return Submission(student, tuple(read_programs(student, files, programs)))
+    notebooks = read_notebooks(files)
+    return Submission(student, tuple(notebooks), skipped=tuple(read_skipped(files, notebooks)))

@@ -1,0 +1,1 @@
+from .report import lease_report as lease_report

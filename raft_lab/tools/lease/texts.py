@@ -1,0 +1,59 @@
+"""Read the files that a user names with the readers of logs, which also open folders and archives."""
+
+from collections.abc import Iterator
+from functools import partial
+from pathlib import Path
+
+from raft_lab.kube.pasted.objects import LONGEST_TEXT, PastedLock, locks_in_text
+from raft_lab.kube.pasted.texts import lines_in, names_a_file
+from raft_lab.kube.records import BadRecord
+from raft_lab.tools.replay.files.finding import logs_in
+from raft_lab.tools.replay.files.logs import Line, Log, Unread
+
+PASTED = "the text"  # what messages call a text that is not from a file
+
+
+def texts_in(given: object) -> tuple[list[Log], list[Unread]]:
+    """Return the texts that a value contains or names, and the files that gave no text.
+
+    Raises:
+        BadRecord: a file does not exist.
+        ReplayError: no file can be read.
+    """
+    if names_a_file(given):
+        if str(given) != "-" and not Path(given).exists():
+            raise BadRecord(f"there is no file {str(given)!r}")
+        return logs_in([given])
+    return [Log(PASTED, PASTED, partial(_numbered, lines_in(given)))], []
+
+
+def locks_in_files(given: object) -> list[PastedLock]:
+    """Return the objects with a record in the files that a path names. `kube.explain` calls this by its name.
+
+    Raises:
+        BadRecord: a file is missing, unreadable or too long, or its record is malformed.
+        ReplayError: no file can be read.
+    """
+    texts, unread = texts_in(given)
+    locks = [lock for text in texts for lock in locks_in_text(_beginning_of(text))]
+    for file in unread:
+        if not file.is_harmless:
+            raise BadRecord(str(file))
+    return locks
+
+
+def _beginning_of(log: Log) -> str:
+    """Return the whole text, or else just enough of it to show that it is too long for a Kubernetes object."""
+    lines = []
+    length = 0
+    for line in log.lines():
+        lines.append(line.text.rstrip("\r\n"))
+        length += len(lines[-1]) + 1
+        if length > LONGEST_TEXT + 1:
+            break
+    return "\n".join(lines)
+
+
+def _numbered(lines: list[str]) -> Iterator[Line]:
+    for number, line in enumerate(lines, start=1):
+        yield Line(number, line)

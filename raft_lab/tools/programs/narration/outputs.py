@@ -1,0 +1,136 @@
+"""Say what a program sent in a step: its answer to a request, its other messages, and its answers to clients."""
+
+import json
+from collections.abc import Iterator
+
+from raft_lab.raft import Applied, Message, messages as rpc
+from raft_lab.raft.state import Rejected
+from raft_lab.sim import World, actions
+from raft_lab.sim.external import REFUSED
+from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.wording import shortened
+from raft_lab.tools.programs.lines import requests
+from raft_lab.tools.programs.lines.fields import Fields
+from raft_lab.tools.programs.narration import wire
+from raft_lab.tools.programs.narration.events import cargo_of
+from raft_lab.tools.programs.narration.phrases import Deed, listed
+
+_RULE_OF_REQUEST = {  # by the kind of request, the fact whose rule says how to answer it
+    "RequestVote": "votes_again",
+    "PreVote": "would_vote",
+    "AppendEntries": "log_too_short",
+    "InstallSnapshot": "needs_no_snapshot",
+}
+_MOST_TOLD = 4  # how many different messages, and how many answers to clients, a sentence lists
+
+
+def outputs(step: ServerStep) -> list[Deed]:
+    """Return what the server sent."""
+    reply = reply_of(step)
+    others = [message for message in step.done.sent if message is not reply]
+    return [
+        *_answer(step, reply),
+        *_at_most_a_few(list(_messages(step.done.world, others)), "sends more messages"),
+        *_silence(step),
+        *_at_most_a_few(list(_to_clients(step)), "answers more clients"),
+    ]
+
+
+def _at_most_a_few(deeds: list[Deed], the_rest: str) -> list[Deed]:
+    if len(deeds) <= _MOST_TOLD:
+        return deeds
+    return [*deeds[: _MOST_TOLD - 1], Deed("receives", the_rest)]
+
+
+# To servers
+
+
+def _reads_a_request(step: ServerStep) -> bool:
+    return type(step.message).__name__ in _RULE_OF_REQUEST
+
+
+def reply_of(step: ServerStep) -> Message | None:
+    """Return the server's reply to the request that it has read, or None."""
+    if step.message is None or not _reads_a_request(step):
+        return None
+    replies = (sent for sent in step.done.sent if sent.dst == step.message.src and isinstance(sent, rpc.ANSWERS))
+    return next(replies, None)
+
+
+def _answer(step: ServerStep, reply: Message | None) -> Iterator[Deed]:
+    if reply is None:
+        return
+    agrees = wire.agrees(reply)
+    is_outdated = step.message is not None and step.message.term < step.old.current_term
+    kind = "refuses_old_term" if is_outdated else _RULE_OF_REQUEST[type(step.message).__name__]
+    numbers = wire.quoted_numbers(reply)
+    if reply.term != step.new.current_term and not isinstance(reply, rpc.PreVoteReply):
+        numbers.insert(0, f"term {reply.term}")
+    detail = f" ({', '.join(numbers)})" if numbers else ""
+    if agrees is not None:
+        yield Deed(kind, f"answers {'yes' if agrees else 'no'}", detail)
+    else:
+        yield Deed(kind, f"answers{wire.lacking_yes(reply)}", detail)
+
+
+def _messages(world: World, sent: list[Message]) -> Iterator[Deed]:
+    """Yield one deed for all messages that have the same description."""
+    receivers: dict[Deed, set[str]] = {}
+    for message in sent:
+        receivers.setdefault(_sending(world, message), set()).add(message.dst)
+    for deed, servers in receivers.items():
+        yield deed._replace(phrase=f"{deed.phrase} to {listed(servers)}")
+
+
+def _sending(world: World, message: Message) -> Deed:
+    match message:
+        case rpc.RequestVote() if message.term != world.servers[message.src].current_term:
+            return Deed("campaigns", f"sends a vote request for term {message.term}")
+        case rpc.RequestVote():
+            return Deed("campaigns", "sends a vote request")
+        case rpc.PreVote():
+            return Deed("asks_first", f"sends a pre-vote request for term {message.term}")
+        case rpc.AppendEntries():
+            return Deed("sends_heartbeats", f"sends {cargo_of(world, message)}")
+        case rpc.InstallSnapshot():
+            return Deed("needs_no_snapshot", "sends a snapshot")
+    return Deed("receives", f"sends “{shortened(str(wire.body_of(message)['type']))}”")
+
+
+def _silence(step: ServerStep) -> Iterator[Deed]:
+    """Say that the server has sent nothing, where Raft usually sends something."""
+    if step.message is not None and _reads_a_request(step):
+        if all(sent.dst != step.message.src for sent in step.done.sent):
+            yield Deed("receives", "sends no answer")
+    elif isinstance(step.action, actions.Timeout | actions.Heartbeat) and not step.done.sent:
+        yield Deed("receives", "sends nothing to the other servers")
+
+
+# To clients
+
+
+def _to_clients(step: ServerStep) -> Iterator[Deed]:
+    for answer in step.done.answers:
+        if isinstance(answer, Rejected):
+            yield Deed("leader_refuses_command", "refuses", f': "{answer.reason}"' if answer.reason else "")
+        elif isinstance(answer, Applied):
+            request = _request_of(step.done.world, answer.command.client)
+            is_obvious = isinstance(step.action, actions.Propose) and step.action.op == request
+            to_request = f' (to "{shortened(request)}")' if request and not is_obvious else ""
+            if answer.reply == REFUSED:
+                promise = ", which promises that this attempt has no effect"
+                yield Deed("leader_refuses_command", "sends a client an error", f"{promise}{to_request}")
+            else:
+                yield Deed("receives", f'answers a client: "{shortened(str(answer.reply))}"', to_request)
+
+
+def _request_of(world: World, client: str) -> str:
+    """Return the command that a client has sent, or '' if no server has read one. See `Program.client_of`."""
+    _, _, asked = client.partition("-")
+    life = world.servers[asked].extra["program"] if asked in world.servers else None
+    while life is not None:
+        if client in life.line and (line := json.loads(life.line))["src"] == client:
+            kind = line["body"]["type"]
+            return requests.command_in(Fields(line["body"]), kind) if kind in requests.REQUESTS else ""
+        life = life.before
+    return ""

@@ -1,0 +1,23 @@
+"""Replay runs of any Raft program in the lab, from its logs.
+
+    from raft_lab import replay
+
+    run = replay("s1.log", "s2.log", "s3.log")
+    print(run)          # the leaders, and the first broken rule with its log lines
+    run.lab()
+
+`replaying.py` takes the logs through these steps:
+
+1. `files/` gets the lines out of files and folders.
+2. `readers/` turns each line that matters into a `Seen` (`observation.py`).
+3. `sorting/` decides which lines belong together, and puts them in order.
+4. `rules/` makes a step from each line, and decides whether the step breaks a rule of Raft.
+5. `diagnosis/` finds times without a leader, and explains trouble in clusters of etcd or Consul.
+6. `account/` counts what was not read or explained, and decides the verdict.
+
+`result.py` prints all of this.
+"""
+
+import lazy_loader
+
+__getattr__, __dir__, __all__ = lazy_loader.attach_stub(__name__, __file__)

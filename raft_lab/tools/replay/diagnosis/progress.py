@@ -1,0 +1,344 @@
+"""Say why a cluster made no progress: times without a leader, and errors of the program.
+
+Silence proves nothing, because many programs write only about changes. So a time without a leader counts only from an
+election on. Even then, a line that we cannot read may name a leader, so the report says only that none is known.
+"""
+
+import math
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from enum import Enum, auto
+from typing import NamedTuple
+
+from raft_lab.base.words import inflected, names
+from raft_lab.tools.replay.diagnosis.lost_majority import lost_majority
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
+from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SIGNS
+from raft_lab.tools.replay.observation import Clue, LoggedRole, Seen
+
+_LONG_US = 5_000_000
+_MISSING_LINES_US = 60_000_000  # candidates of etcd and Consul write more often than this, unless lines are missing
+_MANY_ELECTIONS = 20  # in a row without a leader; a working Raft rarely needs more than three
+_SHORTEST_TIMEOUT_US = 100_000  # usual election timeouts are longer
+_MOST_ERRORS = 3
+_SMALLEST_CLUSTER = 3
+_ASK_ABOUT_DEADLOCK = "is there a deadlock, such as a lock that is held during an RPC?"
+
+
+def pauses(lines: Sequence[Seen]) -> Iterator[str]:
+    """Yield the reasons why the cluster made no progress. The lines are in the order of their times."""
+    yield from _errors(lines)
+    yield from lost_majority(lines)
+    outages = list(_outages(lines))
+    if len(outages) == 1:
+        yield f"! {outages[0].description}"
+    elif outages:
+        yield f"! {max(outages).description} This was the longest of {len(outages)} such times."
+
+
+def _errors(lines: Sequence[Seen]) -> Iterator[str]:
+    """Describe a few errors of the program, each with the first line that has it."""
+    by_number = sorted(lines, key=lambda line: line.source.line)
+    last_about_raft = {line.source.file: line.source.line for line in by_number if line.says}
+    first_lines: dict[str, Seen] = {}
+    for line in by_number:
+        if line.error:
+            first_lines.setdefault(line.error, line)
+    for error, line in list(first_lines.items())[:_MOST_ERRORS]:
+        sentence = error if error.endswith((".", "?", "!")) else f"{error}."
+        if line.source.line > last_about_raft.get(line.source.file, 0):
+            yield f"! {line.source}: {sentence} After that, we recognize no line about Raft in this file."
+        else:
+            yield f"! {line.source}: {sentence}"
+
+
+class _Activity(Enum):
+    FOLLOWS = auto()
+    ASKS = auto()  # for votes, in a program that can do so without beginning a new term
+    IS_CANDIDATE = auto()
+    LEADS = auto()
+
+
+_ACTIVITY_OF_ROLE = {
+    None: _Activity.FOLLOWS,
+    LoggedRole.FOLLOWER: _Activity.FOLLOWS,
+    LoggedRole.CANDIDATE: _Activity.IS_CANDIDATE,
+    LoggedRole.LEADER: _Activity.LEADS,
+}
+
+
+class _Servers:
+    """What the lines so far show about the servers.
+
+    Attributes:
+        with_logs: the servers whose own lines we have.
+        named: all servers that any line names.
+        terms: the term of each server.
+        votes: for each term, whom each server voted for.
+        commit_index: the highest commit index of any server.
+        has_leader: whether there is a leader that most servers accept.
+    """
+
+    def __init__(self, lines: Sequence[Seen]) -> None:
+        self.with_logs = {line.server for line in lines if line.says and not line.is_hearsay}
+        self.named = {line.server for line in lines}
+        self.named |= {line.says.vote for line in lines if line.says.vote}  # also servers that only get votes
+        self.named.discard("")  # from lines that are about no server
+        self.terms: Counter[str] = Counter()
+        self.votes: defaultdict[int, dict[str, str]] = defaultdict(dict)
+        self.commit_index = 0
+        self.has_leader = False
+        self._activities: dict[str, _Activity] = {}
+        self._dead_since_us = _deaths(lines)
+
+    def candidates(self) -> list[str]:
+        """Return the servers that are waiting for votes."""
+        waiting = (_Activity.ASKS, _Activity.IS_CANDIDATE)
+        return [server for server, activity in self._activities.items() if activity in waiting]
+
+    def add(self, line: Seen) -> None:
+        """Take the next line."""
+        says, server = line.says, line.server
+        self._dismiss_dead_leader(line)
+        if not says or (SignKind.LEADERLESS in line.signs and says.role is not LoggedRole.FOLLOWER):
+            return  # a line about a lost leader names it as the leader, but only of the past
+        if line.is_hearsay and server in self.with_logs:
+            return  # its own log is more up to date
+        if says.leader:  # the line does not name the term, so assume the latest one
+            self.terms[says.leader] = max(self.terms.values(), default=0)
+            self._note_leader(says.leader)
+        self._update_activity_and_term(line)
+        if self._activities.get(server) is _Activity.LEADS:
+            self._note_leader(server)
+        if says.vote:
+            self.votes[self.terms[server]][server] = says.vote
+        self.commit_index = max(self.commit_index, says.commit_index_or(0))
+        self.has_leader = any(map(self._is_accepted_leader, self._activities))
+
+    def _dismiss_dead_leader(self, line: Seen) -> None:
+        """End a leader's time in office if it stops, or if it has died and another server misses it."""
+        missed = _missed_in(line)
+        is_dead = line.sort_time_us >= self._dead_since_us.get(missed, math.inf)
+        if not is_dead and FINAL_SIGNS.isdisjoint(line.signs):
+            return
+        server = missed if is_dead else line.writer
+        if self._activities.get(server) is _Activity.LEADS:
+            self._activities[server] = _Activity.FOLLOWS
+            self.has_leader = any(map(self._is_accepted_leader, self._activities))
+
+    def _update_activity_and_term(self, line: Seen) -> None:
+        says, server = line.says, line.server
+        term = says.term_or(self.terms[server])
+        if says.asks_for_votes:
+            self._activities[server] = _Activity.ASKS
+        elif says.restarts or says.is_down:
+            self._activities[server] = _Activity.FOLLOWS
+        elif says.role is not None or term != self.terms[server]:
+            self._activities[server] = _ACTIVITY_OF_ROLE[says.role]
+        self.terms[server] = term
+
+    def _note_leader(self, leader: str) -> None:
+        """Record a leader. Candidates of its term or of older ones have lost, even if they do not say so."""
+        for candidate in self.candidates():
+            if self.terms[candidate] <= self.terms[leader]:
+                self._activities[candidate] = _Activity.FOLLOWS
+        self._activities[leader] = _Activity.LEADS
+
+    def _is_accepted_leader(self, server: str) -> bool:
+        """Return whether a server leads, and no majority of the servers with logs is looking for another leader."""
+        if self._activities[server] is not _Activity.LEADS:
+            return False
+        looking_for_another = [
+            other
+            for other in self.with_logs
+            if self._activities.get(other) is _Activity.ASKS or self.terms[other] > self.terms[server]
+        ]
+        return len(looking_for_another) <= len(self.with_logs) / 2
+
+
+def _missed_in(line: Seen) -> str:
+    """Return the server that a line's writer cannot reach, or has lost as its leader. It is empty if there is none."""
+    if failure := line.signs.get(SignKind.UNREACHED):
+        return failure.member
+    return line.signs.get(SignKind.LEADERLESS, Clue()).detail
+
+
+def _deaths(lines: Sequence[Seen]) -> dict[str, int]:
+    """Return the time of the last line of each server that others could not reach afterwards."""
+    last_line_us = {line.writer: line.sort_time_us for line in lines}
+    deaths = {}
+    for line in lines:
+        if failure := line.signs.get(SignKind.UNREACHED):
+            last_us = last_line_us.get(failure.member, 0)
+            if failure.member and last_us <= line.sort_time_us:
+                deaths[failure.member] = last_us
+    return deaths
+
+
+class _Silence(NamedTuple):
+    """A time in which no server reported its state, although `candidate` was waiting for votes."""
+
+    length_us: int
+    after: str  # the source of the line before it
+    candidate: str
+
+
+@dataclass(slots=True)
+class _LeaderlessTime:
+    """A time in which servers asked for votes and nobody led.
+
+    Attributes:
+        begin: its first line.
+        end: the last line before which a server was still waiting for votes.
+        terms: the terms of its elections.
+        requests: how often servers asked for votes, in programs that can do so several times in one term.
+        longest_silence: the longest time between two of its lines.
+    """
+
+    begin: Seen
+    end: Seen
+    terms: set[int] = field(default_factory=set)
+    requests: int = 0
+    longest_silence: _Silence = field(default=_Silence(0, "", ""))
+
+    @property
+    def elections(self) -> int:
+        """The number of requests for votes if the program logs them, and otherwise the number of terms."""
+        return self.requests or len(self.terms)
+
+    @property
+    def length_us(self) -> int:
+        return _between_us(self.begin, self.end)
+
+    def extend(self, previous: Seen, line: Seen, candidate: str) -> None:
+        """Record that a candidate was still waiting between two lines."""
+        silence = _Silence(_between_us(previous, line), str(previous.source), candidate)
+        self.longest_silence = max(self.longest_silence, silence)
+        self.end = line
+
+    def count_election(self, line: Seen, term: int) -> None:
+        """Record a line in which a server asks for votes."""
+        self.terms.add(term)
+        if line.says.asks_for_votes:
+            self.requests += 1
+
+
+def _leaderless_times(lines: Sequence[Seen], servers: _Servers) -> Iterator[_LeaderlessTime]:
+    """Add each line to `servers`, and yield each time without a leader when it ends."""
+    current: _LeaderlessTime | None = None
+    previous = lines[0]
+    for line in lines:
+        # First, the time since the previous line: it counts only if a candidate was waiting all along.
+        if current:
+            candidates = servers.candidates()
+            if candidates and not _are_lines_missing(previous, line):
+                current.extend(previous, line, candidates[0])
+            elif _between_us(current.end, line) >= _LONG_US:  # there may have been a leader since then
+                yield current
+                current = None
+
+        # Then the line itself: a leader ends the time, and an election begins or continues it.
+        old_commit_index = servers.commit_index
+        servers.add(line)
+        has_committed = servers.commit_index > old_commit_index  # this proves a leader, even if its log is missing
+        if servers.has_leader or has_committed:
+            if current:
+                yield current
+            current = None
+        elif line.says.role is LoggedRole.CANDIDATE or line.says.asks_for_votes:
+            current = current or _LeaderlessTime(line, line)
+            current.count_election(line, servers.terms[line.server])
+        previous = line
+    if current:
+        yield current
+
+
+def _are_lines_missing(previous: Seen, line: Seen) -> bool:
+    """Return whether a gap is too long for a candidate of etcd or Consul. A user's own program may really be stuck."""
+    return not line.says.is_from_own_program and _between_us(previous, line) >= _MISSING_LINES_US
+
+
+class _Outage(NamedTuple):
+    """A time without a leader that is worth a report."""
+
+    length_us: int
+    description: str
+
+
+def _outages(lines: Sequence[Seen]) -> Iterator[_Outage]:
+    """Yield the times without a leader that were long, had many elections, or made a test fail."""
+    servers = _Servers(lines)
+    had_leader = any(line.says.role is LoggedRole.LEADER for line in lines)
+    test_failed = any("FAIL" in line.test_marker or "timed out" in line.error for line in lines)
+    has_all_logs = servers.named == servers.with_logs
+    for time in _leaderless_times(lines, servers):  # `servers` then knows the votes up to the end of this time
+        if time.length_us >= _LONG_US or time.elections >= _MANY_ELECTIONS:
+            yield _Outage(time.length_us, " ".join(_describe(time, servers)))
+        elif test_failed and has_all_logs and not had_leader:
+            description = f"The test failed during an election, and no leader is known: {_ASK_ABOUT_DEADLOCK}"
+            yield _Outage(time.length_us, description)
+
+
+def _describe(time: _LeaderlessTime, servers: _Servers) -> Iterator[str]:
+    """Yield sentences about a time without a leader, and about its likely causes."""
+    elections = f"{time.elections} {inflected(time.elections, 'election')}"
+    if split_votes := _split_votes(time, servers):
+        elections += f", and {split_votes}"
+    if time.length_us:
+        yield f"No leader is known for {_duration(time.length_us)} after {time.begin.source}: {elections}."
+    else:  # the lines have no times
+        yield f"No leader is known after {time.begin.source}: {elections}."
+    if winner := _winner(time, servers):
+        yield winner
+
+    are_elections_hasty = 0 < time.length_us < time.elections * _SHORTEST_TIMEOUT_US
+    if time.elections >= _MANY_ELECTIONS and are_elections_hasty:
+        yield "Is the election timeout shorter than a round trip?"
+    silence = time.longest_silence
+    if time.begin.says.is_from_own_program and silence.length_us >= _LONG_US:
+        yield (
+            f"{silence.candidate} had asked for votes, and then no server reported its state for "
+            f"{_duration(silence.length_us)} ({silence.after}): {_ASK_ABOUT_DEADLOCK}"
+        )
+    if without_logs := servers.named - servers.with_logs:
+        yield f"The log of {names(sorted(without_logs))} is missing, and may show a leader."
+    elif len(servers.with_logs) < _SMALLEST_CLUSTER:
+        yield "Logs of other servers may show one."
+
+
+def _winner(time: _LeaderlessTime, servers: _Servers) -> str:
+    """Say who got a majority of the votes in this time, if a server did. The votes may not have reached it."""
+    for term in sorted(time.terms, reverse=True):
+        for candidate, votes in Counter(servers.votes[term].values()).items():
+            if 2 * votes > max(len(servers.named), _SMALLEST_CLUSTER):
+                return f"Most of these servers voted for {candidate} in term {term}, so it may have led."
+    return ""
+
+
+def _split_votes(time: _LeaderlessTime, servers: _Servers) -> str:
+    """Say how often all servers voted and nobody got a majority, and the most common result, such as 2-2-1."""
+    cluster_size = len(servers.named)
+    results: Counter[str] = Counter()
+    for term in time.terms:
+        counts = sorted(Counter(servers.votes[term].values()).values(), reverse=True)  # the votes for each candidate
+        if not counts:
+            continue  # the lines show no votes in this term
+        have_all_voted = sum(counts) == cluster_size
+        has_winner = counts[0] > cluster_size / 2
+        if have_all_voted and not has_winner:
+            results["-".join(map(str, counts))] += 1
+    if not results:
+        return ""
+    [(most_common, _)] = results.most_common(1)
+    if results.total() == time.elections:
+        return f"the votes were split each time ({most_common})"
+    return f"the votes were split in {results.total()} of them ({most_common})"
+
+
+def _between_us(earlier: Seen, later: Seen) -> int:
+    return later.sort_time_us - earlier.sort_time_us
+
+
+def _duration(time_us: int) -> str:
+    return f"{time_us / 1e6:.0f} s" if time_us >= 2_000_000 else f"{time_us / 1000:.0f} ms"

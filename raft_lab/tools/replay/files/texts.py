@@ -1,0 +1,143 @@
+"""Keep the text of a file in memory, and note the lines that cannot be read.
+
+All files are read before any line is interpreted, because a pipe can be read only once, and because names and copies
+depend on all files. The text is kept compressed, which takes about a tenth of the memory.
+"""
+
+import hashlib
+import re
+import zlib
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from raft_lab.tools.archives.obstacles import Gap, Obstacle, Place
+from raft_lab.tools.replay.files.decoding import HOLE, LONG_LINE
+from raft_lab.tools.replay.files.limits import LONGEST_LINE_BYTES, MIB
+from raft_lab.tools.replay.files.logs import Line
+
+_LINE_END = re.compile(r"\r{1,3}\n")  # each copy in text mode on Windows adds a carriage return
+_CONTROL = re.compile(r"[\x01-\x06\x0e-\x1a\x1c-\x1f]")  # without those that programs send to terminals
+_NOT_UTF_8 = re.compile(r"[\udc80-\udcff]")
+_AS_LATIN_1 = {0xDC00 + byte: byte for byte in range(0x80, 0x100)}
+_ODD_BYTES = bytes(byte for byte in range(32) if byte == 0 or _CONTROL.match(chr(byte)))
+
+
+class _Damage(NamedTuple):
+    """A way in which a line can be unreadable."""
+
+    description: str
+    advice: str
+
+
+_TOO_LONG = _Damage(f"is longer than {LONGEST_LINE_BYTES // MIB} MiB", "If it is a list in JSON, split it: jq -c '.[]'")
+_LOST = _Damage("has NUL bytes in place of text, as after a crash", "")
+_BINARY = _Damage("is binary data", "If you have joined files, pass them separately.")
+
+
+class Text:
+    """The text of one file.
+
+    Attributes:
+        place: where the file is.
+        line_count: how many line ends it has.
+        size: its size in UTF-8, in bytes.
+        is_blank: whether it has nothing but white space.
+    """
+
+    def __init__(self, place: Place) -> None:
+        self.place = place
+        self.line_count = 0
+        self.size = 0
+        self.is_blank = True
+        self._blocks: list[bytes] = []
+        self._digest = hashlib.sha256()
+        self._first_damaged_line: dict[_Damage, int] = {}
+        self._damaged_line_count: dict[_Damage, int] = {}
+
+    def add(self, block: str) -> None:
+        """Append whole lines. Raise an `Obstacle` if the file turns out not to be text."""
+        block = _with_unix_line_ends(block)
+        if not _is_plain_text(block):
+            block = self._repaired(block)
+        data = block.encode()
+        self._blocks.append(zlib.compress(data, level=1))
+        self._digest.update(data)
+        self.line_count += block.count("\n")
+        self.size += len(data)
+        self.is_blank = self.is_blank and not block.strip()
+
+    def lines(self) -> Iterator[Line]:
+        """Yield the lines, without their ends. A lone carriage return starts a new line with the same number."""
+        number = 1
+        for block in self._blocks:
+            *whole_lines, unfinished = zlib.decompress(block).decode().split("\n")
+            for line in whole_lines:
+                for part in line.split("\r"):
+                    yield Line(number, part)
+                number += 1
+            for part in filter(None, unfinished.split("\r")):
+                yield Line(number, part)
+
+    def digest(self) -> bytes:
+        """Return a value that only equal texts have in common."""
+        return self._digest.digest()
+
+    def gaps(self) -> Iterator[Gap]:
+        """Yield one gap for each kind of unreadable line."""
+        for damage, number in self._first_damaged_line.items():
+            reason = f"line {number:,} {damage.description}"
+            if (count := self._damaged_line_count[damage]) > 1:
+                reason += f" ({count:,} lines in all)"
+            yield Gap(self.place, reason, damage.advice)
+
+    def _repaired(self, block: str) -> str:
+        """Return a block without its unreadable parts. Bytes that are not UTF-8 are read as Latin-1."""
+        lines = block.split("\n")
+        if self.is_blank and 2 * sum(len(line) for line in lines if _is_binary(line)) > len(block):
+            raise Obstacle("it is a binary file, or compressed in an unknown way")
+        first_number = self.line_count + 1
+        return "\n".join(self._repaired_line(line, number) for number, line in enumerate(lines, first_number))
+
+    def _repaired_line(self, line: str, number: int) -> str:
+        if number == 1:
+            line = line.lstrip("\0")  # logrotate's copytruncate leaves these, and the text is in the rotated file
+        if HOLE in line:
+            self._note(_LOST, number)
+            line = line.rpartition(HOLE)[2]  # the text before the hole is cut off, perhaps within a number
+        if line.lstrip("\0") == LONG_LINE:
+            self._note(_TOO_LONG, number)
+            return ""
+        if _is_binary(line):
+            self._note(_BINARY, number)
+            return ""
+        # Programs in C sometimes write the NUL byte at the end of a string.
+        return line.strip("\0").replace("\0", " ").translate(_AS_LATIN_1)
+
+    def _note(self, damage: _Damage, number: int) -> None:
+        self._first_damaged_line.setdefault(damage, number)
+        self._damaged_line_count[damage] = self._damaged_line_count.get(damage, 0) + 1
+
+
+def _with_unix_line_ends(block: str) -> str:
+    """Replace the line ends of Windows and of old Macs. A few carriage returns, as from progress bars, remain."""
+    if "\r" not in block:
+        return block
+    block = _LINE_END.sub("\n", block)
+    has_other_line_ends = "\n" in block.rstrip("\n")
+    return block if has_other_line_ends else block.replace("\r", "\n")
+
+
+def _is_plain_text(block: str) -> bool:
+    """Return whether a block needs no repair. This is ten times quicker than a regular expression."""
+    try:
+        data = block.encode()
+    except UnicodeEncodeError:
+        return False
+    return LONG_LINE not in block and len(data.translate(None, delete=_ODD_BYTES)) == len(data)
+
+
+def _is_binary(line: str) -> bool:
+    """Return whether a line is not text in any encoding. Text in an old encoding has no control characters."""
+    sample = line[:1000]
+    controls = len(_CONTROL.findall(sample))
+    return controls > 0 and 4 * (controls + len(_NOT_UTF_8.findall(sample))) > len(sample) - sample.count("\0")

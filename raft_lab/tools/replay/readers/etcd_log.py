@@ -1,0 +1,375 @@
+"""Read etcd's own log, and that of other programs that use its Raft: who started elections, and who led."""
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
+
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
+from raft_lab.tools.replay.diagnosis.symptoms import VOTE_REQUEST, is_member_id
+from raft_lab.tools.replay.observation import NOTHING, Clue, LogExtent, LoggedRole, MessageId, Says, Seen
+from raft_lab.tools.replay.readers.etcd_groups import by_group
+from raft_lab.tools.replay.readers.etcd_harmless import HARMLESS
+from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind, parse
+from raft_lab.tools.replay.readers.etcd_temporary import without_temporary_etcd
+from raft_lab.tools.replay.sorting.joined_files import separate_writers
+from raft_lab.tools.replay.sorting.order import by_clock
+
+__all__ = ["HARMLESS", "parse", "read_logs"]
+
+# Names in a `MessageId`. "leads" is no real message: it stands for whatever told a member about the new leader.
+_VOTE = "vote"
+_REFUSAL = "refusal"
+_LEADS = "leads"
+_EVERYONE = ""  # the receiver of "leads"
+
+_SENT_BY_LEADERS = ("MsgApp", "MsgHeartbeat", "MsgSnap")
+_SAME_TIME_US = 1_000_000  # some logs have whole seconds only
+_SAVED_AFTER_US = 10_000_000  # a member that has run for this long in a term has the term on its disk
+
+
+def read_logs(lines: Sequence[EtcdLine]) -> Iterator[list[Seen]]:
+    """Yield what the log of each member says, in order. The parts of a log may come from several files."""
+    lines = without_temporary_etcd(lines)
+    groups = by_group(lines)
+    if len(groups.keys() - {""}) <= 1:
+        yield from _read_group(lines)
+        return
+    for group, in_group in groups.items():
+        for log in _read_group(in_group):
+            yield [replace(seen, group=group) for seen in log]
+
+
+def _read_group(lines: Sequence[EtcdLine]) -> Iterator[list[Seen]]:
+    lines = separate_writers(lines, lambda line: line.member)
+    logs = _logs_by_member(lines)
+    heard_of = _what_others_heard(lines)
+    for member, log in logs.items():
+        yield _MemberLog(member, heard_of[member]).read(_in_written_order(log, member))
+
+
+def _logs_by_member(lines: Sequence[EtcdLine]) -> dict[str, list[EtcdLine]]:
+    """Sort the lines by their writers. If a line's writer is unknown, the name of its stream is used instead."""
+    writers: dict[str, set[str]] = defaultdict(set)
+    for line in lines:
+        if line.member:
+            writers[line.stream].add(line.member)
+    only_writer = {stream: members.pop() for stream, members in writers.items() if len(members) == 1}
+
+    logs: dict[str, list[EtcdLine]] = defaultdict(list)
+    for line in lines:
+        writer = line.member or only_writer.get(line.stream, line.stream)
+        logs[writer].append(line)
+    return logs
+
+
+def _in_written_order(log: list[EtcdLine], writer: str) -> list[EtcdLine]:
+    """Return the lines of one member in order, and each only once: saved parts of a log may overlap."""
+    distinct = {_identity(line, is_joined=not is_member_id(writer)): line for line in log}
+    lines = by_clock(list(distinct.values()), lambda line: line.moment)
+    # etcd logs "became follower" just before the start that causes it.
+    for index in range(1, len(lines)):
+        before, line = lines[index - 1], lines[index]
+        if line.kind is LineKind.STARTS and before.parts.get("role") == "follower" and before.term == line.term:
+            lines[index - 1], lines[index] = line, before
+    return lines
+
+
+def _identity(line: EtcdLine, *, is_joined: bool) -> Hashable:
+    """Return what two copies of a line have in common. Members that are shut down together write equal lines."""
+    if is_joined and SignKind.STOPS in line.signs:
+        return line.source
+    return line.time_us, line.text, tuple(line.signs.items())
+
+
+@dataclass
+class _HeardByOthers:
+    """What others have heard from a member. This was on its disk: it saves its term and vote before it sends anything.
+
+    Attributes:
+        first_heard_us: for each of its terms, when another member first heard of it.
+        elections: the terms in which its requests for votes arrived.
+    """
+
+    first_heard_us: dict[int, int] = field(default_factory=dict)
+    elections: set[int] = field(default_factory=set)
+
+    def add(self, term: int, line: EtcdLine, *, asked_for_votes: bool = False) -> None:
+        """Record a line that shows the member in this term."""
+        time_us = line.time_us or 0
+        self.first_heard_us[term] = min(time_us, self.first_heard_us.get(term, time_us))
+        if asked_for_votes:
+            self.elections.add(term)
+
+
+def _what_others_heard(lines: Sequence[EtcdLine]) -> dict[str, _HeardByOthers]:
+    """Return, for each member, in which of its terms its messages have reached another member."""
+    heard_of: dict[str, _HeardByOthers] = defaultdict(_HeardByOthers)
+    for line in lines:
+        if line.term is None:
+            continue
+        match line.kind:
+            case LineKind.GOT_ANSWER if line.other != line.member:  # both the request and the answer have arrived
+                heard_of[line.member].add(line.term, line, asked_for_votes=True)
+                heard_of[line.other].add(line.term, line)
+            case LineKind.VOTED:
+                heard_of[line.other].add(line.term, line, asked_for_votes=True)
+            case LineKind.FOUND_LEADER if line.other != line.member:
+                heard_of[line.other].add(line.term, line)
+            case LineKind.HEARD_OTHER_TERM:
+                is_vote_request = line.parts["message"] == "MsgVote"
+                heard_of[line.other].add(int(line.parts["other_term"]), line, asked_for_votes=is_vote_request)
+    return heard_of
+
+
+class _TermChange(NamedTuple):
+    """A step in which a member gives up its leader, which led `old_term`. For a pre-vote, both terms are the same."""
+
+    old_term: int
+    new_term: int
+    time_us: int
+
+
+_NO_CHANGE = _TermChange(0, 0, 0)
+
+
+class _MemberLog:
+    """Reads the log of one member."""
+
+    def __init__(self, member: str, heard_by_others: _HeardByOthers) -> None:
+        self._member = member
+        self._heard_by_others = heard_by_others
+        self._seen: list[Seen] = []
+        self._run = 0  # grows when the member begins again without its data
+        self._term = 0
+        self._term_began_us = 0
+        self._last_change = _NO_CHANGE
+        self._was_rejected = False  # whether others have refused to vote for it
+        self._starts_without_data = False  # whether its log has said so since its last start
+
+    def read(self, lines: list[EtcdLine]) -> list[Seen]:
+        """Return what the lines say. They are in the order in which they were written."""
+        for index, line in enumerate(lines):
+            if line.kind is LineKind.STARTS:
+                self._read_start(line, next_lines=lines[index + 1 : index + 3])
+            elif seen := self._read_line(line):
+                if line.term is not None and line.term < self._term:
+                    # The lines about a restart are missing, or the clock was set back. So this line proves nothing.
+                    seen = replace(seen, server=self._member, says=NOTHING, signs={SignKind.GAP: Clue()})
+                self._seen.append(seen)
+            if line.term is not None and line.term > self._term:
+                self._enter_term(line.term, line)
+        return self._seen
+
+    def _enter_term(self, term: int, line: EtcdLine) -> None:
+        self._term = term
+        self._term_began_us = line.time_us or 0
+
+    # --- Starts ---
+
+    def _read_start(self, start: EtcdLine, next_lines: list[EtcdLine]) -> None:
+        """Read the line in which the member starts, and says which term is on its disk.
+
+        `next_lines` are the two lines after it, which show whether it founds a new cluster.
+        """
+        assert start.term is not None
+        has_run_before = any(seen.says and seen.run == self._run for seen in self._seen)
+        begins_new_run = has_run_before and _begins_new_cluster(start, next_lines)
+        signs = {SignKind.STARTS: Clue()}
+        if begins_new_run:
+            self._run += 1
+        elif start.term < self._term:  # either its disk has lost a term, or the term never reached the disk
+            if self._had_saved_term_after(start.term, start):
+                signs[SignKind.BACKWARDS] = Clue()
+            else:
+                self._forget_terms_after(start.term)
+        restarts = has_run_before and not begins_new_run
+        seen = self._about(self._member, start, Says(term=start.term, restarts=restarts), signs=signs)
+        if SignKind.BACKWARDS not in signs:  # that sign already says that data was lost
+            seen.extent = LogExtent(commit_index=int(start.parts["commit"]), last_index=int(start.parts["last_index"]))
+        self._seen.append(seen)
+        self._enter_term(start.term, start)
+        self._starts_without_data = False
+
+    def _had_saved_term_after(self, term: int, start: EtcdLine) -> bool:
+        """Return whether a later term was certainly on the disk before this start, and not only in a log line."""
+        if self._starts_without_data:
+            return True  # it has lost its whole disk
+        # Only these lines are certainly from before the start. Other lines may be from the new process.
+        old_lines = (seen for seen in self._seen if seen.says or SignKind.STOPS in seen.signs)
+        ran_until_us = max((seen.sort_time_us for seen in old_lines), default=0)
+        if ran_until_us - self._term_began_us >= _SAVED_AFTER_US:
+            return True
+        # Otherwise, another member must have heard of such a term before the start.
+        start_us = start.time_us or 0
+        first_heard_us = self._heard_by_others.first_heard_us
+        lost_terms = range(term + 1, self._term + 1)
+        return any(heard_us < start_us for heard_term, heard_us in first_heard_us.items() if heard_term in lost_terms)
+
+    def _forget_terms_after(self, term: int) -> None:
+        """Discard what the member logged about later terms. It had not saved them, so they never had an effect."""
+        for seen in self._seen:
+            if seen.run == self._run and seen.server == self._member and seen.says.term_or(0) > term:
+                seen.says = NOTHING
+
+    # --- All other lines ---
+
+    def _read_line(self, line: EtcdLine) -> Seen | None:
+        """Return what a line says, or None if it adds nothing to the run."""
+        member = self._member
+        match line.kind:
+            case LineKind.TROUBLE:
+                return self._about(server="", line=line, signs=line.signs)
+            case LineKind.HAS_NO_DATA:
+                self._starts_without_data = True
+                return None
+            case LineKind.WAS_REJECTED:
+                self._was_rejected = True
+                return self._about(member, line, signs={SignKind.LOST: Clue()})
+            case LineKind.STARTS_ELECTION:
+                return self._about(member, line, signs={SignKind.TRIES: Clue()})
+        assert line.term is not None  # all other kinds of lines name the term
+        match line.kind:
+            case LineKind.BECAME:
+                return self._read_new_role(line, line.term)
+            case LineKind.ASKED_FOR_VOTE | LineKind.VOTED | LineKind.REFUSED_VOTE | LineKind.GOT_ANSWER:
+                return self._read_voting(line, line.term)
+            case LineKind.HEARD_OTHER_TERM if line.parts["message"] in _SENT_BY_LEADERS:
+                return self._read_message_from_leader(line)
+            case LineKind.HEARD_OTHER_TERM:
+                return self._read_other_term(line, line.term)
+            case LineKind.FOUND_LEADER:
+                return self._read_new_leader(line, line.term)
+            case LineKind.LOST_LEADER:
+                return self._read_lost_leader(line)
+            case LineKind.WAS_ASKED_TO_LEAD:
+                return self._read_handover(line, line.term)
+        return None
+
+    def _read_new_role(self, line: EtcdLine, term: int) -> Seen:
+        member = self._member
+        match line.parts["role"]:
+            case "leader":
+                return self._about(member, line, _leads(term), sent=self._message(_LEADS, member, _EVERYONE, term))
+            case "candidate":
+                self._last_change = _TermChange(term - 1, term, line.time_us or 0)
+                has_saved_vote = term in self._heard_by_others.elections
+                says = Says(term=term, role=LoggedRole.CANDIDATE, vote=member if has_saved_vote else None)
+            case "pre-candidate":
+                self._last_change = _TermChange(term, term, line.time_us or 0)
+                says = Says(term=term, role=LoggedRole.FOLLOWER, asks_for_votes=True)
+            case _:
+                says = Says(term=term, role=LoggedRole.FOLLOWER)
+        return self._about(member, line, says)
+
+    def _read_voting(self, line: EtcdLine, term: int) -> Seen:
+        """Read a line in which the member sends or receives a request for a vote, or the answer to one."""
+        member, other = self._member, line.other
+        if line.kind is LineKind.ASKED_FOR_VOTE:
+            return self._about(member, line, sent=self._message(VOTE_REQUEST, member, other, term))
+        if line.kind is LineKind.GOT_ANSWER:
+            answer = _REFUSAL if line.parts["rejection"] else _VOTE
+            return self._about(member, line, received=self._message(answer, other, member, term))
+
+        request = self._message(VOTE_REQUEST, other, member, term)
+        if line.kind is LineKind.VOTED:
+            vote = self._message(_VOTE, member, other, term)
+            return self._about(member, line, Says(term=term, vote=other), received=request, sent=vote)
+        refusal = self._message(_REFUSAL, member, other, term)
+        signs = {SignKind.BEHIND: Clue(other)} if _is_refused_for_its_log(line) else {}
+        return self._about(member, line, signs=signs, received=request, sent=refusal)
+
+    def _read_message_from_leader(self, line: EtcdLine) -> Seen:
+        """Read a line about a message from the leader of another term, which may be higher or lower."""
+        # If this member's own election failed, its higher term now makes the leader step down.
+        disturbs = self._was_rejected and line.parts["higher_or_lower"] == "lower"
+        signs = {SignKind.DISTURBS: Clue()} if disturbs else {}
+        return self._about(line.other, line, _leads(int(line.parts["other_term"])), signs=signs, is_hearsay=True)
+
+    def _read_other_term(self, line: EtcdLine, own_term: int) -> Seen | None:
+        """Read a line about any other message from another term. Only a higher term matters: the member adopts it."""
+        if line.parts["higher_or_lower"] != "higher":
+            return None
+
+        sender = line.other
+        senders_term = int(line.parts["other_term"])
+        self._last_change = _TermChange(own_term, senders_term, line.time_us or 0)
+        signs = {SignKind.OUTBID: Clue(detail=sender)}
+        if line.parts["message"] == "MsgVote":
+            says = Says(term=senders_term, role=LoggedRole.CANDIDATE, vote=sender)
+            return self._about(sender, line, says, signs=signs, is_hearsay=True)
+        return self._about(sender, line, signs=signs)
+
+    def _read_new_leader(self, line: EtcdLine, term: int) -> Seen:
+        self._last_change = _NO_CHANGE
+        news = self._message(_LEADS, line.other, _EVERYONE, term)
+        return self._about(line.other, line, _leads(term), received=news, is_hearsay=True)
+
+    def _read_lost_leader(self, line: EtcdLine) -> Seen:
+        """Read that the leader is lost. The line names only the term after the loss, not the leader's term.
+
+        If the member has just changed to that term, we know the term before, and so the term in which the leader led.
+        """
+        leader = line.other
+        signs = {SignKind.LEADERLESS: Clue(detail=leader)}
+        change = self._last_change
+        if change.new_term == line.term and (line.time_us or 0) - change.time_us <= _SAME_TIME_US:
+            return self._about(leader, line, _leads(change.old_term), signs=signs, is_hearsay=True)
+        return self._about(leader, line, signs=signs)
+
+    def _read_handover(self, line: EtcdLine, term: int) -> Seen:
+        leader = line.other
+        self._last_change = _TermChange(term, term + 1, line.time_us or 0)
+        signs = {SignKind.HANDOVER: Clue(leader, detail=self._member)}
+        return self._about(leader, line, _leads(term), signs=signs, is_hearsay=True)
+
+    def _message(self, name: str, sender: str, receiver: str, term: int) -> MessageId:
+        return MessageId(name, sender, receiver, term, self._run)
+
+    def _about(
+        self,
+        server: str,
+        line: EtcdLine,
+        says: Says = NOTHING,
+        *,
+        sent: MessageId | None = None,
+        received: MessageId | None = None,
+        signs: dict[SignKind, Clue] | None = None,
+        is_hearsay: bool = False,
+    ) -> Seen:
+        """Return a `Seen` for a line in this member's log. `server` is the member whose state it describes, or ""."""
+        return Seen(
+            server,
+            line.source,
+            line.time_us,
+            says,
+            sent=(sent,) if sent else (),
+            received=(received,) if received else (),
+            signs=signs or {},
+            is_hearsay=is_hearsay,
+            writer=self._member,
+            run=self._run,
+        )
+
+
+def _leads(term: int) -> Says:
+    return Says(term=term, role=LoggedRole.LEADER)
+
+
+def _begins_new_cluster(start: EtcdLine, next_lines: list[EtcdLine]) -> bool:
+    """Return whether a member starts in a cluster that was just created, or restored from a snapshot."""
+    # A restored member is in term 1, and its log has one committed entry for each member.
+    peers = start.parts["peers"]
+    if start.term == 1 and peers and int(start.parts["commit"]) == len(peers.split(",")):
+        return True
+    # A founding member has an empty log, and moves to term 1 at once.
+    has_empty_log = start.parts["last_index"] == "0"
+    return has_empty_log and any(line.kind is LineKind.BECAME and line.term == 1 for line in next_lines)
+
+
+def _is_refused_for_its_log(refusal: EtcdLine) -> bool:
+    """Return whether the voter had not voted yet, and refused because the candidate's log was behind its own."""
+    parts = refusal.parts
+    voters_log = (int(parts["log_term"]), int(parts["index"]))
+    candidates_log = (int(parts["other_log_term"]), int(parts["other_index"]))
+    return parts["vote"] == "0" and candidates_log < voters_log

@@ -1,0 +1,369 @@
+"""Read the log of hashicorp/raft, which Consul, Nomad and Vault use. This works for its versions 0.x and 1.x."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import chain, groupby, pairwise
+
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
+from raft_lab.tools.replay.observation import NOTHING, Clue, LoggedRole, LogLine, MessageId, Says, Seen
+from raft_lab.tools.replay.readers.hashicorp_aliases import use_host_names
+from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, Event, HashicorpLine, recognize
+from raft_lab.tools.replay.readers.hashicorp_names import Names, Streams, is_loopback, listens_everywhere
+from raft_lab.tools.replay.readers.hashicorp_warnings import HARMLESS, Situation
+from raft_lab.tools.replay.sorting.joined_files import oldest_first, separate_writers
+from raft_lab.tools.replay.sorting.order import by_clock
+
+__all__ = ["HARMLESS", "claim_panics", "parse", "read_logs"]
+
+_ELECTION_TIMEOUT_US = 1_000_000  # the minimum in Consul, Nomad and Vault
+_LONGEST_LEAVE_US = 3_000_000
+_USUAL_SIZE = 3
+_TIMES_OUT_WITHIN_US = 30_000_000  # the longest usual timeout: that of a Vault that has just started
+_USUAL_TIMEOUTS = 3  # before an election succeeds
+_ROLES = (Event.FOLLOWS, Event.CAMPAIGNS, Event.LEADS)
+_PANIC = re.compile("(?:panic|fatal error): .{1,200}")
+_TEMPORARY_ADDRESS = re.compile(r'storage\.raft: entering \w+ state: \w+="Node at [^\s:]+ \[')  # it has no port
+_ABOUT_PRE_VOTES = (Event.ABOUT_PRE_VOTE, Event.WINS_PRE_VOTE)
+_BEFORE_VICTORY = (Event.STARTS, Event.TIMES_OUT, Event.CAMPAIGNS, Event.WINS_PRE_VOTE, Event.WINS)
+
+_Signs = dict[SignKind, Clue]
+
+
+def parse(line: LogLine) -> HashicorpLine | None:
+    """Return the line with its event if it may matter, or else None."""
+    return recognize(line)
+
+
+def claim_panics(own_lines: Sequence[LogLine], other_lines: Sequence[LogLine]) -> tuple[list[LogLine], list[LogLine]]:
+    """Return both lists, with the panics of our servers moved to the first. A panic looks the same in every program."""
+    streams = {
+        line.stream for line in own_lines if isinstance(line, HashicorpLine) and line.event not in PROGRAM_EVENTS
+    }
+    own, others = list(own_lines), []
+    for line in other_lines:
+        if line.stream in streams and _PANIC.match(line.text):
+            own.append(HashicorpLine(line.text, {}, line.source, line.time_us, line.stream, Event.PANICS))
+        else:
+            others.append(line)
+    if len(own) > len(own_lines):  # a panic has no time, so only its place shows when it happened
+        files = list(dict.fromkeys(line.source.file for line in own))
+        own.sort(key=lambda line: (files.index(line.source.file), line.source.line))
+    return own, others
+
+
+def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Seen]]:
+    """Yield what each stream says, in order."""
+    use_host_names(lines)
+    streams = _streams_of_servers(lines)
+    names = Names(streams)
+    situation = Situation(streams, names)
+    loopback_voters = _loopback_voters(streams)
+    end_us = max((line.time_us or 0 for line in lines), default=0)
+    for stream in streams.values():
+        log = _HashicorpLog(names, _uses_pre_vote(stream))
+        last_timeouts = _last_timeouts(stream, end_us)
+        doubles = names.possible_doubles(stream)
+        results = []
+        for line, is_explained in zip(stream, situation.explains(stream), strict=True):
+            is_double = line.event is Event.MISSES and line.peer is not None and line.peer.id in doubles
+            seen = log.read_without_news(line) if is_explained or is_double else log.read(line)
+            if seen:
+                if voter := loopback_voters.get((line.source.file, line.source.line)):
+                    seen.signs[SignKind.LOOPBACK] = Clue(voter)
+                if id(line) in last_timeouts:
+                    seen.signs[SignKind.GOES_QUIET] = Clue()
+                results.append(seen)
+        yield results
+
+
+def _streams_of_servers(lines: Sequence[HashicorpLine]) -> Streams:
+    """Return the lines of each stream in order. Leave out agents that run no Raft, such as Nomad's clients."""
+    _mark_temporary_rafts(lines)
+    streams = _by_stream(separate_writers(lines, lambda line: line.own_address, may_move=True))
+    in_order = {name: list(_with_victories_last(by_clock(stream))) for name, stream in streams.items()}
+    _mark_temporary_rafts(list(chain.from_iterable(in_order.values())))  # its lines may have been in different parts
+    return {
+        name: stream for name, stream in in_order.items() if any(line.event not in PROGRAM_EVENTS for line in stream)
+    }
+
+
+def _with_victories_last(stream: Sequence[HashicorpLine]) -> Iterator[HashicorpLine]:
+    """Among lines with equal times, put a victory after its campaign. A leader must step down before it campaigns."""
+    for time_us, group in groupby(stream, key=lambda line: line.time_us):
+        lines = list(group)
+        victories = [line for line in lines if line.event is Event.LEADS]
+        is_one_election = len(victories) == 1 and len({line.term for line in lines} - {None}) <= 1
+        if time_us is not None and is_one_election and len({line.own_address for line in lines} - {""}) <= 1:
+            won = lines.index(victories[0])
+            has_started = any(line.event is Event.STARTS for line in lines)  # a server starts as a follower
+            before = (*_BEFORE_VICTORY, Event.FOLLOWS) if has_started else _BEFORE_VICTORY
+            last = max((index for index, line in enumerate(lines) if line.event in before), default=0)
+            if last > won and all(line.event is not Event.STEPS_DOWN for line in lines):
+                lines.insert(last, lines.pop(won))
+        yield from lines
+
+
+def _by_stream(lines: Sequence[HashicorpLine]) -> Streams:
+    streams: dict[str, list[HashicorpLine]] = defaultdict(list)
+    for line in lines:
+        streams[line.stream].append(line)
+    return streams
+
+
+def _mark_temporary_rafts(lines: Sequence[HashicorpLine]) -> None:
+    """Make the Raft that Vault runs during its initialization a part of that event. Its end is no crash."""
+    since_start: dict[str, list[HashicorpLine]] = {}
+    for line in chain.from_iterable(map(oldest_first, _by_stream(lines).values())):
+        if line.event is Event.STARTS:
+            since_start[line.stream] = [line]
+        elif line.event is Event.INITIALIZES:
+            temporary = since_start.pop(line.stream, [])
+            if temporary and len(temporary[0].listed) == 1:
+                for earlier in temporary:
+                    earlier.event = Event.INITIALIZES
+        elif _TEMPORARY_ADDRESS.search(line.text):  # this holds even if the line about the initialization is missing
+            line.event = Event.INITIALIZES
+        elif line.stream in since_start and line.event not in PROGRAM_EVENTS:
+            since_start[line.stream].append(line)
+
+
+def _uses_pre_vote(stream: Sequence[HashicorpLine]) -> bool:
+    """Return whether a stream mentions pre-votes, or has a candidate that names the same term twice in a row."""
+    campaigns = [(line.own_address, line.term) for line in stream if line.event is Event.CAMPAIGNS]
+    repeats_a_term = any(first == second for first, second in pairwise(campaigns))
+    return repeats_a_term or any(line.event in _ABOUT_PRE_VOTES for line in stream)
+
+
+def _last_timeouts(stream: Sequence[HashicorpLine], end_us: int) -> set[int]:
+    """Return the `id` of each timeout that a successful election has probably followed, if the stream hides that.
+
+    A log with only warnings shows no roles. But a server without a leader would time out again and again.
+    """
+    if any(line.event in _ROLES for line in stream):
+        return set()
+    timeouts = [line for line in stream if line.event in (Event.TIMES_OUT, Event.TRIES_AGAIN)]
+    next_times_us = [line.time_us or 0 for line in timeouts[1:]] + [end_us]
+    last = set()
+    in_a_row = 0
+    for timeout, next_us in zip(timeouts, next_times_us, strict=False):
+        in_a_row += 1
+        is_followed_by_silence = next_us - (timeout.time_us or 0) > _TIMES_OUT_WITHIN_US
+        if is_followed_by_silence or (timeout is timeouts[-1] and in_a_row <= _USUAL_TIMEOUTS):
+            last.add(id(timeout))
+            in_a_row = 0
+    return last
+
+
+def _loopback_voters(streams: Streams) -> dict[tuple[str, int], str]:
+    """Return a voter at a loopback address by the line that lists it, if the latest list has others that are not."""
+    lists = [line for line in chain.from_iterable(streams.values()) if line.listed]
+    if not lists:
+        return {}
+    latest = max(reversed(lists), key=lambda line: line.time_us or 0)
+    voters = [peer.address for peer in latest.listed if peer.suffrage == "Voter"]
+    at_loopback = list(filter(is_loopback, voters))
+    if not 0 < len(at_loopback) < len(voters):
+        return {}
+    return {(latest.source.file, latest.source.line): at_loopback[0]}
+
+
+class _HashicorpLog:
+    """Reads the lines of one stream in order.
+
+    The line of a new leader does not name its term, and earlier lines may be missing. So the term is taken only from
+    lines of the same election: those within one election timeout, in which no other election can begin.
+    """
+
+    def __init__(self, names: Names, uses_pre_vote: bool) -> None:
+        self._names = names
+        self._uses_pre_vote = uses_pre_vote
+        self._campaigns: dict[str, HashicorpLine] = {}  # the latest one of each server that names a term
+        self._last_with_votes: HashicorpLine | None = None  # lines about votes do not name the candidate
+        self._leaders: set[str] = set()  # those of the stream's writers that lead
+        self._has_started_since_campaign = False
+        self._old_address = ""  # if the writer has just started at a new one
+        self._first_failures: dict[str, HashicorpLine] = {}  # by server, since it last confirmed entries
+        self._highest_terms: dict[tuple[str, int], int] = {}  # by server and run
+        self._voters = 0
+        self._run = 0
+
+    def read_without_news(self, line: HashicorpLine) -> Seen:
+        """Return only that a line was understood."""
+        return self._seen(line)
+
+    def read(self, line: HashicorpLine) -> Seen | None:
+        """Return what a line says, or None if it says nothing that we understand."""
+        match line.event:
+            case Event.FOLLOWS:
+                return self._read_follower(line)
+            case Event.CAMPAIGNS:
+                return self._read_candidate(line)
+            case Event.WINS_PRE_VOTE if line.term and self._names.has_one_writer(line.stream):
+                self._last_with_votes = line
+                return self._seen(line, Says(term=line.term, role=LoggedRole.CANDIDATE))
+            case Event.GETS_VOTE | Event.WINS if line.term is not None:
+                self._last_with_votes = line
+                return None
+            case Event.LEADS:
+                return self._read_leader(line)
+            case Event.ADDS_PEER if self._names.has_one_writer(line.stream) and not self._leaders:
+                return self._read_leader_without_victory(line)
+        signs = self._signs_in(line) | self._size_in(line)
+        return self._seen(line, signs=signs) if signs else None
+
+    def _seen(self, line: HashicorpLine, says: Says = NOTHING, signs: _Signs | None = None) -> Seen:
+        writer = self._names.of_writer(line)
+        says = self._without_old_term(writer, says)
+        server = writer if says else ""
+        return Seen(server, line.source, line.time_us, says, signs=signs or {}, writer=writer, run=self._run)
+
+    def _without_old_term(self, server: str, says: Says) -> Says:
+        """Leave out a state that the server has already left. Log stores do not keep the order of equal times."""
+        if says.term is None:
+            return says
+        if says.term < self._highest_terms.get((server, self._run), 0):
+            return replace(says, term=None, role=None)
+        self._highest_terms[server, self._run] = says.term
+        return says
+
+    # --- Roles ---
+
+    def _read_follower(self, line: HashicorpLine) -> Seen:
+        server = self._names.of_writer(line)
+        leader = self._names.of_leader(line)
+        if leader:
+            signs = {SignKind.LEADS: Clue(detail=leader)}
+        elif server in self._leaders:
+            signs = {SignKind.LEADERLESS: Clue(detail=server)}
+        else:
+            signs = {SignKind.SETTLES: Clue()}
+        self._leaders.discard(server)
+        return self._seen(line, Says(role=LoggedRole.FOLLOWER, leader=leader or None), signs)
+
+    def _read_candidate(self, line: HashicorpLine) -> Seen:
+        server, term = self._names.of_writer(line), line.term
+        signs = {SignKind.TRIES: Clue()}
+        self._leaders.discard(server)
+        previous = self._campaigns.pop(server, None)
+        if term and previous and term < (previous.term or 0):
+            if line.time_us is not None and line.time_us == previous.time_us:
+                term = None  # the two lines may have changed places
+            elif not (line.own_address or self._has_started_since_campaign):
+                term = None  # several servers may write to this stream, and JSON does not tell them apart
+            else:
+                self._run += 1  # it began again without its data, as `consul agent -dev` always does
+        if not term:
+            return self._seen(line, Says(asks_for_votes=True), signs)
+
+        self._campaigns[server] = line
+        self._has_started_since_campaign = False
+        if self._uses_pre_vote:  # the line names the term that the server will begin if it wins the pre-vote
+            return self._seen(line, Says(term=term - 1, role=LoggedRole.FOLLOWER, asks_for_votes=True), signs)
+        return self._seen(line, Says(term=term, role=LoggedRole.CANDIDATE, asks_for_votes=True), signs)
+
+    def _read_leader(self, line: HashicorpLine) -> Seen:
+        """Return that a server leads: in which term, if the recent lines agree on one, and otherwise without a term."""
+        server = self._names.of_writer(line)
+        self._leaders.add(server)
+        earlier_lines = (self._campaigns.get(server), self._last_with_votes)
+        terms = {earlier.term for earlier in earlier_lines if earlier and _is_same_election(earlier, line)}
+        self._last_with_votes = None
+        term = terms.pop() if len(terms) == 1 else None
+        if term:
+            seen = self._seen(line, Says(term=term, role=LoggedRole.LEADER))
+        else:
+            seen = self._seen(line, Says(leader=server), {SignKind.LEADS: Clue(detail=server)})
+        seen.signs[SignKind.FOLLOWED] = Clue(server)
+        seen.sent = (MessageId("leads", server, term=term or 0, run=self._run),)
+        return seen
+
+    def _read_leader_without_victory(self, line: HashicorpLine) -> Seen:
+        """Return that a server leads, because only a leader adds peers. The line about its victory is missing."""
+        server = self._names.of_writer(line)
+        self._leaders.add(server)
+        return self._seen(line, Says(leader=server), {SignKind.LEADS: Clue(detail=server)})
+
+    # --- Signs ---
+
+    def _signs_in(self, line: HashicorpLine) -> _Signs:
+        match line.event:
+            case Event.STARTS:
+                self._has_started_since_campaign = True
+                self._old_address = self._names.moves.get((line.source.file, line.source.line), "")
+                return {SignKind.STARTS: Clue()}
+            case Event.STOPS:
+                return {SignKind.STOPS: Clue()}
+            case Event.TIMES_OUT | Event.TRIES_AGAIN:
+                return self._signs_of_timeout(line)
+            case Event.PANICS:
+                return {SignKind.ERROR: Clue(detail=_PANIC.findall(line.text)[0].strip())}
+            case Event.STEPS_DOWN:
+                return {SignKind.STEPS_DOWN: Clue(), SignKind.CUT_OFF: Clue()}
+            case Event.MAY_NOT_VOTE:
+                return {SignKind.NOT_A_MEMBER: Clue()}
+        return self._signs_about_peer(line)
+
+    def _signs_of_timeout(self, line: HashicorpLine) -> _Signs:
+        signs = {}
+        if leader := self._names.of_leader(line):
+            signs[SignKind.LEADERLESS] = Clue(detail=leader)
+        elif self._old_address:  # no leader has found it since it moved
+            signs[SignKind.MOVED] = Clue(detail=self._old_address)
+        self._old_address = ""
+        return signs | {SignKind.TIMES_OUT: Clue()}
+
+    def _signs_about_peer(self, line: HashicorpLine) -> _Signs:
+        peer = line.peer
+        if peer is None:
+            return {}
+        server = self._names.of_peer(peer)
+        match line.event:
+            case Event.FAILS:
+                self._first_failures.setdefault(server, line)
+                signs = {SignKind.UNREACHED: Clue(server, line.error(server))}
+                if peer.suffrage == "Voter" and is_loopback(server) and self._has_public_address(line):
+                    signs[SignKind.LOOPBACK] = Clue(server)
+                return signs
+            case Event.MISSES:
+                return {SignKind.UNREACHED: Clue(server)}
+            case Event.REACHES:
+                self._first_failures.pop(server, None)
+                return {SignKind.FOLLOWED: Clue(server)}
+            case Event.REMOVES_PEER:
+                return self._signs_of_removal(server, line)
+        return {}
+
+    def _signs_of_removal(self, server: str, line: HashicorpLine) -> _Signs:
+        """Return that a server is removed, and whether it had failed. One that leaves may miss a few last requests."""
+        failure = self._first_failures.pop(server, None)
+        if failure is None or 0 < (line.time_us or 0) - (failure.time_us or 0) < _LONGEST_LEAVE_US:
+            return {SignKind.GONE: Clue(server)}
+        return {SignKind.DROPPED: Clue(server, failure.error(server)), SignKind.GONE: Clue(server)}
+
+    def _has_public_address(self, line: HashicorpLine) -> bool:
+        """Return whether a line's writer is known to run at an address that other machines can use."""
+        writer = self._names.of_writer(line)
+        is_address = " " not in writer and writer != line.stream
+        return is_address and not is_loopback(writer) and not listens_everywhere(writer)
+
+    def _size_in(self, line: HashicorpLine) -> _Signs:
+        """Return how many voters there are. If in doubt, take the larger number, so that no majority seems lost."""
+        voters = sum(peer.suffrage == "Voter" for peer in line.listed)
+        if line.event is Event.STARTS and voters < len(line.listed):  # a follower does not log later promotions
+            voters = max(len(line.listed), _USUAL_SIZE)
+        majority = line.votes_needed
+        if majority and majority != self._voters // 2 + 1:
+            voters = 2 * majority - 1
+        if not voters:
+            return {}
+        self._voters = voters
+        return {SignKind.SIZE: Clue(detail=str(voters))}
+
+
+def _is_same_election(earlier: HashicorpLine, victory: HashicorpLine) -> bool:
+    if earlier.time_us is None or victory.time_us is None:
+        # Without times, any number of elections may be missing between two lines. But these two always come together.
+        return earlier.event is Event.WINS and earlier.source.line == victory.source.line - 1
+    return 0 <= victory.time_us - earlier.time_us < _ELECTION_TIMEOUT_US

@@ -1,0 +1,122 @@
+"""Recognise the lines that client-go's leader elector writes into the log of a Kubernetes controller.
+
+They describe no Raft server, so `replay` makes no steps from them. `raft_lab.kube.lease_report` tells their story.
+
+client-go has changed its wording several times, and each program wraps it differently: klog's text or JSON, zap's
+console format, logfmt, the journal. The patterns therefore look for the words anywhere in a line.
+"""
+
+import re
+from enum import Enum, auto
+from typing import NamedTuple
+
+from raft_lab.tools.replay.sorting.times import date_of, is_date, time_of
+
+
+class Kind(Enum):
+    """What a line says."""
+
+    WAITS = auto()  # the elector has started
+    TOOK = auto()
+    RENEWED = auto()  # only in verbose logs
+    SAW_HOLDER = auto()  # another pod has the lease; only in verbose logs
+    REQUEST_FAILED = auto()
+    RELEASE_FAILED = auto()
+    GAVE_UP = auto()
+    REPORTED_LOSS = auto()  # the program's own words. Many programs also write them when they are asked to stop.
+
+
+class LeaseLine(NamedTuple):
+    """A line about a lease.
+
+    Attributes:
+        kind: what it says.
+        lease: "namespace/name", or "" if the line does not name the lease.
+        detail: the line from the elector's first word on, with the error but without a stack trace.
+        time: the line's time as it was written, without fractions of a second; "" if it has none.
+        time_us: that time, to compare it with the times of similar lines.
+        writer: the pod or container that a tool has named in the line, or "".
+    """
+
+    kind: Kind
+    lease: str
+    detail: str
+    time: str
+    time_us: int | None
+    writer: str
+
+
+_WORDINGS = {
+    Kind.WAITS: r"attempting to acquire leader lease",
+    Kind.TOOK: r"successfully acquired lease",
+    Kind.RENEWED: r"successfully renewed lease",
+    Kind.SAW_HOLDER: r"(?:lock|lease) is held (?:by|and)",
+    Kind.REQUEST_FAILED: (
+        r"error retrieving (?:resource|lease) lock|failed to update (?:lock|lease)"
+        r"|error initially creating (?:leader election record|lease lock)"
+    ),
+    Kind.RELEASE_FAILED: r"failed to release (?:lock|lease)",
+    Kind.GAVE_UP: r"failed to renew lease",
+    Kind.REPORTED_LOSS: r"leader ?election lost",
+}
+_WORDING = re.compile("|".join(f"(?P<{kind.name}>{words})" for kind, words in _WORDINGS.items()), re.IGNORECASE)
+
+_NAME = r"[a-z0-9][a-z0-9.-]{0,252}"
+_NAME_AFTER_WORDING = re.compile(rf' +({_NAME}/{_NAME})(?:[:"\s]|$)')
+_NAME_IN_FIELD = re.compile(rf'\block"? ?[=:] ?"?({_NAME}/{_NAME})(?:"|\s|$)')
+_NAME_IN_URL = re.compile(rf"/namespaces/({_NAME})/(?:leases|endpoints|configmaps)/({_NAME})")
+_ONLY_THE_ELECTOR_SAYS = re.compile(
+    r"leader ?election|leader lease|lock optimis?tically|failed to update lock: ", re.IGNORECASE
+)
+
+_TIME = re.compile(
+    r"\b[IWEF](?P<month>0[1-9]|1[0-2])(?P<day>\d\d) (?P<clock>\d\d:\d\d:\d\d(?:\.\d+)?)"  # klog
+    r"|(?P<written>(?:\d{4}[-/]\d\d[-/]\d\d[T ]|[A-Z][a-z]{2} +\d\d? )?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?)"
+    r'|(?:^|"ts": ?)(?P<number>\d{10,19}(?:\.\d+)?|1\.\d+e\+?\d\d)\b'
+)
+_WRITER = re.compile(
+    r"^\[pod/([\w.-]+)/[\w.-]+\] "  # kubectl logs --prefix
+    r"|^([\w.-]+) +\| "  # Docker Compose
+    r"|^(?:[a-z][a-z0-9-]* )?([a-z][a-z0-9.]*-[a-z0-9.-]+) [a-z][a-z0-9-]* (?=[IWEF]\d{4} |\d{4}-|\{)"  # stern
+    r"|^(?:[A-Z][a-z]{2} +\d\d? [\d:.]+|\d{4}-\S+) ([\w.-]+) [\w.-]+\[\d+\]: "  # the journal names the host
+)
+_COLOUR = re.compile(r"\x1b\[[\d;]*m")
+_MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
+_LONGEST = 4000  # characters of a line that are read. What follows is a stack trace.
+
+
+def lease_line(text: str) -> LeaseLine | None:
+    """Return what a line says about a lease, or None if it is not from a leader election in Kubernetes."""
+    text = text[:_LONGEST].replace("\xa0", " ")  # web pages and chats use such spaces
+    lowered = text.lower()
+    if not ("lease" in lowered or "lock" in lowered or "election lost" in lowered):  # much faster than the pattern
+        return None
+    text = re.sub(r'\\+"', '"', _COLOUR.sub("", text)).replace("\\n", " ")  # JSON and logfmt escape these
+    wording = _WORDING.search(text)
+    if wording is None:
+        return None
+
+    named = _NAME_AFTER_WORDING.match(text, wording.end()) or _NAME_IN_FIELD.search(text)
+    if not (named or _ONLY_THE_ELECTOR_SAYS.search(text)):  # the kubelet and Vault have leases, too
+        return None
+    named = named or _NAME_IN_URL.search(text)
+    lease = "/".join(named.groups()).rstrip(".") if named else ""
+    detail = text[wording.start() :].partition('"stacktrace"')[0].strip()
+    return LeaseLine(Kind[str(wording.lastgroup)], lease, detail, *_time_in(text), _writer_of(text))
+
+
+def _writer_of(text: str) -> str:
+    found = _WRITER.match(text)
+    return next(filter(None, found.groups())) if found else ""
+
+
+def _time_in(text: str) -> tuple[str, int | None]:
+    """Return the first time in a line, for people and for comparisons."""
+    found = _TIME.search(text)
+    if found is None:
+        return "", None
+    if found["number"]:
+        time_us = time_of(float(found["number"]))
+        return (f"{date_of(time_us):%Y-%m-%d %H:%M:%S} UTC", time_us) if is_date(time_us) else ("", None)
+    written = found["written"] or f"{_MONTHS[int(found['month']) - 1]} {found['day']} {found['clock']}"
+    return re.sub(r"[.,]\d+", "", written), time_of(written)

@@ -1,0 +1,181 @@
+"""Read the logs of Raft servers, written by any program. Each line describes one server.
+
+These kinds of lines are supported: JSON from any program, the logs of etcd and of hashicorp/raft as text or JSON, and
+the state traces of etcd-io/raft. Each line is also entered in a ledger, whether a reader takes it or not.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
+from typing import Any, NamedTuple, Protocol
+
+from raft_lab.tools.replay.account.file_account import FileAccount, Outcome
+from raft_lab.tools.replay.account.ledger import Ledger
+from raft_lab.tools.replay.files.logs import Log
+from raft_lab.tools.replay.observation import LogLine, Seen, Source
+from raft_lab.tools.replay.readers import etcd_log, hashicorp_log
+from raft_lab.tools.replay.readers.crashes import Crashes
+from raft_lab.tools.replay.readers.harmless import Harmless
+from raft_lab.tools.replay.readers.json_lines import fields_of, read_fields, read_trace
+from raft_lab.tools.replay.readers.symptom_patterns import PROGRAM_ERROR
+from raft_lab.tools.replay.readers.wrappers import Part, parts_of, without_prefixes
+from raft_lab.tools.replay.sorting.own_logs import own_logs
+from raft_lab.tools.replay.sorting.separate_runs import marker_in
+from raft_lab.tools.replay.sorting.settling import settle_times
+from raft_lab.tools.replay.sorting.streams import Streams
+from raft_lab.tools.replay.sorting.times import time_of
+
+
+class Reader(Protocol):
+    """A module that reads the log of one program, which writes its lines for people.
+
+    It may also have the attribute `HARMLESS`: a `Harmless` for each warning that healthy servers write, too.
+    """
+
+    def parse(self, line: LogLine) -> LogLine | None:
+        """Return the line, or a subclass that says more, if it is from this program and matters. Otherwise None."""
+
+    def read_logs(self, lines: Sequence[Any]) -> Iterator[list[Seen]]:
+        """Take all lines that `parse` has returned, and yield what they say: one list for each clock, in order."""
+
+
+READERS: tuple[Reader, ...] = (hashicorp_log, etcd_log)
+"""The first reader that accepts a line gets it."""
+
+LONGEST_LINE = 10_000_000  # characters
+_CTRL_C = Harmless(r"^KeyboardInterrupt\s*$", "The user has stopped a Python program with Ctrl-C.")
+
+
+class _Accepted(NamedTuple):
+    """A line that a reader has accepted. The reader says what it means when all files have been read."""
+
+    reader: Reader
+    line: LogLine
+
+
+class _DamagedError(Exception):
+    """A line looks important, but cannot be read."""
+
+
+def harmless_warnings() -> list[Harmless]:
+    """Return the harmless warnings of all readers."""
+    return [_CTRL_C, *(warning for reader in READERS for warning in getattr(reader, "HARMLESS", ()))]
+
+
+def read_logs(files: Iterable[Log], ledger: Ledger | None = None) -> list[list[Seen]]:
+    """Return what the lines of the files say: a list for each clock, in the order in which they were written."""
+    by_file: dict[str, list[Seen]] = defaultdict(list)
+    by_reader: dict[Reader, list[LogLine]] = {reader: [] for reader in READERS}
+    crashes = Crashes()
+    for file in files:
+        for result in _read_file(file, ledger or Ledger(), crashes):
+            if isinstance(result, Seen):
+                by_file[file.series].append(result)
+            else:
+                by_reader[result.reader].append(result.line)
+    # The report about a user's own program quotes each crash without saying whose it is.
+    if not any(line.says or line.test_marker for line in chain(*by_file.values())):
+        by_reader[etcd_log] = crashes.without_foreign(by_reader[etcd_log])
+    by_reader[hashicorp_log], by_reader[etcd_log] = hashicorp_log.claim_panics(
+        by_reader[hashicorp_log], by_reader[etcd_log]
+    )
+    settle_times(chain(*by_file.values(), *by_reader.values()))
+
+    logs = own_logs(by_file.values())
+    for reader, lines in by_reader.items():
+        logs += reader.read_logs(lines)
+    return logs
+
+
+def _read_file(file: Log, ledger: Ledger, crashes: Crashes) -> Iterator[Seen | _Accepted]:
+    streams = Streams(file.series)
+    account = FileAccount(file, ledger)
+    for number, text in file.lines():
+        source, stream = Source(file.name, number), streams.of(text)
+        if len(text) > LONGEST_LINE:
+            account.add_damaged(source)
+            continue
+        parts = parts_of(text)
+        try:
+            results = _read_parts(parts, source, stream)
+        except _DamagedError:
+            account.add_damaged(source)
+            continue
+        account.add(source, parts, _outcome_of(results))
+        crashes.add(parts, source, [result.line for result in results if isinstance(result, _Accepted)])
+        for result in results:
+            if isinstance(result, Seen) and result.says.is_from_own_program:
+                lost = account.pop_lost_state()
+                # A server that is killed while it writes a line has not acted on that change.
+                result.after_damage = None if result.says.restarts else lost
+            yield result
+    account.finish()
+
+
+def _outcome_of(results: list[Seen | _Accepted]) -> Outcome:
+    if not results:
+        return Outcome.SKIPPED
+    return Outcome.ACCEPTED if isinstance(results[0], _Accepted) else Outcome.STATE
+
+
+def _read_parts(
+    parts: Sequence[Part], source: Source, stream: str, wrapper_time_us: int | None = None
+) -> list[Seen | _Accepted]:
+    """Return what a line says. If it was wrapped in another line, `wrapper_time_us` is the time of that line."""
+    results: list[Seen | _Accepted] = []
+    for part in parts:
+        if part.data:
+            results += _read_object(part, source, stream, wrapper_time_us)
+        else:
+            results += _read_text(part, source, stream, wrapper_time_us)
+    return results
+
+
+def _read_text(part: Part, source: Source, stream: str, wrapper_time_us: int | None) -> list[Seen | _Accepted]:
+    text = part.text
+    if marker := marker_in(text):
+        return [Seen("", source, None, test_marker=marker)]
+    time_us = time_of(text)
+    if part.inner:
+        return _read_wrapped_line(part, source, stream, wrapper_time_us if time_us is None else time_us)
+    bare = without_prefixes(text)
+    if bare != text and PROGRAM_ERROR.match(bare):  # readers look for a panic at the beginning of a line
+        text = bare
+    accepted = _offer_to_readers(LogLine(text, {}, source, time_us, stream), wrapper_time_us)
+    return [accepted] if accepted else []
+
+
+def _read_object(part: Part, source: Source, stream: str, wrapper_time_us: int | None) -> list[Seen | _Accepted]:
+    """Return what a JSON object says."""
+    data = part.data
+    event = data.get("event")
+    if isinstance(event, dict) and "nid" in event:  # a state trace of etcd-io/raft
+        try:
+            return [read_trace(event, source, time_of(data.get("ts")))]
+        except (KeyError, TypeError, ValueError, AttributeError):
+            raise _DamagedError from None
+
+    fields = fields_of(data)
+    text_before_json = part.text[: part.text.find("{")]
+    time_us = time_of(fields.get("time", text_before_json))
+    if results := _read_wrapped_line(part, source, stream, wrapper_time_us if time_us is None else time_us):
+        return results
+    if message := str(data.get("msg", data.get("@message", ""))):  # as etcd and Consul name it
+        accepted = _offer_to_readers(LogLine(message, data, source, time_us, stream), wrapper_time_us)
+        if accepted:
+            return [accepted]
+    seen = read_fields(fields, source, time_us)
+    return [seen] if seen else []
+
+
+def _read_wrapped_line(wrapper: Part, source: Source, stream: str, time_us: int | None) -> list[Seen | _Accepted]:
+    return _read_parts(wrapper.inner, source, f"{stream} {wrapper.writer}", time_us) if wrapper.inner else []
+
+
+def _offer_to_readers(line: LogLine, wrapper_time_us: int | None) -> _Accepted | None:
+    if line.time_us is None:
+        line.time_us = wrapper_time_us
+    for reader in READERS:
+        if parsed := reader.parse(line):
+            return _Accepted(reader, parsed)
+    return None

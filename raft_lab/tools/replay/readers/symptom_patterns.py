@@ -1,0 +1,239 @@
+"""Recognize signs of trouble in the lines of etcd 3.1 to 3.7, as text and as JSON, and in those of k3s around them."""
+
+import json
+import re
+from typing import NamedTuple
+
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
+from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SIGNS, MEMBER_ID
+from raft_lab.tools.replay.observation import Clue, LogLine
+from raft_lab.tools.replay.readers.json_lines import fields_of, read_fields
+
+PROGRAM_ERROR = re.compile(
+    r"^(panic: .+|fatal error: .+|WARNING: DATA RACE|thread '.*' panicked at .+"
+    r"|(?:Exception in thread \"[^\"]*\" )?(?:\w+\.)*[A-Z]\w*(?:Error|Exception)(?:: .*)?)\s*$"
+)
+"""What Go, Rust, Python and Java print when a program fails."""
+
+# A fatal line from one of etcd's packages. Since 3.6, the Raft library is a module of its own, which zap calls "v3".
+_FATAL = (
+    r"FATAL (?:etcd|embed|raft|v3|wal|snap|mvcc|backend|bbolt|membership|storage|schema|txn|apply|lease|verify)\S* "
+)
+_UNIT = r"(?:etcd(?:-member)?|k3s(?:-server)?)\.service"  # of systemd
+_REJECTS_REMOVED_MEMBER = [
+    r"rejected the stream from peer MEMBER since it was removed",
+    r'rejected stream from remote peer because it was removed.*"remote-peer-id-from":"MEMBER"',
+]
+
+# How etcd words each sign. MEMBER stands for the id of the member that the sign is about. The sign's detail is SPAN,
+# which stands for a duration, or the group named `detail`. The patterns are compared with `_searchable_text`.
+_WORDINGS = {
+    SignKind.WIPED: [r"out of range \[lastIndex\("],
+    SignKind.BOOTSTRAPPED: [r"member MEMBER has already been bootstrapped"],
+    SignKind.MISMATCH: [r"cluster ID mismatch"],
+    SignKind.UNINVITED: [
+        r"FATAL.*member count is unequal",
+        r"FATAL.*unmatched member while checking PeerURLs",
+        r"FATAL.*PeerURLs: no match found",
+    ],
+    # Since 3.6, etcd does not log that an alarm was raised. It logs only the cause, and the requests that it refuses.
+    SignKind.CORRUPT: [
+        r"alarm CORRUPT raised",
+        r"alarm raised.*CORRUPT",
+        r"Errors present on etcd cluster.*alarm:CORRUPT",
+        r"false due to an alarm.*CORRUPT",
+        r"etcdserver: corrupt cluster",
+        r"Detected compaction hash mismatch",
+        r"found different hash values from remote peer",
+        r"same compact revision then hashes must match",
+    ],
+    SignKind.FULL: [
+        r"alarm NOSPACE raised",
+        r"alarm raised.*NOSPACE",
+        r"Errors present on etcd cluster.*alarm:NOSPACE",
+        r"false due to an alarm.*NOSPACE",
+        r"exceeded backend quota",
+        r"etcdserver: no space\b(?! left)",
+        r"database space exceeded",
+    ],
+    SignKind.FORCED: [r'"force-new-cluster":true', r"force new cluster", r"forcing restart (?:of )?member"],
+    SignKind.DISK_FULL: [rf"{_FATAL}.*no space left on device", r"member/(?:wal|snap)\S*: no space left on device"],
+    SignKind.FATAL: [rf'{_FATAL}.*"error":"(?P<detail>(?:[^"\\]|\\.)+)', rf"{_FATAL}(?P<detail>[^{{]+)"],
+    SignKind.EXITED: [
+        rf"\b{_UNIT}: Main process exited, code=\w+, (?P<detail>status=(?!0/|15/|143/)\S+)",
+        r'k3s\[\d+\]: .*level=fatal msg="(?!.*context canceled)(?P<detail>(?:[^"\\]|\\.)+)',
+        r"(?P<detail>out of memory): Killed process \d+ \((?:etcd|k3s-server)\)",
+        r"(?P<detail>Out of memory): Killed process \d+ \((?:etcd|k3s-server)\)",
+    ],
+    SignKind.LOST_LEASE: [
+        r"failed to renew lease (?P<detail>[\w.-]+/[\w.-]+)",
+        r'Failed to renew lease".*? lock="(?P<detail>[^"]+)',
+        r"Leaderelection lost",
+        r"leaderelection lost",
+    ],
+    SignKind.REMOVED: [r"the member has been permanently removed", r"data-dir used by this member must be removed"],
+    SignKind.REJECTED: _REJECTS_REMOVED_MEMBER,
+    SignKind.CERTIFICATE: [
+        r'for peer MEMBER could not connect: .*?(?P<detail>x509: [^":]+)',
+        r'of member MEMBER .*?(?P<detail>x509: [^":)]+)',
+        r'remote-(?:peer|member)-id":"MEMBER".*?(?P<detail>x509: [^":]+)',
+    ],
+    SignKind.CERTIFICATES: [
+        r'rejected connection.*?(?P<detail>x509: [^":]+)',
+        r'rejected connection.*?(?P<detail>tls: (?:\\"[^"]*"|[^":\[\\])+)',  # it may quote an address
+    ],
+    SignKind.UNANSWERED: [r"sent MsgPreVote request to (?P<detail>[0-9a-f]{6,16})"],
+    SignKind.LATE: [
+        r"failed to send out heartbeat on time.*?for SPAN",
+        r'failed to send out heartbeat on time.*"exceeded-duration":"SPAN',
+    ],
+    SignKind.OVERLOADED: [r"etcdserver: server is likely overloaded"],
+    SignKind.SLOW: [
+        r'apply request took too long.*"took":"SPAN',
+        r'request stats .*"time spent":"SPAN',
+        r"took too long \(SPAN\) to execute",
+        r"apply entries took too long \[SPAN",
+    ],
+    SignKind.TIMED_OUT: [r"^(?!.*transfer).*etcdserver: request timed out"],
+    SignKind.READS_WAIT: [
+        r"waiting for ReadIndex response took too long",
+        r"timed out waiting for read index response",
+        r"ignored out-of-date read index response",
+    ],
+    SignKind.DISK: [r"sync duration of SPAN, expected less", r'slow fdatasync.*"took":"SPAN'],
+    SignKind.UNREACHED: [
+        r"health check for peer MEMBER could not connect: (?!<nil>|.*(?:x509|tls):)"
+        r"(?:.*: )?(?P<detail>[^:]+?)(?: \(prober|$)",
+        r'detected unhealthy status.*"remote-peer-id":"MEMBER".*'
+        r'"error":"(?!.*(?:x509|tls):)(?:.*: )?(?P<detail>[^:"]+)"}?$',
+        r"lost the TCP streaming connection with peer MEMBER",
+        r'peer became inactive.*"peer-id":"MEMBER"(?!.*permanently removed)',
+        r"peer MEMBER became inactive",
+        r'sending buffer is full.*"remote-peer-id":"MEMBER".*"remote-peer-active":false',
+    ],
+    SignKind.NO_CONNECTION: [
+        r'lost TCP streaming connection with remote peer.*"remote-peer-id":"MEMBER"',
+        r'failed to reach the peer URL.*"remote-member-id":"MEMBER"',
+        r'failed to get version.*"remote-member-id":"MEMBER"',
+        r"failed to reach the peerURL\(\S+\) of member MEMBER",
+        r"cannot get the version of member MEMBER",
+        r"failed to read MEMBER on stream",
+        r"failed to write MEMBER on (?:stream|pipeline)",
+        r"failed to dial MEMBER on stream",
+        r"failed to heartbeat MEMBER on stream",
+        r"health check for peer MEMBER could not connect: <nil>",
+        r"failed to find member MEMBER in cluster",
+        r'failed to find remote peer in cluster.*"remote-peer-id-from":"MEMBER"',
+        *_REJECTS_REMOVED_MEMBER,
+        r'detected unhealthy status.*"remote-peer-id":"MEMBER"(?!.*"error":)',
+    ],
+    SignKind.CLOSES: [
+        r"leadership transfer failed",
+        r"failed to transfer leadership",
+        r"addrConn\.createTransport failed to connect",
+        r"grpc server due to error.*(?:use of closed network connection|server closed)",
+        r"setting up serving from embedded etcd failed.*(?:use of closed network connection|[Ss]erver closed)",
+        r"server has stopped; skipping [Gg]oAttach",
+        r'failed to process Raft message.*"raft: stopped"',
+        r"failed to process raft message \(raft: stopped\)",
+    ],
+    SignKind.CLOCKS: [
+        r"clock difference against peer MEMBER is too high \[SPAN",
+        r'found high clock drift.*"remote-peer-id":"MEMBER".*"clock-drift":"SPAN',
+    ],
+    SignKind.LEARNER: [r"learner is not ready", r"can only promote a learner member which is in sync"],
+    SignKind.FULL_BUFFERS: [r'buffer is full(?!.*"remote-peer-active":false)', r"receiving buffer is full"],
+    SignKind.CUT_OFF: [r"stepped down to follower since quorum is not active"],
+    SignKind.STOPS: [
+        r"received \S+ signal, shutting down",
+        r"received signal; shutting down",
+        r"systemd\[1\]: Stopping (?:k3s\.service|Lightweight Kubernetes)",
+    ],
+    SignKind.HANDOVER: [r"MEMBER \[term \d+\] starts to transfer leadership to (?P<detail>[0-9a-f]{6,16})"],
+    SignKind.BEGINS: [r"etcd Version: ", r"starting an etcd server"],
+    SignKind.BLANK: [r'"member-initialized":false'],
+    SignKind.NAMED: [
+        r'published local member.*"local-member-id":"MEMBER".*Name:(?P<detail>\S+) ClientURLs:',
+        r"published \{Name:(?P<detail>\S+) ClientURLs:",
+        r'starting an etcd server.*?"name":"(?P<detail>[^"]+)',
+        r"embed: name = (?P<detail>\S+)",
+        r"etcdserver: name = (?P<detail>\S+)",
+        r"etcd\[\d+\]: name = (?P<detail>\S+)",
+    ],
+    SignKind.ADDRESS: [
+        r"added member MEMBER \[(?P<detail>[^ \]]+)",
+        r'-peer-id":"MEMBER","[a-z-]+-urls":\["(?P<detail>[^"]+)',
+    ],
+    SignKind.CLUSTER: [r"initial cluster = (?P<detail>\S+)", r'"initial-cluster":"(?P<detail>[^"]+)'],
+    SignKind.REACHED: [
+        r"peer MEMBER became active",
+        r"established a TCP streaming connection with peer MEMBER",
+        r'peer became active.*"peer-id":"MEMBER',
+    ],
+    SignKind.GONE: [r"removed member MEMBER from", r'removed member.*"removed-remote-peer-id":"MEMBER'],
+    SignKind.DISARMED: [r"alarm disarmed.*NOSPACE"],
+    SignKind.HEARS: [
+        r"received MsgPreVoteResp (?:rejection )?from (?P<detail>[0-9a-f]{6,16})",
+        r"ignored Msg(?:Pre)?Vote from (?P<detail>[0-9a-f]{6,16})",
+    ],
+}
+_GROUP = re.compile(r"(?<!\\)\((?:\\.|\[.*?\]|[^()\\\[])*\)")
+_SEARCHED_AT_EACH_END = 3_000  # characters; the middle of a longer line is a request, and searching it is slow
+_COMMON_FIELDS = ("level", "ts", "logger", "caller", "msg")  # every line of JSON has them
+
+
+class _SignPattern(NamedTuple):
+    kind: SignKind
+    key_words: str  # most lines lack these words, and looking for them is much quicker than matching the pattern
+    pattern: re.Pattern[str]
+
+
+def _compile(kind: SignKind, wording: str) -> _SignPattern:
+    outside_groups = _GROUP.sub("MEMBER", _GROUP.sub("MEMBER", wording))  # twice, because groups can be nested
+    literal_parts = re.split(r"\\.|\[.*?\]|[.*+?]|MEMBER|SPAN", outside_groups)
+    key_words = max(literal_parts, key=len)
+    pattern = wording.replace("MEMBER", rf"\b(?P<member>{MEMBER_ID.pattern})\b")
+    pattern = pattern.replace("SPAN", r"(?P<detail>[\dhm.]+[mµn]?s)")
+    return _SignPattern(kind, key_words, re.compile(pattern))
+
+
+_PATTERNS = [_compile(kind, wording) for kind, wordings in _WORDINGS.items() for wording in wordings]
+
+
+def signs_in(line: LogLine) -> dict[SignKind, Clue]:
+    """Return the signs of trouble in a line."""
+    signs: dict[SignKind, Clue] = {}
+    if error := PROGRAM_ERROR.search(line.text):
+        signs[SignKind.ERROR] = Clue(detail=error[1])
+
+    text = _searchable_text(line)
+    for kind, key_words, pattern in _PATTERNS:
+        if key_words not in text or kind in signs:
+            continue
+        if match := pattern.search(text):
+            groups = match.groupdict(default="")
+            signs[kind] = Clue(groups.get("member", ""), groups.get("detail", "").replace('\\"', '"').rstrip())
+
+    if len(signs.keys() & FINAL_SIGNS) > 1:
+        signs.pop(SignKind.FATAL, None)  # the other sign is more precise
+    if signs and _is_from_own_program(line):
+        return {}
+    return signs
+
+
+def _searchable_text(line: LogLine) -> str:
+    """Return a line's message, followed by its other fields as compact JSON. Fatal lines contain the word FATAL."""
+    text = line.text
+    details = {name: value for name, value in line.fields.items() if name not in _COMMON_FIELDS}
+    if details:
+        text += " " + json.dumps(details, ensure_ascii=False, separators=(",", ":"))
+    if line.fields.get("level") in ("fatal", "panic"):
+        text = f"FATAL {line.fields.get('caller')} {text}"
+    if len(text) > 2 * _SEARCHED_AT_EACH_END:
+        text = f"{text[:_SEARCHED_AT_EACH_END]}…{text[-_SEARCHED_AT_EACH_END:]}"
+    return text.replace(" C | ", " FATAL ", 1)  # etcd 3.4 marks fatal lines with C, for critical
+
+
+def _is_from_own_program(line: LogLine) -> bool:
+    """Return whether a line describes a server of the user's own Raft. Its message may sound like one of etcd's."""
+    return bool(line.fields) and read_fields(fields_of(line.fields), line.source, None) is not None

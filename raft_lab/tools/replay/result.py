@@ -1,0 +1,344 @@
+"""What `replay` returns: the recorded run, and a report about it."""
+
+from collections.abc import Iterator
+from itertools import pairwise
+from typing import TYPE_CHECKING, Any, Unpack, cast, overload
+
+from raft_lab.base.words import printable
+from raft_lab.sim.cluster.cluster import Cluster
+from raft_lab.sim.recording import Arrive, Record, Recorded
+from raft_lab.tools.replay.account.coverage import Coverage
+from raft_lab.tools.replay.account.ledger import Ledger
+from raft_lab.tools.replay.account.missing_logs import MemberLogs
+from raft_lab.tools.replay.account.verdict import Evidence, Verdict, worst
+from raft_lab.tools.replay.diagnosis.incidents import Incidents
+from raft_lab.tools.replay.diagnosis.progress import pauses
+from raft_lab.tools.replay.diagnosis.symptoms import while_running
+from raft_lab.tools.replay.observation import LoggedRole, Seen
+from raft_lab.tools.replay.rules.judging import Doubt
+from raft_lab.tools.replay.rules.problems import problems_in
+from raft_lab.tools.replay.rules.proof import assumptions_of_proof
+from raft_lab.tools.replay.rules.run import run_of
+from raft_lab.tools.replay.sorting.guesses import assumptions_in
+
+if TYPE_CHECKING:
+    from raft_lab.base.showing import Lab, LabOptions, Tables
+
+Reigns = dict[tuple[int, str], str]
+"""For each term and its leader, the source of a line that shows it."""
+
+_Reign = tuple[int, str, str]  # the term, the leader and the source of a line
+
+_TERMS_AT_EACH_END = 10  # a long list of leaders is shortened in the middle
+
+
+class Replay:
+    r"""A recorded run, as `replay` returns it. Print it for a report, or call `lab()` to step through it.
+
+    You rarely need to make one yourself. There are two ways:
+
+    - `Replay(about, seen, all_runs)` takes lines of logs.
+    - `Replay(cluster, incidents, heard_of)` takes a run that is already built.
+
+    Args:
+        about: the lines of this run that describe a server, in order.
+        seen: all lines of this run.
+        all_runs: the lines in which to look for incidents. They may include earlier runs.
+        cluster: a cluster whose steps were recorded.
+        incidents: what went wrong in it.
+        heard_of: leaders that only other servers have mentioned: the source of a line, by term and leader.
+
+    Attributes:
+        cluster: the run, as a cluster that you can inspect and step through. Nothing new can happen to it.
+        violations: a `Problem` for each broken rule of Raft, in the order in which they broke.
+        coverage: what became of each file and line: what was not read, and which warnings are unexplained.
+        others: other runs in the same logs. In each of them, the servers began without the data of the others.
+        test: if the logs contain several tests, a few sentences that say which one this is. Otherwise empty.
+
+    Example:
+        >>> import json, pathlib, tempfile
+        >>> from raft_lab import replay
+        >>> lines = [
+        ...     {"time": 10, "server": "S1", "term": 1, "role": "leader"},
+        ...     {"time": 20, "server": "S2", "term": 1, "role": "leader"},
+        ... ]
+        >>> with tempfile.TemporaryDirectory() as folder:
+        ...     _ = pathlib.Path(folder, "run.log").write_text("\n".join(map(json.dumps, lines)))
+        ...     run = replay(folder)
+        >>> run.reigns()
+        [(1, 'S1', 'run.log, line 1'), (1, 'S2', 'run.log, line 2')]
+        >>> run.violations[0].invariant
+        'Election Safety'
+        >>> print(run.verdict)
+        broken
+        >>> run.coverage
+        run.log: 2 lines (2 used)
+    """
+
+    @overload
+    def __init__(self, about: list[Seen], seen: list[Seen], all_runs: list[Seen]) -> None: ...
+
+    @overload
+    def __init__(self, cluster: Cluster, incidents: Incidents, heard_of: Reigns) -> None: ...
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        first = args[0] if args else kwargs.get("cluster")
+        if isinstance(first, Cluster):
+            self._init_from_run(*args, **kwargs)
+        else:
+            self._init_from_lines(*args, **kwargs)
+
+    def _init_from_run(self, cluster: Cluster, incidents: Incidents, heard_of: Reigns) -> None:
+        self.cluster = cluster
+        self.violations = problems_in(cluster)
+        self.others: list[Replay] = []
+        self.test = ""
+        self.coverage = Coverage()
+        self._other_tests: list[tuple[str, Verdict]] = []  # the name and the verdict of each test that is not shown
+        self._incidents = incidents
+        self._heard_of = heard_of
+        self._names = incidents.names
+        self._ignored = list(incidents.ignored)  # lines whose warnings lead to nothing
+        self._other_clusters: list[Replay] = []
+        # Only the lines themselves show the rest.
+        self._extent = ""
+        self._group = ""
+        self._doubts: list[Doubt] = []
+        self._assumptions: list[str] = []
+        self._pauses: list[str] = []
+        self._member_logs = MemberLogs([])
+        self._missing_logs: list[str] = []
+        self._has_lost_lease = False
+        self._leaders_without_term: dict[str, str] = {}
+
+    def _init_from_lines(self, about: list[Seen], seen: list[Seen], all_runs: list[Seen]) -> None:
+        cluster, doubts = run_of(about)
+        # Both dicts are built backwards, so that they keep the first line about each leader.
+        heard_of = {
+            (line.says.term_or(0), line.server): str(line.source)
+            for line in reversed(about)
+            if line.is_hearsay and line.says.role is LoggedRole.LEADER
+        }
+        self._init_from_run(cluster, Incidents(all_runs), heard_of)
+        self._leaders_without_term = {line.says.leader: str(line.source) for line in reversed(seen) if line.says.leader}
+        self._extent = f"{about[0].source} to {about[-1].source}"
+        self._group = about[0].group
+        self._doubts = doubts
+        self._member_logs = MemberLogs(seen)
+        self._missing_logs = self._member_logs.gaps({})
+        self._assumptions = assumptions_in(seen)
+        if self.violations:
+            self._assumptions += assumptions_of_proof(self.violations[0].invariant, about)
+        if not_reported := [line for line in while_running(seen) if not self._incidents.quotes_error_of(line)]:
+            self._pauses = list(pauses(not_reported))
+
+    def _add_ledger(self, ledger: Ledger) -> None:
+        """Add what only the lines that are not about Raft show: when each file ends, and whether a lease was lost."""
+        file_ends_us = {name: file.ends_us for name, file in ledger.files.items() if file.ends_us}
+        self._missing_logs = self._member_logs.gaps(file_ends_us)
+        self._has_lost_lease = ledger.has_lost_lease
+
+    def _add_coverage(self, coverage: Coverage) -> None:
+        """Give the account to all runs: an unread line may belong to any of them."""
+        self.coverage = coverage
+        for other in self.others:
+            other._add_coverage(coverage)
+
+    def _add_earlier_runs(self, runs: list["Replay"], writers: set[str]) -> None:
+        """Add the runs before the servers began again without their data. `writers` have lines in any of the runs."""
+        self.others += runs
+        for run in (self, *runs) if runs else ():
+            run._names = self._names
+            run._member_logs.in_other_runs = writers
+            run._missing_logs = run._member_logs.gaps({})
+            run._forget_leaders_of([other for other in (self, *runs) if other is not run])
+
+    def _forget_leaders_of(self, other_runs: list["Replay"]) -> None:
+        """Drop hearsay about another run's leader. A member that has kept its data can hear of such a leader."""
+        elsewhere = {(term, leader) for run in other_runs for term, leader, _ in run.reigns()}
+        for first, second in self._rival_reigns():
+            for reign in elsewhere.intersection((first[:2], second[:2])):
+                self._heard_of.pop(reign, None)
+
+    def _rival_reigns(self) -> list[tuple[_Reign, _Reign]]:
+        """Return the pairs of different leaders in the same term."""
+        return [(first, second) for first, second in pairwise(self.reigns()) if first[0] == second[0] != 0]
+
+    def _questions(self) -> list[str]:
+        """Return the questions about rules. There is none about a rule that is certainly broken elsewhere."""
+        broken = {problem.invariant for problem in self.violations}
+        questions = [str(doubt) for doubt in self._doubts if doubt.invariant not in broken]
+        if not broken and not questions:  # so one of any two rivals is known only from the lines of other servers
+            questions = [_about_rivals(first, second) for first, second in self._rival_reigns()]
+        return questions
+
+    def _add_other_cluster(self, other: "Replay") -> None:
+        """Add a run whose members never mention those of this run."""
+        self.others.append(other)
+        self._other_clusters.append(other)
+
+    @property
+    def verdict(self) -> Verdict:
+        """What the logs show, in one word: "broken", "question", "trouble", "unknown" or "clear".
+
+        It is the worst verdict about any run, test or cluster in the logs. Only "clear" is an all-clear.
+        """
+        return self._evidence().verdict
+
+    def _evidence(self, around: Verdict = Verdict.CLEAR) -> Evidence:
+        """Collect what the verdict depends on. `around` is the verdict of a report that contains this one."""
+        incidents = self._incidents
+        gaps = [*self.coverage._gaps(), *self._missing_logs]
+        if not gaps and not self.reigns() and not self._leaders_without_term:
+            gaps.append("no line shows a leader")
+        other_runs = [*self._other_tests, *((f"from {other._extent}", other.verdict) for other in self.others)]
+        elsewhere = worst((around, *(verdict for _, verdict in other_runs)))
+        return Evidence(
+            rules_checked=len(self._behaviour.promises),
+            breaks_rule=bool(self.violations),
+            has_doubt=bool(self._questions()),
+            needs_repair=incidents.needs_repair,
+            has_incident=incidents.has_trouble,
+            has_pause=bool(self._pauses),
+            had_trouble=incidents.had_trouble,
+            ends_well=incidents.ends_well,
+            gaps=tuple(gaps),
+            elsewhere=elsewhere,
+            worst_other=next((name for name, verdict in other_runs if verdict is elsewhere), ""),
+        )
+
+    @property
+    def _behaviour(self) -> type[Recorded]:
+        return cast(type[Recorded], self.cluster.world.behaviour)
+
+    @property
+    def tables(self) -> "Tables":
+        """The run as pandas DataFrames, like `Cluster.tables`."""
+        return self.cluster.tables
+
+    def lab(self, **options: "Unpack[LabOptions]") -> "Lab":
+        """Show the run in the lab, at the first broken rule or else at its end.
+
+        Args:
+            **options: the options of `Cluster.lab`, such as `show` and `title`.
+        """
+        last_step = len(self.cluster.tape) - 1
+        self.cluster.goto(self.violations[0].step if self.violations else last_step)
+        knows_logs = any(server.log.last_index for server in self.cluster.world.servers.values())
+        options.setdefault("title", "A recorded run")
+        options.setdefault("show", ["logs", "timeline"] if knows_logs else ["space-time", "timeline"])
+        lab = self.cluster.lab(**options)
+        is_withheld = self.verdict is not Verdict.CLEAR
+        lab.options = {**lab.options, "names": self._names, "withholds_all_clear": is_withheld}
+        lab.account = str(self)
+        return lab
+
+    @property
+    def members(self) -> frozenset[str]:
+        """The members at the end of the run, as far as the logs say who they are."""
+        servers = self.cluster.tape.steps[-1].world.servers.values()
+        most_up_to_date = max(servers, key=lambda server: (server.commit_index, server.current_term))
+        return most_up_to_date.configuration.voters
+
+    def reigns(self) -> list[tuple[int, str, str]]:
+        """Return the term, the server and the log line for each time that a server became leader."""
+        own_lines: Reigns = {}
+        for step in self.cluster.tape.steps[1:]:
+            assert isinstance(step.action, Record | Arrive)
+            state = step.world.servers[step.action.actor]
+            if state.is_leader:
+                own_lines.setdefault((state.current_term, state.id), step.action.source)
+        reigns = self._heard_of | own_lines
+        return sorted((term, leader, source) for (term, leader), source in reigns.items())
+
+    # --- The report ---
+
+    def __str__(self) -> str:
+        evidence = self._evidence()
+        lines = [evidence.about_other_runs, *self._about_run(evidence), *self.coverage._account()]
+        if self._has_lost_lease:
+            lines.append("`raft-lab lease FILE` explains the lost lease.")
+        for other in self.others:
+            lines += self._about_other_run(other, evidence.verdict)
+        return "\n".join(map(printable, filter(None, lines)))
+
+    __repr__ = __str__
+
+    def _about_run(self, evidence: Evidence) -> list[str]:
+        """Return the lines of the report that are about this run alone."""
+        summary = self._incidents.summary
+        findings = list(self._incidents.explain())
+        if summary and evidence.about_this_run is Verdict.TROUBLE:  # what is wrong matters more than what is not
+            details = [*findings, *self._pauses, f"{evidence.no_rule_is_broken}.", *self._notes()]
+        else:
+            details = [*self._about_rules(evidence, follows_conclusion=bool(summary)), *findings]
+        paragraphs = [
+            f"These logs contain several Raft groups. This is {self._group}." if self._group else "",
+            self.test,
+            f"{summary} {evidence.conclusion}".rstrip() if summary else "",
+            *(self._about_leaders() or ["" if summary else "These logs do not show a leader."]),
+            *details,
+            *evidence.about_gaps(self._missing_logs),
+        ]
+        text = "\n".join(paragraphs)
+        for member_id, name in self._names.items():
+            text = text.replace(member_id, name)
+        return text.split("\n")
+
+    def _about_leaders(self) -> list[str]:
+        sentences = []
+        for term, leader, source in self.reigns():
+            if term:
+                sentences.append(f"Term {term}: {leader} led ({source}).")
+            else:  # nobody leads in term 0, so the line has left out the term
+                sentences.append(_led_in_unknown_term(leader, source))
+        if not sentences:
+            sentences = [_led_in_unknown_term(leader, source) for leader, source in self._leaders_without_term.items()]
+        left_out = len(sentences) - 2 * _TERMS_AT_EACH_END
+        if left_out > 0:
+            sentences[_TERMS_AT_EACH_END:-_TERMS_AT_EACH_END] = [f"… {left_out} more terms …"]
+        return sentences
+
+    def _about_rules(self, evidence: Evidence, *, follows_conclusion: bool) -> Iterator[str]:
+        """Yield the verdict, the other problems, and what the verdict does not cover."""
+        doubt = next(iter(self._questions()), "")  # the report asks only the first question
+
+        notes = self._notes(doubt)
+        if len(self.violations) > 1:
+            notes.append(f"  Problems after this one: {len(self.violations) - 1}. run.violations lists them all.")
+
+        if self.violations:
+            yield from (f"✗ {self.violations[0]}", *notes, *self._pauses)
+            if doubt:
+                yield f"? {doubt}"
+        elif doubt:
+            yield from (f"? {doubt}", *notes, *self._pauses)
+        else:
+            yield from (*evidence.about_rules(follows_conclusion=follows_conclusion), *self._pauses, *notes)
+
+    def _notes(self, doubt: str = "") -> list[str]:
+        """Return what was assumed to check the rules, unless this question already says it."""
+        return [f"  {note}" for note in (*self._assumptions, self._behaviour.note) if note and note not in doubt]
+
+    def _about_other_run(self, other: "Replay", verdict: Verdict) -> list[str]:
+        heading = f"These logs also contain another run, from {other._extent}."
+        if other._group:
+            heading = ""  # its first paragraph names the group
+        elif other in self._other_clusters:
+            heading += " Its members never mention those above. Are they another cluster?"
+        lines = [heading, *other._about_run(other._evidence(around=verdict))]
+        for earlier in other.others:
+            lines += other._about_other_run(earlier, verdict)
+        return lines
+
+
+def _about_rivals(first: _Reign, second: _Reign) -> str:
+    (term, leader, source), (_, rival, rivals_source) = first, second
+    return (
+        f"Are these logs from one cluster, which was not restored in between? If so, Election Safety is broken: they "
+        f"name both {leader} and {rival} as the leader of term {term}. ({source}; {rivals_source})"
+    )
+
+
+def _led_in_unknown_term(leader: str, source: str) -> str:
+    return f"{leader} led ({source}). No line names the term."

@@ -1,0 +1,245 @@
+"""Separate the runs in one set of logs: runs that have a file each, and the tests in `go test > out.log`."""
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from enum import StrEnum
+from itertools import pairwise
+from typing import NamedTuple
+
+from raft_lab.tools.replay.observation import Says, Seen, Source
+from raft_lab.tools.replay.sorting.order import in_order
+
+_MARKER = re.compile(
+    r"\s*(?:=== RUN +(?P<started>\S+)"  # Go, at the start of a test
+    r"|Test (?P<title>\(\w+\): .*?)[ .]*$"  # MIT's tests, at the start
+    r"|--- (?P<result>PASS|FAIL): (?P<ended>\S+)"  # Go, at the end
+    r"|\.\.\. (?P<passed>Passed))"  # MIT's tests, at the end
+)
+_ENDS_GO_PROGRAM = ("panic:", "fatal error:")
+
+
+def marker_in(text: str) -> str:
+    """Return the line if it reports the start or the result of a test, or else ''."""
+    return text.strip() if _MARKER.match(text) else ""
+
+
+def begins_go_test(line: Seen) -> bool:
+    """Return whether Go reports the start of a test in this line."""
+    return line.test_marker.startswith("=== RUN")
+
+
+# --- Runs that have a file each ---
+
+
+def runs_in(logs: list[list[Seen]]) -> list[list[Seen]]:
+    """Return the lines of each run, in order. Usually, all logs together are one run."""
+    own_logs = [log for log in logs if any(line.says.is_from_own_program for line in log)]
+    for log in logs:
+        _put_errors_in_place(log, own_logs)
+    if _is_each_a_whole_run(own_logs):
+        return [in_order([log]) for log in own_logs]
+    return [in_order(logs)]
+
+
+def _put_errors_in_place(log: list[Seen], own_logs: list[list[Seen]]) -> None:
+    """Move each error without a time, such as a panic, to its place among the lines of the program that wrote it.
+
+    An error is plain text, so it was read apart from the program's lines of JSON. Only its line number shows its place.
+    """
+    errors = [line for line in log if line.error and line.time_us is None]
+    for error in errors:
+        log.remove(error)
+        destination, index = _place_of(error.source, own_logs) or _place_of(error.source, [log]) or (log, 0)
+        destination.insert(index, error)
+
+
+def _place_of(error: Source, logs: list[list[Seen]]) -> tuple[list[Seen], int] | None:
+    """Return the log and the index after the line that comes before an error in its file, or else before the next."""
+    in_file = [
+        (line.source.line, log, index)
+        for log in logs
+        for index, line in enumerate(log)
+        if line.source.file == error.file
+    ]
+    if earlier := [place for place in in_file if place[0] < error.line]:
+        _, log, index = max(earlier, key=lambda place: place[0])
+        return log, index + 1
+    return in_file[0][1:] if in_file else None
+
+
+def _is_each_a_whole_run(logs: list[list[Seen]]) -> bool:
+    """Return whether each log begins in the first term and has several servers, and the logs share a server."""
+    if len(logs) < 2 or not all(map(_begins_in_first_term, logs)):
+        return False
+    servers_of_logs = [{line.server for line in log if line.says} for log in logs]
+    in_all_logs = set.intersection(*servers_of_logs)
+    return bool(in_all_logs) and all(len(servers) > 1 for servers in servers_of_logs)
+
+
+def _begins_in_first_term(log: list[Seen]) -> bool:
+    for line in log:
+        if line.says.term is not None:
+            return line.says.term <= 1
+    return False
+
+
+# --- Tests in one file ---
+
+
+class Outcome(StrEnum):
+    """How a test ended."""
+
+    PASSED = "passed"
+    FAILED = "failed"
+    UNKNOWN = "unknown"
+
+
+@dataclass(slots=True)
+class TestRun:
+    """What the servers of one test have written.
+
+    Attributes:
+        name: the name of the test. Empty if the logs do not name it.
+        outcome: how it ended.
+        lines: its lines, in order.
+    """
+
+    name: str = ""
+    outcome: Outcome = Outcome.UNKNOWN
+    lines: list[Seen] = field(default_factory=list)
+
+    def __str__(self) -> str:
+        name = self.name or f"the run that begins in {self.lines[0].source}"
+        return name if self.outcome is Outcome.UNKNOWN else f"{name} ({self.outcome})"
+
+
+def tests_in(lines: Sequence[Seen]) -> list[TestRun]:
+    """Return what each test has written. The lines are in order.
+
+    If no line reports the start or the result of a test, a new test begins where all servers begin again with nothing.
+    """
+    has_markers = any(line.test_marker for line in lines)
+    tests = _split_at_markers(lines) if has_markers else _split_at_new_beginnings(lines)
+    for previous, test in pairwise(tests):
+        test.lines = list(_without_late_lines(test.lines, previous.lines))
+    return [test for test in tests if any(line.says for line in test.lines)]
+
+
+def _split_at_markers(lines: Sequence[Seen]) -> list[TestRun]:
+    tests = [TestRun()]
+    for line in lines:
+        marker = _MARKER.match(line.test_marker)
+        if marker is None:
+            _add_line(tests[-1], line)
+        elif marker["started"] or marker["title"]:
+            if tests[-1].lines:  # without lines, Go and MIT's tests have announced the same test
+                tests.append(TestRun())
+            _record_start(tests[-1], marker)
+        else:
+            _record_result(tests[-1], marker, line)
+    return tests
+
+
+def _split_at_new_beginnings(lines: Sequence[Seen]) -> list[TestRun]:
+    beginnings = set(_new_beginnings(lines))
+    tests = [TestRun()]
+    for index, line in enumerate(lines):
+        if index in beginnings:
+            tests.append(TestRun())
+        _add_line(tests[-1], line)
+    return tests
+
+
+def _add_line(test: TestRun, line: Seen) -> None:
+    """Add a line to a test. If it shows that the program has crashed, the test has failed."""
+    if line.error.startswith(_ENDS_GO_PROGRAM):
+        test.outcome = Outcome.FAILED
+    test.lines.append(line)
+
+
+def _record_start(test: TestRun, marker: re.Match[str]) -> None:
+    """Give a test the name that Go reports. MIT's title serves only if the test has no name yet."""
+    if marker["started"]:
+        test.name = marker["started"]
+    elif not test.name:
+        test.name = marker["title"]
+
+
+def _record_result(test: TestRun, marker: re.Match[str], line: Seen) -> None:
+    """Record how a test ended, and keep the line that says so."""
+    if marker["ended"]:  # Go repeats the name here, but MIT's tests do not
+        test.name = marker["ended"]
+    test.outcome = Outcome.FAILED if marker["result"] == "FAIL" else Outcome.PASSED
+    test.lines.append(line)
+
+
+def _without_late_lines(lines: Sequence[Seen], previous_test: Sequence[Seen]) -> Iterator[Seen]:
+    """Leave out the lines that servers of the previous test wrote after this test had begun.
+
+    Such a line comes before the new server of the same name reports term 0, and is in the old server's term or later.
+    """
+    old_terms = {line.server: line.says.term for line in previous_test if line.says.term is not None}
+    not_yet_started = {line.server for line in lines if line.says.term == 0}
+    for line in lines:
+        if line.says.term == 0:
+            not_yet_started.discard(line.server)
+        is_late = line.server in not_yet_started and line.says.term_or(0) >= old_terms.get(line.server, 0)
+        if not is_late:
+            yield line
+
+
+class _Reached(NamedTuple):
+    """How far a server has come."""
+
+    term: int
+    commit_index: int
+
+
+_AT_START = _Reached(0, 0)
+
+
+def _new_beginnings(lines: Sequence[Seen]) -> Iterator[int]:
+    """Yield the indexes of the lines at which all servers go back to an empty log, or to term 0."""
+    reached: dict[str, _Reached] = {}
+    for index, line in enumerate(lines):
+        if line.writer:
+            continue  # only the readers of etcd and Consul name writers, and they find new runs themselves
+        if not line.says:
+            continue
+        before = reached.get(line.server, _AT_START)
+        has_gone_back = before != _AT_START and _begins_again(line.says, before)
+        if has_gone_back and _all_begin_again(lines[index:], reached):
+            yield index
+            reached.clear()
+            before = _AT_START
+        reached[line.server] = _Reached(line.says.term_or(before.term), line.says.commit_index_or(before.commit_index))
+
+
+def _begins_again(says: Says, before: _Reached) -> bool:
+    """Return whether a server is back in term 0, or shows no entries although it had come further."""
+    term = says.term_or(before.term)
+    if term == 0:
+        return True
+    if says.restarts and says.term is not None and term >= before.term:
+        return False  # it has kept its term, so it is the same server, even if it has lost its log
+    is_back_in_first_term = term == 1 and before.term > 1
+    has_lost_commits = says.commit_index_or(before.commit_index) < before.commit_index
+    if says.log is None:
+        return is_back_in_first_term
+    has_empty_log = says.log.is_empty_log
+    return has_empty_log and (is_back_in_first_term or has_lost_commits)
+
+
+def _all_begin_again(coming: Sequence[Seen], reached: dict[str, _Reached]) -> bool:
+    """Return whether each known server begins again in its next line. If only one of several does, it lost its data."""
+    next_says: dict[str, Says] = {}
+    for line in coming:
+        shows_progress = line.says.term is not None or line.says.log is not None
+        if line.server in reached and shows_progress:
+            next_says.setdefault(line.server, line.says)
+    if not all(_begins_again(says, reached[server]) for server, says in next_says.items()):
+        return False
+    if len(reached) == 1:
+        return coming[0].says.term == 0  # with a single server, only term 0 is clear enough
+    return len(next_says) > 1

@@ -1,0 +1,1 @@
+"""Write the pages of the site. `pages.py` is the entrance, and `../manual/` writes the manual."""

@@ -1,0 +1,57 @@
+"""The first page, with the first level of the game and the cards of the lessons, and the page of the whole game."""
+
+import json
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from raft_lab.course.progress.outline import stops
+from raft_lab.game import LEVELS
+from raft_lab.tools.website.game_answers import recorded_answers
+from raft_lab.tools.website.kernel.widgets import kind_of
+from raft_lab.tools.website.site import TEXTS, Site
+from raft_lab.view.game.widget import Game
+
+
+class Card(NamedTuple):
+    """What the first page says about a lesson. For an instructor's own lesson, it knows only the page and the title.
+
+    Attributes:
+        page: the name of its page, without ".html".
+        title: its heading.
+        number: its two digits, which choose its picture.
+        sentence: what happens in it.
+        minutes: about how long it takes.
+        ticks: how many ticks a reader can earn in it.
+    """
+
+    page: str
+    title: str
+    number: str = ""
+    sentence: str = ""
+    minutes: int = 0
+    ticks: int = 0
+
+
+def write_front_pages(site: Site, titles: Mapping[str, str]) -> None:
+    """Write index.html and game.html.
+
+    Args:
+        site: the site.
+        titles: the titles of its lessons in their order, by the names of their pages.
+    """
+    recording = json.dumps(recorded_answers(), ensure_ascii=False, separators=(",", ":"))
+    game = {"kind": kind_of(Game), "recording": site.add("assets/game-answers.json", recording.encode())}
+    site.write("index", "front.html", game=game, cards=cards_for(titles), level_count=len(LEVELS))
+    site.write("game", "game.html", game=game, title=TEXTS["game"]["title"], description=TEXTS["game"]["description"])
+
+
+def cards_for(titles: Mapping[str, str]) -> list[Card]:
+    """Return the cards of some lessons, which are given as in `write_front_pages`."""
+    return [_card_of(page, title) for page, title in titles.items()]
+
+
+def _card_of(page: str, title: str) -> Card:
+    for stop in stops():
+        if stop.notebook == page:
+            return Card(page, title, stop.number, TEXTS["lessons"][stop.number], stop.minutes, len(stop.items))
+    return Card(page, title)

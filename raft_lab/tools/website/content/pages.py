@@ -1,0 +1,34 @@
+"""The pages of the site: the first page, and one for each lesson and for each Markdown file."""
+
+import shutil
+from pathlib import Path
+
+from raft_lab.tools.website.addresses import addresses_in
+from raft_lab.tools.website.content.front import write_front_pages
+from raft_lab.tools.website.content.lesson_pages import read_lesson, write_lessons
+from raft_lab.tools.website.content.playground import write_playground
+from raft_lab.tools.website.content.text_pages import write_texts
+from raft_lab.tools.website.manual.pages import write_manual
+from raft_lab.tools.website.site import HERE, Site
+
+
+def write_pages(site: Site, folder: Path) -> None:
+    """Write the first page, and a page for each notebook and Markdown file. This runs the notebooks.
+
+    Args:
+        site: the site.
+        folder: the folder with the notebooks and Markdown files.
+
+    Raises:
+        CannotPublish: if a cell of a notebook fails, or its words for its page do not fit.
+    """
+    addresses = addresses_in(folder)
+    lessons = [read_lesson(path, addresses) for path in sorted(folder.glob("*.ipynb"))]
+    write_lessons(site, lessons, folder)
+    write_manual(site, folder, addresses)
+    write_texts(site, folder, addresses)
+    titles = {lesson.name: lesson.title for lesson in lessons}
+    shutil.copy(HERE / "preview.png", site.folder)
+    site.write("notebook", "notebook.html", title="Full notebook", titles=titles)
+    write_front_pages(site, titles)
+    write_playground(site)

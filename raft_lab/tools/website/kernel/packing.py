@@ -1,0 +1,241 @@
+"""Sort all modules into packs, and compile them. This runs in Pyodide while the site is built.
+
+Only Pyodide can write bytecode that Pyodide reads, and only it knows which modules it needs to start. There are four
+packs. The first is loaded at once (`unpacking.py`), and the others when one of their modules is imported (`packs.py`):
+
+- "first" has what Pyodide needs to start, and what a lab of Raft or the game needs;
+- "advanced" is small, and has what only the later lessons about Raft need, with histories, charts and the card;
+- "second" has the folders of raft_lab for etcd, Kubernetes and checks, and the libraries that they need;
+- "rest" has all other modules, as source code. Only a reader's own code imports them.
+"""
+
+import contextlib
+import importlib
+import io
+import json
+import lzma
+import marshal
+import sys
+import zipfile
+from collections.abc import Collection, Iterable
+from importlib.util import MAGIC_NUMBER
+from pathlib import Path
+
+from raft_lab.base.browser import NotInBrowser
+from raft_lab.tools.website.kernel import generated_code, unpacking
+from raft_lab.tools.website.kernel.packs import HOMES
+from raft_lab.tools.website.kernel.unpacking import BOOT_ZIP, FIRST_PACK, LIBRARY, PACKAGES
+
+ADVANCED = (
+    "check/quorum_pairs.py",
+    "check/rounds.py",
+    "course/card/",
+    "course/claim_harms.py",
+    "course/claims.py",
+    "course/lessons/lesson_08/",
+    "course/lessons/lesson_11.py",
+    "course/runs/lesson_09.py",
+    "course/scenes/breaking/",
+    "course/scenes/design.py",
+    "course/scenes/finale.py",
+    "course/scenes/relatives.py",
+    "game/personal/",
+    "histories/",
+    "sim/scenarios/relatives.py",
+    "view/charts.py",
+    "view/charts.toml",
+    "view/histories/",
+    "view/pair.py",
+    "view/plain_charts.py",
+    "view/tables.py",
+)
+"""The folders and files of raft_lab that are in the pack "advanced"."""
+LOADED_LATER = (
+    "kv/",
+    "kube/",
+    "tools/archives/",
+    "tools/replay/",
+    "tools/lease/",
+    "tools/grading/",
+    "view/elections/",
+    "view/rehearsals/",
+    "view/demo.py",
+    "view/loopback.py",
+    "view/site.py",
+    "view/values/etcd.py",
+    "course/scenes/etcd.py",
+    "course/scenes/kubernetes.py",
+    "course/scenes/incident.py",
+    "course/scenes/_incident_logs.py",
+    "course/runs/lesson_10.py",
+    "course/lessons/lesson_06/",
+    "course/lessons/lesson_07/",
+    "course/lessons/answer_cells.py",
+    "course/lessons/graded.py",
+    "course/lessons/nbgrader_cells.py",
+    "course/homework.py",
+    "course/proxies/",
+    "course/quiz/",
+    "course/records/",
+    "course/sweeps.py",
+    "course/timeouts.json",
+    "course/timeouts.py",
+    "histories/first_values.py",
+    "histories/readings.py",
+)
+"""The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, whatever
+only these need, and the sweeps of earlier editions."""
+_STUBS_FOR_EDITORS = ("grading/", "programs.py", "recordings.py", "serve/", "website.py")
+UNUSED_FOLDERS = (
+    *_STUBS_FOR_EDITORS,
+    "tools/programs/",
+    "tools/serve/",
+    "cli/",
+    "view/bundler/",
+    "__main__.py",
+    "tools/website/kernel/packing.py",
+)
+"""Those that no page needs. A browser tab can neither start programs nor open ports, and its scripts come bundled."""
+USED_FIRST = (
+    "raft_lab.tools.website.kernel.conversation",
+    "raft_lab.tools.website.kernel.cells",
+    "raft_lab.tools.website.kernel.links",
+    "raft_lab.view.game.widget",
+    "raft_lab.course.scenes.start",
+    "raft_lab.course.scenes.election",
+)
+"""The first pack has all libraries that these modules import."""
+USED_BY_ADVANCED = ("statistics",)
+"""The libraries in the pack "advanced". Without them, lesson 05 would wait for the large second pack."""
+USED_BY_CHECKS = ("_ast_unparse", "multiprocessing.synchronize", "tqdm.auto")
+"""A check imports these only while it runs. They are in the second pack, so that it does not need the rest."""
+TRIED_IN_VAIN = ("yaml.cyaml",)
+"""A library of the second pack tries to import these, and fails. That must not need the rest either."""
+
+_OURS = f"{PACKAGES}/raft_lab/"
+_WITHOUT_DOCSTRINGS = 2  # a level of optimization
+_INTERNAL = (
+    "base/",
+    "compare/",
+    "course/lessons/lesson_",
+    "course/progress/",
+    "course/runs/",
+    "histories/formats/",
+    "raft/guard/",
+    "search/",
+    "sim/narration/captions/",
+    "sim/narration/facts/",
+    "sim/saved/",
+    "view/elections/",
+    "view/game/",
+    "view/histories/",
+    "view/lab/",
+    "view/picture/",
+    "view/rehearsals/",
+    "view/values/",
+    "tools/website/",
+)
+"""The folders of raft_lab that lose their docstrings. In the others, `help()` and the invariants need them."""
+_LZMA = {"id": lzma.FILTER_LZMA2, "preset": 6 | lzma.PRESET_EXTREME, "lc": 4, "pb": 0}
+"""Settings that suit marshalled code, whose values are not aligned. They save about 1%."""
+_UNCHECKED_HEADER = MAGIC_NUMBER + bytes(12)  # there is no source file to compare the bytecode with
+
+Files = dict[str, bytes]
+"""The contents of files, by their absolute paths."""
+
+
+def make_packs() -> dict[str, bytes]:
+    """Return "boot", the zip file with the first pack, and the packs "advanced", "second" and "rest"."""
+    generated_code.reuse()
+    files = _standard_library() | _installed_files()
+    libraries = [path for path in files if not path.startswith(_OURS)]
+    ours = [path for path in files if path.startswith(_OURS) and not _is_in(UNUSED_FOLDERS, path)]
+
+    encodings = _take(files, _paths_of([name for name in sys.modules if name.startswith("encodings")], libraries))
+    advanced = _take(files, [path for path in ours if _is_in(ADVANCED, path) and not _is_in(LOADED_LATER, path)])
+    first = _take(files, [path for path in ours if not _is_in(LOADED_LATER, path) and not _builds_the_site(path)])
+    first |= _take(files, _paths_of(_loaded_with(USED_FIRST), libraries))
+    first[generated_code.SAVED] = generated_code.saved()
+    advanced |= _take(files, _paths_of(_loaded_with(USED_BY_ADVANCED), libraries))
+    # The modules that are named here count even if their import fails.
+    used_later = _loaded_with([*map(_module_in, ours), *USED_BY_CHECKS]) | {*USED_BY_CHECKS, *TRIED_IN_VAIN}
+    second = _take(files, [*ours, *_paths_of(used_later, libraries)])
+
+    packs = {"first": _compiled(first), "advanced": _compiled(advanced), "second": _compiled(second), "rest": files}
+    homes = {_module_in(path): (name, path) for name, pack in packs.items() for path in pack if _module_in(path)}
+    packs["first"][HOMES] = json.dumps(homes).encode()
+    packed = {name: lzma.compress(marshal.dumps(pack), filters=[_LZMA]) for name, pack in packs.items()}
+    return {"boot": _boot_zip(encodings, packed.pop("first")), **packed}
+
+
+def _standard_library() -> Files:
+    """Return the modules that are not built into Python itself."""
+    frozen = [name for name, module in sys.modules.items() if module.__spec__ and module.__spec__.origin == "frozen"]
+    with zipfile.ZipFile(BOOT_ZIP) as archive:
+        files = {f"{LIBRARY}/{name}": archive.read(name) for name in archive.namelist() if not name.endswith("/")}
+    _take(files, _paths_of(frozen, files))
+    return files
+
+
+def _installed_files() -> Files:
+    return {str(path): path.read_bytes() for path in sorted(Path(PACKAGES).rglob("*")) if path.is_file()}
+
+
+def _take(files: Files, paths: Iterable[str]) -> Files:
+    """Remove some files from a collection, as far as they are still there, and return them."""
+    return {path: files.pop(path) for path in sorted(files.keys() & paths)}
+
+
+def _is_in(places: tuple[str, ...], path: str) -> bool:
+    """Return whether a path is one of these files of raft_lab, or lies in one of these folders."""
+    return path.removeprefix(_OURS).startswith(places)
+
+
+def _builds_the_site(path: str) -> bool:
+    """Return whether a file is one of the modules that write the pages. A page itself needs only `kernel/`."""
+    folder, _, name = path.removeprefix(_OURS).rpartition("/")
+    return folder == "tools/website" and name.endswith(".py") and name != "__init__.py"
+
+
+def _module_in(path: str) -> str:
+    """Return the name of the module in a file, or "" if the file has other content."""
+    name, _, suffix = path.removeprefix(f"{PACKAGES}/").removeprefix(f"{LIBRARY}/").rpartition(".")
+    return name.removesuffix("/__init__").replace("/", ".") if suffix in ("py", "pyc") else ""
+
+
+def _paths_of(modules: Collection[str], paths: Iterable[str]) -> list[str]:
+    return [path for path in paths if _module_in(path) in modules]
+
+
+def _loaded_with(modules: Iterable[str]) -> set[str]:
+    """Import some modules, and return the names of all modules that are loaded then."""
+    for module in modules:
+        if module and not module.endswith("__main__"):
+            with contextlib.suppress(ImportError, NotInBrowser):  # it needs a library that a page lacks
+                importlib.import_module(module)
+    return set(sys.modules)
+
+
+def _compiled(files: Files) -> Files:
+    """Return the files with bytecode in place of source code."""
+    compiled = {}
+    for path, content in files.items():
+        if path.endswith(".py"):
+            needs_docstrings = path.startswith(_OURS) and not _is_in(_INTERNAL, path)
+            level = 0 if needs_docstrings else _WITHOUT_DOCSTRINGS
+            code = compile(content, path, "exec", dont_inherit=True, optimize=level)
+            compiled[f"{path}c"] = _UNCHECKED_HEADER + marshal.dumps(code)
+        else:
+            compiled[path] = content
+    return compiled
+
+
+def _boot_zip(encodings: Files, first_pack: bytes) -> bytes:
+    """Return the zip file with which Pyodide starts. Python needs its encodings before it runs `sitecustomize`."""
+    modules = {**encodings, f"{LIBRARY}/sitecustomize.py": Path(unpacking.__file__).read_bytes()}
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w") as archive:
+        for path, bytecode in _compiled(modules).items():
+            archive.writestr(zipfile.ZipInfo(path.removeprefix(f"{LIBRARY}/")), bytecode)
+        archive.writestr(zipfile.ZipInfo(FIRST_PACK), first_pack)
+    return content.getvalue()

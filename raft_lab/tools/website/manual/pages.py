@@ -1,0 +1,90 @@
+"""Write the manual's pages."""
+
+from collections.abc import Mapping
+from pathlib import Path
+from urllib.parse import quote
+
+from raft_lab.base.instructors_pages import ABOUT_TEACHING, INSTRUCTORS_PAGE
+from raft_lab.base.lessons_folder import CONTENTS, MANUAL, REFERENCE
+from raft_lab.tools.website.content.code_pages import GUIDE_TO_THE_CODE, write_code
+from raft_lab.tools.website.manual.navigation import entries_of
+from raft_lab.tools.website.manual.prose import ManualProse
+from raft_lab.tools.website.manual.search import sections_of
+from raft_lab.tools.website.site import Site
+
+_BESIDE_THE_LESSONS = ("glossary.md", GUIDE_TO_THE_CODE)
+_MOVED_SECTIONS = {
+    CONTENTS: {
+        "look-something-up": "glossary.md",
+        "test-your-own-raft": "manual/write-your-own-raft.md",
+        "install-raft_lab": "manual/installing.md",
+        "use-it-in-python": "manual/clusters.md",
+        "share-a-run": "manual/clusters.md",
+    },
+    INSTRUCTORS_PAGE: {
+        "plan-your-course": INSTRUCTORS_PAGE,
+        "in-a-lecture": INSTRUCTORS_PAGE,
+        "grade-homework": "manual/grading.md",
+        "publish-your-own-copy": "manual/hosting.md",
+        "the-complete-guide": CONTENTS,
+    },
+}
+"""Anchors that other sites may link to, with the page that has their topic."""
+
+
+def is_in_manual(file: str) -> bool:
+    """Return whether the site shows a file as a page of the manual."""
+    return file.startswith(f"{MANUAL}/") or file in _BESIDE_THE_LESSONS
+
+
+def write_manual(site: Site, folder: Path, addresses: Mapping[str, str]) -> None:
+    """Write the manual's pages, and the index for its search.
+
+    Args:
+        site: the site.
+        folder: the folder with the files that the public may read.
+        addresses: see `addresses_in`.
+    """
+    # A signpost has the same address on the site as the page of the reference to which it leads.
+    signposts = {f"{MANUAL}/{path.name}" for path in (folder / REFERENCE).glob("*.md")}
+    pages = [file for file in addresses if is_in_manual(file) and file not in signposts]
+    sources = {file: (folder / file).read_text(encoding="utf-8") for file in pages}
+    proses = {
+        file: ManualProse(addresses, file, write_code(site, source) if file == GUIDE_TO_THE_CODE else {})
+        for file, source in sources.items()
+    }
+    texts = {file: prose.to_html(sources[file]) for file, prose in proses.items()}
+    titles = {file: prose.title or Path(file).stem for file, prose in proses.items()}
+    entries = entries_of(sources, titles)
+    sections: list[dict[str, str]] = []
+    for entry in entries:
+        sections += sections_of(texts[entry.file], titles[entry.file], quote(addresses[entry.file]))
+    index = site.add_json("assets/manual-index.json", sections)
+
+    neighbours = [None, *entries, None]
+    for position, entry in enumerate(entries):
+        site.write(
+            addresses[entry.file].removesuffix(".html"),
+            "manual.html",
+            title=titles[entry.file],
+            headings=proses[entry.file].headings,
+            text=texts[entry.file],
+            section="teach" if Path(entry.file).name in ABOUT_TEACHING else "manual",
+            current=entry,
+            entries=entries,
+            previous=neighbours[position],
+            next=neighbours[position + 2],
+            addresses=addresses,
+            moved=_moved_from(entry.file, texts[entry.file], addresses),
+            index=index,
+        )
+
+
+def _moved_from(file: str, text: str, addresses: Mapping[str, str]) -> dict[str, str]:
+    """Return the address to which a page forwards its reader, for each anchor that its text lacks."""
+    moved = _MOVED_SECTIONS.get(file, {})
+    return {
+        anchor: addresses[target]
+        for anchor, target in moved.items()
+        if target in addresses and f'id="{anchor}"' not in text
+    }

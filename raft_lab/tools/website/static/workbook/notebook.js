@@ -1,0 +1,80 @@
+/** Put the reader's work into a lesson's notebook, where `raft-lab grade` finds it. */
+
+import { readItem, readItems } from "./store.js";
+
+const EARLIER_VERSION = "An earlier version of this answer earned points. This output records it for the grader.";
+const EARLIER_CODE = "## Your code from an earlier version of this lesson";
+
+/**
+ * Return a lesson's notebook with the reader's code, its results, and the records of all answers that earned points.
+ * @param {string} lesson such as "01-leader-election"
+ * @returns {Promise<any>} the content of its file
+ * @throws if the lesson cannot be fetched
+ */
+export async function notebookWithWork(lesson) {
+  const response = await fetch(`files/${lesson}.ipynb`);
+  if (!response.ok) throw new Error(`The server answered with status ${response.status}.`);
+  const notebook = await response.json();
+  const cells = new Map();
+  for (const [number, cell] of notebook.cells.entries()) {
+    if (cell.cell_type === "code") cells.set(cell.id ?? `cell-${number}`, cell); // as in tools/website/recording.py
+  }
+  const removed = [...readItems("draft", `${lesson} `)].filter(([id]) => !cells.has(id));
+  if (removed.length > 0) append(notebook, "your-earlier-code", { cell_type: "markdown", source: EARLIER_CODE });
+  for (const [id, { original }] of removed) {
+    cells.set(id, append(notebook, id, { cell_type: "code", source: original, execution_count: null, outputs: [] }));
+  }
+  for (const [id, cell] of cells) addCodeAndResult(`${lesson} ${id}`, cell);
+  for (const answer of readItems("earned", `${lesson} `).values()) {
+    // If the author has removed the cell since, any other one will do.
+    addRecord(answer, cells.get(answer.cell) ?? [...cells.values()].at(-1));
+  }
+  return notebook;
+}
+
+/**
+ * Add a cell at the end, and return it. It keeps its id if it can, so that a saved full notebook does not get it twice.
+ * @param {{cells: {id?: string}[], nbformat_minor: number}} notebook
+ * @param {string} id
+ * @param {object} content
+ */
+function append({ cells, nbformat_minor }, id, content) {
+  const freeId = cells.some((cell) => cell.id === id) ? `${id}-yours` : id;
+  const allowsIds = nbformat_minor >= 5;
+  const cell = { ...content, id: allowsIds ? freeId : undefined, metadata: {} };
+  cells.push(cell);
+  return cell;
+}
+
+/**
+ * @param {string} name "LESSON CELL"
+ * @param {any} cell
+ */
+function addCodeAndResult(name, cell) {
+  const original = sourceOf(cell);
+  const draft = readItem("draft", name);
+  if (draft) cell.source = draft.source.split(/^/m);
+  const result = readItem("result", name);
+  const isOfThisCode = result?.source === sourceOf(cell) && result.original === original;
+  if (isOfThisCode && result.isComplete) cell.outputs = result.outputs; // or else it would speak of a missing lab
+}
+
+/**
+ * @param {import("./store.js").Earned} answer
+ * @param {any} cell
+ */
+function addRecord({ record, source }, cell) {
+  const isThere = cell.outputs.some((/** @type {any} */ output) => output.data?.["text/html"]?.includes(record));
+  if (isThere) return;
+  const note = source === sourceOf(cell) ? "" : EARLIER_VERSION;
+  const data = { "text/html": note + record, "text/plain": note };
+  cell.outputs.push({ output_type: "display_data", data, metadata: {} });
+}
+
+/**
+ * @param {{source: string | string[]}} cell
+ * @returns {string}
+ */
+function sourceOf({ source }) {
+  return [source].flat().join("");
+}

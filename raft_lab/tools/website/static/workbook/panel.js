@@ -1,0 +1,103 @@
+/** The list of the reader's exercises at the end of a lesson, with "Download my work". */
+
+import { fill, make, markup, setVisible } from "../../../../view/static/common/dom.js";
+import { notebookWithWork } from "./notebook.js";
+import { hasUnsavedWork, onWorkChanged, readItem, readItems } from "./store.js";
+
+/** @typedef {import("./cell.js").CellOnPage} CellOnPage */
+
+export const NOT_SAVED = "This browser does not let the page save your work. Download it before you leave.";
+const NOT_FETCHED = "The notebook could not be loaded. Check your connection, and try again. Your work is still here.";
+/** Some browsers read the file a while after the click. */
+const RELEASE_AFTER_MS = 60_000;
+
+/**
+ * Keep the panel up to date, and connect its button.
+ * @param {HTMLElement} panel as templates/work.html writes it
+ * @param {string} lesson
+ * @param {CellOnPage[]} cells
+ */
+export function showWork(panel, lesson, cells) {
+  const [list, earlier, button, alert] = ["ul", ".earlier-drafts", "button", "[role=alert]"].map((
+    selector,
+  ) => /** @type {HTMLElement} */ (panel.querySelector(selector)));
+  // A puzzle can have two cells. The later one is the one with an editor.
+  const tasks = new Map(cells.flatMap(({ task, id }) => task ? [[task.name, { ...task, id }]] : []));
+
+  function paint() {
+    const rows = [...tasks.values()].map(({ name, title, points, is_question, id }) => {
+      const earned = readItem("earned", `${lesson} ${name}`);
+      const cellName = `${lesson} ${id}`;
+      const words = is_question ? standingOfQuestion(cellName) : standingOf(earned, points, cellName);
+      return markup`<li><a href="#exercise-${name}">${title}</a> <span data-earned=${!!earned}>${words}</span></li>`;
+    });
+    fill(list)`${rows}`;
+    const drafts = draftsWithoutEditor(lesson, cells);
+    fill(earlier)`${drafts.map(earlierDraftPart)}`;
+    fill(alert)`${hasUnsavedWork() && NOT_SAVED}`;
+    setVisible(panel, drafts.length > 0 || cells.some(({ kind, task }) => task || kind !== "figure"));
+  }
+  paint();
+  onWorkChanged(paint);
+  button.addEventListener("click", () => download(lesson).then(paint, () => fill(alert)`${NOT_FETCHED}`));
+}
+
+/**
+ * Return the code that the reader wrote in editors which the lesson no longer has.
+ * @param {string} lesson
+ * @param {CellOnPage[]} cells
+ */
+function draftsWithoutEditor(lesson, cells) {
+  const drafts = readItems("draft", `${lesson} `);
+  for (const { id, kind } of cells) {
+    if (kind !== "figure") drafts.delete(id);
+  }
+  return [...drafts.values()];
+}
+
+/** @param {import("./store.js").Draft} draft */
+function earlierDraftPart({ source }) {
+  return markup`
+    <p>You wrote this code in an earlier version of the lesson. The download includes it.</p>
+    <pre class="code">${source}</pre>`;
+}
+
+/**
+ * Say how many points an answer has earned.
+ * @param {import("./store.js").Earned} earned
+ * @param {number} points those of its task
+ */
+export function pointsInWords({ share }, points) {
+  return `${Number((share * points).toFixed(2))} of ${points} ${points === 1 ? "point" : "points"}`;
+}
+
+/**
+ * @param {import("./store.js").Earned | undefined} earned
+ * @param {number} points
+ * @param {string} cellName "LESSON CELL"
+ */
+function standingOf(earned, points, cellName) {
+  if (earned?.isDoubtful) return "⚠ The grader may not be able to run it";
+  if (earned?.share === 1) return `✓ ${pointsInWords(earned, points)}`;
+  const draft = readItem("draft", cellName);
+  // The grader also runs the code as it stands, so an answer that was never checked may earn points.
+  const isUnchecked = draft && draft.source !== readItem("result", cellName)?.source;
+  if (earned) return pointsInWords(earned, points) + (isUnchecked ? ", and changed since" : "");
+  return isUnchecked ? "Not checked since your last change" : "No points yet";
+}
+
+/**
+ * Say whether a multiple-choice question is answered. Only the grader knows the right answer.
+ * @param {string} cellName
+ */
+function standingOfQuestion(cellName) {
+  return readItem("draft", cellName) ? "Graded when you hand it in" : "Not answered yet";
+}
+
+/** @param {string} lesson */
+async function download(lesson) {
+  const text = JSON.stringify(await notebookWithWork(lesson), null, 1) + "\n";
+  const address = URL.createObjectURL(new Blob([text], { type: "application/x-ipynb+json" }));
+  make("a", { href: address, download: `${lesson}.ipynb` }).click();
+  setTimeout(() => URL.revokeObjectURL(address), RELEASE_AFTER_MS);
+}

@@ -1,0 +1,46 @@
+"""The badge in a lab's band, which says how the servers differ from Raft."""
+
+from raft_lab.base.authorship import is_all_ours
+from raft_lab.raft.switching import HANDLERS_OF, WITHOUT
+from raft_lab.sim import Step
+from raft_lab.sim.tape import UNTIL_STEP
+from raft_lab.sim.traits import ServerTraits
+from raft_lab.view.lab.encoding.relatives import name_of_relative
+
+YOUR_CODE = "your code"
+
+# Readers meet these faults before they learn the names of the rules that prevent them.
+_PLAIN_WORDS = {
+    WITHOUT + "a tail must fit the snapshot": "a follower keeps any entries after a snapshot",
+    WITHOUT + "read-index round": "a leader answers from memory",
+    WITHOUT + "session de-duplication": "a retry counts as a new request",
+}
+
+
+def badge_of(step: Step) -> str:
+    """Return `step.modified` in the reader's words. The name of a relative has a badge of its own."""
+    is_relative = bool(name_of_relative(step.world))
+    if not is_relative and ServerTraits(step.world.behaviour).declared_promises is not None:
+        return ""  # such servers do not claim to be Raft
+    modified = _without_name_of_relative(step) if is_relative else step.modified
+    parts = modified.split(", ")
+    if parts[0].startswith(HANDLERS_OF) and is_the_readers(step.world.behaviour):
+        parts[0] = YOUR_CODE
+    return ", ".join(_PLAIN_WORDS.get(part, part) for part in parts)
+
+
+def _without_name_of_relative(step: Step) -> str:
+    """Return how the servers differ from our own version of their algorithm, now and at earlier steps."""
+    behaviour = step.world.behaviour
+    names = {ServerTraits(behaviour).known_as, *str(ServerTraits(behaviour).quorums).split(", ")}
+    periods = []
+    for period in step.modified.split("; "):
+        changes, until, last_step = period.partition(UNTIL_STEP)
+        if others := [change for change in changes.split(", ") if change not in names]:
+            periods.append(", ".join(others) + until + last_step)
+    return "; ".join(periods)
+
+
+def is_the_readers(behaviour: object) -> bool:
+    """Return whether the reader wrote a class. In the grader, a class with a `sandbox` stands in for the reader's."""
+    return isinstance(behaviour, type) and (ServerTraits(behaviour).is_sandboxed or not is_all_ours(behaviour))

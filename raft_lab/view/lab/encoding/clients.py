@@ -1,0 +1,170 @@
+"""The clients, the shop's layer and the disaster of a frame, as JSON for the browser."""
+
+from collections.abc import Collection
+from weakref import WeakKeyDictionary
+
+from raft_lab.sim import Step, World
+from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.shop.orders import ANY, SOLD_OUT, UNKNOWN_TICKET, WANTED_SEAT, Order, whose_ticket
+from raft_lab.view.lab.encoding.copies import encode_copies
+from raft_lab.view.lab.encoding.slips import shortened
+from raft_lab.view.lab.story.disasters import Disaster
+from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.story import Story, story_of
+from raft_lab.view.payload import Json
+
+MOST_CLIENTS = 6
+
+_layers: WeakKeyDictionary[Step, Json] = WeakKeyDictionary()  # each is needed again for the patch of the next step
+
+
+def encode_layer(step: Step) -> Json:
+    """Return the fields "clients", "more_clients", "shop" and "disaster" of a frame, as far as it has them."""
+    layer = _layers.get(step)
+    if layer is None:
+        parent = step.parent
+        if parent is not None and parent in _layers and _depends_on(parent) == _depends_on(step):
+            layer = _layers[parent]
+        else:
+            layer = _layer(story_of(step), step.world)
+        _layers[step] = layer
+    return layer
+
+
+def _depends_on(step: Step) -> tuple[object, ...]:
+    """Return all that the layer of a step is made from. Most steps change none of it."""
+    story, world = story_of(step), step.world
+    has_open_requests = any(request.is_open for request in story.requests)
+    servers = [state if has_open_requests else (state.log, state.on_disk.log) for state in world.servers.values()]
+    clients = (story.requests, story.idle, story.sales, story.seat, story.disaster)
+    return clients, servers, world.crashed, world.paused, world.behaviour
+
+
+def _layer(story: Story, world: World) -> Json:
+    layer: Json = {}
+    victims = story.disaster.victims if story.disaster else ()
+    latest = {request.client: request for request in story.requests}
+    by_urgency = sorted(latest.values(), key=lambda request: _urgency(request, victims))
+    shown = sorted(by_urgency[:MOST_CLIENTS], key=lambda request: story.ranks[request.client])
+    clients = {request.client: _encode_client(request, story, world) for request in shown}
+    if world.is_shop:
+        clients |= {name: _encode_idle(name, story) for name in story.idle[: MOST_CLIENTS - len(clients)]}
+    if clients:
+        layer["clients"] = clients
+    if more := sum(request.is_waiting for request in by_urgency[MOST_CLIENTS:]):
+        layer["more_clients"] = more
+    if story.seat:
+        layer["shop"] = {"wanted": story.seat}
+    if story.disaster:
+        layer["disaster"] = _encode_disaster(story.disaster)
+    return layer
+
+
+def _urgency(request: Request, victims: Collection[str]) -> tuple[bool, bool, int]:
+    """Sort victims first, then those who wait, and then the others. In each group, the latest comes first."""
+    return request.client not in victims, not request.is_waiting, -(request.ended_at or request.number)
+
+
+def _encode_disaster(disaster: Disaster) -> Json:
+    return {
+        "invariant": disaster.invariant,
+        "stamp": disaster.stamp,
+        "headline": disaster.headline,
+        "reason": disaster.reason,
+        "victims": list(disaster.victims),
+        "servers": list(disaster.servers),
+        "seat": disaster.seat,
+    }
+
+
+def _encode_idle(name: str, story: Story) -> Json:
+    return {
+        "rank": story.ranks[name],
+        "server": "",
+        "is_customer": True,
+        "request": str(Order("buy", WANTED_SEAT, name)),
+        "state": "idle",
+        "answer": "",
+        "tickets": [],
+        "words": "has not asked yet" if name in story.expected else f"wants seat {WANTED_SEAT}",
+        "index": 0,
+        "term": 0,
+    }
+
+
+def _encode_client(request: Request, story: Story, world: World) -> Json:
+    tickets = [sale.seat for sale in story.sales if sale.customer == request.client]
+    state = _state(request, tickets)
+    client = {
+        "rank": story.ranks[request.client],
+        "server": request.server if request.member is None else request.member,
+        "is_customer": request.is_customer,
+        "request": request.text,
+        "state": state,
+        "answer": request.answer,
+        "tickets": tickets,
+        "words": _words(request, state, tickets, world),
+        "index": request.index,
+        "term": request.term_in(world),
+    }
+    if copies := encode_copies(request, world):
+        client["copies"] = copies
+    return client
+
+
+def _state(request: Request, tickets: Collection[str]) -> str:
+    match request.status:
+        case Status.OPEN if not request.has_left:
+            return "at risk" if request.is_cut_off or request.is_overwritten else "waiting"
+        case Status.OPEN | Status.LOST:
+            return "lost"
+        case Status.ANSWERED if request.is_granted and not _has_lost_the_seat(request, tickets):
+            return "served"
+    return "refused"
+
+
+def _has_lost_the_seat(request: Request, tickets: Collection[str]) -> bool:
+    return request.replaced_by is not None and request.order is not None and request.order.seat not in tickets
+
+
+def _words(request: Request, state: str, tickets: Collection[str], world: World) -> str:
+    """Return a few words that follow the client's name."""
+    if request.is_open and request.is_cut_off:
+        return "has given up" if request.has_left else "has no answer"
+    if request.is_open:
+        return "waits"
+    if request.order and request.wants_seat and tickets and _has_missed_the_seat(request):
+        return "gets no other seat" if request.order.seat == ANY else _about_missed_seat(request.order.seat, tickets)
+    if request.status is Status.LOST:
+        return "gets nothing" if request.wants_seat else "gets no answer"
+    if request.status is Status.REJECTED:
+        return _why_rejected(request, world)
+    if request.order is None:
+        return "has an answer"
+    if request.answer == UNKNOWN_TICKET:
+        return "is turned away"
+    if not request.wants_seat or request.answer == SOLD_OUT:
+        return f"is told “{request.answer}”"
+    if state == "served":
+        return f"has {whose_ticket(request.client)}" if len(tickets) <= 1 else f"has {len(tickets)} tickets"
+    return f"lost the seat to {request.replaced_by}" if request.is_granted else "gets no ticket"
+
+
+def _has_missed_the_seat(request: Request) -> bool:
+    return request.status is Status.LOST or (request.status is Status.ANSWERED and not request.is_granted)
+
+
+def _about_missed_seat(seat: str, tickets: Collection[str]) -> str:
+    """Say that an order has failed, without denying the tickets that the customer has."""
+    return "gets no new ticket" if seat in tickets else f"does not get seat {shortened(seat)}"
+
+
+def _why_rejected(request: Request, world: World) -> str:
+    """Say what a client has learned from a server that did not take the request."""
+    rejection = request.rejection
+    if rejection is not None and request.member is None:  # a member of etcd does not pass on the leader's name
+        if rejection.leader_id not in (None, request.server):
+            return f"is told to try {rejection.leader_id}"
+        if rejection.leader_id is None and request.is_customer:
+            return "finds no primary" if has_backup(world.behaviour) else "finds no leader"
+    return "is turned away"
