@@ -1,1 +1,1 @@
-"""The ground floor: values, errors, files, words and terminal commands, which every other folder uses."""
+"""The lowest layer: values, errors, files, words and terminal commands, which every other folder uses."""

@@ -14,7 +14,7 @@ from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import TraceError
 from raft_lab.base.file_kinds import SHARE_LINE, kind_of, why_not_text
 
-LARGEST = 512 * 2**20  # larger files are neither read nor written (in bytes)
+MAX_FILE_BYTES = 512 * 2**20  # larger files are neither read nor written (in bytes)
 
 _OLDEST_DRAFT_S = 24 * 3600  # an older draft was abandoned
 _DRAFT_SUFFIX_LENGTH = 8  # how many random characters the name of a draft has
@@ -67,7 +67,7 @@ def read_bytes(path: str | PathLike[str], pipes: bool = False) -> bytes:
     file = Path(path)
     try:
         if pipes and str(path) == "-":
-            data = sys.stdin.buffer.read(LARGEST + 1)
+            data = sys.stdin.buffer.read(MAX_FILE_BYTES + 1)
         elif pipes and stat.S_ISFIFO(file.stat().st_mode):
             data = _read_pipe(file)
         else:
@@ -100,15 +100,15 @@ def _read_pipe(file: Path) -> bytes:
         return file.read_bytes()
     with os.fdopen(os.open(file, os.O_RDONLY | os.O_NONBLOCK), "rb") as pipe:
         os.set_blocking(pipe.fileno(), True)
-        data = pipe.read(LARGEST + 1)
+        data = pipe.read(MAX_FILE_BYTES + 1)
     if not data:
         raise Unreadable("it is not an ordinary file but a pipe, and no program wrote to it")
     return data
 
 
 def _refuse_large(size: int) -> None:
-    if size > LARGEST:
-        raise Unreadable(f"it is larger than {LARGEST // 2**20} MiB")
+    if size > MAX_FILE_BYTES:
+        raise Unreadable(f"it is larger than {MAX_FILE_BYTES // 2**20} MiB")
 
 
 def write_whole(path: str | PathLike[str], text: str | bytes) -> Path:
@@ -135,8 +135,8 @@ def write_whole(path: str | PathLike[str], text: str | bytes) -> Path:
 
 def _why_not_written(target: Path, size: int) -> str:
     """Return why a file of `size` bytes must not be written to `target`, or ''."""
-    if size > LARGEST:
-        return f"it would be larger than {LARGEST // 2**20} MiB"
+    if size > MAX_FILE_BYTES:
+        return f"it would be larger than {MAX_FILE_BYTES // 2**20} MiB"
     if target.is_dir():
         return "it is a folder; name a file in it"
     if target.exists() and not (target.is_file() and os.access(target, os.W_OK)):

@@ -34,8 +34,8 @@ T = TypeVar("T")
 
 _WIDTH = 100
 _INDENT = "    "
-_MOST_ITEMS = 10  # of a collection inside another value
-_MOST_LINES = 4  # of a single text
+_MAX_ITEMS = 10  # of a collection inside another value
+_MAX_LINES = 4  # of a single text
 
 
 class Words(str):
@@ -106,11 +106,11 @@ def shown_fields(value: Any) -> dict[str, Any]:
     return shown
 
 
-def shortened(items: Sequence[T], most: int = _MOST_ITEMS) -> list[T | Words]:
-    """Return the items. If there are more than `most`, a few words take the place of those in the middle."""
-    if len(items) <= most:
+def shortened(items: Sequence[T], max_items: int = _MAX_ITEMS) -> list[T | Words]:
+    """Return the items. If there are more than `max_items`, a few words take the place of those in the middle."""
+    if len(items) <= max_items:
         return list(items)
-    at_start, at_end = 2, most - 3
+    at_start, at_end = 2, max_items - 3
     return [*items[:at_start], Words(f"… {len(items) - at_start - at_end} more …"), *items[-at_end:]]
 
 
@@ -133,7 +133,7 @@ def text_of(value: object, label: str = "", depth: int = 0, width: int = _WIDTH)
 
 
 def _wrapped(text: str, room: int) -> str:
-    wrapper = textwrap.TextWrapper(room, subsequent_indent=_INDENT, max_lines=_MOST_LINES, placeholder=" …")
+    wrapper = textwrap.TextWrapper(room, subsequent_indent=_INDENT, max_lines=_MAX_LINES, placeholder=" …")
     return "\n".join(line if len(line) <= room else wrapper.fill(line) for line in text.split("\n"))
 
 

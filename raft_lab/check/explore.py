@@ -35,9 +35,9 @@ __all__ = ["Bounds", "Counterexample", "Report", "Run", "explore"]
 Question = Callable[[World], bool]
 
 _START_LATER = "To look further, start later: take the cluster to a point that interests you, and explore from there."
-MOST_RENAMED = 5  # 7 servers have 5,040 renamings, and with 25 a search would never begin
+MAX_SERVERS_WITH_SYMMETRY = 5  # 7 servers have 5,040 renamings, and with 25 a search would never begin
 _SHOP_BOUNDS = Bounds(commands=len(REGULARS))
-_LONGEST_ERROR = 200  # in characters; an error message quotes the wrong argument, which may be huge
+_MAX_ERROR_CHARS = 200  # an error message quotes the wrong argument, which may be huge
 
 
 class Report(Value):
@@ -233,7 +233,7 @@ def explore(
 
 def _check_cluster(cluster: object) -> None:
     if not isinstance(cluster, Cluster):
-        raise TypeError(f"explore needs a cluster, as in explore(Cluster(3)), not {cluster!r}"[:_LONGEST_ERROR])
+        raise TypeError(f"explore needs a cluster, as in explore(Cluster(3)), not {cluster!r}"[:_MAX_ERROR_CHARS])
     if cluster.world.lacks:  # only programs lack some actions
         raise ValueError("a search would have to start a program's processes too often: use fuzz(program(…))")
     if cluster.world.paused:
@@ -252,7 +252,7 @@ def _combine_bounds(bounds: object, limits: Mapping[str, int]) -> Bounds:
     """Return `bounds`, or the default ones, with single `limits` replaced."""
     if not isinstance(bounds, Bounds | None):
         message = f"bounds must be Bounds(crashes=1), or use explore(cluster, crashes=1), not {bounds!r}"
-        raise TypeError(message[:_LONGEST_ERROR])
+        raise TypeError(message[:_MAX_ERROR_CHARS])
     for name in limits:
         if name not in Bounds.__dataclass_fields__:
             raise ValueError(f"there is no bound {name!r}; the bounds are {', '.join(Bounds.__dataclass_fields__)}")
@@ -265,12 +265,12 @@ def _check_questions(reach: object, until: object) -> None:
     if reach is not None and not is_table_of_functions:
         raise TypeError(f"reach must map names to functions, as in {{'two leaders': lambda world: …}}, not {reach!r}")
     if until is not None and not callable(until):
-        raise TypeError(f"until must be a function of a world, not {until!r}"[:_LONGEST_ERROR])
+        raise TypeError(f"until must be a function of a world, not {until!r}"[:_MAX_ERROR_CHARS])
 
 
 def _symmetry_misses_nothing(world: World, bounds: Bounds, invariants: Iterable[Invariant]) -> bool:
     """Return whether servers are known to be interchangeable. The docstring of `explore` gives the reasons."""
-    if len(world.servers) > MOST_RENAMED or base(world.behaviour) not in (Server, Shop):
+    if len(world.servers) > MAX_SERVERS_WITH_SYMMETRY or base(world.behaviour) not in (Server, Shop):
         return False
     if bounds.reconfigurations or bounds.single_changes or _members_have_changed(world):
         return False
@@ -291,12 +291,12 @@ def _users_own(invariants: Iterable[Invariant]) -> list[Invariant]:
 
 def _check_symmetry(symmetry: object, world: World) -> None:
     if not isinstance(symmetry, bool):
-        raise ValueError(f"symmetry must be True, False or 'auto', not {symmetry!r}"[:_LONGEST_ERROR])
+        raise ValueError(f"symmetry must be True, False or 'auto', not {symmetry!r}"[:_MAX_ERROR_CHARS])
     if not symmetry:
         return
-    if len(world.servers) > MOST_RENAMED:
+    if len(world.servers) > MAX_SERVERS_WITH_SYMMETRY:
         raise ValueError(
-            f"symmetry works with at most {MOST_RENAMED} servers, because it tries every renaming; "
+            f"symmetry works with at most {MAX_SERVERS_WITH_SYMMETRY} servers, because it tries every renaming; "
             f"this cluster has {len(world.servers)}. Leave symmetry out"
         )
     if ServerTraits(world.behaviour).chooses_own_terms:

@@ -19,7 +19,7 @@ from raft_lab.sim.scenarios.director import order_for
 from raft_lab.sim.shop.harms import UNKNOWN_AT_THE_DOOR, harms
 from raft_lab.sim.shop.orders import WANTED_SEAT, Order
 
-FEWEST_SERVERS = 2  # there are two rivals
+MIN_SERVERS = 2  # there are two rivals
 _SAME_COMMANDS = next(invariant for invariant in CONSENSUS_INVARIANTS if invariant.name == "Same Commands")
 
 
@@ -143,8 +143,8 @@ def _is_whole_number(number: object) -> bool:
 
 
 def _check_size(size: int) -> None:
-    if not _is_whole_number(size) or size < FEWEST_SERVERS:
-        raise ValueError(f"size must be a whole number of at least {FEWEST_SERVERS}, not {size!r}")
+    if not _is_whole_number(size) or size < MIN_SERVERS:
+        raise ValueError(f"size must be a whole number of at least {MIN_SERVERS}, not {size!r}")
 
 
 def _has_committed_an_order(world: World) -> bool:

@@ -14,7 +14,7 @@ from raft_lab.raft import AppendEntries, Message
 from raft_lab.sim import Action, World, actions as act
 
 TRIES = 2  # a candidate's first election may only teach it the latest term
-MOST_DELIVERIES = 200  # in one exchange; a wrong class may send messages forever
+MAX_DELIVERIES = 200  # in one exchange; a wrong class may send messages forever
 
 
 class Path(NamedTuple):
@@ -114,7 +114,7 @@ def _carries_entries(message: Message) -> bool:
 
 def _exchange(path: Path, is_lost: Callable[[Message], bool] = lambda _: False) -> Path:
     """Deliver or lose messages, the oldest first, until none is in flight and all disks are written."""
-    for _ in range(MOST_DELIVERIES):
+    for _ in range(MAX_DELIVERIES):
         world = path.world
         writing = [state.id for state in world.servers.values() if state.disk is not None]
         if writing:

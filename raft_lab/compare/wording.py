@@ -8,7 +8,7 @@ from raft_lab.base.words import counted, names
 from raft_lab.compare.situations.situation import Crash, Situation
 from raft_lab.raft import Command, Log, messages as rpc, state as raft
 
-_MOST_ENTRIES = 12  # a longer log is described term by term
+_MAX_ENTRIES = 12  # a longer log is described term by term
 _SECOND_US = 1_000_000
 
 
@@ -78,10 +78,10 @@ def _terms_in_words(terms: list[int]) -> str:
     shown = ", ".join(map(str, terms))
     if len(terms) == 1:
         return f"1 entry (term {shown})"
-    if len(terms) > _MOST_ENTRIES:
+    if len(terms) > _MAX_ENTRIES:
         parts = [f"{len(list(same))} of term {term}" for term, same in groupby(terms)]
-        if len(parts) > _MOST_ENTRIES:
-            parts[:-_MOST_ENTRIES] = ["…"]
+        if len(parts) > _MAX_ENTRIES:
+            parts[:-_MAX_ENTRIES] = ["…"]
         return f"{len(terms)} entries ({', then '.join(parts)})"
     return f"{len(terms)} entries (terms {shown})"
 
@@ -207,8 +207,8 @@ def _sessions_in_words(state: raft.State, event: raft.Event | Crash) -> list[str
     ]
     if not waiting:
         return []
-    if len(waiting) > _MOST_ENTRIES:
-        waiting[_MOST_ENTRIES:] = ["more"]
+    if len(waiting) > _MAX_ENTRIES:
+        waiting[_MAX_ENTRIES:] = ["more"]
     sessions = sorted(state.machine.sessions.items())
     applied = [
         f"{client}'s last applied command is number {known.seq}." if known.seq else f"{client} has no applied command."

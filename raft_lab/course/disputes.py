@@ -17,8 +17,8 @@ from raft_lab.sim.shop.harms import UNKNOWN_AT_THE_DOOR
 from raft_lab.sim.shop.orders import WANTED_SEAT, Order
 
 CUSTOMERS = ("Ben", "Cleo", "Dan", "Eva", "Mia")
-MOST_ENTRIES = 9
-_LARGEST_OF_ALL = 3  # up to this many entries, every order of terms is tried
+MAX_ENTRIES = 9
+_MAX_EXHAUSTIVE_ENTRIES = 3  # up to this many entries, every order of terms is tried
 _LIMITS = (10, 100, 256, 1_000)  # where terms need another digit or byte
 
 
@@ -117,7 +117,7 @@ def disputes(seed: int) -> tuple[Dispute, ...]:
 
 def _small() -> Iterator[Dispute]:
     """Yield every order of terms. Each earlier leader took the same order as the latest one, or another."""
-    for size in range(1, _LARGEST_OF_ALL + 1):
+    for size in range(1, _MAX_EXHAUSTIVE_ENTRIES + 1):
         for turns in product(range(size), repeat=size):
             leaders = len(set(turns))
             if max(turns) < leaders:  # the other tuples only repeat these with gaps
@@ -128,7 +128,7 @@ def _small() -> Iterator[Dispute]:
 
 def _large(choices: Choices) -> Iterator[Dispute]:
     """Yield the latest entry in every place, against one older term and against many. Also yield several copies."""
-    for size in range(_LARGEST_OF_ALL, MOST_ENTRIES + 1):
+    for size in range(_MAX_EXHAUSTIVE_ENTRIES, MAX_ENTRIES + 1):
         latest = size - 1
         for place in range(size):
             for older, longest_pause in (([0] * latest, 0), (choices.shuffled(range(latest)), choices.one_of((0, 2)))):

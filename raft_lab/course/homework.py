@@ -7,14 +7,14 @@ from textwrap import dedent
 from typing import Any
 
 from raft_lab.base.values import Value
-from raft_lab.course.exercises.choice import MOST_OPTIONS, Choice
+from raft_lab.course.exercises.choice import MAX_OPTIONS, Choice
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.function import FunctionExercise
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.sim import Cluster
 
 _NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
-_LONGEST_NAME = 40  # a cell's id contains the name, and may have 64 characters
+_MAX_NAME_CHARS = 40  # a cell's id contains the name, and may have 64 characters
 
 
 class Declaration(Value):
@@ -184,9 +184,9 @@ class Homework:
 
 
 def _checked_name(name: str) -> str:
-    if not (isinstance(name, str) and _NAME.fullmatch(name) and len(name) <= _LONGEST_NAME) or name.isdigit():
+    if not (isinstance(name, str) and _NAME.fullmatch(name) and len(name) <= _MAX_NAME_CHARS) or name.isdigit():
         raise ValueError(
-            f"{name!r} cannot be a name: use up to {_LONGEST_NAME} small letters, digits and hyphens, as in 'week-1'"
+            f"{name!r} cannot be a name: use up to {_MAX_NAME_CHARS} small letters, digits and hyphens, as in 'week-1'"
         )
     return name
 
@@ -194,8 +194,8 @@ def _checked_name(name: str) -> str:
 def _checked_options(options: Sequence[str]) -> tuple[str, ...]:
     if not isinstance(options, list | tuple) or not all(isinstance(option, str) for option in options):
         raise TypeError("options must be a list of texts, such as ['1', '2']")
-    if not 2 <= len(options) <= MOST_OPTIONS or len(set(options)) < len(options):
-        raise ValueError(f"a question needs 2 to {MOST_OPTIONS} different options")
+    if not 2 <= len(options) <= MAX_OPTIONS or len(set(options)) < len(options):
+        raise ValueError(f"a question needs 2 to {MAX_OPTIONS} different options")
     return tuple(options)
 
 

@@ -23,7 +23,7 @@ _CONFIGURATIONS = (
 
 
 _SHORT_LIST = 5  # up to this many voters in each list, every close vote is tried
-_MOST_VOTERS = 11  # in each list of a drawn configuration
+_MAX_VOTERS = 11  # in each list of a drawn configuration
 
 _Question = tuple[Configuration, tuple[str, ...]]  # a configuration, and the servers that agree
 
@@ -82,9 +82,9 @@ def _close_votes() -> Iterator[_Question]:
 
 def _drawn_sets(choices: Choices) -> Iterator[_Question]:
     """For lists of all lengths, yield sets that are just too small or just large enough for one list or for both."""
-    for new_count, old_count in product(range(1, _MOST_VOTERS + 1), [0, 0, 0, *range(1, _MOST_VOTERS + 1)]):
-        most_shared = min(new_count, old_count) - (new_count == old_count)  # equal lists are never joint
-        voter_count = new_count + old_count - choices.between(0, most_shared)
+    for new_count, old_count in product(range(1, _MAX_VOTERS + 1), [0, 0, 0, *range(1, _MAX_VOTERS + 1)]):
+        max_shared = min(new_count, old_count) - (new_count == old_count)  # equal lists are never joint
+        voter_count = new_count + old_count - choices.between(0, max_shared)
         names = choices.shuffled(f"S{number + 1}" for number in range(voter_count + choices.between(0, 2)))
         new, old = frozenset(names[:new_count]), frozenset(names[voter_count - old_count : voter_count])
         learners = frozenset(name for name in names[new_count:] if choices.happens(0.2 if name in old else 0.8))

@@ -12,8 +12,8 @@ from raft_lab.course.sweeps import until_led
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
 
-SHORTEST_MS = 150
-LONGEST_MS = (*range(150, 157), 158, 160, 162, 165, 170, 175, 180, 200, 225, 250, 300, 400, 600, 1000, 2000)
+MIN_TIMEOUT_MS = 150
+MAX_TIMEOUTS_MS = (*range(150, 157), 158, 160, 162, 165, 170, 175, 180, 200, 225, 250, 300, 400, 600, 1000, 2000)
 """The positions of the slider. They are closest together where a millisecond matters most."""
 SEEDS = range(1, 21)
 _OPENS_AT_MS = 160
@@ -22,7 +22,7 @@ _STORED_RUNS = Path(__file__).with_suffix(".json")
 
 def new_cluster(longest_ms: int, seed: int) -> Cluster:
     """Return five new servers whose election timeouts are between 150 ms and `longest_ms`."""
-    return Cluster(5, seed=seed, server=Shop, timing=Timing(election_timeout_ms=(SHORTEST_MS, longest_ms)))
+    return Cluster(5, seed=seed, server=Shop, timing=Timing(election_timeout_ms=(MIN_TIMEOUT_MS, longest_ms)))
 
 
 def record(longest_ms: int, seed: int) -> Json:
@@ -60,7 +60,7 @@ def stored_runs() -> list[Json]:
 
 
 def _store_runs() -> None:
-    runs = ({"longest_ms": longest_ms, **record(longest_ms, seed)} for longest_ms in LONGEST_MS for seed in SEEDS)
+    runs = ({"longest_ms": longest_ms, **record(longest_ms, seed)} for longest_ms in MAX_TIMEOUTS_MS for seed in SEEDS)
     lines = (json.dumps(run, separators=(",", ":")) for run in runs)
     _STORED_RUNS.write_text("[\n" + ",\n".join(lines) + "\n]\n", encoding="utf-8")
 
@@ -71,7 +71,7 @@ def timeout_slider() -> Picture:
     lines = ["How many runs elected a leader within two seconds, by range of election timeouts:"]
     for longest_ms in (150, 155, 160, 200, 300):
         leaders = [run["leader"] for run in runs if run["longest_ms"] == longest_ms]
-        lines.append(f"{SHORTEST_MS} to {longest_ms} ms: {sum(map(bool, leaders))} of {len(leaders)}")
+        lines.append(f"{MIN_TIMEOUT_MS} to {longest_ms} ms: {sum(map(bool, leaders))} of {len(leaders)}")
     return Picture("pictures/timeouts/timeouts.js", {"runs": runs, "opens_at_ms": _OPENS_AT_MS}, "\n".join(lines))
 
 

@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.game.notation import MOST_MOVES, Choice
+from raft_lab.game.notation import MAX_MOVES, Choice
 from raft_lab.game.play import Play, check_play
 from raft_lab.game.search import shortest
 
@@ -40,7 +40,7 @@ def advise(play: Play) -> Advice | None:
     known = _along_the_solution(play)
     if known.undo == 0 or play.obstacle:
         return known
-    within = min(len(play.referee.notation.line(level.solution)), MOST_MOVES - len(play.made))
+    within = min(len(play.referee.notation.line(level.solution)), MAX_MOVES - len(play.made))
     line = shortest(play.referee, play.position, level.goal, within, POSITIONS_FOR_ADVICE)
     return known if line is None else Advice(0, line[0], len(line))
 
@@ -58,6 +58,6 @@ def _along_the_solution(play: Play) -> Advice:
         raise RaftLabError(f"there is no advice, because the level's solution does not win: {play.level.solution}")
     for kept in range(len(play.made), 0, -1):
         rest = ahead.get(play.made[kept - 1].position)
-        if rest and kept + len(rest) <= MOST_MOVES:
+        if rest and kept + len(rest) <= MAX_MOVES:
             return Advice(len(play.made) - kept, rest[0], len(rest))
     return Advice(len(play.made), solution[0], len(solution))

@@ -17,10 +17,10 @@ NOOR = Order("ask", "14", "Noor")
 TOOLS = ("restart", "cut", "late", "dismiss", "move house")
 """The moves that only some boards allow. All boards allow tear, join, timer, and sending a customer."""
 
-MOST_SERVERS = 7
+MAX_SERVERS = 7
 """Each further server doubles the number of ways to tear the floor."""
 
-LONGEST_NAME = 20
+MAX_NAME_CHARS = 20
 
 
 class Board(Value):
@@ -69,8 +69,8 @@ class Board(Value):
             number = getattr(self, name)
             if type(number) is not int or number < least:
                 raise ValueError(f"{name} must be a whole number of at least {least}, not {number!r:.80}")
-        if self.voters + self.learners > MOST_SERVERS:
-            raise ValueError(f"a board has at most {MOST_SERVERS} servers, not {self.voters + self.learners}")
+        if self.voters + self.learners > MAX_SERVERS:
+            raise ValueError(f"a board has at most {MAX_SERVERS} servers, not {self.voters + self.learners}")
 
     def _check_tools(self) -> None:
         for tool in self.tools:
@@ -149,8 +149,8 @@ def _check_order(order: object) -> None:
     if not isinstance(order, Order) or order.kind not in ("buy", "ask"):
         raise ValueError(f"give each customer as Order('buy', '14', 'Ben') or Order('ask', …), not as {order!r:.80}")
     name, seat = order.customer, order.seat
-    if not (isinstance(name, str) and name.isalnum() and len(name) <= LONGEST_NAME):
-        raise ValueError(f"a customer's name is one word of up to {LONGEST_NAME} letters or digits, not {name!r:.80}")
+    if not (isinstance(name, str) and name.isalnum() and len(name) <= MAX_NAME_CHARS):
+        raise ValueError(f"a customer's name is one word of up to {MAX_NAME_CHARS} letters or digits, not {name!r:.80}")
     is_number = isinstance(seat, str) and seat.isdecimal()
     if not is_number and (order.kind, seat) != ("buy", ANY):
         raise ValueError(f"give {name}'s seat as text, such as '14', not as {seat!r:.80}. A buyer can also take 'any'")

@@ -23,9 +23,9 @@ from raft_lab.game.notation import Choice
 from raft_lab.game.play import Play
 
 VERSION = 1
-MOST_MOVES_IN_LINK = 60
-LONGEST_LINK = 500
-"""That is enough characters for `MOST_MOVES_IN_LINK` moves."""
+MAX_MOVES_IN_LINK = 60
+MAX_LINK_CHARS = 500
+"""That is enough characters for `MAX_MOVES_IN_LINK` moves."""
 
 _LETTERS = {
     "tear": "t",
@@ -63,7 +63,7 @@ class Linked(NamedTuple):
 
 def link_to(play: Play) -> str:
     """Return the link to a won attempt at one of `LEVELS`. Return "" for any other, or if it has too many moves."""
-    if play.level not in LEVELS or not play.won or len(play.made) > MOST_MOVES_IN_LINK:
+    if play.level not in LEVELS or not play.won or len(play.made) > MAX_MOVES_IN_LINK:
         return ""
     codes = []
     for move, pause in (made.choice for made in play.made):
@@ -82,7 +82,7 @@ def read_link(link: str) -> Linked:
     Raises:
         BadLink: it is damaged, too long or from a later version.
     """
-    if len(link) > LONGEST_LINK:
+    if len(link) > MAX_LINK_CHARS:
         raise BadLink("This link is too long to be a link of the game.")
     parts = _LINK.fullmatch(unquote(link).lower().strip(_END_OF_SENTENCE))
     if parts is None:
@@ -100,7 +100,7 @@ def _replay(level: Level, codes: str) -> Play:
     play = Play(level)
     by_code = {_code_of(move, level): move for move in play.referee.moves}
     written = list(_MOVE.finditer(codes))
-    if len(written) > MOST_MOVES_IN_LINK or "".join(one[0] for one in written) != codes:
+    if len(written) > MAX_MOVES_IN_LINK or "".join(one[0] for one in written) != codes:
         raise BadLink(_DAMAGED)
     try:
         for one in written:

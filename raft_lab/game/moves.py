@@ -70,13 +70,13 @@ class Move(Value, repr=False):
         yield str(self)
 
 
-class Tear(Move):
+class PartitionMove(Move):
     """The network divides into two sides.
 
     Attributes:
         side: the servers on the smaller side.
         rest: the other servers.
-        links: the links that cross the tear.
+        links: the links between the two sides.
     """
 
     side: tuple[str, ...]
@@ -227,7 +227,7 @@ class Dismiss(Move):
         turn.perform(actions.Reconfigure(self.server, members.voters - {self.voter}, members.learners, single=True))
 
 
-class MoveHouse(Move):
+class JointReconfigure(Move):
     """A leader is asked to make itself and the learners the only voters, by joint consensus."""
 
     server: str
@@ -288,13 +288,13 @@ class GoOn(Move):
 def moves_of(board: Board) -> list[Move]:
     """Return every move that this board has, whether or not it is possible at a given moment."""
     servers = board.servers
-    moves: list[Move] = [*_tears(servers), Join(), *map(Timer, servers)]
+    moves: list[Move] = [*_partitions(servers), Join(), *map(Timer, servers)]
     moves += [Send(order, server) for order in board.customers for server in servers]
     of_tools = [
         *map(Restart, servers),
         *(CutCable(one, other) for one, other in combinations(servers, 2)),
         *(Dismiss(server, voter) for server, voter in permutations(servers, 2)),
-        *map(MoveHouse, servers),
+        *map(JointReconfigure, servers),
         *map(Late, servers),
     ]
     moves += [move for move in of_tools if move.kind in board.tools]
@@ -304,23 +304,23 @@ def moves_of(board: Board) -> list[Move]:
 def names_in(move: Move) -> list[str]:
     """Return the servers and the customer that a move is about, in the order of its text."""
     match move:
-        case Tear(side):
+        case PartitionMove(side):
             return list(side)
         case CutCable(one, other) | Dismiss(one, other):
             return [one, other]
         case Send(order, server):
             return [order.customer, server]
-        case Timer(server) | Restart(server) | MoveHouse(server) | Late(server):
+        case Timer(server) | Restart(server) | JointReconfigure(server) | Late(server):
             return [server]
     return []
 
 
-def _tears(servers: tuple[str, ...]) -> list[Tear]:
+def _partitions(servers: tuple[str, ...]) -> list[PartitionMove]:
     """Return each way to divide the servers in two, once."""
-    tears: dict[Links, Tear] = {}
+    partitions: dict[Links, PartitionMove] = {}
     for size in range(1, len(servers) // 2 + 1):
         for side in combinations(servers, size):
             rest = tuple(name for name in servers if name not in side)
             links = frozenset(link for one in side for other in rest for link in ((one, other), (other, one)))
-            tears.setdefault(links, Tear(side, rest, links))
-    return list(tears.values())
+            partitions.setdefault(links, PartitionMove(side, rest, links))
+    return list(partitions.values())

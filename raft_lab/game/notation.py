@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 from raft_lab.game.moves import Move, MoveRefused
 
-LONGEST_LINE = 20_000
-"""The most characters that a line can have. That is enough for `MOST_MOVES` moves."""
+MAX_LINE_CHARS = 20_000
+"""The most characters that a line can have. That is enough for `MAX_MOVES` moves."""
 
-MOST_MOVES = 500
+MAX_MOVES = 500
 
 _PAUSE = re.compile(r"(?P<move>.*) pause (?P<hops>[0-9]{1,3})")
 _NEGATIVE_PAUSE = re.compile(r"pause\s+[-\u2212][0-9]", re.IGNORECASE)
@@ -45,11 +45,11 @@ class Notation:
         """
         if not isinstance(text, str):
             raise MoveRefused(f"Give the moves as one text, such as 'tear S1, Ben to S1', not as {text!r:.80}.")
-        if len(text) > LONGEST_LINE:
-            raise MoveRefused(f"A line of moves has at most {LONGEST_LINE:,} characters.")
+        if len(text) > MAX_LINE_CHARS:
+            raise MoveRefused(f"A line of moves has at most {MAX_LINE_CHARS:,} characters.")
         parts = [part for part in re.split(r"[,;\r\n]", text) if part.strip()]
-        if len(parts) > MOST_MOVES:
-            raise MoveRefused(f"A line has at most {MOST_MOVES} moves.")
+        if len(parts) > MAX_MOVES:
+            raise MoveRefused(f"A line has at most {MAX_MOVES} moves.")
         return [self.choice(part) for part in parts]
 
     def choice(self, text: str) -> Choice:

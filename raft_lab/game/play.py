@@ -5,7 +5,7 @@ from typing import NamedTuple
 from raft_lab.game.dead_ends import settled_sale
 from raft_lab.game.level import Level, check_level
 from raft_lab.game.moves import Move, MoveRefused
-from raft_lab.game.notation import MOST_MOVES, Choice, line_of
+from raft_lab.game.notation import MAX_MOVES, Choice, line_of
 from raft_lab.game.position import Position
 from raft_lab.game.referee import Referee
 from raft_lab.sim.cluster.cluster import Cluster
@@ -141,8 +141,8 @@ class Play:
         choice = self.referee.notation.choice(str(move) if isinstance(move, Move | Choice) else move)
         if self.won:
             raise MoveRefused("You have already won.")
-        if len(self.made) == MOST_MOVES:
-            raise MoveRefused(f"An attempt has at most {MOST_MOVES} moves. Start again, or undo some.")
+        if len(self.made) == MAX_MOVES:
+            raise MoveRefused(f"An attempt has at most {MAX_MOVES} moves. Start again, or undo some.")
         self.made.append(self._carry_out(choice))
         return self.made[-1]
 

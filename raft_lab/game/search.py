@@ -12,7 +12,7 @@ from raft_lab.game.referee import Referee
 
 Line = tuple[Choice, ...]
 
-MOST_POSITIONS = 300_000
+MAX_POSITIONS = 300_000
 
 
 def reachable(referee: Referee, start: Position, within: int) -> Iterator[tuple[Position, Line]]:
@@ -71,10 +71,10 @@ def solve(level: Level, within: int = 8) -> str | None:
     for count, (at, line) in enumerate(reachable(referee, start, within)):
         if level.goal.is_met(at):
             return line_of(line)
-        if count == MOST_POSITIONS:
+        if count == MAX_POSITIONS:
             tried = len(line) - 1
             raise RaftLabError(
-                f"no line of up to {tried} moves wins. Longer lines lead to more than {MOST_POSITIONS:,} positions, so "
+                f"no line of up to {tried} moves wins. Longer lines lead to more than {MAX_POSITIONS:,} positions, so "
                 f"the search has stopped. Use within={tried}, or a board with fewer tools"
             )
     return None

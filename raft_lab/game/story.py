@@ -124,11 +124,11 @@ class _Story:
         return [message for message in lost if message not in sent_now]
 
     def _deed(self) -> Iterator[str]:
-        if isinstance(self.move, moves.Tear) and self.before.cuts:
+        if isinstance(self.move, moves.PartitionMove) and self.before.cuts:
             was_cable = len(self.before.cuts) == 2 and len(self.before.servers) > 2  # a tear would break more links
             yield "The cable works again." if was_cable else "The floor now tears in another place."
         match self.move:
-            case moves.Tear(side, rest):
+            case moves.PartitionMove(side, rest):
                 yield f"{_verb(list(side), 'is', 'are')} cut off from {names(rest)}."
             case moves.CutCable(one, other):
                 yield f"{one} and {other} cannot reach each other. All other links work."
@@ -147,7 +147,7 @@ class _Story:
                 yield from self._restart(server)
             case moves.Dismiss(server, voter):
                 yield self._change(server, f"dismiss {voter}", f"{server} begins to count without {voter}.")
-            case moves.MoveHouse(server):
+            case moves.JointReconfigure(server):
                 learners = names(sorted(self.before.servers[server].configuration.learners))
                 yield self._change(server, "move house", f"{server} begins the move to {learners}.")
             case moves.Late(server):

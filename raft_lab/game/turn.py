@@ -9,7 +9,7 @@ from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.actions.action import OnServer
 
-MOST_MESSAGES = 10_000
+MAX_MESSAGES = 10_000
 """How many messages one move can cause. Servers with a flaw could answer each other forever."""
 
 
@@ -79,8 +79,8 @@ class Turn:
             self.record.append([])
         arriving, self._flying = self._flying, []
         self._carried += len(arriving) or 1
-        if self._carried > MOST_MESSAGES:
-            raise RaftLabError(f"these servers never fall silent: one move has caused over {MOST_MESSAGES:,} messages")
+        if self._carried > MAX_MESSAGES:
+            raise RaftLabError(f"these servers never fall silent: one move has caused over {MAX_MESSAGES:,} messages")
         for message in arriving:
             self._carry(message)
         if not arriving:

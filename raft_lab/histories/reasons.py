@@ -19,7 +19,7 @@ from raft_lab.histories.texts import value_text
 LONGEST = 200
 """How many characters of a request or a result an explanation shows."""
 
-_MOST_ALTERNATIVES = 4  # a longer list of possible results would not help the reader
+_MAX_ALTERNATIVES = 4  # a longer list of possible results would not help the reader
 _QUOTED_STRING_OR_WORD = re.compile(r'"(?:[^"\\]|\\.)*"|[^\s:,"\[\]{}]+')
 
 
@@ -128,7 +128,7 @@ class _Explanation:
         if self.search.found_order is None:  # the search ran out of steps, so it has not seen all possible results
             return "; the search found no order that goes further"
         results = self._possible_results()
-        if not results or len(results) > _MOST_ALTERNATIVES:
+        if not results or len(results) > _MAX_ALTERNATIVES:
             return ""
         return "; it could only have returned " + " or ".join(results)
 

@@ -10,7 +10,7 @@ from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.guarded import NONE
 from raft_lab.sim import ActionRefused, Timing
 
-LONGEST_S = 3600  # the longest duration that can be tried; OpenShift's components use leases of 137 s
+MAX_DURATION_S = 3600  # the longest duration that can be tried; OpenShift's components use leases of 137 s
 _JUST_BEFORE_S = 0.05  # how long before its next renewal the leader is paused
 _USUAL_LEASE_S = 15
 
@@ -49,8 +49,8 @@ def lease_trial(
         []
     """
     for name, seconds in {"lease_duration": lease_duration, "pause": pause}.items():
-        if not 0 <= to_us(seconds) <= LONGEST_S * SECOND:
-            raise ValueError(f"{name} is a number of seconds up to {LONGEST_S}, not {seconds!r}")
+        if not 0 <= to_us(seconds) <= MAX_DURATION_S * SECOND:
+            raise ValueError(f"{name} is a number of seconds up to {MAX_DURATION_S}, not {seconds!r}")
     if not (isinstance(clock, Real) and 0.01 <= clock <= 100):
         raise ValueError(f"clock is a number from 0.01 to 100, not {clock!r}")
 

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
 __all__ = ["KV", "Election", "Lease", "LeaseHandle"]
 
-_LONGEST_WAIT_S = 1_000_000
+_MAX_WAIT_S = 1_000_000
 
 
 class KV:
@@ -521,7 +521,7 @@ class KV:
             ActionRefused: if that is not a number above 0 and below a million.
         """
         seconds = without_numpy(seconds)
-        if not (isinstance(seconds, int | float) and 0 < seconds < _LONGEST_WAIT_S):
+        if not (isinstance(seconds, int | float) and 0 < seconds < _MAX_WAIT_S):
             raise ActionRefused(f"wait takes a number of seconds above 0, not {seconds!r}")
         self.connection.wait(seconds)
 

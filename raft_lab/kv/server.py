@@ -16,7 +16,7 @@ from raft_lab.raft import Command, Entry, Leader, Server
 from raft_lab.raft.vocabulary import Vocabulary
 from raft_lab.sim.saved import values
 
-LARGEST_REQUEST = 3 * 2**19
+MAX_REQUEST_BYTES = 3 * 2**19
 """The size limit for requests in bytes. It is 1.5 MiB, as in etcd."""
 
 REQUESTS: tuple[type, ...] = get_args(etcd.Request)
@@ -66,10 +66,10 @@ def _apply(store: Store, op: etcd.Request, clock_us: int) -> tuple[Store, etcd.R
 def refuse_large(op: etcd.Request) -> None:
     """Refuse a request that is too large for the log. Reads have no limit, since etcd does not log them."""
     match op:
-        case etcd.Put(key, value) if len(key) + len(value) < LARGEST_REQUEST // 2:
+        case etcd.Put(key, value) if len(key) + len(value) < MAX_REQUEST_BYTES // 2:
             return  # the usual case: so far below the limit that there is no need to compute the exact size
         case etcd.Put() | etcd.DeleteRange() | etcd.Txn() if not etcd.only_reads(op):
-            if request_size(op) > LARGEST_REQUEST:
+            if request_size(op) > MAX_REQUEST_BYTES:
                 raise errors.TOO_LARGE
 
 

@@ -120,7 +120,7 @@ class Search:
         self.labels: tuple[Any, ...] = ()
         self.at = NOWHERE
 
-        self._most_states = sys.maxsize
+        self._max_states = sys.maxsize
         self._until: Until | None = None
         self._next_level: list[int] = []
         self._expanded_sizes: list[int] = []
@@ -149,7 +149,7 @@ class Search:
         """
         self._until = until
         if states is not None:
-            self._most_states = max(states, 1)  # the first state is always visited
+            self._max_states = max(states, 1)  # the first state is always visited
         was_collecting = gc.isenabled()
         gc.disable()  # there are many objects, and all of them stay in use
         try:
@@ -169,12 +169,12 @@ class Search:
         """Return how many states were first reached after 0, 1, 2 and more moves, up to `depth`."""
         return (*self._expanded_sizes, len(self._next_level))[: self.depth + 1]
 
-    def _explore(self, most_depth: int | None) -> None:
+    def _explore(self, max_depth: int | None) -> None:
         start = self.state(*self.system.first())
         self._sound_vectors.add(start >> BAG_WIDTH)  # the caller has already checked the first state
         self._arrive(start, NOWHERE)
         while self._next_level:
-            if self.depth == most_depth:
+            if self.depth == max_depth:
                 self.stopped = Stop.DEPTH
                 return
             level = self._next_level
@@ -220,7 +220,7 @@ class Search:
     def _arrive(self, state: int, parent: int) -> None:
         """Record and check a new state. If it is within the bounds, add it to the next level."""
         is_within_bounds = (state & BAG_BITS) != BEYOND
-        if is_within_bounds and self.states == self._most_states:
+        if is_within_bounds and self.states == self._max_states:
             raise _Finished(Stop.STATES)
         self.parents[state] = parent
         without_bag = state >> BAG_WIDTH

@@ -7,21 +7,21 @@ from typing import Any
 
 from raft_lab.base.usage_warnings import warn
 from raft_lab.raft import Server
-from raft_lab.sim.actions.requests import MOST_SERVERS, misnamed
+from raft_lab.sim.actions.requests import MAX_SERVERS, misnamed
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.shop.orders import shop_order_of
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.timing import Timing
 from raft_lab.sim.traits import ServerTraits
 
-_LONGEST_SHOWN = 100  # characters of a wrong argument in an error message
-_LONGEST_DURATION_MS = 1e9
+_MAX_CHARS_SHOWN = 100  # characters of a wrong argument in an error message
+_MAX_DURATION_MS = 1e9
 
 
 def shown(value: object) -> str:
     """Return a wrong argument as an error message shows it: shortened if it is long."""
     text = repr(value)
-    return text if len(text) <= _LONGEST_SHOWN else f"{text[: _LONGEST_SHOWN - 1]}…"
+    return text if len(text) <= _MAX_CHARS_SHOWN else f"{text[: _MAX_CHARS_SHOWN - 1]}…"
 
 
 # Numbers
@@ -54,7 +54,7 @@ def step_count(count: int) -> int:
 def microseconds(ms: float, method: str, *, may_be_zero: bool = False) -> int:
     """Convert milliseconds that a user gave to `method`. Raise `ActionRefused` if they are not a possible duration."""
     ms = plain_number(ms)
-    is_a_duration = type(ms) in (int, float) and 0 <= ms < _LONGEST_DURATION_MS
+    is_a_duration = type(ms) in (int, float) and 0 <= ms < _MAX_DURATION_MS
     if not is_a_duration or (ms == 0 and not may_be_zero):
         lowest = "from 0 up" if may_be_zero else "above 0"
         raise ActionRefused(f"{method} takes a number of milliseconds {lowest}, not {ms!r}")
@@ -127,8 +127,8 @@ def _check_server_names(names: tuple[str, ...]) -> None:
 
 
 def _check_size(count: int) -> None:
-    if isinstance(count, bool) or not 1 <= count <= MOST_SERVERS:
-        raise ValueError(f"a cluster has 1 to {MOST_SERVERS} servers, not {count}")
+    if isinstance(count, bool) or not 1 <= count <= MAX_SERVERS:
+        raise ValueError(f"a cluster has 1 to {MAX_SERVERS} servers, not {count}")
 
 
 def _split_at_commas(text: str) -> tuple[str, ...]:

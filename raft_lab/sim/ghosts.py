@@ -19,7 +19,7 @@ from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
 from raft_lab.sim.traits import ServerTraits
 
-MOST_COMMITTED = 20_000
+MAX_COMMITTED_ENTRIES = 20_000
 """How many committed entries a long run keeps for the invariants when it deletes steps."""
 
 
@@ -181,7 +181,7 @@ class Ghosts(ShownValue):
         members = self.committed.configuration.members
         snapshot_ends = [state.log.snapshot.last_included_index for state in servers if state.id in members]
         in_all_snapshots = min(snapshot_ends, default=0)
-        return ghosts._compacted(max(in_all_snapshots, self.committed.last_index - MOST_COMMITTED))
+        return ghosts._compacted(max(in_all_snapshots, self.committed.last_index - MAX_COMMITTED_ENTRIES))
 
     def _compacted(self, index: int) -> Ghosts:
         """Return the ghosts with a snapshot in place of the committed entries up to `index`."""

@@ -130,7 +130,7 @@ class Timing(ShownValue):
         return max(1, int(local_us / self.speeds[server]))
 
 
-_LONGEST_MS = 1e12  # more than thirty years; this also refuses infinity
+_MAX_DURATION_MS = 1e12  # more than thirty years; this also refuses infinity
 
 
 def _range(name: str, in_us: Any, in_ms: Any) -> tuple[int, int]:
@@ -203,7 +203,7 @@ def _is_microseconds(value: object) -> bool:
 
 def _is_milliseconds(value: Any) -> bool:
     is_number = isinstance(value, Real) and not isinstance(value, bool)
-    return is_number and bool(0.001 <= value <= _LONGEST_MS)
+    return is_number and bool(0.001 <= value <= _MAX_DURATION_MS)
 
 
 def _is_speed(value: object) -> bool:

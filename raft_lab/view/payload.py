@@ -7,14 +7,14 @@ from raft_lab.base.errors import RaftLabError
 Json = dict[str, Any]
 """A JSON object. `static/types.d.ts` describes the objects that the lab gets."""
 
-LONGEST_TEXT = 200  # how many characters of a command or value the browser gets before it asks for the rest
+MAX_TEXT_CHARS = 200  # how many characters of a command or value the browser gets before it asks for the rest
 
 
 def cut(text: str) -> str:
     """Shorten a long text to its beginning, followed by its length."""
-    if len(text) <= LONGEST_TEXT:
+    if len(text) <= MAX_TEXT_CHARS:
         return text
-    return f"{text[:LONGEST_TEXT]}… ({len(text):,} characters)"
+    return f"{text[:MAX_TEXT_CHARS]}… ({len(text):,} characters)"
 
 
 def error_text(error: Exception) -> str:

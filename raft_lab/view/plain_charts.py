@@ -19,7 +19,7 @@ _DASHES = ("none", "8 4", "2 3", "10 3 2 3", "14 4", "5 5")  # many people canno
 _HEIGHT = 220  # of the area between the axes
 _ROW = 40  # the height of a row of spans
 _BELOW = 44  # the room for the horizontal axis
-_MOST_TICKS = 6
+_MAX_TICKS = 6
 _GRID = 'stroke="currentColor" stroke-opacity="0.18"'
 
 
@@ -137,7 +137,7 @@ def grouped_bars(groups: Mapping[str, Mapping[str, float]], x_title: str, y_titl
                 f'<rect x="{place * slot + (number + 0.5) * width:.3%}" y="{_HEIGHT - height:.1f}" width="{width:.3%}" '
                 f'height="{height:.1f}" fill="{colour}"><title>{escape(name)}: {value:g}</title></rect>'
             )
-    every = max(math.ceil(len(labels) / _MOST_TICKS), 1)
+    every = max(math.ceil(len(labels) / _MAX_TICKS), 1)
     for place in range(every - 1, len(labels), every):
         drawing += _label_below((place + 0.5) * slot, labels[place], _HEIGHT)
     drawing += _label_below(0.5, x_title, _HEIGHT + 20)
@@ -172,8 +172,8 @@ def _span(span: Span, middle: float, axis_end: float) -> str:
 def _ticks_up_to(largest: float) -> list[float]:
     """Return a few round numbers from 0 on. The last one is not less than `largest`."""
     largest = max(largest, 1)
-    unit = 10 ** math.floor(math.log10(largest / _MOST_TICKS))
-    step = next(unit * factor for factor in (1, 2, 5, 10, 20) if largest <= unit * factor * (_MOST_TICKS - 1))
+    unit = 10 ** math.floor(math.log10(largest / _MAX_TICKS))
+    step = next(unit * factor for factor in (1, 2, 5, 10, 20) if largest <= unit * factor * (_MAX_TICKS - 1))
     return [step * number for number in range(math.ceil(largest / step) + 1)]
 
 

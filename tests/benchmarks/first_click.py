@@ -29,7 +29,7 @@ from website.try_out import PATIENCE_MS, find_out
 
 LESSON = "01-leader-election"
 LAB = ".raft-lab[data-step]"
-LARGEST_PICTURE, LARGEST_CLICK, LEAST_SPEEDUP = 200_000, 6_000_000, 6
+MAX_PICTURE_BYTES, MAX_CLICK_BYTES, MIN_SPEEDUP = 200_000, 6_000_000, 6
 NOTE_FIRST_PICTURE = f"""new MutationObserver((_, observer) => {{
   if (!document.querySelector("{LAB}")) return;
   window.drawnAt = performance.now();
@@ -125,10 +125,10 @@ def main() -> int:
     page, notebook = median(on_pages), median(in_notebooks)
     by_wall, by_processor = notebook.wall_s / page.wall_s, notebook.processor_s / page.processor_s
     goals = {
-        f"first picture after {page.size_until_picture / 1e3:.0f} kB": page.size_until_picture <= LARGEST_PICTURE,
-        f"first click answered after {page.size / 1e6:.2f} MB": page.size <= LARGEST_CLICK,
-        f"JupyterLite needs {by_wall:.1f} times the wall time": by_wall >= LEAST_SPEEDUP,
-        f"JupyterLite needs {by_processor:.1f} times the processor time": by_processor >= LEAST_SPEEDUP,
+        f"first picture after {page.size_until_picture / 1e3:.0f} kB": page.size_until_picture <= MAX_PICTURE_BYTES,
+        f"first click answered after {page.size / 1e6:.2f} MB": page.size <= MAX_CLICK_BYTES,
+        f"JupyterLite needs {by_wall:.1f} times the wall time": by_wall >= MIN_SPEEDUP,
+        f"JupyterLite needs {by_processor:.1f} times the processor time": by_processor >= MIN_SPEEDUP,
     }
     for median_result, is_met in goals.items():
         print(f"{'met   ' if is_met else 'MISSED'} {median_result}")

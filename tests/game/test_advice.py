@@ -8,7 +8,7 @@ import pytest
 from raft_lab import RaftLabError
 from raft_lab.game import LEVELS, Play
 from raft_lab.game.advice import advise
-from raft_lab.game.notation import MOST_MOVES
+from raft_lab.game.notation import MAX_MOVES
 
 
 @pytest.mark.slow
@@ -39,7 +39,7 @@ def test_at_a_dead_end_the_advice_is_to_undo():
 
 
 def test_the_advice_leaves_room_for_the_moves_that_it_needs():
-    advice = advise(Play(LEVELS[0], "timer S1," * (MOST_MOVES - 1)))
+    advice = advise(Play(LEVELS[0], "timer S1," * (MAX_MOVES - 1)))
     assert (advice.undo, advice.moves_left) == (3, 4)
 
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from raft_lab.game import LEVELS, Level, Play
-from raft_lab.game.links import LONGEST_LINK, MOST_MOVES_IN_LINK, BadLink, link_to, read_link
+from raft_lab.game.links import MAX_LINK_CHARS, MAX_MOVES_IN_LINK, BadLink, link_to, read_link
 
 SHARED_LINKS = {
     "0;v1t1s11e2s22": "tear S1, Ben to S1, timer S2, Cleo to S2",
@@ -65,12 +65,12 @@ def test_a_link_that_is_cut_within_its_moves_is_refused() -> None:
         ("0;v0t1s11e2s22", "damaged"),
         ("0;v1t1s11e2s22j", "damaged"),
         ("0;v1t1p0s11e2s22", "damaged"),
-        ("0;v1" + "e1" * MOST_MOVES_IN_LINK + "t1s11e2s22", "damaged"),
+        ("0;v1" + "e1" * MAX_MOVES_IN_LINK + "t1s11e2s22", "damaged"),
         ("<img src=x>", "damaged"),
         ("17", "no level"),
         ("0;v2t1", "later version"),
         ("0;v2:another-format", "later version"),
-        ("0;v1" + "j" * LONGEST_LINK, "too long"),
+        ("0;v1" + "j" * MAX_LINK_CHARS, "too long"),
     ],
 )
 def test_a_bad_link_gets_a_short_message(link: str, message: str) -> None:
@@ -91,7 +91,7 @@ def test_a_garbled_link_is_refused_or_really_wins() -> None:
 
 def test_only_a_short_win_of_our_own_levels_has_a_link() -> None:
     level = LEVELS[0]
-    longest = "timer S1, " * (MOST_MOVES_IN_LINK - 4) + level.solution
+    longest = "timer S1, " * (MAX_MOVES_IN_LINK - 4) + level.solution
     assert line_behind(link_to(Play(level, longest))) == longest
     assert link_to(Play(level, f"timer S1, {longest}")) == ""
     assert link_to(Play(level, "tear S1")) == ""

@@ -7,7 +7,7 @@ import pytest
 from raft_lab import PrimaryAndBackup, RaftLabError, Server, Shop
 from raft_lab.game import LEVELS, Board, Level, MoveRefused, Play, Rematch, solve
 from raft_lab.game.advice import advise
-from raft_lab.game.board import BEN, CLEO, MOST_SERVERS
+from raft_lab.game.board import BEN, CLEO, MAX_SERVERS
 from raft_lab.game.goals import ANY_HARM, TWO_TICKETS
 from raft_lab.game.level import Words
 from raft_lab.game.story import tell
@@ -57,7 +57,7 @@ def test_a_list_or_a_single_value_stands_for_a_tuple():
     "board",
     [
         Board(voters=1),
-        Board(voters=MOST_SERVERS),
+        Board(voters=MAX_SERVERS),
         Board(customers=(Order("buy", "any", "Zoë"),)),
         Board(customers=(Order("buy", "14", "S2"),)),
         Board(server=PrimaryAndBackup, voters=2, tools=("restart", "cut", "late", "dismiss"), pauses=1),
@@ -128,7 +128,7 @@ def test_servers_that_never_fall_silent_are_stopped(monkeypatch):
             if self.current_term > 1:
                 self.send_append_entries(m.src)
 
-    monkeypatch.setattr("raft_lab.game.turn.MOST_MESSAGES", 100)
+    monkeypatch.setattr("raft_lab.game.turn.MAX_MESSAGES", 100)
     play = Play(level_on(Board(server=Chatty)))
     with pytest.raises(RaftLabError, match="never fall silent"):
         play.make("timer S2")

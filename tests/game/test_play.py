@@ -7,7 +7,7 @@ import pytest
 
 from raft_lab import Cluster
 from raft_lab.game import LEVELS, MoveRefused, Play
-from raft_lab.game.notation import MOST_MOVES
+from raft_lab.game.notation import MAX_MOVES
 
 
 def random_play(level, seed, moves=12):
@@ -109,7 +109,7 @@ def test_the_spelling_of_a_line_does_not_matter(line):
     assert Play(LEVELS[10], line).line == "cut S2-S3, timer S2 pause 0, tear S1"
 
 
-@pytest.mark.parametrize("line", ["timer S1," * (MOST_MOVES + 1), "x" * 1_000_000])
+@pytest.mark.parametrize("line", ["timer S1," * (MAX_MOVES + 1), "x" * 1_000_000])
 def test_a_very_long_line_is_refused(line):
     with pytest.raises(MoveRefused, match="at most"):
         Play(LEVELS[3], line)

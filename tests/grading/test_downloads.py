@@ -114,7 +114,7 @@ def test_a_damaged_download_is_nobodys_grade(tmp_path: Path, damage: str) -> Non
         submissions(path)
 
 
-@pytest.mark.parametrize("limit", ["MOST_FILES", "LARGEST_BYTES"])
+@pytest.mark.parametrize("limit", ["MAX_FILES", "MAX_UNPACKED_BYTES"])
 def test_a_download_that_is_too_large_is_refused(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, limit: str) -> None:
     monkeypatch.setattr(downloads, limit, 1)
     with pytest.raises(RaftLabError, match="Unpack it, and grade the folder"):

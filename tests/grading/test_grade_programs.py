@@ -126,7 +126,7 @@ def test_the_first_name_that_is_there_is_found(path, monkeypatch):
 @pytest.mark.parametrize(("more", "said"), [(0, (marking.IN_FILES, "")), (1, ("", marking.TOO_MANY))])
 def test_the_report_speaks_of_too_many_programs_only_if_one_was_not_graded(more, said, monkeypatch):
     monkeypatch.setattr(marking, "judge", lambda *_: LevelVerdict(False, "It is wrong."))
-    hand_in({f"ada/raft-{number}.py": "" for number in range(marking.MOST_ANSWERS + more)})
+    hand_in({f"ada/raft-{number}.py": "" for number in range(marking.MAX_ANSWERS + more)})
     (ada,) = submissions("in", programs=["raft.py"])
     mark = marking.grade_answer(ada, "level-1")
     assert (mark.note, mark.shown) == said

@@ -312,7 +312,7 @@ def test_a_mark_says_why(line, summary, found):
 
 
 def test_many_guesses_are_not_all_tried(quiz, tmp_path):
-    for number in range(marking.MOST_LINES):
+    for number in range(marking.MAX_LINES):
         filled_in(quiz.ada.file, tmp_path, [f"guess {number}", "", ""], name=f"Ada Lovelace/{number}.ipynb")
     filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada), name="Ada Lovelace/last.ipynb")
     mark = marks_in(tmp_path, quiz)[0]

@@ -31,7 +31,7 @@ from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.saved import outcomes
 from raft_lab.tools.grading.assign import split
 from raft_lab.tools.grading.marks.checking import NOT_THE_SAME, AnswerChecker, mark_of
-from raft_lab.tools.grading.marks.marking import MOST_ANSWERS, THE_BEST, TOO_MANY, grade_answer
+from raft_lab.tools.grading.marks.marking import MAX_ANSWERS, THE_BEST, TOO_MANY, grade_answer
 from raft_lab.tools.grading.results import UNTESTED
 from raft_lab.tools.grading.sandbox import confinement, fork_server, seccomp, worker
 from raft_lab.tools.grading.sandbox.fork_server import ForkServer
@@ -341,17 +341,17 @@ def test_an_answer_is_not_graded_without_an_end_because_it_stands_there_very_oft
     marks = []
     monkeypatch.setattr(AnswerChecker, "mark", lambda self, _: marks.append(1) or mark_without_points(self))
     graded([(WHERE, WRONG_VOTE)] * 40)
-    assert len(marks) == MOST_ANSWERS
+    assert len(marks) == MAX_ANSWERS
 
 
-@pytest.mark.parametrize(("count", "said"), [(MOST_ANSWERS, (THE_BEST, UNTESTED)), (MOST_ANSWERS + 1, ("", TOO_MANY))])
+@pytest.mark.parametrize(("count", "said"), [(MAX_ANSWERS, (THE_BEST, UNTESTED)), (MAX_ANSWERS + 1, ("", TOO_MANY))])
 def test_the_report_speaks_of_too_many_answers_only_if_one_was_not_graded(count, said):
     mark = graded([(WHERE, f"Mine = {number}") for number in range(count)])
     assert (mark.note, mark.shown) == said
 
 
 def test_the_report_speaks_of_too_many_answers_if_copies_hide_the_others(monkeypatch):
-    monkeypatch.setattr("raft_lab.tools.grading.marks.marking.MOST_LOADED", 2)
+    monkeypatch.setattr("raft_lab.tools.grading.marks.marking.MAX_ANSWERS_LOADED", 2)
     assert graded([(WHERE, "Mine = 1")] * 3).shown == TOO_MANY
 
 

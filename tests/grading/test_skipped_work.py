@@ -13,7 +13,7 @@ from raft_lab.tools.grading.levels.programs import LevelVerdict
 from raft_lab.tools.grading.marks import marking
 from raft_lab.tools.grading.reporting.reports import class_page
 from raft_lab.tools.grading.results import TOO_MANY, Result, Results
-from raft_lab.tools.grading.submissions.notebooks import MOST_NOTEBOOKS, TOO_MANY_FILES, Notebook
+from raft_lab.tools.grading.submissions.notebooks import MAX_NOTEBOOKS, TOO_MANY_FILES, Notebook
 from raft_lab.tools.grading.submissions.submission import Submission, submission_of, submissions
 
 OTHER = notebook([cell("notes", "print(1)")])
@@ -37,7 +37,7 @@ def troubles(**options) -> list[str]:
 
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 def test_every_output_says_that_an_answer_after_the_last_file_was_skipped(capsys):
-    write_files("00-{}.ipynb", MOST_NOTEBOOKS)
+    write_files("00-{}.ipynb", MAX_NOTEBOOKS)
     hand_in(Path("in"), "ada", {"has-quorum": RIGHT["has-quorum"]})
     Path("class.csv").write_text("Name\nada\n", encoding="utf-8")
     outputs = ["--out", "grades.csv", "--reports", "pages", "--gradebook", "book.csv", "--roster", "class.csv"]
@@ -54,13 +54,13 @@ def test_every_output_says_that_an_answer_after_the_last_file_was_skipped(capsys
 @pytest.mark.parametrize("more", [0, 1])
 @pytest.mark.parametrize("pattern", ["{}.ipynb", "{}.py", "notes-{}.txt"])
 def test_skipped_files_are_reported_only_beyond_the_limit(pattern, more):
-    write_files(pattern, MOST_NOTEBOOKS + more)
+    write_files(pattern, MAX_NOTEBOOKS + more)
     assert troubles() == [TOO_MANY_FILES] * more
 
 
 def test_a_notebook_after_an_archive_with_many_scripts_is_reported():
     with zipfile.ZipFile("in/ada/a.zip", "w") as archive:
-        for number in range(MOST_NOTEBOOKS):
+        for number in range(MAX_NOTEBOOKS):
             archive.writestr(f"library/{number}.py", "pass")
     write_files("homework.html", 1, "<html><pre>pass</pre>")
     assert troubles() == [TOO_MANY_FILES]
@@ -68,21 +68,21 @@ def test_a_notebook_after_an_archive_with_many_scripts_is_reported():
 
 @pytest.mark.parametrize("more", [0, 1])
 def test_skipped_programs_are_reported_only_beyond_the_limit(more):
-    write_files("raft-{}.py", MOST_NOTEBOOKS + more, "")
+    write_files("raft-{}.py", MAX_NOTEBOOKS + more, "")
     assert troubles(programs=["raft.py"]) == [TOO_MANY_FILES] * more
 
 
 def test_copies_of_a_program_do_not_hide_another_one(monkeypatch):
     verdicts = {b"wrong": LevelVerdict(False, "It is wrong."), b"right": LevelVerdict(True, "It is right.", points=5)}
     monkeypatch.setattr(marking, "judge", lambda files, *_: verdicts[files[0][1]])
-    texts = [b"wrong"] * marking.MOST_LOADED + [b"right"]
+    texts = [b"wrong"] * marking.MAX_ANSWERS_LOADED + [b"right"]
     programs = tuple(Notebook("raft.py", files=(("raft.py", text),)) for text in texts)
     assert marking.grade_answer(Submission("ada", programs), "level-1").passed
 
 
 def test_the_instructor_is_told_of_answers_that_were_not_graded(monkeypatch):
     monkeypatch.setattr(marking, "judge", lambda *_: LevelVerdict(False, "It is wrong."))
-    write_files("raft-{}.py", marking.MOST_ANSWERS + 1, "")
+    write_files("raft-{}.py", marking.MAX_ANSWERS + 1, "")
     (ada,) = submissions("in", programs=["raft.py"])
     results = Results((Result("ada", "key", (marking.grade_answer(ada, "level-1"),)),))
 

@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from raft_lab.kube import explain
-from raft_lab.kube.pasted.objects import LONGEST_TEXT, locks_in_text
+from raft_lab.kube.pasted.objects import MAX_TEXT_CHARS, locks_in_text
 from raft_lab.kube.records import ANNOTATION, BadRecord, of_spec
 
 SPEC = {
@@ -142,7 +142,7 @@ def test_a_lease_without_a_record_is_free():
         ("spec: &loop\n  holderIdentity: *loop", "aliases repeat more than"),
         pytest.param("holderIdentity: " + "[" * 60 + "]" * 60, "more than 50 levels", id="deep record"),
         pytest.param("missing.json", "there is no file", marks=pytest.mark.tools),
-        pytest.param("x" * (LONGEST_TEXT + 9), "more than 5,000,000 characters", id="too long"),
+        pytest.param("x" * (MAX_TEXT_CHARS + 9), "more than 5,000,000 characters", id="too long"),
         pytest.param("[" * 100_000, "holds no record", id="deep JSON"),
         pytest.param("".join(f"{' ' * depth}a:\n" for depth in range(2000)), "holds no record", id="deep YAML"),
         pytest.param(

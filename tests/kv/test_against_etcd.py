@@ -32,7 +32,7 @@ from raft_lab.kv.protocol.requests import (
     WatchCreate,
 )
 from raft_lab.kv.protocol.wire import to_message
-from raft_lab.kv.server import LARGEST_REQUEST, apply
+from raft_lab.kv.server import MAX_REQUEST_BYTES, apply
 from raft_lab.kv.store import watch_stream
 from raft_lab.kv.store.encoding import hash_kv, request_size
 from raft_lab.kv.store.store import Store
@@ -356,8 +356,8 @@ def another_etcd(tmp_path_factory):
 def test_the_largest_request_is_as_large_to_the_byte(another_etcd, kind):
     """Where the member's number for a request takes 9 bytes instead of 10, it takes one more of the request's."""
     make, spare = PADDED[kind], 10 - another_etcd.number_size()
-    size = 2 * LARGEST_REQUEST - 200 - request_size(make(LARGEST_REQUEST - 200))
-    assert request_size(make(size)) == LARGEST_REQUEST
+    size = 2 * MAX_REQUEST_BYTES - 200 - request_size(make(MAX_REQUEST_BYTES - 200))
+    assert request_size(make(size)) == MAX_REQUEST_BYTES
     assert [apply(Store(), make(size + more))[1] == TOO_LARGE for more in (0, 1)] == [False, True]
     assert [another_etcd.ask(make(size + spare + more)) == TOO_LARGE for more in (0, 1)] == [False, True]
 

@@ -10,7 +10,7 @@ from raft_lab.sim.saved.limits import OF_LINKS
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.lab.widget import Lab
 
-LONGEST_IN_A_CHAT = 2000  # characters; Discord allows no longer message
+MAX_CHAT_MESSAGE_CHARS = 2000  # Discord allows no longer message
 
 
 def labs_of(lesson):
@@ -38,4 +38,4 @@ def test_every_lab_opens_from_its_link(lesson, tmp_path, monkeypatch):
         link = links.write(cluster.now, with_clients=has_pods)
         again = Cluster.from_share(link, limits=OF_LINKS)
         assert (again.world, again.schedule) == (cluster.world, cluster.schedule), name
-        assert len(link) < LONGEST_IN_A_CHAT, name
+        assert len(link) < MAX_CHAT_MESSAGE_CHARS, name

@@ -6,7 +6,7 @@ import pytest
 
 from raft_lab import Cluster, Server
 from raft_lab.kv.clients.forwarding import PATIENCE
-from raft_lab.kv.store.leases import SHORTEST_TTL
+from raft_lab.kv.store.leases import MIN_TTL_S
 from raft_lab.tools.serve.etcd_api.member import VERSION
 from raft_lab.tools.serve.journal import SNAPSHOT_EVERY
 from raft_lab.tools.serve.kubernetes_api.discovery import documents
@@ -23,7 +23,7 @@ PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "departures.md").read
         f"`Server.lease_us`, {Server.lease_us / 1e3:g} ms",
         'Serving turns on "{}", "{}" and "{}".'.format(*RULES_OF_ETCD),
         f"or {SNAPSHOT_EVERY:,} with `--data-dir`",
-        f"It is always {SHORTEST_TTL} s.",
+        f"It is always {MIN_TTL_S} s.",
         f"It is always {PATIENCE.deadline_us / 1e6:g} s when served.",
         f"reports version {VERSION}.",
         f"reports version `{documents()['/version']['gitVersion']}`.",

@@ -12,7 +12,7 @@ from manual.links import pages_of_the_manual
 from manual.running import ROOT, check_page
 
 PAGES = [ROOT / "lessons" / "manual" / page for page in pages_of_the_manual()]
-LONGEST_LINE = 88
+MAX_LINE_CHARS = 88
 REPOSITORY = re.compile(r"(?<=github\.com/)[\w-]+/[\w.-]+|[\w-]+\.github\.io/[\w.-]*")  # a publisher's may be long
 
 
@@ -27,7 +27,7 @@ def test_code_fits_on_the_page(page: Path) -> None:
     examples = examples_of(page.read_text(encoding="utf-8"))
     code = [example.code for example in examples if example.language in ("python", "sh")]
     lines = [line for block in code for line in block.splitlines()]
-    assert [line for line in lines if len(REPOSITORY.sub("OWNER/REPO", line)) > LONGEST_LINE] == []
+    assert [line for line in lines if len(REPOSITORY.sub("OWNER/REPO", line)) > MAX_LINE_CHARS] == []
 
 
 def check(markdown: str, folder: Path) -> None:

@@ -1,6 +1,6 @@
 """Each number on the page of limits is the one in the code.
 
-A comment beside a value names the source of each number: `game.board.MOST_SERVERS` is a constant of raft_lab, and
+A comment beside a value names the source of each number: `game.board.MAX_SERVERS` is a constant of raft_lab, and
 `tools/serve/live.py: speed <= N` is a piece of a file, in which N is the number.
 """
 
@@ -54,4 +54,4 @@ def test_every_row_is_compared() -> None:
 
 
 def test_a_wrong_unit_is_noticed() -> None:
-    assert stated_and_true("512 KiB <!-- base.files.LARGEST -->") == ([512], [512 * 1024])
+    assert stated_and_true("512 KiB <!-- base.files.MAX_FILE_BYTES -->") == ([512], [512 * 1024])

@@ -96,7 +96,7 @@ def test_what_a_program_prints_belongs_to_its_step(changed):
 
 
 def test_a_server_restarts_however_long_it_was_down(python, monkeypatch):
-    monkeypatch.setattr("raft_lab.tools.programs.processes.input_history.MOST_KNOWN", 40)
+    monkeypatch.setattr("raft_lab.tools.programs.processes.input_history.MAX_CACHED_RESPONSES", 40)
     cluster = with_a_value(program(*python))
     follower = next(name for name in ("S1", "S2") if name != cluster.leader)
     log = cluster[follower].log

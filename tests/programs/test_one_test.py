@@ -193,7 +193,7 @@ def test_a_rehearsal_takes_one_file_that_can_run(script, tmp_path, capsys):
 
 @on_linux
 def test_a_rehearsal_copies_what_the_grader_would(tmp_path, monkeypatch):
-    monkeypatch.setattr(program_files, "MOST_BYTES_BESIDE", 100)
+    monkeypatch.setattr(program_files, "MAX_BYTES_BESIDE", 100)
     for name, size in {"raft.py": 1, "lib/log.py": 2, "large": 99, ".env": 1, ".git/HEAD": 1}.items():
         Path(tmp_path, name).parent.mkdir(exist_ok=True)
         Path(tmp_path, name).write_bytes(bytes(size))
@@ -201,6 +201,6 @@ def test_a_rehearsal_copies_what_the_grader_would(tmp_path, monkeypatch):
 
     assert {name for name, _ in program_files.files_to_hand_in(tmp_path / "raft.py")} == {"raft.py", "lib/log.py"}
 
-    monkeypatch.setattr(program_files, "MOST_FILES_BESIDE", 2)
+    monkeypatch.setattr(program_files, "MAX_FILES_BESIDE", 2)
     with pytest.raises(RaftLabError, match="a folder of its own"):
         program_files.files_to_hand_in(tmp_path / "raft.py")

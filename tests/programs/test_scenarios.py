@@ -59,7 +59,7 @@ def test_a_leader_may_refuse_to_remove_itself(changed):
 
 
 def test_a_pretender_does_not_escape_by_using_up_the_steps(changed, monkeypatch):
-    monkeypatch.setattr("raft_lab.tools.programs.scenarios.stage.MOST_ACTIONS", 200)
+    monkeypatch.setattr("raft_lab.tools.programs.scenarios.stage.MAX_ACTIONS", 200)
     run = play(SCENARIOS["A server is added"], changed(*ignoring("on_change_members")), shorten=False).counterexample
     assert run.violation.invariant == "Members Change"
 

@@ -5,7 +5,7 @@ import pytest
 from programs.designs import COMBINATIONS
 from raft_lab import Cluster, program
 from raft_lab.check.fuzz.generation.random_run import RandomRun
-from raft_lab.sim.narration.captions.choice import LONGEST_HEADLINE, LONGEST_REASON
+from raft_lab.sim.narration.captions.choice import MAX_HEADLINE_CHARS, MAX_REASON_CHARS
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.tools.programs.levels import LEVELS
 
@@ -123,5 +123,5 @@ def test_no_sentence_accuses_a_correct_program(go, designs, runs):
             run.note_answers(done)
             sentence = narrate(before, action, done)
             assert not action.actor or not any(words in sentence.text.replace("Only its", "") for words in ACCUSATIONS)
-            assert 0 < len(sentence.headline) <= LONGEST_HEADLINE
-            assert 0 < len(sentence.reason) <= LONGEST_REASON
+            assert 0 < len(sentence.headline) <= MAX_HEADLINE_CHARS
+            assert 0 < len(sentence.reason) <= MAX_REASON_CHARS

@@ -14,7 +14,7 @@ from typing import Any
 
 from kv.real_etcd import local_url
 
-MOST_SECONDS = 30  # for anything that a cluster does
+MAX_WAIT_S = 30  # for anything that a cluster does
 
 
 class Recorded:
@@ -63,7 +63,7 @@ class Recorded:
             self.stops_by_itself(name)
 
     def stops_by_itself(self, name: str) -> None:
-        self._running[name].wait(MOST_SECONDS)
+        self._running[name].wait(MAX_WAIT_S)
         del self._running[name]
 
     def has_exited(self, name: str) -> bool:
@@ -80,7 +80,7 @@ class Recorded:
         for process in self._running.values():
             process.send_signal(SIGCONT)
             process.kill()
-            process.wait(MOST_SECONDS)
+            process.wait(MAX_WAIT_S)
         for reader in self._readers:
             reader.join()
 
@@ -88,7 +88,7 @@ class Recorded:
         endpoints = ",".join(self._urls[name][0] for name in self._running)
         command = [self._programs / "etcdctl", f"--endpoints={endpoints}", *arguments]
         done = subprocess.run(
-            command, env={"ETCDCTL_API": "3"}, capture_output=True, text=True, timeout=MOST_SECONDS, check=False
+            command, env={"ETCDCTL_API": "3"}, capture_output=True, text=True, timeout=MAX_WAIT_S, check=False
         )
         return done.stdout
 
@@ -144,7 +144,7 @@ class Recorded:
 
 def eventually(question: Callable[[], Any]) -> Any:
     """Ask until there is an answer."""
-    deadline = time.monotonic() + MOST_SECONDS
+    deadline = time.monotonic() + MAX_WAIT_S
     while time.monotonic() < deadline:
         if answer := question():
             return answer

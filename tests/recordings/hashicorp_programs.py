@@ -9,12 +9,12 @@ from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
-from recordings.record_etcd import MOST_SECONDS, eventually
+from recordings.record_etcd import MAX_WAIT_S, eventually
 
 
 def ask(host: str, port: int, path: str, body: dict[str, Any] | None = None, token: str = "") -> dict[str, Any]:
     """Return a server's answer to an HTTP request. It is empty if there is none."""
-    with closing(HTTPConnection(host, port, timeout=MOST_SECONDS)) as connection:
+    with closing(HTTPConnection(host, port, timeout=MAX_WAIT_S)) as connection:
         try:
             method, data = ("PUT", json.dumps(body)) if body else ("GET", None)
             connection.request(method, f"/v1/{path}", data, {"X-Vault-Token": token})

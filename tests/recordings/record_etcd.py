@@ -41,7 +41,7 @@ _CONNECTIONS = re.compile(
 )
 _HAS_TIME = re.compile(r"\d\d:\d\d:\d\d")
 _ELECTIONS = re.compile("raft2|zap_raft|raft[.]go|newRaft")
-_MOST_REPETITIONS = 12
+_MAX_REPETITIONS = 12
 
 
 def elections(cluster: Recorded) -> None:
@@ -277,7 +277,7 @@ def shortened(lines: list[str]) -> Iterator[str]:
             continue
         shape = re.sub(r"\d[\w:.]*", "", line)
         seen[shape] += 1
-        if seen[shape] <= _MOST_REPETITIONS or _ELECTIONS.search(text):
+        if seen[shape] <= _MAX_REPETITIONS or _ELECTIONS.search(text):
             yield re.sub(r',"stacktrace":".*?"', "", line)
 
 

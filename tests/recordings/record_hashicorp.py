@@ -37,7 +37,7 @@ from typing import IO, Any
 
 from recordings.hashicorp_programs import PROGRAMS
 from recordings.hashicorp_samples import CLUSTERS, SERVERS, TRUTH
-from recordings.record_etcd import MOST_SECONDS, eventually
+from recordings.record_etcd import MAX_WAIT_S, eventually
 
 _UNUSED_HOST = 9  # no server listens at the address that ends in this number
 _RUNS_AT_ONCE = 3
@@ -94,7 +94,7 @@ class Recorded:
         for name in names:
             self.running[name].send_signal(signal)
         for name in names:
-            self.running.pop(name).wait(MOST_SECONDS)
+            self.running.pop(name).wait(MAX_WAIT_S)
 
     def close(self) -> None:
         self.stop(*self.running)

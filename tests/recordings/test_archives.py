@@ -12,7 +12,7 @@ from random import Random
 import pytest
 
 from raft_lab.tools.replay.files import archives, folders, unpacking, zip_archives
-from raft_lab.tools.replay.files.limits import MIB, MOST_LAYERS
+from raft_lab.tools.replay.files.limits import MAX_LAYERS, MIB
 from recordings.packing import S1, S2, S3, as_tar, as_zip, log_of, read, saved
 
 BOTH = {"s1.log": S1, "s2.log": S2}
@@ -50,7 +50,7 @@ def test_text_after_compressed_data_is_not_dropped_silently(compress, beside_s3)
 
 
 def test_a_sound_xz_file_that_needs_too_much_memory_is_not_called_damaged(beside_s3, monkeypatch):
-    monkeypatch.setattr("raft_lab.tools.archives.compressions._MOST_MEMORY_FOR_XZ_BYTES", 1000)
+    monkeypatch.setattr("raft_lab.tools.archives.compressions._MAX_MEMORY_FOR_XZ_BYTES", 1000)
     assert beside_s3(lzma.compress(S1)) == ({}, {"packed": "unpacking it needs too much memory"})
 
 
@@ -172,20 +172,20 @@ def test_too_many_lines_are_refused(beside_s3):
 
 
 def test_too_much_text_is_refused(beside_s3, monkeypatch):
-    monkeypatch.setattr(unpacking, "MOST_TEXT_BYTES", MIB)
+    monkeypatch.setattr(unpacking, "MAX_TEXT_BYTES", MIB)
     for data in (bytes(2 * MIB), gzip.compress(bytes(2 * MIB))):
         assert beside_s3(data) == ({}, {"packed": "with it, the logs have more than 1 MiB"})
 
 
 def test_what_is_skipped_in_an_archive_counts_too(beside_s3, monkeypatch):
-    monkeypatch.setattr(unpacking, "MOST_UNPACKED_BYTES", MIB)
+    monkeypatch.setattr(unpacking, "MAX_UNPACKED_BYTES", MIB)
     texts, reasons = beside_s3(gzip.compress(as_tar({"s1.log": S1, ".git/pack": bytes(2 * MIB), "s2.log": S2})))
     assert (texts, reasons) == ({"s1.log": S1}, {"packed": "the file unpacks to more than 1 MiB"})
 
 
 def test_too_many_layers_are_refused(beside_s3):
     data = S1
-    for _ in range(MOST_LAYERS):
+    for _ in range(MAX_LAYERS):
         data = gzip.compress(data)
     assert beside_s3(data) == ({"packed": S1}, {})
     assert beside_s3(gzip.compress(data)) == ({}, {"packed": "it is packed more than 8 times"})
@@ -193,7 +193,7 @@ def test_too_many_layers_are_refused(beside_s3):
 
 def test_too_many_files_are_refused(tmp_path, monkeypatch):
     for module in (archives, folders, unpacking, zip_archives):
-        monkeypatch.setattr(module, "MOST_FILES", 3)
+        monkeypatch.setattr(module, "MAX_FILES", 3)
     many = {f"{number}.log": S1 for number in range(4)}
     saved(tmp_path, {"s3.log": S3, "many.zip": as_zip(many), "many.tar": as_tar(many)})
     saved(tmp_path / "many", many)

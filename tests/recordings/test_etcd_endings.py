@@ -131,8 +131,12 @@ def false_statements(run: Replay, logs: Logs, files: tuple[str, ...]) -> list[st
     dead = {member for member, text in last_lives.items() if any(map(DEATH.search, text.splitlines()))}
 
     end = ending(run)
-    wrong = [f"{sign.writer} was shut down" for sign in end.shut_down if sign.writer not in shut_down]
-    wrong += [f"{sign.writer} died" for sign in end.dead if sign.kind != "bootstrapped" and sign.writer not in dead]
+    wrong = [f"{symptom.writer} was shut down" for symptom in end.shut_down if symptom.writer not in shut_down]
+    wrong += [
+        f"{symptom.writer} died"
+        for symptom in end.dead
+        if symptom.kind != "bootstrapped" and symptom.writer not in dead
+    ]
     if end.reign and end.reign.leader in shut_down | dead:
         wrong.append(f"{end.reign.leader} leads")
     if end.reign and end.reign.leader not in {leader for part in (run, *run.others) for _, leader, _ in part.reigns()}:

@@ -1,4 +1,4 @@
-"""Signs of trouble in single lines of etcd, k3s and k0s, and warnings that must not vanish from a report.
+"""Symptoms in single lines of etcd, k3s and k0s, and warnings that must not vanish from a report.
 
 No real etcd 3.6 or 3.7 wrote these lines: their messages and fields follow the source of 3.6.14 and 3.7.1. The lines of
 k3s, k0s, systemd and the kernel are made up, too.

@@ -9,8 +9,8 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.observation import Clue, LoggedRole, LogLine, Seen, Source
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.observation import Clue, LoggedRole, LogLine, Observation, Source
 from raft_lab.tools.replay.readers.hashicorp_log import parse, read_logs
 
 A, B = "10.9.0.1:8300", "10.9.0.2:8300"
@@ -22,13 +22,13 @@ def replayed(folder: Path, *lines: str) -> Replay:
     return replay(path)
 
 
-def read(*lines: tuple[int | None, str]) -> list[Seen]:
+def read(*lines: tuple[int | None, str]) -> list[Observation]:
     """Return what the reader makes of lines, each of which comes with its time in milliseconds."""
     parsed = [
         parse(LogLine(text, {}, Source("consul.log", number), None if time is None else time * 1000, "consul.log"))
         for number, (time, text) in enumerate(lines, start=1)
     ]
-    return [seen for log in read_logs([line for line in parsed if line]) for seen in log]
+    return [observation for log in read_logs([line for line in parsed if line]) for observation in log]
 
 
 def leaders(run: Replay) -> list[tuple[int, str]]:
@@ -73,14 +73,14 @@ def test_missing_lines_never_lead_to_a_wrong_term(has_times, missing):
         for step, text in enumerate(election("00:01", server, term))
     ]
     for rest in combinations(lines, len(lines) - missing):
-        named = {(one.says.term, one.server) for one in read(*rest) if one.says.role is LoggedRole.LEADER}
+        named = {(one.reported.term, one.server) for one in read(*rest) if one.reported.role is LoggedRole.LEADER}
         assert named <= {(4, A), (5, B), (7, A)}
 
 
 def test_without_times_an_old_election_gives_a_leader_no_term():
     candidate, _, _, leader = election("00:01", A, 4)
-    *_, seen = read((None, candidate), (None, leader))
-    assert (seen.says.leader, seen.says.term) == (A, None)
+    *_, observation = read((None, candidate), (None, leader))
+    assert (observation.reported.leader, observation.reported.term) == (A, None)
 
 
 def test_a_leader_without_a_term_replaces_the_one_before_it(tmp_path):
@@ -130,32 +130,32 @@ REFUSED = f"dial tcp {B}: connect: connection refused"
     [
         (
             f'failed to make requestVote RPC: target="{{Voter 5f1c {B}}}" error="dial tcp {A}: refused" term=3',
-            SignKind.UNREACHED,
+            SymptomKind.UNREACHED,
             Clue(B, f"dial tcp {A}: refused"),
         ),
         (
             f"Failed to make RequestVote RPC to {{Voter {B} {B}}}: {REFUSED}",
-            SignKind.UNREACHED,
+            SymptomKind.UNREACHED,
             Clue(B, "connection refused"),
         ),
-        (f"failed to heartbeat to: peer={B} backoff time=10ms error=EOF", SignKind.UNREACHED, Clue(B, "EOF")),
+        (f"failed to heartbeat to: peer={B} backoff time=10ms error=EOF", SymptomKind.UNREACHED, Clue(B, "EOF")),
         (
             f'failed to heartbeat to: peer={B} error="read tcp 10.9.0.1:51234->{B}: i/o timeout"',
-            SignKind.UNREACHED,
+            SymptomKind.UNREACHED,
             Clue(B, "i/o timeout"),
         ),
-        (f"Failed to AppendEntries to {B}: {REFUSED}", SignKind.UNREACHED, Clue(B, "connection refused")),
-        (f"Failed to contact {B} in 501.2ms", SignKind.UNREACHED, Clue(B)),
-        (f"pipelining replication to peer {{Voter 5f1c {B}}}", SignKind.FOLLOWED, Clue(B)),
-        (f'Heartbeat timeout from "{B}" reached, starting election', SignKind.LEADERLESS, Clue(detail=B)),
-        ("failed to contact quorum of nodes, stepping down", SignKind.STEPS_DOWN, Clue()),
-        ("not part of stable configuration, aborting election", SignKind.NOT_A_MEMBER, Clue()),
-        ("EnableSingleNode disabled, and no known peers. Aborting election.", SignKind.NOT_A_MEMBER, Clue()),
+        (f"Failed to AppendEntries to {B}: {REFUSED}", SymptomKind.UNREACHED, Clue(B, "connection refused")),
+        (f"Failed to contact {B} in 501.2ms", SymptomKind.UNREACHED, Clue(B)),
+        (f"pipelining replication to peer {{Voter 5f1c {B}}}", SymptomKind.FOLLOWED, Clue(B)),
+        (f'Heartbeat timeout from "{B}" reached, starting election', SymptomKind.LEADERLESS, Clue(detail=B)),
+        ("failed to contact quorum of nodes, stepping down", SymptomKind.STEPS_DOWN, Clue()),
+        ("not part of stable configuration, aborting election", SymptomKind.NOT_A_MEMBER, Clue()),
+        ("EnableSingleNode disabled, and no known peers. Aborting election.", SymptomKind.NOT_A_MEMBER, Clue()),
     ],
 )
-def test_signs(line, kind, clue):
-    [seen] = read((0, f"2024-03-02T10:00:00.102Z [WARN]  raft: {line}"))
-    assert seen.signs[kind] == clue
+def test_symptoms(line, kind, clue):
+    [observation] = read((0, f"2024-03-02T10:00:00.102Z [WARN]  raft: {line}"))
+    assert observation.symptoms[kind] == clue
 
 
 def at(clock: str, message: str, level: str = "INFO") -> str:

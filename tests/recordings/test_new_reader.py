@@ -9,7 +9,7 @@ from raft_lab import replay
 from raft_lab.recordings import ReplayError
 from raft_lab.tools.replay.diagnosis.finding_rules import FINDING_RULES
 from raft_lab.tools.replay.diagnosis.phrases import EXPLANATIONS
-from raft_lab.tools.replay.observation import LoggedRole, LogLine, Says, Seen, Source
+from raft_lab.tools.replay.observation import LoggedRole, LogLine, Observation, ReportedState, Source
 from raft_lab.tools.replay.readers import reading
 
 TWO_LEADERS = """\
@@ -25,12 +25,12 @@ class ToyReader:
     def parse(self, line: LogLine) -> LogLine | None:
         return line if LINE.search(line.text) else None
 
-    def read_logs(self, lines: Sequence[LogLine]) -> Iterator[list[Seen]]:
+    def read_logs(self, lines: Sequence[LogLine]) -> Iterator[list[Observation]]:
         log = []
         for line in lines:
             node, role, epoch = LINE.search(line.text).groups()
-            says = Says(term=int(epoch), role=LoggedRole(role.lower()))
-            log.append(Seen(f"S{node}", line.source, line.time_us, says))
+            reported = ReportedState(term=int(epoch), role=LoggedRole(role.lower()))
+            log.append(Observation(f"S{node}", line.source, line.time_us, reported))
         yield log
 
 
@@ -44,9 +44,9 @@ def test_a_new_reader_finds_two_leaders_of_one_term(tmp_path, monkeypatch):
 
 def test_a_role_that_is_only_a_word_is_refused_and_not_ignored():
     with pytest.raises(TypeError, match=r"LoggedRole\.LEADER, not 'leader'"):
-        Says(term=1, role="leader")
-    with pytest.raises(TypeError, match="says must be a Says"):
-        Seen("S1", Source("toy.log", 1), None, {"term": 1, "role": "leader"})
+        ReportedState(term=1, role="leader")
+    with pytest.raises(TypeError, match="reported must be a ReportedState"):
+        Observation("S1", Source("toy.log", 1), None, {"term": 1, "role": "leader"})
 
 
 def test_each_kind_of_finding_has_a_rule_and_a_text():

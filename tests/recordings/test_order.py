@@ -125,7 +125,7 @@ def test_two_leaders_of_one_term_need_no_order(tmp_path):
 
 
 def test_too_many_steps_are_refused_before_any_is_built(tmp_path, monkeypatch):
-    monkeypatch.setattr(building, "MOST_STEPS", 5)
+    monkeypatch.setattr(building, "MAX_STEPS", 5)
     monkeypatch.delattr(building, "_RunBuilder")
     with pytest.raises(ReplayError, match="more than 5 steps"):
         replayed(tmp_path, run=[{"server": "S1", "term": term} for term in range(1, 9)])

@@ -6,18 +6,20 @@ import pytest
 
 from raft_lab.raft.log import Command, Entry
 from raft_lab.tools.replay.diagnosis.progress import pauses
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.observation import Clue, LoggedEntries, LoggedRole, Says, Seen, Source
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.observation import Clue, LoggedEntries, LoggedRole, Observation, ReportedState, Source
 from raft_lab.tools.replay.readers.symptom_patterns import PROGRAM_ERROR
 
 SERVERS = ("S1", "S2", "S3")
 
 
-def log(*lines: tuple[float, str, dict]) -> list[Seen]:
+def log(*lines: tuple[float, str, dict]) -> list[Observation]:
     """Return lines of a program of one's own: the second, the server, and what the line says."""
     return [
-        Seen(server, Source("run.log", number), round(second * 1e6), Says(is_from_own_program=True, **says))
-        for number, (second, server, says) in enumerate(lines, start=1)
+        Observation(
+            server, Source("run.log", number), round(second * 1e6), ReportedState(is_from_own_program=True, **reported)
+        )
+        for number, (second, server, reported) in enumerate(lines, start=1)
     ]
 
 
@@ -57,7 +59,7 @@ def test_a_deadlock_is_a_question_where_an_election_was_open():
         in said
     )
     assert not [*pauses(silent[:4])]
-    [said] = pauses([*silent[:4], Seen("", Source("run.log", 5), None, test_marker="--- FAIL: TestA (5.1s)")])
+    [said] = pauses([*silent[:4], Observation("", Source("run.log", 5), None, test_marker="--- FAIL: TestA (5.1s)")])
     assert "The test failed during an election, and no leader is known: is there a deadlock" in said
 
 
@@ -139,7 +141,7 @@ def test_a_missing_log_may_show_the_leader():
 )
 def test_errors_of_the_program_are_named(text):
     found = PROGRAM_ERROR.search(text + "\n")
-    error = Seen("", Source("run.log", 9), None, signs={SignKind.ERROR: Clue(detail=found[1])})
+    error = Observation("", Source("run.log", 9), None, symptoms={SymptomKind.ERROR: Clue(detail=found[1])})
     [said] = pauses([error, *log(*START)])
     assert said.startswith(f"! run.log, line 9: {text}")
     assert said.endswith("After that, we recognize no line about Raft in this file.")

@@ -50,7 +50,7 @@ def test_a_tls_error_keeps_the_address_that_it_quotes(tmp_path: Path):
     assert 'refused: tls: "10.9.0.4" does not match any of DNSNames.' in said
 
 
-def test_a_sign_at_the_end_of_a_very_long_line_is_found(tmp_path: Path):
+def test_a_symptom_at_the_end_of_a_very_long_line_is_found(tmp_path: Path):
     line = etcd("01.100", "request failed", request="rejected connection " * 10_000, error="etcdserver: no space")
     assert "This needs repair" in report(tmp_path, line)
 

@@ -360,11 +360,11 @@ def test_a_bookmark_tells_how_far_the_store_has_come_whatever_else_was_written(
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("seconds", "most_waiting"), [(3, 10_000), (3600, 5)])
+@pytest.mark.parametrize(("seconds", "max_waiting"), [(3, 10_000), (3600, 5)])
 def test_a_watcher_that_never_reads_is_cut_off_when_its_time_is_over_or_too_much_waits(
-    k8s: Kubernetes, monkeypatch: pytest.MonkeyPatch, seconds: int, most_waiting: int
+    k8s: Kubernetes, monkeypatch: pytest.MonkeyPatch, seconds: int, max_waiting: int
 ) -> None:
-    monkeypatch.setattr("raft_lab.tools.serve.kubernetes_api.watches.MOST_WAITING", most_waiting)
+    monkeypatch.setattr("raft_lab.tools.serve.kubernetes_api.watches.MAX_WAITING_RESPONSES", max_waiting)
     rest = k8s.rest
     assert rest is not None
     with socket.create_connection((urlsplit(k8s.url).hostname, urlsplit(k8s.url).port)) as silent:

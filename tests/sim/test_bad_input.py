@@ -19,7 +19,7 @@ from raft_lab import (
     TraceError,
     UnknownName,
 )
-from raft_lab.base.files import LARGEST
+from raft_lab.base.files import MAX_FILE_BYTES
 from raft_lab.sim.actions import Crash, Deliver, Partition, SetLatency, Timeout
 from raft_lab.sim.saved.limits import OF_LINES
 from raft_lab.sim.saved.trace import WITH_CLIENTS
@@ -436,7 +436,7 @@ def test_a_binary_file_is_a_trace_error(saved):
 def test_a_huge_file_is_refused_before_it_is_read(saved):
     path, _ = saved
     with path.open("ab") as file:
-        file.truncate(LARGEST + 1)
+        file.truncate(MAX_FILE_BYTES + 1)
     with pytest.raises(TraceError, match="larger than 512 MiB"):
         Cluster.load(path)
 
@@ -512,10 +512,10 @@ def test_an_old_run_of_actions_opens_as_far_as_it_can_be_repeated(monkeypatch):
 def test_what_could_not_be_read_again_is_not_written(tmp_path, monkeypatch):
     cluster = Cluster(3)
     cluster.step(10)
-    monkeypatch.setattr("raft_lab.base.files.LARGEST", 1000)
+    monkeypatch.setattr("raft_lab.base.files.MAX_FILE_BYTES", 1000)
     with pytest.raises(TraceError, match="would be larger"):
         cluster.save(tmp_path / "run.json")
-    monkeypatch.setattr("raft_lab.sim.saved.share.OF_LINES", replace(OF_LINES, most_steps=9))
+    monkeypatch.setattr("raft_lab.sim.saved.share.OF_LINES", replace(OF_LINES, max_steps=9))
     with pytest.raises(TraceError, match="too long for a share string"):
         cluster.share()
     assert not list(tmp_path.iterdir())

@@ -20,7 +20,7 @@ from raft_lab.sim import ActionRefused, UnknownName, scenarios
 from raft_lab.sim.copies import Copy
 from raft_lab.view.lab import requests
 from raft_lab.view.lab.encoding import frames
-from raft_lab.view.lab.story.leaving import LINGER_STEPS, MOST_ENDED
+from raft_lab.view.lab.story.leaving import LINGER_STEPS, MAX_ENDED_CLIENTS
 from raft_lab.view.lab.story.story import story_of
 
 RAFT_PROGRAM = Path(__file__).parents[1] / "programs" / "raft.py"
@@ -311,10 +311,10 @@ def test_an_unknown_ticket_is_refused_in_words_that_fit_the_picture():
 
 def test_a_story_forgets_old_clients():
     cluster = led(1)
-    for number in range(3 * MOST_ENDED):
+    for number in range(3 * MAX_ENDED_CLIENTS):
         cluster.propose("open", client=f"user {number}", seq=0)
     story = story_of(cluster.now)
-    assert len(story.requests) == len(story.ranks) == MOST_ENDED
+    assert len(story.requests) == len(story.ranks) == MAX_ENDED_CLIENTS
 
 
 def test_customers_stay_when_old_steps_are_deleted():

@@ -37,8 +37,8 @@ def test_the_drawer_writes_the_same_link_as_python(on_the_site, seed):
 
 
 def test_the_script_has_the_limits_of_the_playground():
-    limits = f"longest: {OF_LINKS.longest:_}, longestAction: {OF_LINKS.longest_action:_}"
-    assert f"{limits}, mostSteps: {OF_LINKS.most_steps:_}" in (STATIC / "lab" / "link.js").read_text(encoding="utf-8")
+    limits = f"maxChars: {OF_LINKS.max_chars:_}, maxActionChars: {OF_LINKS.max_action_chars:_}"
+    assert f"{limits}, maxSteps: {OF_LINKS.max_steps:_}" in (STATIC / "lab" / "link.js").read_text(encoding="utf-8")
 
 
 def test_a_link_and_a_frame_are_copied_even_without_the_modern_clipboard(on_the_site):

@@ -16,9 +16,9 @@ from view.test_lab import Heard, eventful, merged
 
 @pytest.fixture(autouse=True)
 def short_runs_count_as_long(monkeypatch):
-    monkeypatch.setattr(frames, "LONGEST_WHOLE_RUN", 20)
+    monkeypatch.setattr(frames, "MAX_WHOLE_RUN_STEPS", 20)
     monkeypatch.setattr(frames, "NEARBY_STEPS", 5)
-    monkeypatch.setattr(frames, "MOST_ENTRIES", 1)
+    monkeypatch.setattr(frames, "MAX_ENTRIES", 1)
 
 
 def shop(steps=60):

@@ -14,7 +14,7 @@ from view.test_electors_access_js import problems
 pytestmark = pytest.mark.usefixtures("fast_animations")
 
 
-MOST_TABS = 30
+MAX_TABS = 30
 in_both_themes = pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
 
 
@@ -27,7 +27,7 @@ def show(lab: LabPage, widget: Picture | ElectorsLab, css: str = LIGHT) -> None:
 def press_with_the_keyboard(lab: LabPage, *labels: str) -> None:
     """Tab to each of these buttons, and press Enter. The focus must stay in the picture afterwards."""
     for label in labels:
-        for _ in range(MOST_TABS):
+        for _ in range(MAX_TABS):
             if lab.page.locator("button:focus", has_text=label).count():
                 break
             lab.page.keyboard.press("Tab")

@@ -16,7 +16,7 @@ from raft_lab.kv import KV, KVServer
 
 MARKUP = "<i>$x$"
 ONLY_OF_TRANSACTIONS = "replies"
-LONGEST_LINE = 300  # a step prints as a few sentences
+MAX_LINE_CHARS = 300  # a step prints as a few sentences
 
 
 def in_a_cell(value: object) -> dict[str, str]:
@@ -80,7 +80,7 @@ def test_everything_that_tab_reaches_is_readable(server, capsys):
             flaws.append(f"{code} shows {found[0]}")
         if MARKUP in html:
             flaws.append(f"{code} does not escape text")
-        if not isinstance(value, str) and max(map(len, text.split("\n"))) > LONGEST_LINE:
+        if not isinstance(value, str) and max(map(len, text.split("\n"))) > MAX_LINE_CHARS:
             flaws.append(f"{code} has an endless line")
 
     assert not flaws, "\n".join(flaws)

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from browser.driver import expect
-from raft_lab.course.timeouts import LONGEST_MS, stored_runs, timeout_slider
+from raft_lab.course.timeouts import MAX_TIMEOUTS_MS, stored_runs, timeout_slider
 from view.picture_page import show
 
 
@@ -17,7 +17,7 @@ def picture(blank_page: Any) -> Any:
 def test_each_position_shows_all_its_runs_and_counts_those_without_a_leader(picture: Any) -> None:
     slider = picture.get_by_role("slider")
     slider.press("Home")
-    for longest_ms in LONGEST_MS:
+    for longest_ms in MAX_TIMEOUTS_MS:
         failures = sum(run["leader"] is None for run in stored_runs() if run["longest_ms"] == longest_ms)
 
         in_words = "exactly 150 ms" if longest_ms == 150 else f"150 to {longest_ms} ms"

@@ -13,7 +13,7 @@ from raft_lab.check.fuzz.recovery.liveness import GOALS
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, NO_HANDLER_FAILS
 from raft_lab.compare.differences import single_step_difference
 from raft_lab.raft import Server
-from raft_lab.sim.actions.requests import MOST_SERVERS
+from raft_lab.sim.actions.requests import MAX_SERVERS
 from raft_lab.sim.invariants.registry import INVARIANTS
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.traits import ServerTraits
@@ -54,8 +54,8 @@ def _check_size(server: type[Server], size: int | None) -> None:
     if ServerTraits(server).program:
         raise ValueError("size is for classes; the levels of a program choose their own numbers of servers")
     check_number("size", size, least=fewest_servers(server))
-    if size > MOST_SERVERS:
-        raise ValueError(f"size must be at most {MOST_SERVERS}, not {size}")
+    if size > MAX_SERVERS:
+        raise ValueError(f"size must be at most {MAX_SERVERS}, not {size}")
 
 
 def has_own_runs(seeds: object, actions: object, mix: object, invariants: object) -> bool:

@@ -139,7 +139,7 @@ def _quick_checks(plan: Plan, progress: bool) -> FuzzReport:
 
 
 def random_runs(
-    plan: Plan, seeds: Sequence[int], most_findings: int, executor: Executor | None = None, progress: bool = False
+    plan: Plan, seeds: Sequence[int], max_findings: int, executor: Executor | None = None, progress: bool = False
 ) -> FuzzReport:
     """Make the runs until all are done, enough have gone wrong, or the user interrupts them."""
     from tqdm.auto import tqdm
@@ -157,7 +157,7 @@ def random_runs(
                 if result.found is not None:
                     failed += 1
                     bar.set_postfix_str(f"{failed} went wrong")
-                if failed == most_findings:
+                if failed == max_findings:
                     break
         except KeyboardInterrupt:
             interrupted = True

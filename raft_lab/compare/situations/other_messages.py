@@ -14,7 +14,7 @@ from raft_lab.sim.schedule import draw
 
 _OFFSETS = (0, 0, -1, -1, -2, -3, -12, 1, 1, 2, 5)  # of prev_log_index from the last common entry
 _COUNTS = (0, 1, 2, 3, 5, Server.max_entries_per_message)  # of entries in a request
-_MOST_ENTRIES_TO_APPLY = 40  # for one snapshot; more would take too long
+_MAX_ENTRIES_TO_APPLY = 40  # for one snapshot; more would take too long
 
 
 def next_candidacies(voter: State, servers: Sequence[State]) -> Iterator[RequestVote]:
@@ -64,7 +64,7 @@ def other_snapshots(leader: State, followers: Sequence[State]) -> Iterator[tuple
     copy = Server(Server.crashed(leader))
     applied = min(leader.last_applied, leader.log.last_index)  # a wrong class may have lost entries
     first = copy.last_applied
-    for index in range(max(1, first), min(applied, first + _MOST_ENTRIES_TO_APPLY) + 1):
+    for index in range(max(1, first), min(applied, first + _MAX_ENTRIES_TO_APPLY) + 1):
         copy.commit_index = index
         copy.apply_committed()
         snapshot = Snapshot(leader.log.configuration_at(index), index, leader.log.term(index), copy.machine)

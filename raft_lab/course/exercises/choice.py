@@ -7,7 +7,7 @@ from string import ascii_uppercase
 from raft_lab.base.browser import on_a_page
 from raft_lab.course.exercises.verdict import Verdict
 
-MOST_OPTIONS = 12
+MAX_OPTIONS = 12
 
 
 @dataclass(eq=False)

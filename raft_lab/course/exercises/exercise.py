@@ -348,7 +348,7 @@ class Exercise:
             invariants = (*invariants, *_ALWAYS_CHECKED)
         mix = restricted(self.mix, self.taught) if self.mix else None
         plan = Plan(answer, self.actions, mix, None if invariants is None else frozenset(invariants))
-        report = random_runs(plan, seeds, most_findings=1)
+        report = random_runs(plan, seeds, max_findings=1)
         if report.interrupted:  # the runs that were made so far prove too little
             raise KeyboardInterrupt
         if not report.findings:

@@ -13,7 +13,7 @@ from dataclasses import field
 
 from raft_lab.base.values import Value
 
-MOST_CHARACTERS = 100_000  # the length of the longest program that is recorded; an answer usually has under 2,000
+MAX_CODE_CHARS = 100_000  # the length of the longest program that is recorded; an answer usually has under 2,000
 _ATTRIBUTE = "data-raft-lab-record-1"  # the number is the version of the format
 _RECORD = re.compile(rf"{_ATTRIBUTE}=\W{{1,2}}([\w=-]+)")
 
@@ -66,6 +66,6 @@ def _decoded(text: str) -> Record | None:
     except (ValueError, RecursionError):
         return None
     match content:
-        case [str(task), str(program), str(python), str(warning)] if len(program) <= MOST_CHARACTERS:
+        case [str(task), str(program), str(python), str(warning)] if len(program) <= MAX_CODE_CHARS:
             return Record(task, program, python[:10], warning[:500])
     return None

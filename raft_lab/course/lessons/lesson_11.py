@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any
 
 from raft_lab import Entry
-from raft_lab.course.disputes import MOST_ENTRIES, Dispute, disputes
+from raft_lab.course.disputes import MAX_ENTRIES, Dispute, disputes
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.function import Case, FunctionExercise, with_rule
 from raft_lab.course.exercises.verdict import Verdict
@@ -68,7 +68,7 @@ class ChooseExercise(FunctionExercise):
         return replace(verdict, counterexample=run, harm=run.violation.reason)
 
     def _cases_text(self, count: int) -> str:
-        return f"{count:,} elections with up to {MOST_ENTRIES} reported entries"
+        return f"{count:,} elections with up to {MAX_ENTRIES} reported entries"
 
 
 CHOOSE = ChooseExercise("choose", _cases, "Your leader never replaces an order that may be committed.")

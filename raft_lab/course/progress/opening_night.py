@@ -14,7 +14,7 @@ from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.orders import FREE, SOLD_OUT
 from raft_lab.view.tours import Detour
 
-_MOST_HEARTBEATS = 8  # for one result; Raft's own handlers need at most two
+_MAX_HEARTBEATS = 8  # for one result; Raft's own handlers need at most two
 
 
 class Stuck(RaftLabError):
@@ -46,7 +46,7 @@ class Act(NamedTuple):
 def _until(cluster: Cluster, leader: str, is_done: Callable[[], object], otherwise: str) -> None:
     """Deliver all messages, and more heartbeats if necessary, until something is true."""
     _deliver_until(cluster, is_done)
-    for _ in range(_MOST_HEARTBEATS):
+    for _ in range(_MAX_HEARTBEATS):
         if is_done():
             return
         Director(cluster).attempt("heartbeat", leader)
@@ -54,9 +54,9 @@ def _until(cluster: Cluster, leader: str, is_done: Callable[[], object], otherwi
     raise Stuck(f"{otherwise}.")
 
 
-def _deliver_until(cluster: Cluster, is_done: Callable[[], object], most: int = 200) -> None:
+def _deliver_until(cluster: Cluster, is_done: Callable[[], object], max_deliveries: int = 200) -> None:
     """Deliver messages, oldest first, and lose those that cannot arrive. Stop at the step that makes something true."""
-    for _ in range(most):
+    for _ in range(max_deliveries):
         if is_done() or not cluster.messages:
             return
         message = cluster.messages[0]

@@ -27,7 +27,7 @@ from raft_lab.raft.guard.step import where_it_failed
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim.saved import outcomes
 
-MOST_WORK = 15_000_000  # the most loop iterations and calls that an answer may need in total while it is graded
+MAX_WORK = 15_000_000  # the most loop iterations and calls that an answer may need in total while it is graded
 
 
 class Answerer:
@@ -36,7 +36,7 @@ class Answerer:
     def __init__(self, answer: Any) -> None:
         self.answer = answer
         self.generators: list[Generator[Any, Any, Any]] = []  # those that calls have returned, by their numbers
-        self.work_allowed = work_limit.work_done() + MOST_WORK
+        self.work_allowed = work_limit.work_done() + MAX_WORK
         self.handlers: dict[Request, Callable[..., object]] = {
             Request.STEPS: self.do_steps,
             Request.METHOD: self.do_method,
@@ -139,7 +139,7 @@ class Answerer:
         """Return the result of `call`, or raise a `HandlerError` for any failure."""
         if work_limit.work_done() > self.work_allowed:
             raise HandlerError(
-                f"it takes too long: in total it needed more than {MOST_WORK:,} loop iterations and calls",
+                f"it takes too long: in total it needed more than {MAX_WORK:,} loop iterations and calls",
                 kind=FailureKind.TOTAL_LIMIT,
             )
         try:

@@ -90,7 +90,7 @@ _KNOWN = _dataclasses_in(log, machine, membership, messages, state, requests) | 
 }
 """Classes whose values an answer may return, besides plain ones."""
 _PLAIN = (type(None), bool, int, float, str)
-_MOST_BITS = 4096  # larger integers stay opaque, since computing with them would take long
+_MAX_BITS = 4096  # larger integers stay opaque, since computing with them would take long
 _COLLECTIONS: dict[str, Callable[[Any], Any]] = {"tuple": tuple, "list": list, "set": set, "frozenset": frozenset}
 _MAPS: dict[str, Callable[[Any], Any]] = {"dict": dict, "FrozenMap": lambda pairs: FrozenMap(dict(pairs))}
 
@@ -101,7 +101,7 @@ def pack(value: Any) -> Any:
     if kind is float and not math.isfinite(value):  # NaN equals itself only as long as it is opaque
         return _pack_opaque(value) if math.isnan(value) else {"float": str(value)}
     if kind is int and value.bit_length() >= 64:
-        return _pack_opaque(value) if value.bit_length() > _MOST_BITS else {"int": hex(value)}
+        return _pack_opaque(value) if value.bit_length() > _MAX_BITS else {"int": hex(value)}
     if kind in _PLAIN:
         return value
     if kind in (tuple, list):
@@ -143,7 +143,7 @@ def unpack(data: Any) -> Any:
             return Opaque(kind[:80], shown[:80], pickled)
         case {"float": "inf" | "-inf" as infinity, **rest} if not rest:
             return float(infinity)
-        case {"int": str(digits), **rest} if not rest and int(digits, 16).bit_length() <= _MOST_BITS:
+        case {"int": str(digits), **rest} if not rest and int(digits, 16).bit_length() <= _MAX_BITS:
             return int(digits, 16)
         case {"items": packed, "original": {"opaque": _} as original, **rest} if not rest:
             container = unpack(packed)

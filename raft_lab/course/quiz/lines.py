@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable
 
 from raft_lab.game.moves import MoveRefused
-from raft_lab.game.notation import LONGEST_LINE, Choice
+from raft_lab.game.notation import MAX_LINE_CHARS, Choice
 from raft_lab.game.play import Play
 
 _SERVER = r"s ?(\d)"
@@ -24,7 +24,7 @@ def in_standard_form(typed: str) -> str:
 
     Return the text unchanged if any word in it is not part of a move, so that nothing is guessed.
     """
-    if not isinstance(typed, str) or len(typed) > LONGEST_LINE:
+    if not isinstance(typed, str) or len(typed) > MAX_LINE_CHARS:
         return typed  # the game explains what is wrong with it
     rest = " ".join(typed.casefold().split())
     moves = []

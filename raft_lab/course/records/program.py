@@ -30,7 +30,7 @@ from types import FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from raft_lab.course.exercises.allowed import LIBRARIES, RECORDED
-from raft_lab.course.exercises.record import MOST_CHARACTERS
+from raft_lab.course.exercises.record import MAX_CODE_CHARS
 from raft_lab.course.records import classes
 from raft_lab.course.records.libraries import import_of
 from raft_lab.course.records.sources import CannotRecord, Definition, definition_of, rename, spell_out_super
@@ -39,7 +39,7 @@ from raft_lab.raft.guard.student_code import enclosing_variables, global_names
 
 _FILE = "<recorded answer>"
 _LITERALS = (type(None), bool, int, str, bytes)
-_TOO_LARGE = f"the code and the variables that it uses have more than {MOST_CHARACTERS:,} characters"
+_TOO_LARGE = f"the code and the variables that it uses have more than {MAX_CODE_CHARS:,} characters"
 
 
 def program_of(answer: Any) -> str:
@@ -52,7 +52,7 @@ def program_of(answer: Any) -> str:
         program = _Writer().program(without_numpy(answer))
     except RecursionError:
         raise CannotRecord("it uses a value that contains itself") from None
-    if len(program) > MOST_CHARACTERS:
+    if len(program) > MAX_CODE_CHARS:
         raise CannotRecord(_TOO_LARGE)
     return program
 
@@ -139,7 +139,7 @@ class _Writer:
     def expression(self, value: Any, preferred_name: str = "") -> str:
         """Return an expression for a value, and add the statements that must come before it."""
         self.value_count += 1
-        if self.value_count > MOST_CHARACTERS:
+        if self.value_count > MAX_CODE_CHARS:
             raise CannotRecord(_TOO_LARGE)
         if type(value) in _LITERALS:
             return repr(value)

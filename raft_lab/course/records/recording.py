@@ -18,7 +18,7 @@ from raft_lab.base.browser import on_a_page
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task, task_of
-from raft_lab.course.proxies.answer import MOST_WORK
+from raft_lab.course.proxies.answer import MAX_WORK
 from raft_lab.course.records.dry_run import rehearse
 from raft_lab.course.records.program import program_of
 from raft_lab.course.records.sources import CannotRecord
@@ -50,7 +50,7 @@ def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[
     record = _record_of(task, answer)  # first, since the check may change the answer's variables
     work_before = work_done()
     verdict = judge()
-    is_costly = work_done() - work_before > MOST_WORK // 2
+    is_costly = work_done() - work_before > MAX_WORK // 2
     if not verdict.points:
         return verdict
     record = replace(_rehearsed(task, record, verdict, seed, is_costly), share=verdict.points / task.exercise.points)

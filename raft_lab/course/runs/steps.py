@@ -5,12 +5,12 @@ from collections.abc import Callable
 from raft_lab import Cluster, Shop
 from raft_lab.sim import ActionRefused
 
-_MOST_STEPS = 500  # each run is much shorter, unless its question is asked about another cluster
+_MAX_STEPS = 500  # each run is much shorter, unless its question is asked about another cluster
 
 
 def run_until(cluster: Cluster, condition: Callable[[], bool]) -> None:
     """Let time pass until a condition is true."""
-    cluster.run_until(condition, max_steps=_MOST_STEPS)
+    cluster.run_until(condition, max_steps=_MAX_STEPS)
 
 
 def run_until_all_have_replied(cluster: Cluster) -> None:

@@ -8,7 +8,7 @@ from raft_lab.view.lab import Lab
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
 
-_MOST_STATES = 20_000
+_MAX_STATES = 20_000
 _HIGHEST_TERM = 3
 
 
@@ -80,7 +80,7 @@ def search_for_a_refutation(claim: int) -> Lab | Finding:
         raise ValueError(f"this search is for claim 9 or claim 10, not for {claim!r}")
     chosen = CLAIMS[names[claim]]
     cluster: Cluster = chosen.begin()
-    report = explore(cluster, until=chosen.is_broken, term=_HIGHEST_TERM, commands=0, heartbeats=1, states=_MOST_STATES)
+    report = explore(cluster, until=chosen.is_broken, term=_HIGHEST_TERM, commands=0, heartbeats=1, states=_MAX_STATES)
     if report.found is None:
         if "states" in report.hit:
             return Finding(f"The search gave up after {report.states:,} states. None of them refutes claim {claim}.")

@@ -1,4 +1,4 @@
-"""The kinds of personal puzzles. A quiz has one puzzle of each topic, and the dice choose its kind."""
+"""The kinds of personal puzzles. A quiz has one puzzle of each topic, whose kind is chosen at random."""
 
 from collections.abc import Collection, Iterator
 from itertools import product

@@ -14,7 +14,7 @@ from raft_lab.game.personal.facts import AllOf
 from raft_lab.game.personal.kinds import Kind, Topic
 from raft_lab.game.personal.odds import Guessing
 from raft_lab.game.personal.puzzle import MOVES, PersonalPuzzle
-from raft_lab.game.personal.seeded_random import Dice
+from raft_lab.game.personal.seeded_random import SeededRandom
 from raft_lab.game.position import Position
 from raft_lab.game.referee import Referee
 from raft_lab.sim.shop.customers import Status
@@ -23,7 +23,7 @@ WORST_ODDS = Fraction(1, 3000)
 BEST_ODDS = Fraction(1, 1000)
 
 _HISTORY_LENGTHS = range(3, 9)
-_STARTS_PER_KIND = 8  # then the dice choose the kind again. With fewer, the kinds that are easy to find would prevail
+_STARTS_PER_KIND = 8  # then the kind is drawn again. With fewer, the kinds that are easy to find would prevail
 _STARTS_PER_SEARCHER = 60  # then its memory is freed
 
 
@@ -44,12 +44,12 @@ class PuzzleMaker:
 
     def make(self, topic: Topic, seed: bytes) -> Solved:
         """Return the puzzle of a `topic` that belongs to this `seed`."""
-        dice = Dice(seed)
+        rng = SeededRandom(seed)
         while True:
-            kind = dice.choose(topic.kinds)
+            kind = rng.choose(topic.kinds)
             for _ in range(_STARTS_PER_KIND):
-                if fitting := self._try_a_start(kind, dice):
-                    return dice.choose(fitting)
+                if fitting := self._try_a_start(kind, rng):
+                    return rng.choose(fitting)
 
     def solve(self, puzzle: PersonalPuzzle) -> Solved:
         """Return a `puzzle` that was made earlier with its solution. That takes a single search."""
@@ -57,10 +57,10 @@ class PuzzleMaker:
         way = searcher.goals_at(MOVES, searcher.referee.start(puzzle.prepared))[puzzle.goal.facts]
         return Solved(puzzle, line_of(way.line), way.odds)
 
-    def _try_a_start(self, kind: Kind, dice: Dice) -> list[Solved]:
+    def _try_a_start(self, kind: Kind, rng: SeededRandom) -> list[Solved]:
         """Return the puzzles of the right difficulty that begin in one random start."""
         searcher = self._searcher_for(kind)
-        prepared, start = _random_start(searcher.referee, dice)
+        prepared, start = _random_start(searcher.referee, rng)
         return [
             Solved(PersonalPuzzle(kind, prepared, AllOf(facts)), line_of(way.line), way.odds)
             for facts, way in sorted(searcher.goals_at(MOVES, start).items())
@@ -74,13 +74,13 @@ class PuzzleMaker:
         return self._searchers[kind.name]
 
 
-def _random_start(referee: Referee, dice: Dice) -> tuple[str, Position]:
+def _random_start(referee: Referee, rng: SeededRandom) -> tuple[str, Position]:
     """Return some random moves and the position after them. A customer has come, and the logs differ."""
     while True:
-        line = [Choice(Timer(dice.choose(referee.board.servers)))]  # or S1 would be the leader in most stories
+        line = [Choice(Timer(rng.choose(referee.board.servers)))]  # or S1 would be the leader in most stories
         at = referee.after(referee.start(), line[0])
-        for _ in range(dice.choose(_HISTORY_LENGTHS)):
-            choice = Choice(dice.choose(referee.possible(at)))
+        for _ in range(rng.choose(_HISTORY_LENGTHS)):
+            choice = Choice(rng.choose(referee.possible(at)))
             after = referee.after(at, choice)
             if after != at and _leaves_work_for_the_player(after):
                 at = after

@@ -10,7 +10,7 @@ from functools import cache
 from math import lcm
 from typing import NamedTuple
 
-from raft_lab.game.moves import Join, Move, Send, Tear
+from raft_lab.game.moves import Join, Move, PartitionMove, Send
 from raft_lab.game.notation import Choice
 from raft_lab.game.personal.facts import Facts, answers_in, facts_in
 from raft_lab.game.personal.kinds import Kind
@@ -95,4 +95,4 @@ def _final_moves(possible: list[Move], at: Position, start: Position) -> list[Mo
     has_sent_nobody = at.diary is start.diary
     if has_sent_nobody:
         return [move for move in possible if isinstance(move, Send)]
-    return [move for move in possible if not isinstance(move, Tear | Join)]  # these send no messages
+    return [move for move in possible if not isinstance(move, PartitionMove | Join)]  # these send no messages

@@ -6,7 +6,7 @@ from typing import NamedTuple
 from raft_lab.base.words import names
 from raft_lab.game.level import Level, Words
 from raft_lab.game.levels import LEVELS
-from raft_lab.game.moves import Tear
+from raft_lab.game.moves import PartitionMove
 from raft_lab.game.personal.facts import AllOf, Fact, What
 from raft_lab.game.personal.kinds import KINDS, Kind
 from raft_lab.game.position import Position
@@ -57,7 +57,7 @@ class PersonalPuzzle(NamedTuple):
 def _situation(referee: Referee, at: Position) -> Iterator[str]:
     """Yield sentences about the network, the leaders and the customers who have come. None of them has an answer."""
     for move in referee.moves:
-        if isinstance(move, Tear) and move.links == at.cuts:
+        if isinstance(move, PartitionMove) and move.links == at.cuts:
             yield f"{names(move.side)} is cut off."
     leaders = [state.id for state in at.states if state.is_leader]
     if len(leaders) > 1:

@@ -8,14 +8,14 @@ from typing import TypeVar
 T = TypeVar("T")
 
 
-class Dice:
+class SeededRandom:
     """Makes a series of choices. Without the `seed`, earlier choices tell nothing about later ones."""
 
     def __init__(self, seed: bytes) -> None:
         self._seed = seed
-        self._throws = count()
+        self._draws = count()
 
     def choose(self, options: Sequence[T]) -> T:
         """Return one of the options. All are equally likely."""
-        digest = hmac.digest(self._seed, str(next(self._throws)).encode(), "sha256")
+        digest = hmac.digest(self._seed, str(next(self._draws)).encode(), "sha256")
         return options[int.from_bytes(digest, "big") % len(options)]

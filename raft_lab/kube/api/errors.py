@@ -62,9 +62,9 @@ def required(path: str, why: str = "") -> Cause:
     return Cause("FieldValueRequired", path, f"Required value: {why}" if why else "Required value")
 
 
-def too_long(path: str, most_bytes: int) -> Cause:
+def too_long(path: str, max_bytes: int) -> Cause:
     """Report a field that is too long."""
-    return Cause("FieldValueTooLong", path, f"Too long: may not be more than {most_bytes} bytes")
+    return Cause("FieldValueTooLong", path, f"Too long: may not be more than {max_bytes} bytes")
 
 
 def forbidden(path: str, why: str) -> Cause:

@@ -37,8 +37,8 @@ QUALIFIED = Syntax(**_TABLE["qualified"])
 LABEL_VALUE = Syntax(**_TABLE["label_value"])
 CONFIG_KEY = Syntax(**_TABLE["config_key"])
 
-MOST_ANNOTATION_BYTES = 256 * 1024
-MOST_CONFIG_BYTES = 1024 * 1024
+MAX_ANNOTATION_BYTES = 256 * 1024
+MAX_CONFIG_BYTES = 1024 * 1024
 NAMESPACE_LABEL = "kubernetes.io/metadata.name"
 
 
@@ -71,7 +71,7 @@ def validate(kind: Kind, obj: Object, before: Object | None = None) -> None:
 
 def annotations_are_too_long(annotations: Mapping[str, str]) -> bool:
     """Return whether the annotations of an object take more than 256 KiB."""
-    return sum(len(key.encode()) + len(value.encode()) for key, value in annotations.items()) > MOST_ANNOTATION_BYTES
+    return sum(len(key.encode()) + len(value.encode()) for key, value in annotations.items()) > MAX_ANNOTATION_BYTES
 
 
 def _is_config_key(key: str) -> bool:
@@ -110,7 +110,7 @@ def _annotations(annotations: Mapping[str, str]) -> Iterator[Cause]:
     for key in annotations:
         yield from _qualified_name("metadata.annotations", key.lower())
     if annotations_are_too_long(annotations):
-        yield too_long("metadata.annotations", MOST_ANNOTATION_BYTES)
+        yield too_long("metadata.annotations", MAX_ANNOTATION_BYTES)
 
 
 def _owner(path: str, owner: Mapping[str, Any]) -> Iterator[Cause]:
@@ -192,8 +192,8 @@ def _config_map(config: Object) -> Iterator[Cause]:
             yield invalid_value(f"binaryData[{key}]", key, CONFIG_KEY.message)
     text_bytes = sum(len(text.encode()) for text in data.values())
     binary_bytes = sum(len(encoded) * 3 // 4 for encoded in binary.values())  # base64 has four letters for three bytes
-    if text_bytes + binary_bytes > MOST_CONFIG_BYTES:
-        yield too_long("", MOST_CONFIG_BYTES)
+    if text_bytes + binary_bytes > MAX_CONFIG_BYTES:
+        yield too_long("", MAX_CONFIG_BYTES)
 
 
 def _immutable(config: Object, before: Object) -> Iterator[Cause]:

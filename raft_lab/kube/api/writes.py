@@ -22,7 +22,7 @@ from raft_lab.kv.protocol import requests as etcd
 Clock: TypeAlias = Callable[[], int]  # the API server's clock: microseconds since 1970
 
 _EVENT_TTL_S = 3600  # `--event-ttl`
-_LONGEST_NAME = 63  # every kind accepts names of this length
+_MAX_NAME_CHARS = 63  # every kind accepts names of this length
 _SUFFIX_LENGTH = 5  # of a generated name
 _SUFFIX_LETTERS = "bcdfghjklmnpqrstvwxz2456789"  # no vowels, so that names never end with a word
 _CLIENT_METADATA = ("generateName", "namespace", "labels", "annotations", "ownerReferences", "finalizers")
@@ -109,7 +109,7 @@ def _generated_name(prefix: str, random_bytes: bytes) -> str:
     if not prefix:
         return ""
     suffix = "".join(_SUFFIX_LETTERS[byte % len(_SUFFIX_LETTERS)] for byte in random_bytes[:_SUFFIX_LENGTH])
-    return prefix[: _LONGEST_NAME - _SUFFIX_LENGTH] + suffix
+    return prefix[: _MAX_NAME_CHARS - _SUFFIX_LENGTH] + suffix
 
 
 # --- Update and patch ---

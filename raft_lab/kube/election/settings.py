@@ -14,7 +14,7 @@ from raft_lab.raft.guard.numpy_values import without_numpy
 
 CLIENT_GO = "client-go"
 SIDECAR = "sidecar"
-LONGEST_S = 1e9  # about thirty years
+MAX_DURATION_S = 1e9  # about thirty years
 
 
 class Settings(Value, Shown):
@@ -93,7 +93,7 @@ class Settings(Value, Shown):
         if to_us(self.work_every) < 0 or to_us(self.restart_after or 0) < 0:
             raise ValueError("work_every and restart_after are seconds, 0 or more")
         for name, seconds in {"request_timeout": self.request_timeout or 0, "time_to_stop": self.time_to_stop}.items():
-            if isinstance(seconds, bool) or not (isinstance(seconds, int | float) and 0 <= seconds < LONGEST_S):
+            if isinstance(seconds, bool) or not (isinstance(seconds, int | float) and 0 <= seconds < MAX_DURATION_S):
                 raise ValueError(f"{name} is a number of seconds, or 0 for none, not {seconds!r:.60}")
         if self.jitter is not None and not (isinstance(self.jitter, int | float) and 0 <= self.jitter <= 1):
             raise ValueError(f"jitter is a number from 0 to 1, or None, not {self.jitter!r:.60}")
@@ -191,7 +191,7 @@ def to_us(seconds: float) -> int:
     """Return a number of seconds in microseconds."""
     seconds = without_numpy(seconds)
     is_number = isinstance(seconds, int | float) and not isinstance(seconds, bool)
-    if not (is_number and abs(seconds) < LONGEST_S):
+    if not (is_number and abs(seconds) < MAX_DURATION_S):
         raise ValueError(f"{seconds!r} is no number of seconds"[:100])
     return round(seconds * SECOND)
 

@@ -10,7 +10,7 @@ _BEGINS_JSON = re.compile(r'[ \t]*(\{(?=\s*["}])|\[(?=\s*["{]))')
 _KEY = re.compile(r"""["']?([\w./-]{1,300})["']? ?:(?:\s|$)""")
 _MATTERS = re.compile(r"lease|holder|items|metadata|spec|deadline|period|elect", re.IGNORECASE)
 _BEGINS_A_BLOCK_OF_TEXT = re.compile(r": [|>][+-]?$")
-_MOST_DAMAGED = 100  # documents. After these, the text is hardly JSON or YAML, and each attempt takes time.
+_MAX_DAMAGED_DOCUMENTS = 100  # documents. After these, the text is hardly JSON or YAML, and each attempt takes time.
 
 
 class Damaged(NamedTuple):
@@ -35,7 +35,7 @@ def parts_of(text: str) -> Pasted:
     offsets = [0, *accumulate(len(line) + 1 for line in lines)]
     parts = Pasted([], [], [])
     start = 0
-    while start < len(lines) and len(parts.damaged) < _MOST_DAMAGED:
+    while start < len(lines) and len(parts.damaged) < _MAX_DAMAGED_DOCUMENTS:
         begins_json = _BEGINS_JSON.match(text, offsets[start])
         if begins_json:
             with suppress(ValueError, RecursionError):  # it may still be YAML

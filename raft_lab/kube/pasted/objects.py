@@ -17,7 +17,7 @@ from raft_lab.kube.records import (
     of_spec,
 )
 
-LONGEST_TEXT = 5_000_000  # characters; the Leases of 5,000 nodes fit
+MAX_TEXT_CHARS = 5_000_000  # the Leases of 5,000 nodes fit
 HOW_TO_PRINT = "`kubectl get lease NAME -n NAMESPACE -o yaml` prints a Lease"
 
 _Json = Mapping[str, Any]
@@ -62,8 +62,8 @@ def parts_in(text: str) -> Pasted:
     Raises:
         BadRecord: the text is too long.
     """
-    if len(text) > LONGEST_TEXT:
-        raise BadRecord(f"the text has more than {LONGEST_TEXT:,} characters. {HOW_TO_PRINT}")
+    if len(text) > MAX_TEXT_CHARS:
+        raise BadRecord(f"the text has more than {MAX_TEXT_CHARS:,} characters. {HOW_TO_PRINT}")
     described = described_in(text)
     return Pasted(described, [], []) if described else parts_of(text)
 

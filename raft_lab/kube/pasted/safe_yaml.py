@@ -5,7 +5,8 @@ from typing import Any
 import yaml
 
 DEEPEST = 50  # levels of nesting
-MOST_REPEATED = 1_000_000  # characters that aliases may repeat. Without a limit, a few lines can expand to gigabytes.
+MAX_REPEATED_CHARS = 1_000_000
+"""How many characters aliases may repeat. Without a limit, a few lines can expand to gigabytes."""
 
 _SafeLoader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # the site has no compiled modules
 
@@ -45,7 +46,7 @@ def _check_limits(text: str) -> None:
             size += len(event.value) + 1
         elif isinstance(event, yaml.CollectionStartEvent):
             unfinished.append((event.anchor or "", size))
-            sizes[event.anchor or ""] = MOST_REPEATED + 1  # a value that contains itself never ends
+            sizes[event.anchor or ""] = MAX_REPEATED_CHARS + 1  # a value that contains itself never ends
             size += 1
         elif isinstance(event, yaml.CollectionEndEvent):
             anchor, size_before = unfinished.pop()
@@ -55,5 +56,5 @@ def _check_limits(text: str) -> None:
             repeated += sizes.get(str(event.anchor), 0)
         if len(unfinished) > DEEPEST:
             raise ValueError(f"it is nested more than {DEEPEST} levels deep")
-        if repeated > MOST_REPEATED:
-            raise ValueError(f"its aliases repeat more than {MOST_REPEATED:,} characters")
+        if repeated > MAX_REPEATED_CHARS:
+            raise ValueError(f"its aliases repeat more than {MAX_REPEATED_CHARS:,} characters")

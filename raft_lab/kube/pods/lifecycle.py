@@ -5,7 +5,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.kube.election.context import DEADLINE_EXCEEDED, Ask, Context, NoAnswer, Sleep, Wait
 from raft_lab.kube.election.elector import SECOND
-from raft_lab.kube.election.settings import LONGEST_S, Settings, duration_us, new_candidate, to_us
+from raft_lab.kube.election.settings import MAX_DURATION_S, Settings, duration_us, new_candidate, to_us
 from raft_lab.kube.pods.guarded import TRANSITIONS, Guarded, Turn, work
 from raft_lab.kube.pods.network import Chance, Network
 from raft_lab.kube.pods.observer import Observer
@@ -268,7 +268,7 @@ def _main(pod: Pod) -> Program:
 
 def _cancel_late(leading: Context, work_context: Context, delay_us: int) -> Program:
     """Cancel the work some time after the elector has asked it to stop."""
-    yield Sleep(int(LONGEST_S) * SECOND, leading)
+    yield Sleep(int(MAX_DURATION_S) * SECOND, leading)
     yield Sleep(delay_us, work_context)
     work_context.cancel()
 

@@ -6,7 +6,7 @@ from itertools import combinations
 from math import ceil, inf
 from typing import Any
 
-from raft_lab.kube.election.settings import LONGEST_S
+from raft_lab.kube.election.settings import MAX_DURATION_S
 from raft_lab.kube.pods.guarded import RESOURCE_VERSION
 from raft_lab.kube.search.proof import LEAST_SPARE_S, longest_span, prove_no_overlap
 from raft_lab.kube.search.question import Question, number
@@ -45,7 +45,7 @@ def _changes(question: Question) -> Iterator[dict[str, Any]]:
     for same_size in subsets:
         for changes in same_size:
             span_s = longest_span(_changed(question, changes)).total_s
-            if span_s < inf and span_s + 1 < LONGEST_S:
+            if span_s < inf and span_s + 1 < MAX_DURATION_S:
                 lease_s = ceil(max(span_s + LEAST_SPARE_S, settings.lease_duration))
                 yield {**changes, "lease_duration": lease_s}
 

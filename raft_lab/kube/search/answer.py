@@ -24,7 +24,7 @@ from raft_lab.sim import ActionRefused
 if TYPE_CHECKING:
     from raft_lab.base.showing import ElectorsLab
 
-LONGEST_DURATION_S = 1_000_000  # about eleven days
+MAX_DURATION_S = 1_000_000  # about eleven days
 _VERDICTS = {True: "Yes", False: "Never", None: "Unknown"}
 _OWN_FENCE_HOLDS = Proof("Your fence accepts no late write, in whichever order the writes of two leaders arrive.")
 _USUAL_FAULTS = {
@@ -173,8 +173,8 @@ def can_two_work(
         time_to_stop=time_to_stop,
     )
     check_durations(settings)
-    if max(lease_duration, time_to_stop) > LONGEST_DURATION_S:
-        raise ValueError(f"durations are seconds, and at most {LONGEST_DURATION_S:,}")
+    if max(lease_duration, time_to_stop) > MAX_DURATION_S:
+        raise ValueError(f"durations are seconds, and at most {MAX_DURATION_S:,}")
     if callable(fence):
         fence = checked(fence, tuple, "True or False, and what to remember")
     elif fence is not None:

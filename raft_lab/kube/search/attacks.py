@@ -15,7 +15,7 @@ from raft_lab.kube.search.stage import MESSAGE_S, MOMENT_S, Stage
 
 _JUST_BEFORE_S = 0.01  # how long before a timeout a late reply arrives
 _LEAST_OVERLAP_S = 0.005
-_MOST_UNSEEN_RENEWALS = 100
+_MAX_UNSEEN_RENEWALS = 100
 _PLAIN_OVERLAP_S = 1  # a late reply comes only as late as an overlap of this length needs
 
 
@@ -115,7 +115,7 @@ def _unseen_renewals(span: Span, wait_s: float) -> int:
     """Return how many more renewals fit into the second of the first one, before the successor takes the lease."""
     request_s = 2 * MESSAGE_S / span.slowdown
     room_s = min(1, wait_s / span.slowdown) - 2 * request_s
-    return min(_MOST_UNSEEN_RENEWALS, max(0, ceil(room_s / (span.retry + request_s)) - 1))
+    return min(_MAX_UNSEEN_RENEWALS, max(0, ceil(room_s / (span.retry + request_s)) - 1))
 
 
 # The runs

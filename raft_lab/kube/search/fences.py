@@ -13,7 +13,7 @@ from raft_lab.kube.search.stage import FIRST_TOKEN, MOMENT_S, Stage
 SAMPLE_TOKENS = ((FIRST_TOKEN, FIRST_TOKEN + 1), (FIRST_TOKEN, FIRST_TOKEN + 3), (1, 2), (10, 11), (999, 70_000))
 """The tokens of a leader and its successor with which a student's fence is tried."""
 
-MOST_SITUATIONS = 2000  # a fence that counts its calls has endless situations, and each call is slow
+MAX_SITUATIONS = 2000  # a fence that counts its calls has endless situations, and each call is slow
 
 
 class _Resource(NamedTuple):
@@ -49,7 +49,7 @@ def try_all_orders(fence: Fence, tokens: Sequence[int], most: int) -> Orders:
     """Look for an order of writes in which the fence accepts a late one. Give up after `most` situations."""
     orders: dict[_Resource, tuple[str, ...]] = {_Resource(): ()}
     queue = deque(orders)
-    while queue and len(orders) <= min(most, MOST_SITUATIONS):
+    while queue and len(orders) <= min(most, MAX_SITUATIONS):
         resource = queue.popleft()
         for pod, token in zip((OLD, NEW), tokens, strict=True):
             _, after = resource.after_write(fence, pod, token)
@@ -80,7 +80,7 @@ def write_in_the_worst_order(stage: Stage, within_s: float, most: int) -> None:
     electors = stage.electors
     tokens = [turn.token for turn in (electors[OLD].turn, electors[NEW].turn) if turn]
     if not callable(stage.question.fence):
-        most = MOST_SITUATIONS  # a user's limit is only about their own fence
+        most = MAX_SITUATIONS  # a user's limit is only about their own fence
     writers = try_all_orders(_as_function(stage.question.fence), tokens, most).harmful
     for pod in writers:
         electors.write(pod)

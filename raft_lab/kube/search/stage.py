@@ -22,11 +22,11 @@ MOMENT_S = 0.001  # long enough for a few requests
 FIRST_TOKEN = 9  # the next token has two digits, which exposes fences that compare tokens as text
 
 # The cost of a run is its number of requests, however long the durations are.
-_MOST_READS = 50  # how often the successor reads the Lease while it waits
-_MOST_CALLS = 600  # before the overlap
-_MOST_CALLS_IN_OVERLAP = 250
+_MAX_READS = 50  # how often the successor reads the Lease while it waits
+_MAX_CALLS = 600  # before the overlap
+_MAX_CALLS_IN_OVERLAP = 250
 _USUAL_LEASE_S = 15
-_LONGEST_WAIT_IN_LEASES = 4  # a student's function may wait longer than the lease
+_MAX_WAIT_IN_LEASES = 4  # a student's function may wait longer than the lease
 
 
 class Stage:
@@ -42,7 +42,7 @@ class Stage:
         self.patience = patience
         self.electors = _new_election(question)
         self._lines: list[tuple[int, str]] = []
-        self._most_calls = _MOST_CALLS
+        self._max_calls = _MAX_CALLS
         if patience.pod_ahead:
             self.say(f"{patience.pod_ahead}'s clock is an hour ahead.")
 
@@ -68,7 +68,7 @@ class Stage:
         end_us = self.electors.now_us + to_us(seconds)
         # Count the requests now and then. In long waits the leader is cut off, so each of its requests takes a timeout.
         between_calls_s = max(self.question.settings.retry_period, min(self.question.timeout_s, seconds))
-        piece_us = to_us(_MOST_READS * between_calls_s)
+        piece_us = to_us(_MAX_READS * between_calls_s)
         while self.electors.now_us < end_us:
             self.electors.run(min(end_us - self.electors.now_us, piece_us) / SECOND)
             self._check_calls()
@@ -80,12 +80,12 @@ class Stage:
             ActionRefused: it has not become true in time, or the run has used up its requests.
         """
         settings, calls = self.question.settings, self.electors.network.calls
-        longest_s = (_LONGEST_WAIT_IN_LEASES + 1) * settings.lease_duration + settings.time_to_stop + 1
-        self.electors.run_until(lambda: condition() or len(calls) > self._most_calls, SLOWDOWN * longest_s)
+        longest_s = (_MAX_WAIT_IN_LEASES + 1) * settings.lease_duration + settings.time_to_stop + 1
+        self.electors.run_until(lambda: condition() or len(calls) > self._max_calls, SLOWDOWN * longest_s)
         self._check_calls()
 
     def _check_calls(self) -> None:
-        if len(self.electors.network.calls) > self._most_calls:
+        if len(self.electors.network.calls) > self._max_calls:
             raise ActionRefused("the run takes too many requests")
 
     def wait_for_a_write(self) -> None:
@@ -114,11 +114,11 @@ class Stage:
         changes = self._wall_clock(NEW)
         settings = self.question.settings
         retry_s = settings.retry_period
-        wait_s = min(self.patience.seconds, _LONGEST_WAIT_IN_LEASES * settings.lease_duration)
+        wait_s = min(self.patience.seconds, _MAX_WAIT_IN_LEASES * settings.lease_duration)
         sentence = f"{NEW} starts, and reads the Lease."
-        if wait_s > _MOST_READS * (1 + JITTER_FACTOR) * retry_s:
+        if wait_s > _MAX_READS * (1 + JITTER_FACTOR) * retry_s:
             # More reads would see no change, so they would make no difference.
-            retry_s = round(wait_s / _MOST_READS, 3)
+            retry_s = round(wait_s / _MAX_READS, 3)
             changes["retry_period"] = retry_s
             changes["renew_deadline"] = max(settings.renew_deadline, 2 * retry_s)
             sentence += f" To keep this run short, its retry period is {number(retry_s)} s."
@@ -148,7 +148,7 @@ class Stage:
 
     def finish(self) -> None:
         """Let time pass until at most one pod works, unless that takes too many requests."""
-        self._most_calls = len(self.electors.network.calls) + _MOST_CALLS_IN_OVERLAP
+        self._max_calls = len(self.electors.network.calls) + _MAX_CALLS_IN_OVERLAP
         with suppress(ActionRefused):
             self.wait_until(lambda: len(self.electors.workers) < 2)
             self.wait(self.question.settings.retry_period)  # so that the picture shows a little of what follows

@@ -8,7 +8,7 @@ from raft_lab.base.values import Value
 from raft_lab.kv.protocol.keys import as_bytes
 from raft_lab.raft.guard.numpy_values import without_numpy
 
-LARGEST = 2**63 - 1
+MAX_INT64 = 2**63 - 1
 """The largest number in etcd's protocol, which uses 64 bits."""
 
 _SIMPLE_TYPES = {"bytes": bytes, "int": int, "bool": bool}
@@ -57,7 +57,7 @@ class Checked(Message):
         for name, annotation, simple_type in _declarations(request_class):
             value = getattr(self, name)
             if type(value) is simple_type:
-                is_too_large = simple_type is int and abs(value) > LARGEST
+                is_too_large = simple_type is int and abs(value) > MAX_INT64
                 if not is_too_large:  # otherwise, `_convert` raises the error
                     continue
             if type(value) is str and simple_type is bytes:
@@ -85,7 +85,7 @@ def _convert(value: Any, annotation: str, description: str) -> Any:
     """Return a value as the type of its field. Error messages use `description` to name the field."""
     value = without_numpy(value)
     is_whole_number = isinstance(value, int) and not isinstance(value, bool)
-    if is_whole_number and not -LARGEST <= value <= LARGEST:
+    if is_whole_number and not -MAX_INT64 <= value <= MAX_INT64:
         raise ValueError(f"{description} is a number of 64 bits; {value} is too large")
     match annotation:
         case "int" | "int | bytes" if is_whole_number:

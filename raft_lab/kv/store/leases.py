@@ -7,9 +7,9 @@ from raft_lab.kv.protocol import errors, requests as etcd
 from raft_lab.kv.store.store import GrantedLease, Store
 from raft_lab.kv.store.writing import Writing
 
-SHORTEST_TTL = 2
+MIN_TTL_S = 2
 """In seconds. As in etcd, a shorter lease gets this duration: 1.5 times etcd's default election timeout, rounded up."""
-LONGEST_TTL = 9_000_000_000
+MAX_TTL_S = 9_000_000_000
 """In seconds. A longer lease is refused."""
 
 _SECOND_US = 1_000_000
@@ -18,11 +18,11 @@ _ELECTION_TIMEOUT_US = 1_000_000  # etcd's default
 
 def grant(store: Store, op: etcd.LeaseGrant, clock_us: int) -> tuple[Store, etcd.LeaseGrantResponse]:
     """Create a lease, unless the duration is too long or the id is in use."""
-    if op.ttl > LONGEST_TTL:
+    if op.ttl > MAX_TTL_S:
         raise errors.TTL_TOO_LARGE
     if op.id and op.id in store.leases:
         raise errors.LEASE_EXISTS
-    ttl = max(op.ttl, SHORTEST_TTL)
+    ttl = max(op.ttl, MIN_TTL_S)
     lease_id = _unused_id(store) if op.id == 0 else op.id
     lease = GrantedLease(lease_id, ttl, deadline_us=clock_us + ttl * _SECOND_US)
     return _with_lease(store, lease), etcd.LeaseGrantResponse(store.revision, lease_id, ttl)

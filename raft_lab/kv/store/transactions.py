@@ -10,7 +10,7 @@ from raft_lab.kv.store.keyspace import KeySpace
 from raft_lab.kv.store.store import Store
 from raft_lab.kv.store.writing import Writing
 
-MOST_OPERATIONS = 128
+MAX_OPERATIONS = 128
 """The limit on conditions, and on the operations in one branch. Nested transactions share it."""
 
 _COMPARED_FIELDS: dict[int, str] = {target: etcd.field_of(target) for target in etcd.CompareTarget}
@@ -30,7 +30,7 @@ def check(op: etcd.Operation) -> None:
         _checked_writes(op.failure)
 
 
-def check_request(op: etcd.Operation, budget: int = MOST_OPERATIONS) -> None:
+def check_request(op: etcd.Operation, budget: int = MAX_OPERATIONS) -> None:
     """Raise an `EtcdError` if a key is missing, flags contradict each other, or operations are empty or too many."""
     match op:
         case etcd.Range() | etcd.DeleteRange() | etcd.Put() if not op.key:

@@ -17,7 +17,7 @@ from raft_lab.kv.store.store import Store
 
 CATCH_UP = 1000
 """A watcher that begins in the past receives up to this many relevant revisions in one response."""
-LARGEST_MESSAGE = 2 * 2**20
+MAX_MESSAGE_BYTES = 2 * 2**20
 """In bytes: as in etcd, the largest request plus half a MiB. Larger responses are split if the watcher allows it."""
 
 _NO_WATCHER = -1  # the `watch_id` of responses that are not for a particular watcher
@@ -177,7 +177,7 @@ def _as_requested(events: Iterable[Event], request: WatchCreate, store: Store) -
     return tuple(wanted)
 
 
-def fragments(response: WatchResponse, largest: int = LARGEST_MESSAGE) -> Iterator[WatchResponse]:
+def fragments(response: WatchResponse, largest: int = MAX_MESSAGE_BYTES) -> Iterator[WatchResponse]:
     """Split a response between events, into parts smaller than `largest` bytes. All but the last are marked."""
     part: list[Event] = []
     part_size = 0

@@ -20,7 +20,7 @@ from raft_lab.raft.state import Event, Outcome, Receive, State
 T = TypeVar("T")
 
 _FAILURES = (Exception, SystemExit, GeneratorExit)  # not KeyboardInterrupt: the user must be able to stop a cell
-_LONGEST_ERROR = 300  # characters
+_MAX_ERROR_CHARS = 300
 
 
 def step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
@@ -111,7 +111,7 @@ def where_it_failed(error: BaseException) -> str:
 def _describe(error: BaseException) -> str:
     if isinstance(error, RecursionError):
         return "it takes too long, because it calls itself again and again"
-    message = " ".join(str(error).split())[:_LONGEST_ERROR]
+    message = " ".join(str(error).split())[:_MAX_ERROR_CHARS]
     text = f"{type(error).__name__}: {message}" if message else type(error).__name__
     if isinstance(error, FrozenInstanceError):
         return f"{text}; messages, entries and roles cannot be changed: create a new one with dataclasses.replace(…)"

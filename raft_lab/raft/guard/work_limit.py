@@ -25,7 +25,7 @@ import raft_lab
 from raft_lab.base.authorship import home
 from raft_lab.base.errors import FailureKind, HandlerError
 
-MOST_WORK = 100_000  # loop rounds and calls that a handler may use in one step; a correct one needs a few dozen
+MAX_WORK = 100_000  # loop rounds and calls that a handler may use in one step; a correct one needs a few dozen
 LONG_LOG = 100  # entries
 FACTOR_FOR_LONG_LOGS = 5  # so that a handler may compare each entry with every other in the checks' longest logs
 _WHY_STOPPED = {
@@ -123,7 +123,7 @@ def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: A
     """
     _count_package(home(definition).partition(".")[0])
     outer_budget = _budget.left  # calls can be nested
-    allowed = MOST_WORK * (FACTOR_FOR_LONG_LOGS if entries > LONG_LOG else 1)
+    allowed = MAX_WORK * (FACTOR_FOR_LONG_LOGS if entries > LONG_LOG else 1)
     _budget.left = allowed
     try:
         with contextlib.suppress(_Exhausted):

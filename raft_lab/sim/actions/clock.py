@@ -8,7 +8,7 @@ from raft_lab.sim.actions.action import Action, OnServer
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
-LONGEST_SPAN_US = 10**15  # how far the clock can move at once: some thirty years, in microseconds
+MAX_SPAN_US = 10**15  # how far the clock can move at once: some thirty years, in microseconds
 
 
 class Timeout(OnServer):
@@ -113,4 +113,4 @@ class Stall(OnClock):
 
 def is_span(us: object) -> bool:
     """Return whether the clock can move by `us` microseconds at once."""
-    return type(us) is int and 0 < us <= LONGEST_SPAN_US
+    return type(us) is int and 0 < us <= MAX_SPAN_US

@@ -13,8 +13,8 @@ from raft_lab.sim.shop.customers import NO_CUSTOMERS, new_diary
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
-MOST_SERVERS = 25
-LONGEST_NAME = 40  # characters
+MAX_SERVERS = 25
+MAX_NAME_CHARS = 40
 
 
 class Propose(OnServer):
@@ -161,8 +161,8 @@ class Boot(Action):
             return why
         if has_backup(world.behaviour):
             return "a primary has exactly one backup; for more servers, use Raft: Cluster(3, server=Shop)"
-        if len(world.servers) >= MOST_SERVERS:
-            return f"a cluster can have at most {MOST_SERVERS} servers"
+        if len(world.servers) >= MAX_SERVERS:
+            return f"a cluster can have at most {MAX_SERVERS} servers"
         return f"there is already a server {self.server}" if self.server in world.servers else None
 
     def perform(self, world: World, now: int = 0) -> Transition:
@@ -230,8 +230,8 @@ def misnamed(name: object) -> str | None:
     """Return why a server cannot have this name, or None."""
     if not isinstance(name, str) or not name:
         return "a server needs a name such as 'S6'"
-    if len(name) > LONGEST_NAME or not name.isprintable() or name != name.strip():
-        wanted = f"at most {LONGEST_NAME} printable characters, without spaces around them"
+    if len(name) > MAX_NAME_CHARS or not name.isprintable() or name != name.strip():
+        wanted = f"at most {MAX_NAME_CHARS} printable characters, without spaces around them"
         return f"a server's name is {wanted}, not {name!r}"[:200]
     return None
 

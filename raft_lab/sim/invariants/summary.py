@@ -8,7 +8,7 @@ from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.invariants.promised import not_promised_by, promised_by
 from raft_lab.sim.invariants.registry import Invariant
 
-_MOST_NAMED = 10  # if there are more of Raft's invariants, give only their number
+_MAX_INVARIANTS_NAMED = 10  # if there are more of Raft's invariants, give only their number
 _RAFT_NAMES = frozenset(invariant.name for invariant in RAFT_INVARIANTS)
 
 
@@ -29,6 +29,6 @@ def what_was_checked(behaviour: Behaviour, checked: Collection[Invariant]) -> st
 def _listed(names: list[str]) -> str:
     others = [name for name in names if name not in _RAFT_NAMES]
     of_raft = len(names) - len(others)
-    if of_raft > _MOST_NAMED:
+    if of_raft > _MAX_INVARIANTS_NAMED:
         names = [*others, f"{of_raft} of Raft's invariants"]
     return ", ".join(names) or "nothing"

@@ -11,7 +11,7 @@ from raft_lab.sim.traits import ServerTraits
 
 STANDARD = Vocabulary()
 _WITH_SEATS = SeatVocabulary()
-_LONGEST_PHRASE = 80  # longer words cannot be a part of a sentence
+_MAX_PHRASE_CHARS = 80  # longer words cannot be a part of a sentence
 
 T = TypeVar("T")
 
@@ -70,7 +70,7 @@ def _is_text(words: object) -> bool:
 
 
 def _is_phrase(words: object) -> bool:
-    return _is_text(words) and len(str(words)) <= _LONGEST_PHRASE
+    return _is_text(words) and len(str(words)) <= _MAX_PHRASE_CHARS
 
 
 def _is_slip(lines: object) -> bool:

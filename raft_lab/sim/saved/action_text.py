@@ -28,7 +28,7 @@ FindAction = Callable[[Step], Action]  # returns the action that a text means, g
 BY_VERB: dict[str, type[Action]] = {action.verb: action for action in ACTIONS} | {Swap.verb: Swap}
 
 _JSON_VALUE = '{"is":'  # how a command begins if it is a dataclass, and not text
-_MOST_DIGITS = 20
+_MAX_DIGITS = 20
 
 
 # Writing
@@ -152,7 +152,7 @@ def _read_bool(text: str) -> bool:
 
 
 def _read_number(text: str) -> int:
-    if not text.removeprefix("-").isdecimal() or len(text) > _MOST_DIGITS:
+    if not text.removeprefix("-").isdecimal() or len(text) > _MAX_DIGITS:
         raise Unreadable(f"expected a whole number, found {text[:40]!r}")
     return int(text)
 

@@ -21,36 +21,36 @@ class Limits(Value):
     """The largest run that a reader accepts.
 
     Attributes:
-        longest: the number of characters in the line.
-        longest_action: the number of characters in one action, such as a command, and in any text of the start.
-        most_steps: the number of steps that the clock chooses.
-        largest_start: the number of bytes in a prepared first situation, when it is unpacked.
-        largest_count: the highest index and the highest term in the first situation.
-        most_messages: the number of messages that are in flight at the same time.
-        most_hours: the time on the cluster's clock, and the length of each timer.
+        max_chars: the number of characters in the line.
+        max_action_chars: the number of characters in one action, such as a command, and in any text of the start.
+        max_steps: the number of steps that the clock chooses.
+        max_start_bytes: the number of bytes in a prepared first situation, when it is unpacked.
+        max_count: the highest index and the highest term in the first situation.
+        max_messages: the number of messages that are in flight at the same time.
+        max_hours: the time on the cluster's clock, and the length of each timer.
         allows_other_classes: whether the line may name a user's class, or a separate program. That program never runs.
     """
 
-    longest: int
-    longest_action: int
-    most_steps: int
-    largest_start: int
-    largest_count: float
-    most_messages: float
-    most_hours: float
+    max_chars: int
+    max_action_chars: int
+    max_steps: int
+    max_start_bytes: int
+    max_count: float
+    max_messages: float
+    max_hours: float
     allows_other_classes: bool
 
     @property
     def latest_us(self) -> float:
-        """`most_hours` in microseconds."""
-        return self.most_hours * _US_PER_HOUR
+        """`max_hours` in microseconds."""
+        return self.max_hours * _US_PER_HOUR
 
     def excess(self, step: Step) -> str:
         """Say which limit a run exceeds at this step, or return ''."""
-        if len(step.schedule.flights) > self.most_messages:
-            return f"it has more than {self.most_messages} messages in flight"
+        if len(step.schedule.flights) > self.max_messages:
+            return f"it has more than {self.max_messages} messages in flight"
         if step.schedule.now_us > self.latest_us:
-            return f"it lasts more than {self.most_hours} hours"
+            return f"it lasts more than {self.max_hours} hours"
         return ""
 
     def check_timing(self, timing: Timing) -> None:
@@ -58,7 +58,7 @@ class Limits(Value):
         ranges = (timing.election_timeout_us, timing.latency_us, timing.disk_us, timing.answer_us or ())
         longest_us = max(timing.heartbeat_us, *(us for durations in ranges for us in durations))
         if longest_us > self.latest_us:
-            raise Unreadable(f"one of its durations is longer than {self.most_hours} hours")
+            raise Unreadable(f"one of its durations is longer than {self.max_hours} hours")
         if self.latest_us != _UNLIMITED and min(timing.speeds.values(), default=1) < _SLOWEST_CLOCK:
             raise Unreadable(f"one of its clocks has a speed below {_SLOWEST_CLOCK}")
 
@@ -71,39 +71,39 @@ class Limits(Value):
             case list():
                 for item in data:
                     self.check_start(item, field)
-            case str() if len(data) > self.longest_action:
-                raise Unreadable(f"its first situation has a text of more than {self.longest_action} characters")
+            case str() if len(data) > self.max_action_chars:
+                raise Unreadable(f"its first situation has a text of more than {self.max_action_chars} characters")
             case int() if abs(data) > self._largest_in(field) and (data, field[-3:]) != (NEVER, "_at"):
                 raise Unreadable(f"its first situation has too large a number in {field[:40]!r}")
 
     def _largest_in(self, field: str) -> float:
         if field.endswith(("_us", "_at")):
             return 2 * self.latest_us  # a timer that begins at the latest time
-        return self.largest_count if any(word in field for word in _COUNTED) else _UNLIMITED
+        return self.max_count if any(word in field for word in _COUNTED) else _UNLIMITED
 
 
 _UNLIMITED = float("inf")
 
 OF_LINES = Limits(
-    longest=10_000_000,
-    longest_action=10_000_000,
-    most_steps=1_000_000,
-    largest_start=50_000_000,
-    largest_count=_UNLIMITED,
-    most_messages=1_000_000,
-    most_hours=_UNLIMITED,
+    max_chars=10_000_000,
+    max_action_chars=10_000_000,
+    max_steps=1_000_000,
+    max_start_bytes=50_000_000,
+    max_count=_UNLIMITED,
+    max_messages=1_000_000,
+    max_hours=_UNLIMITED,
     allows_other_classes=True,
 )
 """For what users open in Python."""
 
 OF_LINKS = Limits(
-    longest=16_000,
-    longest_action=4_000,
-    most_steps=10_000,
-    largest_start=200_000,
-    largest_count=10_000,
-    most_messages=700,  # 25 candidates send 600 requests for votes
-    most_hours=24,
+    max_chars=16_000,
+    max_action_chars=4_000,
+    max_steps=10_000,
+    max_start_bytes=200_000,
+    max_count=10_000,
+    max_messages=700,  # 25 candidates send 600 requests for votes
+    max_hours=24,
     allows_other_classes=False,
 )
 """For what the site's playground opens. `static/lab/link.js` repeats the first three."""

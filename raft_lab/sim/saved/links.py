@@ -38,7 +38,7 @@ _SPELLED = re.compile(r"//?|@|\?|!(?=[0-9A-F]{2})")
 _IN_AN_ADDRESS = re.compile(r"(?:#|%23)raft-lab(?::|%3A|%253A)", re.IGNORECASE)
 _END = re.compile(r";end=[0-9a-f]{6,}(?:-(?P<checksum>[0-9a-f]{4}))?")
 _CHECKED_END = re.compile(r"end(?:=|%3D|%253D)[0-9a-f]{6}-[0-9a-f]{4}", re.IGNORECASE)
-_LONGEST_ESCAPE = len("%253B")  # of one character that was percent-encoded twice
+_MAX_ESCAPE_CHARS = len("%253B")  # of one character that was percent-encoded twice
 
 # An instruction to pods has its arguments as JSON. If they are only names and numbers, a link lists them instead.
 _BEFORE_ARGUMENTS, _AFTER_ARGUMENTS = escape('{"is":"Arguments","by_place":{"tuple":['), escape("]}}")
@@ -90,8 +90,8 @@ def write(now: Step, with_clients: bool = False, view: Iterable[str] = ()) -> st
     parts = [share.beginning(path[0]), *view, *map(_with_listed_arguments, moves), share.ending(now)]
     text = "".join(_SPELLING.get(character, character) for character in ";".join(parts))
     text = f"{text}-{_checksum(text)}"
-    is_too_long = len(text) > OF_LINKS.longest or any(len(move) > OF_LINKS.longest_action for move in moves)
-    if is_too_long or sum(map(share.timed_steps, moves)) > OF_LINKS.most_steps:
+    is_too_long = len(text) > OF_LINKS.max_chars or any(len(move) > OF_LINKS.max_action_chars for move in moves)
+    if is_too_long or sum(map(share.timed_steps, moves)) > OF_LINKS.max_steps:
         raise TraceError("This run is too long for a link.")
     return text
 
@@ -160,15 +160,15 @@ def read(text: str, limits: Limits) -> Link:
     Raises:
         Unreadable: the link is too long, was cut short, or was changed.
     """
-    too_long = Unreadable(f"it is longer than {limits.longest} characters")
-    if len(text) > _LONGEST_ESCAPE * limits.longest:
+    too_long = Unreadable(f"it is longer than {limits.max_chars} characters")
+    if len(text) > _MAX_ESCAPE_CHARS * limits.max_chars:
         raise too_long
     spelled = line_in(_without_added_escapes(text), "raft-lab:")
     if end := _END.search(spelled):
         spelled = spelled[: end.end()]  # anything after it belongs to the sentence around the link
     elif spelled.startswith(f"raft-lab:{share.VERSION}"):
         raise Unreadable("it was cut short. Copy the whole link again")
-    if len(spelled) > limits.longest:
+    if len(spelled) > limits.max_chars:
         raise too_long
     if end and end["checksum"]:
         spelled = spelled.rpartition("-")[0]

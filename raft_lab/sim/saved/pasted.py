@@ -13,7 +13,7 @@ _OPENING_MARK_AT_END = re.compile(
 )
 _EMAIL_QUOTE = re.compile(r"[ \t]*>")
 _PUNCTUATION_AFTER_END = re.compile(r"(;end=[0-9a-f]+)[.,!?)>*]+\Z")
-_LONGEST_INTRODUCTION = 1000  # characters before the line
+_MAX_INTRODUCTION_CHARS = 1000  # characters before the line
 
 
 def line_in(text: str, beginning: str) -> str:
@@ -21,7 +21,7 @@ def line_in(text: str, beginning: str) -> str:
 
     If there is no such line, return the whole text without white space.
     """
-    start = text.find(beginning, 0, _LONGEST_INTRODUCTION)
+    start = text.find(beginning, 0, _MAX_INTRODUCTION_CHARS)
     if start == -1:  # not found
         start = 0
     introduction, line = text[:start], text[start:]

@@ -34,7 +34,7 @@ from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 
 VERSION = 2  # the latest version
-OF_WAYS = replace(OF_LINES, most_steps=100_000)  # fewer, because the grader repeats every way that students hand in
+OF_WAYS = replace(OF_LINES, max_steps=100_000)  # fewer, because the grader repeats every way that students hand in
 
 _RUN = "raft-lab"  # how the line of a whole run begins
 _WAY = "raft-lab-way"
@@ -129,7 +129,7 @@ def write_moves(now: Step, with_clients: bool = False) -> list[str]:
 def _join(parts: list[str]) -> str:
     """Join parts to a line, unless it would be too long to be read again."""
     line = ";".join(parts)
-    if len(line) > OF_LINES.longest or sum(map(timed_steps, parts)) > OF_LINES.most_steps:
+    if len(line) > OF_LINES.max_chars or sum(map(timed_steps, parts)) > OF_LINES.max_steps:
         raise TraceError("this run is too long for a share string: save it as a file instead, cluster.save('run.json')")
     return line
 
@@ -176,8 +176,8 @@ def read_way(text: str) -> tuple[list[Part], str]:
 
 def _split(text: str, kind: str) -> tuple[list[str], str]:
     """Check a line's version and its end. Return the parts between them, and the hash of the final state."""
-    if len(text) > OF_LINES.longest:  # links.py has checked the lower limit of a link, which it spells differently
-        raise Unreadable(f"it is longer than {OF_LINES.longest} characters")
+    if len(text) > OF_LINES.max_chars:  # links.py has checked the lower limit of a link, which it spells differently
+        raise Unreadable(f"it is longer than {OF_LINES.max_chars} characters")
     parts = [part for part in line_in(text, f"{kind}:").split(";") if part]
     first_part = parts[0] if parts else ""
     name, _, version = first_part.partition(":")
@@ -219,14 +219,14 @@ def _why_not_a_line(text: str, kind: str) -> str:
 
 
 def _read_moves(texts: list[str], known: ServerClasses, limits: Limits) -> list[Part]:
-    if sum(map(timed_steps, texts)) > limits.most_steps:
-        raise Unreadable(f"it takes more than {limits.most_steps} steps")
+    if sum(map(timed_steps, texts)) > limits.max_steps:
+        raise Unreadable(f"it takes more than {limits.max_steps} steps")
     return [_read_move(text, known, limits) for text in texts]
 
 
 def _read_move(text: str, known: ServerClasses, limits: Limits) -> Part:
-    if len(text) > limits.longest_action:
-        raise Unreadable(f"one of its actions is longer than {limits.longest_action} characters")
+    if len(text) > limits.max_action_chars:
+        raise Unreadable(f"one of its actions is longer than {limits.max_action_chars} characters")
     if count := timed_steps(text):
         return Part(text, count)
     return Part(text, read_action(text, known, limits))

@@ -75,8 +75,8 @@ def check_size(world: World, schedule: Schedule, limits: Limits) -> None:
     """Raise `Unreadable` if a reader with these limits would refuse to begin in this situation."""
     data = _as_json(world, schedule)
     limits.check_start(data)
-    if len(_compact(data)) > limits.largest_start:
-        raise Unreadable(f"its first situation has more than {limits.largest_start} bytes")
+    if len(_compact(data)) > limits.max_start_bytes:
+        raise Unreadable(f"its first situation has more than {limits.max_start_bytes} bytes")
 
 
 def _compact(data: list[Any]) -> bytes:
@@ -101,7 +101,7 @@ def unpack(word: str, server: type[Server], seed: int, timing: Timing, limits: L
     Raises:
         Unreadable: the word is damaged, has a newer version, or exceeds a limit. The errors of `decode` also pass.
     """
-    data = json.loads(_inflated(word, limits.largest_start))
+    data = json.loads(_inflated(word, limits.max_start_bytes))
     limits.check_start(data)
     world = replace(decode(data[0], World), behaviour=server)
     _check_world(world, limits)
@@ -115,8 +115,8 @@ def unpack(word: str, server: type[Server], seed: int, timing: Timing, limits: L
     return Situation(world, schedule)
 
 
-def _inflated(word: str, most_bytes: int) -> bytes:
-    """Return the JSON in a word. Stop at `most_bytes`, because a short word can unpack to a thousand times its size."""
+def _inflated(word: str, max_bytes: int) -> bytes:
+    """Return the JSON in a word. Stop at `max_bytes`, because a short word can unpack to a thousand times its size."""
     version, letters = word[:1], word[1:]
     if version != _VERSION:
         raise Unreadable(f"its first situation has version {version!r}, and this raft_lab reads {_VERSION}")
@@ -124,11 +124,11 @@ def _inflated(word: str, most_bytes: int) -> bytes:
     try:
         missing = -len(letters) % 4  # Base64 needs groups of four letters, and a link leaves out the padding
         padding = "=" * missing
-        text = unpacker.decompress(base64.b64decode(letters + padding, _LAST_LETTERS, validate=True), most_bytes + 1)
+        text = unpacker.decompress(base64.b64decode(letters + padding, _LAST_LETTERS, validate=True), max_bytes + 1)
     except (zlib.error, ValueError):
         raise Unreadable("its first situation is damaged") from None
-    if len(text) > most_bytes:
-        raise Unreadable(f"its first situation has more than {most_bytes} bytes")
+    if len(text) > max_bytes:
+        raise Unreadable(f"its first situation has more than {max_bytes} bytes")
     if not unpacker.eof:
         raise Unreadable("its first situation is damaged")
     return text
@@ -137,8 +137,8 @@ def _inflated(word: str, most_bytes: int) -> bytes:
 def _check_world(world: World, limits: Limits) -> None:
     """Refuse a world that is too large, or that speaks of servers which it does not have."""
     names = set(server_names(tuple(world.servers)))
-    if any(copies < 1 for copies in world.network.values()) or sum(world.network.values()) > limits.most_messages:
-        raise Unreadable(f"it has more than {limits.most_messages} messages in flight")
+    if any(copies < 1 for copies in world.network.values()) or sum(world.network.values()) > limits.max_messages:
+        raise Unreadable(f"it has more than {limits.max_messages} messages in flight")
     mentioned = {*world.crashed, *world.paused, *(message.src for message in world.network)}
     mentioned.update(name for link in world.cuts for name in link)
     if mentioned - names or any(state.id != name for name, state in world.servers.items()):

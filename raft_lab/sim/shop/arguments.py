@@ -7,7 +7,7 @@ from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.shop.orders import ANY, Order
 from raft_lab.sim.world import World
 
-_LONGEST_NAME = 40  # characters, of a customer or a seat
+_MAX_NAME_CHARS = 40  # of a customer or a seat
 _JOINERS = "\u200c\u200d"  # invisible, but part of many Persian and Indian names, and of some emoji
 
 
@@ -62,7 +62,7 @@ def _seat_as_word(seat: object) -> str | None:
     """Return the one spelling of a seat, so that "014" is seat 14 and "Any" is any seat. Return None for no seat."""
     seat = plain_number(seat)
     if type(seat) is int:
-        return str(seat) if 0 <= seat < 10**_LONGEST_NAME else None
+        return str(seat) if 0 <= seat < 10**_MAX_NAME_CHARS else None
     if not isinstance(seat, str) or not re.fullmatch(r"\S+", seat) or re.fullmatch(r"-[0-9]+", seat):
         return None
     if re.fullmatch(r"[0-9]+", seat):
@@ -72,8 +72,8 @@ def _seat_as_word(seat: object) -> str | None:
 
 def _flaw_of(name: str) -> str:
     """Return the rule that the name of a customer or a seat breaks, or ''."""
-    if len(name) > _LONGEST_NAME:
-        return f"has at most {_LONGEST_NAME} characters"
+    if len(name) > _MAX_NAME_CHARS:
+        return f"has at most {_MAX_NAME_CHARS} characters"
     if not name.strip(_JOINERS) or not all(letter.isprintable() or letter in _JOINERS for letter in name):
         return "has only visible characters and plain spaces"
     if name != name.strip():

@@ -14,10 +14,10 @@ from raft_lab.tools.archives.obstacles import Corrupt, CutShort, Obstacle, Trail
 
 _MIB = 2**20
 _INPUT_BYTES = 2**14  # at a time
-_LONGEST_MARK_BYTES = 10
+_MAX_MARK_BYTES = 10
 _SIZE_FIELD_BYTES = 4
 _WITH_GZIP_HEADER = 16 + zlib.MAX_WBITS
-_MOST_MEMORY_FOR_XZ_BYTES = 256 * _MIB  # xz -9 needs 65 MiB
+_MAX_MEMORY_FOR_XZ_BYTES = 256 * _MIB  # xz -9 needs 65 MiB
 _OVER_THE_MEMORY_LIMIT = "Memory usage limit"  # lzma has one class for all its errors, so only the words tell
 
 
@@ -34,7 +34,7 @@ def _for_bzip2() -> Any:
 def _for_xz() -> Any:
     import lzma  # this one may be missing, too
 
-    return lzma.LZMADecompressor(memlimit=_MOST_MEMORY_FOR_XZ_BYTES)
+    return lzma.LZMADecompressor(memlimit=_MAX_MEMORY_FOR_XZ_BYTES)
 
 
 DECOMPRESSORS: dict[str, Callable[[], Any]] = {GZIP: _for_gzip, BZIP2: _for_bzip2, XZ: _for_xz}
@@ -46,7 +46,7 @@ def decompressed(stream: ByteStream) -> Iterator[bytes]:
     Raises:
         Obstacle: the data is cut short or corrupt, needs too much memory, or something else follows it.
     """
-    while beginning := stream.peek(_LONGEST_MARK_BYTES):
+    while beginning := stream.peek(_MAX_MARK_BYTES):
         packing = packing_of(beginning)
         if packing not in DECOMPRESSORS:
             raise TrailingData

@@ -22,7 +22,7 @@ from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
 
 FORMAT = "raft_lab grades"
 VERSION = 1
-LONGEST_CODE = 20_000  # the most characters of a student's code that a mark keeps
+MAX_CODE_CHARS = 20_000  # the most characters of a student's code that a mark keeps
 
 LEFT_OUT = "Lessons that nobody has handed in are not counted here."
 NOTHING_HANDED_IN = "Nothing was handed in for this exercise."

@@ -6,7 +6,7 @@ from datetime import timedelta
 from numbers import Real
 from typing import Any
 
-LONGEST_S = 86_400
+MAX_DURATION_S = 86_400
 NAMES = {"lease_duration": "LeaseDuration", "renew_deadline": "RenewDeadline", "retry_period": "RetryPeriod"}
 """The three durations in their usual order, as fields of `Settings` and in client-go's spelling."""
 
@@ -43,7 +43,7 @@ def seconds_of(duration: object) -> float:
     elif isinstance(duration, str) and re.fullmatch(_DURATION, duration.strip(), re.IGNORECASE):
         parts = _PART.findall(duration) or [(duration, "s")]
         seconds = sum(float(number) * _UNITS_S[unit.lower()] for number, unit in parts)
-    if seconds is None or not 0 <= seconds <= LONGEST_S:
+    if seconds is None or not 0 <= seconds <= MAX_DURATION_S:
         raise ValueError(f"{duration!r:.60} is not a duration from 0 to 24 hours, such as 15, 15s or 2m17s")
     return round(float(seconds), 6)
 

@@ -10,7 +10,7 @@ from raft_lab.tools.lease.durations import NAMES, written
 
 _KUBERNETES = (15, 10, 2)
 _OPENSHIFT = (137, 107, 26)
-_MOST_RETRY_PERIODS = 10_000  # in one lease. The lab's pods go through each of them to show an overlap.
+_MAX_RETRY_PERIODS = 10_000  # in one lease. The lab's pods go through each of them to show an overlap.
 
 
 def completed(known: Mapping[str, Any], logged_timeout: float) -> tuple[dict[str, float], str]:
@@ -59,6 +59,6 @@ def _problem_with(settings: Settings) -> str:
         return str(refusal)
     if settings.lease_duration < 1:
         return "a Lease records whole seconds, and the API server refuses 0"
-    if settings.lease_duration > _MOST_RETRY_PERIODS * settings.retry_period:
-        return f"LeaseDuration may be at most {_MOST_RETRY_PERIODS:,} times RetryPeriod in this report"
+    if settings.lease_duration > _MAX_RETRY_PERIODS * settings.retry_period:
+        return f"LeaseDuration may be at most {_MAX_RETRY_PERIODS:,} times RetryPeriod in this report"
     return ""

@@ -31,8 +31,8 @@ _FAULTS: dict[str, FaultCounts] = {
 _OUTAGES = {"refuses": "refuses requests", "stalls": "answers late", "drops": "drops requests"}
 _VERDICTS = {True: "Yes", False: "Never", None: "Unknown"}
 _PREVIOUS_LOG = "If the container has restarted, `kubectl logs --previous POD` prints its earlier log."
-_MOST_EVENTS = 6  # of one log
-_MOST_STORIES = 4
+_MAX_EVENTS = 6  # of one log
+_MAX_STORIES = 4
 
 
 class LeaseReport(Value):
@@ -232,8 +232,8 @@ def _sections(report: LeaseReport) -> list[Section]:
 def _story_sections(stories: tuple[Story, ...]) -> list[Section]:
     """Return a section for each of the first stories. Those with a loss come first."""
     ordered = sorted(stories, key=lambda story: not story.has_loss)
-    sections = [_story_section(story, is_one_of_several=len(stories) > 1) for story in ordered[:_MOST_STORIES]]
-    if others := ordered[_MOST_STORIES:]:
+    sections = [_story_section(story, is_one_of_several=len(stories) > 1) for story in ordered[:_MAX_STORIES]]
+    if others := ordered[_MAX_STORIES:]:
         with_loss = sum(story.has_loss for story in others)
         sections.append(Section(f"Not shown: {len(others):,} more of the pods or logs, {with_loss:,} with a loss."))
     if sections and not ordered[0].has_loss:
@@ -242,11 +242,11 @@ def _story_sections(stories: tuple[Story, ...]) -> list[Section]:
 
 
 def _story_section(story: Story, *, is_one_of_several: bool) -> Section:
-    shown = story.events[-_MOST_EVENTS:]
+    shown = story.events[-_MAX_EVENTS:]
     rows = tuple(Row(event.time, f"{event.sentence} (line {event.number})", quote=event.error) for event in shown)
     note = story.coverage
-    if len(story.events) > _MOST_EVENTS:
-        note += f" These are the last {_MOST_EVENTS} of {len(story.events):,} events."
+    if len(story.events) > _MAX_EVENTS:
+        note += f" These are the last {_MAX_EVENTS} of {len(story.events):,} events."
     heading = f"{story.log}: {story.summary}" if is_one_of_several else story.summary
     return Section(heading, rows=rows, notes=(note,))
 

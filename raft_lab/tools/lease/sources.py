@@ -10,7 +10,7 @@ from typing import Any
 from raft_lab.base.words import names, printable
 from raft_lab.kube.election.settings import Settings
 from raft_lab.kube.pasted.documents import Pasted
-from raft_lab.kube.pasted.objects import HOW_TO_PRINT, LONGEST_TEXT, PastedLock, locks_among, locks_in, parts_in
+from raft_lab.kube.pasted.objects import HOW_TO_PRINT, MAX_TEXT_CHARS, PastedLock, locks_among, locks_in, parts_in
 from raft_lab.kube.pasted.texts import is_text
 from raft_lab.kube.records import BadRecord
 from raft_lab.tools.lease.configuration import configuration_in, logged_in
@@ -22,7 +22,7 @@ from raft_lab.tools.replay.files.logs import Log
 from raft_lab.tools.replay.readers.lease_lines import Kind, lease_line
 
 _CALLED = NAMES | {"release_on_cancel": "ReleaseOnCancel", "request_timeout": "the request timeout"}
-_MOST_NAMES = 8  # of Leases in a message
+_MAX_NAMES = 8  # of Leases in a message
 _URL_OF_A_LOCK = re.compile(r'https?://\S{1,700}?/(?:leases|endpoints|configmaps)/[a-z0-9.-]+(\?[\w=&.]*)?(?:"|: )')
 
 
@@ -131,7 +131,7 @@ class Sources:
             line_count += 1
             has_lines_of_etcd = has_lines_of_etcd or "etcdserver/" in text  # the folder of etcd's source files
             named |= dict.fromkeys(logged_in(text))
-            if length <= LONGEST_TEXT:
+            if length <= MAX_TEXT_CHARS:
                 beginning.append(text.rstrip("\r\n"))
                 length += len(text)
 
@@ -221,9 +221,9 @@ class Sources:
             each = [f"{lock.name} ({lock.record.lease_duration_seconds} s)" for lock in held]
             raise BadRecord(f"these Leases have different durations: {_some(each)}. Choose one with `name`")
 
-        self.remarks += map(_described, elections[:_MOST_NAMES])
-        if len(elections) > _MOST_NAMES:
-            self.remarks.append(f"There are {len(elections) - _MOST_NAMES:,} more elections.")
+        self.remarks += map(_described, elections[:_MAX_NAMES])
+        if len(elections) > _MAX_NAMES:
+            self.remarks.append(f"There are {len(elections) - _MAX_NAMES:,} more elections.")
         if held:
             self.add("lease_duration", seconds_of(held[0].record.lease_duration_seconds), Origin.LEASE)
         if all(map(_is_released, elections)):
@@ -239,8 +239,8 @@ def _shown(value: float | bool) -> str:
 
 
 def _some(texts: list[str]) -> str:
-    shown = [printable(text[:100]) or "one without a name" for text in texts[:_MOST_NAMES]]
-    return names(shown if len(texts) <= _MOST_NAMES else [*shown, f"{len(texts) - _MOST_NAMES:,} more"])
+    shown = [printable(text[:100]) or "one without a name" for text in texts[:_MAX_NAMES]]
+    return names(shown if len(texts) <= _MAX_NAMES else [*shown, f"{len(texts) - _MAX_NAMES:,} more"])
 
 
 def _is_released(lock: PastedLock) -> bool:

@@ -100,7 +100,7 @@ _LEFT_OPEN = {
 }
 """What a summary adds if the errors have only this cause."""
 _URL = re.compile(r'"?https?://[^\s"]*"?')
-_LONGEST_QUOTE = 200
+_MAX_QUOTE_CHARS = 200
 _HALF_A_YEAR_US = 183 * 86_400 * SECOND
 
 
@@ -246,8 +246,8 @@ def _most_telling(errors: list[Numbered]) -> Numbered:
 
 def _quoted(numbered: Numbered) -> str:
     words = printable(" ".join(_URL.sub("…", numbered.line.detail).split()))
-    if len(words) > _LONGEST_QUOTE:
-        words = f"{words[:_LONGEST_QUOTE]}…"
+    if len(words) > _MAX_QUOTE_CHARS:
+        words = f"{words[:_MAX_QUOTE_CHARS]}…"
     return f"line {numbered.number}: {words}"
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
-from raft_lab.kube.pasted.objects import LONGEST_TEXT, PastedLock, locks_in_text
+from raft_lab.kube.pasted.objects import MAX_TEXT_CHARS, PastedLock, locks_in_text
 from raft_lab.kube.pasted.texts import lines_in, names_a_file
 from raft_lab.kube.records import BadRecord
 from raft_lab.tools.replay.files.finding import logs_in
@@ -49,7 +49,7 @@ def _beginning_of(log: Log) -> str:
     for line in log.lines():
         lines.append(line.text.rstrip("\r\n"))
         length += len(lines[-1]) + 1
-        if length > LONGEST_TEXT + 1:
+        if length > MAX_TEXT_CHARS + 1:
             break
     return "\n".join(lines)
 

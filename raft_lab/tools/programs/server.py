@@ -26,7 +26,7 @@ from raft_lab.tools.programs.lines.fields import Fields, to_json
 from raft_lab.tools.programs.lines.protocol import message_of
 from raft_lab.tools.programs.lines.states import state_again, state_of
 from raft_lab.tools.programs.narration.steps import explain
-from raft_lab.tools.programs.processes.input_history import Life, Runner, failure
+from raft_lab.tools.programs.processes.input_history import InputHistory, Runner, failure
 from raft_lab.tools.programs.processes.process import LAB, Failed, JsonMessage
 from raft_lab.tools.programs.reporting.reports import describe_run
 
@@ -72,10 +72,10 @@ class _Step(NamedTuple):
     outcome: Outcome
 
 
-# While a run is shortened, most steps have been made before. The key is the program and the digest of the new life,
+# While a run is shortened, most steps have been made before. The key is the program and the digest of the new history,
 # because hashing a whole state would slow down every step.
 _KNOWN_STEPS: dict[tuple[type, str], _Step] = {}
-_MOST_KNOWN_STEPS = 4000
+_MAX_KNOWN_STEPS = 4000
 
 
 class Program(FuzzableProgram):
@@ -87,7 +87,7 @@ class Program(FuzzableProgram):
         starts_empty: whether it starts with term 0 and no entries. Otherwise, it must be asked for its first state.
         lacks: the verbs of the actions that it does not support.
         promises: the names of the invariants that can be checked with what a program reports.
-        durable: the one extra field of its state, "program", which is the server's `Life`.
+        durable: the one extra field of its state, "program", which is the server's `InputHistory`.
         recorder: the class that records what its clients ask and hear.
     """
 
@@ -118,12 +118,12 @@ class Program(FuzzableProgram):
     def _try_to_start(cls) -> frozenset[str]:
         """Let the program read an `init`, check its first state, and return the features that it supports."""
         first = cls.initial("S1", _EMPTY_LOG)
-        life = _life_of(first)
-        state = cls._outcome_of(first, life).state
+        inputs = _input_history_of(first)
+        state = cls._outcome_of(first, inputs).state
         if state.log.last_index or state.current_term or state.commit_index:
             cls.starts_empty = False
             cls._check_other_start()
-        done = cls._written(life)[-1]
+        done = cls._written(inputs)[-1]
         claimed = str(Fields(done["body"]).get("supports", [])).lower()
         # The first letters are enough, so that "snapshot" and "membership" count, too.
         return frozenset(feature for feature in _FEATURES if feature[:6] in claimed)
@@ -145,7 +145,7 @@ class Program(FuzzableProgram):
             else:
                 continue
             advice = "Begin with term 0, commit index 0 and no entries"
-            raise failure(_life_of(state), f"started on an empty disk with {problem}. {advice}")
+            raise failure(_input_history_of(state), f"started on an empty disk with {problem}. {advice}")
 
     @classmethod
     def start_over(cls) -> None:
@@ -161,9 +161,9 @@ class Program(FuzzableProgram):
         if log.last_index or current_term or voted_for:
             raise RaftLabError("a program starts with an empty disk, so the lab cannot give it a log")
         body = {"type": "init", "msg_id": 1, "node_id": id, "node_ids": log.configuration.members, "clock": "lab"}
-        life = Life(None, _line(LAB, id, body))
-        empty = State(id, 0, None, log, extra=FrozenMap(program=life))
-        return empty if cls.starts_empty else cls._outcome_of(empty, life).state
+        inputs = InputHistory(None, _line(LAB, id, body))
+        empty = State(id, 0, None, log, extra=FrozenMap(program=inputs))
+        return empty if cls.starts_empty else cls._outcome_of(empty, inputs).state
 
     @classmethod
     def crashed(cls, state: State) -> State:
@@ -174,17 +174,17 @@ class Program(FuzzableProgram):
     @classmethod
     def client_of(cls, state: State) -> str:
         """Return the name of the client that sends the next request to this server. Each copy has a new one."""
-        return f"c{_life_of(state).length}-{state.id}"
+        return f"c{_input_history_of(state).length}-{state.id}"
 
     @classmethod
     def step(cls, state: State, event: Event, now: int = 0) -> Outcome:  # noqa: ARG003
         """Let the program read the event."""
-        life = _life_of(state)
+        inputs = _input_history_of(state)
         match event:
             case events.Receive(message):  # a program's messages carry their own line; see `protocol.KINDS`
-                return cls._outcome_of(state, Life(life, getattr(message, "line", "")), message)
+                return cls._outcome_of(state, InputHistory(inputs, getattr(message, "line", "")), message)
             case events.Restart():  # a new process reads the same `init` as the first one
-                return cls._outcome_of(state, Life(life, life.first.line))
+                return cls._outcome_of(state, InputHistory(inputs, inputs.first.line))
             case events.ClientRequest():
                 return cls._take_command(state, event)
             case events.ChangeConfiguration(voters, learners):
@@ -193,7 +193,7 @@ class Program(FuzzableProgram):
                     return _refused(state, _ONLY_THESE_CHANGES)
                 return cls._ask(state, {"type": "change_members", "members": sorted(voters)})
         line = _line(LAB, state.id, {"type": _LINE_TYPES[type(event)], "msg_id": 1})
-        return cls._outcome_of(state, Life(life, line))
+        return cls._outcome_of(state, InputHistory(inputs, line))
 
     @classmethod
     def _take_command(cls, state: State, command: events.ClientRequest) -> Outcome:
@@ -217,12 +217,12 @@ class Program(FuzzableProgram):
         it. In all other cases, such as when it forwards the request, the client does not know yet.
         """
         client = cls.client_of(state)
-        life = Life(_life_of(state), _line(client, state.id, {**request, "msg_id": 1}))
-        outcome = cls._outcome_of(state, life)
+        inputs = InputHistory(_input_history_of(state), _line(client, state.id, {**request, "msg_id": 1}))
+        outcome = cls._outcome_of(state, inputs)
         new = outcome.state
         if new.is_leader and new.log.last_index > state.log.last_index:
             return replace(outcome, answers=(Accepted(new.log.last_index, new.current_term), *outcome.answers))
-        *sent, _done = cls._written(life)
+        *sent, _done = cls._written(inputs)
         did_nothing_else = [written["dest"] for written in sent] == [client]
         if did_nothing_else and requests.is_refusal(sent[0]["body"]):
             reason = printable(str(sent[0]["body"].get("text", "")))[:200]
@@ -230,28 +230,28 @@ class Program(FuzzableProgram):
         return outcome
 
     @classmethod
-    def _written(cls, life: Life) -> list[JsonMessage]:
+    def _written(cls, inputs: InputHistory) -> list[JsonMessage]:
         if cls.runner is None:
             raise HandlerError(f"to go on, give this run its program: Cluster.load(path, {cls.__name__})")
-        return cls.runner.written(life)
+        return cls.runner.written(inputs)
 
     @classmethod
-    def _outcome_of(cls, old: State, life: Life, received: Message | None = None) -> Outcome:
-        """Return what the program does after the latest line of `life`. That line may be a `received` message."""
-        known = _KNOWN_STEPS.get((cls, life.digest))
+    def _outcome_of(cls, old: State, inputs: InputHistory, received: Message | None = None) -> Outcome:
+        """Return what the program does after the latest line of `inputs`. That line may be a `received` message."""
+        known = _KNOWN_STEPS.get((cls, inputs.digest))
         if known is not None and (known.old, known.received) == (old, received):
             return known.outcome
-        step = cls._read_step(old, life, received)
-        if len(_KNOWN_STEPS) >= _MOST_KNOWN_STEPS:
+        step = cls._read_step(old, inputs, received)
+        if len(_KNOWN_STEPS) >= _MAX_KNOWN_STEPS:
             _KNOWN_STEPS.clear()
-        _KNOWN_STEPS[cls, life.digest] = step
+        _KNOWN_STEPS[cls, inputs.digest] = step
         return step.outcome
 
     @classmethod
-    def _read_step(cls, old: State, life: Life, received: Message | None) -> _Step:
-        *sent, last = cls._written(life)
+    def _read_step(cls, old: State, inputs: InputHistory, received: Message | None) -> _Step:
+        *sent, last = cls._written(inputs)
         # Half of all steps end with the same `done` as the server's step before, which need not be read again.
-        before = _KNOWN_STEPS.get((cls, life.before.digest)) if life.before else None
+        before = _KNOWN_STEPS.get((cls, inputs.before.digest)) if inputs.before else None
         if before is not None and before.last is last and before.outcome.state is old:
             done, read_state = before.done, state_again
         else:
@@ -259,12 +259,12 @@ class Program(FuzzableProgram):
         to_clients = [written for written in sent if _CLIENT_NAME.fullmatch(written["dest"])]
         to_servers = [written for written in sent if written not in to_clients and written["dest"] != LAB]
         try:
-            new = read_state(done, old, received, extra=FrozenMap(program=life))
+            new = read_state(done, old, received, extra=FrozenMap(program=inputs))
             new = with_members_in_use(new, done)
             for written in to_servers:
                 cls._check_receiver(written["dest"], old)
         except Failed as failed:
-            raise failure(life, str(failed)) from None
+            raise failure(inputs, str(failed)) from None
         messages = tuple(message_of(written, new, received) for written in to_servers)
         outcome = Outcome(new, messages, _resets_timer(done), tuple(_answers_in(to_clients)))
         return _Step(old, received, last, done, outcome)
@@ -319,9 +319,9 @@ class Program(FuzzableProgram):
         return describe_run(run)
 
 
-def _life_of(state: State) -> Life:
-    life: Life = state.extra["program"]
-    return life
+def _input_history_of(state: State) -> InputHistory:
+    inputs: InputHistory = state.extra["program"]
+    return inputs
 
 
 def _report_in(state: State) -> tuple[object, ...]:

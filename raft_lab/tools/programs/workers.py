@@ -29,7 +29,7 @@ from raft_lab.tools.programs.tasks import Result, Task
 
 R = TypeVar("R", bound=Result)
 
-MOST_BY_DEFAULT = 16  # each worker needs memory, and a level has too few runs to keep more of them busy
+MAX_DEFAULT_WORKERS = 16  # each worker needs memory, and a level has too few runs to keep more of them busy
 _AHEAD = 200  # how many tasks are handed out at once
 _CPU_QUOTA = Path("/sys/fs/cgroup/cpu.max")  # in a container on Linux, "150000 100000" means one and a half cores
 # The import path goes into the arguments, since programs would inherit a PYTHONPATH.
@@ -56,7 +56,7 @@ class Workers:
 
     def __init__(self, server: type[Program], count: int | None) -> None:
         self._server = server
-        self._count = min(available_cores(), MOST_BY_DEFAULT) if count is None else count
+        self._count = min(available_cores(), MAX_DEFAULT_WORKERS) if count is None else count
         self._others: list[_OtherWorker] = []
         self._threads: ThreadPoolExecutor | None = None  # each of them talks to one other worker
         self._of_thread = threading.local()

@@ -9,7 +9,7 @@
 `replaying.py` takes the logs through these steps:
 
 1. `files/` gets the lines out of files and folders.
-2. `readers/` turns each line that matters into a `Seen` (`observation.py`).
+2. `readers/` turns each line that matters into an `Observation` (`observation.py`).
 3. `sorting/` decides which lines belong together, and puts them in order.
 4. `rules/` makes a step from each line, and decides whether the step breaks a rule of Raft.
 5. `diagnosis/` finds times without a leader, and explains trouble in clusters of etcd or Consul.

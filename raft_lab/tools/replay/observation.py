@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.raft import Entry
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
 
 NOBODY = ""
 """The vote of a server whose line says that it has not voted. None means that the line does not mention the vote."""
@@ -148,10 +148,10 @@ class LogExtent(NamedTuple):
     last_index: int
 
 
-class Says(Value):
+class ReportedState(Value):
     """What a line says about a server's state. A field is None if the line does not mention it.
 
-    A `Says` is false if the line says nothing at all.
+    A `ReportedState` is false if the line says nothing at all.
 
     Attributes:
         term: the server's current term.
@@ -209,7 +209,7 @@ class Says(Value):
         return default if self.commit_index is None else self.commit_index
 
 
-NOTHING = Says()
+NOTHING = ReportedState()
 
 
 class MessageId(NamedTuple):
@@ -228,10 +228,10 @@ class MessageId(NamedTuple):
 
 
 class Clue(NamedTuple):
-    """What a line says about a sign of trouble, besides its kind.
+    """What a line says about a symptom, besides its kind.
 
     Attributes:
-        member: the member that the sign is about. Empty if it is about the writer of the line.
+        member: the member that the symptom is about. Empty if it is about the writer of the line.
         detail: for example a duration, an error message or the id of a second member.
     """
 
@@ -240,17 +240,17 @@ class Clue(NamedTuple):
 
 
 @dataclass(slots=True)
-class Seen:
+class Observation:
     """What one line of a log shows about one server.
 
     Attributes:
         server: the server's name. Empty if the line is not about a server's state.
         source: the file and the number of the line.
         time_us: when it was written, by that machine's clock. None if the line has no time.
-        says: what it says about the server's state.
+        reported: what it says about the server's state.
         sent: the messages that the server had sent before this line.
         received: the messages that it had received.
-        signs: the signs of trouble in the line.
+        symptoms: the symptoms in the line.
         is_hearsay: whether the line is from another server's log. It may be out of date, so the server's own lines win.
         writer: the server whose log has the line, or the line's stream if that server is unknown.
         run: a number that grows when the servers begin again without their data.
@@ -265,16 +265,16 @@ class Seen:
         extent: how far the server's Raft log reaches, if the line says so without showing the entries.
 
     Raises:
-        TypeError: `says` is not a `Says`.
+        TypeError: `reported` is not a `ReportedState`.
     """
 
     server: str
     source: Source
     time_us: int | None
-    says: Says = NOTHING
+    reported: ReportedState = NOTHING
     sent: tuple[MessageId, ...] = ()
     received: tuple[MessageId, ...] = ()
-    signs: dict[SignKind, Clue] = field(default_factory=dict)
+    symptoms: dict[SymptomKind, Clue] = field(default_factory=dict)
     is_hearsay: bool = False
     writer: str = ""
     run: int = 0
@@ -289,8 +289,11 @@ class Seen:
     extent: LogExtent | None = None
 
     def __post_init__(self) -> None:
-        if not isinstance(self.says, Says):
-            raise TypeError(f"says must be a Says, such as Says(term=1, role=LoggedRole.LEADER), not {self.says!r}")
+        if not isinstance(self.reported, ReportedState):
+            raise TypeError(
+                "reported must be a ReportedState, such as ReportedState(term=1, role=LoggedRole.LEADER), "
+                f"not {self.reported!r}"
+            )
 
     @property
     def clock(self) -> str:
@@ -305,5 +308,5 @@ class Seen:
     @property
     def error(self) -> str:
         """The error that the program reports in this line, such as a panic. Empty if there is none."""
-        clue = self.signs.get(SignKind.ERROR)
+        clue = self.symptoms.get(SymptomKind.ERROR)
         return clue.detail if clue else ""

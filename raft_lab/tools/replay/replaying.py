@@ -11,15 +11,15 @@ from raft_lab.tools.replay.account.surroundings import add_surroundings
 from raft_lab.tools.replay.account.verdict import Verdict, worst
 from raft_lab.tools.replay.diagnosis.symptom_kinds import IN_ANY_PROGRAM
 from raft_lab.tools.replay.files.finding import logs_in
-from raft_lab.tools.replay.observation import NOBODY, ReplayError, Says, Seen
+from raft_lab.tools.replay.observation import NOBODY, Observation, ReplayError, ReportedState
 from raft_lab.tools.replay.readers.reading import harmless_warnings, read_logs
 from raft_lab.tools.replay.result import Replay
 from raft_lab.tools.replay.sorting.clusters import clusters_in
 from raft_lab.tools.replay.sorting.order import in_order
 from raft_lab.tools.replay.sorting.separate_runs import Outcome, TestRun, runs_in, tests_in
 
-MOST_SERVERS = 100
-_MOST_LISTED = 5
+MAX_SERVERS = 100
+_MAX_ITEMS_LISTED = 5
 
 
 def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Replay:
@@ -76,11 +76,11 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
     return result
 
 
-def _is_explained(error: Seen, result: Replay) -> bool:
+def _is_explained(error: Observation, result: Replay) -> bool:
     return any(run._incidents.quotes_error_of(error) for run in (result, *result.others))
 
 
-def _replay_logs(logs: list[list[Seen]]) -> Replay:
+def _replay_logs(logs: list[list[Observation]]) -> Replay:
     latest_cluster, *other_clusters = clusters_in(logs)
     runs = runs_in(latest_cluster)
     tests = _tests_in_all(runs)
@@ -98,7 +98,7 @@ def _replay_logs(logs: list[list[Seen]]) -> Replay:
 def _refusal(coverage: Coverage, *, is_about_lease: bool) -> ReplayError:
     """Return the error for logs without any line about a Raft server. It quotes their warnings and errors."""
     files = [file.name for file in coverage.files]
-    listed = ", ".join(files) if len(files) <= _MOST_LISTED else f"these {len(files):,} files"
+    listed = ", ".join(files) if len(files) <= _MAX_ITEMS_LISTED else f"these {len(files):,} files"
     problem = f"no line in {listed} describes a Raft server"
     if is_about_lease:
         problem += ". These lines are from a Kubernetes controller, and `raft-lab lease FILE` explains its lease."
@@ -110,7 +110,7 @@ def _refusal(coverage: Coverage, *, is_about_lease: bool) -> ReplayError:
 # --- Logs with several tests ---
 
 
-def _tests_in_all(runs: list[list[Seen]]) -> list[TestRun]:
+def _tests_in_all(runs: list[list[Observation]]) -> list[TestRun]:
     tests = [test for lines in runs for test in tests_in(lines)]
     if len(runs) > 1:  # each file may have a test of the same name
         for test in tests:
@@ -162,8 +162,8 @@ def _split_by_outcome(tests: list[TestRun]) -> tuple[list[TestRun], list[TestRun
 def _about_tests(tests: list[TestRun], shown: TestRun, errors: list[ReplayError]) -> str:
     """Say which test is shown, and which others there are. `errors` are those of tests that could not be replayed."""
     others = [str(test) for test in tests if test is not shown]
-    if len(others) > _MOST_LISTED:
-        others[_MOST_LISTED:] = [f"and {len(others) - _MOST_LISTED} more"]
+    if len(others) > _MAX_ITEMS_LISTED:
+        others[_MAX_ITEMS_LISTED:] = [f"and {len(others) - _MAX_ITEMS_LISTED} more"]
     sentences = [f"These logs contain {len(tests)} runs.", f"This is {shown}.", f"The others: {', '.join(others)}."]
     if errors:
         sentences.append(f"Not all of them were checked: {errors[0]}")
@@ -175,7 +175,7 @@ def _about_tests(tests: list[TestRun], shown: TestRun, errors: list[ReplayError]
 # --- The lines of one test or cluster ---
 
 
-def _replay_lines(lines: list[Seen]) -> Replay:
+def _replay_lines(lines: list[Observation]) -> Replay:
     """Replay lines that are in order. If the servers began again without their data, the result is their latest run."""
     about_servers = _lines_about_servers(lines)
     _check_lines(about_servers)
@@ -190,48 +190,50 @@ def _replay_lines(lines: list[Seen]) -> Replay:
     return result
 
 
-def _in_run(lines: list[Seen], run: int) -> list[Seen]:
+def _in_run(lines: list[Observation], run: int) -> list[Observation]:
     return [line for line in lines if line.run == run]
 
 
-def _lines_about_servers(lines: list[Seen]) -> list[Seen]:
-    """Return the lines that show a server's state or its messages. If no line shows a state, those with signs."""
-    if any(_shows_raft_state(line.says) for line in lines):
-        return [line for line in lines if line.says or line.sent or line.received]
+def _lines_about_servers(lines: list[Observation]) -> list[Observation]:
+    """Return the lines that show a server's state or its messages. If no line shows a state, those with symptoms."""
+    if any(_shows_raft_state(line.reported) for line in lines):
+        return [line for line in lines if line.reported or line.sent or line.received]
     # Some logs of etcd do not mention elections, but say what is wrong.
-    return [replace(line, server=line.writer) for line in lines if line.signs.keys() - IN_ANY_PROGRAM]
+    return [replace(line, server=line.writer) for line in lines if line.symptoms.keys() - IN_ANY_PROGRAM]
 
 
-def _shows_raft_state(says: Says) -> bool:
-    return any(part is not None for part in (says.term, says.role, says.vote, says.log, says.last_index))
+def _shows_raft_state(reported: ReportedState) -> bool:
+    return any(
+        part is not None for part in (reported.term, reported.role, reported.vote, reported.log, reported.last_index)
+    )
 
 
-def _check_lines(about_servers: list[Seen]) -> None:
+def _check_lines(about_servers: list[Observation]) -> None:
     """Raise a `ReplayError` if the lines do not look like the log of a Raft cluster."""
     if not about_servers:
         raise ReplayError("no line of this run describes a Raft server; see lessons/manual/your-own-raft.md")
     count = len({line.server for line in about_servers})
-    if count > MOST_SERVERS:
-        raise ReplayError(f"these logs name {count:,} servers; the limit is {MOST_SERVERS}. Are they Raft logs?")
-    if any(line.says.role for line in about_servers):
+    if count > MAX_SERVERS:
+        raise ReplayError(f"these logs name {count:,} servers; the limit is {MAX_SERVERS}. Are they Raft logs?")
+    if any(line.reported.role for line in about_servers):
         return  # other words in this field, such as "stopped", do no harm then
     for line in about_servers:
-        if role := line.says.unknown_role:
+        if role := line.reported.unknown_role:
             raise ReplayError(f"{line.source}: the role is {role[:40]!r}; write leader, candidate or follower")
 
 
-def _match_votes_to_names(about_servers: list[Seen]) -> None:
+def _match_votes_to_names(about_servers: list[Observation]) -> None:
     """Read a vote for "1" as one for the server 1, and the other way round. Programs often mix numbers and texts."""
     servers = {line.server for line in about_servers}
     for line in about_servers:
-        vote = line.says.vote
+        vote = line.reported.vote
         if vote and vote not in servers and vote.removeprefix("S").isdigit():
             other_spelling = f"S{vote}" if vote.isdigit() else vote.removeprefix("S")
             if other_spelling in servers:
-                line.says = replace(line.says, vote=other_spelling)
+                line.reported = replace(line.reported, vote=other_spelling)
 
 
-def _read_vote_0_as_nobody(about_servers: list[Seen]) -> None:
+def _read_vote_0_as_nobody(about_servers: list[Observation]) -> None:
     """Read a vote for 0 as no vote, since many programs write it so, unless there may be a server S0.
 
     Clusters usually have an odd size. So if an even number of servers have logs, that of S0 may be missing.
@@ -240,5 +242,5 @@ def _read_vote_0_as_nobody(about_servers: list[Seen]) -> None:
     if "S0" in servers or len(servers) % 2 == 0:
         return
     for line in about_servers:
-        if line.says.vote == "S0":
-            line.says = replace(line.says, vote=NOBODY)
+        if line.reported.vote == "S0":
+            line.reported = replace(line.reported, vote=NOBODY)

@@ -14,7 +14,7 @@ from raft_lab.tools.replay.account.verdict import Evidence, Verdict, worst
 from raft_lab.tools.replay.diagnosis.incidents import Incidents
 from raft_lab.tools.replay.diagnosis.progress import pauses
 from raft_lab.tools.replay.diagnosis.symptoms import while_running
-from raft_lab.tools.replay.observation import LoggedRole, Seen
+from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.rules.judging import Doubt
 from raft_lab.tools.replay.rules.problems import problems_in
 from raft_lab.tools.replay.rules.proof import assumptions_of_proof
@@ -76,7 +76,7 @@ class Replay:
     """
 
     @overload
-    def __init__(self, about: list[Seen], seen: list[Seen], all_runs: list[Seen]) -> None: ...
+    def __init__(self, about: list[Observation], seen: list[Observation], all_runs: list[Observation]) -> None: ...
 
     @overload
     def __init__(self, cluster: Cluster, incidents: Incidents, heard_of: Reigns) -> None: ...
@@ -111,16 +111,18 @@ class Replay:
         self._has_lost_lease = False
         self._leaders_without_term: dict[str, str] = {}
 
-    def _init_from_lines(self, about: list[Seen], seen: list[Seen], all_runs: list[Seen]) -> None:
+    def _init_from_lines(self, about: list[Observation], seen: list[Observation], all_runs: list[Observation]) -> None:
         cluster, doubts = run_of(about)
         # Both dicts are built backwards, so that they keep the first line about each leader.
         heard_of = {
-            (line.says.term_or(0), line.server): str(line.source)
+            (line.reported.term_or(0), line.server): str(line.source)
             for line in reversed(about)
-            if line.is_hearsay and line.says.role is LoggedRole.LEADER
+            if line.is_hearsay and line.reported.role is LoggedRole.LEADER
         }
         self._init_from_run(cluster, Incidents(all_runs), heard_of)
-        self._leaders_without_term = {line.says.leader: str(line.source) for line in reversed(seen) if line.says.leader}
+        self._leaders_without_term = {
+            line.reported.leader: str(line.source) for line in reversed(seen) if line.reported.leader
+        }
         self._extent = f"{about[0].source} to {about[-1].source}"
         self._group = about[0].group
         self._doubts = doubts

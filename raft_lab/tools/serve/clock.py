@@ -6,12 +6,12 @@ from collections.abc import Callable
 from raft_lab.kv.clients.clients import Clients
 from raft_lab.sim import Action, Cluster
 
-LONGEST_JUMP_US = 50_000  # if the thread has to wait longer than this, the cluster's time slows down instead of jumping
+MAX_JUMP_US = 50_000  # if the thread has to wait longer than this, the cluster's time slows down instead of jumping
 WORK_SECONDS = 0.008  # how long the simulation may work before it lets other tasks run
 TOLERATED_LAG_US = 1_000  # if the cluster's time lags this much, it is moved forward before a new request starts
 IDLE_SECONDS = 0.25  # how long to sleep while time is stopped or nothing is due
-SHORTEST_SLEEP_SECONDS = 0.0005
-LONGEST_SLEEP_SECONDS = LONGEST_JUMP_US / 1e6 / 2  # so that waking a little late does not slow the cluster's time
+MIN_SLEEP_SECONDS = 0.0005
+MAX_SLEEP_SECONDS = MAX_JUMP_US / 1e6 / 2  # so that waking a little late does not slow the cluster's time
 
 
 class Clock:
@@ -56,7 +56,7 @@ class Clock:
         if has_caught_up:
             return self._seconds_to_sleep()
         # The machine is too slow. Let the cluster's time slow down, so that the backlog does not grow without end.
-        self._target_us = min(self._target_us, self.cluster.schedule.now_us + self._longest_jump_us())
+        self._target_us = min(self._target_us, self.cluster.schedule.now_us + self._max_jump_us())
         return 0
 
     def _skip_idle_time(self) -> None:
@@ -65,14 +65,14 @@ class Clock:
         if not self.paused and lag_us >= TOLERATED_LAG_US:
             self.cluster.wait(lag_us / 1000)
 
-    def _longest_jump_us(self) -> float:
-        return LONGEST_JUMP_US * max(1.0, self.speed)
+    def _max_jump_us(self) -> float:
+        return MAX_JUMP_US * max(1.0, self.speed)
 
     def _move_target(self, real_s: float) -> None:
         """Add the real time that has passed to what the cluster's time should be."""
         if not self.paused:
             passed_us = (real_s - self._last_real_s) * 1e6 * self.speed
-            self._target_us += min(passed_us, self._longest_jump_us())
+            self._target_us += min(passed_us, self._max_jump_us())
         self._last_real_s = real_s
         self._target_us = max(self._target_us, self.cluster.schedule.now_us)  # a user may have skipped ahead
 
@@ -115,4 +115,4 @@ class Clock:
         if self.paused or self._next_due_us is None:
             return IDLE_SECONDS
         until_due_s = (self._next_due_us - self._target_us) / 1e6 / self.speed
-        return min(max(until_due_s, SHORTEST_SLEEP_SECONDS), LONGEST_SLEEP_SECONDS)
+        return min(max(until_due_s, MIN_SLEEP_SECONDS), MAX_SLEEP_SECONDS)

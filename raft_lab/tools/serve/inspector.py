@@ -8,7 +8,7 @@ from raft_lab import Cluster
 from raft_lab.sim import Step
 from raft_lab.sim.cluster.simulation import broken_after
 
-LONGEST_CHECK_SECONDS = 0.004  # new requests may have to wait this long
+MAX_CHECK_SECONDS = 0.004  # new requests may have to wait this long
 SHARE_OF_TIME = 0.02  # checks take at most this share of the real time
 
 
@@ -30,7 +30,7 @@ class Inspector:
         start_s = time.monotonic()
         if start_s < self._rests_until_s:
             return
-        self._check_until(start_s + LONGEST_CHECK_SECONDS)
+        self._check_until(start_s + MAX_CHECK_SECONDS)
         worked_s = time.monotonic() - start_s
         self._rests_until_s = start_s + worked_s / SHARE_OF_TIME
 

@@ -25,7 +25,7 @@ CANNOT_RUN = "needs-installation"
 """The tag of a cell that no browser tab can run."""
 NEEDS_NOTEBOOK = "needs-notebook"
 """The tag of a cell that only the full notebook can run. A page shows its code and its recorded outputs."""
-LONGEST_CELL_S = 600
+MAX_CELL_S = 600
 
 _PREPARATION = "import raft_lab.tools.website.steps_ahead as ahead; ahead.record_steps_ahead(); del ahead"
 _AS_IN_A_NOTEBOOK = f"del __import__('os').environ['{PAGE_VARIABLE}']"
@@ -62,7 +62,7 @@ def record(path: Path, site: Site, home: Path) -> list[Any]:
         coalesce_streams=True,
         kernel_name="python3",
         skip_cells_with_tag=CANNOT_RUN,
-        timeout=LONGEST_CELL_S,
+        timeout=MAX_CELL_S,
         resources={"metadata": {"path": home}},
         extra_arguments=["--log-level=ERROR"],
     )
@@ -86,7 +86,7 @@ def record(path: Path, site: Site, home: Path) -> list[Any]:
     except CellExecutionError as error:
         raise _failure(path, begun[-1], f"fails with {error.ename}: {_COLOURS.sub('', error.evalue)}") from None
     except CellTimeoutError:
-        raise _failure(path, begun[-1], f"does not end within {LONGEST_CELL_S} seconds") from None
+        raise _failure(path, begun[-1], f"does not end within {MAX_CELL_S} seconds") from None
     except DeadKernelError:
         raise _failure(path, begun[-1], "ends the kernel") from None
     for index, cell in enumerate(notebook.cells):

@@ -24,7 +24,7 @@ from raft_lab.view.elections.runs import encode_runs, ends_of_runs, user_actions
 from raft_lab.view.elections.servers import CRASHED, LEADS, ServerHistory, steps_since
 from raft_lab.view.payload import Json
 
-MOST_STORED = 1500  # the number of characters to show of a stored value
+MAX_VALUE_CHARS = 1500  # the number of characters to show of a stored value
 _FAULT_LABELS = {PAUSED: "paused", DOWN: "down", CUT: "cut off"}
 
 
@@ -206,7 +206,7 @@ class ElectionRecording:
             "revision": version.revision,
             "holder": self._pod_of(record.holder_identity),
             "until": version.us + record.lease_duration_seconds * SECOND,
-            "stored": stored.value.decode(errors="backslashreplace")[:MOST_STORED] if stored else "",
+            "stored": stored.value.decode(errors="backslashreplace")[:MAX_VALUE_CHARS] if stored else "",
             "fields": [[name, value, meaning] for name, value, meaning in fields if name != "resourceVersion"],
         }
 

@@ -13,7 +13,7 @@ from raft_lab.sim import ActionRefused
 from raft_lab.view.elections.marks import is_write_attempt
 from raft_lab.view.payload import Json
 
-LONGEST_S = 600  # the longest time that one click lets pass, in seconds
+MAX_DURATION_S = 600  # the longest time that one click lets pass, in seconds
 PATIENCE_S = 60  # how long a click waits for another leader, in the cluster's time
 AFTER_TAKEOVER_S = 2  # how long "Next leader" lets the new leader work, so that its bar can be seen
 _USUAL_SETTINGS = {"lease_duration": 15, "renew_deadline": 10, "retry_period": 2, "clock": 1, "pause": 30}
@@ -60,16 +60,18 @@ def _act(electors: Electors, request: object) -> None:
     """Let time pass, or do something to a pod or to the servers."""
     driver = electors.cluster.driver
     match request:
-        case {"do": "run", "seconds": int(seconds) | float(seconds)} if 0 < seconds <= LONGEST_S:
+        case {"do": "run", "seconds": int(seconds) | float(seconds)} if 0 < seconds <= MAX_DURATION_S:
             electors.run(seconds)
         case {"do": "until_leader"}:
             _run_until_new_leader(electors)
         case {"do": "next_request"}:
             _run_until_next_write(electors)
-        case {"do": "pause", "pod": str(pod), "seconds": int(seconds) | float(seconds)} if 0 < seconds <= LONGEST_S:
+        case {"do": "pause", "pod": str(pod), "seconds": int(seconds) | float(seconds)} if (
+            0 < seconds <= MAX_DURATION_S
+        ):
             electors.pause(pod, seconds)
         case {"do": "pause", "seconds": int(seconds) | float(seconds)}:
-            raise ActionRefused(f"a pause cannot last {seconds:g} s: enter a number above 0 and up to {LONGEST_S}")
+            raise ActionRefused(f"a pause cannot last {seconds:g} s: enter a number above 0 and up to {MAX_DURATION_S}")
         case {"do": ("resume" | "crash" | "restart" | "cut" | "mend") as verb, "pod": str(pod)}:
             getattr(electors, verb)(pod)
         case {"do": "clock", "pod": str(pod), "speed": int(speed) | float(speed)} if 0.01 <= speed <= 100:

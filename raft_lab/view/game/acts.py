@@ -12,7 +12,7 @@ from raft_lab.view.game import scenes
 from raft_lab.view.game.controls import words_for
 from raft_lab.view.payload import Json
 
-MOST_MOVES_IN_FILM = 12  # a rematch or a replay skips the moves before these
+MAX_MOVES_IN_FILM = 12  # a rematch or a replay skips the moves before these
 
 _SAYINGS = {
     "session de-duplication": "I know this order. I will not charge for it again.",
@@ -76,7 +76,7 @@ def ending(play: Play) -> Act:
 
 def replay(win: Play) -> Act:
     """Return another player's win, from its beginning to its end."""
-    numbers = range(len(win.made))[-MOST_MOVES_IN_FILM:]
+    numbers = range(len(win.made))[-MAX_MOVES_IN_FILM:]
     film = [{**scenes.still(win.level, win.made[numbers.start].start), "move": numbers.start - 1, "words": ""}]
     for number in numbers:
         made = win.made[number]
@@ -115,7 +115,7 @@ def _told(rematch: Rematch, number: int) -> list[str]:
 def _film_of_moves(rematch: Rematch, numbers: range) -> list[Json]:
     """Return the scene before some moves of a rematch, and then theirs. An impossible move gets one, too."""
     level = rematch.play.level
-    numbers = numbers[-MOST_MOVES_IN_FILM:]
+    numbers = numbers[-MAX_MOVES_IN_FILM:]
     earlier = [repeated.made for repeated in rematch.moves[: numbers.start] if repeated.made]
     so_far = [*rematch.play.prepared, *earlier]
     step = so_far[-1].end if so_far else rematch.play.cluster.tape.start

@@ -18,7 +18,7 @@ from raft_lab.game.rematch import Rematch
 from raft_lab.sim.shop.customers import Status
 from raft_lab.view.game import acts, controls
 from raft_lab.view.game.tricks import Tricks
-from raft_lab.view.lab.encoding.clients import MOST_CLIENTS
+from raft_lab.view.lab.encoding.clients import MAX_CLIENTS
 from raft_lab.view.payload import Json, error_text
 
 
@@ -263,8 +263,8 @@ def _moves(count: int) -> str:
 
 def _level_of(level: object) -> Level:
     if isinstance(level, Level):
-        if len(level.board.customers) > MOST_CLIENTS:
-            raise ValueError(f"the picture has room for {MOST_CLIENTS} customers, not {len(level.board.customers)}")
+        if len(level.board.customers) > MAX_CLIENTS:
+            raise ValueError(f"the picture has room for {MAX_CLIENTS} customers, not {len(level.board.customers)}")
         return level
     if not isinstance(level, int) or isinstance(level, bool):
         raise TypeError(f"the level is a number such as 3, or a raft_lab.game.Level, not {level!r:.100}")

@@ -19,7 +19,7 @@ from raft_lab.histories.shop_operations import order_in, reply_words, request_wo
 from raft_lab.histories.texts import value_text
 from raft_lab.view.picture import clip
 
-MOST = 40  # a history with up to this many operations is drawn in full
+MAX_OPERATIONS_DRAWN = 40  # a history with up to this many operations is drawn in full
 AROUND = 16  # of a longer one, this many are drawn: the last ones up to the error
 BAR_HEIGHT = 32
 LANE_GAP = 5  # the empty strip at the bottom of a lane
@@ -31,7 +31,7 @@ _MARK_ROW_HEIGHT = 20
 _SMALLEST_GAP = 14
 _DOT_WIDTH = 24
 _CHARACTER_WIDTH = 7.3  # of the font for code
-_LONGEST_LABEL = 40  # in characters
+_MAX_LABEL_CHARS = 40
 _WITHOUT_RESULT = ("set", "write", "put", "append")  # operations whose results need not be shown
 
 
@@ -162,17 +162,17 @@ def label(operation: Operation) -> str:
     order = order_in(operation)
     request = request_words(order) if order else str(operation)
     if operation.unknown:
-        return clip(f"{request} …?", _LONGEST_LABEL)
+        return clip(f"{request} …?", _MAX_LABEL_CHARS)
     if operation.failed or operation.kind in _WITHOUT_RESULT:
-        return clip(request, _LONGEST_LABEL)
+        return clip(request, _MAX_LABEL_CHARS)
     result = reply_words(order, operation.result) if order else value_text(operation.result)
-    return clip(f"{request} → {result}", _LONGEST_LABEL)
+    return clip(f"{request} → {result}", _MAX_LABEL_CHARS)
 
 
 # --- What to draw ---
 def _operations_to_draw(operations: list[Operation], verdict: Linearizability | None) -> list[Operation]:
     """Return all operations, or the last ones up to the error (only those on its key, if it has one)."""
-    if len(operations) <= MOST:
+    if len(operations) <= MAX_OPERATIONS_DRAWN:
         return operations
     last_moment = _moment_of_trouble(verdict)
     if last_moment is None:

@@ -16,7 +16,7 @@ from raft_lab.sim.shop.orders import Order, owners
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
 
-MOST_REQUESTS = 4  # the replay of more does not fit side by side on a phone
+MAX_REQUESTS = 4  # the replay of more does not fit side by side on a phone
 _MARGIN = 0.25  # between a point and the end of its bar, as a share of the distance between two events
 
 _Sequence = tuple[int, ...]  # the numbers of the requests, in the order in which the imagined server gets them
@@ -76,8 +76,8 @@ def encode_puzzle(history: History) -> Json:
 
 def _bars_of(history: History) -> list[_Bar]:
     operations = history.operations
-    if not 2 <= len(operations) <= MOST_REQUESTS:
-        raise ValueError(f"the history needs 2 to {MOST_REQUESTS} requests, but it has {len(operations)}")
+    if not 2 <= len(operations) <= MAX_REQUESTS:
+        raise ValueError(f"the history needs 2 to {MAX_REQUESTS} requests, but it has {len(operations)}")
     answered = []
     for operation in operations:
         order = order_in(operation)

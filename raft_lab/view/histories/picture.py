@@ -33,7 +33,7 @@ _STYLE = _PAPER + Path(__file__).with_name("history.css").read_text(encoding="ut
 _LEGEND = tomllib.loads(Path(__file__).with_name("legend.toml").read_text(encoding="utf-8"))
 _MEANINGS: dict[str, str] = _LEGEND["meanings"]
 _SIGNS: dict[str, str] = _LEGEND["signs"]
-_MOST_EARLIER = 6  # how many of the operations that were in the logs from the start are named
+_MAX_EARLIER_OPERATIONS = 6  # how many of the operations that were in the logs from the start are named
 
 
 def mimebundle(history: History, verdict: Linearizability | None = None) -> dict[str, str]:
@@ -86,8 +86,8 @@ def _notes(layout: Layout, history: History, verdict: Linearizability | None) ->
     if layout.hidden:
         notes.append(f"{layout.hidden:,} other operations are not drawn")
     if earlier := [str(operation) for operation in history.operations if operation.client == EARLIER]:
-        named = ", ".join(earlier[:_MOST_EARLIER])
-        if len(earlier) > _MOST_EARLIER:
+        named = ", ".join(earlier[:_MAX_EARLIER_OPERATIONS])
+        if len(earlier) > _MAX_EARLIER_OPERATIONS:
             named += " …"
         notes.append(f"in the logs from the start: {named}")
     text = " · ".join(note for note in notes if note)

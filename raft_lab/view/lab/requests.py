@@ -19,8 +19,8 @@ from raft_lab.view.lab.encoding.marks import EVENTS, marks
 from raft_lab.view.lab.encoding.messages import flight_id
 from raft_lab.view.lab.encoding.servers import role_of
 
-MOST_STEPS = 2000  # how many steps "run until" looks ahead
-MOST_TIMEOUTS = 10  # and how many of the longest election timeouts; for five servers, this takes about 0.1 seconds
+MAX_STEPS = 2000  # how many steps "run until" looks ahead
+MAX_TIMEOUTS = 10  # and how many of the longest election timeouts; for five servers, this takes about 0.1 seconds
 
 _ACTION_BY_VERB: dict[str, type[actions.Action]] = {kind.verb: kind for kind in actions.ACTIONS}
 
@@ -228,8 +228,8 @@ def _run_towards(goal: _Goal, cluster: Cluster, *, stop_at_error: bool) -> int |
     With `stop_at_error`, a step that fails ends the run like the goal does, and is counted. Otherwise it raises.
     """
     _, longest_timeout_us = cluster.schedule.timing.election_timeout_us
-    deadline_us = cluster.schedule.now_us + MOST_TIMEOUTS * longest_timeout_us
-    for steps in range(1, MOST_STEPS + 1):
+    deadline_us = cluster.schedule.now_us + MAX_TIMEOUTS * longest_timeout_us
+    for steps in range(1, MAX_STEPS + 1):
         try:
             cluster.step()
         except RaftLabError:

@@ -13,7 +13,7 @@ LEADING_ROLES = ("leader", "primary")
 
 _HALF = CARD_WIDTH // 2
 _CRASHED_TILT = -4
-_LONGEST_WHOLE_NAME = 7
+_MAX_WHOLE_NAME_CHARS = 7
 _HEAD = f"M{-_HALF} 26V11q0-11 11-11H{_HALF - 11}q11 0 11 11V26z"
 AWNING = "M-56-22H56L70-5" + "a10 7.5 0 0 1-20 0" * 7 + "z"
 AWNING_STRIPES = "M-40-22h16l-6 17a10 7.5 0 0 1-20 0zM-8-22H8l2 17a10 7.5 0 0 1-20 0zM24-22h16l10 17a10 7.5 0 0 1-20 0z"
@@ -21,9 +21,9 @@ AWNING_STRIPES = "M-40-22h16l-6 17a10 7.5 0 0 1-20 0zM-8-22H8l2 17a10 7.5 0 0 1-
 
 def short_name(frame: Json, name: str) -> str:
     """Shorten a long name by leaving out the beginning that all long names share."""
-    long_names = [other for other in frame["servers"] if len(other) > _LONGEST_WHOLE_NAME]
+    long_names = [other for other in frame["servers"] if len(other) > _MAX_WHOLE_NAME_CHARS]
     shared = list(takewhile(lambda letters: len(set(letters)) == 1, zip(*long_names, strict=False)))
-    start = min(len(shared), len(name) - _LONGEST_WHOLE_NAME + 1)
+    start = min(len(shared), len(name) - _MAX_WHOLE_NAME_CHARS + 1)
     return f"…{name[start:]}" if name in long_names and start > 1 else name
 
 

@@ -86,7 +86,7 @@ def _content(frame: Json, name: str, is_victim: bool) -> Block:
     ]
     blocks = [Block("".join(head), 52)]
     if copies := client.get("copies"):
-        blocks.append(paragraph(_PADDING, copies["about"], _ROOM, QUIET, most_lines=1))
+        blocks.append(paragraph(_PADDING, copies["about"], _ROOM, QUIET, max_lines=1))
         blocks += [_count(count, client["term"], bool(copies["why"])) for count in copies["counts"]]
         blocks.append(paragraph(_PADDING, copies["why"], _ROOM))
     return stacked(*blocks, gap=3, padding=9)

@@ -9,7 +9,7 @@ from raft_lab.view.payload import Json
 from raft_lab.view.picture.cards import CARD_HEIGHT, CARD_WIDTH, LEADING_ROLES, card, role_words
 from raft_lab.view.picture.pen import INNER_WIDTH, MARGIN, QUIET, Block, Font, box, element, label, placed, stacked
 
-_MOST_COLUMNS = 5
+_MAX_COLUMNS = 5
 _HAT_ROOM = 38
 _AWNING_ROOM = 56
 _OUTLINE_ROOM = 20  # above the hats
@@ -39,7 +39,7 @@ def floor(frame: Json, ground: str) -> Block:
     """Draw the floor with all cards. `ground` is the colour that shows through a tear."""
     slabs: list[list[Group]] = [[]]  # groups that do not fit beside each other go on separate slabs
     for group in partition_of(frame):
-        if sum(map(_column_count, [*slabs[-1], group])) > _MOST_COLUMNS:
+        if sum(map(_column_count, [*slabs[-1], group])) > _MAX_COLUMNS:
             slabs.append([])
         slabs[-1].append(sorted(group, key=lambda name: _place_in_move(frame, name)))
     gap = Block(label(MARGIN + INNER_WIDTH / 2, 14, "partition", 80, QUIET, "middle"), 20)
@@ -48,7 +48,7 @@ def floor(frame: Json, ground: str) -> Block:
 
 
 def _row_count(group: Group) -> int:
-    return math.ceil(len(group) / _MOST_COLUMNS)
+    return math.ceil(len(group) / _MAX_COLUMNS)
 
 
 def _column_count(group: Group) -> int:

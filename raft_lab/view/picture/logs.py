@@ -28,7 +28,7 @@ from raft_lab.view.picture.pen import (
     placed,
 )
 
-_MOST_COLUMNS = 7
+_MAX_COLUMNS = 7
 _WIDEST_COLUMN = 176
 _NARROWEST_WITH_STATE = 140  # a narrower slip has only the sign for "committed" or "pending"
 _NAME_WIDTH = 116
@@ -45,7 +45,7 @@ def logs(frame: Json) -> Block:
     last_index = max(server["last_index"] for server in servers.values())
     if last_index == 0 or any(server["role"] in _ROLES_WITHOUT_LOG for server in servers.values()):
         return Block()
-    indexes = range(max(1, last_index - _MOST_COLUMNS + 1), last_index + 1)
+    indexes = range(max(1, last_index - _MAX_COLUMNS + 1), last_index + 1)
     pitch = min(_WIDEST_COLUMN, (INNER_WIDTH - _NAME_WIDTH) // len(indexes))
     lefts = {index: _NAME_WIDTH + _GAP + column * pitch for column, index in enumerate(indexes)}
     width = pitch - _GAP

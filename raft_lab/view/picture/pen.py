@@ -120,11 +120,11 @@ def label(x: float, y: float, words: str, room: float, font: Font = PLAIN, ancho
     )
 
 
-def paragraph(x: float, words: str, room: float, font: Font = PLAIN, most_lines: int = 4) -> Block:
+def paragraph(x: float, words: str, room: float, font: Font = PLAIN, max_lines: int = 4) -> Block:
     """Draw a text in lines that are at most `room` wide."""
     lines: list[str] = []
     for word in words.split():
-        if lines and (len(lines) == most_lines or font.width_of(f"{lines[-1]} {word}") <= room):
+        if lines and (len(lines) == max_lines or font.width_of(f"{lines[-1]} {word}") <= room):
             lines[-1] += f" {word}"
         else:
             lines.append(word)

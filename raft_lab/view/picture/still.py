@@ -89,7 +89,7 @@ def _band(step: Step, frame: Json) -> Block:
         paragraph(MARGIN, label_of_relative(step) or modified, INNER_WIDTH, Font(12, True, soft)),
         paragraph(MARGIN, headline, INNER_WIDTH, Font(20, True, ink)),
         paragraph(MARGIN, reason, INNER_WIDTH, Font(14, colour=soft)),
-        paragraph(MARGIN, _network_words(frame), INNER_WIDTH, Font(colour=soft), most_lines=2),
+        paragraph(MARGIN, _network_words(frame), INNER_WIDTH, Font(colour=soft), max_lines=2),
         gap=2,
         padding=11,
     )

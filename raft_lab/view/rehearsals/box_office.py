@@ -10,7 +10,7 @@ from raft_lab.view.rehearsals.words import words_of
 from raft_lab.view.rehearsals.workers import Sell
 from raft_lab.view.widget import Picture
 
-MOST_SITUATIONS = 5000
+MAX_SITUATIONS = 5000
 _FAULT_WORDS = {CRASH: "crashed", FREEZE: "frozen"}
 
 
@@ -63,7 +63,7 @@ class _Frames:
         """Add the frames of an office and of all that can follow it. Return the position of its own frame."""
         if office.identity in self._by_office:
             return self._by_office[office.identity]
-        if len(self._by_office) > MOST_SITUATIONS:
+        if len(self._by_office) > MAX_SITUATIONS:
             raise RaftLabError("These workers can run in too many orders to try them all. Let them make fewer calls.")
         moves = [self._encode_move(move, office) for move in self._rehearsal.moves(office)]
         frame = {**_encode_office(office, self._rehearsal), "moves": moves}

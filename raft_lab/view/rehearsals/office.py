@@ -10,7 +10,7 @@ from raft_lab.kv.protocol.requests import LeaseGrant, LeaseRevoke
 from raft_lab.kv.protocol.responses import LeaseGrantResponse
 from raft_lab.kv.server import apply
 from raft_lab.kv.store.store import Store
-from raft_lab.view.rehearsals.workers import MOST_CALLS, IsFree, NextCall, PrintTicket, Sell, next_call
+from raft_lab.view.rehearsals.workers import MAX_CALLS, IsFree, NextCall, PrintTicket, Sell, next_call
 
 CUSTOMERS = ("Ben", "Cleo")
 CALL, CRASH, FREEZE, WAKE, EXPIRE = "call", "crash", "freeze", "wake", "expire"
@@ -136,7 +136,7 @@ def _call(worker: Worker, request: Any, office: Office) -> Move:
         case PrintTicket():
             tickets = (*tickets, request)
         case LeaseGrant(id=0):  # an id that does not depend on who comes first, so that more runs meet again
-            lease = 1 + CUSTOMERS.index(worker.customer) * MOST_CALLS + len(worker.answers)
+            lease = 1 + CUSTOMERS.index(worker.customer) * MAX_CALLS + len(worker.answers)
             store, answer = apply(store, replace(request, id=lease))
         case _:
             store, answer = apply(store, request)

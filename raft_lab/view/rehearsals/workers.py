@@ -14,9 +14,9 @@ from raft_lab.kv import KV, EtcdError
 from raft_lab.kv.clients.process import Program
 from raft_lab.kv.server import REQUESTS
 
-MOST_CALLS = 20  # of one worker, including its waits
+MAX_CALLS = 20  # of one worker, including its waits
 _NEVER_ENDS = (
-    f"A worker has made {MOST_CALLS} calls, and is not done. In a loop, call store.wait(1) before you ask etcd again."
+    f"A worker has made {MAX_CALLS} calls, and is not done. In a loop, call store.wait(1) before you ask etcd again."
 )
 
 
@@ -130,5 +130,5 @@ class _Replay:
 
     def _count_call(self) -> None:
         self._calls += 1
-        if self._calls > MOST_CALLS:
+        if self._calls > MAX_CALLS:
             raise RaftLabError(_NEVER_ENDS)

@@ -16,9 +16,9 @@ from raft_lab.sim.world import World
 from raft_lab.view.lab.encoding.answers import content_by_key
 from raft_lab.view.values.pieces import bold, card, code, in_a_column, in_a_row, name, quiet, slip, table, term_chip
 
-_MOST_ROWS = 16
-_MOST_SLIPS = 7
-_MOST_SLIPS_IN_A_TABLE = 5
+_MAX_ROWS = 16
+_MAX_SLIPS = 7
+_MAX_SLIPS_IN_A_TABLE = 5
 _TERMS = ("term", "current_term", "last_term", "last_log_term", "prev_log_term", "last_included_term")
 _ADDRESS = ("src", "dst", "term")
 
@@ -33,7 +33,7 @@ def card_of(value: object) -> str:
             return _world_card(value)
         case Log():
             ends = _fields({"last_index": value.last_index, "last_term": value.last_term})
-            return card(f"{title} &ensp;{in_a_row(ends)}", _log(value, most=2 * _MOST_SLIPS))
+            return card(f"{title} &ensp;{in_a_row(ends)}", _log(value, max_slips=2 * _MAX_SLIPS))
         case Handle():
             return card(f"{title} &ensp;{in_a_row(_fields(_known_about(value)))}")
         case ShownValue():
@@ -64,13 +64,13 @@ def _world_card(world: World) -> str:
     for server, state in world.servers.items():
         role = f"paused {world.role(server)}" if server in world.paused else world.role(server)
         cells = [_field(key, getattr(state, key)) for key in numbers]
-        rows.append([code(repr(server)), bold(role), *cells, _log(state.log, most=_MOST_SLIPS_IN_A_TABLE)])
+        rows.append([code(repr(server)), bold(role), *cells, _log(state.log, max_slips=_MAX_SLIPS_IN_A_TABLE)])
     servers = table([name(key) for key in ("servers", "role", *numbers, "log")], rows)
 
     faults = {key: getattr(world, key) for key in ("crashed", "paused", "cuts") if getattr(world, key)}
     others = {"network": quiet(f"{sum(world.network.values())} in flight; see cluster.messages"), **_fields(faults)}
     if visits := list(world.customers.all_visits()):
-        others["customers"] = "<br>".join(map(code, shortened(visits, _MOST_SLIPS_IN_A_TABLE)))
+        others["customers"] = "<br>".join(map(code, shortened(visits, _MAX_SLIPS_IN_A_TABLE)))
     return card(bold("World"), servers, in_a_column(others))
 
 
@@ -116,7 +116,7 @@ def _nested(value: Any) -> str:
         case World():
             return _world_card(value)
         case tuple() if _are_all(value, Entry):
-            return _slips([(None, entry) for entry in value], most=_MOST_SLIPS_IN_A_TABLE)
+            return _slips([(None, entry) for entry in value], max_slips=_MAX_SLIPS_IN_A_TABLE)
         case tuple() if _are_all(value, Envelope):
             return _messages(value)
         case Mapping() if _are_all(list(value.values()), Progress):
@@ -134,18 +134,18 @@ def _nested(value: Any) -> str:
 
 
 # --- Logs ---
-def _log(log: Log, commit_index: int = 0, most: int = _MOST_SLIPS) -> str:
-    slips = _slips(list(log), most, commit_index)
+def _log(log: Log, commit_index: int = 0, max_slips: int = _MAX_SLIPS) -> str:
+    slips = _slips(list(log), max_slips, commit_index)
     end, term = log.snapshot.last_included_index, log.snapshot.last_included_term
     if end:
         return f"{slip(f'up to {end} · term {term}', 'snapshot', term)} {slips}"
     return slips or quiet("empty")
 
 
-def _slips(entries: Sequence[tuple[int | None, Entry]], most: int, commit_index: int = 0) -> str:
+def _slips(entries: Sequence[tuple[int | None, Entry]], max_slips: int, commit_index: int = 0) -> str:
     """Return entries side by side, each with its index if that is known."""
     slips = []
-    for item in shortened(entries, most):
+    for item in shortened(entries, max_slips):
         if isinstance(item, Words):
             slips.append(quiet(item))
             continue
@@ -169,7 +169,7 @@ def _progress(progress: Mapping[str, Progress]) -> str:
 def _messages(messages: Sequence[Envelope]) -> str:
     """Return a row for each message, with its position in the list."""
     rows: list[Sequence[str]] = []
-    for item in shortened(list(enumerate(messages)), _MOST_ROWS):
+    for item in shortened(list(enumerate(messages)), _MAX_ROWS):
         if isinstance(item, Words):
             rows.append(item)
             continue

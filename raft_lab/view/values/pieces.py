@@ -12,8 +12,8 @@ from raft_lab.base.words import printable
 from raft_lab.view import palette
 from raft_lab.view.paper import paper_for
 
-_LONGEST_TEXT = 160
-_LONGEST_IN_SLIP = 32
+_MAX_TEXT_CHARS = 160
+_MAX_SLIP_CHARS = 32
 
 _LINE = "1px solid rgba(128,128,128,0.35)"
 _CODE = "font-family:Menlo,Consolas,monospace;font-size:12.5px"
@@ -28,7 +28,7 @@ _CELL = "padding:2px 14px 2px 0;border:0;text-align:left;vertical-align:baseline
 _ROW = "background-color:transparent"
 
 
-def safe(text: object, longest: int = _LONGEST_TEXT) -> str:
+def safe(text: object, longest: int = _MAX_TEXT_CHARS) -> str:
     """Return any text as HTML, shortened if it is long."""
     words = str(text)
     if len(words) > longest:
@@ -71,8 +71,8 @@ def slip(heading: str, text: object, term: int, *, is_flat: bool = False) -> str
         f"background-color:{hue.tint};color:{palette.INK};line-height:1.3;vertical-align:middle;white-space:nowrap"
     )
     gap = " " if is_flat else "<br>"
-    content = f'<span style="font-size:12px">{safe(heading)}</span>{gap}<b>{safe(text, _LONGEST_IN_SLIP)}</b>'
-    return f'<span title="{escape(printable(str(text)[:_LONGEST_TEXT]))}" style="{style}">{content}</span>'
+    content = f'<span style="font-size:12px">{safe(heading)}</span>{gap}<b>{safe(text, _MAX_SLIP_CHARS)}</b>'
+    return f'<span title="{escape(printable(str(text)[:_MAX_TEXT_CHARS]))}" style="{style}">{content}</span>'
 
 
 def in_a_row(fields: Mapping[str, str]) -> str:

@@ -42,11 +42,11 @@ from raft_lab.sim.recording import RecordedMessage
 
 T = TypeVar("T")
 
-MOST_MESSAGES = 40  # if this many different messages are in flight, no action is drawn that sends new ones
-MOST_SERVERS = 8
+MAX_MESSAGES = 40  # if this many different messages are in flight, no action is drawn that sends new ones
+MAX_SERVERS = 8
 EARLY_ACTIONS = 60  # the key y is written only in this many first actions, so that snapshots must keep it
 
-# The purposes for which `Dice` has a number. Choices with different purposes are independent of each other.
+# The purposes for which `SeededRandom` has a number. Choices with different purposes are independent of each other.
 KIND = 0  # the kind of action
 WHO = 1  # the server that acts
 WHOM = 2  # a second server
@@ -55,7 +55,7 @@ HOW = 4  # a variant of the action
 EXTRA = 5  # one more decision, for the kinds that need it
 
 
-class Dice:
+class SeededRandom:
     """The random numbers for one action. They are the 32-bit words of one hash, one word for each purpose."""
 
     __slots__ = ("words",)
@@ -82,7 +82,7 @@ class Dice:
 
 
 class RandomActions:
-    """Turns dice into actions that fit the present world of a run. It also plays the clients.
+    """Turns random numbers into actions that fit the present world of a run. It also plays the clients.
 
     Attributes:
         number: the number of the next action in the run.
@@ -98,10 +98,10 @@ class RandomActions:
         self._latest_set = 0  # the number of the latest action for which a "set" was drawn
         self._next_seq = dict.fromkeys(("alice", "bob", "carol"), 0)  # for each client that has a session
 
-    def draw(self, kind: str, dice: Dice) -> Action | None:
+    def draw(self, kind: str, rng: SeededRandom) -> Action | None:
         """Return an action of this kind, or None if there is nothing that it could happen to."""
         method = _METHODS.get(kind)
-        return None if method is None else method(self, self._stepper.world, dice)
+        return None if method is None else method(self, self._stepper.world, rng)
 
     def note_answers(self, done: Transition) -> None:
         """Count an action, and let the clients that got an answer go on to their next command."""
@@ -113,201 +113,201 @@ class RandomActions:
 
     # The network
 
-    def deliver(self, world: World, dice: Dice) -> Action | None:
+    def deliver(self, world: World, rng: SeededRandom) -> Action | None:
         if not world.network:
             return None
         messages = tuple(world.network)
-        if dice.share(HOW) < self._settings.reordering:  # begin at a random message instead of the oldest
-            first = dice.below(WHICH, len(messages))
+        if rng.share(HOW) < self._settings.reordering:  # begin at a random message instead of the oldest
+            first = rng.below(WHICH, len(messages))
             messages = messages[first:] + messages[:first]
         for message in messages:
             if world.blocked(message) is None:
                 return act.Deliver(message)
         # No message can arrive. If they fill the network, drop one, so that new ones can be sent again.
-        is_clogged = len(messages) >= MOST_MESSAGES
+        is_clogged = len(messages) >= MAX_MESSAGES
         return act.Drop(messages[0]) if is_clogged else None
 
-    def drop(self, world: World, dice: Dice) -> Action | None:
-        return act.Drop(dice.pick(WHICH, tuple(world.network))) if world.network else None
+    def drop(self, world: World, rng: SeededRandom) -> Action | None:
+        return act.Drop(rng.pick(WHICH, tuple(world.network))) if world.network else None
 
-    def duplicate(self, world: World, dice: Dice) -> Action | None:
+    def duplicate(self, world: World, rng: SeededRandom) -> Action | None:
         if not world.network:
             return None
-        message = dice.pick(WHICH, tuple(world.network))
+        message = rng.pick(WHICH, tuple(world.network))
         if isinstance(message, RecordedMessage):  # such as a forwarded request, which must not arrive twice
             return act.Drop(message)
         return act.Duplicate(message)
 
-    def lose(self, world: World, dice: Dice) -> Action | None:
+    def lose(self, world: World, rng: SeededRandom) -> Action | None:
         return next((act.Drop(message) for message in world.network if world.blocked(message)), None)
 
-    def cut(self, world: World, dice: Dice) -> Action | None:
-        src = _any_server(world, dice)
-        dst = _second_server(world, dice)
+    def cut(self, world: World, rng: SeededRandom) -> Action | None:
+        src = _any_server(world, rng)
+        dst = _second_server(world, rng)
         if src == dst:
             return None
         return act.Mend(src, dst) if (src, dst) in world.cuts else act.Cut(src, dst)
 
-    def partition(self, world: World, dice: Dice) -> Action | None:
-        side = frozenset(dice.some(WHICH, tuple(world.servers)))
+    def partition(self, world: World, rng: SeededRandom) -> Action | None:
+        side = frozenset(rng.some(WHICH, tuple(world.servers)))
         rest = frozenset(world.servers) - side
         return act.Partition((side, rest)) if side and rest else None
 
-    def isolate(self, world: World, dice: Dice) -> Action | None:
-        leader = _leader_or_any(world, dice)
+    def isolate(self, world: World, rng: SeededRandom) -> Action | None:
+        leader = _leader_or_any(world, rng)
         if not leader.is_leader or len(world.servers) < 3:
             return None
         side = frozenset({leader.id})
         if len(world.servers) >= 5:
-            side |= {_second_server(world, dice)}
+            side |= {_second_server(world, rng)}
         return act.Partition((side, frozenset(world.servers) - side))
 
-    def heal(self, world: World, dice: Dice) -> Action:
+    def heal(self, world: World, rng: SeededRandom) -> Action:
         return act.Heal()
 
     # Servers and their timers
 
-    def timeout(self, world: World, dice: Dice) -> Action | None:
-        return self._when_due(act.Timeout(_any_server(world, dice)), world, dice)
+    def timeout(self, world: World, rng: SeededRandom) -> Action | None:
+        return self._when_due(act.Timeout(_any_server(world, rng)), world, rng)
 
-    def silence(self, world: World, dice: Dice) -> Action | None:
-        return self._when_due(act.Silence(_any_server(world, dice)), world, dice)
+    def silence(self, world: World, rng: SeededRandom) -> Action | None:
+        return self._when_due(act.Silence(_any_server(world, rng)), world, rng)
 
-    def _when_due(self, action: act.Timeout | act.Silence, world: World, dice: Dice) -> Action | None:
+    def _when_due(self, action: act.Timeout | act.Silence, world: World, rng: SeededRandom) -> Action | None:
         """Let a timer run out if its time has come. Otherwise, sometimes let the time pass until then."""
         wait_us = self._stepper.until_timeout_us(action.server)
         if wait_us <= 0:
             return action
         if action.refusal(world) is not None:  # waiting would not make it possible
             return None
-        return act.Stall(wait_us) if dice.share(EXTRA) < 0.3 else None
+        return act.Stall(wait_us) if rng.share(EXTRA) < 0.3 else None
 
-    def campaign(self, world: World, dice: Dice) -> Action | None:
-        name = _any_server(world, dice)
+    def campaign(self, world: World, rng: SeededRandom) -> Action | None:
+        name = _any_server(world, rng)
         return None if _may_hear_a_leader(world, world.servers[name]) else act.Timeout(name)
 
-    def stall(self, world: World, dice: Dice) -> Action:
+    def stall(self, world: World, rng: SeededRandom) -> Action:
         """Let up to 8 ms pass, or in one of ten cases up to 66 ms."""
-        long_us = 4 * dice.below(WHICH, 2**14)  # up to 66 ms
+        long_us = 4 * rng.below(WHICH, 2**14)  # up to 66 ms
         short_us = long_us // 8
-        is_long = dice.share(HOW) < 0.1
+        is_long = rng.share(HOW) < 0.1
         return act.Stall(100 + (long_us if is_long else short_us))
 
-    def heartbeat(self, world: World, dice: Dice) -> Action:
-        return act.Heartbeat(_leader_or_any(world, dice).id)
+    def heartbeat(self, world: World, rng: SeededRandom) -> Action:
+        return act.Heartbeat(_leader_or_any(world, rng).id)
 
-    def check(self, world: World, dice: Dice) -> Action:
-        return act.CheckQuorum(_leader_or_any(world, dice).id)
+    def check(self, world: World, rng: SeededRandom) -> Action:
+        return act.CheckQuorum(_leader_or_any(world, rng).id)
 
-    def write(self, world: World, dice: Dice) -> Action | None:
+    def write(self, world: World, rng: SeededRandom) -> Action | None:
         writing = [state.id for state in world.servers.values() if state.disk is not None]
-        return act.WriteDisk(dice.pick(WHO, writing)) if writing else None
+        return act.WriteDisk(rng.pick(WHO, writing)) if writing else None
 
-    def crash(self, world: World, dice: Dice) -> Action:
-        return act.Crash(_any_server(world, dice))
+    def crash(self, world: World, rng: SeededRandom) -> Action:
+        return act.Crash(_any_server(world, rng))
 
-    def ambush(self, world: World, dice: Dice) -> Action | None:
+    def ambush(self, world: World, rng: SeededRandom) -> Action | None:
         """Crash a server that has just deleted entries, to see whether the new end of its log is on disk."""
-        state = world.servers[_any_server(world, dice)]
+        state = world.servers[_any_server(world, rng)]
         old_log = self.previous_world.servers.get(state.id, state).log  # a server that has just booted was not there
         has_kept_its_entries = state.log.same_prefix(old_log, old_log.last_index)
         return None if has_kept_its_entries else act.Crash(state.id)
 
-    def restart(self, world: World, dice: Dice) -> Action | None:
-        return act.Restart(dice.pick(WHO, sorted(world.crashed))) if world.crashed else None
+    def restart(self, world: World, rng: SeededRandom) -> Action | None:
+        return act.Restart(rng.pick(WHO, sorted(world.crashed))) if world.crashed else None
 
     # Clients
 
-    def propose(self, world: World, dice: Dice) -> Action:
-        return act.Propose(_leader_or_any(world, dice).id, self._new_command(world, dice))
+    def propose(self, world: World, rng: SeededRandom) -> Action:
+        return act.Propose(_leader_or_any(world, rng).id, self._new_command(world, rng))
 
-    def order(self, world: World, dice: Dice) -> Action | None:
-        return self.propose(world, dice) if _leader_or_any(world, dice).is_leader else None
+    def order(self, world: World, rng: SeededRandom) -> Action | None:
+        return self.propose(world, rng) if _leader_or_any(world, rng).is_leader else None
 
-    def request(self, world: World, dice: Dice) -> Action:
-        return act.Propose(_any_server(world, dice), self._new_command(world, dice))
+    def request(self, world: World, rng: SeededRandom) -> Action:
+        return act.Propose(_any_server(world, rng), self._new_command(world, rng))
 
-    def _new_command(self, world: World, dice: Dice) -> str:
+    def _new_command(self, world: World, rng: SeededRandom) -> str:
         if world.is_shop and self._commands == USUAL_COMMANDS:
-            return dice.pick(HOW, shoppers.orders(world.customers))
+            return rng.pick(HOW, shoppers.orders(world.customers))
         key = "y" if self.number < EARLY_ACTIONS else "x"
-        template = dice.pick(HOW, self._commands)
+        template = rng.pick(HOW, self._commands)
         command = template.format(number=self.number, digit=self.number % 10, key=key, latest=self._latest_set)
         if command.startswith("set"):
             self._latest_set = self.number
         return command
 
-    def session(self, world: World, dice: Dice) -> Action:
+    def session(self, world: World, rng: SeededRandom) -> Action:
         """Let a client repeat its command, to any leader, until it has an answer. Command 0 opens its session."""
-        client = dice.pick(HOW, tuple(self._next_seq))
+        client = rng.pick(HOW, tuple(self._next_seq))
         seq = self._next_seq[client]
         if client == "carol":
             seq += 1  # she forgets to open her session
-        if seq > 1 and dice.share(EXTRA) < 0.2:
+        if seq > 1 and rng.share(EXTRA) < 0.2:
             seq -= 1  # an old request arrives late
         command = shoppers.order_in_session(client) if world.is_shop else f"add {client} {seq}"
-        return act.Propose(_leader_or_any(world, dice).id, command if seq else "hello", client, seq)
+        return act.Propose(_leader_or_any(world, rng).id, command if seq else "hello", client, seq)
 
-    def retry(self, world: World, dice: Dice) -> Action:
+    def retry(self, world: World, rng: SeededRandom) -> Action:
         """Let a client send its latest request again, or an older one. Once it has a result, it may go on instead."""
-        client = dice.pick(WHOM, ("alice", "bob"))
-        server = _probably_leader(world, dice, chance=0.9)
+        client = rng.pick(WHOM, ("alice", "bob"))
+        server = _probably_leader(world, rng, chance=0.9)
         sent = self._stepper.clients.session_of(client)
-        chance = dice.share(WHICH)
+        chance = rng.share(WHICH)
         may_go_on = not sent or sent[-1][1].result is not None
         if not sent or (may_go_on and chance < 0.5):
-            return act.Propose(server, self._new_command(world, dice), client, len(sent) + 1)
-        seq = len(sent) if chance < 0.8 else 1 + dice.below(HOW, len(sent))
+            return act.Propose(server, self._new_command(world, rng), client, len(sent) + 1)
+        seq = len(sent) if chance < 0.8 else 1 + rng.below(HOW, len(sent))
         return act.Propose(server, sent[seq - 1][0], client, seq)
 
-    def read(self, world: World, dice: Dice) -> Action:
-        how = "read-index" if dice.share(HOW) < 0.8 else "local"
-        return act.Read(_probably_leader(world, dice, chance=0.8), self._name_of_read(world, dice), how)
+    def read(self, world: World, rng: SeededRandom) -> Action:
+        how = "read-index" if rng.share(HOW) < 0.8 else "local"
+        return act.Read(_probably_leader(world, rng, chance=0.8), self._name_of_read(world, rng), how)
 
-    def lease(self, world: World, dice: Dice) -> Action:
-        return act.Read(_probably_leader(world, dice, chance=0.8), self._name_of_read(world, dice), "lease")
+    def lease(self, world: World, rng: SeededRandom) -> Action:
+        return act.Read(_probably_leader(world, rng, chance=0.8), self._name_of_read(world, rng), "lease")
 
-    def _name_of_read(self, world: World, dice: Dice) -> str:
-        return dice.pick(WHICH, shoppers.questions(world.customers)) if world.is_shop else f"r{self.number}"
+    def _name_of_read(self, world: World, rng: SeededRandom) -> str:
+        return rng.pick(WHICH, shoppers.questions(world.customers)) if world.is_shop else f"r{self.number}"
 
     # Administrators
 
-    def compact(self, world: World, dice: Dice) -> Action:
-        return act.Compact(_probably_leader(world, dice, chance=0.6))
+    def compact(self, world: World, rng: SeededRandom) -> Action:
+        return act.Compact(_probably_leader(world, rng, chance=0.6))
 
-    def transfer(self, world: World, dice: Dice) -> Action:
-        return act.TransferLeadership(_leader_or_any(world, dice).id, _second_server(world, dice))
+    def transfer(self, world: World, rng: SeededRandom) -> Action:
+        return act.TransferLeadership(_leader_or_any(world, rng).id, _second_server(world, rng))
 
-    def boot(self, world: World, dice: Dice) -> Action | None:
-        if len(world.servers) >= MOST_SERVERS:
+    def boot(self, world: World, rng: SeededRandom) -> Action | None:
+        if len(world.servers) >= MAX_SERVERS:
             return None
         if self._settings.timing is not None:  # the speeds of the clocks were drawn only for the first servers
             return None
         names = (f"S{number}" for number in itertools.count(1))
         return act.Boot(next(name for name in names if name not in world.servers))
 
-    def learner(self, world: World, dice: Dice) -> Action | None:
-        leader = _leader_or_any(world, dice)
+    def learner(self, world: World, rng: SeededRandom) -> Action | None:
+        leader = _leader_or_any(world, rng)
         current = leader.configuration
         outsiders = sorted(frozenset(world.servers) - current.voters - current.old - current.learners)
         if not outsiders:
             return None
-        return act.Reconfigure(leader.id, current.voters, current.learners | {dice.pick(WHOM, outsiders)})
+        return act.Reconfigure(leader.id, current.voters, current.learners | {rng.pick(WHOM, outsiders)})
 
-    def joint(self, world: World, dice: Dice) -> Action | None:
-        leader = _leader_or_any(world, dice)
+    def joint(self, world: World, rng: SeededRandom) -> Action | None:
+        leader = _leader_or_any(world, rng)
         members = leader.configuration.voters | leader.configuration.learners
-        voters = frozenset(dice.some(WHICH, sorted(members)))
+        voters = frozenset(rng.some(WHICH, sorted(members)))
         return act.Reconfigure(leader.id, voters, members - voters) if voters else None
 
-    def single(self, world: World, dice: Dice) -> Action | None:
-        leader = _leader_or_any(world, dice)
+    def single(self, world: World, rng: SeededRandom) -> Action | None:
+        leader = _leader_or_any(world, rng)
         current = leader.configuration
-        voters = current.voters ^ {_second_server(world, dice)}  # a voter is removed, and any other server is added
+        voters = current.voters ^ {_second_server(world, rng)}  # a voter is removed, and any other server is added
         return act.Reconfigure(leader.id, voters, current.learners - voters, single=True) if voters else None
 
 
-_METHODS: dict[str, Callable[[RandomActions, World, Dice], Action | None]] = {
+_METHODS: dict[str, Callable[[RandomActions, World, SeededRandom], Action | None]] = {
     "deliver": RandomActions.deliver,
     "drop": RandomActions.drop,
     "duplicate": RandomActions.duplicate,
@@ -342,24 +342,24 @@ _METHODS: dict[str, Callable[[RandomActions, World, Dice], Action | None]] = {
 }
 
 
-def _any_server(world: World, dice: Dice) -> str:
-    return dice.pick(WHO, tuple(world.servers))
+def _any_server(world: World, rng: SeededRandom) -> str:
+    return rng.pick(WHO, tuple(world.servers))
 
 
-def _second_server(world: World, dice: Dice) -> str:
+def _second_server(world: World, rng: SeededRandom) -> str:
     """Return a server that is drawn independently of the first. It may be the same one."""
-    return dice.pick(WHOM, tuple(world.servers))
+    return rng.pick(WHOM, tuple(world.servers))
 
 
-def _leader_or_any(world: World, dice: Dice) -> State:
+def _leader_or_any(world: World, rng: SeededRandom) -> State:
     """Return a running server that believes it is the leader, or any server if there is none."""
     states = tuple(world.servers.values())
     leaders = [state for state in states if state.is_leader and state.id not in world.crashed]
-    return dice.pick(WHO, leaders or states)
+    return rng.pick(WHO, leaders or states)
 
 
-def _probably_leader(world: World, dice: Dice, chance: float) -> str:
-    return _leader_or_any(world, dice).id if dice.share(EXTRA) < chance else _any_server(world, dice)
+def _probably_leader(world: World, rng: SeededRandom, chance: float) -> str:
+    return _leader_or_any(world, rng).id if rng.share(EXTRA) < chance else _any_server(world, rng)
 
 
 def _may_hear_a_leader(world: World, server: State) -> bool:

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.check.fuzz.generation.random_actions import KIND, MOST_MESSAGES, Dice, RandomActions
+from raft_lab.check.fuzz.generation.random_actions import KIND, MAX_MESSAGES, RandomActions, SeededRandom
 from raft_lab.check.fuzz.mixes import SWARM, Mix, RunSettings
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.raft import Server, with_rules
@@ -103,12 +103,12 @@ class RandomRun:
         world = self.stepper.world
         total_weight = self._cumulative_weights[-1]
         for attempt in range(ATTEMPTS):
-            dice = Dice(f"{self.key}/{self._actions.number}/{attempt}")
+            rng = SeededRandom(f"{self.key}/{self._actions.number}/{attempt}")
             # Each kind has a stretch of the numbers up to `total_weight`, as long as its own weight.
-            kind = self._kinds[bisect(self._cumulative_weights, dice.share(KIND) * total_weight)]
-            if kind in SENDING and len(world.network) >= MOST_MESSAGES:
+            kind = self._kinds[bisect(self._cumulative_weights, rng.share(KIND) * total_weight)]
+            if kind in SENDING and len(world.network) >= MAX_MESSAGES:
                 continue
-            action = self._actions.draw(kind, dice)
+            action = self._actions.draw(kind, rng)
             if action is not None and self.stepper.refusal(action) is None:
                 return action
         # All servers are down or cut off.

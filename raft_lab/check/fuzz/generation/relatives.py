@@ -11,7 +11,7 @@ from dataclasses import replace
 from raft_lab.check.fuzz.mixes import LEASES, MIXES, SWARM, Mix
 from raft_lab.raft import Server
 from raft_lab.raft.rules import rule
-from raft_lab.sim.actions.requests import MOST_SERVERS
+from raft_lab.sim.actions.requests import MAX_SERVERS
 from raft_lab.sim.traits import ServerTraits
 
 _CHANGES_OF_MEMBERS = ("boot", "learner", "joint", "single")
@@ -87,7 +87,7 @@ def usual_size(server: object) -> int:
     quorums = ServerTraits(server).quorums
     if quorums.elect is None or quorums.commit is None:
         return max(3, fewest_servers(server))
-    return min(quorums.elect + quorums.commit - 1, MOST_SERVERS)
+    return min(quorums.elect + quorums.commit - 1, MAX_SERVERS)
 
 
 def applicable(rules: tuple[str, ...], server: type[Server]) -> tuple[str, ...]:

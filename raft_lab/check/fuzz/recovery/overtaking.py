@@ -8,7 +8,7 @@ from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.sim import Action, Violation
 from raft_lab.sim.actions import Deliver, Heal, Silence, Timeout
 
-MOST_DELIVERIES = 150  # in one phase; a wrong class may send messages forever
+MAX_DELIVERIES = 150  # in one phase; a wrong class may send messages forever
 
 
 def overtake_aside(stepper: Stepper, leader: str) -> Continuation:
@@ -53,7 +53,7 @@ class _Attempt:
 
     def deliver_to(self, receivers: frozenset[str], senders: frozenset[str] | None = None) -> None:
         """Deliver messages to these servers until none is left. If `senders` is given, deliver only theirs."""
-        for _ in range(MOST_DELIVERIES):
+        for _ in range(MAX_DELIVERIES):
             messages = [m for m in self.stepper.world.network if m.dst in receivers]
             if not any(self.perform(Deliver(m)) for m in messages if senders is None or m.src in senders):
                 return

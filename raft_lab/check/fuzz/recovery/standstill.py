@@ -20,7 +20,7 @@ from raft_lab.sim.tape import ViolationKind
 
 REPLAYS = 600  # how many candidates to try
 PATIENCE = 300  # how many steps a candidate gets to make progress. The result is checked with the full number.
-MOST_SETTLING = 20  # how many actions may be added, to show how the servers get stuck
+MAX_SETTLING_ACTIONS = 20  # how many actions may be added, to show how the servers get stuck
 SHORT_RUNS = 80  # how many runs of three servers to try. About one in ten reaches a deadlock of pre-votes.
 SHORT_ACTIONS = 150
 CONTINUATION_GAP = 15
@@ -45,7 +45,7 @@ def explain_standstill(found: Counterexample, server: type[Server]) -> Counterex
     waiting = recover(stepper, run.violation.invariant).actions
     healthy = healthy_servers(world)
     settling = _until_settled(run, waiting, healthy)
-    if run.actions and 0 < len(settling) <= MOST_SETTLING:
+    if run.actions and 0 < len(settling) <= MAX_SETTLING_ACTIONS:
         longer = replay(run, run.start, (*run.actions, *settling))
         run = run if longer is None else replace(longer, minimal=False)
     return replace(run, ending=_describe(stepper.world, healthy, waiting))

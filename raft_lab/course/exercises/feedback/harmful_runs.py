@@ -16,7 +16,7 @@ SAFETY = ("Election Safety", "Log Matching", "Leader Completeness", "State Machi
 
 _MISTAKES_TRIED = 8
 _STATES = 200  # how far to search from each of them
-_MOST_SERVERS = 9  # a lab with more is hard to read
+_MAX_SERVERS = 9  # a lab with more is hard to read
 _BOUND_FOR = {"Crash": "crashes", "Compact": "compactions", "ClientRequest": "commands", "ReadRequest": "reads"}
 """The bound that lets each kind of event happen in a search. Messages arrive anyway."""
 
@@ -25,7 +25,7 @@ def harm_after_a_mistake(
     answer: type[Server], situations: Iterable[Drawn], invariants: Collection[str] | None
 ) -> Counterexample | None:
     """Let the answer take over in the first situations that it gets wrong. Return a run that does harm, or None."""
-    readable = (drawn for drawn in situations if len(drawn.run.start.servers) <= _MOST_SERVERS)
+    readable = (drawn for drawn in situations if len(drawn.run.start.servers) <= _MAX_SERVERS)
     mistakes = (drawn for drawn in readable if difference(answer, drawn.situation))
     with suppress(HandlerError):
         starts = (_starting_point(answer, drawn) for drawn in islice(mistakes, _MISTAKES_TRIED))

@@ -69,7 +69,7 @@ def retold_random_run(found: Finding, plan: Plan) -> Counterexample | None:
     elif mix.commands == USUAL_COMMANDS:
         mix = replace(mix, commands=_RANDOM_ORDERS)
     with contextlib.suppress(RaftLabError):  # the answer may fail where it did not before
-        report = random_runs(replace(plan, server=server, mix=mix), [found.seed], most_findings=1)
+        report = random_runs(replace(plan, server=server, mix=mix), [found.seed], max_findings=1)
         if report.interrupted:
             raise KeyboardInterrupt
         for again in report.findings:

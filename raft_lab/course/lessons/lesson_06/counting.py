@@ -24,11 +24,11 @@ from raft_lab.sim.choices import Choices
 _KEY = "visits"
 _OTHER_KEYS = ("hits", "shop/Visits", "page-7")
 _NUMBERS = (0, 1, 8, 9, 99, 255, 999, 2**16 - 1, 2**31 - 1, 2**53)  # most are just below another digit or type
-_MOST_CLIENTS = 5
-_MOST_DEFEATS = 130  # in a row. An answer may retry by recursion, so this must stay well below Python's limit.
-_LONGEST_BACK_OFF_US = 10**14  # the rival stops then, before pauses that double outgrow 64 bits
-_MOST_STEPS = 6_000  # give up on programs that are not done after this many steps of the cluster
-_MOST_REQUESTS_SHOWN = 12
+_MAX_CLIENTS = 5
+_MAX_DEFEATS = 130  # in a row. An answer may retry by recursion, so this must stay well below Python's limit.
+_MAX_BACK_OFF_US = 10**14  # the rival stops then, before pauses that double outgrow 64 bits
+_MAX_STEPS = 6_000  # give up on programs that are not done after this many steps of the cluster
+_MAX_REQUESTS_SHOWN = 12
 _TOO_LONG = CaseFailure(
     "It takes too long. Return after a success. After a failure, read again and retry.", FailureKind.ENDLESS
 )
@@ -47,7 +47,7 @@ class CountingExercise(FunctionExercise):
         return super().check(increment, seed=seed)
 
     def _cases_text(self, count: int) -> str:
-        return f"{count:,} runs of up to {_MOST_CLIENTS} clients, one with a leader crash"
+        return f"{count:,} runs of up to {_MAX_CLIENTS} clients, one with a leader crash"
 
 
 class _Start(NamedTuple):
@@ -73,7 +73,7 @@ def counting_cases(seed: int) -> Iterator[Case]:
         for gaps in ((2,), (11,), (0, 1), (1, 1), (1, 0, 1), (1, 0, 0, 1), (1, 1, 1, 1, 1, 1)):
             yield partial(_in_a_race, start, partial(_overtaken, gaps))
         yield partial(_in_a_race, start, _while_seats_are_sold)
-    for clients in (3, 3, 4, _MOST_CLIENTS):
+    for clients in (3, 3, 4, _MAX_CLIENTS):
         drawn_turns = choices.shuffled(list(range(clients)) * 6)
         yield partial(_in_a_race, choices.one_of(used), partial(_in_turns, drawn_turns))
     yield partial(_in_a_race, empty, _losing_again_and_again)
@@ -127,9 +127,9 @@ def _while_seats_are_sold(race: Race) -> None:
 def _losing_again_and_again(race: Race) -> None:
     """Let c2 count right before each attempt of c1 to write. This ends as soon as c1 gives up."""
     slow = race.begin("c1")
-    for _ in range(10 * _MOST_DEFEATS):
+    for _ in range(10 * _MAX_DEFEATS):
         race.take_turn(slow)
-        if slow.is_done or len(race.visits) > _MOST_DEFEATS or slow.paused_us > _LONGEST_BACK_OFF_US:
+        if slow.is_done or len(race.visits) > _MAX_DEFEATS or slow.paused_us > _MAX_BACK_OFF_US:
             return
         if not isinstance(slow.instruction, Range | Pause):
             _let_the_rival_count(race)
@@ -173,9 +173,9 @@ def _with_a_crash(seed: int, increment: Increment) -> str:
     clients = Clients(cluster)
     processes = [clients.start(_counting(increment)) for _ in range(3)]
     try:
-        clients.run_until(lambda: any(process.done for process in processes), _MOST_STEPS)
+        clients.run_until(lambda: any(process.done for process in processes), _MAX_STEPS)
         cluster.crash(cluster.leader or "S1")  # if an election is going on, any server will do
-        clients.run_until(lambda: all(process.done for process in processes), _MOST_STEPS)
+        clients.run_until(lambda: all(process.done for process in processes), _MAX_STEPS)
         mistake = next((_failure(process.error) for process in processes if process.error is not None), "")
     except ActionRefused:
         mistake = _TOO_LONG
@@ -235,7 +235,7 @@ def _start_text(start: _Start) -> str:
 
 def _requests_text(key: str, exchanges: Sequence[Exchange]) -> str:
     """Return the first requests with their results, in one line. `key` is that of the counter."""
-    shown = exchanges[:_MOST_REQUESTS_SHOWN]
+    shown = exchanges[:_MAX_REQUESTS_SHOWN]
     parts = [f"Client {client} {_call_text(key, request, outcome)}." for client, request, outcome in shown]
     if len(exchanges) > len(shown):
         parts.append(f"({len(exchanges) - len(shown)} more)")

@@ -11,7 +11,7 @@ from raft_lab.kv.protocol.requests import DeleteRange, Put, Txn
 from raft_lab.kv.protocol.responses import KeyValue
 from raft_lab.kv.store.keyspace import keyspace
 from raft_lab.kv.store.store import Store
-from raft_lab.kv.store.transactions import MOST_OPERATIONS, carry_out
+from raft_lab.kv.store.transactions import MAX_OPERATIONS, carry_out
 from raft_lab.sim.choices import Choices
 
 _Transaction = tuple[Put | DeleteRange, ...]
@@ -58,7 +58,7 @@ class RevisionsExercise(FunctionExercise):
     """Write `change(keys, revision, ops)`, which applies one transaction as etcd does."""
 
     def _cases_text(self, count: int) -> str:
-        return f"{count:,} transactions of up to {MOST_OPERATIONS} operations"
+        return f"{count:,} transactions of up to {MAX_OPERATIONS} operations"
 
 
 def transaction_cases(seed: int) -> Iterator[Case]:
@@ -95,7 +95,7 @@ def _in_older_stores(choices: Choices) -> Iterator[_Question]:
     for length in range(4):
         for effects in itertools.product(_EFFECTS, repeat=length):
             yield _drawn(choices, effects, bystanders=choices.between(0, 1))
-    for length in (*range(4, 13), MOST_OPERATIONS):
+    for length in (*range(4, 13), MAX_OPERATIONS):
         yield _drawn(choices, (*(choices.one_of(_EFFECTS) for _ in range(length - 1)), "create"), bystanders=1)
     for effect in _EFFECTS:
         yield _drawn(choices, (effect,) * 6, bystanders=0)

@@ -12,14 +12,14 @@ from raft_lab.sim.choices import Choices
 _Tokens = tuple[int, ...]
 
 _LIMITS = (10, 100, 256, 1_000, 10_000, 2**16, 10**6, 2**31, 2**32, 2**53)  # another digit, or a larger type
-_MOST_WRITES = 120
+_MAX_WRITES = 120
 
 
 class FenceExercise(FunctionExercise):
     """Write `may_write(seen, token)`, which refuses the writes of former leaders."""
 
     def _cases_text(self, count: int) -> str:
-        return f"{count:,} sequences of up to {_MOST_WRITES} writes"
+        return f"{count:,} sequences of up to {_MAX_WRITES} writes"
 
 
 def token_cases(seed: int) -> Iterator[Case]:
@@ -40,7 +40,7 @@ def _sequences(seed: int) -> list[_Tokens]:
     larger += [_drawn(choices, writes) for writes in range(5, 21)]
     old = choices.between(2, 50)
     new = old + choices.between(2, 50)
-    repeats = _MOST_WRITES - 3
+    repeats = _MAX_WRITES - 3
     long = [
         (old, new, *[old] * repeats, new),
         (old, *[new] * repeats, old, new + 1),

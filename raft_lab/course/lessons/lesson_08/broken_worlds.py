@@ -12,7 +12,7 @@ from itertools import combinations, permutations, product
 
 from raft_lab import Cluster, Command, Entry, Server
 from raft_lab.base.values import FrozenMap
-from raft_lab.course.lessons.lesson_08.legal_worlds import MOST_SERVERS, drawn_log
+from raft_lab.course.lessons.lesson_08.legal_worlds import MAX_SERVERS, drawn_log
 from raft_lab.raft import Log, Noop, State
 from raft_lab.raft.state import Candidate, Follower, Leader, Progress
 from raft_lab.sim import World
@@ -45,7 +45,7 @@ def _all_worlds(choices: Choices) -> Iterator[World]:
         base = _agreeing(servers, drawn_log(choices, length))
         for index in indexes:
             yield _with_conflict(choices, base, choices.shuffled(base.servers)[:2], index, "command", commits_all=True)
-    for servers in range(2, MOST_SERVERS + 1):
+    for servers in range(2, MAX_SERVERS + 1):
         base = _agreeing(servers, drawn_log(choices, 4))
         for pair in combinations(base.servers, 2):
             yield _with_conflict(

@@ -17,7 +17,7 @@ from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, Verdict, 
 from raft_lab.course.lessons.lesson_02 import figure_8
 from raft_lab.course.lessons.lesson_08.broken_runs import STORIES, broken_run, led_by_three, two_candidates
 from raft_lab.course.lessons.lesson_08.broken_worlds import broken_worlds
-from raft_lab.course.lessons.lesson_08.legal_worlds import MOST_SERVERS, legal_worlds
+from raft_lab.course.lessons.lesson_08.legal_worlds import MAX_SERVERS, legal_worlds
 from raft_lab.raft.guard.work_limit import limited
 from raft_lab.sim import Violation, World, scenarios
 
@@ -86,7 +86,7 @@ class InvariantExercise:
                 summary = "Two servers have applied different entries at one index, but your invariant returns True."
                 return self._partly_right(summary, world, 1, states)
         summary = f"{self.praise} in each of the broken runs."
-        looked = evidence(f"{states:,} states of up to {MOST_SERVERS} servers, some correct and some broken")
+        looked = evidence(f"{states:,} states of up to {MAX_SERVERS} servers, some correct and some broken")
         return Verdict(True, summary, looked=looked, points=self.points)
 
     def _partly_right(self, summary: str, missed: World, lost_shares: int, states: int) -> Verdict:

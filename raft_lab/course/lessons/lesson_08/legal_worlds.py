@@ -15,7 +15,7 @@ from raft_lab.sim import Action, World
 from raft_lab.sim.actions import Crash, Deliver, Heartbeat, Propose, Restart, Timeout
 from raft_lab.sim.choices import Choices
 
-MOST_SERVERS = 9
+MAX_SERVERS = 9
 
 _SHAPES = ((1, 0, 3), (2, 0, 3), (3, 0, 9), (3, 12, 6), (4, 1, 4), (5, 0, 6), (7, 3, 2), (9, 1, 2), (2, 110, 1))
 """For each run: how many servers it has, how many entries they begin with, and how many elections follow."""

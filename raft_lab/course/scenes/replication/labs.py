@@ -15,7 +15,7 @@ from raft_lab.sim.scenarios import Director
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour
 
-_MOST_STEPS = 200  # how long a customer waits for servers that run a student's code
+_MAX_STEPS = 200  # how long a customer waits for servers that run a student's code
 
 
 def mos_plan() -> Lab:
@@ -143,7 +143,7 @@ def _wait_for_answer(cluster: Cluster, customer: str) -> None:
 
     if not is_answered():
         with suppress(ActionRefused):  # with a wrong rule, a customer may never get an answer
-            cluster.run_until(is_answered, max_steps=_MOST_STEPS)
+            cluster.run_until(is_answered, max_steps=_MAX_STEPS)
 
 
 def your_follower() -> Lab:

@@ -9,9 +9,9 @@ from typing import Any, NamedTuple
 
 from raft_lab.sim.narration.wording import Fact, gap_text
 
-LONGEST_HEADLINE = 54  # characters. A longer text is used only if it is the last alternative.
-LONGEST_REASON = 120
-_LONGEST_EVER = 160  # only very long names make a last alternative longer than this
+MAX_HEADLINE_CHARS = 54  # a longer text is used only if it is the last alternative
+MAX_REASON_CHARS = 120
+_MAX_FALLBACK_CHARS = 160  # only very long names make a last alternative longer than this
 
 
 class Caption(NamedTuple):
@@ -65,15 +65,15 @@ def caption_of(lead: Fact, facts: Sequence[Fact] = (), details: object = None) -
     """Return the caption for the fact `lead`. The step's other `facts` and the attributes of `details` fill gaps."""
     by_kind = {fact.kind: fact for fact in facts}
     return Caption(
-        _first_that_fits(HEADLINES[lead.kind], LONGEST_HEADLINE, lead, by_kind, details),
-        _first_that_fits(REASONS[lead.kind], LONGEST_REASON, lead, by_kind, details),
+        _first_that_fits(HEADLINES[lead.kind], MAX_HEADLINE_CHARS, lead, by_kind, details),
+        _first_that_fits(REASONS[lead.kind], MAX_REASON_CHARS, lead, by_kind, details),
     )
 
 
 def during(situation: Caption, step: Caption) -> Caption:
     """Return the caption for a step in a lasting situation. Its reason tells the step, so that each one looks new."""
     whole = f"{step.headline} {step.reason}"
-    return Caption(situation.headline, whole if len(whole) <= LONGEST_REASON else step.headline)
+    return Caption(situation.headline, whole if len(whole) <= MAX_REASON_CHARS else step.headline)
 
 
 def _first_that_fits(
@@ -92,7 +92,7 @@ def _first_that_fits(
         words = _APOSTROPHE.sub("’", text.template.format_map(values))
         if len(words) <= longest:
             return words
-    return words if len(words) <= _LONGEST_EVER else f"{words[:_LONGEST_EVER]}…"
+    return words if len(words) <= _MAX_FALLBACK_CHARS else f"{words[:_MAX_FALLBACK_CHARS]}…"
 
 
 def _value(name: str, data: Mapping[str, Any], details: object) -> object:

@@ -13,7 +13,7 @@ from raft_lab.sim.actions import Action, Partition, Propose
 from raft_lab.sim.copies import Copy
 from raft_lab.sim.narration.facts.commands import (
     ERASING,
-    MOST_NAMED,
+    MAX_ENTRIES_NAMED,
     answers_to_waiting_clients,
     operation_of,
     operations,
@@ -26,7 +26,7 @@ from raft_lab.sim.shop.orders import SOLD_OUT, key_of, shop_order_of
 from raft_lab.sim.world import World
 
 _NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten")
-_MOST_LISTED = 5  # more servers are only counted
+_MAX_SERVERS_LISTED = 5  # more servers are only counted
 
 
 def number_in_words(number: int) -> str:
@@ -92,7 +92,7 @@ class Details:
     @property
     def cargo(self) -> str:
         """The command that the message carries, if it is exactly one."""
-        if not isinstance(self._message, AppendEntries) or len(self._message.entries) > MOST_NAMED:
+        if not isinstance(self._message, AppendEntries) or len(self._message.entries) > MAX_ENTRIES_NAMED:
             return ""
         ops = [op for entry in self._message.entries if (op := operation_of(entry.value)) is not None]
         return command_name(ops[0], self._words) if len(ops) == 1 else ""
@@ -248,7 +248,7 @@ class ServerDetails(Details):
     @property
     def vote_list(self) -> str:
         """Whose votes the new leader has: "its own, S4's and S5's"."""
-        if len(self._counted_votes) > _MOST_LISTED:
+        if len(self._counted_votes) > _MAX_SERVERS_LISTED:
             return ""
         own = ["its own"] if self._step.name in self._counted_votes else []
         return names([*own, *(f"{voter}'s" for voter in sorted(self._counted_votes - {self._step.name}))])
@@ -371,7 +371,7 @@ class ServerDetails(Details):
     def majority_list(self) -> str:
         """The servers by whose copies the leader commits, if they are few."""
         holders = next(fact.data["holders"] for fact in self._facts if fact.kind == "commits")
-        return names(sorted(holders)) if len(holders) <= _MOST_LISTED else ""
+        return names(sorted(holders)) if len(holders) <= _MAX_SERVERS_LISTED else ""
 
     @property
     def share(self) -> str:

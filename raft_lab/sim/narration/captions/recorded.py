@@ -1,7 +1,7 @@
 """Captions for steps that were read from logs. They give no causes, because a line of a log does not prove any."""
 
 from raft_lab.raft import State
-from raft_lab.sim.narration.captions.choice import LONGEST_HEADLINE, Caption, caption_of
+from raft_lab.sim.narration.captions.choice import MAX_HEADLINE_CHARS, Caption, caption_of
 from raft_lab.sim.narration.wording import Fact
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.state_diff import StateDiff
@@ -12,7 +12,7 @@ def recorded_caption(before: World, action: Record | Arrive) -> Caption:
     """Return the caption of a recorded step."""
     data: dict[str, object] = {
         "words": action.words,
-        "is_long": len(action.words) > LONGEST_HEADLINE,
+        "is_long": len(action.words) > MAX_HEADLINE_CHARS,
         "source": action.source,
     }
     if isinstance(action, Arrive):

@@ -25,7 +25,7 @@ ROUTINE = frozenset({"sends_heartbeats", "hears", "answers_heartbeat", "has_alre
 COPYING = frozenset({"stores_from", "peer_stores"})
 """The kinds of facts whose caption gives way to a situation that counts copies."""
 
-_MOST_SEARCHED = 20  # how many entries are searched for a command, so that long logs cost no time
+_MAX_ENTRIES_SEARCHED = 20  # how many entries are searched for a command, so that long logs cost no time
 
 
 class LoggedCommand(NamedTuple):
@@ -61,7 +61,7 @@ def running_leaders(world: World) -> list[State]:
 
 def _own_commands(world: World, leader: State, indexes: range) -> Iterator[LoggedCommand]:
     """Yield the commands at these indexes that the leader has appended itself."""
-    for index in indexes[:_MOST_SEARCHED]:
+    for index in indexes[:_MAX_ENTRIES_SEARCHED]:
         if leader.log.first_index <= index <= leader.log.last_index:
             entry = leader.log.entry(index)
             if has_created(world, leader, index) and (op := operation_of(entry.value)) is not None:
@@ -139,7 +139,7 @@ def _only_buyer(world: World, seat: str, leader: State) -> str:
         is_only_sale = len(visits) == 1 and (visits[0].server, visits[0].term) == (leader.id, leader.current_term)
         return visits[0].customer if is_only_sale else ""
     committed = world.ghosts.committed
-    if committed.first_index > 1 or len(committed) > _MOST_SEARCHED:
+    if committed.first_index > 1 or len(committed) > _MAX_ENTRIES_SEARCHED:
         return ""
     orders = ((entry.term, _set_order(world, operation_of(entry.value))) for _, entry in committed)
     sales = [(term, order.customer) for term, order in orders if order is not None and order.seat == seat]
@@ -168,7 +168,7 @@ def _rival_on_its_way(world: World, retry: Fact, words: MachineWords) -> Fact | 
     for m in world.network:
         if not isinstance(m, AppendEntries) or (m.src, m.dst, m.term, m.prev_log_index) != way:
             continue
-        for index, sent in enumerate(m.entries[:_MOST_SEARCHED], start=m.prev_log_index + 1):
+        for index, sent in enumerate(m.entries[:_MAX_ENTRIES_SEARCHED], start=m.prev_log_index + 1):
             if not peer.log.first_index <= index <= peer.log.last_index:
                 continue
             kept = peer.log.entry(index)

@@ -15,7 +15,7 @@ from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.orders import question_of
 from raft_lab.sim.shop.words import question_answered, question_asked
 
-MOST_NAMED = 6  # longer ranges of entries are told only by their indexes
+MAX_ENTRIES_NAMED = 6  # longer ranges of entries are told only by their indexes
 ERASING = ("deletes", "deletes_needlessly", "deletes_rest", "overwrites")  # their entries are only in the old log
 
 
@@ -42,7 +42,11 @@ def operation_of(value: object) -> Any:
 
 def operations(log: Log, entries: Entries) -> dict[int, Any]:
     """Return the operations of the commands among a few entries, by index. Return none if `log` lacks an entry."""
-    if entries.first < log.first_index or entries.last > log.last_index or entries.last - entries.first >= MOST_NAMED:
+    if (
+        entries.first < log.first_index
+        or entries.last > log.last_index
+        or entries.last - entries.first >= MAX_ENTRIES_NAMED
+    ):
         return {}
     by_index = {index: operation_of(log.entry(index).value) for index in range(entries.first, entries.last + 1)}
     return {index: op for index, op in by_index.items() if op is not None}

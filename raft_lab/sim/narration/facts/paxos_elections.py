@@ -11,7 +11,7 @@ from raft_lab.sim.narration.facts.server_step import ServerStep, entry_at
 from raft_lab.sim.narration.machine_words import has_own_words, words_of
 from raft_lab.sim.narration.wording import Fact, entries_text, shortened
 
-_MOST_TOLD = 3  # more entries are only counted, and more choices are told only as changes of the log
+_MAX_ENTRIES_LISTED = 3  # more entries are only counted, and more choices are told only as changes of the log
 
 
 def term_ownership(step: ServerStep) -> Iterator[Fact]:
@@ -79,7 +79,7 @@ def vote_brings_news(step: ServerStep) -> Iterator[Fact]:
     news = news_in(step.message, step.old.log.after(0))
     if not news:
         return
-    if len(news) > _MOST_TOLD:
+    if len(news) > _MAX_ENTRIES_LISTED:
         listed = entries_text(len(news))
     else:
         listed = names([f"{_called(step, entry)} as entry {index}" for index, entry in news.items()])
@@ -122,7 +122,7 @@ def choices(step: ServerStep) -> list[Fact]:
     open_indexes = range(step.old.commit_index + 1, max(map(len, logs)) + 1)
     found = [fact for index in open_indexes if (fact := _choice(step, index, entries_at(logs, index)))]
     found.sort(key=lambda fact: fact.kind == "chooses_latest")  # a mistake must not be among those that are not told
-    return sorted(found[:_MOST_TOLD], key=lambda fact: fact.data["index"])
+    return sorted(found[:_MAX_ENTRIES_LISTED], key=lambda fact: fact.data["index"])
 
 
 def _choice(step: ServerStep, index: int, known: list[Entry]) -> Fact | None:

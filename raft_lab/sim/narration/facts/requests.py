@@ -13,7 +13,7 @@ from raft_lab.sim.narration.wording import Fact, shortened
 
 Request = Propose | Read | Reconfigure | TransferLeadership
 
-_LONGEST_DATA = 40  # an explanation shows the data that was read only if it has at most this many characters
+_MAX_DATA_CHARS = 40  # an explanation shows the data that was read only if it has at most this many characters
 
 
 def request_arrives(step: ServerStep, request: Request) -> list[Fact]:
@@ -134,4 +134,4 @@ def _in_a_few_words(data: object) -> str:
     if not isinstance(data, Mapping):
         return ""
     text = ", ".join(f"{key} = {value}" for key, value in data.items())
-    return text if len(text) <= _LONGEST_DATA else ""
+    return text if len(text) <= _MAX_DATA_CHARS else ""

@@ -12,7 +12,7 @@ from raft_lab.base.files import Unreadable, read_bytes
 
 _DELIMITERS = ",;\t|"
 _WORKBOOKS = (b"PK\3\4", b"\xd0\xcf\x11\xe0")  # how .xlsx and .ods files begin, and .xls files
-_MOST_TITLE_ROWS = 20  # how far down the header may be
+_MAX_TITLE_ROWS = 20  # how far down the header may be
 
 
 def read_table(path: Path, weight: Callable[[str], int]) -> list[list[str]]:
@@ -68,7 +68,7 @@ def _most_likely_table(path: Path, text: str, weight: Callable[[str], int]) -> t
     attempts = []
     for delimiter in _DELIMITERS:
         rows = _rows(text, delimiter)
-        header_positions = range(min(len(rows), _MOST_TITLE_ROWS + 1))
+        header_positions = range(min(len(rows), _MAX_TITLE_ROWS + 1))
         attempts += [(delimiter, rows[position:]) for position in header_positions]
     if not attempts:
         raise RaftLabError(f"{path} is not a table: save it as CSV")

@@ -18,7 +18,7 @@ from raft_lab.course.proxies.proxy import verdict_on
 from raft_lab.raft import Outcome
 from raft_lab.tools.grading.marks.drafts import is_the_draft, names_to_assign
 from raft_lab.tools.grading.register import OURS, Course
-from raft_lab.tools.grading.results import LONGEST_CODE, UNTESTED, Doubt, Mark
+from raft_lab.tools.grading.results import MAX_CODE_CHARS, UNTESTED, Doubt, Mark
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES, REPEATS
 from raft_lab.tools.grading.sandbox.obstacles import OUT_OF_WORK, UNDEFINED
 from raft_lab.tools.grading.sandbox.sandbox import Sandbox
@@ -169,8 +169,8 @@ class AnswerChecker:
         """Keep what a description says about the code. A student's code can forge it, so limit each part."""
         count = description.get("answers")
         self.answer_count = count if isinstance(count, int) else 1
-        self.fingerprint = str(description.get("fingerprint", ""))[:LONGEST_CODE]
-        source = str(description.get("source", ""))[:LONGEST_CODE]
+        self.fingerprint = str(description.get("fingerprint", ""))[:MAX_CODE_CHARS]
+        source = str(description.get("source", ""))[:MAX_CODE_CHARS]
         self.source = source.encode(errors="replace").decode()  # half of a surrogate pair could not be saved
         self.digest = str(description.get("digest", self.digest))[:100]
 

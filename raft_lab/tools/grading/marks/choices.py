@@ -14,12 +14,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product
 
-from raft_lab.course.exercises.choice import MOST_OPTIONS, Choice
+from raft_lab.course.exercises.choice import MAX_OPTIONS, Choice
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.results import Mark
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 
-_LONGEST_ANSWER = 200  # characters after the equals sign
+_MAX_ANSWER_CHARS = 200  # characters after the equals sign
 _EMPTY = re.compile(r"""(["'])\s*\1\s*(#.*)?""")
 _IN_BRACKETS = r"(?:[ \t]*[\[({][^\])}]{0,200}[\])}])"  # a list may take several lines
 _OPTIONS_OF = "# Keep this line. It tells the grader the order of the options for {}:"
@@ -48,7 +48,7 @@ def answer_in(task: Task, notebook: Notebook) -> str:
     for pattern, cells in product((assignment, call), (own_cells, notebook.cells)):
         values: list[str] = [value.strip() for cell in cells for value in pattern.findall(cell.source)]
         if written := [value for value in values if value and not _EMPTY.fullmatch(value)]:
-            return written[-1][:_LONGEST_ANSWER].encode(errors="replace").decode()
+            return written[-1][:_MAX_ANSWER_CHARS].encode(errors="replace").decode()
     return ""
 
 
@@ -86,7 +86,7 @@ def _chosen_in(notebook: Notebook, task: Task, choice: Choice) -> str | None:
     its letter, provided that no other has moved.
     """
     answer = _value_of(answer_in(task, notebook))
-    line = re.compile(rf"{re.escape(_OPTIONS_OF.format(task.defines))}((?: [0-9a-f]{{6}}\b){{2,{MOST_OPTIONS}}})")
+    line = re.compile(rf"{re.escape(_OPTIONS_OF.format(task.defines))}((?: [0-9a-f]{{6}}\b){{2,{MAX_OPTIONS}}})")
     recorded = next(filter(None, (line.search(cell.source) for cell in notebook.cells)), None)
     if recorded is None:
         return choice.letters_in(answer)

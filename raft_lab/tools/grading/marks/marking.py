@@ -28,8 +28,8 @@ from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.programs.processes.machine import MachineFault
 
-MOST_ANSWERS = 10  # the most different answers of one student to one exercise that are graded, latest first
-MOST_LOADED = 200  # the most answers that are loaded to find these, since many may be equal
+MAX_ANSWERS = 10  # the most different answers of one student to one exercise that are graded, latest first
+MAX_ANSWERS_LOADED = 200  # the most answers that are loaded to find these, since many may be equal
 
 STILL_THE_DRAFT = "Not started: the answer's cell still contains the draft."
 NOT_SOLVED = "Not started: the notebook does not contain a solution of the puzzle."
@@ -54,7 +54,7 @@ class _Marks(NamedTuple):
 
     Attributes:
         marks: in the order in which the answers were graded. Only the last one can have passed.
-        has_more: whether further answers were left out, because of `MOST_ANSWERS` or `MOST_LOADED`.
+        has_more: whether further answers were left out, because of `MAX_ANSWERS` or `MAX_ANSWERS_LOADED`.
     """
 
     marks: list[Mark]
@@ -198,7 +198,7 @@ def _marks_of_cells(task: Task, notebooks: Sequence[Notebook], grading: _Grading
         AnswerChecker(task, notebook, seed, silence_s, known=by_digest, course=course) for notebook in notebooks
     ]
     for loaded, (checker, number) in enumerate(_numbered_answers(checkers)):
-        if len(by_digest) == MOST_ANSWERS or loaded == MOST_LOADED:
+        if len(by_digest) == MAX_ANSWERS or loaded == MAX_ANSWERS_LOADED:
             return _Marks(list(by_digest.values()), has_more=True)
         digest, mark = checker.digest_and_mark(number)
         if digest in by_digest:  # a copy of an earlier answer
@@ -222,7 +222,7 @@ def _marks_of_programs(level: str, programs: Sequence[Notebook], grading: _Gradi
     """Mark these programs, until one passes."""
     marks: list[Mark] = []
     for program in _without_copies(programs):
-        if len(marks) == MOST_ANSWERS:
+        if len(marks) == MAX_ANSWERS:
             return _Marks(marks, has_more=True)
         verdict = judge(program.files, level, grading.seed)
         mark = mark_of(level, verdict, grading.course)
@@ -251,7 +251,7 @@ def _marks_of_records(task: Task, notebooks: Sequence[Notebook], grading: _Gradi
         for record in records_of(task, notebook):
             if record.program:
                 programs.setdefault(record.program, notebook)
-    for program, notebook in islice(programs.items(), MOST_ANSWERS):
+    for program, notebook in islice(programs.items(), MAX_ANSWERS):
         checker = AnswerChecker(
             task, notebook, grading.seed, grading.silence_s, recorded=program, course=grading.course
         )

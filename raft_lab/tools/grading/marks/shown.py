@@ -14,7 +14,7 @@ from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.register import Course
-from raft_lab.tools.grading.results import LONGEST_CODE, Mark
+from raft_lab.tools.grading.results import MAX_CODE_CHARS, Mark
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 
@@ -104,7 +104,7 @@ def compared_with_output(mark: Mark, task: Task, notebooks: Sequence[Notebook], 
     if mark.passed:
         return mark
     if not mark.source:
-        mark = replace(mark, source=_source_of_own_cell(task, notebooks)[:LONGEST_CODE])
+        mark = replace(mark, source=_source_of_own_cell(task, notebooks)[:MAX_CODE_CHARS])
 
     if better := _first_better_result(mark, task, notebooks, course):
         remark = f"The notebook shows “{better.words}”, so an instructor should look at this answer."
@@ -143,7 +143,7 @@ def _flagged(mark: Mark, remark: str, records: Sequence[Record], cell_source: st
     if records:
         remark += _possible_causes(records[0])
     checked = next((record.program for record in records if record.program), cell_source)
-    return replace(mark, shown=remark, doubt=None, checked=checked[:LONGEST_CODE], started=True)
+    return replace(mark, shown=remark, doubt=None, checked=checked[:MAX_CODE_CHARS], started=True)
 
 
 def _possible_causes(record: Record) -> str:

@@ -14,7 +14,7 @@ from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.skipped_files import is_backup
 from raft_lab.tools.grading.submissions.submission import Submission
 
-_MOST_CHECKS = 100  # the most calls of a check that are read in one file
+_MAX_CHECKS = 100  # the most calls of a check that are read in one file
 
 
 def with_skipped_answer(mark: Mark, submission: Submission, course: Course) -> Mark:
@@ -61,7 +61,7 @@ def _definitions_in(text: str, task: Task) -> set[str]:
     """Return the lines of a text that start an answer, each with the indented lines below it."""
     functions = "|".join((task.defines, *getattr(task.exercise, "missing", ())))
     starts = [rf"def ({functions})\(", rf"class \w+\({task.called}\.base\b", rf"{task.called}\.check\((lambda\b|[\"'])"]
-    if checked := "|".join(re.findall(rf"\b{task.called}\.check\((\w+)", text)[:_MOST_CHECKS]):
+    if checked := "|".join(re.findall(rf"\b{task.called}\.check\((\w+)", text)[:_MAX_CHECKS]):
         starts += [rf"(def|class) ({checked})\((?!\w+\.base\b)", rf"({checked}) *="]
     block = re.compile(rf"^([ \t]*)({'|'.join(starts)}).*(\n\1[ \t].*)*", re.MULTILINE)
     return {match[0] for match in block.finditer("\n".join(_lines_of_code(text)))}

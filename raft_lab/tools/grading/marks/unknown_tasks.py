@@ -11,8 +11,8 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.submission import Submission
 
-_MOST_NAMED = 20
-_LONGEST_NAME = 60
+_MAX_TASKS_NAMED = 20
+_MAX_NAME_CHARS = 60
 
 
 def unknown_tasks(submission: Submission, course: Course) -> list[str]:
@@ -20,7 +20,7 @@ def unknown_tasks(submission: Submission, course: Course) -> list[str]:
     names = (name for notebook in submission.notebooks for cell in notebook.cells for name in _tasks_in(cell))
     known = course.points
     unknown = (name for name in names if name not in known)
-    return list(dict.fromkeys(re.sub(r"[^\w .-]", "?", name[:_LONGEST_NAME]) for name in unknown))
+    return list(dict.fromkeys(re.sub(r"[^\w .-]", "?", name[:_MAX_NAME_CHARS]) for name in unknown))
 
 
 def _tasks_in(cell: Cell) -> Iterator[str]:
@@ -41,7 +41,7 @@ def remarks_on_unknown_tasks(submission: Submission, course: Course) -> list[str
     names = unknown_tasks(submission, course)
     if not names:
         return []
-    return [f"Not graded, because the grader does not know these tasks: {listed(names, _MOST_NAMED)}."]
+    return [f"Not graded, because the grader does not know these tasks: {listed(names, _MAX_TASKS_NAMED)}."]
 
 
 def unknown_tasks_of_class(handed_in: Sequence[Submission], course: Course) -> list[str]:
@@ -49,7 +49,9 @@ def unknown_tasks_of_class(handed_in: Sequence[Submission], course: Course) -> l
     counts = Counter(name for submission in handed_in for name in unknown_tasks(submission, course))
     if not counts:
         return []
-    names = listed([f"{name} (in {count} of {len(handed_in)})" for name, count in counts.most_common()], _MOST_NAMED)
+    names = listed(
+        [f"{name} (in {count} of {len(handed_in)})" for name, count in counts.most_common()], _MAX_TASKS_NAMED
+    )
     advice = "Check their names in your file of tasks." if course.version else "To grade your own, add --tasks FILE."
     if any(task_name(place) in counts for place in PLACES):
         advice = "To grade a quiz, add --quiz FOLDER and --roster CLASS.csv."

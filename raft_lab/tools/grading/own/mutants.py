@@ -13,7 +13,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.answer_cells import between, split
 from raft_lab.tools.grading.results import Mark
 
-_LONGEST_CODE = 120  # characters on each side of a change
+_MAX_CODE_CHARS = 120  # characters on each side of a change
 _COMPARISONS: dict[type, tuple[type[ast.cmpop], ...]] = {
     ast.Lt: (ast.LtE, ast.Gt, ast.NotEq),
     ast.LtE: (ast.Lt, ast.GtE, ast.Eq),
@@ -145,8 +145,8 @@ def _replaced(tree: ast.AST, old: ast.AST, new: ast.AST) -> ast.AST:
 def _change_in_words(before: ast.AST, after: ast.AST) -> str:
     """Return the first lines of both. If they are long, keep only what is near their first difference."""
     old, new = (ast.unparse(node).partition("\n")[0] for node in (before, after))
-    if max(len(old), len(new)) > _LONGEST_CODE:
+    if max(len(old), len(new)) > _MAX_CODE_CHARS:
         first = next((place for place, pair in enumerate(zip(old, new, strict=False)) if pair[0] != pair[1]), len(new))
-        near = slice(max(0, first - _LONGEST_CODE // 4), first + _LONGEST_CODE // 4)
+        near = slice(max(0, first - _MAX_CODE_CHARS // 4), first + _MAX_CODE_CHARS // 4)
         old, new = f"…{old[near]}…", f"…{new[near]}…"
     return f"{old} → {new}"

@@ -35,9 +35,9 @@ from raft_lab.tools.grading.submissions.submission import Submission
 
 _STEPS_OF_PLAY = 300  # how long the clock runs, to see whether it solves a puzzle by itself
 _SHORTEST_SECRET = 25  # characters; shorter code, such as `return True`, is in a check by chance
-_MOST_MUTANTS = 200  # the most changes that are tried for one solution
+_MAX_MUTANTS = 200  # the most changes that are tried for one solution
 _PATIENCE_S = 10.0  # how long to wait for one reply from a mutant
-_MOST_SURVIVORS = 10  # each needs a whole check
+_MAX_SURVIVORS = 10  # each needs a whole check
 
 
 def try_out(own: OwnCourse, lessons: Collection[str], seed: int, say: Callable[[str], object]) -> None:
@@ -139,12 +139,12 @@ def _unnoticed_changes(task: Task, course: Course, seed: int) -> str:
         return ""
     draft = handed_out(task.name, course).answer_cell
     mutants = mutants_of(draft, task.solution)
-    spread = mutants[:: 1 + (len(mutants) - 1) // _MOST_MUTANTS] if mutants else []
+    spread = mutants[:: 1 + (len(mutants) - 1) // _MAX_MUTANTS] if mutants else []
     survivors = (mutant for mutant in spread if passes(partial(_mark_of, mutant, task, course, seed)))
-    lines = [f"  solution, {mutant}" for mutant in islice(survivors, _MOST_SURVIVORS)]
+    lines = [f"  solution, {mutant}" for mutant in islice(survivors, _MAX_SURVIVORS)]
     if not lines:
         return ""
-    if len(lines) == _MOST_SURVIVORS:
+    if len(lines) == _MAX_SURVIVORS:
         lines.append("  There may be more.")
     heading = f"the check of {task.name} does not notice these changes. If one is a mistake, let the check try more."
     return "\n".join([heading, *lines])

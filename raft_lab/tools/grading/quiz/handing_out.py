@@ -28,11 +28,11 @@ from raft_lab.tools.grading.submissions.names import NOT_IN_NAMES_ON_WINDOWS, pl
 from raft_lab.tools.grading.submissions.notebooks import read_notebook
 
 KEY = "key.csv"
-MOST_STUDENTS = 5_000
+MAX_STUDENTS = 5_000
 
 _FOR_EXCEL = "\ufeff"  # without this byte order mark, Excel misreads accents
 _NOTEBOOKS = "[!.]*.ipynb"  # macOS leaves hidden files beside the real ones
-_LONGEST_NAME_BYTES = 120
+_MAX_NAME_BYTES = 120
 
 
 class Sheet(NamedTuple):
@@ -67,8 +67,8 @@ def assign_quiz(class_list: ClassList, out: Path, progress: bool = False) -> lis
     """
     from tqdm import tqdm
 
-    if len(class_list.people) > MOST_STUDENTS:
-        raise RaftLabError(f"a quiz can have up to {MOST_STUDENTS:,} students; split the class list")
+    if len(class_list.people) > MAX_STUDENTS:
+        raise RaftLabError(f"a quiz can have up to {MAX_STUDENTS:,} students; split the class list")
     names = _file_names(class_list)
     _refuse_narrow_locale(names)
     refuse_unwritable(out / SHEETS, folder=True)
@@ -134,7 +134,7 @@ def _file_names(class_list: ClassList) -> dict[str, str]:
     names = {}
     for student, person in class_list.people.items():
         name = " ".join(NOT_IN_NAMES_ON_WINDOWS.sub(" ", person.name).split()).lstrip(".")
-        name = name.encode()[:_LONGEST_NAME_BYTES].decode(errors="ignore")
+        name = name.encode()[:_MAX_NAME_BYTES].decode(errors="ignore")
         needs_id = namesakes[plain(person.name)] > 1 or not plain(name) or name != person.name
         if needs_id and (ids := class_list.own_ids(student)):
             name = f"{name}_{NOT_IN_NAMES_ON_WINDOWS.sub('-', ids[0][:80])}".lstrip("_")

@@ -25,7 +25,7 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import TOO_LATE, Mark, Result, Results
 from raft_lab.tools.grading.submissions.submission import Submission
 
-MOST_LINES = 10
+MAX_LINES = 10
 """How many different lines of one student are tried on one puzzle. More would reward guessing."""
 
 NOT_THERE = "Nothing that was handed in contains this puzzle."
@@ -33,7 +33,7 @@ NOT_OWN = "This puzzle is from another sheet. Only the student's own puzzle earn
 NOT_LISTED = "The submission matches no student on the class list, so it earns no points yet."
 CHANGED = "The puzzle's code was changed or removed. Only the puzzle that was handed out counts."
 OTHER_QUIZ = "The submission has a puzzle from another quiz."
-TOO_MANY = f"There are more than {MOST_LINES} lines of moves for this puzzle. Only the first {MOST_LINES} were tried."
+TOO_MANY = f"There are more than {MAX_LINES} lines of moves for this puzzle. Only the first {MAX_LINES} were tried."
 MISTYPED = "The typed moves cannot be read, but you may see what the student meant: “{}”."
 STRAY = 'The submission has moves outside of a puzzle\'s moves="…". They were not tried: “{}”.'
 
@@ -203,7 +203,7 @@ class _Grader:
         sealed = next(filter(self._secret.has_sealed, answer.codes), None)
         shown = ""
         if sealed:
-            is_solved = any(replayed(sealed.puzzle(), place, line).passed for line in answer.lines[:MOST_LINES])
+            is_solved = any(replayed(sealed.puzzle(), place, line).passed for line in answer.lines[:MAX_LINES])
             verdict = "The moves solve that puzzle." if is_solved else "That puzzle is not solved."
             shown = f"{self._doubt(sealed, student)} {verdict}"
         return replace(mark, shown=shown, notebook=answer.notebook.name)
@@ -220,9 +220,9 @@ def _with_stray_moves(mark: Mark, stray: list[str]) -> Mark:
 def _best_mark(puzzle: PersonalPuzzle, place: int, answers: list[Answer]) -> Mark:
     """Return the mark for the best of a student's attempts at their own puzzle."""
     files = {line: answer.notebook.name for answer in answers for line in answer.lines or [""]}
-    marks = {line: replace(replayed(puzzle, place, line), notebook=files[line]) for line in list(files)[:MOST_LINES]}
+    marks = {line: replace(replayed(puzzle, place, line), notebook=files[line]) for line in list(files)[:MAX_LINES]}
     best = max(marks.values(), key=lambda mark: mark.points)
-    if len(files) > MOST_LINES:
+    if len(files) > MAX_LINES:
         return replace(best, shown=TOO_MANY, note=TOO_MANY)
     unreadable = [line for line, mark in marks.items() if mark.summary == UNREADABLE]
     if unreadable and not best.passed:

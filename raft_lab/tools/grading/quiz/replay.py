@@ -12,7 +12,7 @@ from raft_lab.game.story import tell
 from raft_lab.tools.grading.quiz.sheets import POINTS, about_the_servers
 from raft_lab.tools.grading.results import Mark
 
-MOST_REPLAYED = 20
+MAX_MOVES_REPLAYED = 20
 """How many moves of a line are made. Those beyond the allowed number only explain the mark."""
 
 SOLVED = f"Solved in {MOVES} moves."
@@ -43,7 +43,7 @@ def replayed(puzzle: PersonalPuzzle, place: int, line: str) -> Mark:
         return replace(mark, summary=UNREADABLE, found=f"The notebook has “{line[:200]}”. {refusal}")
     refused = ""
     try:
-        make_until_won(play, choices[:MOST_REPLAYED])
+        make_until_won(play, choices[:MAX_MOVES_REPLAYED])
     except MoveRefused as refusal:
         refused = str(refusal)
 

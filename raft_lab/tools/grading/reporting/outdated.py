@@ -19,7 +19,7 @@ _SEAL = "<!-- raft-lab grade may replace or remove this page: {} -->\n"
 _SEAL_LENGTH = len(_SEAL.format(hashlib.sha256().hexdigest()))
 _SIGNS_OF_A_PAGE = (b": Raft</title>", b'<div class="report">')  # pages from before the seal have them, too
 _SIGNS_OF_A_RESULT = (b'"graded_with"', b'"max_score"')  # in a file for Gradescope
-_MOST_NAMED = 9
+_MAX_FILES_NAMED = 9
 
 
 class Outdated(NamedTuple):
@@ -38,10 +38,10 @@ class Outdated(NamedTuple):
     def remarks(self) -> Iterator[str]:
         """Yield what the instructor must know about these files."""
         if self.removed:
-            removed = listed(self.removed, _MOST_NAMED)
+            removed = listed(self.removed, _MAX_FILES_NAMED)
             yield f"Removed from {self.folder}, because they were left from an earlier run: {removed}."
         if self.kept:
-            kept = listed(self.kept, _MOST_NAMED)
+            kept = listed(self.kept, _MAX_FILES_NAMED)
             yield f"These files in {self.folder} are not from this run, so their points may be outdated: {kept}."
 
 

@@ -21,7 +21,7 @@ assert sys.platform != "win32"  # tells mypy that limits and users exist
 
 NOBODY = 65534  # the user that root changes to, because the kernel does not limit the number of root's processes
 _MIB = 1 << 20
-_MOST_DESCRIPTORS = 65536
+_MAX_DESCRIPTORS = 65536
 
 
 def confine(keep: int) -> list[Protection]:
@@ -121,7 +121,7 @@ def _close_all_but(keep: int) -> None:
     for standard_stream in (0, 1, 2):
         os.dup2(null_device, standard_stream)
     os.closerange(3, keep)
-    os.closerange(keep + 1, _MOST_DESCRIPTORS)
+    os.closerange(keep + 1, _MAX_DESCRIPTORS)
 
 
 def _address_space_bytes() -> int:

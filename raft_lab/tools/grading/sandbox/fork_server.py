@@ -21,7 +21,7 @@ READY = b"ready"  # the fork server has loaded everything
 BEGIN = b"begin"  # fork a child, which uses the socket that comes with this message
 END = b"end"  # kill the child
 HUNG_UP = b"hung up"  # the child has closed its socket; give it a moment to end by itself, and then kill it
-LONGEST_MESSAGE_BYTES = 16
+MAX_MESSAGE_BYTES = 16
 
 
 class ForkServer:
@@ -65,7 +65,7 @@ class ForkServer:
             start_new_session=True,
         )
         its_end.close()
-        if self.control.recv(LONGEST_MESSAGE_BYTES) != READY:
+        if self.control.recv(MAX_MESSAGE_BYTES) != READY:
             self.close()
             raise MachineFault("the process in which answers run did not start; is memory short?")
 
@@ -81,7 +81,7 @@ class ForkServer:
         """Kill the child. Return how it had ended before: "alive", "exit 0", "SIGKILL", or "" if that is unknown."""
         try:
             self.control.send(HUNG_UP if hung_up else END)
-            ending = self.control.recv(LONGEST_MESSAGE_BYTES).decode()
+            ending = self.control.recv(MAX_MESSAGE_BYTES).decode()
         except OSError:
             ending = ""
         if not ending:  # the fork server itself has ended

@@ -22,7 +22,7 @@ from raft_lab.compare.situations.small import KINDS, small_situations
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.tools.grading.sandbox import confinement
 from raft_lab.tools.grading.sandbox.answer_process import AnswerProcess
-from raft_lab.tools.grading.sandbox.fork_server import BEGIN, HUNG_UP, JUDGES, LONGEST_MESSAGE_BYTES, READY
+from raft_lab.tools.grading.sandbox.fork_server import BEGIN, HUNG_UP, JUDGES, MAX_MESSAGE_BYTES, READY
 
 assert sys.platform != "win32"  # tells mypy that signals and `fork` exist
 
@@ -43,7 +43,7 @@ def serve(control: socket.socket, judges: bool) -> None:
     control.send(READY)
     child: int | None = None  # the process id of the running child; there is at most one
     while True:
-        message, descriptors, *_ = socket.recv_fds(control, LONGEST_MESSAGE_BYTES, maxfds=1)
+        message, descriptors, *_ = socket.recv_fds(control, MAX_MESSAGE_BYTES, maxfds=1)
         if child is not None:  # the message is END or HUNG_UP, or the grader is gone
             ending = _end(child, patience_s=2.0 if message == HUNG_UP else 0.0)
             control.send(ending.encode())

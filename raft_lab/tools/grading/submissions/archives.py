@@ -16,8 +16,8 @@ from raft_lab.tools.archives.obstacles import Obstacle, TrailingData
 from raft_lab.tools.archives.tar_archives import tar_members
 from raft_lab.tools.archives.zip_archives import zip_entries
 
-MOST_FILES = 2_000  # the most files in an archive
-LARGEST_BYTES = 64 * 2**20  # of all of them together
+MAX_FILES = 2_000  # the most files in an archive
+MAX_UNPACKED_BYTES = 64 * 2**20  # of all of them together
 CHECKPOINTS = ".ipynb_checkpoints"  # the folder in which Jupyter keeps a copy of each notebook
 
 # What the notebooks keep for a student; see `course/progress/saving.py`. A student's program may be in my_raft, too.
@@ -83,12 +83,12 @@ def _refuse_too_large(data: bytes) -> None:
     The header of each file contains the same few bytes, so counting these estimates the number of files.
     """
     file_count = max(data.count(_ZIP_ENTRY), data.count(_TAR_ENTRY))
-    if len(data) > LARGEST_BYTES or file_count > MOST_FILES:
+    if len(data) > MAX_UNPACKED_BYTES or file_count > MAX_FILES:
         raise _too_large()
 
 
 def _too_large() -> Obstacle:
-    return Obstacle(f"more than {MOST_FILES:,} files or {LARGEST_BYTES >> 20} MiB")
+    return Obstacle(f"more than {MAX_FILES:,} files or {MAX_UNPACKED_BYTES >> 20} MiB")
 
 
 def _decompressed(data: bytes) -> bytes:
@@ -96,7 +96,7 @@ def _decompressed(data: bytes) -> bytes:
     with suppress(TrailingData):  # the homework before it is complete
         for chunk in decompressed(ByteStream(chunks_of(io.BytesIO(data)))):
             content.write(chunk)
-            if content.tell() > LARGEST_BYTES:
+            if content.tell() > MAX_UNPACKED_BYTES:
                 raise _too_large()
     return content.getvalue()
 
@@ -104,8 +104,8 @@ def _decompressed(data: bytes) -> bytes:
 def _files_in_zip(data: bytes) -> Iterator[NamedBytes]:
     _refuse_too_large(data)
     entries = zip_entries(io.BytesIO(data))
-    if sum(entry.size for entry in entries) > LARGEST_BYTES:
-        raise Obstacle(f"more than {LARGEST_BYTES >> 20} MiB")
+    if sum(entry.size for entry in entries) > MAX_UNPACKED_BYTES:
+        raise Obstacle(f"more than {MAX_UNPACKED_BYTES >> 20} MiB")
     for entry in entries:
         if not entry.is_dir() and not entry.is_symlink():
             yield NamedBytes(entry.name, b"".join(entry.chunks()))
@@ -114,7 +114,7 @@ def _files_in_zip(data: bytes) -> Iterator[NamedBytes]:
 def _files_in_tar(data: bytes) -> Iterator[NamedBytes]:
     _refuse_too_large(data)
     for count, member in enumerate(_listed_in_tar(data), start=1):
-        if count > MOST_FILES:
+        if count > MAX_FILES:
             raise _too_large()
         if member.content is not None and member.is_ordinary:
             yield NamedBytes("/".join(member.path), b"".join(member.content))

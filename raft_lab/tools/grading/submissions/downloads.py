@@ -10,8 +10,8 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.archives.obstacles import Obstacle
 from raft_lab.tools.archives.zip_archives import ZipEntry, zip_entries
 
-MOST_FILES = 100_000  # the most files and folders in the zip file of a class
-LARGEST_BYTES = 8 * 2**30  # of all of them together, after unpacking
+MAX_FILES = 100_000  # the most files and folders in the zip file of a class
+MAX_UNPACKED_BYTES = 8 * 2**30  # of all of them together, after unpacking
 
 
 class Zipped(ZipEntry):
@@ -51,9 +51,9 @@ def _listed(path: Path) -> list[ZipEntry]:
         listed = zip_entries(path)
     except Obstacle as error:
         raise _unreadable(path, error) from None
-    if len(listed) > MOST_FILES or sum(entry.size for entry in listed) > LARGEST_BYTES:
+    if len(listed) > MAX_FILES or sum(entry.size for entry in listed) > MAX_UNPACKED_BYTES:
         raise RaftLabError(
-            f"{path} contains more than {MOST_FILES:,} files or {LARGEST_BYTES >> 30} GiB. "
+            f"{path} contains more than {MAX_FILES:,} files or {MAX_UNPACKED_BYTES >> 30} GiB. "
             "Unpack it, and grade the folder"
         )
     if any(entry.is_encrypted() for entry in listed):

@@ -23,7 +23,7 @@ from raft_lab.tools.grading.submissions.names import (
     time_of,
 )
 
-_MOST_COPIES = 4  # one student may have the same lesson under several names, such as "ada", "ada final" and "old"
+_MAX_COPIES = 4  # one student may have the same lesson under several names, such as "ada", "ada final" and "old"
 _NO_NAME = ""  # the student of a file or folder whose name does not suggest a person
 _ROOT: Parts = ()  # the outermost folder, which is always that of a class
 _NAMES_NOBODY = (
@@ -74,7 +74,7 @@ class _Contents:
             return True
         for owners in self._sharing_a_lesson():
             are_all_people = _NO_NAME not in owners  # a name such as "old" suggests one student's copies
-            if are_all_people or len(owners) > _MOST_COPIES:
+            if are_all_people or len(owners) > _MAX_COPIES:
                 return True
         return False
 

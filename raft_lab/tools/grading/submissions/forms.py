@@ -19,7 +19,7 @@ from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.record import Record, records_in
 
-MOST_CHARACTERS = 400_000  # of all code in a notebook; a lesson has about ten thousand
+MAX_CODE_CHARS = 400_000  # of all code in a notebook; a lesson has about ten thousand
 
 # The endings of files that may contain answers, and of others that students hand in. A .txt may be a renamed notebook.
 READ = re.compile(r"\.(ipynb(\.txt|\.json)?|json|py|html?|zip|tar|tgz|tar\.(gz|bz2|xz))$", re.IGNORECASE)
@@ -29,8 +29,8 @@ CONFLICT = re.compile(r"^(<{7}|>{7})( |$)", re.MULTILINE)  # the lines that Git 
 _BEFORE_CODE = re.compile(r'\bhl-[\w-]{1,40}">\s{0,40}<pre>')  # in nbconvert's pages; output is preformatted, too
 # Results in a cell's output, which is searched as JSON
 _PASSED = re.compile(r'(?:"|\\n|>|[\[(] ?|[:,] )(✓ [^"<\\]+)')  # at the start of a text, line, element or item
-_LONGEST_RESULT = 300  # characters
-_LONGEST_TEXT = 5_000  # characters that are read of a text cell, which may contain a whole picture
+_MAX_RESULT_CHARS = 300
+_MAX_TEXT_CHARS = 5_000  # characters that are read of a text cell, which may contain a whole picture
 _DEFINITION = re.compile(r"^[ \t]*(def|class) \w+[(:]", re.MULTILINE)
 _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
 
@@ -74,8 +74,8 @@ def code_cells(name: str, data: bytes) -> tuple[Cell, ...]:
         raise Unreadable("it is not a valid Jupyter notebook") from None
     if is_page and not cells:
         raise Unreadable("it is a web page without code")
-    if sum(len(cell.source) for cell in cells) > MOST_CHARACTERS:
-        raise Unreadable(f"it contains more than {MOST_CHARACTERS:,} characters of code")
+    if sum(len(cell.source) for cell in cells) > MAX_CODE_CHARS:
+        raise Unreadable(f"it contains more than {MAX_CODE_CHARS:,} characters of code")
     return cells
 
 
@@ -83,7 +83,7 @@ def text_cells(data: bytes) -> tuple[Cell, ...]:
     """Return a notebook's Markdown and raw cells in which a line starts a function or class. Other files have none."""
     try:
         cells = map(_mapping, _all_cells(_read_json(decode_text(data, if_invalid="cp1252"))))
-        texts = [_source_of(cell)[:_LONGEST_TEXT] for cell in cells if cell.get("cell_type") != "code"]
+        texts = [_source_of(cell)[:_MAX_TEXT_CHARS] for cell in cells if cell.get("cell_type") != "code"]
     except (Unreadable, ValueError, TypeError, KeyError, RecursionError):
         return ()
     return tuple(Cell((), text) for text in texts if _DEFINITION.search(text))
@@ -141,7 +141,7 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         is_an_answer = nbgrader.get("solution") or _is_of_a_quiz(cell)
         if cell.get("cell_type") != "code" and not is_an_answer:
             if is_a_quiz and isinstance(cell.get("source"), str | list):  # students may write their moves as text
-                yield Cell(names=(), source=textwrap.indent(_source_of(cell)[:_LONGEST_TEXT], "# "))
+                yield Cell(names=(), source=textwrap.indent(_source_of(cell)[:_MAX_TEXT_CHARS], "# "))
             continue
         code = _source_of(cell)
         ids = (cell.get("id"), metadata.get("id"), nbgrader.get("grade_id"))  # Colab stores the id in the metadata
@@ -200,5 +200,5 @@ def result_shown(code: str, output: Any) -> str:
 
 
 def _as_plain_line(result: str) -> str:
-    line = " ".join(html.unescape(result).split())[:_LONGEST_RESULT]
+    line = " ".join(html.unescape(result).split())[:_MAX_RESULT_CHARS]
     return line.encode(errors="replace").decode()  # without halves of surrogate pairs

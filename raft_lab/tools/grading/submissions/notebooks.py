@@ -15,9 +15,9 @@ from raft_lab.tools.grading.submissions.folders import File
 from raft_lab.tools.grading.submissions.forms import CONFLICT, DOCUMENT, READ, Cell, code_cells, stem_of
 from raft_lab.tools.grading.submissions.names import students_named_in
 
-MOST_NOTEBOOKS = 200  # the most notebooks that are read for one student
-TOO_MANY_FILES = f"the submission has more than {MOST_NOTEBOOKS} files, so this one and any later ones were skipped"
-LARGEST_FILE_BYTES = 64 * 2**20  # larger files are not graded
+MAX_NOTEBOOKS = 200  # the most notebooks that are read for one student
+TOO_MANY_FILES = f"the submission has more than {MAX_NOTEBOOKS} files, so this one and any later ones were skipped"
+MAX_FILE_BYTES = 64 * 2**20  # larger files are not graded
 FIRST_LINE_OF_CHECKS = "# Made by `raft-lab assign`. Keep this file beside the notebook, and do not change it."
 _MAY_BE_AN_EXTRA = re.compile(r"\.(py|html?|json)$", re.IGNORECASE)
 
@@ -79,7 +79,7 @@ def read_notebooks(files: Sequence[File]) -> list[Notebook]:
     If there are too many files, the first one that is skipped counts as unreadable, so that every output says so.
     """
     remaining = _notebooks_in_all(files)
-    homework = _only_homework(list(islice(remaining, MOST_NOTEBOOKS)))
+    homework = _only_homework(list(islice(remaining, MAX_NOTEBOOKS)))
     if skipped := next(remaining, None):
         homework.append(Notebook(skipped.name, trouble=TOO_MANY_FILES))
     return homework
@@ -164,8 +164,8 @@ def _unpacked_homework(file: NamedBytes) -> list[NamedBytes]:
 def refuse_unreadable(path: Path | Zipped) -> None:
     """Raise an `Unreadable` if a file is too large, or is a pipe or the like, from which reading may never end."""
     size = path.size if isinstance(path, Zipped) else path.stat().st_size
-    if size > LARGEST_FILE_BYTES:
-        raise Unreadable(f"it is larger than {LARGEST_FILE_BYTES >> 20} MiB")
+    if size > MAX_FILE_BYTES:
+        raise Unreadable(f"it is larger than {MAX_FILE_BYTES >> 20} MiB")
     if isinstance(path, Path) and not path.is_file():
         raise Unreadable("it is not an ordinary file")
 

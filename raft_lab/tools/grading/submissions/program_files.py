@@ -12,10 +12,10 @@ from raft_lab.base.files import Unreadable
 from raft_lab.tools.grading.submissions.archives import NamedBytes, unpacked
 from raft_lab.tools.grading.submissions.folders import File
 from raft_lab.tools.grading.submissions.names import COPY, PREFIX
-from raft_lab.tools.grading.submissions.notebooks import MOST_NOTEBOOKS, TOO_MANY_FILES, Notebook, refuse_unreadable
+from raft_lab.tools.grading.submissions.notebooks import MAX_NOTEBOOKS, TOO_MANY_FILES, Notebook, refuse_unreadable
 
-MOST_BYTES_BESIDE = 16 * 2**20  # of all files beside a program together; the smallest ones are taken
-MOST_FILES_BESIDE = 10_000  # a rehearsal refuses a folder with more, which is probably a home folder
+MAX_BYTES_BESIDE = 16 * 2**20  # of all files beside a program together; the smallest ones are taken
+MAX_FILES_BESIDE = 10_000  # a rehearsal refuses a folder with more, which is probably a home folder
 _ARCHIVE = re.compile(r"\.(zip|tar|tgz|tar\.\w+)$", re.IGNORECASE)
 
 Upload = dict[PurePosixPath, bytes]  # the files that came at the same time, under the names that the student gave them
@@ -33,9 +33,9 @@ def read_programs(student: str, files: Sequence[File], names: Sequence[str]) -> 
     programs = []
     for time, upload in uploads.items():
         main_files = _main_files(upload, names)
-        if skipped := main_files[MOST_NOTEBOOKS:]:
+        if skipped := main_files[MAX_NOTEBOOKS:]:
             unreadable.append(Notebook(str(skipped[0]), trouble=TOO_MANY_FILES))
-        for main in main_files[:MOST_NOTEBOOKS]:
+        for main in main_files[:MAX_NOTEBOOKS]:
             needed = (NamedBytes(main.name, upload[main]), *_files_beside(main, upload))
             programs.append(Notebook(str(main), handed_in=time, files=needed))
     if not programs:
@@ -50,17 +50,17 @@ def files_to_hand_in(program: Path) -> list[NamedBytes]:
         RaftLabError: the program cannot be read, or its folder has too many files.
     """
     folder = program.absolute().parent
-    paths = list(islice(_visible_files(folder), MOST_FILES_BESIDE + 1))
-    if len(paths) > MOST_FILES_BESIDE:
+    paths = list(islice(_visible_files(folder), MAX_FILES_BESIDE + 1))
+    if len(paths) > MAX_FILES_BESIDE:
         raise RaftLabError(
-            f"{folder} has more than {MOST_FILES_BESIDE:,} files. Put what you will hand in into a folder of its own"
+            f"{folder} has more than {MAX_FILES_BESIDE:,} files. Put what you will hand in into a folder of its own"
         )
     try:
         main = NamedBytes(program.name, program.read_bytes())
     except OSError as error:
         raise RaftLabError(f"{program} cannot be read: {error.strerror}") from None
     upload: Upload = {}
-    bytes_left = MOST_BYTES_BESIDE
+    bytes_left = MAX_BYTES_BESIDE
     for path in sorted(paths, key=lambda path: path.stat().st_size):
         if bytes_left < path.stat().st_size:  # the grader would leave it out, so do not even read it
             break
@@ -118,7 +118,7 @@ def _files_beside(main: PurePosixPath, upload: Upload) -> Iterator[NamedBytes]:
     total_bytes = 0
     for file in sorted(files, key=lambda file: len(file.data)):
         total_bytes += len(file.data)
-        if total_bytes > MOST_BYTES_BESIDE:
+        if total_bytes > MAX_BYTES_BESIDE:
             return
         yield file
 

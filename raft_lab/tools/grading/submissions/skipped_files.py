@@ -11,7 +11,7 @@ from raft_lab.tools.grading.submissions.archives import CHECKPOINTS, NamedBytes,
 from raft_lab.tools.grading.submissions.downloads import Zipped
 from raft_lab.tools.grading.submissions.folders import File
 from raft_lab.tools.grading.submissions.forms import READ, Cell, code_cells, text_cells
-from raft_lab.tools.grading.submissions.notebooks import MOST_NOTEBOOKS, Notebook, refuse_unreadable
+from raft_lab.tools.grading.submissions.notebooks import MAX_NOTEBOOKS, Notebook, refuse_unreadable
 
 _PLAIN_TEXT = (".txt", ".md")
 _BACKUP = ".bak"
@@ -20,11 +20,11 @@ _BACKUP = ".bak"
 def read_skipped(files: Sequence[File], graded: Sequence[Notebook]) -> list[Notebook]:
     """Return a student's texts and backups, except for those that are `graded` or cannot be read."""
     known = {notebook.name for notebook in graded}
-    notebooks = [file for file in files if file.name.endswith(".ipynb")][:MOST_NOTEBOOKS]
+    notebooks = [file for file in files if file.name.endswith(".ipynb")][:MAX_NOTEBOOKS]
     own_paths = set(map(_path_of, files))
     checkpoints = {copy.name: copy for notebook in notebooks for copy in _checkpoints_of(notebook, own_paths)}
     found = chain.from_iterable(map(_skipped_in, (*files, *checkpoints.values())))
-    return list(islice((file for file in found if file.name not in known), MOST_NOTEBOOKS))
+    return list(islice((file for file in found if file.name not in known), MAX_NOTEBOOKS))
 
 
 def is_backup(name: str) -> bool:

@@ -10,10 +10,10 @@ from raft_lab.sim.recording import RecordedMessage
 from raft_lab.sim.state_diff import StateDiff
 from raft_lab.tools.programs.narration import wire
 from raft_lab.tools.programs.narration.events import is_placed
-from raft_lab.tools.programs.narration.phrases import Deed, listed
+from raft_lab.tools.programs.narration.phrases import Phrase, listed
 
 
-def changes(step: ServerStep) -> list[Deed]:
+def changes(step: ServerStep) -> list[Phrase]:
     """Return the server's changes in the order in which Raft makes them."""
     election = [*_term(step.diff), *_end_of_role(step.diff), *_vote(step), *_victory(step)]
     log = [*_snapshot(step), *_entries(step), *_progress(step), *_commit(step)]
@@ -22,11 +22,11 @@ def changes(step: ServerStep) -> list[Deed]:
     return [*election, *log]
 
 
-def restart(step: ServerStep) -> Deed:
+def restart(step: ServerStep) -> Phrase:
     """Say with which state a new process begins."""
     new = step.new
     role = type(new.role).__name__.lower()
-    return Deed("restarts", f"restarts as a {role} in term {new.current_term}", f", with {vote_and_log(new)}")
+    return Phrase("restarts", f"restarts as a {role} in term {new.current_term}", f", with {vote_and_log(new)}")
 
 
 def vote_and_log(state: State) -> str:
@@ -47,68 +47,68 @@ def _candidate(state: State) -> str:
 # Elections
 
 
-def _term(diff: StateDiff) -> Iterator[Deed]:
+def _term(diff: StateDiff) -> Iterator[Phrase]:
     term = diff.new.current_term
     if diff.becomes(Candidate):
-        yield Deed("campaigns", f"becomes a candidate in term {term}")
+        yield Phrase("campaigns", f"becomes a candidate in term {term}")
     elif diff.raises_term:
-        yield Deed("new_term", f"moves to term {term}")
+        yield Phrase("new_term", f"moves to term {term}")
     elif diff.changes_term:
-        yield Deed("new_term", f"goes back to term {term}")
+        yield Phrase("new_term", f"goes back to term {term}")
     if diff.becomes(PreCandidate):
-        yield Deed("asks_first", "becomes a pre-candidate")
+        yield Phrase("asks_first", "becomes a pre-candidate")
 
 
-def _end_of_role(diff: StateDiff) -> Iterator[Deed]:
+def _end_of_role(diff: StateDiff) -> Iterator[Phrase]:
     if diff.steps_down:
-        yield Deed("steps_down", f"steps down as leader of term {diff.old.current_term}")
+        yield Phrase("steps_down", f"steps down as leader of term {diff.old.current_term}")
     elif diff.old.is_leader and diff.changes_term:
-        yield Deed("keeps_leading", "remains leader")
+        yield Phrase("keeps_leading", "remains leader")
     elif diff.becomes(Follower):
-        yield Deed("gives_up", "becomes a follower")
+        yield Phrase("gives_up", "becomes a follower")
 
 
-def _vote(step: ServerStep) -> Iterator[Deed]:
+def _vote(step: ServerStep) -> Iterator[Phrase]:
     old, new, diff = step.old, step.new, step.diff
     if diff.vote_cast is None:
         if diff.withdraws_vote:
-            yield Deed("votes_twice", f"clears its vote for {_candidate(old)}", f" in term {new.current_term}")
+            yield Phrase("votes_twice", f"clears its vote for {_candidate(old)}", f" in term {new.current_term}")
         elif diff.starts_election:
-            yield Deed("campaigns", "reports no vote for itself")
+            yield Phrase("campaigns", "reports no vote for itself")
     elif diff.withdraws_vote:
-        yield Deed("votes_twice", f"changes its vote from {_candidate(old)} to {_candidate(new)}")
+        yield Phrase("votes_twice", f"changes its vote from {_candidate(old)} to {_candidate(new)}")
     elif diff.vote_cast == old.voted_for:
         yield _same_vote_in_new_term(step)
     else:
         yield _new_vote(new)
 
 
-def _new_vote(state: State) -> Deed:
-    return Deed("campaigns" if state.voted_for == state.id else "votes", f"votes for {_candidate(state)}")
+def _new_vote(state: State) -> Phrase:
+    return Phrase("campaigns" if state.voted_for == state.id else "votes", f"votes for {_candidate(state)}")
 
 
-def _same_vote_in_new_term(step: ServerStep) -> Deed:
+def _same_vote_in_new_term(step: ServerStep) -> Phrase:
     """Tell a new vote for the same candidate from an old vote that was not cleared."""
     new, message = step.new, step.message
     is_campaigning = new.voted_for == new.id and not isinstance(new.role, Follower)
     has_asked = message is not None and message.src == new.voted_for
     if is_campaigning or (has_asked and isinstance(message, rpc.RequestVote | RecordedMessage)):
         return _new_vote(new)
-    return Deed("votes", f"still reports a vote for {_candidate(new)}")
+    return Phrase("votes", f"still reports a vote for {_candidate(new)}")
 
 
-def _victory(step: ServerStep) -> Iterator[Deed]:
+def _victory(step: ServerStep) -> Iterator[Phrase]:
     if not step.diff.becomes(Leader):
         return
-    phrase = f"becomes leader of term {step.new.current_term}"
+    text = f"becomes leader of term {step.new.current_term}"
     received, given = votes_received(step), _votes_given(step)
     if _is_a_majority(step.old.log, received):
-        yield Deed("leads", phrase, f" with votes from {listed(received)}")
+        yield Phrase("leads", text, f" with votes from {listed(received)}")
     elif _is_a_majority(step.old.log, received | given):  # we do not know which of these votes have reached it
-        yield Deed("leads", phrase, f" (votes given to it: {listed(received | given)})")
+        yield Phrase("leads", text, f" (votes given to it: {listed(received | given)})")
     else:
         voters = listed(received | given) or "none"
-        yield Deed("leads_without_majority", phrase, f" without a majority (votes: {voters})")
+        yield Phrase("leads_without_majority", text, f" without a majority (votes: {voters})")
 
 
 def votes_received(step: ServerStep) -> frozenset[str]:
@@ -146,28 +146,30 @@ def _has_new_snapshot(step: ServerStep) -> bool:
     return (old.last_included_index, old.last_included_term) != (new.last_included_index, new.last_included_term)
 
 
-def _snapshot(step: ServerStep) -> Iterator[Deed]:
+def _snapshot(step: ServerStep) -> Iterator[Phrase]:
     if not _has_new_snapshot(step):
         return
     snapshot = step.new.log.snapshot
     end = f" up to entry {snapshot.last_included_index} of term {snapshot.last_included_term}"
     if step.message is None:
-        yield Deed("compacts", "takes a snapshot", end)
+        yield Phrase("compacts", "takes a snapshot", end)
     elif isinstance(step.message, rpc.InstallSnapshot):
-        yield Deed("takes_snapshot", "installs a snapshot", end)
+        yield Phrase("takes_snapshot", "installs a snapshot", end)
     else:  # it may have made this snapshot itself, or have got it in a message that we cannot read
-        yield Deed("compacts", "now has a snapshot", end)
+        yield Phrase("compacts", "now has a snapshot", end)
 
 
-def _entries(step: ServerStep) -> Iterator[Deed]:
+def _entries(step: ServerStep) -> Iterator[Phrase]:
     old, new = step.old.log, step.new.log
     first_changed = max(step.diff.first_changed_index, old.first_index, new.first_index)  # `_snapshot` tells the rest
     if first_changed <= old.last_index:
         deleted = f"deletes {Entries(first_changed, old.last_index)}"
         if _fits_the_log(step):
-            yield Deed("deletes_needlessly", deleted, ", although nothing in the leader's message contradicts its log")
+            yield Phrase(
+                "deletes_needlessly", deleted, ", although nothing in the leader's message contradicts its log"
+            )
         else:
-            yield Deed("deletes", deleted)
+            yield Phrase("deletes", deleted)
     if first_changed <= new.last_index:
         yield _appended(step, Entries(first_changed, new.last_index))
 
@@ -189,20 +191,20 @@ def first_conflict(log: Log, message: rpc.AppendEntries) -> int | None:
     return None
 
 
-def _appended(step: ServerStep, entries: Entries) -> Deed:
+def _appended(step: ServerStep, entries: Entries) -> Phrase:
     if not step.new.is_leader:
-        return Deed("stores", f"stores {entries}")
+        return Phrase("stores", f"stores {entries}")
     if entries.first < entries.last:
-        return Deed("appends_command", f"appends {entries}")
+        return Phrase("appends_command", f"appends {entries}")
     match step.new.log.entry(entries.last).value:
         case Noop():
-            return Deed("appends_noop", f"appends a no-op as {entries}")
+            return Phrase("appends_noop", f"appends a no-op as {entries}")
         case Configuration():
-            return Deed("appends_configuration", f"appends a list of members as {entries}")
-    return Deed("appends_command", f"appends {entries}")
+            return Phrase("appends_configuration", f"appends a list of members as {entries}")
+    return Phrase("appends_command", f"appends {entries}")
 
 
-def _progress(step: ServerStep) -> Iterator[Deed]:
+def _progress(step: ServerStep) -> Iterator[Phrase]:
     """Say what a leader now believes about the sender of a message, if it reports that."""
     old_role, new_role = step.old.role, step.new.role
     if step.message is None or not (isinstance(old_role, Leader) and isinstance(new_role, Leader)):
@@ -212,12 +214,12 @@ def _progress(step: ServerStep) -> Iterator[Deed]:
     if old is None or new is None:
         return
     if new.match_index != old.match_index:
-        yield Deed("peer_stores", f"sets its match_index for {peer} to {new.match_index}")
+        yield Phrase("peer_stores", f"sets its match_index for {peer} to {new.match_index}")
     elif new.next_index != old.next_index:
-        yield Deed("peer_stores", f"sets its next_index for {peer} to {new.next_index}")
+        yield Phrase("peer_stores", f"sets its next_index for {peer} to {new.next_index}")
 
 
-def _commit(step: ServerStep) -> Iterator[Deed]:
+def _commit(step: ServerStep) -> Iterator[Phrase]:
     committed, log = step.diff.committed, step.new.log
     if not committed:
         return
@@ -226,22 +228,22 @@ def _commit(step: ServerStep) -> Iterator[Deed]:
         first = max(first, log.first_index)
     if last < first:
         return
-    phrase = f"commits {Entries(first, last)}"
+    text = f"commits {Entries(first, last)}"
     is_leading = step.new.is_leader or step.diff.led_this_term_before
     if last > log.last_index:
-        yield Deed("believes_commit", phrase, f", although its log ends at index {log.last_index}")
+        yield Phrase("believes_commit", text, f", although its log ends at index {log.last_index}")
     elif is_leading:
-        yield _commit_of_leader(step, phrase)
+        yield _commit_of_leader(step, text)
     else:
-        yield Deed("learns_commit", phrase)
+        yield Phrase("learns_commit", text)
 
 
-def _commit_of_leader(step: ServerStep, phrase: str) -> Deed:
+def _commit_of_leader(step: ServerStep, text: str) -> Phrase:
     log, index = step.new.log, step.new.commit_index
     holders = step.holders(index)
     if not _is_a_majority(log, holders) and not _is_a_majority(step.old.log, holders):
-        return Deed("commits_without_majority", phrase, f" without a majority (stored by {listed(holders)})")
+        return Phrase("commits_without_majority", text, f" without a majority (stored by {listed(holders)})")
     if log.term(index) != step.new.current_term:
         terms = f"entry {index} is from term {log.term(index)}, not from its own term {step.new.current_term}"
-        return Deed("commits_old_term", phrase, f" (stored by {listed(holders)}; {terms})")
-    return Deed("commits", phrase, f" (stored by {listed(holders)})")
+        return Phrase("commits_old_term", text, f" (stored by {listed(holders)}; {terms})")
+    return Phrase("commits", text, f" (stored by {listed(holders)})")

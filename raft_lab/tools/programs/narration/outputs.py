@@ -13,7 +13,7 @@ from raft_lab.tools.programs.lines import requests
 from raft_lab.tools.programs.lines.fields import Fields
 from raft_lab.tools.programs.narration import wire
 from raft_lab.tools.programs.narration.events import cargo_of
-from raft_lab.tools.programs.narration.phrases import Deed, listed
+from raft_lab.tools.programs.narration.phrases import Phrase, listed
 
 _RULE_OF_REQUEST = {  # by the kind of request, the fact whose rule says how to answer it
     "RequestVote": "votes_again",
@@ -21,10 +21,10 @@ _RULE_OF_REQUEST = {  # by the kind of request, the fact whose rule says how to 
     "AppendEntries": "log_too_short",
     "InstallSnapshot": "needs_no_snapshot",
 }
-_MOST_TOLD = 4  # how many different messages, and how many answers to clients, a sentence lists
+_MAX_OUTPUTS_LISTED = 4  # how many different messages, and how many answers to clients, a sentence lists
 
 
-def outputs(step: ServerStep) -> list[Deed]:
+def outputs(step: ServerStep) -> list[Phrase]:
     """Return what the server sent."""
     reply = reply_of(step)
     others = [message for message in step.done.sent if message is not reply]
@@ -36,10 +36,10 @@ def outputs(step: ServerStep) -> list[Deed]:
     ]
 
 
-def _at_most_a_few(deeds: list[Deed], the_rest: str) -> list[Deed]:
-    if len(deeds) <= _MOST_TOLD:
-        return deeds
-    return [*deeds[: _MOST_TOLD - 1], Deed("receives", the_rest)]
+def _at_most_a_few(phrases: list[Phrase], the_rest: str) -> list[Phrase]:
+    if len(phrases) <= _MAX_OUTPUTS_LISTED:
+        return phrases
+    return [*phrases[: _MAX_OUTPUTS_LISTED - 1], Phrase("receives", the_rest)]
 
 
 # To servers
@@ -57,7 +57,7 @@ def reply_of(step: ServerStep) -> Message | None:
     return next(replies, None)
 
 
-def _answer(step: ServerStep, reply: Message | None) -> Iterator[Deed]:
+def _answer(step: ServerStep, reply: Message | None) -> Iterator[Phrase]:
     if reply is None:
         return
     agrees = wire.agrees(reply)
@@ -68,69 +68,69 @@ def _answer(step: ServerStep, reply: Message | None) -> Iterator[Deed]:
         numbers.insert(0, f"term {reply.term}")
     detail = f" ({', '.join(numbers)})" if numbers else ""
     if agrees is not None:
-        yield Deed(kind, f"answers {'yes' if agrees else 'no'}", detail)
+        yield Phrase(kind, f"answers {'yes' if agrees else 'no'}", detail)
     else:
-        yield Deed(kind, f"answers{wire.lacking_yes(reply)}", detail)
+        yield Phrase(kind, f"answers{wire.lacking_yes(reply)}", detail)
 
 
-def _messages(world: World, sent: list[Message]) -> Iterator[Deed]:
-    """Yield one deed for all messages that have the same description."""
-    receivers: dict[Deed, set[str]] = {}
+def _messages(world: World, sent: list[Message]) -> Iterator[Phrase]:
+    """Yield one phrase for all messages that have the same description."""
+    receivers: dict[Phrase, set[str]] = {}
     for message in sent:
         receivers.setdefault(_sending(world, message), set()).add(message.dst)
-    for deed, servers in receivers.items():
-        yield deed._replace(phrase=f"{deed.phrase} to {listed(servers)}")
+    for phrase, servers in receivers.items():
+        yield phrase._replace(text=f"{phrase.text} to {listed(servers)}")
 
 
-def _sending(world: World, message: Message) -> Deed:
+def _sending(world: World, message: Message) -> Phrase:
     match message:
         case rpc.RequestVote() if message.term != world.servers[message.src].current_term:
-            return Deed("campaigns", f"sends a vote request for term {message.term}")
+            return Phrase("campaigns", f"sends a vote request for term {message.term}")
         case rpc.RequestVote():
-            return Deed("campaigns", "sends a vote request")
+            return Phrase("campaigns", "sends a vote request")
         case rpc.PreVote():
-            return Deed("asks_first", f"sends a pre-vote request for term {message.term}")
+            return Phrase("asks_first", f"sends a pre-vote request for term {message.term}")
         case rpc.AppendEntries():
-            return Deed("sends_heartbeats", f"sends {cargo_of(world, message)}")
+            return Phrase("sends_heartbeats", f"sends {cargo_of(world, message)}")
         case rpc.InstallSnapshot():
-            return Deed("needs_no_snapshot", "sends a snapshot")
-    return Deed("receives", f"sends “{shortened(str(wire.body_of(message)['type']))}”")
+            return Phrase("needs_no_snapshot", "sends a snapshot")
+    return Phrase("receives", f"sends “{shortened(str(wire.body_of(message)['type']))}”")
 
 
-def _silence(step: ServerStep) -> Iterator[Deed]:
+def _silence(step: ServerStep) -> Iterator[Phrase]:
     """Say that the server has sent nothing, where Raft usually sends something."""
     if step.message is not None and _reads_a_request(step):
         if all(sent.dst != step.message.src for sent in step.done.sent):
-            yield Deed("receives", "sends no answer")
+            yield Phrase("receives", "sends no answer")
     elif isinstance(step.action, actions.Timeout | actions.Heartbeat) and not step.done.sent:
-        yield Deed("receives", "sends nothing to the other servers")
+        yield Phrase("receives", "sends nothing to the other servers")
 
 
 # To clients
 
 
-def _to_clients(step: ServerStep) -> Iterator[Deed]:
+def _to_clients(step: ServerStep) -> Iterator[Phrase]:
     for answer in step.done.answers:
         if isinstance(answer, Rejected):
-            yield Deed("leader_refuses_command", "refuses", f': "{answer.reason}"' if answer.reason else "")
+            yield Phrase("leader_refuses_command", "refuses", f': "{answer.reason}"' if answer.reason else "")
         elif isinstance(answer, Applied):
             request = _request_of(step.done.world, answer.command.client)
             is_obvious = isinstance(step.action, actions.Propose) and step.action.op == request
             to_request = f' (to "{shortened(request)}")' if request and not is_obvious else ""
             if answer.reply == REFUSED:
                 promise = ", which promises that this attempt has no effect"
-                yield Deed("leader_refuses_command", "sends a client an error", f"{promise}{to_request}")
+                yield Phrase("leader_refuses_command", "sends a client an error", f"{promise}{to_request}")
             else:
-                yield Deed("receives", f'answers a client: "{shortened(str(answer.reply))}"', to_request)
+                yield Phrase("receives", f'answers a client: "{shortened(str(answer.reply))}"', to_request)
 
 
 def _request_of(world: World, client: str) -> str:
     """Return the command that a client has sent, or '' if no server has read one. See `Program.client_of`."""
     _, _, asked = client.partition("-")
-    life = world.servers[asked].extra["program"] if asked in world.servers else None
-    while life is not None:
-        if client in life.line and (line := json.loads(life.line))["src"] == client:
+    inputs = world.servers[asked].extra["program"] if asked in world.servers else None
+    while inputs is not None:
+        if client in inputs.line and (line := json.loads(inputs.line))["src"] == client:
             kind = line["body"]["type"]
             return requests.command_in(Fields(line["body"]), kind) if kind in requests.REQUESTS else ""
-        life = life.before
+        inputs = inputs.before
     return ""

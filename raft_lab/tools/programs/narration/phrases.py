@@ -6,18 +6,18 @@ from typing import NamedTuple
 from raft_lab.base.words import names
 
 
-class Deed(NamedTuple):
+class Phrase(NamedTuple):
     """One thing that a program did. Both texts continue a sentence that begins with the server's name.
 
     Attributes:
         kind: the most similar fact in `sim/narration/wording.toml`. It decides which rule of Raft and which
             headline is shown.
-        phrase: what it did, such as "votes for S2".
-        detail: what follows the phrase in the full text, but not in a headline.
+        text: what it did, such as "votes for S2".
+        detail: what follows the text in the full sentence, but not in a headline.
     """
 
     kind: str
-    phrase: str
+    text: str
     detail: str = ""
 
 

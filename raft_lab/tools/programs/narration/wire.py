@@ -12,8 +12,8 @@ from raft_lab.tools.programs.lines.protocol import SPELLINGS
 
 _TYPES_OF_THE_PAGE = ("requestvote", "requestvoteres", "appendentries", "appendentriesres")
 _NOT_QUOTED = {"term", "msgid", "inreplyto"}
-_MOST_QUOTED = 3  # how many numbers of a reply a sentence shows
-_LONGEST_NAME = 30
+_MAX_NUMBERS_QUOTED = 3  # how many numbers of a reply a sentence shows
+_MAX_NAME_CHARS = 30
 
 
 def body_of(message: Message) -> dict[str, Any]:
@@ -80,5 +80,5 @@ def claimed_index(reply: Message) -> int:
 def quoted_numbers(reply: Message) -> list[str]:
     """Return the first numbers of a reply besides its term, under the program's own names: `"match_index": 3`."""
     numbers = {name: value for name, value in meaningful_part(body_of(reply)).items() if type(value) is int}
-    telling = [name for name in numbers if plain_spelling(name) not in _NOT_QUOTED and len(name) <= _LONGEST_NAME]
-    return [f"{json.dumps(name)}: {shortened(str(numbers[name]))}" for name in telling[:_MOST_QUOTED]]
+    telling = [name for name in numbers if plain_spelling(name) not in _NOT_QUOTED and len(name) <= _MAX_NAME_CHARS]
+    return [f"{json.dumps(name)}: {shortened(str(numbers[name]))}" for name in telling[:_MAX_NUMBERS_QUOTED]]

@@ -1,4 +1,4 @@
-"""The life of a server is the list of lines that it has read. A runner finds out what a program writes after one.
+"""A server's input history is the list of lines that it has read. A runner finds out what a program writes next.
 
 If a process has read everything but the last line, that takes one exchange. Otherwise, as after going back in the lab,
 a new process first reads the earlier lines again. It must then write the same as before.
@@ -22,8 +22,8 @@ from raft_lab.sim.saved.values import register, register_as
 from raft_lab.tools.programs.processes.machine import refuse_full_disk, refuse_shortage
 from raft_lab.tools.programs.processes.process import Disk, Failed, JsonMessage, Process, Start
 
-MOST_PROCESSES = 30  # how many processes wait for their next line, of all programs together
-MOST_KNOWN = 30_000  # for how many lives a runner remembers what the program wrote
+MAX_PROCESSES = 30  # how many processes wait for their next line, of all programs together
+MAX_CACHED_RESPONSES = 30_000  # for how many input histories a runner remembers what the program wrote
 
 
 class NotRepeatable(RaftLabError):
@@ -42,23 +42,23 @@ class NotRepeatable(RaftLabError):
         self.failure_kind = failure_kind
 
 
-class Life:
-    """The lines that a server has read: the latest one, and the life before it. Each `init` starts a new process.
+class InputHistory:
+    """The lines that a server has read: the latest one, and the history before it. Each `init` starts a new process.
 
     Attributes:
-        before: the life without the latest line, or None if that is the first.
+        before: the history without the latest line, or None if that is the first.
         line: the latest line.
-        first: the life that has only the first line, which is an `init`.
+        first: the history that has only the first line, which is an `init`.
         length: the number of lines.
-        digest: a hash of all lines. Lives are equal if their digests are.
+        digest: a hash of all lines. Histories are equal if their digests are.
         printed: what the program wrote to stderr after the latest line. `Runner.written` fills it in, so that error
             messages and the lab can show it.
     """
 
-    def __init__(self, before: "Life | None", line: str) -> None:
+    def __init__(self, before: "InputHistory | None", line: str) -> None:
         self.before = before
         self.line = line
-        self.first: Life = before.first if before else self
+        self.first: InputHistory = before.first if before else self
         self.length: int = before.length + 1 if before else 1
         earlier_digest = before.digest if before else ""
         self.digest: str = hashlib.sha256(f"{earlier_digest}{line}".encode()).hexdigest()[:24]
@@ -70,7 +70,7 @@ class Life:
         return self.line == self.first.line
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Life) and self.digest == other.digest
+        return isinstance(other, InputHistory) and self.digest == other.digest
 
     def __hash__(self) -> int:
         return hash(self.digest)
@@ -80,10 +80,10 @@ class Life:
 
 
 class SavedLife(Value):
-    """A life in a file.
+    """An input history in a file. Saved runs contain the name of this class, so it must not change.
 
     Attributes:
-        before: the digest of the life before it, which an earlier step of the file contains; or '' if there is none.
+        before: the digest of the history before it, which an earlier step of the file contains; or '' if there is none.
         line: the latest line.
     """
 
@@ -91,24 +91,24 @@ class SavedLife(Value):
     line: str
 
 
-_LOADED: WeakValueDictionary[str, Life] = WeakValueDictionary()  # by their digests
+_LOADED: WeakValueDictionary[str, InputHistory] = WeakValueDictionary()  # by their digests
 
 
-def _save(life: Life) -> SavedLife:
-    return SavedLife(life.before.digest if life.before else "", life.line)
+def _save(inputs: InputHistory) -> SavedLife:
+    return SavedLife(inputs.before.digest if inputs.before else "", inputs.line)
 
 
-def _load(saved: SavedLife) -> Life:
-    life = Life(_LOADED[saved.before] if saved.before else None, saved.line)
-    return _LOADED.setdefault(life.digest, life)
+def _load(saved: SavedLife) -> InputHistory:
+    inputs = InputHistory(_LOADED[saved.before] if saved.before else None, saved.line)
+    return _LOADED.setdefault(inputs.digest, inputs)
 
 
 register(SavedLife)
-register_as(Life, SavedLife, _save, _load)
+register_as(InputHistory, SavedLife, _save, _load)
 
 
 class _Response(NamedTuple):
-    """What a program did after the latest line of a life.
+    """What a program did after the latest line of an input history.
 
     Attributes:
         messages: what it wrote to stdout, with `done` last. It is empty if there is a problem.
@@ -123,7 +123,7 @@ class _Response(NamedTuple):
     failure_kind: FailureKind | None = None
 
 
-_WAITING: dict[tuple["Runner", Life], Process] = {}  # by what each has read, the longest waiting first
+_WAITING: dict[tuple["Runner", InputHistory], Process] = {}  # by what each has read, the longest waiting first
 _LOCK = threading.RLock()
 
 
@@ -147,24 +147,24 @@ class Runner:
     def __init__(self, command: Sequence[str], start: Start = subprocess.Popen) -> None:
         self.command = command
         self.start = start
-        self._responses: dict[str, _Response] = {}  # by the digest of the life
+        self._responses: dict[str, _Response] = {}  # by the digest of the history
         self._earlier_responses: dict[str, _Response] = {}  # the same before `start_over`, only to compare with
-        self._disks: dict[str, Disk] = {}  # what each restart found, by the digest of the life
+        self._disks: dict[str, Disk] = {}  # what each restart found, by the digest of the history
 
-    def written(self, life: Life) -> list[JsonMessage]:
-        """Return the messages that the program writes after the latest line of a life.
+    def written(self, inputs: InputHistory) -> list[JsonMessage]:
+        """Return the messages that the program writes after the latest line of an input history.
 
         Raises:
             HandlerError: the program hangs, ends, or writes something that is no message.
             NotRepeatable: it had to read earlier lines again, and then wrote something else than before.
         """
         with _LOCK:
-            if life.digest not in self._responses:
-                self._catch_up(life)
-            response = self._responses[life.digest]
-            life.printed = response.printed
+            if inputs.digest not in self._responses:
+                self._catch_up(inputs)
+            response = self._responses[inputs.digest]
+            inputs.printed = response.printed
         if response.problem:
-            raise failure(life, response.problem, response.failure_kind)
+            raise failure(inputs, response.problem, response.failure_kind)
         return response.messages
 
     def check_repeatable(self) -> None:
@@ -174,10 +174,10 @@ class Runner:
             NotRepeatable: a new process writes something else, or goes on writing after its last `done`.
         """
         with _LOCK:
-            lives = self.stop()
-            for life in lives:
-                self._catch_up(life)  # this compares each response with the earlier one
-                process = _WAITING.get((self, life))  # None if it has failed
+            histories = self.stop()
+            for inputs in histories:
+                self._catch_up(inputs)  # this compares each response with the earlier one
+                process = _WAITING.get((self, inputs))  # None if it has failed
                 has_more = process is not None and process.has_more()
                 self.stop()
                 if has_more:
@@ -191,54 +191,54 @@ class Runner:
             self._responses = {}
             self._disks = {}
 
-    def stop(self) -> list[Life]:
-        """End the waiting processes, and return their lives."""
+    def stop(self) -> list[InputHistory]:
+        """End the waiting processes, and return their input histories."""
         with _LOCK:
-            lives = [life for runner, life in _WAITING if runner is self]
-            for life in lives:
-                _WAITING.pop((self, life)).stop()
-            return lives
+            histories = [inputs for runner, inputs in _WAITING if runner is self]
+            for inputs in histories:
+                _WAITING.pop((self, inputs)).stop()
+            return histories
 
-    def _catch_up(self, life: Life) -> None:
-        """Let a process read what it lacks of this life, and store the responses in `_responses`.
+    def _catch_up(self, inputs: InputHistory) -> None:
+        """Let a process read what it lacks of this history, and store the responses in `_responses`.
 
         Afterwards, the process is in `_WAITING`, ready for its next line. If it has failed, it is stopped instead.
         """
-        process, unread = self._nearest_process(life)
+        process, unread = self._nearest_process(inputs)
         is_alive = False
         try:
-            is_alive = self._read_all(process, unread, life)
+            is_alive = self._read_all(process, unread, inputs)
         finally:
             if is_alive:
-                _WAITING[self, life] = process
+                _WAITING[self, inputs] = process
             else:  # it has failed, or an error was raised
                 process.stop()
-        if len(_WAITING) > MOST_PROCESSES:
+        if len(_WAITING) > MAX_PROCESSES:
             longest_waiting = next(iter(_WAITING))
             _WAITING.pop(longest_waiting).stop()
 
-    def _read_all(self, process: Process, unread: list[Life], life: Life) -> bool:
-        """Let a process read the `unread` steps of a life, until it fails. Return whether it got through them all."""
+    def _read_all(self, process: Process, unread: list[InputHistory], inputs: InputHistory) -> bool:
+        """Let a process read the `unread` steps of `inputs`, until it fails. Return whether it got through them all."""
         for step in unread:
             response = self._read(process, step)
             if response.problem:
-                if step != life:
-                    self._note_earlier_failure(life, response)
+                if step != inputs:
+                    self._note_earlier_failure(inputs, response)
                 return False
         return True
 
-    def _note_earlier_failure(self, life: Life, failed: _Response) -> None:
-        """Store a response for a life whose latest line the program never got to read."""
+    def _note_earlier_failure(self, inputs: InputHistory, failed: _Response) -> None:
+        """Store a response for an input history whose latest line the program never got to read."""
         problem = f"could not go on, because at an earlier line it {failed.problem}"
-        self._responses.setdefault(life.digest, _Response([], problem, failed.printed, failed.failure_kind))
+        self._responses.setdefault(inputs.digest, _Response([], problem, failed.printed, failed.failure_kind))
 
-    def _nearest_process(self, life: Life) -> tuple[Process, list[Life]]:
-        """Go back through a life, to a step at which a process waits, or else to the latest `init`.
+    def _nearest_process(self, inputs: InputHistory) -> tuple[Process, list[InputHistory]]:
+        """Go back through an input history, to a step at which a process waits, or else to the latest `init`.
 
         Return that process or a new one, and the steps that it has not read, the earliest first.
         """
-        unread: list[Life] = []
-        step = life
+        unread: list[InputHistory] = []
+        step = inputs
         while (self, step) not in _WAITING:
             unread.append(step)
             if step.before is None or step.starts_a_process:
@@ -246,7 +246,7 @@ class Runner:
             step = step.before
         return _WAITING.pop((self, step)), unread[::-1]
 
-    def _start_process(self, init: Life) -> Process:
+    def _start_process(self, init: InputHistory) -> Process:
         try:
             return Process(self.command, self._disk_at(init), self.start)
         except (Failed, OSError) as error:
@@ -258,7 +258,7 @@ class Runner:
                 reason += ". Check its #! line, and its line endings"
             raise failure(init, f"could not start: {reason}", FailureKind.NOT_STARTED) from None
 
-    def _disk_at(self, init: Life) -> Disk:
+    def _disk_at(self, init: InputHistory) -> Disk:
         """Return what a process finds on its disk when it reads this `init`: what the process before it has left."""
         if init.before is None:
             return {}
@@ -270,21 +270,21 @@ class Runner:
             self._disks[init.digest] = process.crash()
         return self._disks[init.digest]
 
-    def _read(self, process: Process, life: Life) -> _Response:
-        """Let a process read the latest line of a life. Remember its response, or compare it with the earlier one."""
-        if len(self._responses) > MOST_KNOWN:
+    def _read(self, process: Process, inputs: InputHistory) -> _Response:
+        """Let a process read the latest line of `inputs`. Remember its response, or compare it with the earlier one."""
+        if len(self._responses) > MAX_CACHED_RESPONSES:
             self._forget()
-        response = _respond(process, life.line)
-        earlier = self._responses.setdefault(life.digest, self._earlier_responses.get(life.digest, response))
+        response = _respond(process, inputs.line)
+        earlier = self._responses.setdefault(inputs.digest, self._earlier_responses.get(inputs.digest, response))
         if (earlier.messages, earlier.problem) != (response.messages, response.problem):
             kind = response.failure_kind or earlier.failure_kind
-            raise NotRepeatable(_describe_difference(life, earlier, response), failure_kind=kind)
+            raise NotRepeatable(_describe_difference(inputs, earlier, response), failure_kind=kind)
         return earlier
 
     def _forget(self) -> None:
         """Forget the older half of the responses. Keep the last one of each waiting process, which cannot repeat it."""
-        waiting = {life.digest for _, life in _WAITING}
-        for digest in list(self._responses)[: MOST_KNOWN // 2]:
+        waiting = {inputs.digest for _, inputs in _WAITING}
+        for digest in list(self._responses)[: MAX_CACHED_RESPONSES // 2]:
             if digest not in waiting:
                 del self._responses[digest]
         self._disks = {}
@@ -306,27 +306,28 @@ def _printed_by(process: Process) -> str:
     return "\n".join(map(printable, lines))
 
 
-def failure(life: Life, what: str, kind: FailureKind | None = None) -> HandlerError:
-    """Return the error for a program that did `what` after the latest line of this life."""
-    text = f"{_when(life)}, it {what}"
+def failure(inputs: InputHistory, what: str, kind: FailureKind | None = None) -> HandlerError:
+    """Return the error for a program that did `what` after the latest line of this history."""
+    text = f"{_when(inputs)}, it {what}"
     if not text.endswith("?"):
         text += "."
-    if life.printed:
+    if inputs.printed:
         text += " It printed:"
-        text += "".join(f"\n    {line}" for line in life.printed.splitlines())
+        text += "".join(f"\n    {line}" for line in inputs.printed.splitlines())
     return HandlerError(text, kind=kind)
 
 
-def _when(life: Life) -> str:
-    message = json.loads(life.line)
+def _when(inputs: InputHistory) -> str:
+    message = json.loads(inputs.line)
     return f"After {message['dest']} read {json.dumps(message['body'])[:300]}"
 
 
-def _describe_difference(life: Life, first: _Response, second: _Response) -> str:
+def _describe_difference(inputs: InputHistory, first: _Response, second: _Response) -> str:
     """Name the first difference between two responses to the same lines."""
     old, new = _first_difference(first.messages, second.messages)
     return (
-        f"The program did something else when a run was repeated. {_when(life)}, it first {_what_it_did(first, old)}, "
+        f"The program did something else when a run was repeated. {_when(inputs)}, "
+        f"it first {_what_it_did(first, old)}, "
         f"but the second time it {_what_it_did(second, new)}. A program must not use random numbers, the time, threads "
         "that race, or files outside its working directory. If you have changed it in the meantime, start again."
     )

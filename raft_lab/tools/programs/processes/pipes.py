@@ -28,21 +28,21 @@ class Pipes(ABC):
         self._stdin = stdin
         self._stdout = stdout
 
-    def read_line(self, most_bytes: int, deadline_s: float) -> bytes:
-        """Return the next line. It lacks its newline if it is cut off after `most_bytes`, or if the output has ended.
+    def read_line(self, max_bytes: int, deadline_s: float) -> bytes:
+        """Return the next line. It lacks its newline if it is cut off after `max_bytes`, or if the output has ended.
 
         Raises:
             TimeoutError: `time.monotonic` has reached the deadline, and the line is not complete.
         """
         length = self.unread.find(b"\n") + 1
-        while not length and len(self.unread) < most_bytes:
+        while not length and len(self.unread) < max_bytes:
             chunk = self._read_chunk(deadline_s)
             if not chunk:
                 break
             searched = len(self.unread)
             self.unread += chunk
             length = self.unread.find(b"\n", searched) + 1
-        line = bytes(self.unread[: min(length or most_bytes, most_bytes)])
+        line = bytes(self.unread[: min(length or max_bytes, max_bytes)])
         del self.unread[: len(line)]
         return line
 

@@ -18,8 +18,8 @@ from raft_lab.tools.programs.processes.guard import guard
 from raft_lab.tools.programs.processes.pipes import pipes_of
 
 PATIENCE_S = 10  # how long a program may take for one line
-MOST_BYTES = 16 * 2**20  # how much it may write in answer to one line, and keep on its disk
-MOST_PRINTED = 1500  # how much of the end of stderr is shown
+MAX_OUTPUT_BYTES = 16 * 2**20  # how much it may write in answer to one line, and keep on its disk
+MAX_PRINTED_BYTES = 1500  # how much of the end of stderr is shown
 HANGS = f"did not write `done` within {PATIENCE_S} s"
 LAB = "lab"  # the sender of lines that come from no server or client, and the receiver of `done`
 _KILLED = -9  # the exit code after SIGKILL
@@ -103,11 +103,13 @@ class Process:
             TimeoutError: the time is up.
         """
         deadline_s = time.monotonic() + timeout_s
-        bytes_left = MOST_BYTES
+        bytes_left = MAX_OUTPUT_BYTES
         while line := self._pipes.read_line(bytes_left, deadline_s):
             bytes_left -= len(line)
             if not bytes_left:
-                what = f"wrote more than {MOST_BYTES // 2**20} MiB without `done`. Does it write in an endless loop?"
+                what = (
+                    f"wrote more than {MAX_OUTPUT_BYTES // 2**20} MiB without `done`. Does it write in an endless loop?"
+                )
                 raise Failed(what, FailureKind.FLOOD)
             if line.isspace():
                 continue
@@ -143,7 +145,7 @@ class Process:
         size = self._errors.seek(0, os.SEEK_END)
         if size <= self._printed_bytes:
             return ""
-        begin = self._errors.seek(max(self._printed_bytes, size - MOST_PRINTED))
+        begin = self._errors.seek(max(self._printed_bytes, size - MAX_PRINTED_BYTES))
         self._printed_bytes = size
         return self._errors.read(size - begin).decode(errors="replace").strip()
 
@@ -185,8 +187,8 @@ def _write_disk(folder: Path, disk: Disk) -> None:
 def _read_disk(folder: Path) -> Disk:
     """Return the plain files and folders in `folder`, each folder before its content."""
     paths = [path for path in sorted(folder.rglob("*")) if not path.is_symlink() and (path.is_dir() or path.is_file())]
-    if sum(path.stat().st_size + _BYTES_PER_FILE for path in paths) > MOST_BYTES:
-        raise Failed(f"has more than {MOST_BYTES // 2**20} MiB on its disk")
+    if sum(path.stat().st_size + _BYTES_PER_FILE for path in paths) > MAX_OUTPUT_BYTES:
+        raise Failed(f"has more than {MAX_OUTPUT_BYTES // 2**20} MiB on its disk")
     return {str(path.relative_to(folder)): None if path.is_dir() else path.read_bytes() for path in paths}
 
 

@@ -19,8 +19,8 @@ from raft_lab.tools.programs.server import Program
 
 COMMANDS = 20
 _LEADER = "S1"
-_MOST_TIMERS = 10  # how many timers an election or a command may need
-_MOST_ACTIONS = 2000
+_MAX_TIMERS = 10  # how many timers an election or a command may need
+_MAX_ACTIONS = 2000
 
 
 class Cost(Value):
@@ -63,7 +63,7 @@ class _HealthyRun:
     def __init__(self, server: type[Program]) -> None:
         self._world = Cluster(3, server=server).world
         self._sent: list[Message] = []
-        self._actions_left = _MOST_ACTIONS
+        self._actions_left = _MAX_ACTIONS
 
     def messages_for_commands(self) -> list[Message]:
         """Return the messages from the first command on, until all servers know that the last one is committed."""
@@ -88,7 +88,7 @@ class _HealthyRun:
         return reply.index
 
     def _repeat(self, timer: Action, until: Callable[[], bool]) -> None:
-        for _ in range(_MOST_TIMERS):
+        for _ in range(_MAX_TIMERS):
             if until():
                 return
             self._perform(timer)

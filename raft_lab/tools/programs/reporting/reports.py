@@ -10,12 +10,12 @@ from raft_lab.raft import Log, State
 from raft_lab.sim import Step
 from raft_lab.sim.narration.wording import Entries
 from raft_lab.tools.programs.narration.events import event_in_words
-from raft_lab.tools.programs.processes.input_history import Life
+from raft_lab.tools.programs.processes.input_history import InputHistory
 from raft_lab.tools.programs.reporting.standstill import Moment, Standstill, standstill_after
 from raft_lab.tools.programs.reporting.transcript import transcript
 
 WIDTH = 80
-_MOST_TERMS = 4  # of how many terms a log's entries are listed
+_MAX_TERMS = 4  # of how many terms a log's entries are listed
 
 
 def wrapped(text: str, first: str = "", rest: str | None = None) -> list[str]:
@@ -89,19 +89,19 @@ def _last_exchange(run: Counterexample, steps: list[Step]) -> list[str]:
     for number, step in reversed(list(enumerate(steps, start=1))):
         name = step.action.actor if step.action else ""
         before = step.parent.world if step.parent else run.start
-        if name in before.servers and _life(before.servers[name]) != _life(step.world.servers[name]):
+        if name in before.servers and _input_history(before.servers[name]) != _input_history(step.world.servers[name]):
             return _exchange(run, number, step.world.servers[name])
     return []
 
 
-def _life(state: State) -> Life:
-    life: Life = state.extra["program"]
-    return life
+def _input_history(state: State) -> InputHistory:
+    inputs: InputHistory = state.extra["program"]
+    return inputs
 
 
 def _exchange(run: Counterexample, number: int, state: State) -> list[str]:
     runner = getattr(run.start.behaviour, "runner", None)
-    return ["", f"  In step {number}, {state.id} read and wrote:", *transcript(runner, _life(state), WIDTH)]
+    return ["", f"  In step {number}, {state.id} read and wrote:", *transcript(runner, _input_history(state), WIDTH)]
 
 
 # No progress
@@ -148,8 +148,8 @@ def _log_in_words(log: Log) -> str:
     for term, of_that_term in groupby(log, key=lambda numbered: numbered[1].term):
         indexes = [index for index, _ in of_that_term]
         parts.append(f"{Entries(indexes[0], indexes[-1])} of term {term}")
-    if len(parts) > _MOST_TERMS:
-        parts[:-_MOST_TERMS] = ["…"]
+    if len(parts) > _MAX_TERMS:
+        parts[:-_MAX_TERMS] = ["…"]
     if snapshot_index := log.snapshot.last_included_index:
         parts.insert(0, f"a snapshot up to entry {snapshot_index} of term {log.snapshot.last_included_term}")
     return ", ".join(parts) or "an empty log"

@@ -14,8 +14,8 @@ from raft_lab.sim import Action, actions
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.tools.programs.narration.steps import explain
 
-_MOST_CHANGES = 4  # how many steps are shown from before the repetition
-_MOST_REPEATED = 6
+_MAX_CHANGES = 4  # how many steps are shown from before the repetition
+_MAX_REPEATED_STEPS = 6
 _NUMBER = re.compile(r"\b\d+\b")  # a term or an index, but not the end of a name such as S1
 
 
@@ -83,7 +83,7 @@ def standstill_after(run: Counterexample) -> Standstill | None:
     settled = changes[-1].number if changes else 0
     afterwards = [moment for moment in moments if moment.number > settled and moment.pattern in repeating]
     repeated = _one_round(afterwards, stuck_servers)
-    return Standstill(recovery.actions, changes[-_MOST_CHANGES:], repeated, states, stuck_servers, stuck)
+    return Standstill(recovery.actions, changes[-_MAX_CHANGES:], repeated, states, stuck_servers, stuck)
 
 
 def _after(run: Counterexample) -> Stepper:
@@ -128,7 +128,7 @@ def _one_round(moments: list[Moment], stuck: frozenset[str]) -> list[Moment]:
         if all(moment.pattern != earlier.pattern for earlier in shown):
             shown.append(moment)
             in_flight += moment.step.done.sent
-    return shown[:_MOST_REPEATED]
+    return shown[:_MAX_REPEATED_STEPS]
 
 
 def _who_is_stuck(states: list[State], goal: str) -> tuple[frozenset[str], str]:

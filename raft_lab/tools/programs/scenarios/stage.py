@@ -11,8 +11,8 @@ from raft_lab.sim.recording import RecordedMessage
 
 S1, S2, S3, S4, S5 = SERVERS = ("S1", "S2", "S3", "S4", "S5")
 
-MOST_DELIVERIES = 200  # per exchange, because some programs never stop answering each other
-MOST_ACTIONS = 4000  # per scenario. A right program needs a few hundred.
+MAX_DELIVERIES = 200  # per exchange, because some programs never stop answering each other
+MAX_ACTIONS = 4000  # per scenario. A right program needs a few hundred.
 
 Condition = Callable[[], object]
 
@@ -43,7 +43,7 @@ class Stage:
         start: the first world.
         stepper: the present world, and the clients' requests.
         actions: what has happened so far.
-        is_waiting: whether the story waits for something that must happen. `MOST_ACTIONS` does not end such a wait,
+        is_waiting: whether the story waits for something that must happen. `MAX_ACTIONS` does not end such a wait,
             or a program could escape its verdict by sending many messages.
         after_each_step: functions to call with the world before a step, its action and its effect.
     """
@@ -75,8 +75,8 @@ class Stage:
         """Perform and check one action. Raise `NotReached` if it is not possible."""
         if refusal := self.stepper.refusal(action):
             raise NotReached(refusal)
-        if len(self.actions) >= MOST_ACTIONS and not self.is_waiting:
-            raise NotReached(f"the story takes more than {MOST_ACTIONS} steps")
+        if len(self.actions) >= MAX_ACTIONS and not self.is_waiting:
+            raise NotReached(f"the story takes more than {MAX_ACTIONS} steps")
         before = self.world
         self.actions.append(action)
         done, broken = self.stepper.check(action)
@@ -110,7 +110,7 @@ class Stage:
         heard from it, and a majority that it has miscounted does not become a real one by luck.
         """
         first = next(iter(among))
-        for _ in range(MOST_DELIVERIES):
+        for _ in range(MAX_DELIVERIES):
             self._fresh = [message for message in self._fresh if self._can_pass(message, among)]
             if until() or not self._fresh:
                 break

@@ -7,8 +7,8 @@ from typing import Any, NamedTuple
 from raft_lab.base.words import printable
 from raft_lab.tools.replay.account.levels import COLOUR, Level, error_in
 
-_LONGEST_QUOTE = 220  # characters
-_LONGEST_WORDING = 300
+_MAX_QUOTE_CHARS = 220
+_MAX_WORDING_CHARS = 300
 
 _MESSAGE_FIELDS = ("msg", "@message", "message", "MESSAGE", "log", "event")
 _TIME_FIELDS = ("ts", "@timestamp", "timestamp", "time")
@@ -48,7 +48,7 @@ class Complaint(NamedTuple):
     def wording(self) -> str:
         """What the line has in common with others of its kind: its words without numbers, ids and addresses."""
         words = f"{self.text} {error_in(self.fields)}" if self.text else " ".join(map(str, self.fields.values()))
-        return " ".join(_VARIES.sub(" ", words[:_LONGEST_WORDING]).split())
+        return " ".join(_VARIES.sub(" ", words[:_MAX_WORDING_CHARS]).split())
 
     @property
     def quote(self) -> str:
@@ -56,9 +56,9 @@ class Complaint(NamedTuple):
         text = _as_sentence(self.text, self.fields) if self.fields else self.text
         if not CLOCK.search(text):
             text = self.prefix + text
-        text = " ".join(COLOUR.sub("", text[: 2 * _LONGEST_QUOTE]).split())
-        if len(text) > _LONGEST_QUOTE:
-            text = text[: _LONGEST_QUOTE - 1] + "…"
+        text = " ".join(COLOUR.sub("", text[: 2 * _MAX_QUOTE_CHARS]).split())
+        if len(text) > _MAX_QUOTE_CHARS:
+            text = text[: _MAX_QUOTE_CHARS - 1] + "…"
         return printable(text)
 
 

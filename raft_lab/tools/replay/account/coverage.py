@@ -8,9 +8,9 @@ from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.files.logs import Unread
 from raft_lab.tools.replay.observation import Source
 
-_MOST_FILES = 5  # that the report names
-_MOST_QUOTES = 4
-_MOST_IN_REPR = 50
+_MAX_FILES = 5  # that the report names
+_MAX_QUOTES = 4
+_MAX_LINES_IN_REPR = 50
 
 
 class Wording(Value):
@@ -108,10 +108,10 @@ class Coverage(Value, repr=False):
         return [file for file in self.files if file.damaged and not file.gave_nothing]
 
     def __repr__(self) -> str:
-        lines = _at_most(_MOST_IN_REPR, [*map(str, self.files), *map(str, self.unread)], "file")
+        lines = _at_most(_MAX_LINES_IN_REPR, [*map(str, self.files), *map(str, self.unread)], "file")
         if self.unexplained:
             lines.append("Unexplained:")
-            lines += _indented(_at_most(_MOST_IN_REPR, [*map(str, self.unexplained)], "kind"))
+            lines += _indented(_at_most(_MAX_LINES_IN_REPR, [*map(str, self.unexplained)], "kind"))
         return "\n".join(map(printable, lines))
 
     # --- For the report ---
@@ -140,9 +140,9 @@ class Coverage(Value, repr=False):
                 yield f"  … and {counted(left_out, 'more kind')}. To see more, add --coverage or print run.coverage."
             if self.has_own_program and self.unexplained[0].level < Level.FATAL:
                 yield "  If such lines are routine in your program, give them the level INFO."
-        yield from _at_most(_MOST_FILES, [f"Not read: {unread}" for unread in self._missed], "file")
+        yield from _at_most(_MAX_FILES, [f"Not read: {unread}" for unread in self._missed], "file")
         unused = [file for file in self._unused if lists_unused or file.hint or file.damaged]
-        yield from _at_most(_MOST_FILES, [*map(_about_unused, unused)], "file")
+        yield from _at_most(_MAX_FILES, [*map(_about_unused, unused)], "file")
         if self.has_own_program and unused:
             yield "If a file is not a log, leave it out: pass a pattern such as *.log."
         if damaged := self._partly_damaged:
@@ -162,8 +162,8 @@ class Coverage(Value, repr=False):
 def _worth_quoting(wordings: Sequence[Wording]) -> list[Wording]:
     """Choose the most frequent wording of each level, and fill up with the most serious others."""
     first_of_level = {wording.level: wording for wording in reversed(wordings)}
-    others = [wording for wording in wordings[:_MOST_QUOTES] if wording is not first_of_level[wording.level]]
-    chosen = [*first_of_level.values(), *others][:_MOST_QUOTES]
+    others = [wording for wording in wordings[:_MAX_QUOTES] if wording is not first_of_level[wording.level]]
+    chosen = [*first_of_level.values(), *others][:_MAX_QUOTES]
     return sorted(chosen, key=wordings.index)
 
 
@@ -180,10 +180,10 @@ def _files_in_words(files: Sequence[str]) -> str:
     return files[0] if len(files) == 1 else f"{len(files):,} files"
 
 
-def _at_most(most: int, lines: list[str], noun: str) -> list[str]:
-    if len(lines) <= most:
+def _at_most(max_lines: int, lines: list[str], noun: str) -> list[str]:
+    if len(lines) <= max_lines:
         return lines
-    return [*lines[:most], f"… and {counted(len(lines) - most, f'more {noun}')}."]
+    return [*lines[:max_lines], f"… and {counted(len(lines) - max_lines, f'more {noun}')}."]
 
 
 def _indented(lines: list[str]) -> list[str]:

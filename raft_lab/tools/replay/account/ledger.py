@@ -9,11 +9,11 @@ from raft_lab.tools.replay.account.complaints import Complaint
 from raft_lab.tools.replay.account.coverage import Coverage, FileCoverage, Wording
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.files.logs import Unread
-from raft_lab.tools.replay.observation import Seen, Source
+from raft_lab.tools.replay.observation import Observation, Source
 from raft_lab.tools.replay.readers.harmless import Harmless
 
-_MOST_WORDINGS = 1000  # for each level, so that a flood of warnings leaves room for a fatal error
-_LONGEST_HARMLESS = 5000  # characters; patterns are slow on longer lines
+_MAX_WORDINGS = 1000  # for each level, so that a flood of warnings leaves room for a fatal error
+_MAX_HARMLESS_LINE_CHARS = 5000  # patterns are slow on longer lines
 
 
 @dataclass
@@ -91,7 +91,7 @@ class Ledger:
         file.unexplained += 1
         counts, wording = self._counts[complaint.level], complaint.wording
         if wording not in counts:
-            if len(counts) >= _MOST_WORDINGS:
+            if len(counts) >= _MAX_WORDINGS:
                 return
             self._examples[complaint.level, wording] = (complaint.quote, source)
         counts[wording] += 1
@@ -100,9 +100,9 @@ class Ledger:
         if complaint.level is Level.FATAL:
             return False
         text = complaint.searchable
-        return len(text) <= _LONGEST_HARMLESS and any(pattern.search(text) for pattern in self._harmless)
+        return len(text) <= _MAX_HARMLESS_LINE_CHARS and any(pattern.search(text) for pattern in self._harmless)
 
-    def close(self, used: Iterable[Seen], ignored: Iterable[Seen], unread: Sequence[Unread]) -> Coverage:
+    def close(self, used: Iterable[Observation], ignored: Iterable[Observation], unread: Sequence[Unread]) -> Coverage:
         """Return the result.
 
         Args:
@@ -112,7 +112,7 @@ class Ledger:
         """
         has_own_program = False
         for line in used:
-            has_own_program |= line.says.is_from_own_program
+            has_own_program |= line.reported.is_from_own_program
             self.files[line.source.file].used.add(line.source.line)
         gave_nothing = self._files_that_gave_nothing()
         self._ignored.update((line.source.file, line.source.line) for line in ignored)

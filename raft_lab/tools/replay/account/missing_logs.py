@@ -5,16 +5,16 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from raft_lab.base.words import names
 from raft_lab.tools.replay.diagnosis.hashicorp_servers import is_hashicorp_server
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SIGNS
-from raft_lab.tools.replay.observation import LoggedRole, Seen
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS
+from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.rules.checkable import in_natural_order
 from raft_lab.tools.replay.sorting.settling import time_after
 
-_MOST_NAMED = 5
+_MAX_MEMBERS_NAMED = 5
 _MINUTE_US = 60_000_000
 _HEARS_OF_LEADER_US = 10_000_000  # a running member hears of a new leader much sooner
-_LONGEST_SILENCE_US = 30 * _MINUTE_US  # a healthy member may write nothing for a while
+_MAX_SILENCE_US = 30 * _MINUTE_US  # a healthy member may write nothing for a while
 
 
 class MemberLogs:
@@ -28,15 +28,15 @@ class MemberLogs:
         unfinished_test: the name of this run, if it is a test whose result is missing.
     """
 
-    def __init__(self, lines: Sequence[Seen]) -> None:
+    def __init__(self, lines: Sequence[Observation]) -> None:
         self.in_other_runs: set[str] = set()
         self.unfinished_test = ""
         self._lines = lines
-        self._own_lines: dict[str, list[Seen]] = defaultdict(list)
+        self._own_lines: dict[str, list[Observation]] = defaultdict(list)
         for line in lines:
             self._own_lines[line.writer or line.server].append(line)
-        self._servers = {line.server for line in lines if line.says}
-        self._removed = {line.signs[SignKind.GONE].member for line in lines if SignKind.GONE in line.signs}
+        self._servers = {line.server for line in lines if line.reported}
+        self._removed = {line.symptoms[SymptomKind.GONE].member for line in lines if SymptomKind.GONE in line.symptoms}
         with_logs = (self._servers - self._removed) & self._own_lines.keys()
         self._running = [member for member in in_natural_order(with_logs) if not _has_stopped(self._own_lines[member])]
 
@@ -47,15 +47,17 @@ class MemberLogs:
             file_ends_us: the time of the last line of each file, whether that line is about Raft or not.
         """
         early_ends = dict(self._before_last_election()) | dict(self._before_other_files(file_ends_us))
-        if len(early_ends) > _MOST_NAMED:
+        if len(early_ends) > _MAX_MEMBERS_NAMED:
             early_ends = {"": f"the logs of {len(early_ends)} members end early"}
         unfinished = [f"{self.unfinished_test} has no result"] if self.unfinished_test else []
         return [*self._without_logs(), *self._without_roles(), *early_ends.values(), *unfinished]
 
     def _without_logs(self) -> Iterator[str]:
-        with_logs = self._own_lines.keys() | {line.server for line in self._lines if line.says and not line.is_hearsay}
-        size = max((line.says.cluster_size or 0 for line in self._lines), default=0)
-        size = size or _size_in_signs(self._lines, self._removed)
+        with_logs = self._own_lines.keys() | {
+            line.server for line in self._lines if line.reported and not line.is_hearsay
+        }
+        size = max((line.reported.cluster_size or 0 for line in self._lines), default=0)
+        size = size or _size_in_symptoms(self._lines, self._removed)
         if missing := _members_named(self._lines) - with_logs - self._removed:
             which = "these logs have" if missing.isdisjoint(self.in_other_runs) else "this run has"
             yield f"{which} no lines from {_listed(missing)}"
@@ -69,28 +71,28 @@ class MemberLogs:
 
     def _without_roles(self) -> Iterator[str]:
         """Yield the servers that write their roles only in a form that we do not know. They may have led."""
-        unclear = {line.server for line in self._lines if line.says.unknown_role}
-        unclear -= {line.server for line in self._lines if line.says.role}
+        unclear = {line.server for line in self._lines if line.reported.unknown_role}
+        unclear -= {line.server for line in self._lines if line.reported.role}
         if unclear:
             yield f"no line calls {_listed(unclear)} leader, candidate or follower"
 
     def _before_last_election(self) -> Iterator[tuple[str, str]]:
         """Yield each member whose log ends long before the last election, and a clause about it."""
-        elections = [line for line in self._lines if line.says.role is LoggedRole.LEADER and line.says.term]
+        elections = [line for line in self._lines if line.reported.role is LoggedRole.LEADER and line.reported.term]
         if not elections:
             return
-        election = max(elections, key=lambda line: line.says.term_or(0))
+        election = max(elections, key=lambda line: line.reported.term_or(0))
         for member in self._running:
             log = self._own_lines[member]
             early_us = election.sort_time_us - log[-1].sort_time_us
-            if early_us > _LONGEST_SILENCE_US or (early_us > _HEARS_OF_LEADER_US and not self._shares_file(log[-1])):
-                end = f"{log[-1].source}, although term {election.says.term} begins {_in_words(early_us)} later"
+            if early_us > _MAX_SILENCE_US or (early_us > _HEARS_OF_LEADER_US and not self._shares_file(log[-1])):
+                end = f"{log[-1].source}, although term {election.reported.term} begins {_in_words(early_us)} later"
                 yield member, f"the log of {member} says nothing about Raft after {end}"
 
-    def _shares_file(self, last: Seen) -> bool:
+    def _shares_file(self, last: Observation) -> bool:
         """Return whether other servers of the same program write to this file. Then no part of its log is missing."""
         in_file = (line for line in self._lines if line.clock == last.clock)
-        return any(line.says.is_from_own_program and line.server != last.server for line in in_file)
+        return any(line.reported.is_from_own_program and line.server != last.server for line in in_file)
 
     def _before_other_files(self, file_ends_us: Mapping[str, int]) -> Iterator[tuple[str, str]]:
         """Yield each member whose files end long before those of another member, and a clause about it."""
@@ -101,39 +103,39 @@ class MemberLogs:
                 ends_us[member] = max(time_after(source, file_ends_us[file]) for file, source in last_lines.items())
         for member in self._running:
             early_us = max(ends_us.values()) - ends_us[member] if member in ends_us else 0
-            if early_us > _LONGEST_SILENCE_US:
+            if early_us > _MAX_SILENCE_US:
                 yield member, f"the log of {member} ends {_in_words(early_us)} before the latest log"
 
 
-def _size_in_signs(lines: Sequence[Seen], removed: set[str]) -> int:
+def _size_in_symptoms(lines: Sequence[Observation], removed: set[str]) -> int:
     """Return how many servers of hashicorp/raft there are: as the last list says, or else as leaders have reached."""
-    sizes = [line.signs[SignKind.SIZE].detail for line in lines if SignKind.SIZE in line.signs]
-    reached = {line.signs[SignKind.FOLLOWED].member for line in lines if SignKind.FOLLOWED in line.signs}
+    sizes = [line.symptoms[SymptomKind.SIZE].detail for line in lines if SymptomKind.SIZE in line.symptoms]
+    reached = {line.symptoms[SymptomKind.FOLLOWED].member for line in lines if SymptomKind.FOLLOWED in line.symptoms}
     return int(sizes[-1]) if sizes else len(reached - removed)
 
 
-def _members_named(lines: Sequence[Seen]) -> set[str]:
+def _members_named(lines: Sequence[Observation]) -> set[str]:
     named: set[str | None] = set()
     latest_members: frozenset[str] = frozenset()
     for line in lines:
-        named.update((line.server if line.says else "", line.says.vote))
+        named.update((line.server if line.reported else "", line.reported.vote))
         for message in (*line.sent, *line.received):
             named.update((message.sender, message.receiver))
-        latest_members = line.says.members or latest_members
+        latest_members = line.reported.members or latest_members
     return {member for member in named | latest_members if member}
 
 
-def _has_stopped(log: list[Seen]) -> bool:
+def _has_stopped(log: list[Observation]) -> bool:
     for line in reversed(log):
-        if line.says.is_down or not FINAL_SIGNS.isdisjoint(line.signs):
+        if line.reported.is_down or not FINAL_SYMPTOMS.isdisjoint(line.symptoms):
             return True
-        if line.says.restarts or SignKind.STARTS in line.signs:
+        if line.reported.restarts or SymptomKind.STARTS in line.symptoms:
             return False
     return False
 
 
 def _listed(members: set[str]) -> str:
-    return names(in_natural_order(members)) if len(members) <= _MOST_NAMED else f"{len(members)} members"
+    return names(in_natural_order(members)) if len(members) <= _MAX_MEMBERS_NAMED else f"{len(members)} members"
 
 
 def _in_words(span_us: int) -> str:

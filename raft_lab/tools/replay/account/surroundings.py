@@ -12,11 +12,11 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from raft_lab.tools.replay.account.ledger import FileTally, Ledger
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SIGNS
-from raft_lab.tools.replay.observation import LoggedRole, Seen, Source
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS
+from raft_lab.tools.replay.observation import LoggedRole, Observation, Source
 
-_LONGEST_SHUTDOWN_US = 30_000_000
+_MAX_SHUTDOWN_US = 30_000_000
 _LAST_WORDS_US = 10_000_000  # etcd's leader goes on writing for 7 s after the signal to stop
 _SEARCHED_LENGTH = 300  # characters; later parts of a line list settings
 
@@ -42,9 +42,9 @@ def names_known_program(text: str) -> bool:
     return _KNOWN_PROGRAM.search(text[:_SEARCHED_LENGTH].replace('"', " ")) is not None
 
 
-def add_surroundings(lines: Iterable[Seen], ledger: Ledger) -> None:
+def add_surroundings(lines: Iterable[Observation], ledger: Ledger) -> None:
     """Set `unread_stop`, `ends_with_unread_stop`, `log_goes_on` and `is_from_unknown_program` of each line."""
-    by_file: dict[str, list[Seen]] = defaultdict(list)
+    by_file: dict[str, list[Observation]] = defaultdict(list)
     for line in lines:
         by_file[line.source.file].append(line)
     for name, in_file in by_file.items():
@@ -56,19 +56,19 @@ def add_surroundings(lines: Iterable[Seen], ledger: Ledger) -> None:
             line.is_from_unknown_program = not tally.has_known_program
 
 
-def _without_first_roles(lines: list[Seen]) -> list[Seen]:
+def _without_first_roles(lines: list[Observation]) -> list[Observation]:
     """Leave out the role that etcd logs just before its start. That line is not the last one of the old process."""
     first_roles = {
         id(line)
         for line, following in pairwise(lines)
-        if SignKind.STARTS in following.signs
-        and line.says.role is LoggedRole.FOLLOWER
-        and (line.writer, line.says.term) == (following.writer, following.says.term)
+        if SymptomKind.STARTS in following.symptoms
+        and line.reported.role is LoggedRole.FOLLOWER
+        and (line.writer, line.reported.term) == (following.writer, following.reported.term)
     }
     return [line for line in lines if id(line) not in first_roles]
 
 
-def _mark_lines_before_end(lines: list[Seen], tally: FileTally) -> None:
+def _mark_lines_before_end(lines: list[Observation], tally: FileTally) -> None:
     """Mark the lines after which the file goes on for a while. A panic has the time of the line before it."""
     ends_us = max(tally.ends_us or 0, *(line.source.time_us or 0 for line in lines))
     time_us = 0
@@ -88,7 +88,7 @@ def _possible_stops(file: str, tally: FileTally) -> list[_Stop]:
     stops = []
     for number, time_us in tally.possible_stops.items():
         goes_on_us = tally.ends_us - time_us if tally.ends_us and time_us else 0
-        stops.append(_Stop(Source(file, number), is_final=goes_on_us <= _LONGEST_SHUTDOWN_US))
+        stops.append(_Stop(Source(file, number), is_final=goes_on_us <= _MAX_SHUTDOWN_US))
     return stops
 
 
@@ -102,17 +102,17 @@ class _Process:
         over_by_us: if it writes after this time, that line was about something else.
     """
 
-    last_line: Seen
+    last_line: Observation
     stop: _Stop | None = None
     over_by_us: float = math.inf
 
-    def add(self, line: Seen) -> None:
+    def add(self, line: Observation) -> None:
         """Take the writer's next line."""
         self.last_line = line
         if line.sort_time_us > self.over_by_us:
             self.stop, self.over_by_us = None, math.inf
         elif self.stop:
-            self.over_by_us = min(self.over_by_us, line.sort_time_us + _LONGEST_SHUTDOWN_US)
+            self.over_by_us = min(self.over_by_us, line.sort_time_us + _MAX_SHUTDOWN_US)
 
     def add_stop(self, stop: _Stop) -> None:
         """Take the next unread line that may be about its end."""
@@ -126,21 +126,21 @@ class _Process:
             self.last_line.ends_with_unread_stop = self.stop.is_final
 
 
-def _mark_unread_stops(lines: list[Seen], stops: list[_Stop]) -> None:
+def _mark_unread_stops(lines: list[Observation], stops: list[_Stop]) -> None:
     """Mark the last line of each process that may have stopped. In a joined file, a stop may be about any writer."""
     used = {line.source.line for line in lines}
-    items: list[Seen | _Stop] = [*lines, *(stop for stop in stops if stop.source.line not in used)]
+    items: list[Observation | _Stop] = [*lines, *(stop for stop in stops if stop.source.line not in used)]
     processes: dict[str, _Process] = {}
-    known_end: Seen | None = None  # the lines that follow a known shutdown belong to it
+    known_end: Observation | None = None  # the lines that follow a known shutdown belong to it
     for item in sorted(items, key=lambda item: item.source.line):
         if isinstance(item, _Stop):
             for process in processes.values() if known_end is None else ():
                 process.add_stop(item)
             continue
-        if SignKind.STARTS in item.signs and item.writer in processes:
+        if SymptomKind.STARTS in item.symptoms and item.writer in processes:
             processes.pop(item.writer).end()
         processes.setdefault(item.writer, _Process(item)).add(item)
-        if not FINAL_SIGNS.isdisjoint(item.signs):
+        if not FINAL_SYMPTOMS.isdisjoint(item.symptoms):
             known_end = item
         elif known_end and _is_after_shutdown(item, known_end):
             known_end = None
@@ -148,5 +148,5 @@ def _mark_unread_stops(lines: list[Seen], stops: list[_Stop]) -> None:
         process.end()
 
 
-def _is_after_shutdown(line: Seen, end: Seen) -> bool:
-    return SignKind.STARTS in line.signs or line.sort_time_us - end.sort_time_us > _LONGEST_SHUTDOWN_US
+def _is_after_shutdown(line: Observation, end: Observation) -> bool:
+    return SymptomKind.STARTS in line.symptoms or line.sort_time_us - end.sort_time_us > _MAX_SHUTDOWN_US

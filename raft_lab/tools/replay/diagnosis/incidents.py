@@ -12,39 +12,39 @@ from raft_lab.tools.replay.diagnosis.ignored import ignored_lines
 from raft_lab.tools.replay.diagnosis.members import names_of
 from raft_lab.tools.replay.diagnosis.phrases import EXPLANATIONS, Phrases, as_sentence
 from raft_lab.tools.replay.diagnosis.summary import Summary
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.diagnosis.symptoms import Sign, is_member_id, signs_of
-from raft_lab.tools.replay.observation import Seen
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.diagnosis.symptoms import Symptom, is_member_id, symptoms_of
+from raft_lab.tools.replay.observation import Observation
 
 
 class Incidents:
     """What went wrong in a run, without what is usual in a healthy cluster.
 
     Args:
-        seen: the lines of the run, in the order of their times.
+        lines: the lines of the run, in the order of their times.
 
     Attributes:
         names: the names of etcd's members, by their ids.
         ending: who leads, who has stopped, and whether there is a majority when the logs end.
         summary: what happened, when, and how the run ends. It is empty if the logs show none of this.
-        ignored: the lines with signs of trouble that the report neither mentions nor knows to be harmless.
+        ignored: the lines with symptoms that the report neither mentions nor knows to be harmless.
     """
 
-    def __init__(self, seen: Sequence[Seen]) -> None:
-        signs = _relevant_signs(seen)
-        reigns = reigns_of(signs)
+    def __init__(self, lines: Sequence[Observation]) -> None:
+        symptoms = _relevant_symptoms(lines)
+        reigns = reigns_of(symptoms)
         reasons = _reasons_for_new_leaders(reigns)
-        known_names = names_of(signs)
-        self._phrases = Phrases(known_names, seen)
-        self.ending = ending_of(seen, signs, reigns)
+        known_names = names_of(symptoms)
+        self._phrases = Phrases(known_names, lines)
+        self.ending = ending_of(lines, symptoms, reigns)
         self._findings = findings_in(
-            signs, [*reasons, *_step_downs(self.ending, reasons), *_signs_of_outage(self.ending)]
+            symptoms, [*reasons, *_step_downs(self.ending, reasons), *_symptoms_of_outage(self.ending)]
         )
-        self._is_hashicorp = any(is_hashicorp_server(sign.writer) for sign in signs)
+        self._is_hashicorp = any(is_hashicorp_server(symptom.writer) for symptom in symptoms)
         self._has_leader_changed = bool(reasons)
         self.names = {member: name for member, name in known_names.items() if is_member_id(member)}
         self.summary = str(Summary(self._findings, reigns, reasons, self.ending, self._phrases))
-        self.ignored = ignored_lines(seen, signs, self._findings)
+        self.ignored = ignored_lines(lines, symptoms, self._findings)
 
     @property
     def needs_repair(self) -> bool:
@@ -66,12 +66,14 @@ class Incidents:
         """Whether all members run and have a leader when the logs end, or all were shut down."""
         return self.ending.is_good
 
-    def quotes_error_of(self, line: Seen) -> bool:
+    def quotes_error_of(self, line: Observation) -> bool:
         """Return whether a finding already quotes or explains the panic in this line."""
-        if line.error and SignKind.WIPED in line.signs:
-            return any(finding.kind is SignKind.WIPED for finding in self._findings)
-        quoting = (finding for finding in self._findings if finding.kind in (SignKind.FATAL, SignKind.CRASHED))
-        return bool(line.error) and any(sign.detail == line.error for finding in quoting for sign in finding.signs)
+        if line.error and SymptomKind.WIPED in line.symptoms:
+            return any(finding.kind is SymptomKind.WIPED for finding in self._findings)
+        quoting = (finding for finding in self._findings if finding.kind in (SymptomKind.FATAL, SymptomKind.CRASHED))
+        return bool(line.error) and any(
+            symptom.detail == line.error for finding in quoting for symptom in finding.symptoms
+        )
 
     def explain(self) -> Iterator[str]:
         """Yield lines that say what happened, where the logs show it, and what helps. The most important come first."""
@@ -79,42 +81,46 @@ class Incidents:
             explanation = EXPLANATIONS[kind]
             text = f"{explanation.means} {explanation.more}".rstrip()
             for finding in findings:
-                yield f"! {as_sentence(self._phrases.fill(text, finding.signs))}"
-                yield f"  Where: {self._phrases.places(finding.signs)}."
+                yield f"! {as_sentence(self._phrases.fill(text, finding.symptoms))}"
+                yield f"  Where: {self._phrases.places(finding.symptoms)}."
             if helps := (self._is_hashicorp and explanation.helps_hashicorp) or explanation.helps:
                 yield f"  What helps: {helps}"
             if explanation.lesson:
                 yield f"  Explained in lesson {explanation.lesson}."
 
 
-def _relevant_signs(lines: Sequence[Seen]) -> list[Sign]:
-    """Return the signs in the lines. Those of etcd do not count for other programs, whose lines may sound similar."""
-    is_etcd = all(is_member_id(line.server) for line in lines if line.says)
-    return [sign for sign in signs_of(lines) if is_etcd or is_hashicorp_server(sign.writer)]
+def _relevant_symptoms(lines: Sequence[Observation]) -> list[Symptom]:
+    """Return the symptoms in the lines. Those of etcd do not count for other programs with similar lines."""
+    is_etcd = all(is_member_id(line.server) for line in lines if line.reported)
+    return [symptom for symptom in symptoms_of(lines) if is_etcd or is_hashicorp_server(symptom.writer)]
 
 
-def _step_downs(ending: Ending, reasons: Sequence[Sign]) -> list[Sign]:
-    """Return the signs about leaders that gave up for lack of a majority, and have not found a successor."""
-    return [sign for sign in ending.leaderless.values() if sign.kind is SignKind.CUT_OFF and sign not in reasons]
+def _step_downs(ending: Ending, reasons: Sequence[Symptom]) -> list[Symptom]:
+    """Return the symptoms about leaders that gave up for lack of a majority, and have not found a successor."""
+    return [
+        symptom
+        for symptom in ending.leaderless.values()
+        if symptom.kind is SymptomKind.CUT_OFF and symptom not in reasons
+    ]
 
 
-def _signs_of_outage(ending: Ending) -> list[Sign]:
-    """Return a sign if the logs end without a majority, so that the report says what helps."""
+def _symptoms_of_outage(ending: Ending) -> list[Symptom]:
+    """Return a symptom if the logs end without a majority, so that the report says what helps."""
     outage = ending.open_outage
     if outage is None:
         return []
     since = outage.minority.since
-    return [Sign(SignKind.NO_MAJORITY, since.member, "", since.line)]
+    return [Symptom(SymptomKind.NO_MAJORITY, since.member, "", since.line)]
 
 
-def _reasons_for_new_leaders(reigns: Sequence[Reign]) -> list[Sign]:
-    """Return one sign for each change of leader."""
+def _reasons_for_new_leaders(reigns: Sequence[Reign]) -> list[Symptom]:
+    """Return one symptom for each change of leader."""
     return [old.reason or _as_successor_saw_it(old, new) for old, new in pairwise(reigns)]
 
 
-def _as_successor_saw_it(old: Reign, new: Reign) -> Sign:
+def _as_successor_saw_it(old: Reign, new: Reign) -> Symptom:
     """Return that the successor had missed the old leader's heartbeats, or else that the change is unexplained."""
     loss = old.lost_by.get(new.leader)
-    if loss and SignKind.TIMES_OUT in loss.signs and new.leader != old.leader:
-        return Sign(SignKind.UNHEARD, old.leader, new.leader, loss)
-    return Sign(SignKind.UNEXPLAINED, old.leader, "", new.begins)
+    if loss and SymptomKind.TIMES_OUT in loss.symptoms and new.leader != old.leader:
+        return Symptom(SymptomKind.UNHEARD, old.leader, new.leader, loss)
+    return Symptom(SymptomKind.UNEXPLAINED, old.leader, "", new.begins)

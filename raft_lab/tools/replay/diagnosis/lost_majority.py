@@ -1,43 +1,43 @@
 """Notice that the logs of a user's own Raft end without a majority.
 
-Such logs say nothing about connections, so `ending.py` has no signs to go by. They show only which servers have
+Such logs say nothing about connections, so `ending.py` has no symptoms to go by. They show only which servers have
 stopped, and which ones ask for votes in vain.
 """
 
 from collections.abc import Iterator, Sequence
 
 from raft_lab.base.words import names
-from raft_lab.tools.replay.observation import LoggedRole, Seen
+from raft_lab.tools.replay.observation import LoggedRole, Observation
 
 _LONG_US = 5_000_000
 _MANY_ELECTIONS = 10  # of one server, to which no other server reacts
 
 
-def lost_majority(lines: Sequence[Seen]) -> Iterator[str]:
+def lost_majority(lines: Sequence[Observation]) -> Iterator[str]:
     """Yield a finding if most servers have stopped, or may have. The lines are in the order of their times."""
-    own_lines = [line for line in lines if line.server and line.says.is_from_own_program and not line.is_hearsay]
+    own_lines = [line for line in lines if line.server and line.reported.is_from_own_program and not line.is_hearsay]
     if finding := _about_stopped_servers(own_lines) or _about_silent_servers(own_lines):
         yield f"! {finding}"
 
 
-def _cluster_size(lines: Sequence[Seen]) -> int:
-    members = next((line.says.members for line in reversed(lines) if line.says.members), None)
+def _cluster_size(lines: Sequence[Observation]) -> int:
+    members = next((line.reported.members for line in reversed(lines) if line.reported.members), None)
     if members:
         return len(members)
     named = {line.server for line in lines}
-    return max(len(named), *(line.says.cluster_size or 0 for line in lines), 3)
+    return max(len(named), *(line.reported.cluster_size or 0 for line in lines), 3)
 
 
-def _about_stopped_servers(lines: Sequence[Seen]) -> str:
+def _about_stopped_servers(lines: Sequence[Observation]) -> str:
     """Say since when at most half of the servers run. It is no problem if all of them stop, as at the end of a test."""
     last_lines = {line.server: line for line in lines}
-    stops: dict[str, Seen] = {}  # in the order in which the servers stopped
+    stops: dict[str, Observation] = {}  # in the order in which the servers stopped
     for line in lines:
-        if line.says.is_down:
+        if line.reported.is_down:
             stops.setdefault(line.server, line)
         else:
             stops.pop(line.server, None)
-    if members := next((line.says.members for line in reversed(lines) if line.says.members), None):
+    if members := next((line.reported.members for line in reversed(lines) if line.reported.members), None):
         last_lines = {server: line for server, line in last_lines.items() if server in members}
         stops = {server: line for server, line in stops.items() if server in members}
     size = _cluster_size(lines)
@@ -48,7 +48,7 @@ def _about_stopped_servers(lines: Sequence[Seen]) -> str:
     return f"There is no majority after {since}: of {size} servers, {names(sorted(stops))} have stopped."
 
 
-def _about_silent_servers(lines: Sequence[Seen]) -> str:
+def _about_silent_servers(lines: Sequence[Observation]) -> str:
     """Say that a minority asks for votes until the logs end, while the other servers write nothing."""
     last_lines = {line.server: line for line in lines}
     candidates = sorted(server for server, line in last_lines.items() if _asks_for_votes(line))
@@ -57,7 +57,7 @@ def _about_silent_servers(lines: Sequence[Seen]) -> str:
         return ""
     last_of_others = max(index for index, line in enumerate(lines) if line.server not in candidates)
     requests = [line for line in lines[last_of_others + 1 :] if _asks_for_votes(line)]
-    elections = len({line.says.term for line in requests})
+    elections = len({line.reported.term for line in requests})
     is_long = len(requests) > 1 and requests[-1].sort_time_us - requests[0].sort_time_us >= _LONG_US
     if not is_long and elections < _MANY_ELECTIONS:
         return ""
@@ -67,6 +67,6 @@ def _about_silent_servers(lines: Sequence[Seen]) -> str:
     )
 
 
-def _asks_for_votes(line: Seen) -> bool:
-    says = line.says
-    return not says.is_down and (says.role is LoggedRole.CANDIDATE or says.asks_for_votes)
+def _asks_for_votes(line: Observation) -> bool:
+    reported = line.reported
+    return not reported.is_down and (reported.role is LoggedRole.CANDIDATE or reported.asks_for_votes)

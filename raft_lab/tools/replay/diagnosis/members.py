@@ -6,8 +6,8 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from raft_lab.tools.replay.diagnosis.hashicorp_servers import is_hashicorp_server
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.diagnosis.symptoms import Sign, is_member_id
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.diagnosis.symptoms import Symptom, is_member_id
 
 
 def is_member(name: str) -> bool:
@@ -25,12 +25,12 @@ class _Lifetime(NamedTuple):
 _NO_LINES = _Lifetime(0, 0)
 
 
-def names_of(signs: Sequence[Sign]) -> dict[str, str]:
+def names_of(symptoms: Sequence[Symptom]) -> dict[str, str]:
     """Return the members' names by their ids, and also by the streams that only one member wrote."""
-    known = _names_by_address(signs) | _stated_names(signs)
+    known = _names_by_address(symptoms) | _stated_names(symptoms)
     of_streams = {stream: name for stream, name in known.items() if name and not is_member_id(stream)}
     of_ids = {member: name for member, name in known.items() if is_member_id(member)}
-    return of_streams | _unambiguous_names(of_ids, _lifetimes(signs))
+    return of_streams | _unambiguous_names(of_ids, _lifetimes(symptoms))
 
 
 def _unambiguous_names(names_by_id: dict[str, str], lifetimes: dict[str, _Lifetime]) -> dict[str, str]:
@@ -51,37 +51,41 @@ def _unambiguous_names(names_by_id: dict[str, str], lifetimes: dict[str, _Lifeti
     return names
 
 
-def _stated_names(signs: Sequence[Sign]) -> dict[str, str]:
+def _stated_names(symptoms: Sequence[Symptom]) -> dict[str, str]:
     """Return the names that members call themselves. The name is empty for a stream that several members wrote."""
     names: dict[str, str] = {}
-    for sign in signs:
-        if sign.kind is not SignKind.NAMED or sign.detail == "default":  # etcd's name for a member without --name
+    for symptom in symptoms:
+        if (
+            symptom.kind is not SymptomKind.NAMED or symptom.detail == "default"
+        ):  # etcd's name for a member without --name
             continue
-        has_other_name = sign.member in names and names[sign.member] != sign.detail
-        if has_other_name and not is_member_id(sign.member):
-            names[sign.member] = ""
+        has_other_name = symptom.member in names and names[symptom.member] != symptom.detail
+        if has_other_name and not is_member_id(symptom.member):
+            names[symptom.member] = ""
         else:
-            names[sign.member] = sign.detail
+            names[symptom.member] = symptom.detail
     return names
 
 
-def _names_by_address(signs: Sequence[Sign]) -> dict[str, str]:
+def _names_by_address(symptoms: Sequence[Symptom]) -> dict[str, str]:
     """Return names by ids, where one line gives the id for an address, and `--initial-cluster` gives the name."""
     id_at: dict[str, str] = {}
     name_at: dict[str, str] = {}
-    for sign in signs:
-        if sign.kind is SignKind.ADDRESS:
-            id_at[sign.detail] = sign.member
-        elif sign.kind is SignKind.CLUSTER:
-            for pair in sign.detail.split(","):
+    for symptom in symptoms:
+        if symptom.kind is SymptomKind.ADDRESS:
+            id_at[symptom.detail] = symptom.member
+        elif symptom.kind is SymptomKind.CLUSTER:
+            for pair in symptom.detail.split(","):
                 name, _, address = pair.partition("=")
                 name_at[address] = name
     return {id_at[address]: name for address, name in name_at.items() if address in id_at}
 
 
-def _lifetimes(signs: Sequence[Sign]) -> dict[str, _Lifetime]:
-    first_us = {sign.writer: sign.time_us for sign in reversed(signs)}  # backwards, so that the first time stays
-    last_us = {sign.writer: sign.time_us for sign in signs}
+def _lifetimes(symptoms: Sequence[Symptom]) -> dict[str, _Lifetime]:
+    first_us = {
+        symptom.writer: symptom.time_us for symptom in reversed(symptoms)
+    }  # backwards, so that the first time stays
+    last_us = {symptom.writer: symptom.time_us for symptom in symptoms}
     return {writer: _Lifetime(first_us[writer], last_us[writer]) for writer in first_us}
 
 

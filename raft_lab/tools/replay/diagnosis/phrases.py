@@ -1,4 +1,4 @@
-"""Put members, details and places into sentences. `incidents.toml` has the texts about each kind of sign."""
+"""Put members, details and places into sentences. `incidents.toml` has the texts about each kind of symptom."""
 
 import tomllib
 from collections import defaultdict
@@ -8,17 +8,17 @@ from pathlib import Path
 from raft_lab.base.values import Value
 from raft_lab.base.words import names, printable
 from raft_lab.tools.replay.diagnosis.members import is_member
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.diagnosis.symptoms import Sign
-from raft_lab.tools.replay.observation import Seen, Source
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.diagnosis.symptoms import Symptom
+from raft_lab.tools.replay.observation import Observation, Source
 from raft_lab.tools.replay.readers.hashicorp_names import NO_ADDRESS
 
-LONGEST_LIST = 5
+MAX_ITEMS_LISTED = 5
 _UNKNOWN_MEMBER = "one member"
 
 
 class Explanation(Value):
-    """The texts about one kind of sign. The first lines of `incidents.toml` describe the fields."""
+    """The texts about one kind of symptom. The first lines of `incidents.toml` describe the fields."""
 
     means: str
     more: str = ""
@@ -29,7 +29,7 @@ class Explanation(Value):
 
 
 _TEXTS = tomllib.loads(Path(__file__).with_name("incidents.toml").read_text(encoding="utf-8"))
-EXPLANATIONS = {SignKind(kind): Explanation(**texts) for kind, texts in _TEXTS.items()}
+EXPLANATIONS = {SymptomKind(kind): Explanation(**texts) for kind, texts in _TEXTS.items()}
 
 
 class Phrases:
@@ -40,14 +40,14 @@ class Phrases:
         lines: the lines of the run, in order.
     """
 
-    def __init__(self, known_names: dict[str, str], lines: Sequence[Seen]) -> None:
+    def __init__(self, known_names: dict[str, str], lines: Sequence[Observation]) -> None:
         self._known_names = known_names
         self._times_before = _times_before(lines)
         dated = (line.source.time for line in lines if line.source.style.has_date)
         self._needs_dates = len({time.date() for time in dated if time}) > 1
         self._writers = {"", *(line.writer for line in lines)}
 
-    def time(self, line: Seen) -> str:
+    def time(self, line: Observation) -> str:
         """Return when a line was written. A panic shows no time, so only an earlier line limits it."""
         if earlier := self._times_before.get(line.source):
             return f"{self._time_in(earlier)} or later"
@@ -67,29 +67,31 @@ class Phrases:
         """List members, each only once."""
         return names(sorted(set(map(self.name, members))))
 
-    def fill(self, text: str, signs: Sequence[Sign]) -> str:
-        """Put the members and the details of signs into a text."""
-        members = self.names(sign.member for sign in signs)
-        writers = {sign.writer for sign in signs}
+    def fill(self, text: str, symptoms: Sequence[Symptom]) -> str:
+        """Put the members and the details of symptoms into a text."""
+        members = self.names(symptom.member for symptom in symptoms)
+        writers = {symptom.writer for symptom in symptoms}
         witnesses = self.names(writers) if len(writers) == 1 and all(map(is_member, writers)) else "Other members"
-        filled = text.format(who=members, by=witnesses, detail=self._details(signs), times=times(len(signs)))
-        filled = filled.replace(" ()", "")  # parentheses around a detail that these signs lack
+        filled = text.format(who=members, by=witnesses, detail=self._details(symptoms), times=times(len(symptoms)))
+        filled = filled.replace(" ()", "")  # parentheses around a detail that these symptoms lack
         return printable(filled)
 
-    def _details(self, signs: Sequence[Sign]) -> str:
-        """Return the longest duration in the signs. If their details are not durations, list them."""
-        longest_s = max(sign.seconds for sign in signs)
+    def _details(self, symptoms: Sequence[Symptom]) -> str:
+        """Return the longest duration in the symptoms. If their details are not durations, list them."""
+        longest_s = max(symptom.seconds for symptom in symptoms)
         if longest_s >= 1:
             return f"{longest_s:.1f} s"
         if longest_s > 0:
             return f"{longest_s * 1000:.0f} ms"
-        return names(each_once(self._known_names.get(sign.detail, sign.detail) for sign in signs if sign.detail))
+        return names(
+            each_once(self._known_names.get(symptom.detail, symptom.detail) for symptom in symptoms if symptom.detail)
+        )
 
-    def places(self, signs: Sequence[Sign]) -> str:
-        """Say in which lines the signs are: for each log, the first line and how many there are."""
-        by_writer: dict[str, list[Sign]] = defaultdict(list)
-        for sign in signs:
-            by_writer[sign.writer].append(sign)
+    def places(self, symptoms: Sequence[Symptom]) -> str:
+        """Say in which lines the symptoms are: for each log, the first line and how many there are."""
+        by_writer: dict[str, list[Symptom]] = defaultdict(list)
+        for symptom in symptoms:
+            by_writer[symptom.writer].append(symptom)
         places = []
         for writer, in_this_log in by_writer.items():
             name = self.name(writer)
@@ -98,8 +100,8 @@ class Phrases:
             if len(in_this_log) > 1:
                 place += f", {times(len(in_this_log))}"
             places.append(place)
-        if len(places) > LONGEST_LIST:
-            places[LONGEST_LIST:] = [f"{len(places) - LONGEST_LIST} more logs"]
+        if len(places) > MAX_ITEMS_LISTED:
+            places[MAX_ITEMS_LISTED:] = [f"{len(places) - MAX_ITEMS_LISTED} more logs"]
         return printable("; ".join(places))
 
 
@@ -118,7 +120,7 @@ def times(count: int) -> str:
     return {1: "once", 2: "twice"}.get(count, f"{count} times")
 
 
-def _times_before(lines: Sequence[Seen]) -> dict[Source, Source]:
+def _times_before(lines: Sequence[Observation]) -> dict[Source, Source]:
     """Return, for each line without a time, the last line of its writer before it that has one."""
     latest: dict[str, Source] = {}
     times_before = {}

@@ -13,20 +13,20 @@ from typing import NamedTuple
 
 from raft_lab.base.words import inflected, names
 from raft_lab.tools.replay.diagnosis.lost_majority import lost_majority
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SIGNS
-from raft_lab.tools.replay.observation import Clue, LoggedRole, Seen
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS
+from raft_lab.tools.replay.observation import Clue, LoggedRole, Observation
 
 _LONG_US = 5_000_000
 _MISSING_LINES_US = 60_000_000  # candidates of etcd and Consul write more often than this, unless lines are missing
 _MANY_ELECTIONS = 20  # in a row without a leader; a working Raft rarely needs more than three
 _SHORTEST_TIMEOUT_US = 100_000  # usual election timeouts are longer
-_MOST_ERRORS = 3
+_MAX_ERRORS = 3
 _SMALLEST_CLUSTER = 3
 _ASK_ABOUT_DEADLOCK = "is there a deadlock, such as a lock that is held during an RPC?"
 
 
-def pauses(lines: Sequence[Seen]) -> Iterator[str]:
+def pauses(lines: Sequence[Observation]) -> Iterator[str]:
     """Yield the reasons why the cluster made no progress. The lines are in the order of their times."""
     yield from _errors(lines)
     yield from lost_majority(lines)
@@ -37,15 +37,15 @@ def pauses(lines: Sequence[Seen]) -> Iterator[str]:
         yield f"! {max(outages).description} This was the longest of {len(outages)} such times."
 
 
-def _errors(lines: Sequence[Seen]) -> Iterator[str]:
+def _errors(lines: Sequence[Observation]) -> Iterator[str]:
     """Describe a few errors of the program, each with the first line that has it."""
     by_number = sorted(lines, key=lambda line: line.source.line)
-    last_about_raft = {line.source.file: line.source.line for line in by_number if line.says}
-    first_lines: dict[str, Seen] = {}
+    last_about_raft = {line.source.file: line.source.line for line in by_number if line.reported}
+    first_lines: dict[str, Observation] = {}
     for line in by_number:
         if line.error:
             first_lines.setdefault(line.error, line)
-    for error, line in list(first_lines.items())[:_MOST_ERRORS]:
+    for error, line in list(first_lines.items())[:_MAX_ERRORS]:
         sentence = error if error.endswith((".", "?", "!")) else f"{error}."
         if line.source.line > last_about_raft.get(line.source.file, 0):
             yield f"! {line.source}: {sentence} After that, we recognize no line about Raft in this file."
@@ -80,10 +80,10 @@ class _Servers:
         has_leader: whether there is a leader that most servers accept.
     """
 
-    def __init__(self, lines: Sequence[Seen]) -> None:
-        self.with_logs = {line.server for line in lines if line.says and not line.is_hearsay}
+    def __init__(self, lines: Sequence[Observation]) -> None:
+        self.with_logs = {line.server for line in lines if line.reported and not line.is_hearsay}
         self.named = {line.server for line in lines}
-        self.named |= {line.says.vote for line in lines if line.says.vote}  # also servers that only get votes
+        self.named |= {line.reported.vote for line in lines if line.reported.vote}  # also servers that only get votes
         self.named.discard("")  # from lines that are about no server
         self.terms: Counter[str] = Counter()
         self.votes: defaultdict[int, dict[str, str]] = defaultdict(dict)
@@ -97,45 +97,45 @@ class _Servers:
         waiting = (_Activity.ASKS, _Activity.IS_CANDIDATE)
         return [server for server, activity in self._activities.items() if activity in waiting]
 
-    def add(self, line: Seen) -> None:
+    def add(self, line: Observation) -> None:
         """Take the next line."""
-        says, server = line.says, line.server
+        reported, server = line.reported, line.server
         self._dismiss_dead_leader(line)
-        if not says or (SignKind.LEADERLESS in line.signs and says.role is not LoggedRole.FOLLOWER):
+        if not reported or (SymptomKind.LEADERLESS in line.symptoms and reported.role is not LoggedRole.FOLLOWER):
             return  # a line about a lost leader names it as the leader, but only of the past
         if line.is_hearsay and server in self.with_logs:
             return  # its own log is more up to date
-        if says.leader:  # the line does not name the term, so assume the latest one
-            self.terms[says.leader] = max(self.terms.values(), default=0)
-            self._note_leader(says.leader)
+        if reported.leader:  # the line does not name the term, so assume the latest one
+            self.terms[reported.leader] = max(self.terms.values(), default=0)
+            self._note_leader(reported.leader)
         self._update_activity_and_term(line)
         if self._activities.get(server) is _Activity.LEADS:
             self._note_leader(server)
-        if says.vote:
-            self.votes[self.terms[server]][server] = says.vote
-        self.commit_index = max(self.commit_index, says.commit_index_or(0))
+        if reported.vote:
+            self.votes[self.terms[server]][server] = reported.vote
+        self.commit_index = max(self.commit_index, reported.commit_index_or(0))
         self.has_leader = any(map(self._is_accepted_leader, self._activities))
 
-    def _dismiss_dead_leader(self, line: Seen) -> None:
+    def _dismiss_dead_leader(self, line: Observation) -> None:
         """End a leader's time in office if it stops, or if it has died and another server misses it."""
         missed = _missed_in(line)
         is_dead = line.sort_time_us >= self._dead_since_us.get(missed, math.inf)
-        if not is_dead and FINAL_SIGNS.isdisjoint(line.signs):
+        if not is_dead and FINAL_SYMPTOMS.isdisjoint(line.symptoms):
             return
         server = missed if is_dead else line.writer
         if self._activities.get(server) is _Activity.LEADS:
             self._activities[server] = _Activity.FOLLOWS
             self.has_leader = any(map(self._is_accepted_leader, self._activities))
 
-    def _update_activity_and_term(self, line: Seen) -> None:
-        says, server = line.says, line.server
-        term = says.term_or(self.terms[server])
-        if says.asks_for_votes:
+    def _update_activity_and_term(self, line: Observation) -> None:
+        reported, server = line.reported, line.server
+        term = reported.term_or(self.terms[server])
+        if reported.asks_for_votes:
             self._activities[server] = _Activity.ASKS
-        elif says.restarts or says.is_down:
+        elif reported.restarts or reported.is_down:
             self._activities[server] = _Activity.FOLLOWS
-        elif says.role is not None or term != self.terms[server]:
-            self._activities[server] = _ACTIVITY_OF_ROLE[says.role]
+        elif reported.role is not None or term != self.terms[server]:
+            self._activities[server] = _ACTIVITY_OF_ROLE[reported.role]
         self.terms[server] = term
 
     def _note_leader(self, leader: str) -> None:
@@ -157,19 +157,19 @@ class _Servers:
         return len(looking_for_another) <= len(self.with_logs) / 2
 
 
-def _missed_in(line: Seen) -> str:
+def _missed_in(line: Observation) -> str:
     """Return the server that a line's writer cannot reach, or has lost as its leader. It is empty if there is none."""
-    if failure := line.signs.get(SignKind.UNREACHED):
+    if failure := line.symptoms.get(SymptomKind.UNREACHED):
         return failure.member
-    return line.signs.get(SignKind.LEADERLESS, Clue()).detail
+    return line.symptoms.get(SymptomKind.LEADERLESS, Clue()).detail
 
 
-def _deaths(lines: Sequence[Seen]) -> dict[str, int]:
+def _deaths(lines: Sequence[Observation]) -> dict[str, int]:
     """Return the time of the last line of each server that others could not reach afterwards."""
     last_line_us = {line.writer: line.sort_time_us for line in lines}
     deaths = {}
     for line in lines:
-        if failure := line.signs.get(SignKind.UNREACHED):
+        if failure := line.symptoms.get(SymptomKind.UNREACHED):
             last_us = last_line_us.get(failure.member, 0)
             if failure.member and last_us <= line.sort_time_us:
                 deaths[failure.member] = last_us
@@ -196,8 +196,8 @@ class _LeaderlessTime:
         longest_silence: the longest time between two of its lines.
     """
 
-    begin: Seen
-    end: Seen
+    begin: Observation
+    end: Observation
     terms: set[int] = field(default_factory=set)
     requests: int = 0
     longest_silence: _Silence = field(default=_Silence(0, "", ""))
@@ -211,20 +211,20 @@ class _LeaderlessTime:
     def length_us(self) -> int:
         return _between_us(self.begin, self.end)
 
-    def extend(self, previous: Seen, line: Seen, candidate: str) -> None:
+    def extend(self, previous: Observation, line: Observation, candidate: str) -> None:
         """Record that a candidate was still waiting between two lines."""
         silence = _Silence(_between_us(previous, line), str(previous.source), candidate)
         self.longest_silence = max(self.longest_silence, silence)
         self.end = line
 
-    def count_election(self, line: Seen, term: int) -> None:
+    def count_election(self, line: Observation, term: int) -> None:
         """Record a line in which a server asks for votes."""
         self.terms.add(term)
-        if line.says.asks_for_votes:
+        if line.reported.asks_for_votes:
             self.requests += 1
 
 
-def _leaderless_times(lines: Sequence[Seen], servers: _Servers) -> Iterator[_LeaderlessTime]:
+def _leaderless_times(lines: Sequence[Observation], servers: _Servers) -> Iterator[_LeaderlessTime]:
     """Add each line to `servers`, and yield each time without a leader when it ends."""
     current: _LeaderlessTime | None = None
     previous = lines[0]
@@ -246,7 +246,7 @@ def _leaderless_times(lines: Sequence[Seen], servers: _Servers) -> Iterator[_Lea
             if current:
                 yield current
             current = None
-        elif line.says.role is LoggedRole.CANDIDATE or line.says.asks_for_votes:
+        elif line.reported.role is LoggedRole.CANDIDATE or line.reported.asks_for_votes:
             current = current or _LeaderlessTime(line, line)
             current.count_election(line, servers.terms[line.server])
         previous = line
@@ -254,9 +254,9 @@ def _leaderless_times(lines: Sequence[Seen], servers: _Servers) -> Iterator[_Lea
         yield current
 
 
-def _are_lines_missing(previous: Seen, line: Seen) -> bool:
+def _are_lines_missing(previous: Observation, line: Observation) -> bool:
     """Return whether a gap is too long for a candidate of etcd or Consul. A user's own program may really be stuck."""
-    return not line.says.is_from_own_program and _between_us(previous, line) >= _MISSING_LINES_US
+    return not line.reported.is_from_own_program and _between_us(previous, line) >= _MISSING_LINES_US
 
 
 class _Outage(NamedTuple):
@@ -266,10 +266,10 @@ class _Outage(NamedTuple):
     description: str
 
 
-def _outages(lines: Sequence[Seen]) -> Iterator[_Outage]:
+def _outages(lines: Sequence[Observation]) -> Iterator[_Outage]:
     """Yield the times without a leader that were long, had many elections, or made a test fail."""
     servers = _Servers(lines)
-    had_leader = any(line.says.role is LoggedRole.LEADER for line in lines)
+    had_leader = any(line.reported.role is LoggedRole.LEADER for line in lines)
     test_failed = any("FAIL" in line.test_marker or "timed out" in line.error for line in lines)
     has_all_logs = servers.named == servers.with_logs
     for time in _leaderless_times(lines, servers):  # `servers` then knows the votes up to the end of this time
@@ -296,7 +296,7 @@ def _describe(time: _LeaderlessTime, servers: _Servers) -> Iterator[str]:
     if time.elections >= _MANY_ELECTIONS and are_elections_hasty:
         yield "Is the election timeout shorter than a round trip?"
     silence = time.longest_silence
-    if time.begin.says.is_from_own_program and silence.length_us >= _LONG_US:
+    if time.begin.reported.is_from_own_program and silence.length_us >= _LONG_US:
         yield (
             f"{silence.candidate} had asked for votes, and then no server reported its state for "
             f"{_duration(silence.length_us)} ({silence.after}): {_ASK_ABOUT_DEADLOCK}"
@@ -336,7 +336,7 @@ def _split_votes(time: _LeaderlessTime, servers: _Servers) -> str:
     return f"the votes were split in {results.total()} of them ({most_common})"
 
 
-def _between_us(earlier: Seen, later: Seen) -> int:
+def _between_us(earlier: Observation, later: Observation) -> int:
     return later.sort_time_us - earlier.sort_time_us
 
 

@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from raft_lab.tools.replay.diagnosis.hashicorp_servers import is_anonymous
 from raft_lab.tools.replay.diagnosis.members import is_member
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.diagnosis.symptoms import DEATHS, FINAL_SIGNS, Sign
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.diagnosis.symptoms import DEATHS, FINAL_SYMPTOMS, Symptom
 
 _SMALLEST_CLUSTER = 3  # assumed until a member asks for votes, which shows who the voters are
 _TOLERANCE_US = 2_000_000  # times may be in whole seconds, and clocks differ a little
@@ -24,22 +24,22 @@ class _View:
 
     Attributes:
         last_us: the time of its latest line.
-        leaderless: the first sign that it has no leader, if it has none now.
+        leaderless: the first symptom that it has no leader, if it has none now.
         asked: the members that it has asked for votes since it last had a leader.
         has_asked_twice: whether it has asked one of them again, so that `asked` has all other voters.
         waiting: for each member that has not answered, the first such request.
-        unreached: the first sign about each member that it cannot reach, or that has ignored two requests.
+        unreached: the first symptom about each member that it cannot reach, or that has ignored two requests.
         last_failure_us: when a request to each member last failed.
         has_settled: whether it has stopped asking for votes without naming a leader.
         found_leader_us: when it last found a leader. With whole seconds, lines from that election may come later.
     """
 
     last_us: int = 0
-    leaderless: Sign | None = None
+    leaderless: Symptom | None = None
     asked: set[str] = field(default_factory=set)
     has_asked_twice: bool = False
-    waiting: dict[str, Sign] = field(default_factory=dict)
-    unreached: dict[str, Sign] = field(default_factory=dict)
+    waiting: dict[str, Symptom] = field(default_factory=dict)
+    unreached: dict[str, Symptom] = field(default_factory=dict)
     last_failure_us: dict[str, int] = field(default_factory=dict)
     has_settled: bool = False
     found_leader_us: int | None = None
@@ -47,7 +47,9 @@ class _View:
     def finds_leader(self, leader: str) -> None:
         """Record that the member has a leader. Votes that it no longer needs show nothing about the voters."""
         self.leaderless = None
-        self.unreached = {other: sign for other, sign in self.unreached.items() if sign.kind is not SignKind.UNANSWERED}
+        self.unreached = {
+            other: symptom for other, symptom in self.unreached.items() if symptom.kind is not SymptomKind.UNANSWERED
+        }
         self.asked.clear()
         self.has_asked_twice = False
         self.waiting.clear()
@@ -70,28 +72,28 @@ class Minority(NamedTuple):
 
     Attributes:
         left: the members that still run.
-        absent: for each member that they lack, the first sign of that.
-        since: the sign about the member without which there was no majority.
+        absent: for each member that they lack, the first symptom of that.
+        since: the symptom about the member without which there was no majority.
     """
 
     left: list[str]
-    absent: dict[str, Sign]
-    since: Sign
+    absent: dict[str, Symptom]
+    since: Symptom
 
 
 class Roster:
-    """Takes signs in the order of their times, and knows the state of the members after the latest one.
+    """Takes symptoms in the order of their times, and knows the state of the members after the latest one.
 
     Attributes:
-        down: for each member that was shut down or has died, the sign of that. If a log does not show whose it is, the
-            key is its stream.
+        down: for each member that was shut down or has died, the symptom of that. If a log does not show whose it is,
+            the key is its stream.
         deaths: how often each member has died since it last found a leader.
         removed: the members that have left the cluster.
         nameless_shutdowns: how many lines about a shutdown do not show their member, since the last start of any.
     """
 
     def __init__(self) -> None:
-        self.down: dict[str, Sign] = {}
+        self.down: dict[str, Symptom] = {}
         self.deaths: Counter[str] = Counter()
         self.removed: set[str] = set()
         self.nameless_shutdowns = 0
@@ -99,39 +101,41 @@ class Roster:
         self._stated_size = 0
         self._views: dict[str, _View] = defaultdict(_View)
 
-    def add(self, sign: Sign) -> None:
-        """Take the next sign."""
-        self._mentioned.update(filter(is_member, (sign.writer, sign.member)))
-        self._update_processes(sign)
-        if is_member(sign.writer):
-            self._update_view(self._views[sign.writer], sign)
-            self._add_hashicorp_sign(self._views[sign.writer], sign)
+    def add(self, symptom: Symptom) -> None:
+        """Take the next symptom."""
+        self._mentioned.update(filter(is_member, (symptom.writer, symptom.member)))
+        self._update_processes(symptom)
+        if is_member(symptom.writer):
+            self._update_view(self._views[symptom.writer], symptom)
+            self._add_hashicorp_symptom(self._views[symptom.writer], symptom)
 
-    def _update_processes(self, sign: Sign) -> None:
-        match sign.kind:
-            case SignKind.BEGINS | SignKind.STARTS:
-                self._note_start(sign)
-            case SignKind.LEADS:  # the lines about its start may be missing
-                self.down.pop(sign.writer, None)
-                del self.deaths[sign.writer]
-            case SignKind.GONE | SignKind.REMOVED:
-                if is_member(sign.member):  # other members may go on writing to the same stream
-                    self.removed.add(sign.member)
-                    self.down.pop(sign.member, None)
-            case SignKind.REACHED | SignKind.FOLLOWED if sign.member in self.down:  # its log ends before its next start
-                end = self.down[sign.member]
-                if end.line.source.time is not None and sign.time_us > end.time_us + _TOLERANCE_US:
-                    del self.down[sign.member]
-                    self._views.pop(sign.member, None)
-            case kind if kind in FINAL_SIGNS and sign.writer not in self.removed:
-                if kind is SignKind.STOPS and not is_member(sign.writer):
+    def _update_processes(self, symptom: Symptom) -> None:
+        match symptom.kind:
+            case SymptomKind.BEGINS | SymptomKind.STARTS:
+                self._note_start(symptom)
+            case SymptomKind.LEADS:  # the lines about its start may be missing
+                self.down.pop(symptom.writer, None)
+                del self.deaths[symptom.writer]
+            case SymptomKind.GONE | SymptomKind.REMOVED:
+                if is_member(symptom.member):  # other members may go on writing to the same stream
+                    self.removed.add(symptom.member)
+                    self.down.pop(symptom.member, None)
+            case SymptomKind.REACHED | SymptomKind.FOLLOWED if (
+                symptom.member in self.down
+            ):  # its log ends before its next start
+                end = self.down[symptom.member]
+                if end.line.source.time is not None and symptom.time_us > end.time_us + _TOLERANCE_US:
+                    del self.down[symptom.member]
+                    self._views.pop(symptom.member, None)
+            case kind if kind in FINAL_SYMPTOMS and symptom.writer not in self.removed:
+                if kind is SymptomKind.STOPS and not is_member(symptom.writer):
                     self.nameless_shutdowns += 1
-                earlier = self.down.get(sign.writer)
-                if earlier is None or earlier.kind is SignKind.STOPS:
-                    self.down[sign.writer] = sign
-                    self.deaths[sign.writer] += kind in DEATHS
+                earlier = self.down.get(symptom.writer)
+                if earlier is None or earlier.kind is SymptomKind.STOPS:
+                    self.down[symptom.writer] = symptom
+                    self.deaths[symptom.writer] += kind in DEATHS
 
-    def _note_start(self, start: Sign) -> None:
+    def _note_start(self, start: Symptom) -> None:
         self._views.pop(start.writer, None)
         self.nameless_shutdowns = 0
         for name, end in list(self.down.items()):
@@ -139,50 +143,52 @@ class Roster:
             if name == start.writer or may_be_same_member:
                 del self.down[name]
 
-    def _update_view(self, view: _View, sign: Sign) -> None:
-        view.last_us = sign.time_us
-        match sign.kind:
-            case SignKind.LEADS:
-                view.finds_leader(sign.detail)
-                view.found_leader_us = sign.line.time_us
-                self._mentioned.update(filter(is_member, [sign.detail]))
-            case SignKind.LEADERLESS if SignKind.TIMES_OUT in sign.line.signs:  # it had a leader until now
-                view.leaderless = sign
-            case SignKind.LEADERLESS | SignKind.TRIES | SignKind.CUT_OFF | SignKind.STEPS_DOWN:
-                view.leaderless = view.leaderless or sign
-            case SignKind.BEGINS | SignKind.STARTS:
-                view.leaderless = sign
-            case SignKind.UNANSWERED if sign.time_us != view.found_leader_us:
-                view.leaderless = view.leaderless or sign
-                view.has_asked_twice |= sign.detail in view.asked
-                view.asked.add(sign.detail)
-                first_request = view.waiting.setdefault(sign.detail, sign)
-                if sign.time_us > first_request.time_us:
-                    view.unreached.setdefault(sign.detail, first_request)
-            case SignKind.UNREACHED | SignKind.CERTIFICATE:
-                view.unreached.setdefault(sign.member, sign)
-                view.last_failure_us[sign.member] = sign.time_us
-            case SignKind.REACHED:
-                view.reaches(sign.member)
-            case SignKind.HEARS:
-                view.reaches(sign.detail)
+    def _update_view(self, view: _View, symptom: Symptom) -> None:
+        view.last_us = symptom.time_us
+        match symptom.kind:
+            case SymptomKind.LEADS:
+                view.finds_leader(symptom.detail)
+                view.found_leader_us = symptom.line.time_us
+                self._mentioned.update(filter(is_member, [symptom.detail]))
+            case SymptomKind.LEADERLESS if SymptomKind.TIMES_OUT in symptom.line.symptoms:  # it had a leader until now
+                view.leaderless = symptom
+            case SymptomKind.LEADERLESS | SymptomKind.TRIES | SymptomKind.CUT_OFF | SymptomKind.STEPS_DOWN:
+                view.leaderless = view.leaderless or symptom
+            case SymptomKind.BEGINS | SymptomKind.STARTS:
+                view.leaderless = symptom
+            case SymptomKind.UNANSWERED if symptom.time_us != view.found_leader_us:
+                view.leaderless = view.leaderless or symptom
+                view.has_asked_twice |= symptom.detail in view.asked
+                view.asked.add(symptom.detail)
+                first_request = view.waiting.setdefault(symptom.detail, symptom)
+                if symptom.time_us > first_request.time_us:
+                    view.unreached.setdefault(symptom.detail, first_request)
+            case SymptomKind.UNREACHED | SymptomKind.CERTIFICATE:
+                view.unreached.setdefault(symptom.member, symptom)
+                view.last_failure_us[symptom.member] = symptom.time_us
+            case SymptomKind.REACHED:
+                view.reaches(symptom.member)
+            case SymptomKind.HEARS:
+                view.reaches(symptom.detail)
 
-    def _add_hashicorp_sign(self, view: _View, sign: Sign) -> None:
-        """Take a sign that only hashicorp/raft gives. Its followers do not log that they have found a leader."""
-        match sign.kind:
-            case SignKind.TIMES_OUT:
-                view.leaderless = view.leaderless or sign
+    def _add_hashicorp_symptom(self, view: _View, symptom: Symptom) -> None:
+        """Take a symptom that only hashicorp/raft gives. Its followers do not log that they have found a leader."""
+        match symptom.kind:
+            case SymptomKind.TIMES_OUT:
+                view.leaderless = view.leaderless or symptom
                 view.has_settled = False
-                view.forget_failures_before(sign.time_us - _REPEATED_WITHIN_US)
-            case SignKind.SETTLES | SignKind.GOES_QUIET:  # without a leader, it would soon time out again
+                view.forget_failures_before(symptom.time_us - _REPEATED_WITHIN_US)
+            case SymptomKind.SETTLES | SymptomKind.GOES_QUIET:  # without a leader, it would soon time out again
                 view.leaderless = None
                 view.has_settled = True
-            case SignKind.FOLLOWED if sign.line.source.time is None:  # other logs may be from before or after this
-                view.reaches(sign.member)
-            case SignKind.FOLLOWED:
-                self._note_follower(sign.member, leader=sign.writer)
-            case SignKind.SIZE:
-                self._stated_size = int(sign.detail)
+            case SymptomKind.FOLLOWED if (
+                symptom.line.source.time is None
+            ):  # other logs may be from before or after this
+                view.reaches(symptom.member)
+            case SymptomKind.FOLLOWED:
+                self._note_follower(symptom.member, leader=symptom.writer)
+            case SymptomKind.SIZE:
+                self._stated_size = int(symptom.detail)
 
     def _note_follower(self, member: str, leader: str) -> None:
         """Record that a leader reaches a member. Followers send no requests, so their own logs never show that."""
@@ -223,11 +229,11 @@ class Roster:
                 return True
         return False
 
-    def _loss_of_a_stranger(self, view: _View, own: _View) -> Sign | None:
+    def _loss_of_a_stranger(self, view: _View, own: _View) -> Symptom | None:
         """Return the latest loss in a view that may be about the anonymous member whose view is `own`."""
         known = self._views.keys() | own.last_failure_us.keys()
-        losses = [sign for member, sign in view.unreached.items() if member not in known]
-        return max(losses, key=lambda sign: sign.time_us, default=None)
+        losses = [symptom for member, symptom in view.unreached.items() if member not in known]
+        return max(losses, key=lambda symptom: symptom.time_us, default=None)
 
     def has_written_since(self, member: str, time_us: int) -> bool:
         """Return whether the log of a member goes on well after this time."""
@@ -238,14 +244,14 @@ class Roster:
         last_us = self._views.get(member, _View()).last_us
         return any(not is_member(name) and end.time_us >= last_us for name, end in self.down.items())
 
-    def leaderless(self) -> dict[str, Sign]:
-        """Return the running members that have no leader, each with the first sign of that."""
-        return {member: sign for member in self.running() if (sign := self._views[member].leaderless)}
+    def leaderless(self) -> dict[str, Symptom]:
+        """Return the running members that have no leader, each with the first symptom of that."""
+        return {member: symptom for member in self.running() if (symptom := self._views[member].leaderless)}
 
-    def cut_off_from(self, leader: str) -> dict[str, Sign]:
-        """Return the running members that cannot reach this member, each with the first sign of that."""
+    def cut_off_from(self, leader: str) -> dict[str, Symptom]:
+        """Return the running members that cannot reach this member, each with the first symptom of that."""
         views = {member: self._views[member] for member in self.running() if not self._views[member].has_settled}
-        return {member: sign for member, view in views.items() if (sign := view.unreached.get(leader))}
+        return {member: symptom for member, view in views.items() if (symptom := view.unreached.get(leader))}
 
     def minority(self) -> Minority | None:
         """Return what shows that there is no majority, or None if there may be one."""
@@ -255,7 +261,7 @@ class Roster:
             since = _loss_of_majority(stopped, self._assumed_size())
             return Minority([], stopped, since) if since else None
 
-        absent: dict[str, Sign] = {}
+        absent: dict[str, Symptom] = {}
         losses = []
         for member in running:
             view = self._views[member]
@@ -266,14 +272,14 @@ class Roster:
             losses.append(loss)
             absent = lacks | absent
         # The majority was lost only when the last member had lost it.
-        return Minority(running, absent, max(losses, key=lambda sign: sign.time_us))
+        return Minority(running, absent, max(losses, key=lambda symptom: symptom.time_us))
 
-    def _lacked_by(self, view: _View) -> tuple[dict[str, Sign], int]:
+    def _lacked_by(self, view: _View) -> tuple[dict[str, Symptom], int]:
         """Return the voters that a member lacks, and how many voters there are."""
         voters = (view.asked if view.has_asked_twice else self._mentioned | view.asked) - self.removed
         lacks = {}
         if view.leaderless:  # otherwise it may have a majority that the logs do not mention
-            lacks = {member: sign for member, sign in view.unreached.items() if member in voters}
+            lacks = {member: symptom for member, symptom in view.unreached.items() if member in voters}
         for member, end in self.down.items():
             # A panic has no time of its own, so the others' lines show better when it happened.
             if member in voters and (member not in lacks or end.line.source.time is not None):
@@ -295,8 +301,8 @@ class Roster:
         return {name for name in self._views if is_anonymous(name) and name not in self.down and self.is_absent(name)}
 
 
-def _loss_of_majority(absent: dict[str, Sign], size: int) -> Sign | None:
-    """Return the sign after which at most half of the members were left, if there is one."""
-    in_order = sorted(absent.values(), key=lambda sign: sign.time_us)
+def _loss_of_majority(absent: dict[str, Symptom], size: int) -> Symptom | None:
+    """Return the symptom after which at most half of the members were left, if there is one."""
+    in_order = sorted(absent.values(), key=lambda symptom: symptom.time_us)
     can_be_spared = (size - 1) // 2
     return in_order[can_be_spared] if len(in_order) > can_be_spared else None

@@ -8,12 +8,19 @@ from raft_lab.tools.replay.diagnosis.etcd_reigns import Reign
 from raft_lab.tools.replay.diagnosis.finding_rules import Severity
 from raft_lab.tools.replay.diagnosis.findings import Finding
 from raft_lab.tools.replay.diagnosis.members import is_member
-from raft_lab.tools.replay.diagnosis.phrases import EXPLANATIONS, LONGEST_LIST, Phrases, as_sentence, each_once, times
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.diagnosis.symptoms import DEATHS, START_SIGNS, Sign
-from raft_lab.tools.replay.observation import Seen
+from raft_lab.tools.replay.diagnosis.phrases import (
+    EXPLANATIONS,
+    MAX_ITEMS_LISTED,
+    Phrases,
+    as_sentence,
+    each_once,
+    times,
+)
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.diagnosis.symptoms import DEATHS, START_SYMPTOMS, Symptom
+from raft_lab.tools.replay.observation import Observation
 
-_LEAVE_NO_LEADER = (SignKind.PAUSED, SignKind.KILLED, SignKind.CUT_OFF)  # until an election timeout has passed
+_LEAVE_NO_LEADER = (SymptomKind.PAUSED, SymptomKind.KILLED, SymptomKind.CUT_OFF)  # until an election timeout has passed
 _SAME_DEATH_US = 2_000_000  # the lines about one death are this close
 _DEATHS_IN_A_LOOP = 3
 
@@ -24,7 +31,7 @@ class Summary:
     Args:
         findings: what matters, the most important first.
         reigns: who led, in order.
-        reasons: one sign for each change of leader.
+        reasons: one symptom for each change of leader.
         ending: the state when the logs end.
         phrases: how to name the members.
     """
@@ -33,7 +40,7 @@ class Summary:
         self,
         findings: Sequence[Finding],
         reigns: Sequence[Reign],
-        reasons: Sequence[Sign],
+        reasons: Sequence[Symptom],
         ending: Ending,
         phrases: Phrases,
     ) -> None:
@@ -47,8 +54,8 @@ class Summary:
         headline = self._headline()
         sentences = []
         if headline:
-            what = as_sentence(self._phrases.fill(EXPLANATIONS[headline.kind].means, headline.signs))
-            sentences.append(f"{self._phrases.time(headline.signs[0].line)}: {what}")
+            what = as_sentence(self._phrases.fill(EXPLANATIONS[headline.kind].means, headline.symptoms))
+            sentences.append(f"{self._phrases.time(headline.symptoms[0].line)}: {what}")
         if self._ending.outages:
             sentences.append(self._about_outages())
         elif self._reasons and not headline:
@@ -68,12 +75,12 @@ class Summary:
     # --- Changes of leader ---
 
     def _when_leader_changed(self) -> str:
-        """Return the time from the first sign of a change of leader to the last election."""
+        """Return the time from the first symptom of a change of leader to the last election."""
         first, second = self._reigns[:2]
-        signs_of_change = [second.begins, *_noticed_losses(first).values()]
-        if first.reason and first.reason.kind is SignKind.STOPS:
-            signs_of_change.append(first.reason.line)
-        since = self._phrases.time(min(signs_of_change, key=lambda line: line.sort_time_us))
+        symptoms_of_change = [second.begins, *_noticed_losses(first).values()]
+        if first.reason and first.reason.kind is SymptomKind.STOPS:
+            symptoms_of_change.append(first.reason.line)
+        since = self._phrases.time(min(symptoms_of_change, key=lambda line: line.sort_time_us))
         until = self._phrases.time(self._reigns[-1].begins)
         return since if since == until else f"{since} to {until}"
 
@@ -90,7 +97,7 @@ class Summary:
         # The successor's own log must show when it lost the old leader, and when it was elected.
         shows_whole_gap = new.leader in _noticed_losses(old) and new.is_exact
         if shows_whole_gap and self._reasons[0].kind in _LEAVE_NO_LEADER:
-            old_term, new_term = old.begins.says.term, new.begins.says.term
+            old_term, new_term = old.begins.reported.term, new.begins.reported.term
             is_next_term = old_term is not None and new_term == old_term + 1
             return "no leader" if is_next_term else "no leader is known"  # a term in between may have had one
         if old.leader == new.leader:
@@ -99,12 +106,12 @@ class Summary:
 
     def _why_leader_changed(self) -> str:
         """Return the end of the sentence about the changes of leader."""
-        explained = [reason for reason in self._reasons if reason.kind is not SignKind.UNEXPLAINED]
+        explained = [reason for reason in self._reasons if reason.kind is not SymptomKind.UNEXPLAINED]
         if not explained:
             return ". The lines that were read do not show why."
         causes = each_once(self._phrases.fill(EXPLANATIONS[reason.kind].because, [reason]) for reason in explained)
-        if len(causes) > LONGEST_LIST:
-            causes[LONGEST_LIST:] = [f"for {len(causes) - LONGEST_LIST} more reasons"]
+        if len(causes) > MAX_ITEMS_LISTED:
+            causes[MAX_ITEMS_LISTED:] = [f"for {len(causes) - MAX_ITEMS_LISTED} more reasons"]
         if len(explained) < len(self._reasons):
             return f", partly because {names(causes)}."
         return f", because {names(causes)}."
@@ -133,8 +140,8 @@ class Summary:
     def _causes(self, outage: Outage) -> Iterator[str]:
         """Yield what happened to the members that were absent."""
         absent = outage.minority.absent
-        dead = [member for member, sign in absent.items() if sign.kind in DEATHS]
-        shut_down = [member for member, sign in absent.items() if sign.kind is SignKind.STOPS]
+        dead = [member for member, symptom in absent.items() if symptom.kind in DEATHS]
+        shut_down = [member for member, symptom in absent.items() if symptom.kind is SymptomKind.STOPS]
         silent = [member for member in absent if member not in dead + shut_down]
         if dead:
             yield f"{self._phrases.names(dead)} died"
@@ -151,38 +158,40 @@ class Summary:
         """Yield who leads and who is missing when the logs end, unless the summary has said so."""
         ending = self._ending
         outage = ending.open_outage
-        has_said_no_leader = outage is not None or (headline is not None and headline.kind is SignKind.UNANSWERED)
+        has_said_no_leader = outage is not None or (headline is not None and headline.kind is SymptomKind.UNANSWERED)
         if ending.reign:
             yield self._who_leads(ending.reign)
         if ending.leaderless and (self._reigns or ending.has_lost_leader) and not has_said_no_leader:
             yield self._who_has_no_leader()
 
-        if ending.final_stops and (ending.reign or self._has_finding(SignKind.UNREACHED)):
+        if ending.final_stops and (ending.reign or self._has_finding(SymptomKind.UNREACHED)):
             yield self._who_may_have_stopped()
 
         explained = outage.minority.absent if outage else {}
         if unreached := self._still_unreached(headline, explained):
             yield self._who_did_not_answer(unreached)
-        looping = [sign for sign in ending.dead if ending.deaths[sign.writer] >= _DEATHS_IN_A_LOOP]
+        looping = [symptom for symptom in ending.dead if ending.deaths[symptom.writer] >= _DEATHS_IN_A_LOOP]
         yield from map(self._crash_loop, looping)
-        if dead := [sign for sign in ending.dead if sign.writer not in explained and sign not in looping]:
+        if dead := [symptom for symptom in ending.dead if symptom.writer not in explained and symptom not in looping]:
             yield from self._who_died(dead, headline)
-        if shut_down := [sign for sign in ending.shut_down if sign.writer not in explained]:
+        if shut_down := [symptom for symptom in ending.shut_down if symptom.writer not in explained]:
             yield self._who_was_shut_down(shut_down)
 
-    def _has_finding(self, kind: SignKind) -> bool:
+    def _has_finding(self, kind: SymptomKind) -> bool:
         return any(finding.kind is kind for finding in self._findings)
 
-    def _still_unreached(self, headline: Finding | None, explained: Container[str]) -> list[Sign]:
-        """Return the signs about members that others cannot reach in the end, unless the summary has said so."""
-        findings = [other for other in self._findings if other.kind is SignKind.UNREACHED and other is not headline]
-        stopped = {sign.writer for sign in (*self._ending.dead, *self._ending.shut_down)} | {*self._ending.final_stops}
-        signs = [sign for finding in findings for sign in finding.signs]
-        return [sign for sign in signs if sign.member not in explained and sign.member not in stopped]
+    def _still_unreached(self, headline: Finding | None, explained: Container[str]) -> list[Symptom]:
+        """Return the symptoms about members that others cannot reach in the end, unless the summary has said so."""
+        findings = [other for other in self._findings if other.kind is SymptomKind.UNREACHED and other is not headline]
+        stopped = {symptom.writer for symptom in (*self._ending.dead, *self._ending.shut_down)} | {
+            *self._ending.final_stops
+        }
+        symptoms = [symptom for finding in findings for symptom in finding.symptoms]
+        return [symptom for symptom in symptoms if symptom.member not in explained and symptom.member not in stopped]
 
-    def _who_did_not_answer(self, failures: list[Sign]) -> str:
-        members = self._phrases.names(sign.member for sign in failures)
-        last = max(failures, key=lambda sign: sign.time_us)
+    def _who_did_not_answer(self, failures: list[Symptom]) -> str:
+        members = self._phrases.names(symptom.member for symptom in failures)
+        last = max(failures, key=lambda symptom: symptom.time_us)
         return (
             f"{members} did not answer at {self._phrases.time(last.line)}, and no line that was read shows a recovery."
         )
@@ -203,50 +212,50 @@ class Summary:
         leaderless = self._ending.leaderless
         if self._reigns and (stepped_down := leaderless.get(self._reigns[-1].leader)):
             return f"Since {self._phrases.time(stepped_down.line)}, no leader is known."
-        first_loss = min(leaderless.values(), key=lambda sign: sign.time_us)
+        first_loss = min(leaderless.values(), key=lambda symptom: symptom.time_us)
         since = self._phrases.time(first_loss.line)
         return f"Since {since}, no leader is known for {self._phrases.names(leaderless)}."
 
-    def _crash_loop(self, death: Sign) -> str:
+    def _crash_loop(self, death: Symptom) -> str:
         member, when = self._phrases.name(death.writer), self._phrases.time(death.line)
         restarts = times(self._ending.deaths[death.writer] - 1)
         return as_sentence(
             f"{member} is in a crash loop: it started again {restarts} and died each time, last at {when}."
         )
 
-    def _who_died(self, deaths: list[Sign], headline: Finding | None) -> Iterator[str]:
-        members = self._phrases.names(sign.writer for sign in deaths)
+    def _who_died(self, deaths: list[Symptom], headline: Finding | None) -> Iterator[str]:
+        members = self._phrases.names(symptom.writer for symptom in deaths)
         if not all(_is_about(headline, death) for death in deaths):
             yield as_sentence(f"{members} died at {self._phrases.time(deaths[-1].line)}{_no_restart(deaths)}.")
         elif _are_last_words(deaths):
             yield f"These logs do not show that {members} started again."
 
-    def _who_was_shut_down(self, shutdowns: list[Sign]) -> str:
-        members = self._phrases.names(sign.writer for sign in shutdowns)
+    def _who_was_shut_down(self, shutdowns: list[Symptom]) -> str:
+        members = self._phrases.names(symptom.writer for symptom in shutdowns)
         when = self._phrases.time(shutdowns[-1].line)
-        if not all(is_member(sign.writer) for sign in shutdowns):
+        if not all(is_member(symptom.writer) for symptom in shutdowns):
             return f"The last shutdown was at {when}{_no_restart(shutdowns)}. Not every line names its member."
         verb = inflected(len(shutdowns), "was", "were")
         return as_sentence(f"{members} {verb} shut down by {when}{_no_restart(shutdowns)}.")
 
 
-def _noticed_losses(reign: Reign) -> dict[str, Seen]:
+def _noticed_losses(reign: Reign) -> dict[str, Observation]:
     """Return the lines in which running members lost a leader. A start does not show since when it was missing."""
-    return {member: line for member, line in reign.lost_by.items() if START_SIGNS.isdisjoint(line.signs)}
+    return {member: line for member, line in reign.lost_by.items() if START_SYMPTOMS.isdisjoint(line.symptoms)}
 
 
-def _is_about(headline: Finding | None, death: Sign) -> bool:
+def _is_about(headline: Finding | None, death: Symptom) -> bool:
     """Return whether the headline gives the time of this death, and not of an earlier one."""
     if headline is None or headline.kind not in DEATHS:
         return False
-    first = headline.signs[0]
+    first = headline.symptoms[0]
     return first.writer == death.writer and death.time_us - first.time_us <= _SAME_DEATH_US
 
 
-def _are_last_words(ends: list[Sign]) -> bool:
-    """Return whether the logs end with these signs. Later lines may show a restart in words that we do not know."""
-    return not any(sign.line.log_goes_on for sign in ends)
+def _are_last_words(ends: list[Symptom]) -> bool:
+    """Return whether the logs end with these symptoms. Later lines may show a restart in words that we do not know."""
+    return not any(symptom.line.log_goes_on for symptom in ends)
 
 
-def _no_restart(ends: list[Sign]) -> str:
+def _no_restart(ends: list[Symptom]) -> str:
     return ", and these logs show no restart" if _are_last_words(ends) else ""

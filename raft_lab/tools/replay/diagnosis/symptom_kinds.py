@@ -1,14 +1,14 @@
-"""The kinds of signs: things that a log shows about the health of a cluster.
+"""The kinds of symptoms: things that a log shows about the health of a cluster.
 
-`sign_patterns.py` recognizes most of them in etcd's lines. `finding_rules.py` says when they matter, and
+`symptom_patterns.py` recognizes most of them in etcd's lines. `finding_rules.py` says when they matter, and
 `incidents.toml` explains them to the user, under their names in lowercase.
 """
 
 from enum import StrEnum, auto
 
 
-class SignKind(StrEnum):
-    """What a sign shows. "It" is the member that the sign is about."""
+class SymptomKind(StrEnum):
+    """What a symptom shows. "It" is the member that the symptom is about."""
 
     # Lost or damaged data, and members that do not start
     WIPED = auto()  # its log lacks entries that it had confirmed
@@ -39,7 +39,7 @@ class SignKind(StrEnum):
 
     # Elections that fail
     NO_MAJORITY = auto()  # too few members are left to elect a leader
-    UNANSWERED = auto()  # it asked for votes; a later sign shows whether it got an answer
+    UNANSWERED = auto()  # it asked for votes; a later symptom shows whether it got an answer
     TRIES = auto()  # it started an election
     LOST = auto()  # others refused to vote for it
     BEHIND = auto()  # a member refused to vote for it because its log was behind
@@ -81,12 +81,12 @@ class SignKind(StrEnum):
     FOLLOWED = auto()  # a leader's own line shows that it belongs to that leader's majority
     SIZE = auto()  # the line shows how many voters there are
 
-    # Who leads. The leader's id is the detail of the sign.
+    # Who leads. The leader's id is the detail of the symptom.
     LEADS = auto()  # it learns who has become leader
     LED = auto()  # it mentions a member that is or was the leader
     LEADERLESS = auto()  # it has lost its leader
 
-    # Signs that only help to understand the others
+    # Symptoms that only help to understand the others
     BEGINS = auto()  # its process starts
     STARTS = auto()  # its Raft starts, with the term that is on its disk
     BLANK = auto()  # its data directory is empty
@@ -104,5 +104,7 @@ class SignKind(StrEnum):
     ERROR = auto()  # the program printed a panic or an exception
 
 
-IN_ANY_PROGRAM = frozenset((SignKind.ERROR, SignKind.EXITED, SignKind.LOST_LEASE, SignKind.CLOSES, SignKind.TIMED_OUT))
-"""These signs do not show that a log is from etcd."""
+IN_ANY_PROGRAM = frozenset(
+    (SymptomKind.ERROR, SymptomKind.EXITED, SymptomKind.LOST_LEASE, SymptomKind.CLOSES, SymptomKind.TIMED_OUT)
+)
+"""These symptoms do not show that a log is from etcd."""

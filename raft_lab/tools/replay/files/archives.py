@@ -5,12 +5,12 @@ from collections.abc import Iterator
 from raft_lab.tools.archives.members import Member
 from raft_lab.tools.archives.obstacles import Gap, Obstacle, Place
 from raft_lab.tools.replay.files.formats import EMPTY_FOLDER
-from raft_lab.tools.replay.files.limits import MOST_FILES, ONLY_LOGS
+from raft_lab.tools.replay.files.limits import MAX_FILES, ONLY_LOGS
 
 
 def too_many_files() -> Obstacle:
     """Return the obstacle for a folder or an archive that is above the limit."""
-    return Obstacle(f"it contains more than {MOST_FILES:,} files", ONLY_LOGS)
+    return Obstacle(f"it contains more than {MAX_FILES:,} files", ONLY_LOGS)
 
 
 def gaps_without_content(members: list[Member], archive: Place) -> Iterator[Gap]:

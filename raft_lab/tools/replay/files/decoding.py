@@ -10,14 +10,14 @@ from collections.abc import Iterator
 from itertools import chain
 
 from raft_lab.tools.archives.obstacles import Obstacle
-from raft_lab.tools.replay.files.limits import LONGEST_LINE_BYTES
+from raft_lab.tools.replay.files.limits import MAX_LINE_BYTES
 
 HOLE = "\0" * 8
 """A run of NUL bytes is at least this long in the text, if it stands for data that a crash has lost."""
 LONG_LINE = "\uffff"
 """This stands in for a line that is too long. Unicode reserves the character for such uses."""
 
-_LONGEST_LINE_END_BYTES = 4  # \r\n in UTF-16
+_MAX_LINE_END_BYTES = 4  # \r\n in UTF-16
 _SHORTENED_HOLE = bytes(2 * len(HOLE))  # some of it may turn out to belong to a character in UTF-16
 _LONG_HOLE = re.compile(_SHORTENED_HOLE + rb"\0+")
 
@@ -53,7 +53,7 @@ def blocks_of_text(chunks: Iterator[bytes]) -> Iterator[str]:
     try:
         for chunk in chunks:
             waiting += _with_short_holes(chunk)
-            if len(waiting) > LONGEST_LINE_BYTES:
+            if len(waiting) > MAX_LINE_BYTES:
                 waiting = _without_long_line(waiting, chunks)
             elif b"\n" not in chunk and b"\r" not in chunk:
                 continue
@@ -70,10 +70,10 @@ def blocks_of_text(chunks: Iterator[bytes]) -> Iterator[str]:
 
 def _without_long_line(data: bytearray, next_chunks: Iterator[bytes]) -> bytearray:
     """Replace the first line of `data` if it is too long. Its remainder in the next chunks is skipped."""
-    if _end_of_last_line(data[:LONGEST_LINE_BYTES]):
+    if _end_of_last_line(data[:MAX_LINE_BYTES]):
         return data
     replacement = bytearray(LONG_LINE.encode())
-    for chunk in chain([bytes(data[LONGEST_LINE_BYTES - _LONGEST_LINE_END_BYTES :])], next_chunks):
+    for chunk in chain([bytes(data[MAX_LINE_BYTES - _MAX_LINE_END_BYTES :])], next_chunks):
         if (line_end := chunk.find(b"\n")) >= 0:
             return replacement + chunk[line_end:]
     return replacement
@@ -91,7 +91,7 @@ def _with_short_holes(data: bytes) -> bytes:
 def _end_of_last_line(data: bytearray) -> int:
     """Return the position after the last line end, or 0. A line end in the very last bytes may be incomplete."""
     for line_end in (b"\n\0", b"\n", b"\r"):  # in UTF-16, the byte \n alone can be half of another character
-        position = data.rfind(line_end, 0, -_LONGEST_LINE_END_BYTES)
+        position = data.rfind(line_end, 0, -_MAX_LINE_END_BYTES)
         is_half_of_pair = line_end == b"\r" and b"\n" in data[position:]
         if position >= 0 and not is_half_of_pair:
             return position + 1

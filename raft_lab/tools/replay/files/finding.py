@@ -19,7 +19,7 @@ from raft_lab.tools.replay.files.texts import Text
 from raft_lab.tools.replay.files.unpacking import STANDARD_INPUT, Unpacker
 from raft_lab.tools.replay.observation import ReplayError
 
-_MOST_FILES_LISTED = 10  # in an error message
+_MAX_FILES_LISTED = 10  # in an error message
 
 
 def logs_in(arguments: Iterable[object]) -> tuple[list[Log], list[Unread]]:
@@ -74,6 +74,6 @@ def _why_nothing_was_read(unread: list[Unread]) -> str:
     if not files:
         return 'the list of files is empty. Name at least one, as in replay("s1.log")'
     sentences = [f"{file.name} cannot be read: {file.reason}. {file.advice}".rstrip() for file in files]
-    if len(sentences) > _MOST_FILES_LISTED:
-        sentences[_MOST_FILES_LISTED:] = [f"{len(sentences) - _MOST_FILES_LISTED:,} more cannot be read either."]
+    if len(sentences) > _MAX_FILES_LISTED:
+        sentences[_MAX_FILES_LISTED:] = [f"{len(sentences) - _MAX_FILES_LISTED:,} more cannot be read either."]
     return "\n".join(sentences)

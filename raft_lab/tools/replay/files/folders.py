@@ -8,7 +8,7 @@ from pathlib import Path
 from raft_lab.tools.archives.obstacles import SPECIAL_FILE, Gap, obstacle_for
 from raft_lab.tools.replay.files.archives import too_many_files
 from raft_lab.tools.replay.files.formats import CLUTTER, EMPTY_FOLDER, clutter_in
-from raft_lab.tools.replay.files.limits import MOST_FILES
+from raft_lab.tools.replay.files.limits import MAX_FILES
 
 _OF_A_PROJECT = re.compile(r".+\.(?:py|pyc|go|java|class|rs|c|h|cpp|hpp)|go\.mod|go\.sum|Makefile|README(?:\.\w+)?")
 """Files that lie beside the logs of a student's own Raft. They are read only if they are passed by name."""
@@ -28,13 +28,13 @@ def files_under(top: Path) -> list[Path | Gap]:
         visited.add(real_path)
         try:
             with os.scandir(folder) as listing:
-                entries = sorted(islice(listing, MOST_FILES + 1), key=lambda entry: entry.name)
+                entries = sorted(islice(listing, MAX_FILES + 1), key=lambda entry: entry.name)
         except OSError as error:
             found.append(obstacle_for(error).at(folder.parts))
             continue
 
         entry_count += len(entries)
-        if entry_count > MOST_FILES:
+        if entry_count > MAX_FILES:
             return [too_many_files().at(top.parts)]
         if all(clutter_in((entry.name,)) for entry in entries):
             found.append(Gap(folder.parts, EMPTY_FOLDER))

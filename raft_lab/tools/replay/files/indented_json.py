@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 
-from raft_lab.tools.replay.files.limits import LONGEST_LINE_BYTES
+from raft_lab.tools.replay.files.limits import MAX_LINE_BYTES
 from raft_lab.tools.replay.files.logs import Line
 
 _BEFORE_ITEM = re.compile(r"[\s\[,]*+(?=\{)")  # an item of a list may follow the list's bracket, or a comma
@@ -25,7 +25,7 @@ class _OpenObject:
 
     def continues_with(self, text: str) -> bool:
         """Return whether a line belongs to this object. If not, the object was cut off."""
-        if self._size > LONGEST_LINE_BYTES:
+        if self._size > MAX_LINE_BYTES:
             return False
         return bool(_FIELD_OR_END.match(text) or (_indent_of(text) > self._indent and _VALUE.match(text)))
 

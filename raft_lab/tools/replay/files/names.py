@@ -7,7 +7,7 @@ from pathlib import PurePath
 from raft_lab.base.words import printable
 from raft_lab.tools.archives.obstacles import Place
 
-_LONGEST_NAME = 200  # characters
+_MAX_NAME_CHARS = 200
 
 
 def short_names(places: Iterable[Place]) -> dict[Place, str]:
@@ -17,7 +17,7 @@ def short_names(places: Iterable[Place]) -> dict[Place, str]:
     depth = 1
     while unnamed:
         uses = Counter(place[-depth:] for place in unnamed)
-        named = {place for place in unnamed if uses[place[-depth:]] == 1 or depth >= min(len(place), _LONGEST_NAME)}
+        named = {place for place in unnamed if uses[place[-depth:]] == 1 or depth >= min(len(place), _MAX_NAME_CHARS)}
         names |= {place: _written(place[-depth:]) for place in named}
         unnamed -= named
         depth += 1
@@ -32,6 +32,6 @@ def numbered(name: str, earlier_uses: Counter[str]) -> str:
 
 def _written(place: Place) -> str:
     name = PurePath(*place).as_posix()
-    if len(name) > _LONGEST_NAME:
-        name = f"…{name[-_LONGEST_NAME:]}"
+    if len(name) > _MAX_NAME_CHARS:
+        name = f"…{name[-_MAX_NAME_CHARS:]}"
     return printable(name)

@@ -13,7 +13,7 @@ _NUMBER = re.compile(r"\.\d{1,3}$")
 _DATE = re.compile(r"[-._](?:\d{4}-?\d\d-?\d\d(?:[-T_][\d.-]*\d)?|\d{19})(?=\.log$|$)")  # or nanoseconds since 1970
 _HASHICORP_NAME = re.compile(r".*-\d{19}\.log")  # these programs may give even the current log such a name
 _LINES_TO_SEARCH = 50  # for a time, at each end of a log
-_LONGEST_SEARCH = 1000  # characters of a line
+_MAX_CHARS_SEARCHED = 1000  # characters of a line
 
 
 def series_in(texts: list[Text]) -> list[list[Text]]:
@@ -60,5 +60,5 @@ def _one_after_another(texts: list[Text]) -> list[Text]:
 def _times_at_both_ends(text: Text) -> list[int]:
     lines = text.lines()
     ends = [*islice(lines, _LINES_TO_SEARCH), *deque(lines, maxlen=_LINES_TO_SEARCH)]
-    times_us = [time_of(line.text[:_LONGEST_SEARCH]) for line in ends]
+    times_us = [time_of(line.text[:_MAX_CHARS_SEARCHED]) for line in ends]
     return [time_us for time_us in times_us if time_us is not None and is_date(time_us)]

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from raft_lab.tools.archives.obstacles import Gap, Obstacle, Place
 from raft_lab.tools.replay.files.decoding import HOLE, LONG_LINE
-from raft_lab.tools.replay.files.limits import LONGEST_LINE_BYTES, MIB
+from raft_lab.tools.replay.files.limits import MAX_LINE_BYTES, MIB
 from raft_lab.tools.replay.files.logs import Line
 
 _LINE_END = re.compile(r"\r{1,3}\n")  # each copy in text mode on Windows adds a carriage return
@@ -29,7 +29,7 @@ class _Damage(NamedTuple):
     advice: str
 
 
-_TOO_LONG = _Damage(f"is longer than {LONGEST_LINE_BYTES // MIB} MiB", "If it is a list in JSON, split it: jq -c '.[]'")
+_TOO_LONG = _Damage(f"is longer than {MAX_LINE_BYTES // MIB} MiB", "If it is a list in JSON, split it: jq -c '.[]'")
 _LOST = _Damage("has NUL bytes in place of text, as after a crash", "")
 _BINARY = _Damage("is binary data", "If you have joined files, pass them separately.")
 

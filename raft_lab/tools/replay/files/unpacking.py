@@ -16,12 +16,12 @@ from raft_lab.tools.archives.tar_archives import tar_members
 from raft_lab.tools.replay.files import archives, formats
 from raft_lab.tools.replay.files.decoding import blocks_of_text
 from raft_lab.tools.replay.files.limits import (
+    MAX_FILES,
+    MAX_LAYERS,
+    MAX_LINES,
+    MAX_TEXT_BYTES,
+    MAX_UNPACKED_BYTES,
     MIB,
-    MOST_FILES,
-    MOST_LAYERS,
-    MOST_LINES,
-    MOST_TEXT_BYTES,
-    MOST_UNPACKED_BYTES,
     ONLY_LOGS,
 )
 from raft_lab.tools.replay.files.texts import Text
@@ -86,8 +86,8 @@ class Unpacker:
             self.found.append(obstacle.at(place))
 
     def _unpack(self, stream: ByteStream, place: Place, layers: int, on_disk: IO[bytes] | None = None) -> None:
-        if layers > MOST_LAYERS:
-            raise Obstacle(f"it is packed more than {MOST_LAYERS} times", "Unpack the outer archives first.")
+        if layers > MAX_LAYERS:
+            raise Obstacle(f"it is packed more than {MAX_LAYERS} times", "Unpack the outer archives first.")
         beginning = stream.peek(formats.BEGINNING_BYTES)
         formats.refuse_known_binary(beginning)
         packing = packing_of(beginning)
@@ -109,7 +109,7 @@ class Unpacker:
         clutter = set()
         for member in members:
             self._member_count += 1
-            if self._member_count > MOST_FILES:
+            if self._member_count > MAX_FILES:
                 raise archives.too_many_files()
             if path := formats.clutter_in(member.path):
                 clutter.add(path)
@@ -127,8 +127,8 @@ class Unpacker:
         def counted() -> Iterator[bytes]:
             for chunk in chunks:
                 self._unpacked_bytes += len(chunk)
-                if self._unpacked_bytes > MOST_UNPACKED_BYTES:
-                    raise Obstacle(f"the file unpacks to more than {MOST_UNPACKED_BYTES // MIB:,} MiB", ONLY_LOGS)
+                if self._unpacked_bytes > MAX_UNPACKED_BYTES:
+                    raise Obstacle(f"the file unpacks to more than {MAX_UNPACKED_BYTES // MIB:,} MiB", ONLY_LOGS)
                 yield chunk
 
         return ByteStream(counted())
@@ -155,10 +155,10 @@ class Unpacker:
             raise Obstacle("it is empty" if text.size or not stream.tell() else "it contains no text")
 
     def _check_room(self, size_bytes: int, line_count: int) -> None:
-        if self._text_bytes + size_bytes > MOST_TEXT_BYTES:
-            raise _TooMuchText(f"{MOST_TEXT_BYTES // MIB:,} MiB")
-        if self._line_count + line_count > MOST_LINES:
-            raise _TooMuchText(f"{MOST_LINES:,} lines")
+        if self._text_bytes + size_bytes > MAX_TEXT_BYTES:
+            raise _TooMuchText(f"{MAX_TEXT_BYTES // MIB:,} MiB")
+        if self._line_count + line_count > MAX_LINES:
+            raise _TooMuchText(f"{MAX_LINES:,} lines")
 
     def _keep(self, text: Text) -> None:
         if not text.is_blank:

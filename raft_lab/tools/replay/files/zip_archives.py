@@ -13,9 +13,9 @@ from raft_lab.tools.archives.members import Member, WithSmallReads, parts_of, sy
 from raft_lab.tools.archives.obstacles import Corrupt, ListingTooLong, Obstacle
 from raft_lab.tools.archives.zip_archives import IS_ENCRYPTED, ZipEntry, zip_entries
 from raft_lab.tools.replay.files.archives import too_many_files
-from raft_lab.tools.replay.files.limits import LARGEST_ZIP_IN_MEMORY_BYTES, MIB, MOST_FILES
+from raft_lab.tools.replay.files.limits import MAX_FILES, MAX_ZIP_IN_MEMORY_BYTES, MIB
 
-_LONGEST_LINK_BYTES = 4096
+_MAX_LINK_BYTES = 4096
 _HEADER_MARK = b"PK\3\4"
 _HEADER = struct.Struct("<6xHH4xI8xHH")  # flags, method, checksum, and the sizes of the name and of further fields
 
@@ -25,9 +25,9 @@ def in_memory(stream: ByteStream) -> IO[bytes]:
     file = io.BytesIO()
     for chunk in stream.rest():
         file.write(chunk)
-        if file.tell() > LARGEST_ZIP_IN_MEMORY_BYTES:
+        if file.tell() > MAX_ZIP_IN_MEMORY_BYTES:
             raise Obstacle(
-                f"it is a zip archive of more than {LARGEST_ZIP_IN_MEMORY_BYTES // MIB} MiB",
+                f"it is a zip archive of more than {MAX_ZIP_IN_MEMORY_BYTES // MIB} MiB",
                 "Save it as a file of its own, and pass that file.",
             )
     return file
@@ -48,13 +48,13 @@ def zip_members(file: IO[bytes]) -> Iterator[Member]:
         file.seek(0)
         yield from _salvaged_members(ByteStream(chunks_of(file)))
         raise Obstacle("it is cut short or damaged", "Copy it again.") from None
-    if len(entries) > MOST_FILES:
+    if len(entries) > MAX_FILES:
         raise too_many_files()
     for entry in entries:
         if entry.is_dir():
             yield Member(parts_of(entry.name))
         elif entry.is_symlink():
-            target = ByteStream(_zip_content(entry)).read(_LONGEST_LINK_BYTES)
+            target = ByteStream(_zip_content(entry)).read(_MAX_LINK_BYTES)
             yield symbolic_link(entry.name, target.decode(errors="replace"))
         else:
             yield Member(parts_of(entry.name), _zip_content(entry))

@@ -1,1 +1,1 @@
-"""Turn each line that matters into a `Seen`. `reading.py` offers the lines to one reader for each kind of log."""
+"""Turn each line that matters into an `Observation`. `reading.py` offers the lines to each kind of reader."""

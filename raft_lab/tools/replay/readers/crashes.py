@@ -5,13 +5,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import IN_ANY_PROGRAM, SignKind
+from raft_lab.tools.replay.diagnosis.symptom_kinds import IN_ANY_PROGRAM, SymptomKind
 from raft_lab.tools.replay.observation import LogLine, Source
 from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind
 from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, HashicorpLine
 from raft_lab.tools.replay.readers.wrappers import Part
 
-_LONGEST_TRACE = 60  # lines; the goroutine that has crashed comes first
+_MAX_TRACE_LINES = 60  # lines; the goroutine that has crashed comes first
 _PROGRAM_FIELDS = ("CONTAINER_NAME", "SYSLOG_IDENTIFIER", "_COMM")  # of journald
 _SYSLOG_PROGRAM = re.compile(r"(?:[A-Z][a-z]{2} +\d+ |\d{4}-\d\d-\d\dT)\d\d:\S+ [\w.-]+ ([\w.@/-]+)(?:\[\d+\])?: ")
 _CLOCK = re.compile(r"\d\d:\d\d:\d\d")
@@ -62,7 +62,7 @@ class Crashes:
         if self._crashes:
             latest = self._crashes[-1]
             begin = latest.line.source
-            if source.file == begin.file and 0 < source.line - begin.line <= _LONGEST_TRACE:
+            if source.file == begin.file and 0 < source.line - begin.line <= _MAX_TRACE_LINES:
                 latest.packages += "".join(f"{package}\n" for package in _FRAME.findall(inner.text[:1000]))
 
     def without_foreign(self, lines: Sequence[LogLine]) -> list[LogLine]:
@@ -89,10 +89,10 @@ def _program_of(line: Part) -> str:
 
 def _is_only_a_crash(line: LogLine) -> bool:
     """Return whether a line reports a crash in words that any program could use."""
-    return isinstance(line, EtcdLine) and not line.member and line.signs.keys() == {SignKind.ERROR}
+    return isinstance(line, EtcdLine) and not line.member and line.symptoms.keys() == {SymptomKind.ERROR}
 
 
 def _is_from_server(line: LogLine) -> bool:
     if isinstance(line, EtcdLine):
-        return line.kind is not LineKind.TROUBLE or bool(line.signs.keys() - IN_ANY_PROGRAM)
+        return line.kind is not LineKind.TROUBLE or bool(line.symptoms.keys() - IN_ANY_PROGRAM)
     return not isinstance(line, HashicorpLine) or line.event not in PROGRAM_EVENTS

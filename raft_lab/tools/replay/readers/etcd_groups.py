@@ -9,12 +9,12 @@ from raft_lab.tools.replay.diagnosis.symptoms import is_member_id
 from raft_lab.tools.replay.observation import ReplayError
 from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind
 
-MOST_GROUPS = 20
+MAX_GROUPS = 20
 _FIELDS = ("channel", "region_id", "group", "group_id", "shard", "shard_id", "range")
 _IN_TEXT = re.compile(rf"(?<![\w-])({'|'.join(_FIELDS)})=\"?([\w.-]{{1,100}})")
 _SHORTEST_RESTART_US = 200_000
 _LINES_BETWEEN_STARTS = range(2, 10)  # equal lines next to each other are copies
-_MOST_COMPARED = 100
+_MAX_GROUPS_COMPARED = 100
 _REMEDY = "Replay the lines of one group at a time."
 
 
@@ -27,8 +27,8 @@ def by_group(lines: Sequence[EtcdLine]) -> dict[str, list[EtcdLine]]:
     groups: dict[str, list[EtcdLine]] = defaultdict(list)
     for line in lines:
         groups[_group_of(line)].append(line)
-    if len(groups.keys() - {""}) > MOST_GROUPS:
-        raise ReplayError(f"these logs name more than {MOST_GROUPS} Raft groups, which is the limit. {_REMEDY}")
+    if len(groups.keys() - {""}) > MAX_GROUPS:
+        raise ReplayError(f"these logs name more than {MAX_GROUPS} Raft groups, which is the limit. {_REMEDY}")
     if starts := _starts_of_different_groups(groups.get("", [])):
         raise ReplayError(
             f"these logs seem to mix several Raft groups: one process starts two ({starts[0].source}; "
@@ -57,7 +57,7 @@ def _starts_of_different_groups(lines: Sequence[EtcdLine]) -> tuple[EtcdLine, Et
         for first, second in pairwise(in_stream):
             if _is_too_soon_for_restart(first, second):
                 return first, second
-        for first, second in combinations(in_stream[:_MOST_COMPARED], 2):
+        for first, second in combinations(in_stream[:_MAX_GROUPS_COMPARED], 2):
             if _peers(first) and _peers(second) and _peers(first).isdisjoint(_peers(second)):
                 return first, second
     return None

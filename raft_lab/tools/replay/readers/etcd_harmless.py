@@ -1,6 +1,6 @@
 """The warnings of etcd 3.4 to 3.7 that say nothing about a cluster's health.
 
-Warnings that are harmless only during a shutdown, or while a peer is away, are signs in `symptom_patterns.py` instead.
+Warnings that are harmless only during a shutdown, or while a peer is away, are in `symptom_patterns.py` instead.
 """
 
 from raft_lab.tools.replay.readers.harmless import Harmless

@@ -4,10 +4,10 @@ import re
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
 from raft_lab.tools.replay.diagnosis.symptoms import MEMBER_ID, is_member_id
 from raft_lab.tools.replay.observation import Clue, LogLine
-from raft_lab.tools.replay.readers.symptom_patterns import signs_in
+from raft_lab.tools.replay.readers.symptom_patterns import symptoms_in
 from raft_lab.tools.replay.sorting.order import Moment
 
 
@@ -28,7 +28,7 @@ class LineKind(Enum):
     STARTS_ELECTION = auto()
     WAS_ASKED_TO_LEAD = auto()
     CLOSED = auto()  # it shows where the lines of a temporary etcd end
-    TROUBLE = auto()  # nothing about elections, but signs of trouble
+    TROUBLE = auto()  # nothing about elections, but symptoms
 
 
 # The id of the member that wrote the line. Members of etcd have long ids. Other programs that use its Raft often choose
@@ -70,7 +70,7 @@ _WORDINGS = {
 }
 _PATTERNS = {kind: re.compile(wording) for kind, wording in _WORDINGS.items()}
 
-_WRITER_OF_SIGN = re.compile(
+_WRITER_OF_SYMPTOM = re.compile(
     rf"\b(?P<member>{MEMBER_ID.pattern}) (?:\[[^\]]*\] )?(?:(?:sent|received|ignored) Msg|stepped down to follower)"
 )
 
@@ -88,14 +88,14 @@ class EtcdLine(LogLine):
         member: the member that wrote it. Empty if the line does not name it.
         term: that member's term, if the line names it.
         parts: the named groups of the line's pattern.
-        signs: its signs, if the kind is `TROUBLE`.
+        symptoms: its symptoms, if the kind is `TROUBLE`.
     """
 
     kind: LineKind
     member: str = ""
     term: int | None = None
     parts: dict[str, str] = field(default_factory=dict)
-    signs: dict[SignKind, Clue] = field(default_factory=dict)
+    symptoms: dict[SymptomKind, Clue] = field(default_factory=dict)
 
     @property
     def other(self) -> str:
@@ -115,9 +115,9 @@ def parse(line: LogLine) -> EtcdLine | None:
     """Return what a line reports about elections or trouble, or None if it reports neither."""
     if about_elections := _parse_election_line(line):
         return about_elections
-    if signs := signs_in(line):
+    if symptoms := symptoms_in(line):
         kind, member = LineKind.TROUBLE, _named_writer(line)
-        return EtcdLine(line.text, line.fields, line.source, line.time_us, line.stream, kind, member, signs=signs)
+        return EtcdLine(line.text, line.fields, line.source, line.time_us, line.stream, kind, member, symptoms=symptoms)
     if line.text == "closed etcd server" and is_on_copy_of_data(line):
         return EtcdLine(line.text, line.fields, line.source, line.time_us, line.stream, LineKind.CLOSED)
     return None
@@ -129,8 +129,8 @@ def is_on_copy_of_data(line: LogLine) -> bool:
 
 
 def _named_writer(line: LogLine) -> str:
-    """Return the id of the member that wrote a line with signs, or "" if the line does not name it."""
-    if match := _WRITER_OF_SIGN.search(line.text):
+    """Return the id of the member that wrote a line with symptoms, or "" if the line does not name it."""
+    if match := _WRITER_OF_SYMPTOM.search(line.text):
         return match["member"]
     local_id = str(line.fields.get("local-member-id"))
     return local_id if is_member_id(local_id) else ""  # it is 0 until the member has read its data

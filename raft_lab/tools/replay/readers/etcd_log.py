@@ -5,9 +5,17 @@ from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
 from raft_lab.tools.replay.diagnosis.symptoms import VOTE_REQUEST, is_member_id
-from raft_lab.tools.replay.observation import NOTHING, Clue, LogExtent, LoggedRole, MessageId, Says, Seen
+from raft_lab.tools.replay.observation import (
+    NOTHING,
+    Clue,
+    LogExtent,
+    LoggedRole,
+    MessageId,
+    Observation,
+    ReportedState,
+)
 from raft_lab.tools.replay.readers.etcd_groups import by_group
 from raft_lab.tools.replay.readers.etcd_harmless import HARMLESS
 from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind, parse
@@ -28,7 +36,7 @@ _SAME_TIME_US = 1_000_000  # some logs have whole seconds only
 _SAVED_AFTER_US = 10_000_000  # a member that has run for this long in a term has the term on its disk
 
 
-def read_logs(lines: Sequence[EtcdLine]) -> Iterator[list[Seen]]:
+def read_logs(lines: Sequence[EtcdLine]) -> Iterator[list[Observation]]:
     """Yield what the log of each member says, in order. The parts of a log may come from several files."""
     lines = without_temporary_etcd(lines)
     groups = by_group(lines)
@@ -37,10 +45,10 @@ def read_logs(lines: Sequence[EtcdLine]) -> Iterator[list[Seen]]:
         return
     for group, in_group in groups.items():
         for log in _read_group(in_group):
-            yield [replace(seen, group=group) for seen in log]
+            yield [replace(observation, group=group) for observation in log]
 
 
-def _read_group(lines: Sequence[EtcdLine]) -> Iterator[list[Seen]]:
+def _read_group(lines: Sequence[EtcdLine]) -> Iterator[list[Observation]]:
     lines = separate_writers(lines, lambda line: line.member)
     logs = _logs_by_member(lines)
     heard_of = _what_others_heard(lines)
@@ -77,9 +85,9 @@ def _in_written_order(log: list[EtcdLine], writer: str) -> list[EtcdLine]:
 
 def _identity(line: EtcdLine, *, is_joined: bool) -> Hashable:
     """Return what two copies of a line have in common. Members that are shut down together write equal lines."""
-    if is_joined and SignKind.STOPS in line.signs:
+    if is_joined and SymptomKind.STOPS in line.symptoms:
         return line.source
-    return line.time_us, line.text, tuple(line.signs.items())
+    return line.time_us, line.text, tuple(line.symptoms.items())
 
 
 @dataclass
@@ -139,7 +147,7 @@ class _MemberLog:
     def __init__(self, member: str, heard_by_others: _HeardByOthers) -> None:
         self._member = member
         self._heard_by_others = heard_by_others
-        self._seen: list[Seen] = []
+        self._observations: list[Observation] = []
         self._run = 0  # grows when the member begins again without its data
         self._term = 0
         self._term_began_us = 0
@@ -147,19 +155,21 @@ class _MemberLog:
         self._was_rejected = False  # whether others have refused to vote for it
         self._starts_without_data = False  # whether its log has said so since its last start
 
-    def read(self, lines: list[EtcdLine]) -> list[Seen]:
+    def read(self, lines: list[EtcdLine]) -> list[Observation]:
         """Return what the lines say. They are in the order in which they were written."""
         for index, line in enumerate(lines):
             if line.kind is LineKind.STARTS:
                 self._read_start(line, next_lines=lines[index + 1 : index + 3])
-            elif seen := self._read_line(line):
+            elif observation := self._read_line(line):
                 if line.term is not None and line.term < self._term:
                     # The lines about a restart are missing, or the clock was set back. So this line proves nothing.
-                    seen = replace(seen, server=self._member, says=NOTHING, signs={SignKind.GAP: Clue()})
-                self._seen.append(seen)
+                    observation = replace(
+                        observation, server=self._member, reported=NOTHING, symptoms={SymptomKind.GAP: Clue()}
+                    )
+                self._observations.append(observation)
             if line.term is not None and line.term > self._term:
                 self._enter_term(line.term, line)
-        return self._seen
+        return self._observations
 
     def _enter_term(self, term: int, line: EtcdLine) -> None:
         self._term = term
@@ -173,21 +183,27 @@ class _MemberLog:
         `next_lines` are the two lines after it, which show whether it founds a new cluster.
         """
         assert start.term is not None
-        has_run_before = any(seen.says and seen.run == self._run for seen in self._seen)
+        has_run_before = any(
+            observation.reported and observation.run == self._run for observation in self._observations
+        )
         begins_new_run = has_run_before and _begins_new_cluster(start, next_lines)
-        signs = {SignKind.STARTS: Clue()}
+        symptoms = {SymptomKind.STARTS: Clue()}
         if begins_new_run:
             self._run += 1
         elif start.term < self._term:  # either its disk has lost a term, or the term never reached the disk
             if self._had_saved_term_after(start.term, start):
-                signs[SignKind.BACKWARDS] = Clue()
+                symptoms[SymptomKind.BACKWARDS] = Clue()
             else:
                 self._forget_terms_after(start.term)
         restarts = has_run_before and not begins_new_run
-        seen = self._about(self._member, start, Says(term=start.term, restarts=restarts), signs=signs)
-        if SignKind.BACKWARDS not in signs:  # that sign already says that data was lost
-            seen.extent = LogExtent(commit_index=int(start.parts["commit"]), last_index=int(start.parts["last_index"]))
-        self._seen.append(seen)
+        observation = self._about(
+            self._member, start, ReportedState(term=start.term, restarts=restarts), symptoms=symptoms
+        )
+        if SymptomKind.BACKWARDS not in symptoms:  # that symptom already says that data was lost
+            observation.extent = LogExtent(
+                commit_index=int(start.parts["commit"]), last_index=int(start.parts["last_index"])
+            )
+        self._observations.append(observation)
         self._enter_term(start.term, start)
         self._starts_without_data = False
 
@@ -196,8 +212,12 @@ class _MemberLog:
         if self._starts_without_data:
             return True  # it has lost its whole disk
         # Only these lines are certainly from before the start. Other lines may be from the new process.
-        old_lines = (seen for seen in self._seen if seen.says or SignKind.STOPS in seen.signs)
-        ran_until_us = max((seen.sort_time_us for seen in old_lines), default=0)
+        old_lines = (
+            observation
+            for observation in self._observations
+            if observation.reported or SymptomKind.STOPS in observation.symptoms
+        )
+        ran_until_us = max((observation.sort_time_us for observation in old_lines), default=0)
         if ran_until_us - self._term_began_us >= _SAVED_AFTER_US:
             return True
         # Otherwise, another member must have heard of such a term before the start.
@@ -208,26 +228,30 @@ class _MemberLog:
 
     def _forget_terms_after(self, term: int) -> None:
         """Discard what the member logged about later terms. It had not saved them, so they never had an effect."""
-        for seen in self._seen:
-            if seen.run == self._run and seen.server == self._member and seen.says.term_or(0) > term:
-                seen.says = NOTHING
+        for observation in self._observations:
+            if (
+                observation.run == self._run
+                and observation.server == self._member
+                and observation.reported.term_or(0) > term
+            ):
+                observation.reported = NOTHING
 
     # --- All other lines ---
 
-    def _read_line(self, line: EtcdLine) -> Seen | None:
+    def _read_line(self, line: EtcdLine) -> Observation | None:
         """Return what a line says, or None if it adds nothing to the run."""
         member = self._member
         match line.kind:
             case LineKind.TROUBLE:
-                return self._about(server="", line=line, signs=line.signs)
+                return self._about(server="", line=line, symptoms=line.symptoms)
             case LineKind.HAS_NO_DATA:
                 self._starts_without_data = True
                 return None
             case LineKind.WAS_REJECTED:
                 self._was_rejected = True
-                return self._about(member, line, signs={SignKind.LOST: Clue()})
+                return self._about(member, line, symptoms={SymptomKind.LOST: Clue()})
             case LineKind.STARTS_ELECTION:
-                return self._about(member, line, signs={SignKind.TRIES: Clue()})
+                return self._about(member, line, symptoms={SymptomKind.TRIES: Clue()})
         assert line.term is not None  # all other kinds of lines name the term
         match line.kind:
             case LineKind.BECAME:
@@ -246,7 +270,7 @@ class _MemberLog:
                 return self._read_handover(line, line.term)
         return None
 
-    def _read_new_role(self, line: EtcdLine, term: int) -> Seen:
+    def _read_new_role(self, line: EtcdLine, term: int) -> Observation:
         member = self._member
         match line.parts["role"]:
             case "leader":
@@ -254,15 +278,15 @@ class _MemberLog:
             case "candidate":
                 self._last_change = _TermChange(term - 1, term, line.time_us or 0)
                 has_saved_vote = term in self._heard_by_others.elections
-                says = Says(term=term, role=LoggedRole.CANDIDATE, vote=member if has_saved_vote else None)
+                reported = ReportedState(term=term, role=LoggedRole.CANDIDATE, vote=member if has_saved_vote else None)
             case "pre-candidate":
                 self._last_change = _TermChange(term, term, line.time_us or 0)
-                says = Says(term=term, role=LoggedRole.FOLLOWER, asks_for_votes=True)
+                reported = ReportedState(term=term, role=LoggedRole.FOLLOWER, asks_for_votes=True)
             case _:
-                says = Says(term=term, role=LoggedRole.FOLLOWER)
-        return self._about(member, line, says)
+                reported = ReportedState(term=term, role=LoggedRole.FOLLOWER)
+        return self._about(member, line, reported)
 
-    def _read_voting(self, line: EtcdLine, term: int) -> Seen:
+    def _read_voting(self, line: EtcdLine, term: int) -> Observation:
         """Read a line in which the member sends or receives a request for a vote, or the answer to one."""
         member, other = self._member, line.other
         if line.kind is LineKind.ASKED_FOR_VOTE:
@@ -274,19 +298,19 @@ class _MemberLog:
         request = self._message(VOTE_REQUEST, other, member, term)
         if line.kind is LineKind.VOTED:
             vote = self._message(_VOTE, member, other, term)
-            return self._about(member, line, Says(term=term, vote=other), received=request, sent=vote)
+            return self._about(member, line, ReportedState(term=term, vote=other), received=request, sent=vote)
         refusal = self._message(_REFUSAL, member, other, term)
-        signs = {SignKind.BEHIND: Clue(other)} if _is_refused_for_its_log(line) else {}
-        return self._about(member, line, signs=signs, received=request, sent=refusal)
+        symptoms = {SymptomKind.BEHIND: Clue(other)} if _is_refused_for_its_log(line) else {}
+        return self._about(member, line, symptoms=symptoms, received=request, sent=refusal)
 
-    def _read_message_from_leader(self, line: EtcdLine) -> Seen:
+    def _read_message_from_leader(self, line: EtcdLine) -> Observation:
         """Read a line about a message from the leader of another term, which may be higher or lower."""
         # If this member's own election failed, its higher term now makes the leader step down.
         disturbs = self._was_rejected and line.parts["higher_or_lower"] == "lower"
-        signs = {SignKind.DISTURBS: Clue()} if disturbs else {}
-        return self._about(line.other, line, _leads(int(line.parts["other_term"])), signs=signs, is_hearsay=True)
+        symptoms = {SymptomKind.DISTURBS: Clue()} if disturbs else {}
+        return self._about(line.other, line, _leads(int(line.parts["other_term"])), symptoms=symptoms, is_hearsay=True)
 
-    def _read_other_term(self, line: EtcdLine, own_term: int) -> Seen | None:
+    def _read_other_term(self, line: EtcdLine, own_term: int) -> Observation | None:
         """Read a line about any other message from another term. Only a higher term matters: the member adopts it."""
         if line.parts["higher_or_lower"] != "higher":
             return None
@@ -294,34 +318,34 @@ class _MemberLog:
         sender = line.other
         senders_term = int(line.parts["other_term"])
         self._last_change = _TermChange(own_term, senders_term, line.time_us or 0)
-        signs = {SignKind.OUTBID: Clue(detail=sender)}
+        symptoms = {SymptomKind.OUTBID: Clue(detail=sender)}
         if line.parts["message"] == "MsgVote":
-            says = Says(term=senders_term, role=LoggedRole.CANDIDATE, vote=sender)
-            return self._about(sender, line, says, signs=signs, is_hearsay=True)
-        return self._about(sender, line, signs=signs)
+            reported = ReportedState(term=senders_term, role=LoggedRole.CANDIDATE, vote=sender)
+            return self._about(sender, line, reported, symptoms=symptoms, is_hearsay=True)
+        return self._about(sender, line, symptoms=symptoms)
 
-    def _read_new_leader(self, line: EtcdLine, term: int) -> Seen:
+    def _read_new_leader(self, line: EtcdLine, term: int) -> Observation:
         self._last_change = _NO_CHANGE
         news = self._message(_LEADS, line.other, _EVERYONE, term)
         return self._about(line.other, line, _leads(term), received=news, is_hearsay=True)
 
-    def _read_lost_leader(self, line: EtcdLine) -> Seen:
+    def _read_lost_leader(self, line: EtcdLine) -> Observation:
         """Read that the leader is lost. The line names only the term after the loss, not the leader's term.
 
         If the member has just changed to that term, we know the term before, and so the term in which the leader led.
         """
         leader = line.other
-        signs = {SignKind.LEADERLESS: Clue(detail=leader)}
+        symptoms = {SymptomKind.LEADERLESS: Clue(detail=leader)}
         change = self._last_change
         if change.new_term == line.term and (line.time_us or 0) - change.time_us <= _SAME_TIME_US:
-            return self._about(leader, line, _leads(change.old_term), signs=signs, is_hearsay=True)
-        return self._about(leader, line, signs=signs)
+            return self._about(leader, line, _leads(change.old_term), symptoms=symptoms, is_hearsay=True)
+        return self._about(leader, line, symptoms=symptoms)
 
-    def _read_handover(self, line: EtcdLine, term: int) -> Seen:
+    def _read_handover(self, line: EtcdLine, term: int) -> Observation:
         leader = line.other
         self._last_change = _TermChange(term, term + 1, line.time_us or 0)
-        signs = {SignKind.HANDOVER: Clue(leader, detail=self._member)}
-        return self._about(leader, line, _leads(term), signs=signs, is_hearsay=True)
+        symptoms = {SymptomKind.HANDOVER: Clue(leader, detail=self._member)}
+        return self._about(leader, line, _leads(term), symptoms=symptoms, is_hearsay=True)
 
     def _message(self, name: str, sender: str, receiver: str, term: int) -> MessageId:
         return MessageId(name, sender, receiver, term, self._run)
@@ -330,30 +354,30 @@ class _MemberLog:
         self,
         server: str,
         line: EtcdLine,
-        says: Says = NOTHING,
+        reported: ReportedState = NOTHING,
         *,
         sent: MessageId | None = None,
         received: MessageId | None = None,
-        signs: dict[SignKind, Clue] | None = None,
+        symptoms: dict[SymptomKind, Clue] | None = None,
         is_hearsay: bool = False,
-    ) -> Seen:
-        """Return a `Seen` for a line in this member's log. `server` is the member whose state it describes, or ""."""
-        return Seen(
+    ) -> Observation:
+        """Return what a line in this member's log shows. `server` is the member whose state it describes, or ""."""
+        return Observation(
             server,
             line.source,
             line.time_us,
-            says,
+            reported,
             sent=(sent,) if sent else (),
             received=(received,) if received else (),
-            signs=signs or {},
+            symptoms=symptoms or {},
             is_hearsay=is_hearsay,
             writer=self._member,
             run=self._run,
         )
 
 
-def _leads(term: int) -> Says:
-    return Says(term=term, role=LoggedRole.LEADER)
+def _leads(term: int) -> ReportedState:
+    return ReportedState(term=term, role=LoggedRole.LEADER)
 
 
 def _begins_new_cluster(start: EtcdLine, next_lines: list[EtcdLine]) -> bool:

@@ -7,11 +7,11 @@ That etcd logs the real member's id, but its elections and its removals of membe
 from collections.abc import Sequence
 from dataclasses import replace
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SIGNS
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS
 from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind, is_on_copy_of_data
 
-_ABOUT_WHOLE_PROCESS = FINAL_SIGNS | {SignKind.ERROR, SignKind.DISK_FULL}
+_ABOUT_WHOLE_PROCESS = FINAL_SYMPTOMS | {SymptomKind.ERROR, SymptomKind.DISK_FULL}
 
 
 def without_temporary_etcd(lines: Sequence[EtcdLine]) -> list[EtcdLine]:
@@ -21,23 +21,25 @@ def without_temporary_etcd(lines: Sequence[EtcdLine]) -> list[EtcdLine]:
     for line in lines:
         if line.kind is LineKind.CLOSED:
             starts.pop(line.stream, None)
-        elif SignKind.BEGINS in line.signs and is_on_copy_of_data(line):
+        elif SymptomKind.BEGINS in line.symptoms and is_on_copy_of_data(line):
             starts[line.stream] = [_without_forcing(line)]
-        elif SignKind.BEGINS in line.signs:
+        elif SymptomKind.BEGINS in line.symptoms:
             starts.pop(line.stream, None)
             kept.append(line)
         elif line.stream not in starts or _is_from_other_member(line, starts[line.stream]):
             kept.append(line)
         elif line.kind is LineKind.STARTS:
             starts[line.stream].append(line)
-        elif not _ABOUT_WHOLE_PROCESS.isdisjoint(line.signs):
+        elif not _ABOUT_WHOLE_PROCESS.isdisjoint(line.symptoms):
             kept += [*starts[line.stream], line]
             starts[line.stream].clear()
     return kept
 
 
 def _without_forcing(start: EtcdLine) -> EtcdLine:
-    return replace(start, signs={kind: clue for kind, clue in start.signs.items() if kind is not SignKind.FORCED})
+    return replace(
+        start, symptoms={kind: clue for kind, clue in start.symptoms.items() if kind is not SymptomKind.FORCED}
+    )
 
 
 def _is_from_other_member(line: EtcdLine, starts: list[EtcdLine]) -> bool:

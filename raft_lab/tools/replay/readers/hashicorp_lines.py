@@ -108,7 +108,7 @@ _PATTERNS = {event: re.compile(wording) for event, wording in (_LIBRARY_WORDINGS
 _MAY_MATTER = re.compile(r"\[(?:DEBUG|INFO|WARN|ERR)|raft: |Node at |lection won")
 """Every line of text is compared with this first, which is much quicker than trying all patterns."""
 
-_LONGEST_ERROR = 200  # characters
+_MAX_ERROR_CHARS = 200
 _ADDRESS = r"[\w.\[\]%-][\w.\[\]%:-]{0,255}:\d+"
 _OWN_ADDRESS = re.compile(r"Node at (\S+) \[|accepted connection: local-address=(\S+)")
 _OWN_ID = re.compile(r'voting for self:.* id=(\S+)|creating Raft:.*LocalID:\\?"([^"\\]+)')
@@ -188,7 +188,7 @@ class HashicorpLine(LogLine):
         event = _PATTERNS[self.event].search(self.text)
         error = _first_group(_ERROR, self.text[event.end() if event else 0 :]).strip().replace('\\"', '"')
         error = _CONNECTION.sub("", error).removeprefix(f"dial tcp {server}: ").removeprefix("connect: ")
-        return error if len(error) <= _LONGEST_ERROR else f"{error[:_LONGEST_ERROR]}…"
+        return error if len(error) <= _MAX_ERROR_CHARS else f"{error[:_MAX_ERROR_CHARS]}…"
 
 
 def recognize(line: LogLine) -> HashicorpLine | None:

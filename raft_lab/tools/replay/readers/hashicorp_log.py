@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, groupby, pairwise
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.observation import NOTHING, Clue, LoggedRole, LogLine, MessageId, Says, Seen
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.observation import NOTHING, Clue, LoggedRole, LogLine, MessageId, Observation, ReportedState
 from raft_lab.tools.replay.readers.hashicorp_aliases import use_host_names
 from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, Event, HashicorpLine, recognize
 from raft_lab.tools.replay.readers.hashicorp_names import Names, Streams, is_loopback, listens_everywhere
@@ -18,7 +18,7 @@ from raft_lab.tools.replay.sorting.order import by_clock
 __all__ = ["HARMLESS", "claim_panics", "parse", "read_logs"]
 
 _ELECTION_TIMEOUT_US = 1_000_000  # the minimum in Consul, Nomad and Vault
-_LONGEST_LEAVE_US = 3_000_000
+_MAX_LEAVE_US = 3_000_000
 _USUAL_SIZE = 3
 _TIMES_OUT_WITHIN_US = 30_000_000  # the longest usual timeout: that of a Vault that has just started
 _USUAL_TIMEOUTS = 3  # before an election succeeds
@@ -28,7 +28,7 @@ _TEMPORARY_ADDRESS = re.compile(r'storage\.raft: entering \w+ state: \w+="Node a
 _ABOUT_PRE_VOTES = (Event.ABOUT_PRE_VOTE, Event.WINS_PRE_VOTE)
 _BEFORE_VICTORY = (Event.STARTS, Event.TIMES_OUT, Event.CAMPAIGNS, Event.WINS_PRE_VOTE, Event.WINS)
 
-_Signs = dict[SignKind, Clue]
+_Symptoms = dict[SymptomKind, Clue]
 
 
 def parse(line: LogLine) -> HashicorpLine | None:
@@ -53,7 +53,7 @@ def claim_panics(own_lines: Sequence[LogLine], other_lines: Sequence[LogLine]) -
     return own, others
 
 
-def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Seen]]:
+def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Observation]]:
     """Yield what each stream says, in order."""
     use_host_names(lines)
     streams = _streams_of_servers(lines)
@@ -68,13 +68,13 @@ def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Seen]]:
         results = []
         for line, is_explained in zip(stream, situation.explains(stream), strict=True):
             is_double = line.event is Event.MISSES and line.peer is not None and line.peer.id in doubles
-            seen = log.read_without_news(line) if is_explained or is_double else log.read(line)
-            if seen:
+            observation = log.read_without_news(line) if is_explained or is_double else log.read(line)
+            if observation:
                 if voter := loopback_voters.get((line.source.file, line.source.line)):
-                    seen.signs[SignKind.LOOPBACK] = Clue(voter)
+                    observation.symptoms[SymptomKind.LOOPBACK] = Clue(voter)
                 if id(line) in last_timeouts:
-                    seen.signs[SignKind.GOES_QUIET] = Clue()
-                results.append(seen)
+                    observation.symptoms[SymptomKind.GOES_QUIET] = Clue()
+                results.append(observation)
         yield results
 
 
@@ -189,11 +189,11 @@ class _HashicorpLog:
         self._voters = 0
         self._run = 0
 
-    def read_without_news(self, line: HashicorpLine) -> Seen:
+    def read_without_news(self, line: HashicorpLine) -> Observation:
         """Return only that a line was understood."""
-        return self._seen(line)
+        return self._observe(line)
 
-    def read(self, line: HashicorpLine) -> Seen | None:
+    def read(self, line: HashicorpLine) -> Observation | None:
         """Return what a line says, or None if it says nothing that we understand."""
         match line.event:
             case Event.FOLLOWS:
@@ -202,7 +202,7 @@ class _HashicorpLog:
                 return self._read_candidate(line)
             case Event.WINS_PRE_VOTE if line.term and self._names.has_one_writer(line.stream):
                 self._last_with_votes = line
-                return self._seen(line, Says(term=line.term, role=LoggedRole.CANDIDATE))
+                return self._observe(line, ReportedState(term=line.term, role=LoggedRole.CANDIDATE))
             case Event.GETS_VOTE | Event.WINS if line.term is not None:
                 self._last_with_votes = line
                 return None
@@ -210,41 +210,45 @@ class _HashicorpLog:
                 return self._read_leader(line)
             case Event.ADDS_PEER if self._names.has_one_writer(line.stream) and not self._leaders:
                 return self._read_leader_without_victory(line)
-        signs = self._signs_in(line) | self._size_in(line)
-        return self._seen(line, signs=signs) if signs else None
+        symptoms = self._symptoms_in(line) | self._size_in(line)
+        return self._observe(line, symptoms=symptoms) if symptoms else None
 
-    def _seen(self, line: HashicorpLine, says: Says = NOTHING, signs: _Signs | None = None) -> Seen:
+    def _observe(
+        self, line: HashicorpLine, reported: ReportedState = NOTHING, symptoms: _Symptoms | None = None
+    ) -> Observation:
         writer = self._names.of_writer(line)
-        says = self._without_old_term(writer, says)
-        server = writer if says else ""
-        return Seen(server, line.source, line.time_us, says, signs=signs or {}, writer=writer, run=self._run)
+        reported = self._without_old_term(writer, reported)
+        server = writer if reported else ""
+        return Observation(
+            server, line.source, line.time_us, reported, symptoms=symptoms or {}, writer=writer, run=self._run
+        )
 
-    def _without_old_term(self, server: str, says: Says) -> Says:
+    def _without_old_term(self, server: str, reported: ReportedState) -> ReportedState:
         """Leave out a state that the server has already left. Log stores do not keep the order of equal times."""
-        if says.term is None:
-            return says
-        if says.term < self._highest_terms.get((server, self._run), 0):
-            return replace(says, term=None, role=None)
-        self._highest_terms[server, self._run] = says.term
-        return says
+        if reported.term is None:
+            return reported
+        if reported.term < self._highest_terms.get((server, self._run), 0):
+            return replace(reported, term=None, role=None)
+        self._highest_terms[server, self._run] = reported.term
+        return reported
 
     # --- Roles ---
 
-    def _read_follower(self, line: HashicorpLine) -> Seen:
+    def _read_follower(self, line: HashicorpLine) -> Observation:
         server = self._names.of_writer(line)
         leader = self._names.of_leader(line)
         if leader:
-            signs = {SignKind.LEADS: Clue(detail=leader)}
+            symptoms = {SymptomKind.LEADS: Clue(detail=leader)}
         elif server in self._leaders:
-            signs = {SignKind.LEADERLESS: Clue(detail=server)}
+            symptoms = {SymptomKind.LEADERLESS: Clue(detail=server)}
         else:
-            signs = {SignKind.SETTLES: Clue()}
+            symptoms = {SymptomKind.SETTLES: Clue()}
         self._leaders.discard(server)
-        return self._seen(line, Says(role=LoggedRole.FOLLOWER, leader=leader or None), signs)
+        return self._observe(line, ReportedState(role=LoggedRole.FOLLOWER, leader=leader or None), symptoms)
 
-    def _read_candidate(self, line: HashicorpLine) -> Seen:
+    def _read_candidate(self, line: HashicorpLine) -> Observation:
         server, term = self._names.of_writer(line), line.term
-        signs = {SignKind.TRIES: Clue()}
+        symptoms = {SymptomKind.TRIES: Clue()}
         self._leaders.discard(server)
         previous = self._campaigns.pop(server, None)
         if term and previous and term < (previous.term or 0):
@@ -255,15 +259,17 @@ class _HashicorpLog:
             else:
                 self._run += 1  # it began again without its data, as `consul agent -dev` always does
         if not term:
-            return self._seen(line, Says(asks_for_votes=True), signs)
+            return self._observe(line, ReportedState(asks_for_votes=True), symptoms)
 
         self._campaigns[server] = line
         self._has_started_since_campaign = False
         if self._uses_pre_vote:  # the line names the term that the server will begin if it wins the pre-vote
-            return self._seen(line, Says(term=term - 1, role=LoggedRole.FOLLOWER, asks_for_votes=True), signs)
-        return self._seen(line, Says(term=term, role=LoggedRole.CANDIDATE, asks_for_votes=True), signs)
+            return self._observe(
+                line, ReportedState(term=term - 1, role=LoggedRole.FOLLOWER, asks_for_votes=True), symptoms
+            )
+        return self._observe(line, ReportedState(term=term, role=LoggedRole.CANDIDATE, asks_for_votes=True), symptoms)
 
-    def _read_leader(self, line: HashicorpLine) -> Seen:
+    def _read_leader(self, line: HashicorpLine) -> Observation:
         """Return that a server leads: in which term, if the recent lines agree on one, and otherwise without a term."""
         server = self._names.of_writer(line)
         self._leaders.add(server)
@@ -272,49 +278,49 @@ class _HashicorpLog:
         self._last_with_votes = None
         term = terms.pop() if len(terms) == 1 else None
         if term:
-            seen = self._seen(line, Says(term=term, role=LoggedRole.LEADER))
+            observation = self._observe(line, ReportedState(term=term, role=LoggedRole.LEADER))
         else:
-            seen = self._seen(line, Says(leader=server), {SignKind.LEADS: Clue(detail=server)})
-        seen.signs[SignKind.FOLLOWED] = Clue(server)
-        seen.sent = (MessageId("leads", server, term=term or 0, run=self._run),)
-        return seen
+            observation = self._observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue(detail=server)})
+        observation.symptoms[SymptomKind.FOLLOWED] = Clue(server)
+        observation.sent = (MessageId("leads", server, term=term or 0, run=self._run),)
+        return observation
 
-    def _read_leader_without_victory(self, line: HashicorpLine) -> Seen:
+    def _read_leader_without_victory(self, line: HashicorpLine) -> Observation:
         """Return that a server leads, because only a leader adds peers. The line about its victory is missing."""
         server = self._names.of_writer(line)
         self._leaders.add(server)
-        return self._seen(line, Says(leader=server), {SignKind.LEADS: Clue(detail=server)})
+        return self._observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue(detail=server)})
 
-    # --- Signs ---
+    # --- Symptoms ---
 
-    def _signs_in(self, line: HashicorpLine) -> _Signs:
+    def _symptoms_in(self, line: HashicorpLine) -> _Symptoms:
         match line.event:
             case Event.STARTS:
                 self._has_started_since_campaign = True
                 self._old_address = self._names.moves.get((line.source.file, line.source.line), "")
-                return {SignKind.STARTS: Clue()}
+                return {SymptomKind.STARTS: Clue()}
             case Event.STOPS:
-                return {SignKind.STOPS: Clue()}
+                return {SymptomKind.STOPS: Clue()}
             case Event.TIMES_OUT | Event.TRIES_AGAIN:
-                return self._signs_of_timeout(line)
+                return self._symptoms_of_timeout(line)
             case Event.PANICS:
-                return {SignKind.ERROR: Clue(detail=_PANIC.findall(line.text)[0].strip())}
+                return {SymptomKind.ERROR: Clue(detail=_PANIC.findall(line.text)[0].strip())}
             case Event.STEPS_DOWN:
-                return {SignKind.STEPS_DOWN: Clue(), SignKind.CUT_OFF: Clue()}
+                return {SymptomKind.STEPS_DOWN: Clue(), SymptomKind.CUT_OFF: Clue()}
             case Event.MAY_NOT_VOTE:
-                return {SignKind.NOT_A_MEMBER: Clue()}
-        return self._signs_about_peer(line)
+                return {SymptomKind.NOT_A_MEMBER: Clue()}
+        return self._symptoms_about_peer(line)
 
-    def _signs_of_timeout(self, line: HashicorpLine) -> _Signs:
-        signs = {}
+    def _symptoms_of_timeout(self, line: HashicorpLine) -> _Symptoms:
+        symptoms = {}
         if leader := self._names.of_leader(line):
-            signs[SignKind.LEADERLESS] = Clue(detail=leader)
+            symptoms[SymptomKind.LEADERLESS] = Clue(detail=leader)
         elif self._old_address:  # no leader has found it since it moved
-            signs[SignKind.MOVED] = Clue(detail=self._old_address)
+            symptoms[SymptomKind.MOVED] = Clue(detail=self._old_address)
         self._old_address = ""
-        return signs | {SignKind.TIMES_OUT: Clue()}
+        return symptoms | {SymptomKind.TIMES_OUT: Clue()}
 
-    def _signs_about_peer(self, line: HashicorpLine) -> _Signs:
+    def _symptoms_about_peer(self, line: HashicorpLine) -> _Symptoms:
         peer = line.peer
         if peer is None:
             return {}
@@ -322,25 +328,25 @@ class _HashicorpLog:
         match line.event:
             case Event.FAILS:
                 self._first_failures.setdefault(server, line)
-                signs = {SignKind.UNREACHED: Clue(server, line.error(server))}
+                symptoms = {SymptomKind.UNREACHED: Clue(server, line.error(server))}
                 if peer.suffrage == "Voter" and is_loopback(server) and self._has_public_address(line):
-                    signs[SignKind.LOOPBACK] = Clue(server)
-                return signs
+                    symptoms[SymptomKind.LOOPBACK] = Clue(server)
+                return symptoms
             case Event.MISSES:
-                return {SignKind.UNREACHED: Clue(server)}
+                return {SymptomKind.UNREACHED: Clue(server)}
             case Event.REACHES:
                 self._first_failures.pop(server, None)
-                return {SignKind.FOLLOWED: Clue(server)}
+                return {SymptomKind.FOLLOWED: Clue(server)}
             case Event.REMOVES_PEER:
-                return self._signs_of_removal(server, line)
+                return self._symptoms_of_removal(server, line)
         return {}
 
-    def _signs_of_removal(self, server: str, line: HashicorpLine) -> _Signs:
+    def _symptoms_of_removal(self, server: str, line: HashicorpLine) -> _Symptoms:
         """Return that a server is removed, and whether it had failed. One that leaves may miss a few last requests."""
         failure = self._first_failures.pop(server, None)
-        if failure is None or 0 < (line.time_us or 0) - (failure.time_us or 0) < _LONGEST_LEAVE_US:
-            return {SignKind.GONE: Clue(server)}
-        return {SignKind.DROPPED: Clue(server, failure.error(server)), SignKind.GONE: Clue(server)}
+        if failure is None or 0 < (line.time_us or 0) - (failure.time_us or 0) < _MAX_LEAVE_US:
+            return {SymptomKind.GONE: Clue(server)}
+        return {SymptomKind.DROPPED: Clue(server, failure.error(server)), SymptomKind.GONE: Clue(server)}
 
     def _has_public_address(self, line: HashicorpLine) -> bool:
         """Return whether a line's writer is known to run at an address that other machines can use."""
@@ -348,7 +354,7 @@ class _HashicorpLog:
         is_address = " " not in writer and writer != line.stream
         return is_address and not is_loopback(writer) and not listens_everywhere(writer)
 
-    def _size_in(self, line: HashicorpLine) -> _Signs:
+    def _size_in(self, line: HashicorpLine) -> _Symptoms:
         """Return how many voters there are. If in doubt, take the larger number, so that no majority seems lost."""
         voters = sum(peer.suffrage == "Voter" for peer in line.listed)
         if line.event is Event.STARTS and voters < len(line.listed):  # a follower does not log later promotions
@@ -359,7 +365,7 @@ class _HashicorpLog:
         if not voters:
             return {}
         self._voters = voters
-        return {SignKind.SIZE: Clue(detail=str(voters))}
+        return {SymptomKind.SIZE: Clue(detail=str(voters))}
 
 
 def _is_same_election(earlier: HashicorpLine, victory: HashicorpLine) -> bool:

@@ -14,8 +14,8 @@ from raft_lab.tools.replay.observation import (
     LoggedEntries,
     LoggedRole,
     MessageId,
-    Says,
-    Seen,
+    Observation,
+    ReportedState,
     Source,
 )
 
@@ -40,7 +40,7 @@ _RESTART_EVENTS = ("restart", "restarts", "restarted")
 _STOP_EVENTS = ("crash", "crashes", "crashed", "kill", "killed", "stop", "stopped")
 _COMMAND_FIELDS = ("command", "cmd", "value", "data", "op")
 _IDENTIFIES_REQUEST = re.compile(r"(?i)id$|seq|serial")
-_LONGEST_COMMAND = 1000  # characters
+_MAX_COMMAND_CHARS = 1000
 
 
 def fields_of(data: dict[str, Any]) -> dict[str, Any]:
@@ -77,7 +77,7 @@ def letters_of(name: str) -> str:
     return re.sub(r"[^a-z]", "", name.lower())
 
 
-def read_fields(fields: dict[str, Any], source: Source, time_us: int | None) -> Seen | None:
+def read_fields(fields: dict[str, Any], source: Source, time_us: int | None) -> Observation | None:
     """Return what a line says, or None if it says nothing about a Raft server. The fields come from `fields_of`."""
     server = server_name(fields.get("server"))
     event = str(fields.get("event", "")).strip().lower()
@@ -91,7 +91,7 @@ def read_fields(fields: dict[str, Any], source: Source, time_us: int | None) -> 
         return None
 
     role = _role(fields.get("role"))
-    says = Says(
+    reported = ReportedState(
         term=number_in(fields.get("term")),
         role=role,
         unknown_role=None if role else _as_word(fields.get("role")),
@@ -108,10 +108,10 @@ def read_fields(fields: dict[str, Any], source: Source, time_us: int | None) -> 
     )
     sent = _message_ids(fields.get("sent"))
     received = _message_ids(fields.get("received"))
-    return Seen(server, source, time_us, says, sent, received, run=number_in(fields.get("group")) or 0)
+    return Observation(server, source, time_us, reported, sent, received, run=number_in(fields.get("group")) or 0)
 
 
-def read_trace(event: dict[str, Any], source: Source, time_us: int | None) -> Seen:
+def read_trace(event: dict[str, Any], source: Source, time_us: int | None) -> Observation:
     """Read an event in the state trace of etcd-io/raft.
 
     Raises:
@@ -120,7 +120,7 @@ def read_trace(event: dict[str, Any], source: Source, time_us: int | None) -> Se
     state = event["state"]
     voters, *_ = event.get("conf") or [[]]  # during a change of members, a second list has the old voters
     vote = None if str(state["vote"]) == "0" else server_name(state["vote"])
-    says = Says(
+    reported = ReportedState(
         term=int(state["term"]),
         role=_ROLES_IN_TRACES[event["role"].removeprefix("State").lower()],
         vote=vote or NOBODY,
@@ -129,7 +129,7 @@ def read_trace(event: dict[str, Any], source: Source, time_us: int | None) -> Se
         members=_members(list(voters or ())),
     )
     extent = LogExtent(commit_index=int(state["commit"]), last_index=int(event["log"]))
-    return Seen(server_name(event["nid"]) or "", source, time_us, says, extent=extent)
+    return Observation(server_name(event["nid"]) or "", source, time_us, reported, extent=extent)
 
 
 def server_name(value: object) -> str | None:
@@ -213,7 +213,7 @@ class _CachedLog(NamedTuple):
 
 _LAST_LOGS: dict[str, _CachedLog] = {}
 """The last log that each server wrote. Most lines repeat it or append to it, so this saves a lot of time."""
-_MOST_CACHED_LOGS = 100
+_MAX_CACHED_LOGS = 100
 
 
 def _read_entries(server: str, written: list[Any]) -> tuple[list[Entry], bool]:
@@ -233,7 +233,7 @@ def _read_entries(server: str, written: list[Any]) -> tuple[list[Entry], bool]:
 
 
 def _cache_log(server: str, log: _CachedLog) -> None:
-    if len(_LAST_LOGS) >= _MOST_CACHED_LOGS:
+    if len(_LAST_LOGS) >= _MAX_CACHED_LOGS:
         _LAST_LOGS.clear()
     _LAST_LOGS[server] = log
 
@@ -267,4 +267,4 @@ def _command(written: object) -> Command | Noop:
         action = [value for key, value in written.items() if not _IDENTIFIES_REQUEST.search(key)]
         numbers = [value for key, value in written.items() if _IDENTIFIES_REQUEST.search(key)]
         written = " ".join(map(str, action + numbers))
-    return Command(printable(str(written)[:_LONGEST_COMMAND]))
+    return Command(printable(str(written)[:_MAX_COMMAND_CHARS]))

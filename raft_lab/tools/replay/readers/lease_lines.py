@@ -82,12 +82,12 @@ _WRITER = re.compile(
 )
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
-_LONGEST = 4000  # characters of a line that are read. What follows is a stack trace.
+_MAX_LINE_CHARS = 4000  # characters of a line that are read. What follows is a stack trace.
 
 
 def lease_line(text: str) -> LeaseLine | None:
     """Return what a line says about a lease, or None if it is not from a leader election in Kubernetes."""
-    text = text[:_LONGEST].replace("\xa0", " ")  # web pages and chats use such spaces
+    text = text[:_MAX_LINE_CHARS].replace("\xa0", " ")  # web pages and chats use such spaces
     lowered = text.lower()
     if not ("lease" in lowered or "lock" in lowered or "election lost" in lowered):  # much faster than the pattern
         return None

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, Protocol
 from raft_lab.tools.replay.account.file_account import FileAccount, Outcome
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.files.logs import Log
-from raft_lab.tools.replay.observation import LogLine, Seen, Source
+from raft_lab.tools.replay.observation import LogLine, Observation, Source
 from raft_lab.tools.replay.readers import etcd_log, hashicorp_log
 from raft_lab.tools.replay.readers.crashes import Crashes
 from raft_lab.tools.replay.readers.harmless import Harmless
@@ -35,14 +35,14 @@ class Reader(Protocol):
     def parse(self, line: LogLine) -> LogLine | None:
         """Return the line, or a subclass that says more, if it is from this program and matters. Otherwise None."""
 
-    def read_logs(self, lines: Sequence[Any]) -> Iterator[list[Seen]]:
+    def read_logs(self, lines: Sequence[Any]) -> Iterator[list[Observation]]:
         """Take all lines that `parse` has returned, and yield what they say: one list for each clock, in order."""
 
 
 READERS: tuple[Reader, ...] = (hashicorp_log, etcd_log)
 """The first reader that accepts a line gets it."""
 
-LONGEST_LINE = 10_000_000  # characters
+MAX_LINE_CHARS = 10_000_000
 _CTRL_C = Harmless(r"^KeyboardInterrupt\s*$", "The user has stopped a Python program with Ctrl-C.")
 
 
@@ -62,19 +62,19 @@ def harmless_warnings() -> list[Harmless]:
     return [_CTRL_C, *(warning for reader in READERS for warning in getattr(reader, "HARMLESS", ()))]
 
 
-def read_logs(files: Iterable[Log], ledger: Ledger | None = None) -> list[list[Seen]]:
+def read_logs(files: Iterable[Log], ledger: Ledger | None = None) -> list[list[Observation]]:
     """Return what the lines of the files say: a list for each clock, in the order in which they were written."""
-    by_file: dict[str, list[Seen]] = defaultdict(list)
+    by_file: dict[str, list[Observation]] = defaultdict(list)
     by_reader: dict[Reader, list[LogLine]] = {reader: [] for reader in READERS}
     crashes = Crashes()
     for file in files:
         for result in _read_file(file, ledger or Ledger(), crashes):
-            if isinstance(result, Seen):
+            if isinstance(result, Observation):
                 by_file[file.series].append(result)
             else:
                 by_reader[result.reader].append(result.line)
     # The report about a user's own program quotes each crash without saying whose it is.
-    if not any(line.says or line.test_marker for line in chain(*by_file.values())):
+    if not any(line.reported or line.test_marker for line in chain(*by_file.values())):
         by_reader[etcd_log] = crashes.without_foreign(by_reader[etcd_log])
     by_reader[hashicorp_log], by_reader[etcd_log] = hashicorp_log.claim_panics(
         by_reader[hashicorp_log], by_reader[etcd_log]
@@ -87,12 +87,12 @@ def read_logs(files: Iterable[Log], ledger: Ledger | None = None) -> list[list[S
     return logs
 
 
-def _read_file(file: Log, ledger: Ledger, crashes: Crashes) -> Iterator[Seen | _Accepted]:
+def _read_file(file: Log, ledger: Ledger, crashes: Crashes) -> Iterator[Observation | _Accepted]:
     streams = Streams(file.series)
     account = FileAccount(file, ledger)
     for number, text in file.lines():
         source, stream = Source(file.name, number), streams.of(text)
-        if len(text) > LONGEST_LINE:
+        if len(text) > MAX_LINE_CHARS:
             account.add_damaged(source)
             continue
         parts = parts_of(text)
@@ -104,15 +104,15 @@ def _read_file(file: Log, ledger: Ledger, crashes: Crashes) -> Iterator[Seen | _
         account.add(source, parts, _outcome_of(results))
         crashes.add(parts, source, [result.line for result in results if isinstance(result, _Accepted)])
         for result in results:
-            if isinstance(result, Seen) and result.says.is_from_own_program:
+            if isinstance(result, Observation) and result.reported.is_from_own_program:
                 lost = account.pop_lost_state()
                 # A server that is killed while it writes a line has not acted on that change.
-                result.after_damage = None if result.says.restarts else lost
+                result.after_damage = None if result.reported.restarts else lost
             yield result
     account.finish()
 
 
-def _outcome_of(results: list[Seen | _Accepted]) -> Outcome:
+def _outcome_of(results: list[Observation | _Accepted]) -> Outcome:
     if not results:
         return Outcome.SKIPPED
     return Outcome.ACCEPTED if isinstance(results[0], _Accepted) else Outcome.STATE
@@ -120,9 +120,9 @@ def _outcome_of(results: list[Seen | _Accepted]) -> Outcome:
 
 def _read_parts(
     parts: Sequence[Part], source: Source, stream: str, wrapper_time_us: int | None = None
-) -> list[Seen | _Accepted]:
+) -> list[Observation | _Accepted]:
     """Return what a line says. If it was wrapped in another line, `wrapper_time_us` is the time of that line."""
-    results: list[Seen | _Accepted] = []
+    results: list[Observation | _Accepted] = []
     for part in parts:
         if part.data:
             results += _read_object(part, source, stream, wrapper_time_us)
@@ -131,10 +131,10 @@ def _read_parts(
     return results
 
 
-def _read_text(part: Part, source: Source, stream: str, wrapper_time_us: int | None) -> list[Seen | _Accepted]:
+def _read_text(part: Part, source: Source, stream: str, wrapper_time_us: int | None) -> list[Observation | _Accepted]:
     text = part.text
     if marker := marker_in(text):
-        return [Seen("", source, None, test_marker=marker)]
+        return [Observation("", source, None, test_marker=marker)]
     time_us = time_of(text)
     if part.inner:
         return _read_wrapped_line(part, source, stream, wrapper_time_us if time_us is None else time_us)
@@ -145,7 +145,7 @@ def _read_text(part: Part, source: Source, stream: str, wrapper_time_us: int | N
     return [accepted] if accepted else []
 
 
-def _read_object(part: Part, source: Source, stream: str, wrapper_time_us: int | None) -> list[Seen | _Accepted]:
+def _read_object(part: Part, source: Source, stream: str, wrapper_time_us: int | None) -> list[Observation | _Accepted]:
     """Return what a JSON object says."""
     data = part.data
     event = data.get("event")
@@ -164,11 +164,13 @@ def _read_object(part: Part, source: Source, stream: str, wrapper_time_us: int |
         accepted = _offer_to_readers(LogLine(message, data, source, time_us, stream), wrapper_time_us)
         if accepted:
             return [accepted]
-    seen = read_fields(fields, source, time_us)
-    return [seen] if seen else []
+    observation = read_fields(fields, source, time_us)
+    return [observation] if observation else []
 
 
-def _read_wrapped_line(wrapper: Part, source: Source, stream: str, time_us: int | None) -> list[Seen | _Accepted]:
+def _read_wrapped_line(
+    wrapper: Part, source: Source, stream: str, time_us: int | None
+) -> list[Observation | _Accepted]:
     return _read_parts(wrapper.inner, source, f"{stream} {wrapper.writer}", time_us) if wrapper.inner else []
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from raft_lab.tools.replay.readers.json_lines import NAMES, ROLE, fields_of, letters_of, number_in, server_name
 
-_LONGEST_VALUE = 40  # characters
+_MAX_VALUE_CHARS = 40
 _KNOWN = {spelling for spellings in NAMES.values() for spelling in spellings.split()}
 _NAME_A_ROLE = {"role", "state"}  # "status" may also be the result of a request
 _CANNOT_LEAD = {"", "dead", "down", "stopped", "shutdown", "killed", "crashed", "init", "starting", "unknown", "none"}
@@ -54,4 +54,4 @@ def _hides_role(name: str, value: object, fields: dict[str, Any]) -> bool:
 
 def _shown(value: object) -> str:
     text = json.dumps(value, ensure_ascii=False)
-    return text if len(text) <= _LONGEST_VALUE else f"{text[:_LONGEST_VALUE]}…"
+    return text if len(text) <= _MAX_VALUE_CHARS else f"{text[:_MAX_VALUE_CHARS]}…"

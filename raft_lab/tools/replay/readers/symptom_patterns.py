@@ -1,11 +1,11 @@
-"""Recognize signs of trouble in the lines of etcd 3.1 to 3.7, as text and as JSON, and in those of k3s around them."""
+"""Recognize symptoms in the lines of etcd 3.1 to 3.7, as text and as JSON, and in those of k3s around them."""
 
 import json
 import re
 from typing import NamedTuple
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SignKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SIGNS, MEMBER_ID
+from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS, MEMBER_ID
 from raft_lab.tools.replay.observation import Clue, LogLine
 from raft_lab.tools.replay.readers.json_lines import fields_of, read_fields
 
@@ -25,19 +25,19 @@ _REJECTS_REMOVED_MEMBER = [
     r'rejected stream from remote peer because it was removed.*"remote-peer-id-from":"MEMBER"',
 ]
 
-# How etcd words each sign. MEMBER stands for the id of the member that the sign is about. The sign's detail is SPAN,
+# How etcd words each symptom. MEMBER stands for the id of the member that it is about. Its detail is SPAN,
 # which stands for a duration, or the group named `detail`. The patterns are compared with `_searchable_text`.
 _WORDINGS = {
-    SignKind.WIPED: [r"out of range \[lastIndex\("],
-    SignKind.BOOTSTRAPPED: [r"member MEMBER has already been bootstrapped"],
-    SignKind.MISMATCH: [r"cluster ID mismatch"],
-    SignKind.UNINVITED: [
+    SymptomKind.WIPED: [r"out of range \[lastIndex\("],
+    SymptomKind.BOOTSTRAPPED: [r"member MEMBER has already been bootstrapped"],
+    SymptomKind.MISMATCH: [r"cluster ID mismatch"],
+    SymptomKind.UNINVITED: [
         r"FATAL.*member count is unequal",
         r"FATAL.*unmatched member while checking PeerURLs",
         r"FATAL.*PeerURLs: no match found",
     ],
     # Since 3.6, etcd does not log that an alarm was raised. It logs only the cause, and the requests that it refuses.
-    SignKind.CORRUPT: [
+    SymptomKind.CORRUPT: [
         r"alarm CORRUPT raised",
         r"alarm raised.*CORRUPT",
         r"Errors present on etcd cluster.*alarm:CORRUPT",
@@ -47,7 +47,7 @@ _WORDINGS = {
         r"found different hash values from remote peer",
         r"same compact revision then hashes must match",
     ],
-    SignKind.FULL: [
+    SymptomKind.FULL: [
         r"alarm NOSPACE raised",
         r"alarm raised.*NOSPACE",
         r"Errors present on etcd cluster.*alarm:NOSPACE",
@@ -56,52 +56,52 @@ _WORDINGS = {
         r"etcdserver: no space\b(?! left)",
         r"database space exceeded",
     ],
-    SignKind.FORCED: [r'"force-new-cluster":true', r"force new cluster", r"forcing restart (?:of )?member"],
-    SignKind.DISK_FULL: [rf"{_FATAL}.*no space left on device", r"member/(?:wal|snap)\S*: no space left on device"],
-    SignKind.FATAL: [rf'{_FATAL}.*"error":"(?P<detail>(?:[^"\\]|\\.)+)', rf"{_FATAL}(?P<detail>[^{{]+)"],
-    SignKind.EXITED: [
+    SymptomKind.FORCED: [r'"force-new-cluster":true', r"force new cluster", r"forcing restart (?:of )?member"],
+    SymptomKind.DISK_FULL: [rf"{_FATAL}.*no space left on device", r"member/(?:wal|snap)\S*: no space left on device"],
+    SymptomKind.FATAL: [rf'{_FATAL}.*"error":"(?P<detail>(?:[^"\\]|\\.)+)', rf"{_FATAL}(?P<detail>[^{{]+)"],
+    SymptomKind.EXITED: [
         rf"\b{_UNIT}: Main process exited, code=\w+, (?P<detail>status=(?!0/|15/|143/)\S+)",
         r'k3s\[\d+\]: .*level=fatal msg="(?!.*context canceled)(?P<detail>(?:[^"\\]|\\.)+)',
         r"(?P<detail>out of memory): Killed process \d+ \((?:etcd|k3s-server)\)",
         r"(?P<detail>Out of memory): Killed process \d+ \((?:etcd|k3s-server)\)",
     ],
-    SignKind.LOST_LEASE: [
+    SymptomKind.LOST_LEASE: [
         r"failed to renew lease (?P<detail>[\w.-]+/[\w.-]+)",
         r'Failed to renew lease".*? lock="(?P<detail>[^"]+)',
         r"Leaderelection lost",
         r"leaderelection lost",
     ],
-    SignKind.REMOVED: [r"the member has been permanently removed", r"data-dir used by this member must be removed"],
-    SignKind.REJECTED: _REJECTS_REMOVED_MEMBER,
-    SignKind.CERTIFICATE: [
+    SymptomKind.REMOVED: [r"the member has been permanently removed", r"data-dir used by this member must be removed"],
+    SymptomKind.REJECTED: _REJECTS_REMOVED_MEMBER,
+    SymptomKind.CERTIFICATE: [
         r'for peer MEMBER could not connect: .*?(?P<detail>x509: [^":]+)',
         r'of member MEMBER .*?(?P<detail>x509: [^":)]+)',
         r'remote-(?:peer|member)-id":"MEMBER".*?(?P<detail>x509: [^":]+)',
     ],
-    SignKind.CERTIFICATES: [
+    SymptomKind.CERTIFICATES: [
         r'rejected connection.*?(?P<detail>x509: [^":]+)',
         r'rejected connection.*?(?P<detail>tls: (?:\\"[^"]*"|[^":\[\\])+)',  # it may quote an address
     ],
-    SignKind.UNANSWERED: [r"sent MsgPreVote request to (?P<detail>[0-9a-f]{6,16})"],
-    SignKind.LATE: [
+    SymptomKind.UNANSWERED: [r"sent MsgPreVote request to (?P<detail>[0-9a-f]{6,16})"],
+    SymptomKind.LATE: [
         r"failed to send out heartbeat on time.*?for SPAN",
         r'failed to send out heartbeat on time.*"exceeded-duration":"SPAN',
     ],
-    SignKind.OVERLOADED: [r"etcdserver: server is likely overloaded"],
-    SignKind.SLOW: [
+    SymptomKind.OVERLOADED: [r"etcdserver: server is likely overloaded"],
+    SymptomKind.SLOW: [
         r'apply request took too long.*"took":"SPAN',
         r'request stats .*"time spent":"SPAN',
         r"took too long \(SPAN\) to execute",
         r"apply entries took too long \[SPAN",
     ],
-    SignKind.TIMED_OUT: [r"^(?!.*transfer).*etcdserver: request timed out"],
-    SignKind.READS_WAIT: [
+    SymptomKind.TIMED_OUT: [r"^(?!.*transfer).*etcdserver: request timed out"],
+    SymptomKind.READS_WAIT: [
         r"waiting for ReadIndex response took too long",
         r"timed out waiting for read index response",
         r"ignored out-of-date read index response",
     ],
-    SignKind.DISK: [r"sync duration of SPAN, expected less", r'slow fdatasync.*"took":"SPAN'],
-    SignKind.UNREACHED: [
+    SymptomKind.DISK: [r"sync duration of SPAN, expected less", r'slow fdatasync.*"took":"SPAN'],
+    SymptomKind.UNREACHED: [
         r"health check for peer MEMBER could not connect: (?!<nil>|.*(?:x509|tls):)"
         r"(?:.*: )?(?P<detail>[^:]+?)(?: \(prober|$)",
         r'detected unhealthy status.*"remote-peer-id":"MEMBER".*'
@@ -111,7 +111,7 @@ _WORDINGS = {
         r"peer MEMBER became inactive",
         r'sending buffer is full.*"remote-peer-id":"MEMBER".*"remote-peer-active":false',
     ],
-    SignKind.NO_CONNECTION: [
+    SymptomKind.NO_CONNECTION: [
         r'lost TCP streaming connection with remote peer.*"remote-peer-id":"MEMBER"',
         r'failed to reach the peer URL.*"remote-member-id":"MEMBER"',
         r'failed to get version.*"remote-member-id":"MEMBER"',
@@ -127,7 +127,7 @@ _WORDINGS = {
         *_REJECTS_REMOVED_MEMBER,
         r'detected unhealthy status.*"remote-peer-id":"MEMBER"(?!.*"error":)',
     ],
-    SignKind.CLOSES: [
+    SymptomKind.CLOSES: [
         r"leadership transfer failed",
         r"failed to transfer leadership",
         r"addrConn\.createTransport failed to connect",
@@ -137,22 +137,22 @@ _WORDINGS = {
         r'failed to process Raft message.*"raft: stopped"',
         r"failed to process raft message \(raft: stopped\)",
     ],
-    SignKind.CLOCKS: [
+    SymptomKind.CLOCKS: [
         r"clock difference against peer MEMBER is too high \[SPAN",
         r'found high clock drift.*"remote-peer-id":"MEMBER".*"clock-drift":"SPAN',
     ],
-    SignKind.LEARNER: [r"learner is not ready", r"can only promote a learner member which is in sync"],
-    SignKind.FULL_BUFFERS: [r'buffer is full(?!.*"remote-peer-active":false)', r"receiving buffer is full"],
-    SignKind.CUT_OFF: [r"stepped down to follower since quorum is not active"],
-    SignKind.STOPS: [
+    SymptomKind.LEARNER: [r"learner is not ready", r"can only promote a learner member which is in sync"],
+    SymptomKind.FULL_BUFFERS: [r'buffer is full(?!.*"remote-peer-active":false)', r"receiving buffer is full"],
+    SymptomKind.CUT_OFF: [r"stepped down to follower since quorum is not active"],
+    SymptomKind.STOPS: [
         r"received \S+ signal, shutting down",
         r"received signal; shutting down",
         r"systemd\[1\]: Stopping (?:k3s\.service|Lightweight Kubernetes)",
     ],
-    SignKind.HANDOVER: [r"MEMBER \[term \d+\] starts to transfer leadership to (?P<detail>[0-9a-f]{6,16})"],
-    SignKind.BEGINS: [r"etcd Version: ", r"starting an etcd server"],
-    SignKind.BLANK: [r'"member-initialized":false'],
-    SignKind.NAMED: [
+    SymptomKind.HANDOVER: [r"MEMBER \[term \d+\] starts to transfer leadership to (?P<detail>[0-9a-f]{6,16})"],
+    SymptomKind.BEGINS: [r"etcd Version: ", r"starting an etcd server"],
+    SymptomKind.BLANK: [r'"member-initialized":false'],
+    SymptomKind.NAMED: [
         r'published local member.*"local-member-id":"MEMBER".*Name:(?P<detail>\S+) ClientURLs:',
         r"published \{Name:(?P<detail>\S+) ClientURLs:",
         r'starting an etcd server.*?"name":"(?P<detail>[^"]+)',
@@ -160,19 +160,19 @@ _WORDINGS = {
         r"etcdserver: name = (?P<detail>\S+)",
         r"etcd\[\d+\]: name = (?P<detail>\S+)",
     ],
-    SignKind.ADDRESS: [
+    SymptomKind.ADDRESS: [
         r"added member MEMBER \[(?P<detail>[^ \]]+)",
         r'-peer-id":"MEMBER","[a-z-]+-urls":\["(?P<detail>[^"]+)',
     ],
-    SignKind.CLUSTER: [r"initial cluster = (?P<detail>\S+)", r'"initial-cluster":"(?P<detail>[^"]+)'],
-    SignKind.REACHED: [
+    SymptomKind.CLUSTER: [r"initial cluster = (?P<detail>\S+)", r'"initial-cluster":"(?P<detail>[^"]+)'],
+    SymptomKind.REACHED: [
         r"peer MEMBER became active",
         r"established a TCP streaming connection with peer MEMBER",
         r'peer became active.*"peer-id":"MEMBER',
     ],
-    SignKind.GONE: [r"removed member MEMBER from", r'removed member.*"removed-remote-peer-id":"MEMBER'],
-    SignKind.DISARMED: [r"alarm disarmed.*NOSPACE"],
-    SignKind.HEARS: [
+    SymptomKind.GONE: [r"removed member MEMBER from", r'removed member.*"removed-remote-peer-id":"MEMBER'],
+    SymptomKind.DISARMED: [r"alarm disarmed.*NOSPACE"],
+    SymptomKind.HEARS: [
         r"received MsgPreVoteResp (?:rejection )?from (?P<detail>[0-9a-f]{6,16})",
         r"ignored Msg(?:Pre)?Vote from (?P<detail>[0-9a-f]{6,16})",
     ],
@@ -182,43 +182,43 @@ _SEARCHED_AT_EACH_END = 3_000  # characters; the middle of a longer line is a re
 _COMMON_FIELDS = ("level", "ts", "logger", "caller", "msg")  # every line of JSON has them
 
 
-class _SignPattern(NamedTuple):
-    kind: SignKind
+class _SymptomPattern(NamedTuple):
+    kind: SymptomKind
     key_words: str  # most lines lack these words, and looking for them is much quicker than matching the pattern
     pattern: re.Pattern[str]
 
 
-def _compile(kind: SignKind, wording: str) -> _SignPattern:
+def _compile(kind: SymptomKind, wording: str) -> _SymptomPattern:
     outside_groups = _GROUP.sub("MEMBER", _GROUP.sub("MEMBER", wording))  # twice, because groups can be nested
     literal_parts = re.split(r"\\.|\[.*?\]|[.*+?]|MEMBER|SPAN", outside_groups)
     key_words = max(literal_parts, key=len)
     pattern = wording.replace("MEMBER", rf"\b(?P<member>{MEMBER_ID.pattern})\b")
     pattern = pattern.replace("SPAN", r"(?P<detail>[\dhm.]+[mµn]?s)")
-    return _SignPattern(kind, key_words, re.compile(pattern))
+    return _SymptomPattern(kind, key_words, re.compile(pattern))
 
 
 _PATTERNS = [_compile(kind, wording) for kind, wordings in _WORDINGS.items() for wording in wordings]
 
 
-def signs_in(line: LogLine) -> dict[SignKind, Clue]:
-    """Return the signs of trouble in a line."""
-    signs: dict[SignKind, Clue] = {}
+def symptoms_in(line: LogLine) -> dict[SymptomKind, Clue]:
+    """Return the symptoms in a line."""
+    symptoms: dict[SymptomKind, Clue] = {}
     if error := PROGRAM_ERROR.search(line.text):
-        signs[SignKind.ERROR] = Clue(detail=error[1])
+        symptoms[SymptomKind.ERROR] = Clue(detail=error[1])
 
     text = _searchable_text(line)
     for kind, key_words, pattern in _PATTERNS:
-        if key_words not in text or kind in signs:
+        if key_words not in text or kind in symptoms:
             continue
         if match := pattern.search(text):
             groups = match.groupdict(default="")
-            signs[kind] = Clue(groups.get("member", ""), groups.get("detail", "").replace('\\"', '"').rstrip())
+            symptoms[kind] = Clue(groups.get("member", ""), groups.get("detail", "").replace('\\"', '"').rstrip())
 
-    if len(signs.keys() & FINAL_SIGNS) > 1:
-        signs.pop(SignKind.FATAL, None)  # the other sign is more precise
-    if signs and _is_from_own_program(line):
+    if len(symptoms.keys() & FINAL_SYMPTOMS) > 1:
+        symptoms.pop(SymptomKind.FATAL, None)  # the other symptom is more precise
+    if symptoms and _is_from_own_program(line):
         return {}
-    return signs
+    return symptoms
 
 
 def _searchable_text(line: LogLine) -> str:

@@ -6,8 +6,8 @@ from typing import Any, NamedTuple
 
 from raft_lab.tools.replay.account.levels import level_of_text
 
-_MOST_FALSE_BRACES = 20  # in one line, this many braces may turn out not to begin JSON
-_MOST_WRAPPERS = 5  # around one line
+_MAX_FALSE_BRACES = 20  # in one line, this many braces may turn out not to begin JSON
+_MAX_WRAPPERS = 5  # around one line
 
 # Docker, journald, `go test -json` and stores of logs wrap each line in JSON. These fields have it, and its writer.
 _LINE_FIELDS = ("log", "MESSAGE", "message", "line", "Output", "textPayload")
@@ -57,7 +57,7 @@ class Part(NamedTuple):
 
 def parts_of(text: str, depth: int = 0) -> tuple[Part, ...]:
     """Return a part for each JSON object in a line, or else one for the whole line."""
-    may_wrap = depth < _MOST_WRAPPERS
+    may_wrap = depth < _MAX_WRAPPERS
     if may_wrap and (wrapped := _line_in_csv(text) or _line_in_logfmt(text)):
         return (Part(text, {}, parts_of(wrapped[0], depth + 1), wrapped[1]),)
     parts = []
@@ -128,7 +128,7 @@ def _json_objects(text: str) -> tuple[list[dict[str, Any]], tuple[str, ...]]:
     end_of_object = 0
     false_braces = 0
     start = text.find("{")
-    while start >= 0 and false_braces < _MOST_FALSE_BRACES:
+    while start >= 0 and false_braces < _MAX_FALSE_BRACES:
         try:
             data, end = json.JSONDecoder().raw_decode(text, start)
         except (ValueError, RecursionError):

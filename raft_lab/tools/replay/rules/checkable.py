@@ -5,13 +5,15 @@ from collections.abc import Iterable, Sequence
 
 from raft_lab.base.words import names
 from raft_lab.sim.recording import COMMIT_RULE, MAJORITY, Recorded, recorded
-from raft_lab.tools.replay.observation import Seen
+from raft_lab.tools.replay.observation import Observation
 
 _SECOND_US = 1_000_000
 _NUMBERED_SERVER = re.compile(r"S\d{1,9}")
 
 
-def behaviour_of(lines: Sequence[Seen], servers: Sequence[str], members: frozenset[str], size: int) -> type[Recorded]:
+def behaviour_of(
+    lines: Sequence[Observation], servers: Sequence[str], members: frozenset[str], size: int
+) -> type[Recorded]:
     """Return the behaviour of recorded servers, which lists the rules that these lines can check.
 
     Args:
@@ -20,9 +22,9 @@ def behaviour_of(lines: Sequence[Seen], servers: Sequence[str], members: frozens
         members: the members of the cluster. Empty if no line lists them.
         size: how many servers the cluster has. 0 if no line says so.
     """
-    show_log = {line.server for line in lines if line.says.log is not None}
-    show_vote = {line.server for line in lines if line.says.vote is not None}
-    have_committed = {line.server for line in lines if line.says.commit_index}
+    show_log = {line.server for line in lines if line.reported.log is not None}
+    show_vote = {line.server for line in lines if line.reported.vote is not None}
+    have_committed = {line.server for line in lines if line.reported.commit_index}
     if not show_log or not have_committed <= show_log:
         return recorded(knows_logs=False)
     if obstacle := _why_majorities_are_unknown(lines, servers, members, size):
@@ -38,7 +40,7 @@ def behaviour_of(lines: Sequence[Seen], servers: Sequence[str], members: frozens
 
 
 def _why_majorities_are_unknown(
-    lines: Sequence[Seen], servers: Sequence[str], members: frozenset[str], size: int
+    lines: Sequence[Observation], servers: Sequence[str], members: frozenset[str], size: int
 ) -> str:
     """Say why these lines do not show what a majority did. Return '' if they do show it."""
     expected = set(servers)
@@ -73,7 +75,7 @@ def _gaps_in_numbering(servers: Sequence[str]) -> list[str]:
     return [f"S{number}" for number in range(min(numbers), max(numbers)) if number not in numbers]
 
 
-def times_show_order(lines: Sequence[Seen]) -> bool:
+def times_show_order(lines: Sequence[Observation]) -> bool:
     """Return whether the times show the order of lines in different files. Whole seconds, or no times, do not."""
     clocks = {line.clock for line in lines}
     return len(clocks) < 2 or any(line.sort_time_us % _SECOND_US for line in lines)

@@ -10,13 +10,13 @@ from raft_lab.raft import Candidate, State
 from raft_lab.sim import Step, Violation
 from raft_lab.sim.recording import COMMIT_RULE, MAJORITY, Record
 from raft_lab.sim.violations import broken_by
-from raft_lab.tools.replay.observation import Seen, Source
+from raft_lab.tools.replay.observation import Observation, Source
 from raft_lab.tools.replay.rules.proof import USE_ONE_CLOCK, OrderOfLines, is_complete
 from raft_lab.tools.replay.rules.restarts import NOT_YET_LOADED, Extents, Restarts, may_not_be_loaded
 from raft_lab.tools.replay.rules.states import next_state
 
 _ALMOST_SAME_TIME_US = 10_000  # lines of different servers that are this close may be in the wrong order
-_MOST_LINES_TRIED = 20_000  # in a whole run, to find an order that keeps a rule
+_MAX_LINES_TRIED = 20_000  # in a whole run, to find an order that keeps a rule
 
 _TWO_INSTANCES = (
     "Do two instances of {server} run at once? If not, {violation.invariant} is broken: {violation.reason} Threads of "
@@ -70,7 +70,7 @@ class Judge:
         restarts: what the servers had before they restarted.
     """
 
-    def __init__(self, lines: Sequence[Seen], servers: Sequence[str], knows_size: bool) -> None:
+    def __init__(self, lines: Sequence[Observation], servers: Sequence[str], knows_size: bool) -> None:
         self.doubts: list[Doubt] = []
         self.restarts = Restarts()
         self._knows_size = knows_size
@@ -87,8 +87,8 @@ class Judge:
         self._unsaved_terms: set[tuple[str, int]] = set()  # servers, each with a term that it logged but never saved
 
         # When a test kills a server, its threads may still write while its successor runs. etcd never does this.
-        in_own_program = {line.server for line in lines if line.says.is_from_own_program}
-        say_if_killed = {line.server for line in lines if line.says.is_alive}
+        in_own_program = {line.server for line in lines if line.reported.is_from_own_program}
+        say_if_killed = {line.server for line in lines if line.reported.is_alive}
         self._cannot_tell_instances = in_own_program - say_if_killed
         self._may_run_twice: set[str] = set()  # those of them that have restarted
         self._has_given_up = False  # after lines of two instances, nothing can be checked
@@ -97,7 +97,7 @@ class Judge:
         """Return whether nothing so far could explain a strange log: neither a broken rule nor a second instance."""
         return not self._judged and server not in self._may_run_twice
 
-    def note(self, line: Seen, old: State) -> None:
+    def note(self, line: Observation, old: State) -> None:
         """Record a line, after its step. `old` is the state of its server before the line."""
         server = line.server
         self._lines_to_come[server].remove(line)
@@ -106,14 +106,14 @@ class Judge:
         self._order.note(line)
         if question := self._extents.add(line):
             self.doubts.append(Doubt(_COMMITTED_STAYS, question, line.source))
-        term = line.says.term_or(old.current_term)
+        term = line.reported.term_or(old.current_term)
         self._first_terms.setdefault(server, term)
-        if line.says.vote is not None:
-            self._last_votes[server] = line.says.vote
+        if line.reported.vote is not None:
+            self._last_votes[server] = line.reported.vote
         elif term > old.current_term:  # a program that logs only changes is silent if it votes as in the last term
             self._possible_votes[server, term] = self._last_votes.get(server)
 
-    def verdict(self, line: Seen, step: Step) -> tuple[Violation, ...]:
+    def verdict(self, line: Observation, step: Step) -> tuple[Violation, ...]:
         """Return the rules that a line's step certainly breaks. Add those that it may break to the doubts."""
         assert isinstance(step.action, Record)
         violations = () if self._has_given_up else self.newly_broken(step)
@@ -181,7 +181,7 @@ class Judge:
         log_begins_later = voter not in self._first_terms or self._first_terms[voter] > term
         return log_begins_later or self._possible_votes.get((voter, term)) == candidate
 
-    def _question_about(self, violation: Violation, line: Seen, step: Step) -> str:
+    def _question_about(self, violation: Violation, line: Observation, step: Step) -> str:
         """Return what else may explain a violation, as a question that settles it. Return '' if nothing else can.
 
         If the explanation is a second instance of a server, give up judging: no later line can be trusted.
@@ -205,12 +205,12 @@ class Judge:
             return _MORE_SERVERS.format(violation=violation, count=len(self._lines_to_come))
         return ""
 
-    def _next_state_after(self, line: Seen) -> Seen | None:
+    def _next_state_after(self, line: Observation) -> Observation | None:
         """Return the server's next line that shows its state, after the line that is being judged."""
         later_lines = islice(self._lines_to_come[line.server], 1, None)
-        return next((later for later in later_lines if later.says), None)
+        return next((later for later in later_lines if later.reported), None)
 
-    def _question_about_damage(self, violation: Violation, line: Seen) -> str:
+    def _question_about_damage(self, violation: Violation, line: Observation) -> str:
         """Return a question if a damaged line before this one may have shown a change that keeps the rule."""
         if violation.invariant in _NEEDS_NO_OTHER_LINES and is_complete(line, violation):
             return ""
@@ -219,7 +219,7 @@ class Judge:
                 return _LOST_LINE.format(source=other.after_damage, violation=violation)
         return ""
 
-    def _question_about_late_lines(self, violation: Violation, line: Seen, step: Step) -> str:
+    def _question_about_late_lines(self, violation: Violation, line: Observation, step: Step) -> str:
         """Return a question if the rule would hold had later lines of other servers come first, and otherwise ''."""
         assert step.parent
         assert step.action
@@ -227,9 +227,9 @@ class Judge:
         for later in self._lines_that_may_be_earlier(line, step.world.servers[line.server].current_term):
             is_almost_same_time = later.sort_time_us <= line.sort_time_us + _ALMOST_SAME_TIME_US
             self._lines_tried += 1
-            if self._lines_tried > _MOST_LINES_TRIED and not is_almost_same_time:
+            if self._lines_tried > _MAX_LINES_TRIED and not is_almost_same_time:
                 return _TOO_MANY_ORDERS.format(violation=violation, remedy=USE_ONE_CLOCK)
-            state = next_state(world.servers[later.server], later.says, world).state
+            state = next_state(world.servers[later.server], later.reported, world).state
             world = world.with_state(state)
             still_broken = broken_by(world, step.action, step.action.perform(world))
             if all(other.invariant != violation.invariant for other in still_broken):
@@ -237,20 +237,20 @@ class Judge:
                 return question.format(violation=violation, source=later.source, remedy=USE_ONE_CLOCK)
         return ""
 
-    def _lines_that_may_be_earlier(self, line: Seen, term: int) -> Iterator[Seen]:
+    def _lines_that_may_be_earlier(self, line: Observation, term: int) -> Iterator[Observation]:
         """Yield the later lines of other servers that may really have come before a leader's line in this term."""
 
-        def may_be_earlier(later: Seen) -> bool:
+        def may_be_earlier(later: Observation) -> bool:
             if later.sort_time_us <= line.sort_time_us + _ALMOST_SAME_TIME_US:
                 return True
             # Another clock can be off by any amount. But a server that has left the term no longer helps its leader.
-            return later.clock != line.clock and later.says.term_or(0) <= term
+            return later.clock != line.clock and later.reported.term_or(0) <= term
 
         of_others = (to_come for server, to_come in self._lines_to_come.items() if server != line.server)
         lines = merge(
             *(takewhile(may_be_earlier, to_come) for to_come in of_others), key=lambda later: later.sort_time_us
         )
-        return (later for later in lines if later.says)
+        return (later for later in lines if later.reported)
 
 
 def _lost_unsaved_term(before_restart: State, after_restart: State) -> bool:

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Mapping
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Candidate, State
 from raft_lab.sim.recording import UNKNOWABLE
-from raft_lab.tools.replay.observation import NOBODY, Seen
+from raft_lab.tools.replay.observation import NOBODY, Observation
 
 
 class Knowledge:
@@ -21,20 +21,20 @@ class Knowledge:
         self._with_own_lines = with_own_lines
         self._latest: Mapping[str, tuple[str, ...]] = FrozenMap()
 
-    def note(self, line: Seen) -> None:
+    def note(self, line: Observation) -> None:
         """Record what a line tells about its server."""
-        says, told = line.says, self._told[line.server]
-        votes_for_another = says.vote not in (None, NOBODY, line.server)
-        has_role_without_term = says.leader == line.server or says.asks_for_votes
-        if says.role is not None or says.restarts or votes_for_another:
+        reported, told = line.reported, self._told[line.server]
+        votes_for_another = reported.vote not in (None, NOBODY, line.server)
+        has_role_without_term = reported.leader == line.server or reported.asks_for_votes
+        if reported.role is not None or reported.restarts or votes_for_another:
             told.add("role")
-        elif says.unknown_role or has_role_without_term:  # the state keeps a role that has ended
+        elif reported.unknown_role or has_role_without_term:  # the state keeps a role that has ended
             told.discard("role")
-        if says.vote is not None:
+        if reported.vote is not None:
             told.add("votes")
-        if says.log is not None:
+        if reported.log is not None:
             told.add("log")
-        elif says.last_index is not None:
+        elif reported.last_index is not None:
             told.discard("log")
 
     def unknown(self, states: Mapping[str, State]) -> Mapping[str, tuple[str, ...]]:

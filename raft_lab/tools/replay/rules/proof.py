@@ -15,7 +15,7 @@ from itertools import pairwise
 from raft_lab.sim import Step, Violation
 from raft_lab.sim.recording import COMMIT_RULE, MAJORITY
 from raft_lab.sim.tape import ViolationKind
-from raft_lab.tools.replay.observation import Seen
+from raft_lab.tools.replay.observation import Observation
 from raft_lab.tools.replay.rules.checkable import times_show_order
 from raft_lab.tools.replay.sorting.times import SECOND_US
 
@@ -49,28 +49,30 @@ USE_ONE_CLOCK = "To settle it, let all servers write to one file, in the order o
 class OrderOfLines:
     """Knows how far the order of the lines is certain. Ask for a `question_about` a line's step, and then `note` it."""
 
-    def __init__(self, lines: Sequence[Seen]) -> None:
-        own_lines = [line for line in lines if line.says and not line.is_hearsay]
+    def __init__(self, lines: Sequence[Observation]) -> None:
+        own_lines = [line for line in lines if line.reported and not line.is_hearsay]
         self._has_one_clock = len({line.clock for line in own_lines}) < 2
         self._times_show_order = times_show_order(lines)
         self._newest_first = _files_with_newest_line_first(own_lines)
-        self._previous: dict[str, Seen] = {}  # each server's latest line
-        self._uncertain: dict[str, tuple[Seen, Seen]] = {}  # each server's latest two lines whose order is a guess
+        self._previous: dict[str, Observation] = {}  # each server's latest line
+        self._uncertain: dict[
+            str, tuple[Observation, Observation]
+        ] = {}  # each server's latest two lines whose order is a guess
         self._states_without_time: set[Hashable] = set()
 
-    def note(self, line: Seen) -> None:
+    def note(self, line: Observation) -> None:
         """Record a line, after its step."""
-        if line.says and not line.is_hearsay:
+        if line.reported and not line.is_hearsay:
             if neighbours := self._uncertain_neighbours(line):
                 self._uncertain[line.server] = neighbours
             self._previous[line.server] = line
             if line.source.time_us is None:
                 self._states_without_time.add(_state_in(line))
 
-    def question_about_clock(self, line: Seen) -> str:
+    def question_about_clock(self, line: Observation) -> str:
         """Return a question if we put a line after one with a later date, to keep the rules. Otherwise return ''."""
         previous = self._previous.get(line.server)
-        if previous is None or not line.says or line.is_hearsay or not (previous.source.time and line.source.time):
+        if previous is None or not line.reported or line.is_hearsay or not (previous.source.time and line.source.time):
             return ""
         if (previous.source.time_us or 0) - (line.source.time_us or 0) < _SMALLEST_SET_BACK_US:
             return ""
@@ -80,7 +82,7 @@ class OrderOfLines:
         """Return whether a rule is broken only in an order between servers that no line suggests."""
         return not self._times_show_order and _needs_time_of_commit(violation, server, step)
 
-    def question_about(self, violation: Violation, line: Seen, step: Step) -> str:
+    def question_about(self, violation: Violation, line: Observation, step: Step) -> str:
         """Return a question if another order of the lines may keep the rule, and otherwise ''."""
         neighbours = self._uncertain_neighbours(line)
         if not is_complete(line, violation):
@@ -96,14 +98,14 @@ class OrderOfLines:
             return _OTHER_CLOCK.format(violation=violation, remedy=USE_ONE_CLOCK)
         return ""
 
-    def _uncertain_neighbours(self, line: Seen) -> tuple[Seen, Seen] | None:
+    def _uncertain_neighbours(self, line: Observation) -> tuple[Observation, Observation] | None:
         """Return the server's line before this one, and this one, if their order is a guess."""
         previous = self._previous.get(line.server)
         if previous and not line.is_hearsay and self._why_uncertain(previous, line):
             return previous, line
         return None
 
-    def _why_uncertain(self, earlier: Seen, later: Seen) -> str:
+    def _why_uncertain(self, earlier: Observation, later: Observation) -> str:
         """Say why one server may have written two lines in the other order, and what would settle it. Or return ''."""
         first, second = earlier.source, later.source
         is_same_file = first.file == second.file
@@ -118,32 +120,40 @@ class OrderOfLines:
                 return f"{guess.assumed} {guess.remedy}"
         if not is_same_file:
             return "" if first.time_us < second.time_us else _DIFFERENT_FILES
-        begins_again = second.time is None and later.says.restarts
+        begins_again = second.time is None and later.reported.restarts
         is_rounded = first.time_us - second.time_us < SECOND_US and second.time_us % SECOND_US == 0
         return "" if is_saved_in_order and (begins_again or is_rounded) else _TIMES_DISAGREE
 
-    def _may_begin_another_part(self, earlier: Seen, later: Seen) -> bool:
+    def _may_begin_another_part(self, earlier: Observation, later: Observation) -> bool:
         """Return whether a line without a time looks like the beginning of an older or overlapping excerpt."""
-        if later.says.restarts:
+        if later.reported.restarts:
             return False
         is_repeated = _state_in(later) in self._states_without_time and _state_in(later) != _state_in(earlier)
-        return is_repeated or later.says.term_or(earlier.says.term_or(0)) < earlier.says.term_or(0)
+        return is_repeated or later.reported.term_or(earlier.reported.term_or(0)) < earlier.reported.term_or(0)
 
 
-def assumptions_of_proof(invariant: str, lines: Sequence[Seen]) -> list[str]:
+def assumptions_of_proof(invariant: str, lines: Sequence[Observation]) -> list[str]:
     """Return what the lines cannot show, although the proof that this rule is broken may rely on it."""
-    own_lines = [line for line in lines if line.says and not line.is_hearsay]
+    own_lines = [line for line in lines if line.reported and not line.is_hearsay]
     shares_clock = len({line.clock for line in own_lines}) < len({line.server for line in own_lines})
     return [_ONE_CLOCK] if shares_clock and invariant in _COMPARE_WITH_OTHER_SERVERS else []
 
 
-def _state_in(line: Seen) -> Hashable:
-    says = line.says
-    log_ends = says.log and says.log.first_index + len(says.log.entries)
-    return line.server, says.term, says.role, says.vote, says.commit_index, says.last_applied, log_ends
+def _state_in(line: Observation) -> Hashable:
+    reported = line.reported
+    log_ends = reported.log and reported.log.first_index + len(reported.log.entries)
+    return (
+        line.server,
+        reported.term,
+        reported.role,
+        reported.vote,
+        reported.commit_index,
+        reported.last_applied,
+        log_ends,
+    )
 
 
-def _files_with_newest_line_first(lines: Sequence[Seen]) -> set[str]:
+def _files_with_newest_line_first(lines: Sequence[Observation]) -> set[str]:
     steps_down: Counter[str] = Counter()  # in each file, the steps to a later line minus those to an earlier one
     by_server = sorted(lines, key=lambda line: (line.source.file, line.server))
     for earlier, later in pairwise(by_server):
@@ -152,13 +162,13 @@ def _files_with_newest_line_first(lines: Sequence[Seen]) -> set[str]:
     return {file for file, steps in steps_down.items() if steps < -1}
 
 
-def is_complete(line: Seen, violation: Violation) -> bool:
+def is_complete(line: Observation, violation: Violation) -> bool:
     """Return whether a line itself shows all that a rule needs to know about its server."""
-    says = line.says
+    reported = line.reported
     if violation.invariant in _ABOUT_ELECTIONS:
-        return says.term is not None
-    shows_whole_log = says.log is not None and not says.log.keeps_earlier
-    return says.term is not None and says.commit_index is not None and shows_whole_log
+        return reported.term is not None
+    shows_whole_log = reported.log is not None and not reported.log.keeps_earlier
+    return reported.term is not None and reported.commit_index is not None and shows_whole_log
 
 
 def _needs_time_of_commit(violation: Violation, server: str, step: Step) -> bool:

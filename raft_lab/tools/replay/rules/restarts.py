@@ -11,7 +11,7 @@ from raft_lab.raft import Log, State
 from raft_lab.sim import Step, World
 from raft_lab.sim.narration.wording import Entries
 from raft_lab.sim.recording import Record
-from raft_lab.tools.replay.observation import Seen, Source
+from raft_lab.tools.replay.observation import Observation, Source
 from raft_lab.tools.replay.rules.states import next_state
 
 _LOST_ENTRIES = (
@@ -56,14 +56,14 @@ class Restarts:
         """Return whether the next log that a server shows may be what it found on its disk."""
         return server in self._without_log
 
-    def note(self, line: Seen, step: Step | None) -> None:
+    def note(self, line: Observation, step: Step | None) -> None:
         """Record a line, and its step if it has one."""
-        server, says = line.server, line.says
-        if says.is_down or (says.restarts and says.log is None):
+        server, reported = line.server, line.reported
+        if reported.is_down or (reported.restarts and reported.log is None):
             self._without_log.add(server)
-        elif says.log is not None:
+        elif reported.log is not None:
             self._without_log.discard(server)
-        if server in self._writes and server not in self._without_log and (step or says.log is not None):
+        if server in self._writes and server not in self._without_log and (step or reported.log is not None):
             self._writes[server] = self._writes[server]._replace(is_last_step=False)
         if step is None:
             return
@@ -75,11 +75,11 @@ class Restarts:
         commit_index = max(self._commit_indexes.get(server, 0), new.commit_index)
         self._commit_indexes[server] = min(commit_index, new.log.last_index)
 
-    def question_about(self, line: Seen, step: Step) -> str:
+    def question_about(self, line: Observation, step: Step) -> str:
         """Return a question if a line shows that its server has lost entries in a restart, and otherwise ''."""
         assert isinstance(step.action, Record)
         server, restarts = line.server, step.action.restarts
-        if line.says.log is None or server not in self._writes or not (restarts or server in self._without_log):
+        if line.reported.log is None or server not in self._writes or not (restarts or server in self._without_log):
             return ""
         old, new = _states_around(step, server)
         first_lost = new.log.common_with(old.log) + 1
@@ -112,7 +112,7 @@ class Extents:
     def __init__(self) -> None:
         self._commits: dict[str, tuple[int, Source]] = {}  # each server's highest commit index, with its line
 
-    def add(self, line: Seen) -> str:
+    def add(self, line: Observation) -> str:
         """Take the next line. Return a question if its server's log no longer reaches an earlier commit, or else ''."""
         server, extent = line.server, line.extent
         if extent is None:
@@ -125,17 +125,17 @@ class Extents:
             return ""
         entries = Entries(extent.last_index + 1, commit_index)
         question = _SHORTER_LOG.format(server=server, entries=entries, commit_index=commit_index, source=source)
-        is_state_trace = line.says.last_index is not None
+        is_state_trace = line.reported.last_index is not None
         return f"{question} {_NOT_YET_SAVED}" if is_state_trace else question
 
 
-def may_not_be_loaded(line: Seen, next_line: Seen | None, step: Step) -> bool:
+def may_not_be_loaded(line: Observation, next_line: Observation | None, step: Step) -> bool:
     """Return whether a server restarts with nothing, and goes on from its old state in its next line."""
     old, new = _states_around(step, line.server)
     is_blank = new.current_term == 0 and new.voted_for is None and new.log.last_index == 0
-    if not (line.says.is_from_own_program and line.says.restarts and is_blank and next_line):
+    if not (line.reported.is_from_own_program and line.reported.restarts and is_blank and next_line):
         return False
-    later = next_state(new, next_line.says, step.world).state
+    later = next_state(new, next_line.reported, step.world).state
     has_log_back = later.log.common_with(old.log) == old.log.last_index
     if later.current_term > old.current_term:  # then only its entries can show that it has loaded anything
         return has_log_back and old.log.last_index > 0

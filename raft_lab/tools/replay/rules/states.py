@@ -11,7 +11,7 @@ from raft_lab.sim import World
 from raft_lab.sim.narration.wording import Entries
 from raft_lab.sim.recording import RecordedMessage
 from raft_lab.sim.state_diff import StateDiff
-from raft_lab.tools.replay.observation import NOBODY, LoggedEntries, LoggedRole, ReplayError, Says, Seen
+from raft_lab.tools.replay.observation import NOBODY, LoggedEntries, LoggedRole, Observation, ReplayError, ReportedState
 
 
 class NextState(NamedTuple):
@@ -28,27 +28,27 @@ class _NextLog(NamedTuple):
     snapshot_index: int = 0  # where the line says that a snapshot ends; 0 if it says nothing about one
 
 
-def next_state(old: State, says: Says, world: World, follows_restart: bool = False) -> NextState:
+def next_state(old: State, reported: ReportedState, world: World, follows_restart: bool = False) -> NextState:
     """Return a server's state after a line. What the line does not mention stays as it was, as far as Raft allows.
 
     `follows_restart` says that the server has restarted in an earlier line, and has not shown its log since.
     """
-    term = says.term_or(old.current_term)
-    commit_index = says.commit_index_or(old.commit_index)
-    log, snapshot_index = _next_log(old, says, commit_index, world)
+    term = reported.term_or(old.current_term)
+    commit_index = reported.commit_index_or(old.commit_index)
+    log, snapshot_index = _next_log(old, reported, commit_index, world)
     # The commit index is not on disk. A restart sets it back to 0, or to the end of the snapshot.
     has_forgotten_commits = commit_index < old.commit_index and commit_index in (0, snapshot_index)
-    restarts = says.restarts or has_forgotten_commits
-    if says.log is not None and says.commit_index is None and (restarts or follows_restart):
+    restarts = reported.restarts or has_forgotten_commits
+    if reported.log is not None and reported.commit_index is None and (restarts or follows_restart):
         commit_index = min(commit_index, log.last_index)  # no line claims that lost entries are still committed
 
     commit_index = max(commit_index, snapshot_index, log.snapshot.last_included_index)
-    last_applied = min(old.last_applied, commit_index) if says.last_applied is None else says.last_applied
+    last_applied = min(old.last_applied, commit_index) if reported.last_applied is None else reported.last_applied
     new = replace(
         old,
         current_term=term,
-        voted_for=_next_vote(old, says, term),
-        role=_next_role(old, says, term, restarts, world),
+        voted_for=_next_vote(old, reported, term),
+        role=_next_role(old, reported, term, restarts, world),
         log=log,
         commit_index=commit_index,
         last_applied=max(last_applied, log.snapshot.last_included_index),
@@ -56,14 +56,14 @@ def next_state(old: State, says: Says, world: World, follows_restart: bool = Fal
     return NextState(new, restarts)
 
 
-def _next_vote(old: State, says: Says, term: int) -> str | None:
-    if says.vote is None:  # the line does not mention the vote, which lasts until the term changes
+def _next_vote(old: State, reported: ReportedState, term: int) -> str | None:
+    if reported.vote is None:  # the line does not mention the vote, which lasts until the term changes
         return old.voted_for if term == old.current_term else None
-    return None if says.vote == NOBODY else says.vote
+    return None if reported.vote == NOBODY else reported.vote
 
 
-def _next_role(old: State, says: Says, term: int, restarts: bool, world: World) -> Role:
-    match says.role:
+def _next_role(old: State, reported: ReportedState, term: int, restarts: bool, world: World) -> Role:
+    match reported.role:
         case LoggedRole.LEADER:
             return Leader()
         case LoggedRole.CANDIDATE:
@@ -78,15 +78,15 @@ def _next_role(old: State, says: Says, term: int, restarts: bool, world: World) 
 # --- Logs ---
 
 
-def _next_log(old: State, says: Says, commit_index: int, world: World) -> _NextLog:
+def _next_log(old: State, reported: ReportedState, commit_index: int, world: World) -> _NextLog:
     """Return the log after a line, which may show its changed end, all of it, only its length, or nothing."""
-    if says.log is not None:
-        if says.log.keeps_earlier and says.log.first_index <= old.log.last_index + 1:
-            return _NextLog(with_end(old.log, says.log.first_index, says.log.entries))
-        return _whole_log(old.log, says.log, commit_index, world)
-    if says.last_index is not None:  # the entries are unknown, so a snapshot takes their place
-        members = Configuration(says.members or old.configuration.voters)
-        return _NextLog(Log(Snapshot(members, says.last_index)))
+    if reported.log is not None:
+        if reported.log.keeps_earlier and reported.log.first_index <= old.log.last_index + 1:
+            return _NextLog(with_end(old.log, reported.log.first_index, reported.log.entries))
+        return _whole_log(old.log, reported.log, commit_index, world)
+    if reported.last_index is not None:  # the entries are unknown, so a snapshot takes their place
+        members = Configuration(reported.members or old.configuration.voters)
+        return _NextLog(Log(Snapshot(members, reported.last_index)))
     return _NextLog(old.log)
 
 
@@ -161,21 +161,21 @@ def _length_of_common_beginning(old: Sequence[Entry], new: Sequence[Entry]) -> i
     return next(offset for offset in range(shorter) if old[offset] != new[offset])
 
 
-def check_log(old: State, line: Seen, follows_restart: bool) -> None:
+def check_log(old: State, line: Observation, follows_restart: bool) -> None:
     """Check that a line which shows a log from index 1 really does so.
 
     Raises:
         ReplayError: committed entries are missing at its beginning. Probably, the line fails to mention a restart or a
             snapshot, and no rule of Raft is broken.
     """
-    says = line.says
-    if says.log is None or says.log.first_index != 1:
+    reported = line.reported
+    if reported.log is None or reported.log.first_index != 1:
         return
     if old.commit_index == 0 or old.log.first_index > 1:
         return  # we know no committed entry 1 to compare with
-    entries = says.log.entries
+    entries = reported.log.entries
     if not entries:
-        if says.commit_index == 0 and not says.restarts and not follows_restart:
+        if reported.commit_index == 0 and not reported.restarts and not follows_restart:
             raise ReplayError(
                 f"{line.source}: {old.id} starts again with an empty log. If a new run begins here, put each run in "
                 'its own file. If the server restarted, log the event "restart".'

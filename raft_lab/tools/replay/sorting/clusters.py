@@ -4,9 +4,9 @@ from collections import defaultdict
 from collections.abc import Callable
 from itertools import chain, pairwise
 
-from raft_lab.tools.replay.observation import LoggedRole, Seen
+from raft_lab.tools.replay.observation import LoggedRole, Observation
 
-Logs = list[list[Seen]]
+Logs = list[list[Observation]]
 
 
 def clusters_in(logs: Logs) -> list[Logs]:
@@ -27,7 +27,7 @@ def clusters_in(logs: Logs) -> list[Logs]:
     return [logs]
 
 
-def _split(logs: Logs, group_of: Callable[[Seen], str]) -> list[Logs]:
+def _split(logs: Logs, group_of: Callable[[Observation], str]) -> list[Logs]:
     """Return the logs of each group, the latest first. Logs that show no server's state are added to the latest."""
     by_group: dict[str, Logs] = defaultdict(list)
     for log in logs:
@@ -36,7 +36,7 @@ def _split(logs: Logs, group_of: Callable[[Seen], str]) -> list[Logs]:
     clusters = []
     without_states: Logs = []
     for group in by_group.values():
-        if any(line.says for line in chain.from_iterable(group)):
+        if any(line.reported for line in chain.from_iterable(group)):
             clusters.append(group)
         else:
             without_states += group
@@ -65,8 +65,8 @@ class _Groups:
             self._parent[first] = second
 
 
-def _members_in(line: Seen) -> list[str]:
-    members = [line.server, line.says.vote]
+def _members_in(line: Observation) -> list[str]:
+    members = [line.server, line.reported.vote]
     for message in (*line.sent, *line.received):
         members += [message.sender, message.receiver]
     return [member for member in members if member]
@@ -76,22 +76,27 @@ def _have_rival_leaders(logs: Logs, groups: _Groups) -> bool:
     """Return whether two groups have a leader in the same term."""
     groups_with_leader: dict[tuple[int, int], set[str]] = defaultdict(set)  # by run and term
     for line in chain.from_iterable(logs):
-        if line.says.role is LoggedRole.LEADER and line.says.term is not None:
-            groups_with_leader[line.run, line.says.term].add(groups.representative(line.server))
+        if line.reported.role is LoggedRole.LEADER and line.reported.term is not None:
+            groups_with_leader[line.run, line.reported.term].add(groups.representative(line.server))
     return any(len(rivals) > 1 for rivals in groups_with_leader.values())
 
 
 def _do_terms_go_backwards(logs: Logs, groups: _Groups) -> bool:
     """Return whether a file shows that one group elects a leader after another group has done so in a higher term."""
-    elections: dict[tuple[str, int], list[Seen]] = defaultdict(list)  # by file and run
+    elections: dict[tuple[str, int], list[Observation]] = defaultdict(list)  # by file and run
     for line in chain.from_iterable(logs):
-        if line.says.role is LoggedRole.LEADER and line.says.term and line.sent and not line.says.is_from_own_program:
+        if (
+            line.reported.role is LoggedRole.LEADER
+            and line.reported.term
+            and line.sent
+            and not line.reported.is_from_own_program
+        ):
             elections[line.source.file, line.run].append(line)
     return any(
-        later.says.term_or(0) < earlier.says.term_or(0)
+        later.reported.term_or(0) < earlier.reported.term_or(0)
         and groups.representative(later.server) != groups.representative(earlier.server)
         for in_file in elections.values()
-        for earlier, later in pairwise(sorted(in_file, key=lambda line: (line.sort_time_us, line.says.term)))
+        for earlier, later in pairwise(sorted(in_file, key=lambda line: (line.sort_time_us, line.reported.term)))
     )
 
 

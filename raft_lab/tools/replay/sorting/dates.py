@@ -6,12 +6,12 @@ from dataclasses import dataclass
 from itertools import pairwise
 from statistics import median_low
 
-from raft_lab.tools.replay.observation import Guess, LogLine, Seen
+from raft_lab.tools.replay.observation import Guess, LogLine, Observation
 from raft_lab.tools.replay.sorting.guesses import add_guess, files_of
 from raft_lab.tools.replay.sorting.times import DAY_US, HOUR_US, PLAIN, Clock, Day, date_of
 
 _USE_FULL_DATES = "Times with a full date, such as 2026-03-14T15:09:26Z, would settle it."
-_LONGEST_CERTAIN_US = 6 * HOUR_US  # if all times of day are this close together, they are from one day or night
+_MAX_CERTAIN_SPAN_US = 6 * HOUR_US  # if all times of day are this close together, they are from one day or night
 _BEFORE_LEAP_YEAR, _COMMON_YEAR = 2003, 2001
 
 
@@ -26,7 +26,7 @@ class Timed:
         local_us: its date and time as if its zone were UTC, as soon as the year and the day are decided.
     """
 
-    line: Seen | LogLine
+    line: Observation | LogLine
     clock: Clock
     day: Day | None = None
     local_us: int = 0
@@ -171,7 +171,7 @@ def _add_days(lines: Sequence[Timed], known_us: Sequence[int]) -> None:
         timed.local_us = timed.clock.since_midnight_us
     _add_afternoons(lines)
     first_us = _after_longest_gap((timed.local_us for timed in lines), DAY_US)
-    if max((timed.local_us - first_us) % DAY_US for timed in lines) <= _LONGEST_CERTAIN_US:
+    if max((timed.local_us - first_us) % DAY_US for timed in lines) <= _MAX_CERTAIN_SPAN_US:
         after_midnight = [timed for timed in lines if timed.local_us < first_us]
         for timed in after_midnight:
             timed.local_us += DAY_US

@@ -3,36 +3,36 @@
 from collections.abc import Collection, Iterable, Sequence
 
 from raft_lab.base.words import names
-from raft_lab.tools.replay.observation import Guess, LogLine, Seen
+from raft_lab.tools.replay.observation import Guess, LogLine, Observation
 
-_MOST_FILES_NAMED = 3
-_MOST_ASSUMPTIONS = 4
+_MAX_FILES_NAMED = 3
+_MAX_ASSUMPTIONS = 4
 
 
-def add_guess(line: Seen | LogLine, guess: Guess) -> None:
+def add_guess(line: Observation | LogLine, guess: Guess) -> None:
     """Record that a line's time rests on a guess."""
     line.source = line.source._replace(guesses=(*line.source.guesses, guess))
 
 
-def files_of(lines: Iterable[Seen | LogLine]) -> str:
+def files_of(lines: Iterable[Observation | LogLine]) -> str:
     """Name the files that have these lines."""
     return _a_few({line.source.file for line in lines})
 
 
 def _a_few(files: Collection[str]) -> str:
     listed = sorted(files)
-    if len(listed) > _MOST_FILES_NAMED + 1:
-        listed[_MOST_FILES_NAMED:] = [f"{len(listed) - _MOST_FILES_NAMED} more files"]
+    if len(listed) > _MAX_FILES_NAMED + 1:
+        listed[_MAX_FILES_NAMED:] = [f"{len(listed) - _MAX_FILES_NAMED} more files"]
     return names(listed)
 
 
-def assumptions_in(lines: Sequence[Seen]) -> list[str]:
+def assumptions_in(lines: Sequence[Observation]) -> list[str]:
     """Return sentences that say what was assumed to put these lines in order. Usually, there are none."""
     assumptions = list(dict.fromkeys(guess.assumed for line in lines for guess in line.source.guesses))
-    if len(assumptions) > _MOST_ASSUMPTIONS + 1:
-        assumptions[_MOST_ASSUMPTIONS:] = [f"We made {len(assumptions) - _MOST_ASSUMPTIONS} more such assumptions."]
+    if len(assumptions) > _MAX_ASSUMPTIONS + 1:
+        assumptions[_MAX_ASSUMPTIONS:] = [f"We made {len(assumptions) - _MAX_ASSUMPTIONS} more such assumptions."]
 
-    about_servers = [line for line in lines if line.says]
+    about_servers = [line for line in lines if line.reported]
     clocks = {line.clock for line in about_servers}
     with_times = {line.clock for line in about_servers if line.source.time_us is not None}
     if len(clocks) > 1 and clocks != with_times:

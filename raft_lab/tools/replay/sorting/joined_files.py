@@ -5,14 +5,14 @@ from collections.abc import Callable, Hashable, Iterable, Sequence
 from itertools import chain, groupby, pairwise
 from typing import TypeVar
 
-from raft_lab.tools.replay.observation import LogLine, Seen
+from raft_lab.tools.replay.observation import LogLine, Observation
 from raft_lab.tools.replay.sorting.times import SECOND_US, is_newest_first
 
-_Line = TypeVar("_Line", bound=Seen | LogLine)
+_Line = TypeVar("_Line", bound=Observation | LogLine)
 _Text = TypeVar("_Text", bound=LogLine)
 
 _LATE_LINE_US = 2000  # the threads of one process write their lines out of order by up to this much
-_MOST_PARTS = 100  # if the time goes back more often, the lines are shuffled, and not joined
+_MAX_PARTS = 100  # if the time goes back more often, the lines are shuffled, and not joined
 
 
 def oldest_first(lines: Sequence[_Line]) -> list[_Line]:
@@ -65,7 +65,7 @@ def _parts_without_equal_lines(lines: Sequence[_Line], key: Callable[[_Line], Ha
     return parts
 
 
-def _is_precise(line: Seen | LogLine) -> bool:
+def _is_precise(line: Observation | LogLine) -> bool:
     return line.source.time is None or line.source.time.microsecond != 0
 
 
@@ -127,7 +127,7 @@ def _parts_by_time(lines: Sequence[_Text]) -> list[list[_Text]]:
 
 def _rename_parts(parts: list[list[_Text]], writer_of: Callable[[_Text], str], may_move: bool) -> None:
     """Give the parts of a stream the names of their writers, if they are the logs of several processes."""
-    if not 1 < len(parts) <= _MOST_PARTS:
+    if not 1 < len(parts) <= _MAX_PARTS:
         return
     writers_of_parts = [_writers(part, writer_of) for part in parts]
     if any(len(writers) != len(set(writers)) for writers in writers_of_parts):

@@ -6,14 +6,14 @@ from heapq import merge
 from itertools import accumulate, chain, pairwise
 from typing import NamedTuple, TypeVar
 
-from raft_lab.tools.replay.observation import Guess, LogLine, MessageId, Seen
+from raft_lab.tools.replay.observation import Guess, LogLine, MessageId, Observation
 from raft_lab.tools.replay.sorting.guesses import add_guess
 from raft_lab.tools.replay.sorting.times import HOUR_US, SECOND_US, is_date, is_newest_first
 
 _NOTABLE_OFFSET_US = 2 * SECOND_US
 _SHORTEST_RUN_US = 50_000
 
-_Line = TypeVar("_Line", bound=Seen | LogLine)
+_Line = TypeVar("_Line", bound=Observation | LogLine)
 
 
 class Moment(NamedTuple):
@@ -136,7 +136,7 @@ def _count_setbacks_of_one_server(timed_moments: list[tuple[int, Moment]]) -> in
 # --- The lines of several clocks ---
 
 
-def in_order(logs: list[list[Seen]]) -> list[Seen]:
+def in_order(logs: list[list[Observation]]) -> list[Observation]:
     """Merge the logs of several clocks, each of which is in order.
 
     This changes the times of the lines, so that no message arrives before it was sent. The time that a line itself
@@ -157,16 +157,16 @@ def in_order(logs: list[list[Seen]]) -> list[Seen]:
     return list(merge(*logs, key=lambda line: line.sort_time_us))
 
 
-def _merged_by_terms(logs: list[list[Seen]]) -> list[Seen]:
+def _merged_by_terms(logs: list[list[Observation]]) -> list[Observation]:
     """Merge logs without times, so that the servers go through the terms together."""
-    with_terms = (zip(accumulate((line.says.term_or(0) for line in log), max), log, strict=True) for log in logs)
+    with_terms = (zip(accumulate((line.reported.term_or(0) for line in log), max), log, strict=True) for log in logs)
     lines = [line for _, line in merge(*with_terms, key=lambda term_and_line: term_and_line[0])]
     for line in lines:
         line.time_us = 0
     return lines
 
 
-def _join_runs(logs: list[list[Seen]]) -> None:
+def _join_runs(logs: list[list[Observation]]) -> None:
     """If times begin again with each run, and all logs have equally many runs, put the runs one after another."""
     runs_of_logs = [_split_where_time_begins_again(log) for log in logs]
     if len({len(runs) for runs in runs_of_logs}) != 1:
@@ -179,9 +179,9 @@ def _join_runs(logs: list[list[Seen]]) -> None:
         end_us = max((line.sort_time_us for line in lines), default=0)
 
 
-def _split_where_time_begins_again(log: list[Seen]) -> list[list[Seen]]:
+def _split_where_time_begins_again(log: list[Observation]) -> list[list[Observation]]:
     """Return the lines of each run that have a time. A small step back is no new run: threads write out of order."""
-    runs: list[list[Seen]] = [[]]
+    runs: list[list[Observation]] = [[]]
     latest_us = 0
     for line in log:
         if line.time_us is None:
@@ -195,7 +195,7 @@ def _split_where_time_begins_again(log: list[Seen]) -> list[list[Seen]]:
     return runs
 
 
-def _add_lost_hours(log: list[Seen]) -> None:
+def _add_lost_hours(log: list[Observation]) -> None:
     """Add the whole hours that a clock has lost, where only the terms showed that it was set back."""
     lost_us = 0
     previous_us = 0
@@ -207,7 +207,7 @@ def _add_lost_hours(log: list[Seen]) -> None:
         line.time_us += lost_us
 
 
-def _note_late_clock(log: list[Seen], offset_us: int) -> None:
+def _note_late_clock(log: list[Observation], offset_us: int) -> None:
     """Record that a clock was set forward, if that changes a duration by more than whole seconds can explain."""
     if offset_us < _NOTABLE_OFFSET_US or any(line.source.time_us is None for line in log if line.received):
         return
@@ -228,7 +228,7 @@ class _Delivery(NamedTuple):
     received_us: int
 
 
-def _clock_offsets_us(logs: list[list[Seen]]) -> list[int]:
+def _clock_offsets_us(logs: list[list[Observation]]) -> list[int]:
     """Return how far each clock must be set forward so that no message arrives before it was sent."""
     deliveries = _deliveries(logs)
     offsets_us = [0] * len(logs)
@@ -239,7 +239,7 @@ def _clock_offsets_us(logs: list[list[Seen]]) -> list[int]:
     return offsets_us
 
 
-def _deliveries(logs: list[list[Seen]]) -> list[_Delivery]:
+def _deliveries(logs: list[list[Observation]]) -> list[_Delivery]:
     first_sent: dict[MessageId, tuple[int, int | None]] = {}  # by which log, and when
     for sender, log in enumerate(logs):
         for line in log:

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Collection, Hashable, Sequence
 from itertools import chain, pairwise
 
-from raft_lab.tools.replay.observation import LoggedRole, Seen
+from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.sorting.joined_files import oldest_first, without_repeats
 from raft_lab.tools.replay.sorting.order import Moment, by_clock
 from raft_lab.tools.replay.sorting.separate_runs import begins_go_test
@@ -14,11 +14,11 @@ _SHORTEST_BLOCK = 3  # on average; servers that write to one file take turns mor
 _LATE_LINE_US = 10_000  # a thread may take the time, and write its line this much later
 
 
-def own_logs(files: Collection[list[Seen]]) -> list[list[Seen]]:
+def own_logs(files: Collection[list[Observation]]) -> list[list[Observation]]:
     """Return the lines of each clock, in the order in which they were written."""
     _spell_names_alike(list(chain.from_iterable(files)))
     shared_files = []
-    by_server: dict[str, list[list[Seen]]] = defaultdict(list)
+    by_server: dict[str, list[list[Observation]]] = defaultdict(list)
     for file in files:
         if _has_one_server_at_a_time(file):
             for server, lines in _by_server(file).items():
@@ -43,7 +43,7 @@ def own_logs(files: Collection[list[Seen]]) -> list[list[Seen]]:
     return [_sorted_within_each_test(log) for log in logs if log]
 
 
-def _spell_names_alike(lines: Sequence[Seen]) -> None:
+def _spell_names_alike(lines: Sequence[Observation]) -> None:
     """If some lines call a server 1 and others "1", call it S1 in all of them."""
     servers = {line.server for line in lines}
     for line in lines:
@@ -51,17 +51,17 @@ def _spell_names_alike(lines: Sequence[Seen]) -> None:
             line.server = f"S{line.server}"
 
 
-def _content(line: Seen) -> Hashable:
+def _content(line: Observation) -> Hashable:
     """Return what tells a line from others with the same time."""
     if not line.server:
         return line.test_marker or line.source
-    says = line.says
-    log = says.log and (says.log.first_index, len(says.log.entries), *says.log.entries[-1:])
-    progress = (says.last_index, says.commit_index, says.last_applied, says.restarts, says.is_down)
-    return line.server, line.run, says.term, says.role, says.vote, log, progress, line.sent, line.received
+    reported = line.reported
+    log = reported.log and (reported.log.first_index, len(reported.log.entries), *reported.log.entries[-1:])
+    progress = (reported.last_index, reported.commit_index, reported.last_applied, reported.restarts, reported.is_down)
+    return line.server, line.run, reported.term, reported.role, reported.vote, log, progress, line.sent, line.received
 
 
-def _has_one_server_at_a_time(file: Sequence[Seen]) -> bool:
+def _has_one_server_at_a_time(file: Sequence[Observation]) -> bool:
     """Return whether a file is the log of one server, or such logs one after another."""
     lines = [line for line in oldest_first(file) if line.server]
     if not lines or any(line.test_marker for line in file):
@@ -76,9 +76,9 @@ def _has_one_server_at_a_time(file: Sequence[Seen]) -> bool:
     return len(lines) >= _SHORTEST_BLOCK * len(changes) and 4 * steps_back >= len(changes)
 
 
-def _by_server(file: Sequence[Seen]) -> dict[str, list[Seen]]:
+def _by_server(file: Sequence[Observation]) -> dict[str, list[Observation]]:
     """Split a file by servers. A line that names none belongs to the server before it."""
-    lines_of: dict[str, list[Seen]] = defaultdict(list)
+    lines_of: dict[str, list[Observation]] = defaultdict(list)
     server = next((line.server for line in file if line.server), "")
     for line in file:
         server = line.server or server
@@ -86,41 +86,43 @@ def _by_server(file: Sequence[Seen]) -> dict[str, list[Seen]]:
     return lines_of
 
 
-def _times_jump_between_servers(file: Sequence[Seen]) -> bool:
+def _times_jump_between_servers(file: Sequence[Observation]) -> bool:
     """Return whether the times in a file go back from one server to another more often than within the servers."""
     lines = [line for line in oldest_first(file) if line.server]
     return _count_steps_back(lines) > 2 * sum(map(_count_steps_back, _by_server(lines).values()))
 
 
-def _count_steps_back(lines: Sequence[Seen]) -> int:
+def _count_steps_back(lines: Sequence[Observation]) -> int:
     times_us = [line.time_us for line in lines if line.time_us is not None]
     return sum(later < earlier - _LATE_LINE_US for earlier, later in pairwise(times_us))
 
 
-def _shows_effect_before_cause(file: Sequence[Seen]) -> bool:
+def _shows_effect_before_cause(file: Sequence[Observation]) -> bool:
     """Return whether the times put a vote before its candidate, or an entry before its leader."""
     causes_us: dict[Hashable, int] = {}
     effects_us: dict[Hashable, int] = {}
     for line in sorted(file, key=lambda line: line.sort_time_us):
-        says = line.says
+        reported = line.reported
         if line.time_us is None:
             continue
-        if says.vote and says.term:
-            first_us = causes_us if says.vote == line.server else effects_us
-            first_us.setdefault((line.run, says.vote, says.term), line.time_us)
-        if says.role and says.log and says.log.entries and says.log.entries[-1].term == says.term:
-            first_us = causes_us if says.role is LoggedRole.LEADER else effects_us
-            first_us.setdefault((line.run, says.log.first_index + len(says.log.entries), says.term), line.time_us)
+        if reported.vote and reported.term:
+            first_us = causes_us if reported.vote == line.server else effects_us
+            first_us.setdefault((line.run, reported.vote, reported.term), line.time_us)
+        if reported.role and reported.log and reported.log.entries and reported.log.entries[-1].term == reported.term:
+            first_us = causes_us if reported.role is LoggedRole.LEADER else effects_us
+            first_us.setdefault(
+                (line.run, reported.log.first_index + len(reported.log.entries), reported.term), line.time_us
+            )
     return any(effects_us[event] < causes_us[event] - _LATE_LINE_US for event in effects_us.keys() & causes_us.keys())
 
 
-def _give_each_server_its_clock(lines: Sequence[Seen]) -> None:
+def _give_each_server_its_clock(lines: Sequence[Observation]) -> None:
     for server, of_server in _by_server(lines).items():
         for line in of_server:
             line.own_clock = server
 
 
-def _sorted_within_each_test(log: list[Seen]) -> list[Seen]:
+def _sorted_within_each_test(log: list[Observation]) -> list[Observation]:
     """Put the lines in order, but keep the tests apart: their times may begin at 0 again."""
     beginnings = [index for index, line in enumerate(log) if begins_go_test(line)]
     lines = []
@@ -129,12 +131,12 @@ def _sorted_within_each_test(log: list[Seen]) -> list[Seen]:
     return lines
 
 
-def _moment_of(line: Seen) -> Moment | None:
-    says = line.says
-    if says.term is None:
+def _moment_of(line: Observation) -> Moment | None:
+    reported = line.reported
+    if reported.term is None:
         return None
     # Within a term, the commit index only grows. While it stays the same, the server may cast its vote.
     progress = 0
-    if says.commit_index is not None:
-        progress = 2 * says.commit_index + (1 if says.vote else 0)
-    return Moment(line.server, says.term, progress, says.restarts)
+    if reported.commit_index is not None:
+        progress = 2 * reported.commit_index + (1 if reported.vote else 0)
+    return Moment(line.server, reported.term, progress, reported.restarts)

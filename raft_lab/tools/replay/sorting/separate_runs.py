@@ -7,7 +7,7 @@ from enum import StrEnum
 from itertools import pairwise
 from typing import NamedTuple
 
-from raft_lab.tools.replay.observation import Says, Seen, Source
+from raft_lab.tools.replay.observation import Observation, ReportedState, Source
 from raft_lab.tools.replay.sorting.order import in_order
 
 _MARKER = re.compile(
@@ -24,7 +24,7 @@ def marker_in(text: str) -> str:
     return text.strip() if _MARKER.match(text) else ""
 
 
-def begins_go_test(line: Seen) -> bool:
+def begins_go_test(line: Observation) -> bool:
     """Return whether Go reports the start of a test in this line."""
     return line.test_marker.startswith("=== RUN")
 
@@ -32,9 +32,9 @@ def begins_go_test(line: Seen) -> bool:
 # --- Runs that have a file each ---
 
 
-def runs_in(logs: list[list[Seen]]) -> list[list[Seen]]:
+def runs_in(logs: list[list[Observation]]) -> list[list[Observation]]:
     """Return the lines of each run, in order. Usually, all logs together are one run."""
-    own_logs = [log for log in logs if any(line.says.is_from_own_program for line in log)]
+    own_logs = [log for log in logs if any(line.reported.is_from_own_program for line in log)]
     for log in logs:
         _put_errors_in_place(log, own_logs)
     if _is_each_a_whole_run(own_logs):
@@ -42,7 +42,7 @@ def runs_in(logs: list[list[Seen]]) -> list[list[Seen]]:
     return [in_order(logs)]
 
 
-def _put_errors_in_place(log: list[Seen], own_logs: list[list[Seen]]) -> None:
+def _put_errors_in_place(log: list[Observation], own_logs: list[list[Observation]]) -> None:
     """Move each error without a time, such as a panic, to its place among the lines of the program that wrote it.
 
     An error is plain text, so it was read apart from the program's lines of JSON. Only its line number shows its place.
@@ -54,7 +54,7 @@ def _put_errors_in_place(log: list[Seen], own_logs: list[list[Seen]]) -> None:
         destination.insert(index, error)
 
 
-def _place_of(error: Source, logs: list[list[Seen]]) -> tuple[list[Seen], int] | None:
+def _place_of(error: Source, logs: list[list[Observation]]) -> tuple[list[Observation], int] | None:
     """Return the log and the index after the line that comes before an error in its file, or else before the next."""
     in_file = [
         (line.source.line, log, index)
@@ -68,19 +68,19 @@ def _place_of(error: Source, logs: list[list[Seen]]) -> tuple[list[Seen], int] |
     return in_file[0][1:] if in_file else None
 
 
-def _is_each_a_whole_run(logs: list[list[Seen]]) -> bool:
+def _is_each_a_whole_run(logs: list[list[Observation]]) -> bool:
     """Return whether each log begins in the first term and has several servers, and the logs share a server."""
     if len(logs) < 2 or not all(map(_begins_in_first_term, logs)):
         return False
-    servers_of_logs = [{line.server for line in log if line.says} for log in logs]
+    servers_of_logs = [{line.server for line in log if line.reported} for log in logs]
     in_all_logs = set.intersection(*servers_of_logs)
     return bool(in_all_logs) and all(len(servers) > 1 for servers in servers_of_logs)
 
 
-def _begins_in_first_term(log: list[Seen]) -> bool:
+def _begins_in_first_term(log: list[Observation]) -> bool:
     for line in log:
-        if line.says.term is not None:
-            return line.says.term <= 1
+        if line.reported.term is not None:
+            return line.reported.term <= 1
     return False
 
 
@@ -107,14 +107,14 @@ class TestRun:
 
     name: str = ""
     outcome: Outcome = Outcome.UNKNOWN
-    lines: list[Seen] = field(default_factory=list)
+    lines: list[Observation] = field(default_factory=list)
 
     def __str__(self) -> str:
         name = self.name or f"the run that begins in {self.lines[0].source}"
         return name if self.outcome is Outcome.UNKNOWN else f"{name} ({self.outcome})"
 
 
-def tests_in(lines: Sequence[Seen]) -> list[TestRun]:
+def tests_in(lines: Sequence[Observation]) -> list[TestRun]:
     """Return what each test has written. The lines are in order.
 
     If no line reports the start or the result of a test, a new test begins where all servers begin again with nothing.
@@ -123,10 +123,10 @@ def tests_in(lines: Sequence[Seen]) -> list[TestRun]:
     tests = _split_at_markers(lines) if has_markers else _split_at_new_beginnings(lines)
     for previous, test in pairwise(tests):
         test.lines = list(_without_late_lines(test.lines, previous.lines))
-    return [test for test in tests if any(line.says for line in test.lines)]
+    return [test for test in tests if any(line.reported for line in test.lines)]
 
 
-def _split_at_markers(lines: Sequence[Seen]) -> list[TestRun]:
+def _split_at_markers(lines: Sequence[Observation]) -> list[TestRun]:
     tests = [TestRun()]
     for line in lines:
         marker = _MARKER.match(line.test_marker)
@@ -141,7 +141,7 @@ def _split_at_markers(lines: Sequence[Seen]) -> list[TestRun]:
     return tests
 
 
-def _split_at_new_beginnings(lines: Sequence[Seen]) -> list[TestRun]:
+def _split_at_new_beginnings(lines: Sequence[Observation]) -> list[TestRun]:
     beginnings = set(_new_beginnings(lines))
     tests = [TestRun()]
     for index, line in enumerate(lines):
@@ -151,7 +151,7 @@ def _split_at_new_beginnings(lines: Sequence[Seen]) -> list[TestRun]:
     return tests
 
 
-def _add_line(test: TestRun, line: Seen) -> None:
+def _add_line(test: TestRun, line: Observation) -> None:
     """Add a line to a test. If it shows that the program has crashed, the test has failed."""
     if line.error.startswith(_ENDS_GO_PROGRAM):
         test.outcome = Outcome.FAILED
@@ -166,7 +166,7 @@ def _record_start(test: TestRun, marker: re.Match[str]) -> None:
         test.name = marker["title"]
 
 
-def _record_result(test: TestRun, marker: re.Match[str], line: Seen) -> None:
+def _record_result(test: TestRun, marker: re.Match[str], line: Observation) -> None:
     """Record how a test ended, and keep the line that says so."""
     if marker["ended"]:  # Go repeats the name here, but MIT's tests do not
         test.name = marker["ended"]
@@ -174,17 +174,17 @@ def _record_result(test: TestRun, marker: re.Match[str], line: Seen) -> None:
     test.lines.append(line)
 
 
-def _without_late_lines(lines: Sequence[Seen], previous_test: Sequence[Seen]) -> Iterator[Seen]:
+def _without_late_lines(lines: Sequence[Observation], previous_test: Sequence[Observation]) -> Iterator[Observation]:
     """Leave out the lines that servers of the previous test wrote after this test had begun.
 
     Such a line comes before the new server of the same name reports term 0, and is in the old server's term or later.
     """
-    old_terms = {line.server: line.says.term for line in previous_test if line.says.term is not None}
-    not_yet_started = {line.server for line in lines if line.says.term == 0}
+    old_terms = {line.server: line.reported.term for line in previous_test if line.reported.term is not None}
+    not_yet_started = {line.server for line in lines if line.reported.term == 0}
     for line in lines:
-        if line.says.term == 0:
+        if line.reported.term == 0:
             not_yet_started.discard(line.server)
-        is_late = line.server in not_yet_started and line.says.term_or(0) >= old_terms.get(line.server, 0)
+        is_late = line.server in not_yet_started and line.reported.term_or(0) >= old_terms.get(line.server, 0)
         if not is_late:
             yield line
 
@@ -199,47 +199,49 @@ class _Reached(NamedTuple):
 _AT_START = _Reached(0, 0)
 
 
-def _new_beginnings(lines: Sequence[Seen]) -> Iterator[int]:
+def _new_beginnings(lines: Sequence[Observation]) -> Iterator[int]:
     """Yield the indexes of the lines at which all servers go back to an empty log, or to term 0."""
     reached: dict[str, _Reached] = {}
     for index, line in enumerate(lines):
         if line.writer:
             continue  # only the readers of etcd and Consul name writers, and they find new runs themselves
-        if not line.says:
+        if not line.reported:
             continue
         before = reached.get(line.server, _AT_START)
-        has_gone_back = before != _AT_START and _begins_again(line.says, before)
+        has_gone_back = before != _AT_START and _begins_again(line.reported, before)
         if has_gone_back and _all_begin_again(lines[index:], reached):
             yield index
             reached.clear()
             before = _AT_START
-        reached[line.server] = _Reached(line.says.term_or(before.term), line.says.commit_index_or(before.commit_index))
+        reached[line.server] = _Reached(
+            line.reported.term_or(before.term), line.reported.commit_index_or(before.commit_index)
+        )
 
 
-def _begins_again(says: Says, before: _Reached) -> bool:
+def _begins_again(reported: ReportedState, before: _Reached) -> bool:
     """Return whether a server is back in term 0, or shows no entries although it had come further."""
-    term = says.term_or(before.term)
+    term = reported.term_or(before.term)
     if term == 0:
         return True
-    if says.restarts and says.term is not None and term >= before.term:
+    if reported.restarts and reported.term is not None and term >= before.term:
         return False  # it has kept its term, so it is the same server, even if it has lost its log
     is_back_in_first_term = term == 1 and before.term > 1
-    has_lost_commits = says.commit_index_or(before.commit_index) < before.commit_index
-    if says.log is None:
+    has_lost_commits = reported.commit_index_or(before.commit_index) < before.commit_index
+    if reported.log is None:
         return is_back_in_first_term
-    has_empty_log = says.log.is_empty_log
+    has_empty_log = reported.log.is_empty_log
     return has_empty_log and (is_back_in_first_term or has_lost_commits)
 
 
-def _all_begin_again(coming: Sequence[Seen], reached: dict[str, _Reached]) -> bool:
+def _all_begin_again(coming: Sequence[Observation], reached: dict[str, _Reached]) -> bool:
     """Return whether each known server begins again in its next line. If only one of several does, it lost its data."""
-    next_says: dict[str, Says] = {}
+    next_reported: dict[str, ReportedState] = {}
     for line in coming:
-        shows_progress = line.says.term is not None or line.says.log is not None
+        shows_progress = line.reported.term is not None or line.reported.log is not None
         if line.server in reached and shows_progress:
-            next_says.setdefault(line.server, line.says)
-    if not all(_begins_again(says, reached[server]) for server, says in next_says.items()):
+            next_reported.setdefault(line.server, line.reported)
+    if not all(_begins_again(reported, reached[server]) for server, reported in next_reported.items()):
         return False
     if len(reached) == 1:
-        return coming[0].says.term == 0  # with a single server, only term 0 is clear enough
-    return len(next_says) > 1
+        return coming[0].reported.term == 0  # with a single server, only term 0 is clear enough
+    return len(next_reported) > 1

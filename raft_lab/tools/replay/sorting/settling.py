@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Sequence
 from datetime import UTC
 
-from raft_lab.tools.replay.observation import Guess, LogLine, Seen, Source, TimeStyle
+from raft_lab.tools.replay.observation import Guess, LogLine, Observation, Source, TimeStyle
 from raft_lab.tools.replay.sorting.dates import Timed, settle_dates
 from raft_lab.tools.replay.sorting.guesses import add_guess, files_of
 from raft_lab.tools.replay.sorting.times import DAY_US, HOUR_US, SECOND_US, Clock, WrittenTime, date_of
@@ -11,7 +11,7 @@ from raft_lab.tools.replay.sorting.units import Numbered, settle_units
 from raft_lab.tools.replay.sorting.zones import settle_zones, zone_of
 
 
-def settle_times(lines: Iterable[Seen | LogLine]) -> None:
+def settle_times(lines: Iterable[Observation | LogLine]) -> None:
     """Read all times again, together. This changes the lines. What stays open becomes a `Guess` in their sources."""
     with_clock: list[Timed] = []
     with_number: list[Numbered] = []
@@ -47,12 +47,12 @@ def _keep_times_as_written(lines: Sequence[Timed]) -> None:
         timed.line.source = timed.line.source._replace(time=time, style=style)
 
 
-def _name_zones(lines: Iterable[Seen | LogLine]) -> None:
+def _name_zones(lines: Iterable[Observation | LogLine]) -> None:
     for line in lines:
         line.source = line.source._replace(style=line.source.style._replace(names_zone=True))
 
 
-def _align_times_since_start(lines: Sequence[Seen | LogLine]) -> None:
+def _align_times_since_start(lines: Sequence[Observation | LogLine]) -> None:
     """If only some lines have dates, let the other times begin with the first date."""
     dates_us = [line.time_us or 0 for line in lines if line.source.time]
     since_start = [line for line in lines if not line.source.time]

@@ -2,7 +2,7 @@
 
 import re
 
-_MOST_STREAMS = 100  # if lines begin in more ways than this, their prefixes are not the names of processes
+_MAX_STREAMS = 100  # if lines begin in more ways than this, their prefixes are not the names of processes
 
 _HEADING = re.compile(
     r"==> (?P<file>.{1,200}) <==\s*$"  # `tail`, `head` and `minikube logs` write this before each file
@@ -40,6 +40,6 @@ class Streams:
             longest_known_prefix = max(filter(text.startswith, self._by_prefix), key=len)
             return self._by_prefix[longest_known_prefix]
         prefix = (match["prefix"] + (match["host"] or "")).rstrip()
-        if len(self._by_prefix) < _MOST_STREAMS:
+        if len(self._by_prefix) < _MAX_STREAMS:
             self._by_prefix.setdefault(prefix, f"{self._file} {prefix}")
         return self._by_prefix.get(prefix, self._file)

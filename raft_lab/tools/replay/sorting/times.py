@@ -22,9 +22,9 @@ _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _FIRST_DATE_US = 946_684_800 * SECOND_US  # the year 2000
 _LEAP_YEAR = 2004  # stands in for a missing year
 _YEARS = range(1970, 8000)  # Python's dates end in 9999
-_LARGEST_NUMBER = 2e20  # in nanoseconds, this is the year 8307
-_LONGEST_DATE = 40  # characters
-_LONGEST_PREFIX = 100  # between the time that syslog adds and the program's own time
+_MAX_TIMESTAMP = 2e20  # in nanoseconds, this is the year 8307
+_MAX_DATE_CHARS = 40
+_MAX_PREFIX_CHARS = 100  # between the time that syslog adds and the program's own time
 
 _NUMBER = re.compile(r"\s*\d{1,20}(\.\d+)?\s*")
 _CLOCK = re.compile(
@@ -104,7 +104,7 @@ def time_of(value: object) -> WrittenTime | None:
     if isinstance(value, str) and _NUMBER.fullmatch(value):
         value = float(value) if "." in value else int(value)
     if isinstance(value, int | float) and not isinstance(value, bool):
-        is_in_range = -_LARGEST_NUMBER <= value <= _LARGEST_NUMBER  # this also refuses NaN
+        is_in_range = -_MAX_TIMESTAMP <= value <= _MAX_TIMESTAMP  # this also refuses NaN
         return WrittenTime(in_microseconds(value, unix_unit_ns(value) or 1_000_000), value) if is_in_range else None
     clock = _clock_in(str(value or ""))
     if clock is None:
@@ -135,7 +135,7 @@ def _clock_in(text: str) -> Clock | None:
         return None
     clock = _read_clock(first)
     second = None if _has_year(clock) else _CLOCK.search(text, first.end())
-    if second and second.start() - first.end() <= _LONGEST_PREFIX:
+    if second and second.start() - first.end() <= _MAX_PREFIX_CHARS:
         own_clock = _read_clock(second)
         if _has_year(own_clock):
             return own_clock
@@ -153,7 +153,7 @@ def _read_clock(match: re.Match[str]) -> Clock:
         hour = hour % 12 + (12 if match["half"] in "Pp" else 0)
     fraction_us = int((match["fraction"] or "")[:6].ljust(6, "0"))
     since_midnight_us = hour * HOUR_US + int(match["minute"]) * MINUTE_US + int(match["second"]) * SECOND_US
-    before = match.string[max(0, match.start() - _LONGEST_DATE) : match.start()]
+    before = match.string[max(0, match.start() - _MAX_DATE_CHARS) : match.start()]
     return Clock(since_midnight_us + fraction_us, _days_at_end_of(before, match["year"]), _zone_us(match), has_am_or_pm)
 
 

@@ -6,7 +6,7 @@ from itertools import pairwise
 from statistics import median_high, median_low
 from typing import NamedTuple
 
-from raft_lab.tools.replay.observation import Guess, LogLine, Seen, TimeStyle
+from raft_lab.tools.replay.observation import Guess, LogLine, Observation, TimeStyle
 from raft_lab.tools.replay.sorting.guesses import add_guess, files_of
 from raft_lab.tools.replay.sorting.times import date_of, in_microseconds, unix_unit_ns
 
@@ -18,7 +18,7 @@ _UNIT_NAMES = {
     1: "nanoseconds",
 }
 _UNIX_TIMES_NS = range(10**18, 4 * 10**18)  # from 2001 to 2096
-_LONGEST_UNIX_SPAN = 0.01  # as a share of the time since 1970; about half a year
+_MAX_UNIX_SPAN_SHARE = 0.01  # as a share of the time since 1970; about half a year
 _LONG_TERM_MS = 20_000  # in microseconds, this would be a short election timeout
 _BUSY_STEP_MS = 200  # no Raft keeps changing its state this often in microseconds
 _SHORT_RUN_MS = 1000  # in seconds, this would be a long test
@@ -28,7 +28,7 @@ _LATEST_START = 1_000_000  # a larger first number counts from something else, s
 class Numbered(NamedTuple):
     """A line whose time is a number."""
 
-    line: Seen | LogLine
+    line: Observation | LogLine
     number: float
 
 
@@ -37,7 +37,7 @@ def settle_units(lines: Sequence[Numbered]) -> None:
     by_writer: dict[str, list[Numbered]] = defaultdict(list)
     for numbered in lines:
         line = numbered.line
-        by_writer[line.server if isinstance(line, Seen) else line.stream].append(numbered)
+        by_writer[line.server if isinstance(line, Observation) else line.stream].append(numbered)
     since_start = [numbered for log in by_writer.values() if not _are_unix_times(log) for numbered in log]
     # A few nanoseconds since the start can look like Unix seconds, but they are close to those of the other servers.
     latest = max((numbered.number for numbered in since_start), default=0)
@@ -56,7 +56,7 @@ def _are_unix_times(log: Sequence[Numbered]) -> bool:
     if not times_ns:
         return False
     middle_ns = median_low(times_ns)
-    close = sum(abs(time_ns - middle_ns) <= middle_ns * _LONGEST_UNIX_SPAN for time_ns in times_ns)
+    close = sum(abs(time_ns - middle_ns) <= middle_ns * _MAX_UNIX_SPAN_SHARE for time_ns in times_ns)
     return middle_ns in _UNIX_TIMES_NS and close >= 0.9 * len(times_ns)
 
 
@@ -89,8 +89,8 @@ def _term_lengths(lines: Sequence[Numbered]) -> list[float]:
     """Return the time from the beginning of each term to that of the next."""
     begins: dict[int, float] = {}
     for line, number in lines:
-        if isinstance(line, Seen) and line.says.term is not None:
-            begins[line.says.term] = min(number, begins.get(line.says.term, number))
+        if isinstance(line, Observation) and line.reported.term is not None:
+            begins[line.reported.term] = min(number, begins.get(line.reported.term, number))
     return [later - earlier for earlier, later in pairwise(sorted(set(begins.values())))]
 
 

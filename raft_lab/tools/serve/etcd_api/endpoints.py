@@ -28,9 +28,9 @@ except ImportError as missing:
 
 # The operating system gives higher ports to outgoing connections, which could then take the port of a crashed server.
 RANDOM_PORTS = range(20_000, 32_000)
-MOST_PORTS_TO_TRY = 1_000
+MAX_PORTS_TO_TRY = 1_000
 HIGHEST_PORT = 65_535
-MOST_OPEN_FILES = 10_240  # as many as macOS allows
+MAX_OPEN_FILES = 10_240  # as many as macOS allows
 NEW_OBJECTS_PER_COLLECTION = 100_000  # with Python's default of 700, garbage collection took a sixth of a put's time
 COLLECTIONS_PER_FULL_ONE = 1_000  # Python's default is 10
 
@@ -157,7 +157,7 @@ class Endpoints(Sequence[str]):
 def _port_numbers(first_port: int) -> Iterator[int]:
     """Return the numbers to try: those from `first_port` on, or random ones if it is 0."""
     if first_port == 0:
-        return iter(random.sample(RANDOM_PORTS, MOST_PORTS_TO_TRY))
+        return iter(random.sample(RANDOM_PORTS, MAX_PORTS_TO_TRY))
     return iter(range(first_port, HIGHEST_PORT + 1))
 
 
@@ -174,7 +174,7 @@ def _allow_many_open_files() -> None:
 
         with contextlib.suppress(OSError, ValueError):
             soft_limit, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
-            resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft_limit, MOST_OPEN_FILES), hard_limit))
+            resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft_limit, MAX_OPEN_FILES), hard_limit))
 
 
 @contextlib.contextmanager

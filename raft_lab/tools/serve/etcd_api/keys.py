@@ -58,7 +58,7 @@ class LeaseService(Service):
     async def LeaseGrant(self, message: Any) -> Any:
         """Create a lease. If the client names no id, this member chooses a random one, as in etcd."""
         request: requests.LeaseGrant = wire.to_value(message)
-        if request.ttl > leases.LONGEST_TTL:
+        if request.ttl > leases.MAX_TTL_S:
             raise errors.TTL_TOO_LARGE
         if not request.id:
             request = replace(request, id=random_lease_id())

@@ -12,7 +12,7 @@ import grpc
 from aiohttp import web
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.kv.store.watch_stream import LARGEST_MESSAGE
+from raft_lab.kv.store.watch_stream import MAX_MESSAGE_BYTES
 from raft_lab.tools.serve.addresses import HERE, listen, local_names, written
 from raft_lab.tools.serve.etcd_api.auth import AuthService
 from raft_lab.tools.serve.etcd_api.grpc_api import Methods
@@ -28,7 +28,7 @@ from raft_lab.tools.serve.etcd_api.watches import WatchService
 from raft_lab.tools.serve.http_log import LOG
 
 GRPC_OPTIONS = (
-    ("grpc.max_receive_message_length", LARGEST_MESSAGE),
+    ("grpc.max_receive_message_length", MAX_MESSAGE_BYTES),
     ("grpc.max_send_message_length", -1),
     ("grpc.http2.max_ping_strikes", 0),  # etcd's clients ping every ten seconds even when they are idle
     ("grpc.keepalive_permit_without_calls", 1),
@@ -93,7 +93,7 @@ class ClientPort:
 
     async def _start_http(self, services: dict[str, Service]) -> None:
         json_api = JsonApi(self.metrics, services, local_names(self.host))
-        app = web.Application(client_max_size=2 * LARGEST_MESSAGE)  # base64 makes messages longer
+        app = web.Application(client_max_size=2 * MAX_MESSAGE_BYTES)  # base64 makes messages longer
         app.router.add_route("*", "/{path:.*}", json_api.answer)
         self.http = web.AppRunner(
             app, handler_cancellation=True, access_log=None, logger=LOG, auto_decompress=False, shutdown_timeout=0

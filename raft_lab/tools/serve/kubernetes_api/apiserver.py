@@ -30,7 +30,7 @@ try:
     from aiohttp import web
 
     from raft_lab.tools.serve.http_log import LOG
-    from raft_lab.tools.serve.kubernetes_api.parsing import LARGEST
+    from raft_lab.tools.serve.kubernetes_api.parsing import MAX_BODY_BYTES
     from raft_lab.tools.serve.kubernetes_api.rest import Rest
     from raft_lab.tools.serve.kubernetes_api.watches import now_us
 except ModuleNotFoundError as missing:
@@ -194,7 +194,7 @@ async def _compact_regularly(storage: Storage, seconds: float) -> None:
 
 
 async def _serve(rest: Rest, listening: socket.socket) -> web.AppRunner:
-    app = web.Application(client_max_size=LARGEST)
+    app = web.Application(client_max_size=MAX_BODY_BYTES)
     app.router.add_route("*", "/{path:.*}", rest.handle)
     runner = web.AppRunner(app, handler_cancellation=True, access_log=None, logger=LOG, shutdown_timeout=0.5)
     await runner.setup()

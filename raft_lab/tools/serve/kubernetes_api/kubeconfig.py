@@ -7,7 +7,7 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named, refuse_unwritable, write_whole
 
-_LARGEST = 4096  # bytes; our files are much smaller
+_MAX_FILE_BYTES = 4096  # our files are much smaller
 _SERVED_URL = re.compile(r'http://[^\s"/@]+:\d+')
 _EARLIER_YAML = """\
 apiVersion: v1
@@ -53,7 +53,7 @@ def check_replaceable(path: Path) -> None:
 
 def _is_ours_or_empty(file: Path) -> bool:
     try:
-        if not file.is_file() or file.stat().st_size > _LARGEST:
+        if not file.is_file() or file.stat().st_size > _MAX_FILE_BYTES:
             return False
         text = _SERVED_URL.sub("URL", file.read_text(encoding="utf-8"))
         if text.strip() in ("", _EARLIER_YAML.strip()):

@@ -14,8 +14,8 @@ from raft_lab.kube.api.errors import ApiError, Cause, bad_request
 from raft_lab.kube.api.requests import Delete, List, Watch
 from raft_lab.tools.serve.kubernetes_api.protobuf import read_protobuf
 
-LARGEST = 3 * 1024 * 1024  # the largest body in bytes, as in Kubernetes
-LONGEST_MANAGER = 128  # in bytes
+MAX_BODY_BYTES = 3 * 1024 * 1024  # the largest body in bytes, as in Kubernetes
+MAX_MANAGER_BYTES = 128
 PROTOBUF = "application/vnd.kubernetes.protobuf"
 _YAML_TYPES = ("application/yaml", "application/apply-patch+yaml")
 _SUPPORTED_TYPES = ("application/json", PROTOBUF, *_YAML_TYPES)
@@ -135,8 +135,8 @@ def write_options(http: web.Request) -> WriteOptions:
 def _manager(http: web.Request) -> str:
     """Return the field manager: the query's fieldManager, or the first part of the User-Agent."""
     manager: str = http.query.get("fieldManager", "")
-    if len(manager.encode()) > LONGEST_MANAGER:
-        raise _invalid_option(http.method, errors.too_long("fieldManager", LONGEST_MANAGER))
+    if len(manager.encode()) > MAX_MANAGER_BYTES:
+        raise _invalid_option(http.method, errors.too_long("fieldManager", MAX_MANAGER_BYTES))
     for position, letter in enumerate(manager):
         if not letter.isprintable():
             why = f"invalid character U+{ord(letter):04X} (at position {position})"
@@ -148,7 +148,7 @@ def client_of(http: web.Request) -> str:
     """Return the name of the client program: the first part of the User-Agent."""
     program = http.headers.get("User-Agent", "").partition("/")[0]
     printable = "".join(letter for letter in program if letter.isprintable())
-    return printable.encode()[:LONGEST_MANAGER].decode(errors="ignore")
+    return printable.encode()[:MAX_MANAGER_BYTES].decode(errors="ignore")
 
 
 def force_option(http: web.Request, how: str) -> bool:

@@ -243,7 +243,9 @@ def _api_error(error: Exception) -> ApiError:
         case ApiError():
             return error
         case web.HTTPRequestEntityTooLarge():
-            return ApiError(413, "RequestEntityTooLarge", f"Request entity too large: limit is {parsing.LARGEST}")
+            return ApiError(
+                413, "RequestEntityTooLarge", f"Request entity too large: limit is {parsing.MAX_BODY_BYTES}"
+            )
         case web.HTTPException():
             return ApiError(error.status, "BadRequest", error.reason)
         case RaftLabError():

@@ -24,7 +24,8 @@ TIMEOUT_SECONDS = (1800, 3600)  # for watches that name none; random, so that cl
 BOOKMARK_SECONDS = 60.0
 SLACK_SECONDS = 1.0  # how long after its timeout a client that does not read is disconnected
 LAST_BOOKMARK_SECONDS = 1.5  # how long before its timeout a watch sends its last bookmark
-MOST_WAITING = 10_000  # a client that is more responses behind is disconnected. It can come back for what it missed.
+MAX_WAITING_RESPONSES = 10_000
+"""A client that is more responses behind is disconnected. It can come back for what it missed."""
 _NEVER = inf  # a time that the clock does not reach
 
 
@@ -40,7 +41,7 @@ async def stream(
     seconds = _duration_seconds(http)
     # Normally, `_changes` ends in time. The deadline interrupts a write to a client that does not read.
     deadline = asyncio.timeout(seconds + SLACK_SECONDS)
-    queue = asyncio.Queue[WatchResponse](MOST_WAITING)
+    queue = asyncio.Queue[WatchResponse](MAX_WAITING_RESPONSES)
 
     def enqueue(responses: tuple[WatchResponse, ...]) -> None:
         try:

@@ -15,14 +15,14 @@ from raft_lab.tools.website.kernel.page import PAGE
 from raft_lab.tools.website.kernel.shell import SHELL
 from raft_lab.view.payload import Json
 
-MOST_PRINTED = 100_000
+MAX_PRINTED_CHARS = 100_000
 """How many characters a cell may print. A loop that prints forever would otherwise freeze the page."""
-MOST_LINES = 2_000
+MAX_LINES = 2_000
 """How many lines it may print."""
 
-_MOST_WRITES = 20_000  # each one is a message to the page
+_MAX_WRITES = 20_000  # each one is a message to the page
 _FILE_PREFIX = "<cell "
-_MOST_FRAMES = 5  # of a traceback
+_MAX_FRAMES = 5  # of a traceback
 _numbers = itertools.count(1)
 _definitions: dict[str, dict[str, object]] = {}  # the classes and functions that each cell has defined, by its id
 
@@ -92,9 +92,9 @@ class _Stream(io.TextIOBase):
 
     def __init__(self, name: str) -> None:
         self._name = name
-        self._characters_left = MOST_PRINTED
-        self._lines_left = MOST_LINES
-        self._writes_left = _MOST_WRITES
+        self._characters_left = MAX_PRINTED_CHARS
+        self._lines_left = MAX_LINES
+        self._writes_left = _MAX_WRITES
         self._is_full = False
 
     def write(self, text: str) -> int:
@@ -130,7 +130,7 @@ def _places(error: BaseException) -> list[str]:
     if isinstance(error, SyntaxError) and error.lineno:
         return [f"Line {error.lineno}: {(error.text or '').strip()}"]
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename.startswith(_FILE_PREFIX)]
-    return [f"Line {frame.lineno}: {frame.line}" for frame in frames[-_MOST_FRAMES:]]
+    return [f"Line {frame.lineno}: {frame.line}" for frame in frames[-_MAX_FRAMES:]]
 
 
 def _message(error: BaseException) -> str:

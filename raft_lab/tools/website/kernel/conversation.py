@@ -12,7 +12,7 @@ from raft_lab.tools.website.kernel.page import PAGE
 from raft_lab.tools.website.kernel.widgets import OPEN
 from raft_lab.view.payload import Json, error_text
 
-_LONGEST_REFUSAL = 400  # in characters; a link's author must not be able to fill the page with a message
+_MAX_REFUSAL_CHARS = 400  # a link's author must not be able to fill the page with a message
 
 
 class Conversation:
@@ -69,8 +69,8 @@ def _show_link(text: str, _cell: str) -> bool:
     try:
         display(open_link(text))
     except Exception as error:
-        text = error_text(error)[:_LONGEST_REFUSAL]
-        why = error.why[:_LONGEST_REFUSAL] if isinstance(error, BadLink) else text
+        text = error_text(error)[:_MAX_REFUSAL_CHARS]
+        why = error.why[:_MAX_REFUSAL_CHARS] if isinstance(error, BadLink) else text
         PAGE.add_output({"output_type": "error", "ename": type(error).__name__, "evalue": why, "traceback": [text]})
         return False
     return True

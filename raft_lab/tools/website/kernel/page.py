@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 
 from raft_lab.view.payload import Json
 
-MOST_OUTPUTS = 200
+MAX_OUTPUTS = 200
 """How many outputs a run may show. A loop that displays values forever would otherwise freeze the page."""
 
 _TOO_MANY = {"output_type": "stream", "name": "stderr", "text": "… The code shows more than this page has room for.\n"}
@@ -50,9 +50,9 @@ class Page:
         self._latest_stream = stream
         if is_new:
             self._output_count += 1
-        if self._output_count <= MOST_OUTPUTS or output["output_type"] == "error":
+        if self._output_count <= MAX_OUTPUTS or output["output_type"] == "error":
             self.tell(run=self.run, output=output)
-        elif is_new and self._output_count == MOST_OUTPUTS + 1:
+        elif is_new and self._output_count == MAX_OUTPUTS + 1:
             self.tell(run=self.run, output=_TOO_MANY)
 
     @contextlib.contextmanager

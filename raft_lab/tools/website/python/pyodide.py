@@ -29,7 +29,7 @@ CORE_FILES = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdl
 
 _UNPACKED = (*CORE_FILES, "package.json")
 _DEFAULT_REGISTRY = "https://registry.npmjs.org/"
-_LARGEST_DOWNLOAD = 64 * 2**20  # in bytes; the package has about 6 MB
+_MAX_DOWNLOAD_BYTES = 64 * 2**20  # the package has about 6 MB
 _TIMEOUT_S = 30
 _WITHOUT_NETWORK = f"To build without this download, name a copy of Pyodide {VERSION} with --pyodide"
 
@@ -96,7 +96,7 @@ def _download() -> bytes:
     address = f"{registry.rstrip('/')}/pyodide/-/pyodide-{VERSION}.tgz"
     try:
         with urllib.request.urlopen(address, timeout=_TIMEOUT_S) as response:  # noqa: S310  the scheme is checked
-            package: bytes = response.read(_LARGEST_DOWNLOAD)
+            package: bytes = response.read(_MAX_DOWNLOAD_BYTES)
     except urllib.error.HTTPError as error:
         error.close()
         raise CannotPublish(f"the request for {address} got the answer {error.code}. {_WITHOUT_NETWORK}") from None

@@ -4,9 +4,9 @@ import { GameModel } from "./game_model.js";
 import { scrollToGame, showGame } from "./game_place.js";
 
 /** Python refuses far shorter links, so it needs no more than this to say why. */
-const MOST_CHARACTERS_READ = 1000;
+const MAX_CHARS_READ = 1000;
 
-const link = location.hash.slice(1, MOST_CHARACTERS_READ);
+const link = location.hash.slice(1, MAX_CHARS_READ);
 const checking = /** @type {HTMLElement} */ (document.querySelector(".checking"));
 
 /**

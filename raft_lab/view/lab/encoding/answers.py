@@ -7,7 +7,7 @@ from typing import Any
 from raft_lab.raft import Log
 from raft_lab.raft.state import Accepted, Answer, Applied, ReadDone, Rejected
 from raft_lab.sim import Step, actions
-from raft_lab.view.payload import LONGEST_TEXT, Json, cut
+from raft_lab.view.payload import MAX_TEXT_CHARS, Json, cut
 
 
 def encode_client_traffic(step: Step) -> Json:
@@ -52,16 +52,16 @@ def _encode_answer(answer: Answer, log: Log | None) -> Json | None:
     return None
 
 
-def content_by_key(content: Any, most_keys: int | None = None) -> dict[str, str]:
+def content_by_key(content: Any, max_keys: int | None = None) -> dict[str, str]:
     """Return the first keys of a state machine with their values. Content without keys gets the key ""."""
     if not isinstance(content, Mapping):
         # An etcd store is not a mapping, but it can list its keys with `shown`.
-        content = content.shown(most_keys) if hasattr(content, "shown") else {"": content}
-    return {str(key): str(value) for key, value in islice(content.items(), most_keys)}
+        content = content.shown(max_keys) if hasattr(content, "shown") else {"": content}
+    return {str(key): str(value) for key, value in islice(content.items(), max_keys)}
 
 
 def content_in_one_line(content: Any) -> str:
     """Return the content of a state machine as "x = 1, y = 2"."""
-    by_key = content_by_key(content, most_keys=LONGEST_TEXT)
+    by_key = content_by_key(content, max_keys=MAX_TEXT_CHARS)
     line = ", ".join(f"{key} = {value}" if key else value for key, value in by_key.items())
     return cut(line or "nothing")

@@ -13,7 +13,7 @@ from raft_lab.view.lab.story.requests import Request, Status
 from raft_lab.view.lab.story.story import Story, story_of
 from raft_lab.view.payload import Json
 
-MOST_CLIENTS = 6
+MAX_CLIENTS = 6
 
 _layers: WeakKeyDictionary[Step, Json] = WeakKeyDictionary()  # each is needed again for the patch of the next step
 
@@ -45,13 +45,13 @@ def _layer(story: Story, world: World) -> Json:
     victims = story.disaster.victims if story.disaster else ()
     latest = {request.client: request for request in story.requests}
     by_urgency = sorted(latest.values(), key=lambda request: _urgency(request, victims))
-    shown = sorted(by_urgency[:MOST_CLIENTS], key=lambda request: story.ranks[request.client])
+    shown = sorted(by_urgency[:MAX_CLIENTS], key=lambda request: story.ranks[request.client])
     clients = {request.client: _encode_client(request, story, world) for request in shown}
     if world.is_shop:
-        clients |= {name: _encode_idle(name, story) for name in story.idle[: MOST_CLIENTS - len(clients)]}
+        clients |= {name: _encode_idle(name, story) for name in story.idle[: MAX_CLIENTS - len(clients)]}
     if clients:
         layer["clients"] = clients
-    if more := sum(request.is_waiting for request in by_urgency[MOST_CLIENTS:]):
+    if more := sum(request.is_waiting for request in by_urgency[MAX_CLIENTS:]):
         layer["more_clients"] = more
     if story.seat:
         layer["shop"] = {"wanted": story.seat}

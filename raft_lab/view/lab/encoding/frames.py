@@ -37,9 +37,9 @@ from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.payload import Json, cut, merge_patch
 
 CHUNK = 256  # how many steps are compressed together
-MOST_AT_ONCE = 512  # if the browser has missed more steps than this, it gets only the latest ones
-MOST_ENTRIES = 500  # how many of the latest entries of each log the first frame shows
-LONGEST_WHOLE_RUN = 2500  # a lab opens with all steps of a run that has at most this many
+MAX_STEPS_AT_ONCE = 512  # if the browser has missed more steps than this, it gets only the latest ones
+MAX_ENTRIES = 500  # how many of the latest entries of each log the first frame shows
+MAX_WHOLE_RUN_STEPS = 2500  # a lab opens with all steps of a run that has at most this many
 NEARBY_STEPS = 100  # the lab of a longer run opens with this many before and after its current step
 NO_PARENT = -1  # the parent of the first step that the browser gets
 
@@ -62,7 +62,7 @@ class Recording:
         self._steps: list[Json] = []
         self._stores: dict[int, Json] = {}  # the encoded key-value store, by step number
         self.first = self._tape.first
-        self._is_partial = can_add_later and cluster.driver is None and len(self._tape.steps) > LONGEST_WHOLE_RUN
+        self._is_partial = can_add_later and cluster.driver is None and len(self._tape.steps) > MAX_WHOLE_RUN_STEPS
         if self._is_partial:
             self.first = self._root_for(cluster.now.id - NEARBY_STEPS, len(self._tape))
         self._has_left_out_steps = self.first > self._tape.first  # as opposed to steps that are gone for good
@@ -124,9 +124,9 @@ class Recording:
         """Return the number of the oldest step to send. If a live cluster is far ahead, skip whole chunks."""
         is_live = self._cluster.driver is not None
         missed = end - (self.first + len(self._steps))
-        if not is_live or missed <= MOST_AT_ONCE:
+        if not is_live or missed <= MAX_STEPS_AT_ONCE:
             return self._tape.first
-        start_of_chunk = (end - MOST_AT_ONCE) // CHUNK * CHUNK
+        start_of_chunk = (end - MAX_STEPS_AT_ONCE) // CHUNK * CHUNK
         return max(self._tape.first, start_of_chunk)
 
     def _forget_before(self, first: int) -> None:
@@ -293,7 +293,7 @@ def frame(step: Step, *, with_whole_logs: bool = False) -> Json:
     for name, state in world.servers.items():
         first_shown = state.log.first_index
         if not with_whole_logs:
-            first_shown = max(first_shown, state.log.last_index - MOST_ENTRIES + 1)
+            first_shown = max(first_shown, state.log.last_index - MAX_ENTRIES + 1)
         servers[name] = {**encode_server(state, step), "log": encode_log(state, step, first_shown)}
     whole = {
         **_cluster_fields(step),

@@ -12,7 +12,7 @@ from raft_lab.view.lab.encoding.slips import encode_entry
 from raft_lab.view.lab.story.proposed_again import carried_by
 from raft_lab.view.payload import Json, cut
 
-_MOST_ITEMS = 5  # how many items of a field, such as the entries of an AppendEntries, are shown
+_MAX_ITEMS = 5  # how many items of a field, such as the entries of an AppendEntries, are shown
 _HEADER = ("src", "dst", "term")  # the fields that every message has
 
 
@@ -96,9 +96,9 @@ def _field_text(value: Any) -> str:
         return f"up to entry {value.last_included_index} (term {value.last_included_term})"
     if not isinstance(value, tuple):
         return cut(str(value))
-    first_items = ", ".join(cut(str(item)) for item in value[:_MOST_ITEMS])
-    if len(value) > _MOST_ITEMS:
-        return f"{first_items} and {len(value) - _MOST_ITEMS} more"
+    first_items = ", ".join(cut(str(item)) for item in value[:_MAX_ITEMS])
+    if len(value) > _MAX_ITEMS:
+        return f"{first_items} and {len(value) - _MAX_ITEMS} more"
     return first_items or "none"
 
 

@@ -13,7 +13,7 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.answers import content_by_key
 from raft_lab.view.lab.encoding.backups import encode_backup_fields
 from raft_lab.view.lab.encoding.slips import encode_entry, encode_snapshot, is_retry
-from raft_lab.view.lab.encoding.stores import MOST_KEYS
+from raft_lab.view.lab.encoding.stores import MAX_KEYS
 from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.payload import Json, cut
 
@@ -104,9 +104,9 @@ def _encode_leader_fields(state: raft.State) -> Json:
 
 def _encode_machine(data: Any) -> Json:
     """Return the first keys of a state machine with their values."""
-    content = content_by_key(data, MOST_KEYS + 1)  # one more, to find out whether there are more
-    shown = {cut(key): cut(value) for key, value in islice(content.items(), MOST_KEYS)}
-    if len(content) > MOST_KEYS:
+    content = content_by_key(data, MAX_KEYS + 1)  # one more, to find out whether there are more
+    shown = {cut(key): cut(value) for key, value in islice(content.items(), MAX_KEYS)}
+    if len(content) > MAX_KEYS:
         shown["…"] = "and more keys"
     return shown
 

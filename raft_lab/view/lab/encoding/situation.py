@@ -16,8 +16,8 @@ from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.story.story import story_of
 
-_MOST_LEADERS = 3  # if there are more, the headline only counts them
-_LONGEST_NAMES = 24  # in characters; a longer list of servers or clients is only counted
+_MAX_LEADERS = 3  # if there are more, the headline only counts them
+_MAX_NAME_LIST_CHARS = 24  # a longer list of servers or clients is only counted
 
 
 def caption_in_lab(step: Step, sentence: Sentence) -> Caption:
@@ -46,7 +46,7 @@ def _who_leads(world: World) -> str:
 def _troubles(step: Step) -> Iterator[str]:
     """Yield a sentence for each way in which the cluster differs from a healthy one that has nothing to do."""
     world = step.world
-    if 2 <= len(leaders := running_leaders(world)) <= _MOST_LEADERS and not has_backup(world.behaviour):
+    if 2 <= len(leaders := running_leaders(world)) <= _MAX_LEADERS and not has_backup(world.behaviour):
         yield names([f"{leader.id} leads term {leader.current_term}" for leader in leaders]) + "."
     if world.crashed:
         yield _they_are(sorted(world.crashed), "server", "down")
@@ -63,7 +63,7 @@ def _troubles(step: Step) -> Iterator[str]:
 def _they_are(members: Sequence[str], kind: str, state: str) -> str:
     """Return a sentence such as "S1 and S2 are down."."""
     listed = names(members)
-    can_name_them = len(listed) <= _LONGEST_NAMES and not listed.startswith("client ")
+    can_name_them = len(listed) <= _MAX_NAME_LIST_CHARS and not listed.startswith("client ")
     if len(members) == 1:
         return f"{listed} is {state}." if can_name_them else f"One {kind} is {state}."
     return f"{listed} are {state}." if can_name_them else f"{len(members)} {kind}s are {state}."

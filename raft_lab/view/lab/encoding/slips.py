@@ -14,10 +14,10 @@ from raft_lab.view.payload import Json, cut
 
 OPEN_SESSION = "open a session"
 SOLD = "sold"  # the outcome of an order that has got its seat
-LONGEST_LINE = 60  # in characters; no slip has room for more
-MOST_IN_SNAPSHOT = 4  # how many seats or keys a snapshot's slip names
+MAX_LINE_CHARS = 60  # no slip has room for more
+MAX_KEYS_IN_SNAPSHOT = 4  # how many seats or keys a snapshot's slip names
 
-_LONGEST_SEARCH = 20  # how many entries before an order are searched for its first try
+_MAX_ENTRIES_SEARCHED = 20  # how many entries before an order are searched for its first try
 _SHORT_OUTCOMES = {UNKNOWN_TICKET: "refused"}  # a slip has room for one word
 _ENTRY_KINDS: dict[type, str] = {Noop: "no-op", Configuration: "configuration"}  # all other entries are commands
 
@@ -50,7 +50,7 @@ def is_retry(log: Log, index: int) -> bool:
     command = log.entry(index).value if log.first_index <= index <= log.last_index else None
     if not isinstance(command, Command) or not command.client:
         return False
-    earlier = (log.entry(other).value for other in range(max(log.first_index, index - _LONGEST_SEARCH), index))
+    earlier = (log.entry(other).value for other in range(max(log.first_index, index - _MAX_ENTRIES_SEARCHED), index))
     return any(
         isinstance(other, Command) and (other.client, other.seq) == (command.client, command.seq) for other in earlier
     )
@@ -99,7 +99,7 @@ def _sold_seats(owner_by_seat: Mapping[str, str]) -> list[str]:
     if not owner_by_seat:
         return ["no seats"]
     count = f"{counted(len(owner_by_seat), 'seat')} sold"
-    if len(owner_by_seat) > MOST_IN_SNAPSHOT:
+    if len(owner_by_seat) > MAX_KEYS_IN_SNAPSHOT:
         return [count]
     seats = sorted(owner_by_seat, key=lambda seat: (len(seat), seat))  # 7 comes before 14
     in_full = ", ".join(f"seat {seat}: {owner_by_seat[seat]}" for seat in seats)
@@ -108,10 +108,10 @@ def _sold_seats(owner_by_seat: Mapping[str, str]) -> list[str]:
 
 
 def _keys_and_values(data: object) -> list[str]:
-    content = content_by_key(data, MOST_IN_SNAPSHOT + 1)  # one more, to find out whether there are more
+    content = content_by_key(data, MAX_KEYS_IN_SNAPSHOT + 1)  # one more, to find out whether there are more
     pairs = [f"{key} = {value}" if key else value for key, value in content.items()]
     lines = []
-    for count in range(min(len(pairs), MOST_IN_SNAPSHOT), 0, -1):
+    for count in range(min(len(pairs), MAX_KEYS_IN_SNAPSHOT), 0, -1):
         named = ", ".join(pairs[:count])
         lines.append(named if count == len(pairs) else f"{named}, …")
     return lines
@@ -119,4 +119,4 @@ def _keys_and_values(data: object) -> list[str]:
 
 def shortened(line: str) -> str:
     """Cut a line that is too long for the picture."""
-    return line if len(line) <= LONGEST_LINE else f"{line[: LONGEST_LINE - 1]}…"
+    return line if len(line) <= MAX_LINE_CHARS else f"{line[: MAX_LINE_CHARS - 1]}…"

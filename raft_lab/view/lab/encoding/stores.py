@@ -15,9 +15,9 @@ if TYPE_CHECKING:
     from raft_lab.kv.clients.watch import Watch
     from raft_lab.kv.store.store import Store
 
-MOST_KEYS = 40  # how many keys are shown; the rest are only counted
-MOST_EVENTS = 3  # how many of the latest events of each watch are shown
-LONGEST_REQUEST = 160  # in characters. Writes of Kubernetes objects are longer, but the keys show their results
+MAX_KEYS = 40  # how many keys are shown; the rest are only counted
+MAX_EVENTS = 3  # how many of the latest events of each watch are shown
+MAX_REQUEST_CHARS = 160  # writes of Kubernetes objects are longer, but the keys show their results
 
 
 def holds_store(world: World) -> bool:
@@ -38,8 +38,8 @@ def encode_store(cluster: Cluster, world: World) -> Json:
         "revision": store.revision,
         "compacted": max(store.compacted, 0),  # it is -1 before the first compaction
         "revisions": {state.id: state.machine.data.revision for state in world.servers.values()},
-        "keys": {_text(kv.key): _encode_key(kv) for kv in islice(store.keys, MOST_KEYS)},
-        "hidden": max(0, len(store.keys) - MOST_KEYS),
+        "keys": {_text(kv.key): _encode_key(kv) for kv in islice(store.keys, MAX_KEYS)},
+        "hidden": max(0, len(store.keys) - MAX_KEYS),
         "leases": _encode_leases(store),
         "last": _encode_last_request(member),
         "watches": {f"w{number}": _encode_watch(watch, world) for number, watch in watches if not watch.ended},
@@ -82,8 +82,8 @@ def _encode_last_request(state: State) -> Json:
     if not isinstance(command, Command):
         return {"text": "", "outcome": ""}
     text = str(command)
-    if len(text) > LONGEST_REQUEST:
-        text = f"{text[:LONGEST_REQUEST]}…"
+    if len(text) > MAX_REQUEST_CHARS:
+        text = f"{text[:MAX_REQUEST_CHARS]}…"
     return {"text": text, "outcome": _outcome_text(_stored_reply(state, command))}
 
 
@@ -118,5 +118,5 @@ def _encode_watch(watch: "Watch", world: World) -> Json:
         "what": str(watch.request),
         "member": member,
         "revision": store.revision,
-        "events": [f"{event.kv.mod_revision}: {event}" for event in watch.latest(store, MOST_EVENTS)],
+        "events": [f"{event.kv.mod_revision}: {event}" for event in watch.latest(store, MAX_EVENTS)],
     }

@@ -17,9 +17,9 @@ from raft_lab.view.lab.encoding.badge import is_the_readers
 from raft_lab.view.lab.encoding.slips import SOLD, order_in, shortened
 from raft_lab.view.lab.story.proposed_again import last_kept_index
 
-MOST_OUTCOMES = 100  # of each server; older slips are too small to show theirs
+MAX_OUTCOMES = 100  # of each server; older slips are too small to show theirs
 REPEAT = "a repeat"  # the outcome of an order that its session had already carried out
-_LONGEST_SEARCH = 20  # how many entries at the end of a snapshot are searched for a command
+_MAX_ENTRIES_SEARCHED = 20  # how many entries at the end of a snapshot are searched for a command
 
 
 class Work(Value):
@@ -86,7 +86,7 @@ def _outcomes_after(outcomes: Mapping[int, str], old: State, new: State, world: 
             outcomes = {index: outcomes[index] for index in outcomes if first_kept <= index <= last_kept}
     if added := _new_outcomes(old, new, world):
         outcomes = {**outcomes, **added}
-        for index in list(outcomes)[:-MOST_OUTCOMES]:
+        for index in list(outcomes)[:-MAX_OUTCOMES]:
             del outcomes[index]
     return outcomes
 
@@ -95,7 +95,7 @@ def _work_after_crash(work: Work, old: State, new: State, step: Step) -> Work:
     """Keep what the server ever knew about the entries that are still on its disk, because a crash undoes no commit."""
     last_kept = last_kept_index(new.log, old.log, step.world)
     forgotten = {index: outcome for index, outcome in work.forgotten_outcomes.items() if index <= work.forgotten_commit}
-    known = sorted({**forgotten, **work.outcomes}.items())[-MOST_OUTCOMES:]
+    known = sorted({**forgotten, **work.outcomes}.items())[-MAX_OUTCOMES:]
     outcomes = {index: outcome for index, outcome in known if index <= last_kept}
     commit_index = max(min(max(old.commit_index, work.forgotten_commit), last_kept), new.commit_index)
     return Work(outcomes, _latest_after(work.latest, old, new, step), commit_index)
@@ -164,7 +164,7 @@ def _last_compacted_command(log: Log, source: Log) -> Entry | None:
     end = log.snapshot.last_included_index
     if not source.first_index <= end <= source.last_index or source.term(end) != log.snapshot.last_included_term:
         return None
-    for index in range(end, max(end - _LONGEST_SEARCH, source.first_index - 1), -1):
+    for index in range(end, max(end - _MAX_ENTRIES_SEARCHED, source.first_index - 1), -1):
         if isinstance(source.entry(index).value, Command):
             return source.entry(index)
     return None

@@ -5,8 +5,8 @@ from collections.abc import Collection, Sequence
 from raft_lab.view.lab.story.requests import Request, Status
 
 LINGER_STEPS = 120  # how long a nameless client stays after its request has ended
-MOST_ENDED = 24  # how many clients are remembered whose requests have ended, besides those with tickets
-MOST_OPEN = 200  # how many requests are remembered that can still be answered
+MAX_ENDED_CLIENTS = 24  # how many clients are remembered whose requests have ended, besides those with tickets
+MAX_OPEN_REQUESTS = 200  # how many requests are remembered that can still be answered
 
 
 def has_lingered(request: Request, number: int) -> bool:
@@ -20,7 +20,7 @@ def remembered(requests: Sequence[Request], number: int, staying: Collection[str
     latest = {request.client: request for request in requests}
     ended = [request for request in latest.values() if request.ended_at is not None and request.client not in staying]
     ended.sort(key=lambda request: request.ended_at or 0)
-    leaving = {request.client for request in ended[:-MOST_ENDED]}
+    leaving = {request.client for request in ended[:-MAX_ENDED_CLIENTS]}
     leaving |= {request.client for request in ended if has_lingered(request, number)}
     kept = [
         request
@@ -28,7 +28,7 @@ def remembered(requests: Sequence[Request], number: int, staying: Collection[str
         if request.client not in leaving and (request.ended_at is None or request is latest[request.client])
     ]
     answerable = [request for request in kept if request.ended_at is None]
-    for request in answerable[:-MOST_OPEN]:
+    for request in answerable[:-MAX_OPEN_REQUESTS]:
         kept.remove(request)
     return tuple(kept)
 

@@ -14,7 +14,7 @@ from raft_lab.sim.shop.orders import key_of
 from raft_lab.view.lab.encoding.slips import shortened
 from raft_lab.view.lab.story.requests import Request
 
-MOST_SALES = 100  # how many tickets are remembered
+MAX_SALES = 100  # how many tickets are remembered
 
 
 class Sale(NamedTuple):
@@ -45,7 +45,7 @@ def with_new_sales(sales: tuple[Sale, ...], answered: Sequence[Request], in_sile
         if request.ticket and request.replaced_by is None:
             new = Sale(request, in_silence)
             others = (sale for sale in sales if sale.customer != request.client or sale.seat != new.seat)
-            sales = (*others, new)[-MOST_SALES:]
+            sales = (*others, new)[-MAX_SALES:]
     return sales
 
 

@@ -24,7 +24,7 @@ export const WHITE = "#fff";
 export const OUTLINE_WIDTH = 1.8;
 
 /** A remembered function forgets everything when it has this many results. */
-const MOST_REMEMBERED = 500;
+const MAX_CACHED_RESULTS = 500;
 
 /**
  * Describe a line.
@@ -108,7 +108,7 @@ export function remembered(describe) {
   const lookUp = (...args) => {
     const key = JSON.stringify(args);
     if (!results.has(key)) {
-      if (results.size >= MOST_REMEMBERED) results.clear();
+      if (results.size >= MAX_CACHED_RESULTS) results.clear();
       results.set(key, describe(...args));
     }
     return results.get(key);

@@ -10,7 +10,7 @@ import { HOURGLASS_PART, TICK_PART } from "./signs.js";
 import { BOLD, textPart, textWidth } from "./text.js";
 
 export const SLIP_SIZE = { width: 108, height: 38 };
-const MOST_LETTERS_ON_HALF = 6;
+const MAX_LETTERS_ON_HALF = 6;
 /** The two halves of a torn slip, each with a jagged side. */
 const LEFT_HALF = "M-47 -19H1.5L-3 -12 4 -4 -3 5 3 12 -.5 19H-47q-7 0 -7 -7v-24q0 -7 7 -7z";
 const RIGHT_HALF = "M55 -19H1.5L-3 -12 4 -4 -3 5 3 12 -.5 19H55q7 0 7 -7v-24q0 -7 -7 -7z";
@@ -123,7 +123,7 @@ function halvesOf(entry) {
   const [first, second] = entryLines(entry);
   if (second) return [first, second];
   const letters = [...first];
-  if (letters.length <= MOST_LETTERS_ON_HALF) return [first, ""];
+  if (letters.length <= MAX_LETTERS_ON_HALF) return [first, ""];
   const space = first.indexOf(" ");
   if (space > 0) return [first.slice(0, space), first.slice(space + 1)];
   const middle = Math.ceil(letters.length / 2);

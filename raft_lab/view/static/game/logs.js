@@ -29,12 +29,12 @@ const DISK = {
 export function logPart(server, seat, layout) {
   const { top } = logBoxAt(seat, layout.card);
   const room = roomForLog(seat, layout);
-  const mostWidth = clamp(room.right - room.left, layout.card.width, WIDTHS.most);
+  const maxWidth = clamp(room.right - room.left, layout.card.width, WIDTHS.most);
   const entries = Object.entries(server.log).map(([index, entry]) => ({ index: Number(index), entry }));
   const widthOfAll = (/** @type {typeof entries} */ some) =>
     some.reduce((sum, { entry }) => sum + widthOf(entry) + GAP, 0);
   let hidden = 0;
-  while (widthOfAll(entries.slice(hidden)) + (hidden ? WIDTHS.count : 0) > mostWidth) hidden += 1;
+  while (widthOfAll(entries.slice(hidden)) + (hidden ? WIDTHS.count : 0) > maxWidth) hidden += 1;
   const y = top + 1 + SLIP_HEIGHT / 2;
   const shown = entries.slice(hidden);
   const width = Math.max(layout.card.width - 4, widthOfAll(shown) - GAP + (hidden ? WIDTHS.count : 0));

@@ -114,8 +114,8 @@ function draftOf(level, design, { width, height }, wingCount) {
   const floorWidth = Math.min(WIDEST_FLOOR, width - roomLeft - roomRight);
   const left = roomLeft + (width - roomLeft - roomRight - floorWidth) / 2;
   const top = MARGIN.top + (wingCount ? 0 : heightOfStrip(customers.length, width, design.showsOnlyFaces));
-  const mostHeight = wingCount ? FLOOR_HEIGHT.usual : Math.ceil(servers.length / 2) * FLOOR_HEIGHT.perRow;
-  const floorHeight = Math.max(FLOOR_HEIGHT.least, Math.min(mostHeight, height - top - MARGIN.bottom));
+  const maxFloorHeight = wingCount ? FLOOR_HEIGHT.usual : Math.ceil(servers.length / 2) * FLOOR_HEIGHT.perRow;
+  const floorHeight = Math.max(FLOOR_HEIGHT.least, Math.min(maxFloorHeight, height - top - MARGIN.bottom));
   const floor = { left, top, right: left + floorWidth, bottom: top + floorHeight };
   const area = {
     left: floor.left + PADDING.side,

@@ -19,7 +19,7 @@ const CONTROLS_HEIGHT = 32;
 const LITTLE_TO_SPARE = 32;
 const STACKED_CONTROLS_HEIGHT = 90;
 /** So many logs stay in the picture even if that makes it a little too high. */
-const MOST_LOGS_THAT_STAY = 5;
+const MAX_LOGS_THAT_STAY = 5;
 const DESK_PADDING = 9;
 /** In a narrower lab, the frame puts the aside above the picture. A window of 1280 px leaves just enough. */
 export const NARROWEST_WITH_COLUMNS = 880;
@@ -61,7 +61,7 @@ export function arrangementFor({ width, height }, { logCount, hasControls, hasAs
   }
   const hasOneColumn = hasAside || width < NARROWEST_WIDE_DESK;
   const neededWithLogs = hasOneColumn ? STAGE_HEIGHT.lowest : STACKED_CONTROLS_HEIGHT;
-  if (logCount > MOST_LOGS_THAT_STAY && aboveBand < neededWithLogs) {
+  if (logCount > MAX_LOGS_THAT_STAY && aboveBand < neededWithLogs) {
     return { desk: "below-band", isTooHigh: true, fillsRoom: false };
   }
   if (hasOneColumn) {

@@ -11,7 +11,7 @@ import { copyButton } from "./drawer.js";
 /** The piece that a timed step adds to the line, before such steps are counted. */
 const TIMED_STEP = "";
 /** What the playground opens; see `OF_LINKS` in `sim/saved/limits.py`. */
-const LIMITS = { longest: 16_000, longestAction: 4_000, mostSteps: 10_000 };
+const LIMITS = { maxChars: 16_000, maxActionChars: 4_000, maxSteps: 10_000 };
 /** @type {Record<string, string>} */
 const SPELLING = { "|": "//", ">": "/", "#": "@", "{": "?", "%": "!" };
 const CHECKSUM_DIVISOR = 65521;
@@ -72,9 +72,9 @@ export function linkOf(session, view) {
   const line = [beginning, ...(view ? [view] : []), ...rest].join(";");
   const spelled = line.replace(/[|>#{%]/g, (character) => SPELLING[character]);
   const text = `${spelled}-${checksumOf(spelled)}`;
-  const isTooLong = text.length > LIMITS.longest ||
-    rest.some((part) => part.length > LIMITS.longestAction) ||
-    pieces.filter((piece) => piece === TIMED_STEP).length > LIMITS.mostSteps;
+  const isTooLong = text.length > LIMITS.maxChars ||
+    rest.some((part) => part.length > LIMITS.maxActionChars) ||
+    pieces.filter((piece) => piece === TIMED_STEP).length > LIMITS.maxSteps;
   return isTooLong ? { text: "", whyNot: TOO_LONG } : { text, whyNot: "" };
 }
 

@@ -5,7 +5,7 @@ import { shortName } from "../common/short_names.js";
 
 const USUAL_CUSTOMERS = ["Ben", "Cleo", "Mia"];
 const USUAL_SEAT = "14";
-const MOST_ORDERS_IN_MENU = 3;
+const MAX_ORDERS_IN_MENU = 3;
 /** Each read needs its own name. Ours are numbered from here, above those that a scenario has used. */
 const FIRST_READ_NUMBER = 100;
 /** Tells the kernel to send an order to the leader. */
@@ -54,7 +54,7 @@ export class OrderForm {
     if (!shop) return [];
     const seat = this.#seat();
     if (subject.kind === "server") {
-      const customers = [...new Set([this.#customer(), ...this.#customersOnStage()])].slice(0, MOST_ORDERS_IN_MENU);
+      const customers = [...new Set([this.#customer(), ...this.#customersOnStage()])].slice(0, MAX_ORDERS_IN_MENU);
       return [
         ...customers.map((name) => this.#action(`Order seat ${seat} for ${name}`, name, subject.id)),
         ...this.#askersOnStage().map((name) => this.#question(`Let ${name} ask about seat ${seat}`, name, subject.id)),

@@ -16,7 +16,7 @@ const CENTRE_Y = 10;
 const BASELINE_Y = 14;
 const POINTER_WIDTH = 12;
 /** To make room for its neighbours, a sign moves at most this far from its step. */
-const LONGEST_SHIFT = 30;
+const MAX_SHIFT_PX = 30;
 
 const POINTER = "M-3 8h6l-3 5z";
 const EXCLAMATION_MARK = "M0 -3.5V.5M0 3.6v.1";
@@ -192,7 +192,7 @@ const signPart = remembered((kind, customer) =>
  */
 function signClaim({ kind, x, customer }) {
   const drawing = signPart(kind, customer);
-  return { kind, x, left: x - SIGN_WIDTH / 2, width: SIGN_WIDTH, longestShift: LONGEST_SHIFT, drawing };
+  return { kind, x, left: x - SIGN_WIDTH / 2, width: SIGN_WIDTH, longestShift: MAX_SHIFT_PX, drawing };
 }
 
 /**

@@ -9,19 +9,19 @@ import { NO_STEP } from "./tape.js";
 
 /** How many times as slowly as in the cluster time passes on screen. */
 const SLOW_MOTION = 50;
-const SHORTEST_STAY_MS = 320;
-const LONGEST_STAY_MS = 1400;
+const MIN_STAY_MS = 320;
+const MAX_STAY_MS = 1400;
 /** The time to read a sentence: a fixed part, and a part for each letter. */
 const READING_MS = { sentence: 800, letter: 20 };
 /** If the browser shows a step late, the next one comes earlier, but by no more than this. */
-const MOST_CATCH_UP_MS = 50;
+const MAX_CATCH_UP_MS = 50;
 /** The marks of the steps at which an introduction stops. It plays on when an election only starts. */
 const INTRODUCTION_STOPS = ["leader", "commit", "crash", "violation"];
 /** The run that answers a question takes at most this long. A short one leaves time to follow each step. */
-const LONGEST_ANSWER_MS = 7000;
+const MAX_ANSWER_MS = 7000;
 const ANSWER_STAY_MS = 1000;
 /** If steps would stay on screen for less time than this, some of them are skipped. */
-const SHORTEST_ANSWER_STAY_MS = 80;
+const MIN_ANSWER_STAY_MS = 80;
 
 export class Player {
   /** @type {PlayMode} */
@@ -46,7 +46,7 @@ export class Player {
   start(mode, lastStep) {
     cancelAnimationFrame(this.#animationFrame);
     this.#mode = mode;
-    this.#answer = { lastStep, dueMs: performance.now() + LONGEST_ANSWER_MS, stayMs: SHORTEST_STAY_MS };
+    this.#answer = { lastStep, dueMs: performance.now() + MAX_ANSWER_MS, stayMs: MIN_STAY_MS };
     this.#shownStep = this.session.cursor;
     this.#shownSinceMs = performance.now();
     this.#isReplay = !this.session.atTip;
@@ -58,7 +58,7 @@ export class Player {
     if (this.#mode === "answer") return this.#answer.stayMs;
     const { frame, step, speed } = this.session;
     const clusterMs = (this.#nextStepTimeUs() - frame.time_us) / US_PER_MS;
-    const motionMs = clamp(clusterMs * SLOW_MOTION, SHORTEST_STAY_MS, LONGEST_STAY_MS) / speed;
+    const motionMs = clamp(clusterMs * SLOW_MOTION, MIN_STAY_MS, MAX_STAY_MS) / speed;
     if (this.#mode !== "introduction") return motionMs;
     const readingMs = (READING_MS.sentence + READING_MS.letter * step.sentence.length) / Math.max(1, speed);
     return Math.max(readingMs, motionMs);
@@ -99,7 +99,7 @@ export class Player {
     // The cursor has moved either just now, or since the last tick because the kernel has answered.
     if (this.#shownStep !== session.cursor) {
       this.#shownStep = session.cursor;
-      this.#shownSinceMs = nowMs - clamp(overdueMs, 0, MOST_CATCH_UP_MS);
+      this.#shownSinceMs = nowMs - clamp(overdueMs, 0, MAX_CATCH_UP_MS);
       if (this.#shouldStop()) return session.pause();
     }
     session.notify("glide");
@@ -122,7 +122,7 @@ export class Player {
     const stepsLeft = tape.depth(lastStep) - tape.depth(cursor);
     if (stepsLeft <= 0 || !tape.isOnBranch(lastStep)) return session.pause();
     const msPerStep = Math.max(1, dueMs - performance.now()) / stepsLeft;
-    const stride = Math.min(stepsLeft, Math.ceil(SHORTEST_ANSWER_STAY_MS / msPerStep));
+    const stride = Math.min(stepsLeft, Math.ceil(MIN_ANSWER_STAY_MS / msPerStep));
     const isLast = stride === stepsLeft;
     this.#answer.stayMs = Math.min(ANSWER_STAY_MS / speed, msPerStep * stride);
     if (isLast) session.pause(); // so that the last step unfolds at its usual speed

@@ -14,7 +14,7 @@ import {
 import { tallyOf, tallyWords, victoryTally } from "../run/tallies.js";
 import { namesText } from "../tabs/short_configuration.js";
 
-const LONGEST_SPELLED_LIST = 3;
+const MAX_NAMES_LISTED = 3;
 
 /**
  * @typedef {object} CardFacts
@@ -175,7 +175,7 @@ function listNote(frame, id, isSpelledOut) {
   const differ = new Set(lists.map(({ voters }) => voters.join())).size > 1;
   const { voters } = configurationOf(frame, id);
   if (!differ || lists.some(isJoint) || !known.includes(id) || voters.length === 0) return "";
-  const namesEach = isSpelledOut && voters.length <= LONGEST_SPELLED_LIST;
+  const namesEach = isSpelledOut && voters.length <= MAX_NAMES_LISTED;
   return `its list: ${namesEach ? voters.join(", ") : namesText(voters)}`;
 }
 

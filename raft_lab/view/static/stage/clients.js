@@ -16,10 +16,10 @@ const MOODS = { idle: "calm", waiting: "waiting", "at risk": "worried", served: 
 /** A ticket is never smaller than this, so that its words can be read. */
 const SMALLEST_TICKET_SCALE = 0.94;
 const STUB_IN_HAND = 12;
-const SHORTEST_ARROW = 40;
+const MIN_ARROW_PX = 40;
 const WIDEST_TERMINAL = 196;
 const TERMINAL_COLOURS = { screen: "#2b3038", line: "#565d69", quiet: "#c9cdd5" };
-const LONGEST_ARROW = 330;
+const MAX_ARROW_PX = 330;
 /** How far an arrow stays from other cards. An answer that passes close to a card would seem to come from it. */
 const CLEARANCE = { request: 4, answer: 18 };
 
@@ -233,7 +233,7 @@ function arrowPart(stand, cardBoxes) {
   const atCard = { x: (facing > 0 ? card.left : card.right) - facing * 7, y: centreOf(card).y + 12 };
   const span = (atCard.x - atClient.x) * facing;
   const length = distance(atClient, atCard);
-  if (span < 18 || length < SHORTEST_ARROW || length > LONGEST_ARROW) return null;
+  if (span < 18 || length < MIN_ARROW_PX || length > MAX_ARROW_PX) return null;
 
   const pull = facing * Math.max(span * 0.55, 26);
   const curve = [atClient, { x: atClient.x + pull, y: atClient.y }, { x: atCard.x - pull, y: atCard.y }, atCard];

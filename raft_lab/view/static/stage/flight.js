@@ -16,7 +16,7 @@ import { pointOn } from "./routes.js";
 import { Space } from "./space.js";
 import { clickRadius, pushApart, queueOnRoute } from "./spacing.js";
 
-const LONGEST_FLIGHT_MS = 260;
+const MAX_FLIGHT_MS = 260;
 const LABEL_HEIGHT = 15;
 /** A label that is closer to a card would seem to belong to it. */
 const LABEL_CLEARANCE = 6;
@@ -120,7 +120,7 @@ export class Flight {
     const sinceLastUpdateMs = nowMs - this.#lastUpdateMs;
     this.#lastUpdateMs = nowMs;
     if (prefersReducedMotion() || this.#frame === EMPTY_FRAME) return 0;
-    return Math.min(LONGEST_FLIGHT_MS, 0.8 * sinceLastUpdateMs);
+    return Math.min(MAX_FLIGHT_MS, 0.8 * sinceLastUpdateMs);
   }
 
   /**

@@ -54,7 +54,7 @@ const SIZES = [
   { from: 0, height: 462, cardScale: 1, inset: 80, cardY: 124, scale: 0.96, apart: 128, stampY: 262, seatScale: 0.9 },
 ];
 /** In a low room, the ground moves up by at most this much. */
-const MOST_LOST_HEIGHT = 56;
+const MAX_LOST_HEIGHT = 56;
 const GROUND_HEIGHT = 32;
 const THOUGHT = { width: 156, height: 50 };
 const SEATS_ON_EACH_SIDE = 3;
@@ -76,7 +76,7 @@ export function hallSizeFor(width) {
  */
 export function hallPlan({ width, maxHeight, ids }) {
   const { height: usualHeight, cardScale, inset, cardY } = hallSizeFor(width);
-  const lostHeight = clamp(usualHeight - maxHeight, 0, MOST_LOST_HEIGHT);
+  const lostHeight = clamp(usualHeight - maxHeight, 0, MAX_LOST_HEIGHT);
   const height = usualHeight - lostHeight;
   const x = Math.max(inset, width / 2 - FURTHEST_CARD);
   return {

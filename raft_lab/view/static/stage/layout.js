@@ -17,7 +17,7 @@ import { tightFloorPlan } from "./tight_floor.js";
 
 /** The room around the floor. Its front edge needs more below. */
 const MARGIN = { top: 10, bottom: 14, side: 8 };
-const MOST_STRIPS_BELOW = 3;
+const MAX_STRIPS_BELOW = 3;
 const ROLES_WITHOUT_RAFT = ["primary", "backup", "copy"];
 
 /**
@@ -98,8 +98,8 @@ export function usualPlan(situation) {
   if (joint) return { ...groupsPlan(situation, joint), maxHeight };
   const generous = floorPlan(situation);
   const hasStrips = situation.needsRoomForClients && generous.wingCount === 0;
-  const mostHeight = hasStrips ? generous.height + MOST_STRIPS_BELOW * TOP_STRIP_HEIGHT : generous.height;
-  const plan = mostHeight <= maxHeight ? generous : tightFloorPlan(situation);
+  const generousHeight = hasStrips ? generous.height + MAX_STRIPS_BELOW * TOP_STRIP_HEIGHT : generous.height;
+  const plan = generousHeight <= maxHeight ? generous : tightFloorPlan(situation);
   return plan ? { ...plan, maxHeight } : generous;
 }
 

@@ -14,9 +14,9 @@ import { boxAround, headingOf, pathThrough } from "./geometry.js";
 import { pointOn, stretchOf } from "./routes.js";
 
 /** With more slow links than this, only those of a leader are drawn. */
-const MOST_SLOW_LINKS = 4;
+const MAX_SLOW_LINKS = 4;
 /** With more servers than this, the working links of a partial partition would hide the broken ones. */
-const MOST_SERVERS_WITH_ALL_LINKS = 5;
+const MAX_SERVERS_WITH_ALL_LINKS = 5;
 const BREAK_RADIUS = 12;
 const LATENCY_FRACTIONS = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8];
 const WIRE_WIDTH = 2.2;
@@ -68,9 +68,9 @@ export function reachOf(frame, layout, { src, dst }) {
  * @param {Space} space
  */
 export function linksPart(links, frame, layout, space) {
-  const hasFewSlowLinks = links.filter(({ latency }) => latency).length <= MOST_SLOW_LINKS;
+  const hasFewSlowLinks = links.filter(({ latency }) => latency).length <= MAX_SLOW_LINKS;
   const order = Object.keys(frame.servers);
-  const showsWorkingLinks = order.length <= MOST_SERVERS_WITH_ALL_LINKS && isPartialPartition(links, layout);
+  const showsWorkingLinks = order.length <= MAX_SERVERS_WITH_ALL_LINKS && isPartialPartition(links, layout);
   return links.map((link) => {
     const { a, b, isLeaders, cut, latency } = link;
     const route = layout.routes.between(a, b);

@@ -14,7 +14,7 @@ export const SMALL_CARD = { width: 84, height: 50, hatHeight: HAT_HEIGHT, scale:
  * @type {CardSize}
  */
 export const MEDIUM_CARD = { ...SMALL_CARD, width: 100, hatHeight: AWNING_HAT_HEIGHT };
-const MOST_FULL_CARDS = 7;
+const MAX_FULL_CARDS = 7;
 /** The room for a line of notes below a card. */
 export const NOTES_HEIGHT = 18;
 /** How far an awning or a hat may reach beyond each side of its card. */
@@ -51,7 +51,7 @@ export const NARROWEST_RING = 440;
 
 /** @param {number} serverCount */
 export function cardSizeFor(serverCount) {
-  return serverCount > MOST_FULL_CARDS ? SMALL_CARD : FULL_CARD;
+  return serverCount > MAX_FULL_CARDS ? SMALL_CARD : FULL_CARD;
 }
 
 /**
@@ -59,7 +59,7 @@ export function cardSizeFor(serverCount) {
  * @param {number} serverCount
  */
 export function cardSizesFor(serverCount) {
-  return serverCount > MOST_FULL_CARDS ? [SMALL_CARD] : [FULL_CARD, MEDIUM_CARD, SMALL_CARD];
+  return serverCount > MAX_FULL_CARDS ? [SMALL_CARD] : [FULL_CARD, MEDIUM_CARD, SMALL_CARD];
 }
 
 /**
@@ -152,9 +152,9 @@ function seatsAlongEdges(count, card, width) {
   const pitch = pitchOf(card);
   const { left, right, top: highest, bottom: overhang } = rangeOfSeats(card, width, 0);
   const top = count === 2 ? highest + CABLE_ROOM : highest;
-  const mostInRow = Math.max(2, Math.floor((right - left) / pitch.x) + 1);
+  const maxInRow = Math.max(2, Math.floor((right - left) / pitch.x) + 1);
   const wantedInRow = Math.max(2, Math.ceil(count / 2) - 1); // leave some for the sides, which makes it a ring
-  const inTopRow = Math.min(count, mostInRow, wantedInRow);
+  const inTopRow = Math.min(count, maxInRow, wantedInRow);
   const inBottomRow = Math.min(count - inTopRow, inTopRow);
   const onLeft = Math.ceil((count - inTopRow - inBottomRow) / 2);
   const onRight = count - inTopRow - inBottomRow - onLeft;

@@ -19,7 +19,7 @@ import { sceneryOf, sceneryOfClients } from "./scenery.js";
 const USUAL_WIDTH = 1100;
 /** On a narrower screen, the whole picture is scaled down. */
 const SMALLEST_WIDTH = 330;
-const MOST_LAYOUTS_KEPT = 16;
+const MAX_LAYOUTS_KEPT = 16;
 
 /**
  * Collect what the stage needs to show a step.
@@ -253,7 +253,7 @@ export class Stage {
     const situation = situationOf(frame, this.#width, this.#hasHadClients, this.#maxHeight);
     const key = JSON.stringify(situation);
     const layout = this.#layouts.get(key) ?? layoutOf(situation, this.planOf(situation));
-    if (this.#layouts.size >= MOST_LAYOUTS_KEPT) this.#layouts.clear();
+    if (this.#layouts.size >= MAX_LAYOUTS_KEPT) this.#layouts.clear();
     this.#layouts.set(key, layout);
     return layout;
   }

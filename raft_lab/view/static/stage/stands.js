@@ -19,9 +19,9 @@ const NARROWEST_STRIP = 400;
 /** Beyond a few clients, only those are drawn who wait or were harmed. */
 const FEW_IN_WING = 2;
 const FEW_IN_STRIPS = 2;
-const MOST_IN_WING = 3;
-const MOST_IN_STRIPS = 4;
-const MOST_BELOW = 3;
+const MAX_CLIENTS_IN_WING = 3;
+const MAX_CLIENTS_IN_STRIPS = 4;
+const MAX_CLIENTS_BELOW = 3;
 const WIDEST_STRIP = 440;
 const GAP = 10;
 const TAIL_LENGTH = 12;
@@ -94,12 +94,12 @@ export function byRank(visitors) {
 export function standsAroundFloor(visitors, layout) {
   const { floor, width, height, wingCount = 0, wingWidth = WING_WIDTH, maxHeight = Infinity } = layout;
   if (wingCount === 0) {
-    const shown = byRank(worthShowing(visitors, FEW_IN_STRIPS, MOST_IN_STRIPS));
+    const shown = byRank(worthShowing(visitors, FEW_IN_STRIPS, MAX_CLIENTS_IN_STRIPS));
     const above = shown.slice(0, Math.floor(width / NARROWEST_STRIP) || 1).filter((one) => !hasHighCount(one, width));
     const below = shown.filter((one) => !above.includes(one));
     return [...standsInStrips(above, width, 6), ...standsInStrips(below, width, height - 6)];
   }
-  const shown = worthShowing(visitors, FEW_IN_WING * wingCount, MOST_IN_WING * wingCount);
+  const shown = worthShowing(visitors, FEW_IN_WING * wingCount, MAX_CLIENTS_IN_WING * wingCount);
   const [left, right] = wingCount === 1 ? [shown, []] : sidesOf(shown, layout);
   const fitted = (/** @type {Visitor[]} */ side) => byRank(thinnedOut(peopleBeforeCounts(side, height), maxHeight));
   return [
@@ -116,7 +116,7 @@ export function standsAroundFloor(visitors, layout) {
  * @returns {Stand[]}
  */
 export function standsBelow(visitors, width, top) {
-  const shown = byRank(worthShowing(visitors, 1, MOST_BELOW));
+  const shown = byRank(worthShowing(visitors, 1, MAX_CLIENTS_BELOW));
   return standsInStrips(shown, width, top).map((stand) => ({ ...stand, hasNoArrow: true }));
 }
 

@@ -11,7 +11,7 @@ export const TEAR_WIDTH = 22;
 const GRID_STEP = 58;
 /** The tear runs on beyond the floor by this much, so that its ends are not seen. */
 const OVERRUN = 30;
-const LARGEST_JAG = 9;
+const MAX_JAG_PX = 9;
 /** How far from the edge a cut link ends. */
 const EDGE_DISTANCE = 6;
 /** How far the middle of a cross stays from cards and their notes. */
@@ -195,7 +195,7 @@ export class Tear {
     }
     // The sides of neighbouring cells are shaken in opposite directions, which gives a zigzag.
     const direction = Math.round((from.x + from.y) / GRID_STEP) % 2 ? 1 : -1;
-    const jag = direction * LARGEST_JAG * (0.65 + 0.35 * Math.sin(from.x * 7 + from.y * 13));
+    const jag = direction * MAX_JAG_PX * (0.65 + 0.35 * Math.sin(from.x * 7 + from.y * 13));
     return between(inside, { x: inside.x + to.x - from.x, y: inside.y + to.y - from.y }, jag / GRID_STEP);
   }
 }

@@ -13,7 +13,7 @@ const MARGIN = { top: 9, bottom: 11, side: 6 };
 const NARROW_WING = 214;
 /** From this width on, the floor leaves room for a second wing. */
 const WIDE_FLOOR = 520;
-const LARGEST_FLOOR = { width: 760, height: 410 };
+const MAX_FLOOR_SIZE = { width: 760, height: 410 };
 /** Two rows of small cards need this much, if their hats reach beyond the floor by `HAT_OVERHANG`. */
 const LOWEST_FLOOR = 180;
 const HAT_OVERHANG = 3;
@@ -53,8 +53,8 @@ export function tightFloorPlan({ width, maxHeight, ids, partition, needsRoomForC
   const wingCount = needsRoomForClients ? wingsThatFit : 0;
   const roomLeft = wingCount > 0 ? NARROW_WING : MARGIN.side;
   const roomRight = wingCount > 1 ? NARROW_WING : MARGIN.side;
-  const floorWidth = Math.min(LARGEST_FLOOR.width, width - roomLeft - roomRight);
-  const floorHeight = clamp(maxHeight - MARGIN.top - MARGIN.bottom, LOWEST_FLOOR, LARGEST_FLOOR.height);
+  const floorWidth = Math.min(MAX_FLOOR_SIZE.width, width - roomLeft - roomRight);
+  const floorHeight = clamp(maxHeight - MARGIN.top - MARGIN.bottom, LOWEST_FLOOR, MAX_FLOOR_SIZE.height);
   const left = (roomLeft + width - roomRight - floorWidth) / 2;
   const floor = { left, top: MARGIN.top, right: left + floorWidth, bottom: MARGIN.top + floorHeight };
 

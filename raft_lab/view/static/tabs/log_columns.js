@@ -30,7 +30,7 @@ import { knownCommitIndex } from "../run/cluster.js";
 
 const INTEREST = { settled: 0, pendingNoOp: 1, pending: 2, differing: 3, pinned: 4 };
 /** No more columns than this can be full in any lab, so the others need not be measured. */
-const MOST_FULL = 10;
+const MAX_FULL_COLUMNS = 10;
 /** In logs longer than those of Figure 7, the latest entry stays large, whatever has to merge for it. */
 const LONG_LOG = 12;
 /** From this many columns on, an even grid of terms is easier to compare than a mixture of forms. */
@@ -39,7 +39,7 @@ const FEWEST_IN_GRID = 8;
 // Widths in pixels
 const WIDTH = { tiny: 23, tinyRun: 32, inGrid: 28, slim: 46, small: 58, run: 92, roomy: 112, narrowestFull: 168 };
 /** Full columns of large logs grow by at most this much to fill their shelves. */
-const LONGEST_STRETCH = 24;
+const MAX_STRETCH_PX = 24;
 const SNAPSHOT_WIDTH = { full: 240, small: 92, slim: 92, tiny: 66 };
 const DIGIT_WIDTH = 7.7;
 
@@ -101,7 +101,7 @@ class Fitting {
     this.borders = bordersOf(servers, wishes.pinned);
     this.hasSnapshots = servers.some((server) => server.first_index > 1);
     this.#columns = separateColumns(servers, this.borders, wishes.pinned);
-    for (const column of this.#leastInterestingFirst().slice(-MOST_FULL)) {
+    for (const column of this.#leastInterestingFirst().slice(-MAX_FULL_COLUMNS)) {
       if (column.first !== column.last) continue;
       column.form = "full";
       column.fullWidth = wishes.fullWidthOf(column.first);
@@ -190,7 +190,7 @@ class Fitting {
     );
     this.#widen(small.filter(({ interest }) => interest === INTEREST.pinned), () => WIDTH.roomy);
     this.#widen(tiny.length ? tiny : small, () => WIDTH.roomy);
-    if (isLarge) this.#widen(full, ({ fullWidth }) => fullWidth + LONGEST_STRETCH);
+    if (isLarge) this.#widen(full, ({ fullWidth }) => fullWidth + MAX_STRETCH_PX);
     let { left } = this.wishes;
     for (const column of this.#columns) {
       column.left = left;

@@ -14,7 +14,7 @@ const LARGE_SIZES = [
 export const COMPACT_ROWS = { isLarge: false, heading: 20, shelf: 35, row: 37, progress: 15 };
 export const BOTTOM_MARGIN = 2;
 /** With more servers, large logs would be higher than most windows. */
-const MOST_LARGE_ROWS = 7;
+const MAX_LARGE_ROWS = 7;
 
 /** @param {number} rowCount */
 export function compactLogsHeight(rowCount) {
@@ -28,7 +28,7 @@ export function compactLogsHeight(rowCount) {
  * @param {boolean} showsProgress
  */
 export function largestRowsFor(height, rowCount, showsProgress) {
-  if (rowCount > MOST_LARGE_ROWS) return COMPACT_ROWS;
+  if (rowCount > MAX_LARGE_ROWS) return COMPACT_ROWS;
   return LARGE_SIZES.find((size) => heightOf(size, rowCount, showsProgress) <= height) ?? COMPACT_ROWS;
 }
 

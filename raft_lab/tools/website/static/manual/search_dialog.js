@@ -2,7 +2,7 @@
 
 import { excerptOf, search } from "./search.js";
 
-const MOST_RESULTS = 30;
+const MAX_RESULTS = 30;
 
 const dialog = /** @type {HTMLDialogElement} */ (document.querySelector(".manual-search"));
 const input = /** @type {HTMLInputElement} */ (dialog.querySelector("input"));
@@ -60,13 +60,13 @@ function resultFor({ page, heading, address, text }, patterns) {
 function summaryOf(count) {
   if (count === 0) return "No section has all of these words. Try fewer words, or other ones.";
   if (count === 1) return "1 section";
-  return count > MOST_RESULTS ? `The best ${MOST_RESULTS} of ${count} sections` : `${count} sections`;
+  return count > MAX_RESULTS ? `The best ${MAX_RESULTS} of ${count} sections` : `${count} sections`;
 }
 
 function showResults() {
   if (!sections) return;
   const { found, patterns } = search(sections, input.value);
-  results.replaceChildren(...found.slice(0, MOST_RESULTS).map((section) => resultFor(section, patterns)));
+  results.replaceChildren(...found.slice(0, MAX_RESULTS).map((section) => resultFor(section, patterns)));
   results.scrollTop = 0;
   status.textContent = patterns.length > 0 ? summaryOf(found.length) : "Type a few words, a command or a name.";
 }

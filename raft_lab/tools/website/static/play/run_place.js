@@ -13,7 +13,7 @@ import { Python } from "../python.js";
 /** How long Python may take for a link, once it is loaded. */
 const OPEN_WITHIN_MS = 30_000;
 /** Python refuses far shorter links, so it needs no more than this to say why. */
-const MOST_CHARACTERS_READ = 100_000;
+const MAX_CHARS_READ = 100_000;
 const NO_LINK = { text: "", whyNot: "There is no run to share yet." };
 const CANNOT_OPEN = "This link cannot be opened";
 
@@ -78,7 +78,7 @@ export class RunPlace extends EventTarget {
     const isBusy = this.state === "opening" || this.outputs.status.element.dataset.kind === "waiting";
     if (isBusy && this.#python.state === "ready") this.#python.stop(); // the earlier run may never let it go
 
-    this.opened = text.slice(0, MOST_CHARACTERS_READ) || (this.element.dataset.first ?? "");
+    this.opened = text.slice(0, MAX_CHARS_READ) || (this.element.dataset.first ?? "");
     this.#model = this.session = undefined;
     this.link = NO_LINK;
     this.firstLink = "";

@@ -31,7 +31,7 @@ import { onWorkChanged, readItem, savedFiles, writeItem } from "./store.js";
 /** A result is updated when it is this close to the window. */
 const NEAR = "400px";
 /** Longer outputs are not saved, because the browser has room for only a few million characters. */
-const MOST_SAVED_CHARACTERS = 50_000;
+const MAX_SAVED_CHARS = 50_000;
 
 export class Cell {
   /**
@@ -146,7 +146,7 @@ export class Cell {
   #saveResult(source) {
     const all = this.outputs.outputs;
     const plain = all.filter(({ data }) => !data?.[WIDGET]).map(({ display_id: _, ...inNotebook }) => inNotebook);
-    const outputs = JSON.stringify(plain).length > MOST_SAVED_CHARACTERS ? [] : plain;
+    const outputs = JSON.stringify(plain).length > MAX_SAVED_CHARS ? [] : plain;
     const isComplete = outputs.length === all.length;
     const basis = this.#shownBasis;
     writeItem("result", this.name, { source, original: this.facts.source, outputs, isComplete, basis });

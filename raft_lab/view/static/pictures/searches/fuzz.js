@@ -20,7 +20,7 @@ import { raviPart } from "./ravi.js";
 const LABEL = "Random runs";
 const KEY = "Each tile is one run with random faults. A tick means that the invariant held.";
 /** Of a longer campaign, only the latest runs are drawn. */
-const MOST_TILES = { alone: 400, aboveLab: 162 };
+const MAX_TILES = { alone: 400, aboveLab: 162 };
 
 /**
  * @param {number} count
@@ -42,7 +42,7 @@ function stripPart({ runs, actions, film }, run) {
   const teeth = Array.from({ length: actions }, (_, tooth) => `M${tooth + 0.5} 0v1`);
   return markup`
     <div class="rf-one-line">${headingPart({ headline, reason: KEY })}</div>
-    ${tilesPart(Math.min(runs, MOST_TILES.aboveLab), true)}
+    ${tilesPart(Math.min(runs, MAX_TILES.aboveLab), true)}
     <div class="rf-shortening">
       <p>It took <b>${actions}</b> random steps:</p>
       <svg viewBox="0 0 ${actions} 1" preserveAspectRatio="none" aria-hidden="true"><path d=${teeth.join("")} /></svg>
@@ -58,7 +58,7 @@ function stripPart({ runs, actions, film }, run) {
  */
 function showProgress(frame, { runs, is_over: isOver }) {
   const headline = isOver ? `None of ${runs} random runs went wrong.` : `Trying random run ${runs + 1} …`;
-  const tiles = tilesPart(Math.min(runs, MOST_TILES.alone), false);
+  const tiles = tilesPart(Math.min(runs, MAX_TILES.alone), false);
   fill(frame.picture)`<div class="rf-with-ravi">${tiles}${raviPart("So far, so good.")}</div>`;
   frame.caption.show({ headline, reason: KEY, isFleeting: !isOver });
 }

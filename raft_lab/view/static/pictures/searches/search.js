@@ -21,7 +21,7 @@ const LABEL = "A search";
 const PILE_ABOVE_LAB = { width: 48, height: 54 };
 const PILE_ALONE = { width: 42, height: 200 };
 /** With more piles than this, a chart may need a second row, so its piles are smaller. */
-const MOST_LARGE_PILES = 17;
+const MAX_LARGE_PILES = 17;
 const SMALL_PILE = { width: 30, height: 120 };
 
 /**
@@ -60,7 +60,7 @@ function sequelPart(beads) {
  */
 function showWithRavi(container, { headline, levels, gave_up: gaveUp }) {
   const frame = new WidgetFrame(container, { label: LABEL });
-  const scale = scaleFor(levels, levels.length > MOST_LARGE_PILES ? SMALL_PILE : PILE_ALONE);
+  const scale = scaleFor(levels, levels.length > MAX_LARGE_PILES ? SMALL_PILE : PILE_ALONE);
   fill(frame.picture)`
     <div class="rf-with-ravi">
       ${chartPart(pileParts(levels, scale, gaveUp ? "gave up" : "finished"))}
