@@ -106,7 +106,7 @@ class _Story:
 
     def beginning(self) -> Iterator[str]:
         """Say what the player did, and whether anyone else has heard of it."""
-        yield from self._deed()
+        yield from self._describe_move()
         takes_over = isinstance(self.move, moves.Timer) and not self.before.servers[self.move.server].is_leader
         if self.are_all_lost and (self.is_raft or not takes_over):
             yield "No message gets through."
@@ -123,7 +123,7 @@ class _Story:
         lost = [step.action.message for step in self.made.steps if isinstance(step.action, Drop)]
         return [message for message in lost if message not in sent_now]
 
-    def _deed(self) -> Iterator[str]:
+    def _describe_move(self) -> Iterator[str]:
         if isinstance(self.move, moves.PartitionMove) and self.before.cuts:
             was_cable = len(self.before.cuts) == 2 and len(self.before.servers) > 2  # a tear would break more links
             yield "The cable works again." if was_cable else "The floor now tears in another place."

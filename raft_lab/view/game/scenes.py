@@ -48,12 +48,12 @@ def film(level: Level, made: Made) -> list[Json]:
 def _after_hop(level: Level, hop: Sequence[Step]) -> Json:
     return {
         **still(level, hop[-1]),
-        "step": _deed(max(reversed(hop), key=_importance)),
-        "arrivals": [_deed(step) for step in hop if isinstance(step.action, actions.OnMessage)],
+        "step": _step_summary(max(reversed(hop), key=_importance)),
+        "arrivals": [_step_summary(step) for step in hop if isinstance(step.action, actions.OnMessage)],
     }
 
 
-def _deed(step: Step) -> Json:
+def _step_summary(step: Step) -> Json:
     assert step.action is not None
     return {"verb": step.action.verb, "actor": step.action.actor, "message": frames.affected_flight_id(step)}
 

@@ -93,7 +93,7 @@ def _encode_request(bar: _Bar, last_event: int) -> Json:
     return {
         "customer": bar.order.customer,
         "seat": bar.order.seat,
-        "deed": f"{bar.order.customer} {'asks' if bar.order.kind == 'ask' else 'orders'}",
+        "title": f"{bar.order.customer} {'asks' if bar.order.kind == 'ask' else 'orders'}",
         "words": request_words(bar.order),
         "reply": reply_words(bar.order, bar.operation.result),
         "begin": bar.begin / last_event,

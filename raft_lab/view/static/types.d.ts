@@ -515,7 +515,7 @@ interface View {
 
 /** A step as the stage shows it. */
 interface Moment {
-  step: Deed;
+  step: StepSummary;
   frame: Frame;
   /** The frame before the step, unless it is the first. */
   before?: Frame;
@@ -529,7 +529,7 @@ interface Moment {
 }
 
 /** What the stage needs to know about a step. */
-type Deed = Pick<Step, "verb" | "actor" | "message">;
+type StepSummary = Pick<Step, "verb" | "actor" | "message">;
 
 // The stage
 
@@ -847,7 +847,7 @@ type Tape = import("./run/tape.js").Tape;
 interface MomentsPuzzle {
   title: string;
   /** In the order in which they began. `begin` and `end` are positions from 0 to 1. */
-  requests: { customer: string; seat: string; deed: string; words: string; reply: string; begin: number; end: number }[];
+  requests: { customer: string; seat: string; title: string; words: string; reply: string; begin: number; end: number }[];
   /** Every order that the bars allow. The first is the one in which the requests began. */
   orders: MomentsOrder[];
   /** Two requests whose order in time rules out every solution, if there are such. */

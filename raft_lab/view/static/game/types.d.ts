@@ -95,7 +95,7 @@ type GameMove = { text: string; kind: string; names: string[]; refusal: string }
 /** The picture after one hop. */
 interface Scene extends Omit<Moment, "before"> {
   /** What became of the messages of the scene before. */
-  arrivals: Deed[];
+  arrivals: StepSummary[];
   /** In a level that draws disks, the customers whose orders are on each server's disk. */
   disks: Record<string, string[]>;
   /** How many hops of its move have passed. */

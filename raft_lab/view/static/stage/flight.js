@@ -47,7 +47,7 @@ export class Flight {
   /**
    * Show the messages of a frame.
    * @param {Ground} ground
-   * @param {Deed | null} step the step that led to it from the frame on screen, if there is one
+   * @param {StepSummary | null} step the step that led to it from the frame on screen, if there is one
    * @param {Message | undefined} lost the message that was dropped
    * @param {number} delayMs how long the messages wait before they move
    */
@@ -84,7 +84,7 @@ export class Flight {
 
   /**
    * Show how the messages of some steps arrive or get lost, while the picture still shows the step before.
-   * @param {Deed[]} steps
+   * @param {StepSummary[]} steps
    * @param {number} timeUs the time of the steps
    * @param {number} durationMs
    */
@@ -125,7 +125,7 @@ export class Flight {
 
   /**
    * Return where the flight of each message begins, by id: where it was before or, if it is new, where it appears.
-   * @param {Deed | null} step
+   * @param {StepSummary | null} step
    */
   #startsOfFlights(step) {
     const starts = new Map(this.#positions);
@@ -161,7 +161,7 @@ export class Flight {
    * Let a copy of a message arrive if the step delivers it, shrink if the step drops it, and otherwise fade.
    * @param {string} id
    * @param {Message} message
-   * @param {Deed} step
+   * @param {StepSummary} step
    * @param {number} durationMs
    */
   #animateLeaving(id, message, step, durationMs) {
@@ -224,7 +224,7 @@ export class Flight {
    * Return where a new message appears: at its sender or, for a duplicate, at the original. If no single step led here,
    * it appears at the start of its route.
    * @param {Message} message
-   * @param {Deed | null} step
+   * @param {StepSummary | null} step
    */
   #birthplace(message, step) {
     const original = step?.verb === "duplicate" ? this.#positions.get(step.message) : undefined;

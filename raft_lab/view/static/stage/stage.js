@@ -195,7 +195,7 @@ export class Stage {
 
   /**
    * Let several messages arrive or get lost at once. No time passes, and the servers do not change yet.
-   * @param {Deed[]} steps
+   * @param {StepSummary[]} steps
    * @param {number} durationMs
    */
   arriveTogether(steps, durationMs) {

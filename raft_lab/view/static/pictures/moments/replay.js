@@ -51,7 +51,7 @@ function cardPart(choice, number) {
   return markup`
     <div class="pic-slot" style=${style}>
       <div class="pic-card" data-fits=${fits} data-customer=${request.customer}>
-        <span class="pic-card-name">${place + 1}. ${request.deed}</span>
+        <span class="pic-card-name">${place + 1}. ${request.title}</span>
         ${seatWithOwnerPart(request.seat, owner)}
         <span class="pic-says"><span>Server:</span>${replyPart(reply)}</span>
         <span class="pic-fit">${fits ? "✓ fits" : `✗ ${request.customer} got “${request.reply}”`}</span>
