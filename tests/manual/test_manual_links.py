@@ -17,6 +17,8 @@ TEMPLATES = (
     ROOT / "raft_lab" / "tools" / "website" / "templates"
 )  # tests/website follows the links of the finished site
 OLD_LESSONS = ROOT / "tests" / "browser" / "saved"
+COMPATIBILITY = ROOT / "tests" / "compatibility" / "README.md"
+PLACEHOLDER = re.compile(r"NN|NAME|VERSION|COURSE|SITE|my_raft")
 MOVED = ("for-instructors", "write-your-own-raft", "your-own-raft", "your-own-tasks")
 SIGNPOSTS = [f"lessons/{name}.md" for name in MOVED]
 SIGNPOSTS += [f"lessons/manual/{page.name}" for page in MANUAL.glob("reference/*.md")]
@@ -37,7 +39,7 @@ TEXTS = [*sorted(ROOT.glob("*.md")), *files("lessons raft_lab tests binder .gith
 PAGES = [path for path in TEXTS if not path.is_relative_to(TEMPLATES)]
 
 
-@pytest.mark.parametrize("page", PAGES, ids=name_of)
+@pytest.mark.parametrize("page", [*PAGES, COMPATIBILITY], ids=name_of)
 def test_the_links_of_a_page_lead_somewhere(page: Path) -> None:
     assert broken_links(page, ROOT, LESSONS if page.parent == OLD_LESSONS else None) == []
 
@@ -47,6 +49,24 @@ def test_the_files_that_a_page_names_exist(page: Path) -> None:
     paths = [code for code in page_at(page).code if re.fullmatch(r"(lessons|raft_lab|tests)/[\w./-]*", code)]
     ours = [path for path in paths if "my_raft" not in path and "NN" not in path]
     assert [path for path in ours if problem_with(path, ROOT, ROOT)] == []
+
+
+FOR_MAINTAINERS = [page for page in files("raft_lab", ".md") if page.stem in ("README", "CONTRIBUTING")]
+SOURCE_PATH = re.compile(r"([a-z_][\w-]*/)+|([\w.-]+/)*[\w-][\w.-]*\.(py|pyi|toml|js|ts|css|proto)|[\w/]+/\w+\.html")
+
+
+@pytest.mark.parametrize("page", [*FOR_MAINTAINERS, COMPATIBILITY], ids=name_of)
+def test_the_short_paths_on_a_page_for_maintainers_exist(page: Path) -> None:
+    """A path may begin beside the page, in the package, or in a folder that the page has named before."""
+    folders = {ROOT, ROOT / "raft_lab", page.parent}
+    missing = []
+    for path in page_at(page).code:
+        if SOURCE_PATH.fullmatch(path) and not PLACEHOLDER.search(path):
+            found = [folder / path for folder in folders if (folder / path).exists()]
+            folders.update(target if target.is_dir() else target.parent for target in found)
+            if not found:
+                missing.append(path)
+    assert missing == []
 
 
 def wrong_pages_in(source: Path) -> list[str]:
