@@ -212,7 +212,7 @@ class SharedMap(FrozenMap[K, V]):
 
 def _changed(old: FrozenMap[K, V], key: K, value: V) -> SharedMap[K, V]:
     """Return a large map with one item set, or deleted if `value` is `ABSENT`."""
-    new: SharedMap[K, V] = dict.__new__(SharedMap)
+    new: SharedMap[Any, Any] = dict.__new__(SharedMap)
     dict.update(new, note="call dict() on this map to get its items")
     others = len(old) - 1 if key in old else len(old)
     new._length = others if value is ABSENT else others + 1

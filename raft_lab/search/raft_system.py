@@ -15,7 +15,7 @@ Arguments such as `server`, `ghosts`, `left` (what is left of the bounds) and `m
 
 import itertools
 from collections import defaultdict
-from collections.abc import Callable, Collection, Hashable, Iterator, Mapping
+from collections.abc import Callable, Collection, Hashable, Iterator
 from dataclasses import replace
 from functools import cache, partial
 from typing import Any, NamedTuple
@@ -47,7 +47,7 @@ class Local(Value):
 
     state: State
     crashed: bool
-    votes: Mapping[tuple[str, int], str]
+    votes: FrozenMap[tuple[str, int], str]
 
 
 class Doubt(NamedTuple):
