@@ -28,10 +28,10 @@ class HandlerError(RaftLabError):
 
     Args:
         *args: the message, as for any exception.
-        kind: how it failed, such as "step_limit" for an endless loop. It is None for an ordinary error.
+        kind: how it failed.
 
     Attributes:
-        kind: as above.
+        kind: how it failed, such as "step_limit" for an endless loop. It is None for an ordinary error.
     """
 
     kind: FailureKind | None = None
