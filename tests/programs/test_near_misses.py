@@ -19,6 +19,8 @@ def in_flight(cluster, src, dst):
 
 
 def broken(cluster):
+    for _, violation in cluster.violations:  # the lab highlights these servers
+        assert set(violation.servers) == {name for name in cluster.servers if name in violation.reason}
     return {violation.invariant: violation.reason for _, violation in reversed(cluster.violations)}
 
 

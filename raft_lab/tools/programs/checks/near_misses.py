@@ -24,7 +24,8 @@ def near_misses(before: World, message: Message, after: World) -> Iterator[Viola
     new = after.servers[message.dst]
     if message.term < old.current_term and (effect := _effect_of_old_message(before, message, new)):
         reason = f"{new.id} is in term {old.current_term}, but after {message.src}'s message of term {message.term}, "
-        yield Violation(OLD_MESSAGES, f"{reason}{effect}. That message may be about entries or votes that are gone.")
+        reason += f"{effect}. That message may be about entries or votes that are gone."
+        yield Violation(OLD_MESSAGES, reason, (new.id, message.src))
     yield from _vote_for_older_log(old, new, after)
     yield from _deleted_entry_of_leader(old, new)
     yield from _false_match_index(new, after)
@@ -62,7 +63,7 @@ def _vote_for_older_log(old: State, new: State, world: World) -> Iterator[Violat
             f"{new.id} votes for {candidate.id}, whose log {_describe_end(candidate.log)}. Its own log "
             f"{_describe_end(new.log)}, so {candidate.id} could erase an entry that is committed (§5.4.1)."
         )
-        yield Violation(UP_TO_DATE, reason)
+        yield Violation(UP_TO_DATE, reason, (new.id, candidate.id))
 
 
 def _deleted_entry_of_leader(old: State, new: State) -> Iterator[Violation]:
@@ -72,7 +73,7 @@ def _deleted_entry_of_leader(old: State, new: State) -> Iterator[Violation]:
             f"{new.id} deletes entry {old.log.last_index}, which it got from the leader of its present term, "
             f"{new.current_term}. That leader may already count on this copy."
         )
-        yield Violation(ENTRIES_STAY, reason)
+        yield Violation(ENTRIES_STAY, reason, (new.id,))
 
 
 def _false_match_index(leader: State, world: World) -> Iterator[Violation]:
@@ -90,7 +91,7 @@ def _false_match_index(leader: State, world: World) -> Iterator[Violation]:
                 f"{leader.id}'s match_index says that {name} has entry {index} of term {leader.current_term}, "
                 f"but {name}'s log {_describe_end(follower.log)}."
             )
-            yield Violation(TRUE_MATCH, reason)
+            yield Violation(TRUE_MATCH, reason, (leader.id, name))
 
 
 def _match_index(leader: State, follower: str) -> int:

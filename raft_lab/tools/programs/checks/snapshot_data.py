@@ -39,7 +39,7 @@ def wrong_data(sender: str, line: str, index: int, committed: Log) -> Iterator[V
             reason = (
                 f"{sender}'s snapshot ends with entry {index}. After it, {right}, but the snapshot has {min(values)}."
             )
-            yield Violation(SNAPSHOT_DATA, reason)
+            yield Violation(SNAPSHOT_DATA, reason, (sender,))
             return
 
 
