@@ -310,6 +310,15 @@ def test_names_in_a_students_archive_may_be_unmarked_utf_8(tmp_path):
     assert read_notebook(tmp_path / "alice.zip").name == "alice.zip/Übung.ipynb"
 
 
+def test_an_archive_that_needs_too_much_memory_does_not_stop_the_grading(tmp_path, monkeypatch):
+    def run_out_of_memory(*_):
+        raise MemoryError
+
+    (tmp_path / "alice.zip").write_bytes(zipped({"a.ipynb": SAVED}))
+    monkeypatch.setattr(zipfile.ZipExtFile, "read", run_out_of_memory)
+    assert "it needs too much memory" in read_notebook(tmp_path / "alice.zip").trouble
+
+
 def test_a_damaged_archive_is_told(tmp_path):
     (tmp_path / "alice.zip").write_bytes(zipped({"a.ipynb": SAVED})[:-30])
     assert "the archive cannot be unpacked" in read_notebook(tmp_path / "alice.zip").trouble

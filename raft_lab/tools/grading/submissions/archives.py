@@ -64,6 +64,8 @@ def unpacked(name: str, data: bytes, with_checkpoints: bool = False) -> Iterator
                 yield NamedBytes("/".join((name, *parts)), file.data)
     except Obstacle as obstacle:
         raise Unreadable(f"the archive cannot be unpacked: {obstacle.detail}"[:200]) from None
+    except MemoryError:  # zipfile does not limit the memory for bzip2 and LZMA. The other students still get grades.
+        raise Unreadable("the archive cannot be unpacked: it needs too much memory") from None
 
 
 def is_progress(parts: Sequence[str]) -> bool:
