@@ -51,6 +51,7 @@ class ChangeLog:
         self._positions: dict[Any, list[int]] = {}  # of each key's changes, in ascending order
         self._cached_dicts: list[tuple[int, dict[Any, Any]]] = []  # each with its version
         self._equal_versions: WeakKeyDictionary[ChangeLog, dict[int, int]] = WeakKeyDictionary()  # ours to theirs
+        self._last_equal: WeakKeyDictionary[ChangeLog, int] = WeakKeyDictionary()  # the one of ours that was found last
         self._indexes: dict[TagsOf, _TagIndex] = {}
 
     def extend(self, version: int, key: object, value: object) -> bool:
@@ -106,14 +107,15 @@ class ChangeLog:
         The invariants ask this after every step. So compare only what has changed since two versions were equal.
         """
         known = {version: version} if other is self else self._equal_versions.setdefault(other, {})
-        if known:
-            start = version if version in known else next(reversed(known))
+        start = version if version in known else self._last_equal.get(other)
+        if start is not None and start in known:
             keys = self.keys_between(start, version) + other.keys_between(known[start], other_version)
             is_equal = [self.value(version, key) for key in keys] == [other.value(other_version, key) for key in keys]
         else:
             is_equal = self.as_dict(version) == other.as_dict(other_version)
         if is_equal:
             known[version] = other_version
+            self._last_equal[other] = version
         return is_equal
 
     def count_tagged(self, version: int, tags_of: TagsOf, tag: Hashable) -> int:

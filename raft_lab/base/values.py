@@ -160,8 +160,10 @@ def _on_all_items(method: Callable[..., Any]) -> Any:
 class SharedMap(FrozenMap[K, V]):
     """A large `FrozenMap` that shares its items with earlier and later versions, in a `ChangeLog`.
 
-    It overrides every method that reads a dict, so it still works as one, also for `json` and pandas. Compiled code
-    that bypasses these methods finds only a note. `json` needs that note, too: it skips a dict that looks empty.
+    It overrides every method that reads a dict, so it still works as one, also for `json`. Compiled code that bypasses
+    these methods finds only a note. `json` needs that note, too: it skips a dict that looks empty.
+
+    Such code includes `to_json` of pandas, and the `==` of a `defaultdict`. So give users a copy from `unshared`.
     """
 
     __slots__ = ("_length", "_log", "_version")
@@ -204,6 +206,7 @@ class SharedMap(FrozenMap[K, V]):
     __repr__ = _on_all_items(dict.__repr__)
     __reversed__ = _on_all_items(dict.__reversed__)
     __ror__ = _on_all_items(dict.__ror__)
+    _repr_pretty_ = Shown._repr_pretty_  # IPython prefers a class's own `__repr__` to an inherited method
     copy = _on_all_items(dict.copy)
     items = _on_all_items(dict.items)
     keys = _on_all_items(dict.keys)
@@ -222,6 +225,11 @@ def _changed(old: FrozenMap[K, V], key: K, value: V) -> SharedMap[K, V]:
         new._log, new._version = ChangeLog(old.copy()), 1
         new._log.extend(0, key, value)
     return new
+
+
+def unshared(value: Any) -> Any:
+    """Return a plain `FrozenMap` with the items of a `SharedMap`. Return any other value as it is."""
+    return FrozenMap(value._log.as_dict(value._version)) if isinstance(value, SharedMap) else value
 
 
 def changed_keys(old: Mapping[K, V], new: Mapping[K, V]) -> list[K]:

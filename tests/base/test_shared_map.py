@@ -6,6 +6,7 @@ import random
 
 import pandas as pd
 import pytest
+from IPython.lib.pretty import pretty
 
 from raft_lab.base import values
 from raft_lab.base.values import FrozenMap, SharedMap, changed_keys, count_tagged
@@ -62,3 +63,8 @@ def test_a_large_map_works_as_a_dict(use):
     large = FrozenMap(expected).without("k99").with_item("k99", 99)
     assert isinstance(large, SharedMap)
     assert use(large) == use(expected)
+
+
+def test_a_large_map_prints_in_several_lines_in_ipython():
+    large = FrozenMap(dict.fromkeys(range(100))).without(0)
+    assert pretty([large]) == pretty([FrozenMap(large)])

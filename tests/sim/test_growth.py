@@ -3,6 +3,7 @@
 import cProfile
 import gc
 import tracemalloc
+from collections import defaultdict
 
 import pytest
 
@@ -136,6 +137,28 @@ def test_a_backlog_of_messages_does_not_change_the_run(tmp_path, monkeypatch):
     assert saved_run() == (tuple, content)
 
 
+def test_compiled_code_sees_all_data_of_a_server_and_of_a_read():
+    cluster = endless_orders(70)
+    expected = defaultdict(str, cluster.world.servers["S1"].machine.data)
+    assert expected == cluster["S1"].machine.data
+    assert expected == cluster.read().data
+    assert cluster["S1"] == cluster.world.servers["S1"]
+
+
+def test_a_long_run_with_little_data_has_the_hash_that_older_versions_expect():
+    cluster = Cluster(1)
+    cluster.timeout("S1")
+    for number in range(70):
+        cluster.propose(f"set x {number}")
+    assert final_state.to_hash(cluster.world) is cluster.world
+
+
+def test_the_wait_for_the_first_election_does_not_count_against_the_limit():
+    cluster = Cluster(3)
+    cluster.step_limit = 20
+    assert cluster.run(300).id == 15
+
+
 class Overbooking(Shop):
     def apply(self, data, op):
         _, seat, customer = op.split()
@@ -201,4 +224,4 @@ def test_only_a_long_run_shows_its_progress(monkeypatch, capsys):
     assert capsys.readouterr() == ("", "")
     monkeypatch.setattr(long_runs, "MAX_STEPS_WITHOUT_BAR", 20)
     assert Cluster(3).run(1000).world == quiet.world
-    assert "20/100" in capsys.readouterr().err
+    assert "20/70" in capsys.readouterr().err

@@ -180,7 +180,7 @@ def thaw(value: Any) -> Any:
 # --- A step ---
 def write(value: Any) -> Any:
     """Return a part of a step's outcome as JSON. `sim/saved/outcomes.py` calls this for each part that changed."""
-    if type(value) is FrozenMap:  # the fields that the answer's class declares, which can contain anything
+    if isinstance(value, FrozenMap):  # the fields that the answer's class declares, which can contain anything
         return pack(value)
     return _written(value)
 

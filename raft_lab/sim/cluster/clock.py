@@ -44,7 +44,7 @@ class Clock(Simulation):
         limit = plain_number(limit)
         is_valid = type(limit) in (int, float) and limit >= 1
         if not is_valid:
-            raise ValueError(f"step_limit must be a number above 0, such as 2_000_000, not {shown(limit)}")
+            raise ValueError(f"step_limit must be a number of at least 1, such as 2_000_000, not {shown(limit)}")
         self._step_limit = limit
 
     def _check_limit(self, expected: int) -> None:

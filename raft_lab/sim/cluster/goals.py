@@ -108,10 +108,11 @@ class _Led(Goal):
         leader = self.cluster.leader
         if leader is None or self.name not in (None, leader):
             return False
-        term = self.cluster[leader].current_term
+        leader_state = self.cluster.world.servers[leader]
+        term = leader_state.current_term
         servers = self.cluster.world.servers.values()
         followers = [state.id for state in servers if state.current_term == term and state.leader_id == leader]
-        return self._is_a_quorum(followers, self.cluster[leader])
+        return self._is_a_quorum(followers, leader_state)
 
     def why_hopeless(self, steps_taken: int) -> str:
         leader = self.cluster.leader

@@ -25,6 +25,9 @@ def expected_steps(now: Step, duration_us: int) -> int:
     voters = min((world.servers[server].configuration.voters for server in sorted(running)), key=len)
     active = len(running & voters)
     round_steps = len(voters - world.paused)  # a timer runs out, and each message arrives or is dropped
+    if not any(world.servers[server].is_leader for server in running):  # nothing happens until a timer runs out
+        quiet_us = max(timing.lasts(server, max(timing.election_timeout_us)) for server in running)
+        duration_us = max(duration_us - quiet_us, 0)
 
     def rounds(interval_us: int) -> int:
         slowest_us = max(timing.lasts(server, interval_us) for server in running)

@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import Protocol, Self
 
 from raft_lab.base.showing import ShownList
+from raft_lab.base.values import unshared
 from raft_lab.raft import Message, State
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
@@ -150,7 +151,11 @@ class Simulation:
 
     def __getitem__(self, name: str) -> State:
         """Return the present state of one server."""
-        return self.world.server(name)
+        state = self.world.server(name)
+        data = unshared(state.machine.data)
+        if data is state.machine.data:
+            return state
+        return replace(state, machine=replace(state.machine, data=data))
 
     def __iter__(self) -> Iterator[str]:
         """Yield the names of all servers, so that `for name in cluster` and `"S1" in cluster` work."""
