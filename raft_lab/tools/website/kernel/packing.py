@@ -153,7 +153,7 @@ def make_packs() -> dict[str, bytes]:
 
     encodings = _take(files, _paths_of([name for name in sys.modules if name.startswith("encodings")], libraries))
     advanced = _take(files, [path for path in ours if _is_in(ADVANCED, path) and not _is_in(LOADED_LATER, path)])
-    first = _take(files, [path for path in ours if not _is_in(LOADED_LATER, path) and not _builds_the_site(path)])
+    first = _take(files, [path for path in ours if not _is_in(LOADED_LATER, path)])
     first |= _take(files, _paths_of(_loaded_with(USED_FIRST), libraries))
     first[generated_code.SAVED] = generated_code.saved()
     advanced |= _take(files, _paths_of(_loaded_with(USED_BY_ADVANCED), libraries))
@@ -189,12 +189,6 @@ def _take(files: Files, paths: Iterable[str]) -> Files:
 def _is_in(places: tuple[str, ...], path: str) -> bool:
     """Return whether a path is one of these files of raft_lab, or lies in one of these folders."""
     return path.removeprefix(_OURS).startswith(places)
-
-
-def _builds_the_site(path: str) -> bool:
-    """Return whether a file is one of the modules that write the pages. A page itself needs only `kernel/`."""
-    folder, _, name = path.removeprefix(_OURS).rpartition("/")
-    return folder == "tools/website" and name.endswith(".py") and name != "__init__.py"
 
 
 def _module_in(path: str) -> str:
