@@ -44,8 +44,9 @@ def exported():
 
 def members(cls):
     """Yield the public methods and properties that a class has from us."""
+    fields = getattr(cls, "__dataclass_fields__", ())  # the class explains them, also those that are properties
     for name in dir(cls):
-        if not name.startswith("_"):
+        if not name.startswith("_") and name not in fields:
             member = getattr(cls, name, None)
             function = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
             if callable(function) and not inspect.isclass(function) and is_ours(function):

@@ -1,7 +1,7 @@
 """Many versions of a large dict, stored as the first one and a list of changes.
 
 A run keeps the world of every step. If each write copied all earlier keys, ten times the writes would take a hundred
-times the memory. So the versions of a large `FrozenMap` share one log, as the versions of a `Chain` share one list.
+times the memory. So the versions of a `SharedMap` share one log, as the versions of a `Chain` share one list.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Hashable
 from typing import Any
 from weakref import WeakKeyDictionary
 
-ABSENT: Any = object()  # the value of a key that was deleted, or never set
+from raft_lab.base.values import ABSENT, FrozenMap
 
 TagsOf = Callable[[Any, Any], Collection[Hashable]]
 """Returns the distinct tags of a key and its value. Each such function gets an index, so it must not be a closure."""
@@ -23,7 +23,7 @@ _MAX_CACHED_DICTS = 3  # readers compare a step with its neighbors
 class _TagIndex:
     """The positions of the changes by which an item gained or lost each tag. The first items have the position -1."""
 
-    def __init__(self, first: dict[Any, Any], tags_of: TagsOf) -> None:
+    def __init__(self, first: FrozenMap[Any, Any], tags_of: TagsOf) -> None:
         self.version = 0  # later changes are not in the index yet
         self.gained: defaultdict[Hashable, list[int]] = defaultdict(list)
         self.lost: defaultdict[Hashable, list[int]] = defaultdict(list)
@@ -45,11 +45,11 @@ class _TagIndex:
 class ChangeLog:
     """A dict and its changes. Version `n` is the dict after the first `n` changes, so no version ever changes."""
 
-    def __init__(self, first: dict[Any, Any]) -> None:
+    def __init__(self, first: FrozenMap[Any, Any]) -> None:
         self._first = first
         self._changes: list[tuple[Any, Any]] = []
         self._positions: dict[Any, list[int]] = {}  # of each key's changes, in ascending order
-        self._cached_dicts: list[tuple[int, dict[Any, Any]]] = []  # each with its version
+        self._cached_dicts: list[tuple[int, FrozenMap[Any, Any]]] = []  # each with its version
         self._equal_versions: WeakKeyDictionary[ChangeLog, dict[int, int]] = WeakKeyDictionary()  # ours to theirs
         self._last_equal: WeakKeyDictionary[ChangeLog, int] = WeakKeyDictionary()  # the one of ours that was found last
         self._indexes: dict[TagsOf, _TagIndex] = {}
@@ -80,22 +80,27 @@ class ChangeLog:
             return value
         return self._first.get(key, ABSENT)
 
-    def as_dict(self, version: int) -> dict[Any, Any]:
-        """Return all items of a version, in the order of insertion. The caller must not change them."""
+    def as_dict(self, version: int) -> FrozenMap[Any, Any]:
+        """Return all items of a version, in the order of insertion."""
         start, items = 0, self._first
         for cached_version, cached_items in self._cached_dicts:
             if start < cached_version <= version:
                 start, items = cached_version, cached_items
         if start == version:
             return items
-        items = items.copy()
+        changed = dict(items)
         for key, value in self._changes[start:version]:
             if value is ABSENT:
-                del items[key]
+                del changed[key]
             else:
-                items[key] = value
-        self._cached_dicts = [(version, items), *self._cached_dicts][:_MAX_CACHED_DICTS]
+                changed[key] = value
+        items = FrozenMap(changed)
+        self.cache(version, items)
         return items
+
+    def cache(self, version: int, items: FrozenMap[Any, Any]) -> None:
+        """Keep all items of a version for the next calls of `as_dict`."""
+        self._cached_dicts = [(version, items), *self._cached_dicts][:_MAX_CACHED_DICTS]
 
     def keys_between(self, one: int, other: int) -> list[Any]:
         """Return the keys that were changed between two versions."""

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, Generic, NoReturn, TypeVar, dataclass_transform
 
-from raft_lab.base.change_log import ABSENT, ChangeLog, TagsOf
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.showing import Shown, shown_fields, text_of
 
@@ -15,7 +14,9 @@ V = TypeVar("V")
 T = TypeVar("T")
 
 MAX_COPIED_ITEMS = 64
-"""A larger map is not copied when it changes. Searches make millions of small maps, and dicts are quicker to read."""
+"""Steps do not keep their own copies of a larger map; see `shared_map.py`."""
+
+ABSENT: Any = object()  # the value of a key that was deleted, or never set
 
 
 class _Never(int):
@@ -98,8 +99,9 @@ class FrozenMap(Shown, dict[K, V]):
         {'x': '1'}
     """
 
-    __slots__ = ("_hash",)
+    __slots__ = ("_hash", "_shared")
     _hash: int
+    _shared: Any  # a `SharedMap` with the same items; most maps have none
 
     def with_item(self, key: K, value: V) -> FrozenMap[K, V]:
         """Return a copy with one item added or replaced.
@@ -108,10 +110,10 @@ class FrozenMap(Shown, dict[K, V]):
             key: the item's key.
             value: its value in the copy.
         """
-        if len(self) > MAX_COPIED_ITEMS:
-            return _changed(self, key, value)
         copy = FrozenMap(self)
         dict.__setitem__(copy, key, value)
+        if len(self) > MAX_COPIED_ITEMS and hasattr(self, "_shared"):
+            self._shared.log_change(key, value, copy)
         return copy
 
     def without(self, key: K) -> FrozenMap[K, V]:
@@ -123,10 +125,10 @@ class FrozenMap(Shown, dict[K, V]):
         Raises:
             KeyError: there is no such item.
         """
-        if len(self) > MAX_COPIED_ITEMS and key in self:
-            return _changed(self, key, ABSENT)
         copy = FrozenMap(self)
         dict.__delitem__(copy, key)
+        if len(self) > MAX_COPIED_ITEMS and hasattr(self, "_shared"):
+            self._shared.log_change(key, ABSENT, copy)
         return copy
 
     def __hash__(self) -> int:  # type: ignore[override]
@@ -150,101 +152,6 @@ class FrozenMap(Shown, dict[K, V]):
         # A state machine's data stays in one line, because sentences quote it.
         has_large_values = any(isinstance(part, ShownValue) for part in (*self, *self.values()))
         return text_of(self) if has_large_values else repr(self)
-
-
-def _on_all_items(method: Callable[..., Any]) -> Any:
-    """Turn a method of `dict` into one of `SharedMap`."""
-    return lambda self, *arguments: method(self._log.as_dict(self._version), *arguments)
-
-
-class SharedMap(FrozenMap[K, V]):
-    """A large `FrozenMap` that shares its items with earlier and later versions, in a `ChangeLog`.
-
-    It overrides every method that reads a dict, so it still works as one, also for `json`. Compiled code that bypasses
-    these methods finds only a note. `json` needs that note, too: it skips a dict that looks empty.
-
-    Such code includes `to_json` of pandas, and the `==` of a `defaultdict`. So give users a copy from `unshared`.
-    """
-
-    __slots__ = ("_length", "_log", "_version")
-    _length: int
-    _log: ChangeLog
-    _version: int
-
-    def __new__(cls, *arguments: Any, **items: Any) -> Any:
-        """Return a plain `FrozenMap`. Functions such as `dataclasses.asdict` copy a dict by calling its class."""
-        return FrozenMap(*arguments, **items)
-
-    def get(self, key: K, default: Any = None) -> Any:
-        """Return the value of `key`, or `default` if there is none."""
-        value = self._log.value(self._version, key)
-        return default if value is ABSENT else value
-
-    def __getitem__(self, key: K) -> V:
-        value: V = self._log.value(self._version, key)
-        if value is ABSENT:
-            raise KeyError(key)
-        return value
-
-    def __contains__(self, key: object) -> bool:
-        return self._log.value(self._version, key) is not ABSENT
-
-    def __len__(self) -> int:
-        return self._length
-
-    def __eq__(self, other: object) -> bool:
-        if isinstance(other, SharedMap):
-            return len(self) == len(other) and self._log.equals(self._version, other._log, other._version)
-        return self._log.as_dict(self._version) == other
-
-    def __ne__(self, other: object) -> bool:
-        return not self == other
-
-    __hash__ = FrozenMap.__hash__
-    __iter__ = _on_all_items(dict.__iter__)
-    __or__ = _on_all_items(dict.__or__)
-    __repr__ = _on_all_items(dict.__repr__)
-    __reversed__ = _on_all_items(dict.__reversed__)
-    __ror__ = _on_all_items(dict.__ror__)
-    _repr_pretty_ = Shown._repr_pretty_  # IPython prefers a class's own `__repr__` to an inherited method
-    copy = _on_all_items(dict.copy)
-    items = _on_all_items(dict.items)
-    keys = _on_all_items(dict.keys)
-    values = _on_all_items(dict.values)
-
-
-def _changed(old: FrozenMap[K, V], key: K, value: V) -> SharedMap[K, V]:
-    """Return a large map with one item set, or deleted if `value` is `ABSENT`."""
-    new: SharedMap[Any, Any] = dict.__new__(SharedMap)
-    dict.update(new, note="call dict() on this map to get its items")
-    others = len(old) - 1 if key in old else len(old)
-    new._length = others if value is ABSENT else others + 1
-    if isinstance(old, SharedMap) and old._log.extend(old._version, key, value):
-        new._log, new._version = old._log, old._version + 1
-    else:
-        new._log, new._version = ChangeLog(old.copy()), 1
-        new._log.extend(0, key, value)
-    return new
-
-
-def unshared(value: Any) -> Any:
-    """Return a plain `FrozenMap` with the items of a `SharedMap`. Return any other value as it is."""
-    return FrozenMap(value._log.as_dict(value._version)) if isinstance(value, SharedMap) else value
-
-
-def changed_keys(old: Mapping[K, V], new: Mapping[K, V]) -> list[K]:
-    """Return the keys that `new` has gained, or that have another object as their value than in `old`."""
-    candidates: Iterable[K] = new
-    if isinstance(old, SharedMap) and isinstance(new, SharedMap) and old._log is new._log:
-        candidates = dict.fromkeys(new._log.keys_between(old._version, new._version))
-    return [key for key in candidates if key in new and new[key] is not old.get(key, ABSENT)]
-
-
-def count_tagged(items: Mapping[K, V], tags_of: TagsOf, tag: Hashable) -> int:
-    """Return for how many items `tags_of(key, value)` contains `tag`. A large map uses an index for this."""
-    if isinstance(items, SharedMap):
-        return items._log.count_tagged(items._version, tags_of, tag)
-    return sum(tag in tags_of(key, value) for key, value in items.items())
 
 
 class Chain(Generic[T]):

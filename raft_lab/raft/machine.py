@@ -3,6 +3,7 @@
 from dataclasses import field
 from typing import Any
 
+from raft_lab.base.shared_map import shares_maps
 from raft_lab.base.values import FrozenMap, ShownValue, Value, freeze
 
 
@@ -20,6 +21,7 @@ class Session(Value):
     active_us: int = 0
 
 
+@shares_maps("data", "sessions")
 class Machine(ShownValue):
     """The replicated state. A snapshot contains it, together with the configuration (section 7).
 
@@ -42,5 +44,5 @@ class Machine(ShownValue):
     def __post_init__(self) -> None:
         if type(self.data) is dict:
             object.__setattr__(self, "data", freeze(self.data))
-        if not isinstance(self.sessions, FrozenMap):
+        if type(self.sessions) is not FrozenMap:
             object.__setattr__(self, "sessions", FrozenMap(self.sessions))

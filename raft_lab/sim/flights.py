@@ -9,8 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
+from raft_lab.base.shared_map import shares_maps
 from raft_lab.base.showing import Parts, Shown
-from raft_lab.base.values import FrozenMap, ShownValue
+from raft_lab.base.values import FrozenMap, ShownValue, Value
 from raft_lab.raft.messages import Message
 from raft_lab.sim.saved.values import register_as
 
@@ -42,17 +43,24 @@ class Flight(ShownValue):
     twin: bool = False
 
 
+@shares_maps("numbered")
+class _Queue(Value):
+    """The flights on one link, each under a number that gives the order of sending."""
+
+    numbered: FrozenMap[int, Flight]
+
+
 class Backlog(Shown, Sequence[Flight]):
     """Many flights, grouped by link. It equals the tuple of these flights, and is saved as one.
 
     Attributes:
-        by_link: the flights on each link, each under a number that gives the order of sending.
-        next_number: that number for the next flight.
+        by_link: the flights on each link.
+        next_number: the number of the next flight.
     """
 
     __slots__ = ("by_link", "next_number")
 
-    def __init__(self, by_link: FrozenMap[Link, FrozenMap[int, Flight]], next_number: int) -> None:
+    def __init__(self, by_link: FrozenMap[Link, _Queue], next_number: int) -> None:
         self.by_link = by_link
         self.next_number = next_number
 
@@ -61,7 +69,7 @@ class Backlog(Shown, Sequence[Flight]):
         numbered: dict[int, Flight] = {}
         for link in links:
             if link in self.by_link:
-                numbered.update(self.by_link[link].items())
+                numbered.update(self.by_link[link].numbered)
         return tuple([numbered[number] for number in sorted(numbered)])
 
     def __iter__(self) -> Iterator[Flight]:
@@ -74,7 +82,7 @@ class Backlog(Shown, Sequence[Flight]):
         return tuple(self)[position]
 
     def __len__(self) -> int:
-        return sum(map(len, self.by_link.values()))
+        return sum(len(queue.numbered) for queue in self.by_link.values())
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, tuple | Backlog) and tuple(self) == tuple(other)
@@ -122,7 +130,8 @@ def _extended(backlog: Backlog, sent: Sequence[Flight]) -> Backlog:
     by_link = backlog.by_link
     for number, flight in enumerate(sent, start=backlog.next_number):
         link = (flight.message.src, flight.message.dst)
-        by_link = by_link.with_item(link, by_link.get(link, FrozenMap()).with_item(number, flight))
+        numbered = by_link[link].numbered if link in by_link else FrozenMap()
+        by_link = by_link.with_item(link, _Queue(numbered.with_item(number, flight)))
     return Backlog(by_link, backlog.next_number + len(sent))
 
 
@@ -130,10 +139,10 @@ def with_replaced(flights: Sequence[Flight], old: Flight, new: Flight | None) ->
     """Return the flights with `new` in place of `old`, which is on the same link. None removes `old`."""
     if type(flights) is Backlog and len(flights) > _MIN_BACKLOG:
         link = (old.message.src, old.message.dst)
-        numbered = flights.by_link[link]
+        numbered = flights.by_link[link].numbered
         number = next(number for number, flight in numbered.items() if flight is old)
         numbered = numbered.without(number) if new is None else numbered.with_item(number, new)
-        return Backlog(flights.by_link.with_item(link, numbered), flights.next_number)
+        return Backlog(flights.by_link.with_item(link, _Queue(numbered)), flights.next_number)
     if new is None:
         return tuple([flight for flight in flights if flight is not old])
     return tuple([new if flight is old else flight for flight in flights])

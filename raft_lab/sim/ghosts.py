@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import field, replace
 from typing import Any
 
+from raft_lab.base.shared_map import shares_maps
 from raft_lab.base.values import Chain, FrozenMap, ShownValue, T, extend
 from raft_lab.raft import Command, Entry, Log, Machine, Server, Snapshot, State
 from raft_lab.sim.behaviour import Behaviour
@@ -23,6 +24,7 @@ MAX_COMMITTED_ENTRIES = 20_000
 """How many committed entries a long run keeps for the invariants when it deletes steps."""
 
 
+@shares_maps("leader_of", "votes", "reads")
 class Ghosts(ShownValue):
     """History that the invariants need, although servers do not have to remember it.
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import field, replace
 
+from raft_lab.base.shared_map import shares_maps
 from raft_lab.base.showing import Parts, Words, shown_fields
 from raft_lab.base.values import FrozenMap, ShownValue
 from raft_lab.raft import Message, Server
@@ -21,6 +22,7 @@ from raft_lab.sim.shop.customers import Customers
 from raft_lab.sim.traits import ServerTraits
 
 
+@shares_maps("network")
 class World(ShownValue):
     """The whole cluster as a value. An invariant of your own gets one, and `cluster.world` is the present one.
 

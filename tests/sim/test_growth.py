@@ -5,11 +5,12 @@ import gc
 import tracemalloc
 from collections import defaultdict
 
+import pandas as pd
 import pytest
 
 from raft_lab import ActionRefused, Cluster, Shop
-from raft_lab.base import values
-from raft_lab.base.values import MAX_COPIED_ITEMS, SharedMap
+from raft_lab.base import shared_map
+from raft_lab.base.values import MAX_COPIED_ITEMS
 from raft_lab.kube import scenarios
 from raft_lab.kv import KV, KVServer
 from raft_lab.sim import flights
@@ -93,7 +94,7 @@ def test_a_run_that_begins_after_many_elections_can_be_saved(tmp_path):
     late = endless_elections(2 * MAX_COPIED_ITEMS)
     cluster = Cluster.resume(late.world, late.schedule)
     cluster.run_until(leader=True)
-    assert isinstance(cluster.world.ghosts.votes, SharedMap)
+    assert isinstance(cluster.world.ghosts._stored_votes, shared_map.SharedMap)
 
     cluster.save(tmp_path / "run.json")
     loaded = Cluster.load(tmp_path / "run.json")
@@ -133,16 +134,27 @@ def test_a_backlog_of_messages_does_not_change_the_run(tmp_path, monkeypatch):
     kind, content = saved_run()
     assert kind is flights.Backlog
     monkeypatch.setattr(flights, "_MIN_BACKLOG", 10_000)
-    monkeypatch.setattr(values, "MAX_COPIED_ITEMS", 10_000)
+    monkeypatch.setattr(shared_map, "MAX_COPIED_ITEMS", 10_000)
     assert saved_run() == (tuple, content)
 
 
-def test_compiled_code_sees_all_data_of_a_server_and_of_a_read():
-    cluster = endless_orders(70)
-    expected = defaultdict(str, cluster.world.servers["S1"].machine.data)
-    assert expected == cluster["S1"].machine.data
-    assert expected == cluster.read().data
-    assert cluster["S1"] == cluster.world.servers["S1"]
+def test_compiled_code_sees_all_items_of_large_maps():
+    arguments = []
+
+    class Watched(Shop):
+        def apply(self, data, op):
+            arguments.append(data)
+            return super().apply(data, op)
+
+    cluster = endless_orders(80, Watched)
+    late = terms_without_majority(70).world
+    seats = [cluster["S1"].machine.data, cluster.world.ghosts.machine(72).data, cluster.read().data, arguments[-1]]
+    for items in (*seats, cluster.world.customers.visits, late.network, late.ghosts.votes):
+        assert len(items) > MAX_COPIED_ITEMS
+        assert defaultdict(str, items.items()) == items
+        assert [dict.get(items, key) for key in items] == list(items.values())
+    for items in seats:
+        assert pd.Series([items]).to_json() == pd.Series([dict(items.items())]).to_json()
 
 
 def test_a_long_run_with_little_data_has_the_hash_that_older_versions_expect():

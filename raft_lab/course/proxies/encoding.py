@@ -16,7 +16,7 @@ from types import ModuleType
 from typing import Any
 
 from raft_lab import HandlerError, Log, State, TraceError
-from raft_lab.base.values import FrozenMap, SharedMap, Value
+from raft_lab.base.values import FrozenMap, Value
 from raft_lab.kv import EtcdError
 from raft_lab.kv.clients import clients
 from raft_lab.kv.protocol import requests
@@ -110,7 +110,7 @@ def pack(value: Any) -> Any:
         return {kind.__name__: sorted((pack(item) for item in value), key=dumps)}
     if kind is dict:  # an answer may rely on the order of its keys
         return {"dict": [[pack(key), pack(item)] for key, item in value.items()]}
-    if kind in (FrozenMap, SharedMap):
+    if kind is FrozenMap:
         return {"FrozenMap": sorted(([pack(key), pack(item)] for key, item in value.items()), key=dumps)}
     if _KNOWN.get(kind.__name__) is kind or kind in values._PLAIN:
         return {"ours": values.encode(value), "kind": kind.__name__}
@@ -180,7 +180,7 @@ def thaw(value: Any) -> Any:
 # --- A step ---
 def write(value: Any) -> Any:
     """Return a part of a step's outcome as JSON. `sim/saved/outcomes.py` calls this for each part that changed."""
-    if isinstance(value, FrozenMap):  # the fields that the answer's class declares, which can contain anything
+    if type(value) is FrozenMap:  # the fields that the answer's class declares, which can contain anything
         return pack(value)
     return _written(value)
 

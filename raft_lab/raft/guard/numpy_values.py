@@ -8,7 +8,7 @@ import copy
 from dataclasses import fields, is_dataclass
 from typing import Any
 
-from raft_lab.base.values import FrozenMap, SharedMap
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft.log import Log
 
 
@@ -26,7 +26,7 @@ def without_numpy(value: Any) -> Any:
     if kind in (tuple, list, set, frozenset):
         items = _converted(list(value))
         return value if items is None else kind(items)
-    if kind in (dict, FrozenMap, SharedMap):
+    if kind in (dict, FrozenMap):
         pairs = _converted(list(value.items()))
         return value if pairs is None else kind(pairs)
     if kind is Log:

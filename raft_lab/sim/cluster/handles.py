@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from typing import Any
 
 from raft_lab.base.showing import Shown
-from raft_lab.base.values import unshared
 from raft_lab.raft import Log
 from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Crash
@@ -215,7 +214,7 @@ class ReadHandle(Handle):
     def data(self) -> Any:
         """The state machine's data that the read returned, or None."""
         done = self._done()
-        return None if done is None else unshared(done.data)
+        return None if done is None else done.data
 
     def __repr__(self) -> str:
         if self.data is None:

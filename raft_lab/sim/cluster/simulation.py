@@ -7,7 +7,6 @@ from dataclasses import replace
 from typing import Protocol, Self
 
 from raft_lab.base.showing import ShownList
-from raft_lab.base.values import unshared
 from raft_lab.raft import Message, State
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
@@ -151,11 +150,7 @@ class Simulation:
 
     def __getitem__(self, name: str) -> State:
         """Return the present state of one server."""
-        state = self.world.server(name)
-        data = unshared(state.machine.data)
-        if data is state.machine.data:
-            return state
-        return replace(state, machine=replace(state.machine, data=data))
+        return self.world.server(name)
 
     def __iter__(self) -> Iterator[str]:
         """Yield the names of all servers, so that `for name in cluster` and `"S1" in cluster` work."""

@@ -17,7 +17,8 @@ from dataclasses import field, replace
 from enum import StrEnum
 from typing import Any
 
-from raft_lab.base.values import FrozenMap, Value, changed_keys, count_tagged
+from raft_lab.base.shared_map import changed_keys, count_tagged, shares_maps
+from raft_lab.base.values import FrozenMap, Value
 from raft_lab.raft import Command, State
 from raft_lab.raft.state import Accepted, Answer, Applied, ClientRequest, Event, ReadDone, ReadRequest, Rejected
 from raft_lab.sim.shop.orders import Order, Ticket, look, owners, question_of, shop_order_of
@@ -86,6 +87,7 @@ class Visit(Value):
         return f"{self.customer} at {self.server}, {self.order.kind} {self.order.seat}: {outcome}"
 
 
+@shares_maps("visits", "openings")
 class Customers(Value, repr=False):
     """What the customers of a shop have asked and been told. `world.customers` is one, and prints as a list.
 

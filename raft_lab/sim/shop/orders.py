@@ -4,7 +4,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from raft_lab.base.values import Value, count_tagged
+from raft_lab.base.shared_map import count_tagged
+from raft_lab.base.values import Value
 from raft_lab.sim.saved import values
 
 ANY = "any"  # in place of a seat: the first free one of the hall

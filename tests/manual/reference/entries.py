@@ -122,6 +122,8 @@ def _members(cls: type, module: str, page: str) -> list[Entry]:
     """Return the public methods and properties that a class has from us, in the order of the source."""
     members = []
     for name in dict.fromkeys(name for base in cls.__mro__ for name in vars(base) if not name.startswith("_")):
+        if name in getattr(cls, "__dataclass_fields__", ()):  # a field is listed as one, even if it is a property
+            continue
         member = inspect.getattr_static(cls, name)
         if isinstance(member, property | functools.cached_property):
             kind, function = "property", member.fget if isinstance(member, property) else member.func
