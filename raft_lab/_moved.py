@@ -13,7 +13,6 @@ from importlib import import_module
 from importlib.machinery import ModuleSpec
 from importlib.util import find_spec
 from types import ModuleType
-from typing import Any
 
 PUBLIC_PATHS = {
     "raft_lab.grading": "raft_lab.tools.grading",
@@ -99,7 +98,7 @@ class _OldPaths:
         new = import_module(MOVED[old.__name__])
         renamed = RENAMED.get(old.__name__, {})
 
-        def find(name: str) -> Any:
+        def find(name: str) -> object:
             return getattr(new, renamed.get(name, name))
 
         def names() -> list[str]:

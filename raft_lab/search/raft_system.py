@@ -109,6 +109,7 @@ class RaftSystem:
         self._cached_options = cache(self._list_options)
         self._cached_move = cache(self._compute_move)
         self._cached_is_sound = cache(self._is_sound)
+        self._cached_ghosts_with = cache(self._ghosts_with)
         self._compatible: dict[int, set[int]] = defaultdict(set)  # for each server: those that it is known to fit
 
     # Moves
@@ -181,7 +182,7 @@ class RaftSystem:
         """
         local: Local = self.locals.seen[server]
         history: Ghosts = self.locals.seen[ghosts]
-        done = self._perform_alone(local, history, action)
+        done = self._perform_alone(local, self._cached_ghosts_with(ghosts, local.votes), action)
         after = done.world
         old = local.state
         new = after.servers[old.id]
@@ -206,11 +207,15 @@ class RaftSystem:
             return False
         return not self._cached_is_sound(next_server, next_ghosts)
 
-    def _perform_alone(self, local: Local, history: Ghosts, action: Action) -> Transition:
+    def _ghosts_with(self, ghosts: int, votes: FrozenMap[Any, Any]) -> Ghosts:
+        """Return the ghosts with this number, but with other votes."""
+        history: Ghosts = self.locals.seen[ghosts]
+        return replace(history, votes=votes)
+
+    def _perform_alone(self, local: Local, ghosts: Ghosts, action: Action) -> Transition:
         """Perform `action` in a world that has only this server, and only the message that it receives."""
         name = local.state.id
         servers = FrozenMap({name: local.state})
-        ghosts = replace(history, votes=local.votes)
         network = FrozenMap({action.message: 1} if isinstance(action, Deliver) else {})
         crashed = frozenset([name] if local.crashed else [])
         self.doing = action  # it stays set if a handler raises an error

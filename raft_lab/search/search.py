@@ -303,6 +303,8 @@ class Search:
         after = self.system.after(self.bags.seen[bag], *effect)
         if after is None:
             return BEYOND
+        if renamings == IDENTITY:  # the usual case, in which a call would cost a noticeable share of the search
+            return self.bags[after]
         return self.bags[self._symmetry.least_bag(after, renamings)]
 
     def _find_representative(self, vector: int) -> tuple[int, BagTables]:

@@ -33,9 +33,7 @@ def merge_patch(old: Json, new: Json) -> Json:
     for key, value in new.items():
         if key not in old:
             changes[key] = value
-        elif isinstance(value, dict) and isinstance(old[key], dict):
-            if change := merge_patch(old[key], value):
-                changes[key] = change
         elif old[key] != value:
-            changes[key] = value
+            are_objects = isinstance(value, dict) and isinstance(old[key], dict)
+            changes[key] = merge_patch(old[key], value) if are_objects else value
     return changes

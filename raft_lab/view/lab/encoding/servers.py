@@ -1,6 +1,7 @@
 """Servers and their logs, as JSON for the browser."""
 
 from dataclasses import fields
+from functools import lru_cache
 from itertools import islice
 from typing import Any
 
@@ -126,12 +127,17 @@ def due_times(server: str, schedule: Schedule) -> dict[str, int]:
     return {verb: timers[server, kind].due_us for verb, kind in TIMERS.items() if (server, kind) in timers}
 
 
+@lru_cache
+def _offered(server: str) -> tuple[actions.Action, ...]:
+    """Return the actions that the lab offers for a server."""
+    # The command and the id of the read are placeholders. These actions are only examined, never performed.
+    return (actions.Propose(server, "set x 1"), actions.Read(server, "r"), *(kind(server) for kind in _ON_SERVER))
+
+
 def _refusals(server: str, world: World) -> dict[str, str]:
     """Return why each action that the lab offers for a server is impossible now, or "" if it is possible."""
-    # The command and the id of the read are placeholders. These actions are only examined, never performed.
-    offered = [actions.Propose(server, "set x 1"), actions.Read(server, "r"), *(kind(server) for kind in _ON_SERVER)]
     lacking = world.lacks if ServerTraits(world.behaviour).has_snapshots else {*world.lacks, actions.Compact.verb}
-    return {action.verb: action.refusal(world) or "" for action in offered if action.verb not in lacking}
+    return {action.verb: action.refusal(world) or "" for action in _offered(server) if action.verb not in lacking}
 
 
 def encode_log(state: raft.State, step: Step, first_index: int) -> Json:
