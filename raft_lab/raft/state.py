@@ -3,6 +3,7 @@
 from dataclasses import field, replace
 from typing import Any, Self, TypeAlias
 
+from raft_lab.base.shared_map import shares_maps
 from raft_lab.base.usage_warnings import warn_if_compared
 from raft_lab.base.values import NEVER, FrozenMap, ShownValue, Value
 from raft_lab.raft.log import Command, Log
@@ -397,6 +398,7 @@ class Applied(Value):
     reply: Any
 
 
+@shares_maps("data")
 class ReadDone(Value):
     """A read is answered.
 

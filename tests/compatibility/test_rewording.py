@@ -27,7 +27,7 @@ def sample_from(checkout: Path, folder: Path) -> dict:
 @pytest.mark.repetition
 def test_no_verdict_grade_or_exit_code_depends_on_our_sentences(tmp_path: Path) -> None:
     copy_reworded(PACKAGE, tmp_path / "raft_lab")
-    shutil.copytree(PACKAGE.parent / "lessons", tmp_path / "lessons")
+    shutil.copytree(PACKAGE.parent / "lessons", tmp_path / "raft_lab" / "_lessons")  # as in a wheel
 
     reworded = sample_from(tmp_path, tmp_path / "reworded")
     original = sample_from(PACKAGE.parent, tmp_path / "original")

@@ -61,6 +61,7 @@ def endless_reads(count):
     cluster.checks_invariants = False
     cluster.timeout("S1")
     for number in range(count):
+        cluster.propose(f"set key{number} 1")
         cluster.read(name=f"read{number}")
     return cluster
 
