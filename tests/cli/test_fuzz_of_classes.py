@@ -3,6 +3,7 @@
 import pytest
 
 from raft_lab import RaftLabError
+from raft_lab.check.fuzz import runs
 from raft_lab.cli.dispatch import main
 from raft_lab.cli.fuzz import load_server
 
@@ -30,8 +31,8 @@ def test_a_file_that_ends_the_program_is_not_a_class(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("no_short_searches")
-def test_the_printed_command_repeats_a_run_that_followed_the_lead(capsys):
+def test_the_printed_command_repeats_a_run_that_followed_the_lead(capsys, monkeypatch):
+    monkeypatch.setattr(runs, "search_briefly", lambda _server, _size: None)
     server = ["--server", "bugs.libraries:LeaseWithoutPromise"]
     assert main(["fuzz", "--findings", "1", *server]) == 1
     [finding] = [line for line in capsys.readouterr().out.splitlines() if line.startswith("seed ")]
