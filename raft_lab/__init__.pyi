@@ -11,6 +11,7 @@ from .histories.linearizability import Linearizability as Linearizability, check
 from .histories.models import MODELS as MODELS, Model as Model
 from .histories.operation import Operation as Operation
 from .histories.recorder import history_of as history_of
+from .one_page.host import as_server as as_server
 from .raft.log import Command as Command, Entry as Entry, Log as Log, Noop as Noop, Snapshot as Snapshot
 from .raft.machine import Machine as Machine, Session as Session
 from .raft.membership import Configuration as Configuration
