@@ -1,0 +1,1 @@
+"""Practice questions about logs, made from a seed. Begin with `kinds.py`."""
