@@ -12,10 +12,10 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.raft.log import Entry, Snapshot
 from raft_lab.raft.membership import Configuration
-from raft_lab.raft.messages import AppendEntriesReply
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply
 from raft_lab.raft.omissions import why_left_out
 from raft_lab.raft.server import Server
-from raft_lab.raft.state import State
+from raft_lab.raft.state import Leader, State
 
 
 class Rule(Value):
@@ -91,6 +91,19 @@ def _is_at_least_as_long(server: Server, last_log_index: int, _last_log_term: in
 def _forgets_its_vote(cls: type[Server], state: State) -> State:
     after_crash: State = Server.crashed.__func__(cls, state)  # type: ignore[attr-defined]
     return replace(after_crash, voted_for=None)
+
+
+def _obeys_an_old_leader(server: Server, m: AppendEntries) -> None:
+    if isinstance(server.role, Leader):  # it takes entries from no other server
+        Server.refuse_term(server, m)
+        return
+    # The reply has the old term, because a newer one would make the old leader step down.
+    reply = AppendEntriesReply(server.id, m.src, m.term, False, prev_log_index=m.prev_log_index, round=m.round)
+    if server.log_matches(m.prev_log_index, m.prev_log_term):
+        server.store_entries(m)
+        server.send(replace(reply, success=True, match_index=server.known_match(m)))
+    else:
+        server.send(replace(reply, conflict_index=m.prev_log_index))
 
 
 def _has_any_entry_there(server: Server, prev_log_index: int, _prev_log_term: int) -> bool:
@@ -264,6 +277,13 @@ RULES = (
         protects="Election Safety",
         statement="A server answers only after everything that the answer depends on is on disk.",
         methods=_replacing({Server.waits_for_disk: _never}),
+    ),
+    Rule(
+        name="refuse older terms",
+        section="§5.1",
+        protects="Leader Completeness",
+        statement="A follower or candidate refuses entries from the leader of an older term.",
+        methods=_replacing({Server.refuse_term: _obeys_an_old_leader}),
     ),
     # Optional rules
     Rule(

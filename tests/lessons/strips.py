@@ -33,8 +33,7 @@ def numbers_in(cell):
 def strip(rule):
     """Return the Markdown that states a rule in a lesson."""
     notes = [f"Helps to keep **{rule.keeps}**" if rule.keeps else "Keeps the shop selling", f"Paper, {rule.section}"]
-    if rule.switch:
-        level = next(level for level in LEVELS if rule.switch in level.board.without)
+    if level := next((level for level in LEVELS if rule.switch in level.board.without), None):
         notes.append(f"Break it: level {level.number} of the game")
     statement = f"{BADGE}Rule {rule.number}:</b> **{rule.name}.** {rule.exact}"
     return f"{OPENING}\n\n{statement}\n\n{' · '.join(notes)}\n\n</blockquote>"

@@ -12,6 +12,17 @@ from raft_lab.raft.switching import base, modified, switched
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Read
 
+
+def vote_before_the_entry(server):
+    """S2 votes for S3. Before that vote arrives, the old leader S1 sends S2 an entry that S3 lacks."""
+    cluster = Cluster(3, server=server)
+    cluster.timeout("S1")
+    cluster.deliver_all()
+    cluster.propose("set x 1")
+    cluster.timeout("S3")
+    return scenarios.Director(cluster).deliver("S3", "S2").ask("S1", "S2").deliver("S2", "S3").cluster
+
+
 NEEDED = {
     "election restriction": scenarios.leader_completeness,
     "later term before longer log": scenarios.long_old_log_campaigns,
@@ -29,6 +40,7 @@ NEEDED = {
     "read-index round": scenarios.stale_read,
     "session de-duplication": scenarios.duplicate_command,
     "disk before answer": scenarios.unsynced_vote,
+    "refuse older terms": vote_before_the_entry,
 }
 """Each rule of Raft, and the run that goes wrong without it."""
 

@@ -344,7 +344,10 @@ CHECKS = {
     "too_late": lambda s, f: (
         s.m.term == f["old"] < f["term"] == s.old.current_term and s.old.log == s.new.log and s.old.role == s.new.role
     ),
-    "acts_on_old": lambda s, f: s.m.term == f["old"] < f["term"] == s.old.current_term and s.old != s.new,
+    "acts_on_old": lambda s, f: (
+        s.m.term == f["old"] < f["term"] == s.old.current_term
+        and (s.old != s.new or any(m.term == s.m.term or getattr(m, "success", False) for m in s.said))
+    ),
     "ignores_as_leader": ignores_as(Leader),
     "ignores_as_candidate": ignores_as(Candidate),
     "ignores_as_precandidate": ignores_as(PreCandidate),

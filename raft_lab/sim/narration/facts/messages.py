@@ -42,7 +42,8 @@ def message_arrives(step: ServerStep, m: rpc.Message) -> list[Fact]:
 
 
 def _old_term(step: ServerStep, m: rpc.Message) -> Fact:
-    if not step.state_is_unchanged():
+    replies = [reply for reply in step.outgoing() if isinstance(reply, rpc.AppendEntriesReply)]
+    if not step.state_is_unchanged() or any(reply.success or reply.term == m.term for reply in replies):
         kind = "acts_on_old"
     elif isinstance(m, rpc.ANSWERS):
         kind = "too_late"

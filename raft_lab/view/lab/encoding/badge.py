@@ -12,6 +12,7 @@ YOUR_CODE = "your code"
 # Readers meet these faults before they learn the names of the rules that prevent them.
 _PLAIN_WORDS = {
     WITHOUT + "a tail must fit the snapshot": "a follower keeps any entries after a snapshot",
+    WITHOUT + "refuse older terms": "a follower obeys an old leader",
     WITHOUT + "read-index round": "a leader answers from memory",
     WITHOUT + "session de-duplication": "a retry counts as a new request",
 }
