@@ -53,6 +53,7 @@ from .lessons.lesson_07 import (
 )
 from .lessons.lesson_08 import AGREE as AGREE, FIND_THE_STEP as FIND_THE_STEP, HIDE_A_BUG as HIDE_A_BUG
 from .lessons.lesson_11 import CHOOSE as CHOOSE
+from .lessons.lesson_14 import YOUR_RAFT as YOUR_RAFT
 from .majorities import two_majorities_picture as two_majorities_picture
 from .progress.answers import my_answer as my_answer
 from .progress.map import course_map as course_map

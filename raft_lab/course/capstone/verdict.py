@@ -1,0 +1,45 @@
+"""The result of the capstone's check."""
+
+from raft_lab.course.capstone.lines import Line
+from raft_lab.course.exercises.verdict import Verdict
+
+
+class CapstoneVerdict(Verdict):
+    """A `Verdict` that also says how far the student has come. It has `passed` only with all five stages.
+
+    Attributes:
+        stages_passed: how many stages have passed, from the first one on.
+        failed_stage: the number of the stage with the mistake, or 0 if no mistake was found.
+        unwritten: if no mistake was found, the names that the next stage still needs.
+        mistake: what the student's code did wrong, in a sentence or two; or ''. The summary includes it.
+        wrong_step: the number of that step in the `counterexample`, or 0 if no single step is to blame. The steps
+            after it show the `harm`.
+        code: the student's lines that ran in that step, in the order of their first use.
+        blamed: the numbers of the lines that had the wrong effect. There are none if the code left something out.
+        rule_number: the number of the broken `rule` on the card, or 0.
+    """
+
+    stages_passed: int = 0
+    failed_stage: int = 0
+    unwritten: tuple[str, ...] = ()
+    mistake: str = ""
+    wrong_step: int = 0
+    code: tuple[Line, ...] = ()
+    blamed: tuple[int, ...] = ()
+    rule_number: int = 0
+
+    @property
+    def where(self) -> str:
+        """The student's lines that made the mistake, in words; or ''."""
+        blamed = [line for line in self.code if line.number in self.blamed]
+        if blamed:
+            return "\n".join(f"In step {self.wrong_step}, this happened in {line}" for line in blamed)
+        if self.code:
+            return f"In step {self.wrong_step}, your code ran these lines:\n" + "\n".join(map(str, self.code))
+        return ""
+
+    def __str__(self) -> str:
+        parts = [self.headline, self.where, self.harm, self.counterexample, self.looked, self.rule]
+        return "\n\n".join(str(part) for part in parts if part)
+
+    __repr__ = __str__
