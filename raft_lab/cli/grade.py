@@ -26,6 +26,7 @@ from raft_lab.tools.grading.classroom.deadlines import extensions, in_time, loca
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.grader import grade, known_names
 from raft_lab.tools.grading.levels.confined import unprotected_programs
+from raft_lab.tools.grading.marks.uncounted_capstone import remarks_on_capstone
 from raft_lab.tools.grading.marks.unknown_tasks import unknown_tasks_of_class
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.own.trial import try_before_grading
@@ -60,6 +61,7 @@ def run(options: argparse.Namespace) -> int:
     saved_results = _folder_for_saved_results(options)
     _check_outputs(options, saved_results)
     on_time, roster, remarks = _collect(options, course)
+    remarks += remarks_on_capstone(on_time, exercises, course)
     results, missing_limits = _grade_all(on_time, exercises, course, saved_results, options)
     if missing_limits:
         remarks.append(_warning_about_sandbox(missing_limits, options))
@@ -181,7 +183,7 @@ def _read_roster(options: argparse.Namespace) -> Roster | None:
 
 
 def _requested_exercises(options: argparse.Namespace, course: Course) -> list[str] | None:
-    """Return the names of the exercises or levels to grade. None means all exercises."""
+    """Return the names of the exercises or levels to grade. None means the course's default ones."""
     if options.program:
         return _requested_levels(options)
     if options.levels:

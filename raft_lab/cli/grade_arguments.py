@@ -106,12 +106,14 @@ def add_command(commands: Commands) -> None:
         metavar="FOLDER",
         help="grade the quiz that `assign --quiz` has made in this folder, or whose secret is in this file",
     )
-    parser.add_argument("--exercises", metavar="A,B", help="the exercises to grade, by name (default: all)")
+    parser.add_argument(
+        "--exercises", metavar="A,B", help="the exercises to grade, by name (default: all but your-raft)"
+    )
     parser.add_argument(
         "--lessons",
         type=lesson_numbers,
         metavar="01,04",
-        help="grade the exercises of these lessons (default: all); if --exercises names some of a lesson, only those",
+        help="the lessons to grade (default: all but 14); if --exercises names some tasks of a lesson, only those",
     )
     parser.add_argument(
         "--program",

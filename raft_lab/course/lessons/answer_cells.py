@@ -7,6 +7,7 @@ from raft_lab.course.lessons.declaration import Task
 # The marks in an answer's cell, between which students write
 BEGIN = "# YOUR CODE"
 END = "# END OF YOUR CODE"
+_DELETE_THE_STUB = "# Write your methods in the class above, and delete the line below that raises an error."
 
 
 class AnswerCell(NamedTuple):
@@ -24,17 +25,23 @@ class AnswerCell(NamedTuple):
 
 
 def solved(task: Task, cell: str) -> str:
-    """Return the answer's cell without its marks, and with its draft as a comment, followed by the solution."""
+    """Return the answer's cell without its marks, and with its draft as a comment, followed by the solution.
+
+    The capstone's draft stays code, because students extend it. Its solution defines the same names again.
+    """
     before, draft, after = split(cell)
     *above, begin_mark = before
     _, *below = after
     indent = begin_mark.removesuffix(BEGIN)
-    comment = [f"#     {line.removeprefix(indent)}" for line in draft if line.strip()]
-    if comment:
-        comment.insert(0, "# A draft:")
+    kept = [*draft, "", _DELETE_THE_STUB] if task.is_capstone else _as_comment(draft, indent)
     solution = ["# BEGIN SOLUTION", *task.solution.splitlines(), "# END SOLUTION"]
-    indented = [(indent + line).rstrip() for line in comment + solution]
+    indented = [(indent + line).rstrip() for line in kept + solution]
     return "\n".join([*above, *indented, *below])
+
+
+def _as_comment(draft: list[str], indent: str) -> list[str]:
+    lines = [f"#     {line.removeprefix(indent)}" for line in draft if line.strip()]
+    return ["# A draft:", *lines] if lines else []
 
 
 def between(cell: str, written: str) -> str:

@@ -12,6 +12,7 @@ from raft_lab.course.lessons.catalog import name_of
 
 OUR_MODULE = "raft_lab.course"
 OWN_MODULES = "checks_"  # begins the name of the module with the checks of an instructor's lesson
+CAPSTONE = "your-raft"
 
 
 class Checks(Protocol):
@@ -63,6 +64,11 @@ class Task(Value):
         return self.module == OUR_MODULE
 
     @property
+    def is_capstone(self) -> bool:
+        """Whether the answer is a whole page of Raft. This task counts only if an instructor asks for it."""
+        return self.is_ours and self.name == CAPSTONE
+
+    @property
     def called(self) -> str:
         """The name by which notebooks import the exercise, such as REQUEST_VOTE."""
         return self.constant or name_of(self.exercise)
@@ -107,7 +113,14 @@ class Lesson:
         Raises:
             KeyError: if `solutions.toml` has no solution with this name.
         """
-        self.tasks.append(Task(name, title, self.notebook, cell, defines, check, _SOLUTIONS[name]))
+        solution = _our_page() if name == CAPSTONE else _SOLUTIONS[name]
+        self.tasks.append(Task(name, title, self.notebook, cell, defines, check, solution))
+
+
+def _our_page() -> str:
+    """Return the capstone's solution. On the site it is '', because a browser tab gets only compiled code."""
+    page = Path(__file__).parents[2] / "one_page" / "raft.py"
+    return page.read_text(encoding="utf-8") if page.exists() else ""
 
 
 def imported_tasks() -> list[Task]:

@@ -18,6 +18,7 @@ from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.levels.partial_credit import with_partial_credit
 from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.marks.uncounted_capstone import remarks_on_capstone
 from raft_lab.tools.grading.marks.unknown_tasks import remarks_on_unknown_tasks
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.own.trial import try_before_grading
@@ -53,7 +54,8 @@ def grade(
 
     Args:
         handed_in: a folder or zip file with the work of each student; or what `submissions` has read there.
-        exercises: names of tasks, or levels such as "level-1"; all tasks in notebooks if None.
+        exercises: names of tasks, or levels such as "level-1". None means all tasks in notebooks except the
+            capstone, "your-raft".
         tasks: a Python file with your own tasks, and with other points for ours; see `raft_lab.course.Homework`. A
             task in a submission that is neither ours nor in this file is named in the student's remarks.
         seed: chooses the random cases. Students who do not know it cannot try them at home.
@@ -80,6 +82,8 @@ def grade(
     names = known_names(exercises, course)
     try_before_grading(tasks, names, seed)
     everyone = _submissions(folder if handed_in is None else handed_in, student, course)
+    if progress and exercises is None:
+        sys.stderr.writelines(f"{remark}\n" for remark in remarks_on_capstone(everyone, names, course))
     collector = _Collector(everyone, names, seed, keep, course)
     to_grade = [submission for submission in everyone if submission.student not in collector.finished]
     answers = itertools.product(to_grade, names)
@@ -168,7 +172,7 @@ def known_names(
     """Check the names of exercises, and return them in the order of the lessons.
 
     Args:
-        exercises: names of exercises or levels, or None for all exercises in notebooks.
+        exercises: names of exercises or levels, or None for all exercises in notebooks except the capstone.
         tasks: a Python file with your own tasks, as for `grade`.
 
     Raises:
@@ -181,7 +185,7 @@ def known_names(
     """
     course = course_of(tasks)
     if exercises is None:
-        return tuple(course.tasks)
+        return tuple(course.default_tasks)
     if not exercises:
         raise RaftLabError("name at least one exercise")
     for name in exercises:

@@ -67,6 +67,11 @@ class Course:
         return {name: task.points for name, task in self.tasks.items()} | dict(self.level_points)
 
     @property
+    def default_tasks(self) -> dict[str, Task]:
+        """The tasks that count if an instructor names none. The capstone would change the totals of older courses."""
+        return {name: task for name, task in self.tasks.items() if not task.is_capstone}
+
+    @property
     def lessons(self) -> list[str]:
         """The names of the lessons that can be assigned: ours that have tasks, and then the instructor's."""
         ours = [task.lesson for task in self.tasks.values() if task.is_ours]
@@ -92,14 +97,14 @@ class Course:
         return lesson if lesson in self.handouts else lesson.partition("-")[0]
 
     def chosen(self, wanted: Collection[str]) -> list[str]:
-        """Return the names of the lessons with these numbers or names, or of all `lessons` if `wanted` is empty.
+        """Return the names of the lessons with these numbers or names, or all but the capstone if there are none.
 
         Raises:
             RaftLabError: one of them is not among `lessons`.
         """
         by_short_name = {self.short_name(lesson): lesson for lesson in self.lessons}
         if not wanted:
-            return self.lessons
+            return [name for name in self.lessons if not any(task.is_capstone for task in self.tasks_of(name))]
         for lesson in wanted:
             if lesson not in by_short_name and lesson not in self.lessons:
                 choices = ", ".join(by_short_name)

@@ -101,6 +101,8 @@ def handed_out(task: str, course: Course = OURS) -> HandedOut:
     drafts = set()
     for draft in (answer_cell, *earlier(task, "drafts")):
         drafts |= {_bare_code(draft), _bare_code(_as_nbgrader_releases(draft))}
+        if graded.is_capstone:
+            drafts.update(map(_bare_code, _other_forms_of_page(draft)))
     others = [*(cell.source for cell in cells), *earlier(task, "others")]
     texts = {cell.source for cell in text_cells(lesson)}
     return HandedOut(answer_cell, drafts, {_bare_code(source) for source in others} | drafts, texts)
@@ -117,6 +119,12 @@ def _as_nbgrader_releases(answer_cell: str) -> str:
     before, _, after = split(answer_cell)
     placeholder = before[-1].replace(BEGIN, "raise NotImplementedError()")  # indented like the mark
     return "\n".join([*before, placeholder, *after])
+
+
+def _other_forms_of_page(answer_cell: str) -> list[str]:
+    """Return the capstone's draft as a file of its own, and as nbgrader releases it."""
+    page = "\n".join(split(answer_cell).draft)
+    return [page, between(answer_cell, f"{page}\nraise NotImplementedError()")]
 
 
 def earlier(task: str, kind: str) -> list[str]:

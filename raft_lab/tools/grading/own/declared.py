@@ -17,7 +17,7 @@ from raft_lab.course.exercises.function import FunctionExercise
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.course.homework import Declaration, Homework
 from raft_lab.course.lessons.answer_cells import BEGIN, END, split
-from raft_lab.course.lessons.declaration import task_of
+from raft_lab.course.lessons.declaration import CAPSTONE, task_of
 from raft_lab.tools.grading.own.modules import run_as_module
 from raft_lab.tools.grading.own.pitfalls import advice_on, misnamed_points, overwritten_in, refuse_odd_puzzle
 from raft_lab.tools.grading.register import OURS
@@ -196,7 +196,8 @@ def _defined_by(draft: str) -> str:
 def _refuse_clashes(task: OwnTask, homework: Homework, earlier: Mapping[Homework, tuple[OwnTask, ...]]) -> None:
     name = task.declared.name
     others = [other.declared for tasks in earlier.values() for other in tasks]
-    if name in OURS.points or any(other.name == name for other in others):
+    is_ours = name in OURS.points and name != CAPSTONE  # a file of tasks may be older than the capstone
+    if is_ours or any(other.name == name for other in others):
         raise RaftLabError("there is already a task with this name; choose another one")
     if name in _COLUMNS or name.endswith(_NBGRADER_ENDINGS):
         raise RaftLabError("the tables or nbgrader need this name; choose another one")

@@ -100,6 +100,7 @@ def _course_from(files: _Files, declared: Declared) -> OwnCourse:
         handout = handouts[homework.name] = _handout(homework, declared, files)
         checks[homework.name], public_tasks = _imported(handout, homework, files)
         for public, own in zip(public_tasks, own_tasks, strict=True):
+            tasks.pop(public.name, None)  # if it has the capstone's name, it must not get the capstone's column
             tasks[public.name] = replace(public, solution=own.solution, explanation=own.declared.explanation)
     level_points = dict(OURS.level_points)
     for name, points in declared.points.items():

@@ -1,13 +1,14 @@
 """Find students whose answers are the same apart from names and layout.
 
 Many students write the same short answer. So an answer counts more the fewer students gave it, and exercises to which
-two students gave different answers count against a match. One exercise alone is never enough.
+two students gave different answers count against a match. One exercise alone is never enough, except for a capstone
+that has earned most of its points.
 """
 
 import ast
 from collections import Counter
-from collections.abc import Sequence
-from dataclasses import field, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import field
 from functools import lru_cache
 from itertools import chain, combinations
 from math import log2
@@ -15,7 +16,7 @@ from typing import NamedTuple
 
 from raft_lab.base.values import Value
 from raft_lab.base.words import counted, inflected
-from raft_lab.course.lessons.answer_cells import solved
+from raft_lab.course.lessons.answer_cells import between
 from raft_lab.tools.grading.marks.drafts import earlier, handed_out
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.results import Mark, Results
@@ -75,7 +76,7 @@ def same_answers(results: Results) -> list[SameAnswers]:
     """
     answers = _answers_by_student(results)
     matches = []
-    for shared in _unlikely_matches(list(answers.values())):
+    for shared in _unlikely_matches(list(answers.values())) | _shared_capstones(results, answers):
         shared_exercises = {exercise for exercise, _ in shared}
         exercises = [exercise for exercise in results.exercises if exercise in shared_exercises]
         students = [student for student, own in answers.items() if shared <= own]
@@ -128,6 +129,16 @@ def _unlikely_matches(everyone: Sequence[Answers]) -> set[Answers]:
     return matches
 
 
+def _shared_capstones(results: Results, answers: Mapping[str, Answers]) -> set[Answers]:
+    """Return each capstone that several students share, if it is too far along to be equal by chance."""
+    course = results.course
+    capstones = {name for name, task in course.tasks.items() if task.is_capstone}
+    marks = [mark for result in results.results for mark in result.marks if mark.exercise in capstones]
+    long_answers = {(mark.exercise, _code_of(mark, course)) for mark in marks if mark.points > mark.max_points / 2}
+    with_answer = Counter(chain.from_iterable(answers.values()))
+    return {frozenset([answer]) for answer in long_answers if with_answer[answer] > 1}
+
+
 def equal_to_published(results: Results) -> list[Equal]:
     """Count the students' answers that equal the published solution, for each task that has such an answer.
 
@@ -160,6 +171,6 @@ def published(task: str, course: Course = OURS) -> str:
 
 @lru_cache(maxsize=256)
 def _fingerprint_with(task: str, solution: str, course: Course) -> str:
-    cell = solved(replace(course.tasks[task], solution=solution), handed_out(task, course).answer_cell)
+    cell = between(handed_out(task, course).answer_cell, solution)
     definitions = [node for node in ast.parse(cell).body if not isinstance(node, ast.Expr)]  # no check and no print
     return fingerprint(definitions)

@@ -26,7 +26,20 @@ from raft_lab.tools.grading.sandbox.fork_server import BEGIN, HUNG_UP, JUDGES, M
 
 assert sys.platform != "win32"  # tells mypy that signals and `fork` exist
 
-_FOR_ANSWERS = ("base", "raft", "sim", "histories", "search", "compare", "check", "kv", "kube", "course", "tools.lease")
+_FOR_ANSWERS = (
+    "base",
+    "raft",
+    "sim",
+    "histories",
+    "search",
+    "compare",
+    "check",
+    "kv",
+    "kube",
+    "course",
+    "one_page",
+    "tools.lease",
+)
 """Our folders from which answers may import."""
 _TOOLS = {"antigravity", "idlelib", "turtledemo", "lib2to3", "distutils", "f2py", "test", "tests", "conftest", "setup"}
 """Programs and tests that come with the libraries. They are slow to import, or do something when they are imported."""

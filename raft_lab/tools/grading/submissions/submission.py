@@ -81,7 +81,8 @@ def _may_answer_in_another_cell(notebook: Notebook, task: Task, course: Course) 
     of_other_lessons = {name: other for name, other in course.tasks.items() if other.lesson != task.lesson}
     if cell_names & cells_of_others(task, of_other_lessons) and not _is_named_after_lesson(notebook, task):
         return False
-    mention = re.compile(rf"\b({task.called}|def {task.defines})\b")
+    keyword = "class" if task.is_capstone else "def"  # other classes mention the exercise, which has their base
+    mention = re.compile(rf"\b({task.called}|{keyword} {task.defines})\b")
     return any(mention.search(cell.source) for cell in notebook.cells)
 
 

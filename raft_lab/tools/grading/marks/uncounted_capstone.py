@@ -1,0 +1,30 @@
+"""Tell the instructor if students have started the capstone, but it is not graded."""
+
+from collections.abc import Collection, Iterator, Sequence
+
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.tools.grading.marks.drafts import begun
+from raft_lab.tools.grading.marks.shown import records_of
+from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.submissions.submission import Submission
+
+
+def remarks_on_capstone(handed_in: Sequence[Submission], graded: Collection[str], course: Course) -> Iterator[str]:
+    """Yield a remark that says how to count the capstone, if it was started and is not among the `graded` tasks.
+
+    It does not belong in a student's result, where it would add a column to the table of an earlier assignment.
+    """
+    for task in course.tasks.values():
+        if not task.is_capstone or task.name in graded:
+            continue
+        if count := sum(_has_started(submission, task, course) for submission in handed_in):
+            lesson = course.short_name(task.lesson)
+            yield (
+                f"The capstone was started in {count} of {len(handed_in)} submissions, but it is not counted. "
+                f"To grade it, name {lesson} in --lessons, or {task.name} among the exercises."
+            )
+
+
+def _has_started(submission: Submission, task: Task, course: Course) -> bool:
+    notebooks = submission.notebooks_with(task, course)
+    return any(begun(task.name, notebook, course) or records_of(task, notebook) for notebook in notebooks)
