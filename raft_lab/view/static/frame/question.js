@@ -15,6 +15,7 @@ import { lookOf, markInWords, reasonsInWords, tagOf, whenExplained } from "./que
 /**
  * @typedef {object} QuestionParts
  * @property {string} text
+ * @property {string} [tag] the small words above the text, in place of "Your prediction"
  * @property {boolean} [isLocked] whether the guess is final although it has no mark yet
  * @property {boolean} [allowsSeveral] whether a guess can consist of several answers
  * @property {QuizAnswer[]} [hints] they open at once, and are no guess
@@ -73,10 +74,11 @@ export class QuestionCard {
 
   #paint() {
     const { text, choices, keys, mark, allowsSeveral, hints = [], action, note, footer } = this.#state;
+    const { tag = "Your prediction" } = this.#state;
     setData(this.element, { marked: Boolean(mark), long: text.length > LONG_QUESTION });
     fill(this.element)`
       <p class="rl-question-title">
-        <span class="rl-ask-tag">Your prediction</span><span id=${this.#id}>${emphasised(text)}</span>
+        <span class="rl-ask-tag">${tag}</span><span id=${this.#id}>${emphasised(text)}</span>
       </p>
       <div class="rl-choices" role=${allowsSeveral ? "group" : "radiogroup"} aria-labelledby=${this.#id}>
         ${choices.map((choice) => this.#choicePart(choice))}
@@ -111,7 +113,7 @@ export class QuestionCard {
             aria-disabled=${this.#isLocked} change=${() => this.#choose(key)}
             keydown=${(/** @type {KeyboardEvent} */ event) => this.#onKeyDown(event, choice)} />
           ${signPart(look)}
-          <span>${emphasised(words)}</span>
+          <span>${choice.picture ?? emphasised(words)}</span>
           ${tag && markup`<span class="rl-choice-tag">${tag}</span>`}
         </label>
         ${explained !== "never" && [this.#whyButton(key, look), this.#explanationPart(choice)]}

@@ -1,8 +1,8 @@
 /** What a question card shows, given the reader's guess and its mark. Nothing here needs a page. */
 
 /**
- * An answer that the reader can choose. It may have an explanation, and a run that shows it.
- * @typedef {{key: string, words: string, because?: string, runs?: boolean}} Choice
+ * An answer that the reader can choose. It may have an explanation, a run, and a picture in place of its words.
+ * @typedef {{key: string, words: string, because?: string, runs?: boolean, picture?: Value}} Choice
  */
 /**
  * How a question turned out.

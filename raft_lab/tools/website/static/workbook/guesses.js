@@ -56,7 +56,9 @@ function chooseAgain(element, waiting) {
  * @param {HTMLElement} element
  */
 function questionsIn(element) {
-  const groups = [...element.querySelectorAll(".rl-choices")].map((group) => [...group.querySelectorAll("input")]);
+  // In practice, different questions have the same answers.
+  const questions = element.querySelectorAll(".rl-choices:not(.rl-practice *)");
+  const groups = [...questions].map((group) => [...group.querySelectorAll("input")]);
   return new Map(groups.map((inputs) => [inputs.map(wordsOf).join("|"), inputs]));
 }
 
