@@ -96,6 +96,7 @@ FOUND_WITHIN = {
     "read-index round": ("plain", 200, 169),
     "session de-duplication": ("swarm", 20, 4),
     "disk before answer": ("swarm", 10, 2),
+    "refuse older terms": ("swarm", 10, 5),
 }
 """The mix, and the number of seeds, in which the fuzzer finds that a rule is missing; and the seed that finds it."""
 

@@ -344,10 +344,11 @@ CHECKS = {
     "too_late": lambda s, f: (
         s.m.term == f["old"] < f["term"] == s.old.current_term and s.old.log == s.new.log and s.old.role == s.new.role
     ),
-    "acts_on_old": lambda s, f: (
+    "obeys_old_leader": lambda s, f: (
         s.m.term == f["old"] < f["term"] == s.old.current_term
-        and (s.old != s.new or any(m.term == s.m.term or getattr(m, "success", False) for m in s.said))
+        and any((m.dst, m.term) == (f["src"], f["old"]) for m in s.said)
     ),
+    "acts_on_old": lambda s, f: s.m.term == f["old"] < f["term"] == s.old.current_term and s.old != s.new,
     "ignores_as_leader": ignores_as(Leader),
     "ignores_as_candidate": ignores_as(Candidate),
     "ignores_as_precandidate": ignores_as(PreCandidate),
@@ -719,6 +720,8 @@ def shown_rule(before: World, action: Action, done: Transition) -> str:
     if votes:
         return "one vote per term"
     if type(s.m).__name__ == "AppendEntries" and new.log != old.log:
+        if s.m.term < old.current_term and "refuse older terms" in before.behaviour.rules_off:
+            return "the leader of an older term"
         if any(old.log.entry(i) != new.log.entry(i) for i, _ in old.log if i <= new.log.last_index):
             return "If an entry conflicts"
         return "deletes only entries" if len(new.log) < len(old.log) else "appends the leader's entries"

@@ -42,8 +42,10 @@ def message_arrives(step: ServerStep, m: rpc.Message) -> list[Fact]:
 
 
 def _old_term(step: ServerStep, m: rpc.Message) -> Fact:
-    replies = [reply for reply in step.outgoing() if isinstance(reply, rpc.AppendEntriesReply)]
-    if not step.state_is_unchanged() or any(reply.success or reply.term == m.term for reply in replies):
+    answers_in_old_term = any(reply.term == m.term for reply in step.outgoing())
+    if isinstance(m, rpc.AppendEntries) and answers_in_old_term and "refuse older terms" in step.traits.rules_off:
+        return step.fact("obeys_old_leader", src=m.src, what=message_name(m), old=m.term, term=step.old.current_term)
+    if not step.state_is_unchanged():
         kind = "acts_on_old"
     elif isinstance(m, rpc.ANSWERS):
         kind = "too_late"
