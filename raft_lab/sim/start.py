@@ -12,6 +12,7 @@ from raft_lab.sim.errors import UnknownName
 from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.promised import promises_of
+from raft_lab.sim.possible_logs import Impossibility, why_impossible
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.shop.backup import PrimaryAndBackup, has_backup
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, new_diary
@@ -31,8 +32,8 @@ def first_world(names: tuple[str, ...], server: type[Server], logs: Mapping[str,
 
     Raises:
         UnknownName: `logs` names a server that does not exist.
-        ValueError: `logs` has the wrong form, no run can produce these logs, or the class does not fit them or the
-            number of servers.
+        ValueError: `logs` has the wrong form, the terms of a log decrease, two logs break Log Matching, or the class
+            does not fit the logs or the number of servers.
     """
     check_handlers(server)
     _check_form(logs, names)
@@ -43,11 +44,9 @@ def first_world(names: tuple[str, ...], server: type[Server], logs: Mapping[str,
     for name in names:
         entries = [_as_entry(entry, server) for entry in logs.get(name, ())]
         first_logs[name] = empty.append(*entries)
-    if ServerTraits(server).rewrites_terms:
-        _check_one_proposal_per_term(first_logs)
-    else:
-        _check_terms_never_decrease(first_logs)
-        _check_log_matching(first_logs)
+    if not ServerTraits(server).rewrites_terms:
+        _refuse([reason for reason in _impossibilities(first_logs) if reason.kind != "leaders"])
+    _check_one_proposal_per_term(first_logs)
     term = max((entry.term for log in first_logs.values() for _, entry in log), default=0)
     states = {name: server.initial(name, log, term) for name, log in first_logs.items()}
     customers = new_diary(states.values()) if ServerTraits(server).sells_tickets else NO_CUSTOMERS
@@ -58,6 +57,17 @@ def first_world(names: tuple[str, ...], server: type[Server], logs: Mapping[str,
     if why := why_unfit(server, world):
         raise ValueError(why)
     return world
+
+
+def check_one_leader_per_term(world: World) -> None:
+    """Refuse first logs for which a term would need two leaders, unless the servers may be able to elect two.
+
+    `first_world` accepts such logs, because links from earlier versions may have them.
+    """
+    server: Any = world.behaviour
+    traits = ServerTraits(server)
+    if is_all_ours(server) and not (traits.rules_off or traits.is_relative):
+        _refuse(_impossibilities({name: state.log for name, state in world.servers.items()}))
 
 
 def check_handlers(server: type[Server]) -> None:
@@ -96,23 +106,13 @@ def _as_entry(entry: EntryLike, server: type[Server]) -> Entry:
     raise ValueError(f"a log entry is a (term, command) pair such as (1, 'set x 1'), not {entry!r}"[:200])
 
 
-def _check_terms_never_decrease(logs: Mapping[str, Log]) -> None:
-    for name, log in logs.items():
-        terms = [entry.term for _, entry in log]
-        if terms != sorted(terms):
-            raise ValueError(f"terms never decrease within a log, but those of {name} are {terms}")
+def _impossibilities(logs: Mapping[str, Log]) -> list[Impossibility]:
+    return why_impossible({name: [entry.term for _, entry in log] for name, log in logs.items() if log.last_index})
 
 
-def _check_log_matching(logs: Mapping[str, Log]) -> None:
-    """Refuse two logs that differ up to the last index at which they have the same term (Log Matching, 5.3)."""
-    for a, b in combinations(logs, 2):
-        shared_indexes = range(1, min(logs[a].last_index, logs[b].last_index) + 1)
-        index = max((n for n in shared_indexes if logs[a].term(n) == logs[b].term(n)), default=0)
-        if not logs[a].same_prefix(logs[b], index):
-            raise ValueError(
-                f"no run can produce these logs: entry {index} has the same term in {a} and {b}, "
-                "so this entry and all entries before it must be the same, too"
-            )
+def _refuse(reasons: Sequence[Impossibility]) -> None:
+    if reasons:
+        raise ValueError(f"no run can produce these logs in Raft: {reasons[0].sentence}")
 
 
 def _check_one_proposal_per_term(logs: Mapping[str, Log]) -> None:

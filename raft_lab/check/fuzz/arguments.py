@@ -7,12 +7,13 @@ from raft_lab.base.defaults import Default
 from raft_lab.check.fuzz.external import FuzzableProgram
 from raft_lab.check.fuzz.generation.leads import Lead, lead_of
 from raft_lab.check.fuzz.generation.relatives import RELATIVES_MIXES, fewest_servers
-from raft_lab.check.fuzz.mixes import LEAD, MIXES, Mix
+from raft_lab.check.fuzz.mixes import LEAD, MIXES, USUAL_WEIGHTS, Mix
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.recovery.liveness import GOALS
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, NO_HANDLER_FAILS
 from raft_lab.compare.differences import single_step_difference
 from raft_lab.raft import Server
+from raft_lab.sim import scenarios
 from raft_lab.sim.actions.requests import MAX_SERVERS
 from raft_lab.sim.invariants.registry import INVARIANTS
 from raft_lab.sim.shop.backup import has_backup
@@ -41,6 +42,8 @@ def make_plan(
     _check_size(server, size)
     lead = _find_lead(server) if mix == LEAD else None
     chosen_mix = _find_mix(mix, server) if lead is None else lead.mix
+    if isinstance(mix, Mix):
+        _check_mix(mix)
     names = None if invariants is None else known_names(invariants, *GOALS, LINEARIZABILITY, NO_HANDLER_FAILS)
     check_promised(names or (), server)
     users_own = tuple(invariant for invariant in INVARIANTS if invariant.scope == "world")
@@ -56,6 +59,20 @@ def _check_size(server: type[Server], size: int | None) -> None:
     check_number("size", size, least=fewest_servers(server))
     if size > MAX_SERVERS:
         raise ValueError(f"size must be at most {MAX_SERVERS}, not {size}")
+
+
+def _check_mix(mix: Mix) -> None:
+    """Refuse a mix from which runs cannot be drawn."""
+    weights = {**USUAL_WEIGHTS, **mix.weights}
+    if min(weights.values()) < 0 or not any(weights.values()):
+        raise ValueError("the weights of a mix must not be negative, and at least one must be above 0")
+    if not mix.sizes:
+        raise ValueError("the sizes of a mix must have at least one number of servers, as in sizes=(3,)")
+    if not mix.commands and any(weights.get(kind) for kind in ("propose", "order", "request", "retry")):
+        raise ValueError("a mix whose clients send commands needs at least one, as in commands=('set x 1',)")
+    for name in mix.scenarios if mix.staged else ():
+        if not hasattr(scenarios, name):
+            raise ValueError(f"the mix names the scenario {name!r}, which does not exist")
 
 
 def has_own_runs(seeds: object, actions: object, mix: object, invariants: object) -> bool:

@@ -82,7 +82,8 @@ class Mix(Value):
             In a `Shop`, orders for seats replace the default commands.
         goal: what must happen once enough servers are healed: "A Leader Is Elected", "Progress" or
             "Clients Get Answers".
-        scenarios: the names of the scenarios in which the `staged` runs may start.
+        scenarios: the names of the scenarios in which the `staged` runs may start. Without any, every run starts with
+            a new cluster.
 
     Example:
         >>> from raft_lab import Server, fuzz

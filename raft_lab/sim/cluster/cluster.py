@@ -12,7 +12,7 @@ from raft_lab.sim.cluster.requests import Requests
 from raft_lab.sim.cluster.saving import Saving
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.shop.backup import has_backup
-from raft_lab.sim.start import EntryLike, first_world, origin_code
+from raft_lab.sim.start import EntryLike, check_one_leader_per_term, first_world, origin_code
 from raft_lab.sim.timing import Timing
 
 if TYPE_CHECKING:
@@ -59,7 +59,9 @@ class Cluster(Requests, Faults, Saving):
         rules: names of optional rules to turn on, such as "pre-vote"; `RULES` lists them.
         without: names of rules to turn off, such as "election restriction", to see what they are for.
         logs: for each server, the entries in its log at the start, as (term, command) pairs. All servers then
-            start in the highest term of these entries.
+            start in the highest term of these entries. In Raft, the terms of a log must not decrease, the logs must
+            keep Log Matching, and a term must begin at the same index in all of them. Nothing checks whether each
+            term's leader could have won its election.
 
     Attributes:
         now: the present step. For the time, see `time_ms`.
@@ -99,6 +101,7 @@ class Cluster(Requests, Faults, Saving):
             raise ValueError(f"server must be a subclass of Server, not {server!r}")
         server = switched(server, on=rule_names(rules), off=rule_names(without))
         world = first_world(names, server, logs or {})
+        check_one_leader_per_term(world)
         schedule = Schedule.begin(world, seed, timing or Timing())
         check_timing(schedule.timing, names)
         super().__init__(world, schedule, origin_code(world, schedule))

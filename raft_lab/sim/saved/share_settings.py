@@ -15,6 +15,8 @@ from raft_lab.base.errors import RaftLabError, TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server, base, switched
+from raft_lab.sim.arguments import check_timing, server_names
+from raft_lab.sim.possible_logs import why_impossible
 from raft_lab.sim.saved import situation
 from raft_lab.sim.saved.class_table import SERVERS
 from raft_lab.sim.saved.limits import Limits
@@ -144,6 +146,12 @@ def read_start(servers: str, settings: Settings, known: ServerClasses, limits: L
         raise Unreadable(f"there is no setting {min(settings)!r}")
     if word:
         return situation.unpack(word, arguments["server"], arguments["seed"], arguments["timing"], limits)
+    logs_terms = {name: [term for term, _ in log] for name, log in arguments.get("logs", {}).items()}
+    if why_impossible(logs_terms):  # earlier versions accepted some logs that `Cluster` refuses
+        names = server_names(arguments["servers"])
+        check_timing(arguments["timing"], names)
+        world = first_world(names, arguments["server"], arguments["logs"])
+        return Situation(world, Schedule.begin(world, arguments["seed"], arguments["timing"]))
     return arguments
 
 

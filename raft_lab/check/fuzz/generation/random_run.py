@@ -59,7 +59,7 @@ class RandomRun:
 
     def _draw_opening(self, mix: Mix) -> Opening:
         """Return a new cluster, or for `Mix.staged` of a hundred runs, the beginning of a scenario."""
-        is_staged = draw(self.key, "staged") % 100 < mix.staged
+        is_staged = bool(mix.scenarios) and draw(self.key, "staged") % 100 < mix.staged
         # Scenarios expect disks that write at once, and their clients order no seats.
         if is_staged and "slow disk" not in self.server.rules_on and not ServerTraits(self.server).sells_tickets:
             name = mix.scenarios[draw(self.key, "stage") % len(mix.scenarios)]
@@ -101,8 +101,9 @@ class RandomRun:
     def choose(self) -> Action:
         """Draw actions until one is possible now."""
         world = self.stepper.world
-        total_weight = self._cumulative_weights[-1]
-        for attempt in range(ATTEMPTS):
+        attempts = ATTEMPTS if self._kinds else 0  # a run may have left out every kind that its mix has
+        for attempt in range(attempts):
+            total_weight = self._cumulative_weights[-1]
             rng = SeededRandom(f"{self.key}/{self._actions.number}/{attempt}")
             # Each kind has a stretch of the numbers up to `total_weight`, as long as its own weight.
             kind = self._kinds[bisect(self._cumulative_weights, rng.share(KIND) * total_weight)]
