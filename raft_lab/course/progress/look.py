@@ -30,6 +30,12 @@ def sign(is_done: bool, meaning: str) -> str:
     return f'<span title="{escape(meaning)}" style="{style};position:relative">{mark}{unseen(meaning)}</span>'
 
 
+def plus(meaning: str) -> str:
+    """Return the sign of an extra task, which takes the place of an empty ring."""
+    style = f"{_SIGN};position:relative;font-weight:700;line-height:16px;text-align:center"
+    return f'<span title="{escape(meaning)}" style="{style}">+{unseen(meaning)}</span>'
+
+
 def unseen(text: str) -> str:
     """Return text that only screen readers show."""
     style = "position:absolute;left:0;top:0;width:1px;height:1px;overflow:hidden;opacity:0;white-space:nowrap"

@@ -14,24 +14,26 @@ class CourseMap:
     """The lessons of the course with your ticks, as they were when `course_map` was called. A notebook displays it.
 
     Attributes:
-        cards: the lessons in order.
+        cards: the lessons, in the order of their numbers.
         summary: where to continue, and the totals.
     """
 
     def __init__(self, cards: Sequence[Card], summary: Summary) -> None:
-        self.cards = tuple(cards)
+        self.cards = tuple(sorted(cards, key=lambda card: card.stop.number))
         self.summary = summary
 
     def __repr__(self) -> str:
-        lines = [f"{card.stop.number} {card.stop.title:<20}{_ticks(card)}".rstrip() for card in self.cards]
+        lines = [_line(card) for card in self.cards if not card.stop.is_optional]
+        lines += ["Optional:", *(_line(card) for card in self.cards if card.stop.is_optional)]
         return "\n".join([*lines, self.summary.headline, self.summary.totals, *self.summary.warnings])
 
     def _repr_html_(self) -> str:
         return map_html.draw(self.cards, self.summary)
 
 
-def _ticks(card: Card) -> str:
-    return "".join("✓" if item in card.done else "·" for item in card.stop.items)
+def _line(card: Card) -> str:
+    ticks = "".join("✓" if item in card.done else "·" for item in card.stop.items)
+    return f"{card.stop.number} {card.stop.title:<20}{ticks}".rstrip()
 
 
 def course_map() -> CourseMap:
@@ -49,7 +51,7 @@ def course_map() -> CourseMap:
     addresses = [places.address_of_lesson(stop.notebook) for stop in stops]
     # If no lesson is found, this notebook is a renamed copy, or a preview. Then no lesson is more absent than another.
     cards = [_card(stop, address, any(addresses)) for stop, address in zip(stops, addresses, strict=True)]
-    return CourseMap(cards, _summary([card for card in cards if not card.stop.is_optional]))
+    return CourseMap(cards, _summary(cards))
 
 
 def _card(stop: Stop, address: str, has_other_lessons: bool) -> Card:
@@ -58,25 +60,30 @@ def _card(stop: Stop, address: str, has_other_lessons: bool) -> Card:
 
 
 def _summary(cards: Sequence[Card]) -> Summary:
-    counted = [card for card in cards if card.done or not card.is_absent]
+    counted = [card for card in cards if card.is_begun or not card.is_absent]
     points = sum(card.points for card in counted)
     possible = sum(card.possible_points for card in counted)
     ticks = sum(len(card.done) for card in counted)
     items = sum(len(card.stop.items) for card in counted)
     handlers = outline.handlers().values()
     done = {item.key for card in cards for item in card.done}
-    current, following = _where_to_continue(cards)
-    open_item = next((item for item in current.stop.items if item not in current.done), None) if current else None
+    current, following = _where_to_continue(_path(cards))
     return Summary(
         current=current,
         following=following,
-        address=places.address_of(open_item) if current and open_item and current.done else "",
-        headline=_headline(current, is_all_here=len(counted) == len(cards)),
+        address=places.address_of(current.missing[0]) if current and current.is_begun else "",
+        headline=_headline(current, cards),
         totals=f"You have {ticks} of {items} ticks, and {points:g} of {possible:g} points.",
         handlers=(sum(item.key in done for item in handlers), len(handlers)),
         as_of=time.strftime("%d %b %Y, %H:%M").lstrip("0"),
         warnings=_warnings(cards),
     )
+
+
+def _path(cards: Sequence[Card]) -> list[Card]:
+    """Return the essential lessons. If the student was given only optional ones, return those."""
+    essential = [card for card in cards if not card.stop.is_optional]
+    return list(cards) if all(card.is_absent for card in essential) else essential
 
 
 def _where_to_continue(cards: Sequence[Card]) -> tuple[Card | None, Card | None]:
@@ -86,7 +93,7 @@ def _where_to_continue(cards: Sequence[Card]) -> tuple[Card | None, Card | None]
     """
     file = folder.running_notebook()
     running = file.stem if file else ""
-    begun = [number for number, card in enumerate(cards) if card.done or card.stop.notebook == running]
+    begun = [number for number, card in enumerate(cards) if card.is_begun or card.stop.notebook == running]
     furthest = max(begun, default=0)
     ahead = [card for card in cards[furthest:] if card.is_open]
     if not ahead:
@@ -96,14 +103,22 @@ def _where_to_continue(cards: Sequence[Card]) -> tuple[Card | None, Card | None]
     return current, later[0] if later and is_begun else None
 
 
-def _headline(current: Card | None, is_all_here: bool) -> str:
+def _headline(current: Card | None, cards: Sequence[Card]) -> str:
     if current is None:
-        return "You have finished the course." if is_all_here else "You have finished all lessons that you have here."
-    if not current.done:
+        return _last_headline(cards)
+    if not current.is_begun:
         return f"Next: {current.stop.question}"
-    left = [item for item in current.stop.items if item not in current.done]
+    left = current.missing
     more = f", and {len(left) - 1} more" if len(left) > 1 else ""
     return f"Still open in lesson {current.stop.number}: “{left[0].title}”{more}"
+
+
+def _last_headline(cards: Sequence[Card]) -> str:
+    if all(card.is_finished or card.stop.is_optional for card in cards):
+        return "You have finished the course."
+    if any(card.is_open for card in cards):
+        return "You have finished the essential lessons that you have here."
+    return "You have finished all lessons that you have here."
 
 
 def _warnings(cards: Sequence[Card]) -> tuple[str, ...]:

@@ -35,14 +35,24 @@ class Card(Value):
     is_absent: bool
 
     @property
+    def missing(self) -> tuple[Item, ...]:
+        """The items that the student still needs to finish it."""
+        return tuple(item for item in self.stop.needed if item not in self.done)
+
+    @property
+    def is_begun(self) -> bool:
+        """Whether it has a tick that no earlier lesson gives."""
+        return any(item.name not in self.stop.shared for item in self.done)
+
+    @property
     def is_finished(self) -> bool:
         """Whether it has ticks, and none is missing."""
-        return bool(self.done) and len(self.done) == len(self.stop.items)
+        return bool(self.done) and not self.missing
 
     @property
     def is_open(self) -> bool:
         """Whether the student can continue with it."""
-        return not (self.is_finished or self.is_absent)
+        return bool(self.missing) and not self.is_absent
 
     @property
     def points(self) -> float:
@@ -80,8 +90,8 @@ class Summary(Value):
 
 
 def draw(cards: Sequence[Card], summary: Summary) -> str:
-    """Return the map. It has four columns if there is room for them."""
-    extras = "".join(_extra(card) for card in cards if card.stop.is_optional and not card.is_absent)
+    """Return the map. It has five columns if there is room for them."""
+    extras = _optional_lessons(cards)
     cards = [card for card in cards if not card.stop.is_optional]
     # The path between two cards is dark once the first of them is finished. It has no piece at either end.
     wires = [_wire("transparent"), *(_wire(_WIRE if card.is_finished else _FAINT_WIRE) for card in cards[:-1])]
@@ -90,31 +100,31 @@ def draw(cards: Sequence[Card], summary: Summary) -> str:
     for number, card in enumerate(cards):
         lesson = _lesson(card, look.HUES[number % len(look.HUES)], is_current=card is summary.current)
         places.append(_place(wires[number] + lesson + wires[number + 1]))
-    floor = f"margin:8px 8px 0;padding:2px 0 14px;border-radius:22px;background-color:{_FLOOR};{_SCROLLS}"
+    floor = f"margin:8px 8px 0;padding:2px 4px 12px;border-radius:22px;background-color:{_FLOOR};{_SCROLLS}"
     return (
         f'<div class="raft-lab-map" style="{look.FRAME}">'
         f'<div tabindex="0" style="display:flex;flex-wrap:wrap;{floor}">'
-        f"{''.join(places)}{extras}{_own_raft(*summary.handlers)}</div>"
+        f"{''.join(places)}{_own_handlers(*summary.handlers)}{extras}</div>"
         f"{_band(summary)}</div>"
     )
 
 
 def _place(content: str) -> str:
-    style = "position:relative;display:flex;flex:1 1 25%;min-width:140px;box-sizing:border-box;padding:27px 0 0"
+    style = "position:relative;display:flex;flex:1 1 20%;min-width:140px;box-sizing:border-box;padding:25px 0 0"
     return f'<div style="{style}">{content}</div>'
 
 
 def _wire(colour: str) -> str:
     """Return the piece of the path on one side of a card."""
-    return f'<div style="flex:0 0 5%;height:4px;margin-top:13px;background-color:{colour}"></div>'
+    return f'<div style="flex:0 0 3%;height:4px;margin-top:13px;background-color:{colour}"></div>'
 
 
 def _lesson(card: Card, hue: str, *, is_current: bool) -> str:
     stop = card.stop
-    is_reached = is_current or bool(card.done)
+    is_reached = is_current or card.is_begun
     colours = f"background-color:{hue};color:#16181c" if is_reached else f"background-color:{_GREY}"
     title = f'<b style="font-weight:800">{stop.number}</b> {escape(stop.title)}'
-    head_style = f"display:block;padding:4px 9px;font-weight:600;color:inherit;text-decoration:none;{colours}"
+    head_style = f"display:block;padding:4px 7px;font-weight:600;color:inherit;text-decoration:none;{colours}"
     if card.address:
         head = look.link(card.address, f"{title}&nbsp;›", head_style)
     else:
@@ -125,7 +135,7 @@ def _lesson(card: Card, hue: str, *, is_current: bool) -> str:
     body = (
         f'<div style="display:flex;flex-direction:column;flex:1;min-width:0;overflow:hidden;border:{edge};'
         f'border-radius:11px;{look.PAPER}">{head}'
-        f'<div style="flex:1;padding:5px 9px 0">{escape(stop.question)}</div>{_foot(card)}</div>'
+        f'<div style="flex:1;padding:4px 7px 0">{escape(stop.question)}</div>{_foot(card)}</div>'
     )
     return _awning(hue) + body if is_current else body
 
@@ -135,8 +145,11 @@ def _foot(card: Card) -> str:
     signs = ""
     for item in card.stop.items:
         is_done = item in card.done
-        signs += look.sign(is_done, f"{item.title}: {'done' if is_done else 'open'}")
-    facts = f"{card.stop.minutes} min"
+        if is_done or item in card.stop.needed:
+            signs += look.sign(is_done, f"{item.title}: {'done' if is_done else 'open'}")
+        else:
+            signs += look.plus(f"{item.title}: an extra task")
+    facts = card.stop.duration("min")
     if card.possible_points:
         facts = f"{card.points:g}/{card.possible_points:g} pts · {facts}"
     if card.is_absent:
@@ -144,25 +157,23 @@ def _foot(card: Card) -> str:
         signs = signs if card.done else ""
     return (
         '<div style="display:flex;flex-wrap:wrap;align-items:center;justify-content:space-between;gap:2px 4px;'
-        f'padding:6px 9px 7px"><span style="display:flex;gap:2px">{signs}</span>'
+        f'padding:4px 7px 6px"><span style="display:flex;flex-wrap:wrap;gap:1px">{signs}</span>'
         f'<span style="{look.QUIET};white-space:nowrap">{facts}</span></div>'
     )
 
 
-def _extra(card: Card) -> str:
-    """Return an optional lesson. It is not on the path, so it gets a strip below the others."""
-    stop = card.stop
-    title = f'<b style="font-weight:800">{stop.number}</b> {escape(stop.title)}{"&nbsp;›" if card.address else ""}'
-    style = (
-        "display:flex;flex:1 1 100%;flex-wrap:wrap;align-items:baseline;gap:2px 14px;margin:14px 1.25% 0;"
-        f"padding:5px 9px;border:2px solid {look.LINE};border-radius:11px;{look.PAPER}"
-    )
-    return (
-        f'<div style="{style}"><span style="font-weight:600">'
-        f"{look.link(card.address, title, 'color:inherit;text-decoration:none')}</span>"
-        f'<span style="flex:1 1 200px">{escape(stop.question)}</span>'
-        f'<span style="{look.QUIET}">optional · {stop.minutes} min</span></div>'
-    )
+def _optional_lessons(cards: Sequence[Card]) -> str:
+    """Return the optional lessons that the student has. They are below the path, and no wire joins them."""
+    style = "display:flex;flex:1 1 20%;min-width:140px;box-sizing:border-box;padding:5px 6px 0"
+    places = ""
+    for number, card in enumerate(cards):
+        if card.stop.is_optional and (card.done or not card.is_absent):
+            lesson = _lesson(card, look.HUES[number % len(look.HUES)], is_current=False)
+            places += f'<div style="{style}">{lesson}</div>'
+    if not places:
+        return ""
+    heading = f"flex:1 1 100%;margin:9px 6px 0;padding:6px 9px 0;border-top:2px dotted {_WIRE}"
+    return f'<div style="{heading}"><b>Optional:</b> you can finish the course without these.</div>{places}'
 
 
 def _awning(hue: str) -> str:
@@ -177,17 +188,17 @@ def _awning(hue: str) -> str:
         f'stroke="{look.PEN}" stroke-width="1.3" stroke-linejoin="round">{stripes}</svg>'
     )
     image = base64.b64encode(svg.encode()).decode()
-    place = "position:absolute;left:3%;top:13px;width:94%;max-width:none;height:20px;margin:0"
+    place = "position:absolute;left:1%;top:11px;width:98%;max-width:none;height:20px;margin:0"
     sign = f"padding:1px 10px;border-radius:7px;font-size:12px;font-weight:700;{_ON_BLACK}"
     return (
         f'<img alt="" src="data:image/svg+xml;base64,{image}" style="{place}">'
-        '<div style="position:absolute;left:0;top:3px;width:100%;text-align:center">'
+        '<div style="position:absolute;left:0;top:2px;width:100%;text-align:center">'
         f'<span style="display:inline-block;{sign}">continue here</span></div>'
     )
 
 
-def _own_raft(written: int, total: int) -> str:
-    """Return the last line on the floor, which says how much of Raft the student has written."""
+def _own_handlers(written: int, total: int) -> str:
+    """Return the line that says how many of the finale's handlers the student has written."""
     segments = ""
     for number in range(total):
         colour = look.HUES[2] if number < written else "transparent"
@@ -196,10 +207,10 @@ def _own_raft(written: int, total: int) -> str:
             f'background-color:{colour}"></span>'
         )
     return (
-        '<div style="display:flex;flex:1 1 100%;flex-wrap:wrap;align-items:center;gap:2px 14px;margin:8px 1.25% 0;'
-        f'padding:0 11px"><b>Your Raft: {written} of {total}</b>'
+        '<div style="display:flex;flex:1 1 100%;flex-wrap:wrap;align-items:center;gap:2px 14px;margin:8px 6px 0;'
+        f'padding:0 9px"><b>Your handlers: {written} of {total}</b>'
         f'<span style="display:flex;flex:0 1 160px;gap:2px">{segments}</span>'
-        f'<span style="{look.QUIET}">Your handlers sell tickets at the end of lesson 05.</span></div>'
+        f'<span style="{look.QUIET}">They sell tickets at the end of lesson 05.</span></div>'
     )
 
 
@@ -221,7 +232,7 @@ def _buttons(summary: Summary) -> str:
     current, following = summary.current, summary.following
     if current is None or not current.address:
         return ""
-    words = f"Continue lesson {current.stop.number}" if current.done else f"Open lesson {current.stop.number}"
+    words = f"Continue lesson {current.stop.number}" if current.is_begun else f"Open lesson {current.stop.number}"
     buttons = look.link(summary.address or current.address, words, f"{_BUTTON};{_ON_BLACK}")
     if following:
         plain = f"{_BUTTON};color:inherit;border:1px solid {look.EDGE}"

@@ -4,6 +4,7 @@ import functools
 import re
 import sys
 import tomllib
+from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -15,6 +16,7 @@ if TYPE_CHECKING:
     from raft_lab.course.exercises.exercise import Exercise
 
 MINUTES = Path(__file__).with_name("minutes.toml")
+_AFTERNOON_MINUTES = 150  # from here on, minutes would suggest a precision that the estimate lacks
 
 
 class Item(Value):
@@ -53,6 +55,9 @@ class Stop(Value):
         minutes: about how long it takes.
         items: what can earn a tick in it.
         is_optional: whether the course can be finished without it.
+        is_in_short_course: whether it is among the fewest lessons that lead to the capstone.
+        extra: the names of the items without which it is finished, too.
+        shared: the names of the items that earlier lessons also give.
     """
 
     notebook: str
@@ -61,6 +66,18 @@ class Stop(Value):
     minutes: int
     items: tuple[Item, ...]
     is_optional: bool = False
+    is_in_short_course: bool = False
+    extra: tuple[str, ...] = ()
+    shared: tuple[str, ...] = ()
+
+    @property
+    def needed(self) -> tuple[Item, ...]:
+        """The items that finish it."""
+        return tuple(item for item in self.items if item.name not in self.extra)
+
+    def duration(self, unit: str = "minutes") -> str:
+        """Return about how long it takes, as "70 minutes" or "an afternoon". `unit` is the word for minutes."""
+        return "an afternoon" if self.minutes >= _AFTERNOON_MINUTES else f"{self.minutes} {unit}"
 
     @property
     def number(self) -> str:
@@ -84,7 +101,7 @@ def _graded(task: Task) -> Item:
 
 @functools.cache
 def stops() -> tuple[Stop, ...]:
-    """Return all lessons in order. This imports the exercises of every lesson."""
+    """Return all lessons in the order of the path. This imports the exercises of every lesson."""
     minutes = tomllib.loads(MINUTES.read_text(encoding="utf-8"))
     catalog.all_declared()  # imports the lessons
     tasks = [task for module in catalog.modules() for task in sys.modules[module].LESSON.tasks]
@@ -93,9 +110,25 @@ def stops() -> tuple[Stop, ...]:
         by_name = {task.name: task for task in tasks if task.lesson == notebook}
         graded = [_graded(by_name[name]) for name in table.get("order", by_name)]
         items = (*_listed(notebook, "goals"), *_listed(notebook, "puzzles"), *graded)
-        is_optional = table.get("optional", False)
-        found.append(Stop(notebook, table["title"], table["question"], minutes[notebook], items, is_optional))
+        stop = Stop(
+            notebook,
+            table["title"],
+            table["question"],
+            minutes[notebook],
+            items,
+            is_optional=table.get("optional", False),
+            is_in_short_course=table.get("short", False),
+            extra=tuple(table.get("extra", ())),
+            shared=tuple(table.get("shared", ())),
+        )
+        found.append(stop)
     return tuple(found)
+
+
+def along_the_path(notebooks: Iterable[Path]) -> list[Path]:
+    """Sort notebooks by name, with our optional lessons last. So an instructor's own lesson keeps its place."""
+    optional = {notebook for notebook, table in _tables().items() if table.get("optional")}
+    return sorted(notebooks, key=lambda path: (path.stem in optional, path))
 
 
 def handlers() -> "dict[Exercise, Item]":
