@@ -2,7 +2,8 @@
 
 A text cell with the id `l2-rule-9` gets the strip of rule 9, and `l1-rule-5-6` gets two strips. A strip is a quotation,
 so it still stands out on GitHub, which removes its styles. JupyterLab removes CSS variables, so its colours are fixed,
-and suit both themes. For a rule that is not on the card, copy a strip and leave out the number.
+and suit both themes. For a rule that is not on the card, copy a strip and leave out the number. The cell
+`l14-stage-2` gets the instructions and the rules for that stage of the capstone.
 
 Without a number, the command also rewrites the quotations in figure-2.md. The rest of that page is written by hand.
 """
@@ -13,6 +14,7 @@ import sys
 import nbformat
 
 from lessons.cells import LESSONS
+from raft_lab.course.capstone.briefs import brief_of
 from raft_lab.course.card.contents import contents
 from raft_lab.game import LEVELS
 
@@ -44,12 +46,27 @@ def strips(numbers):
     return "\n\n".join(strip(contents().rules[number - 1]) for number in numbers)
 
 
+def instructions(stage):
+    """Return the text of a cell that says what to write in a stage of the capstone, and recalls its rules."""
+    brief = brief_of(stage)
+    parts = [f"- **`{code}`**<br>{duty}" for code, duty in brief.write.items()]
+    rules = [f"{BADGE}Rule {rule.number}:</b> {rule.exact}" for rule in brief.rules]
+    return "\n\n".join(["\n".join(parts), OPENING, *rules, "</blockquote>"])
+
+
+def current_text(cell):
+    """Return the text that a cell's id asks for, or '' if the cell is written by hand."""
+    if match := re.fullmatch(r"l14-stage-(\d)", cell.id):
+        return instructions(int(match[1]))
+    return strips(numbers_in(cell))
+
+
 def write_strips(lesson):
     """Bring the strips in the notebook at this path up to date."""
     notebook = nbformat.read(lesson, as_version=4)
-    cells = [cell for cell in notebook.cells if numbers_in(cell)]
+    cells = [cell for cell in notebook.cells if current_text(cell)]
     for cell in cells:
-        cell.source = strips(numbers_in(cell))
+        cell.source = current_text(cell)
     if cells:
         nbformat.write(notebook, lesson)
 

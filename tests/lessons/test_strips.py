@@ -5,7 +5,7 @@ import re
 import nbformat
 
 from lessons.cells import LESSONS
-from lessons.strips import OPENING, numbers_in, strips
+from lessons.strips import OPENING, current_text, numbers_in
 from raft_lab.course.card.contents import contents
 
 CELLS = [(path.name[:2], cell) for path in LESSONS for cell in nbformat.read(path, as_version=4).cells]
@@ -18,7 +18,7 @@ def test_each_rule_is_stated_once_and_in_its_lesson():
 
 
 def test_the_strips_are_current():
-    outdated = [cell.id for _, cell in CELLS if numbers_in(cell) and cell.source != strips(numbers_in(cell))]
+    outdated = [cell.id for _, cell in CELLS if current_text(cell) not in ("", cell.source)]
 
     assert outdated == [], "run `python -m lessons.strips` in tests"
 

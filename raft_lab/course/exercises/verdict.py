@@ -6,7 +6,7 @@ from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.differences import Difference
-from raft_lab.course.exercises.feedback.card import card_for_lab, card_of
+from raft_lab.course.exercises.feedback.card import card_for_lab, card_of, content_of
 from raft_lab.course.exercises.record import Record
 
 # The layers of a check, in order
@@ -84,6 +84,10 @@ class Verdict(Value):
         return "\n\n".join(str(part) for part in parts if part)
 
     __repr__ = __str__
+
+    def _content(self) -> str:
+        """Return the HTML inside this verdict's card."""
+        return content_of(self)
 
     def _ipython_display_(self) -> None:
         from IPython.display import display

@@ -1,24 +1,24 @@
-"""The story of the finale, in which each handler of lessons 01 to 05 has something to do.
-
-Right answers differ in how many messages they need. So an act does not count steps: it lets the leader send heartbeats
-until the act's result is there.
-"""
+"""The story of the finale, in which each handler of lessons 01 to 05 has something to do."""
 
 from collections.abc import Callable
 from functools import partial
 from typing import NamedTuple
 
-from raft_lab.base.errors import RaftLabError
+from raft_lab.course.progress.directing import (
+    Stuck,
+    answer_to,
+    catch_up,
+    elect,
+    run_until,
+    sell,
+    settle,
+    try_in_vain,
+    until_ticket,
+)
 from raft_lab.sim import Cluster
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.orders import FREE, SOLD_OUT
 from raft_lab.view.tours import Detour
-
-_MAX_HEARTBEATS = 8  # for one result; Raft's own handlers need at most two
-
-
-class Stuck(RaftLabError):
-    """The servers do not get to the result of an act."""
 
 
 class Act(NamedTuple):
@@ -43,83 +43,20 @@ class Act(NamedTuple):
     detours: tuple[Detour, ...] = ()
 
 
-def _until(cluster: Cluster, leader: str, is_done: Callable[[], object], otherwise: str) -> None:
-    """Deliver all messages, and more heartbeats if necessary, until something is true."""
-    _deliver_until(cluster, is_done)
-    for _ in range(_MAX_HEARTBEATS):
-        if is_done():
-            return
-        Director(cluster).attempt("heartbeat", leader)
-        _deliver_until(cluster, is_done)
-    raise Stuck(f"{otherwise}.")
-
-
-def _deliver_until(cluster: Cluster, is_done: Callable[[], object], max_deliveries: int = 200) -> None:
-    """Deliver messages, oldest first, and lose those that cannot arrive. Stop at the step that makes something true."""
-    for _ in range(max_deliveries):
-        if is_done() or not cluster.messages:
-            return
-        message = cluster.messages[0]
-        if cluster.world.blocked(message):
-            cluster.drop(message)
-        else:
-            cluster.deliver(message)
-
-
-def _settle(cluster: Cluster) -> None:
-    _deliver_until(cluster, lambda: False)
-
-
-def _elect(cluster: Cluster, candidate: str) -> None:
-    cluster.timeout(candidate)
-    _settle(cluster)
-    if not cluster[candidate].is_leader:
-        raise Stuck(f"{candidate} does not win its election.")
-
-
-def _answer_to(customer: str, cluster: Cluster) -> object:
-    visit = cluster.world.customers.latest(customer)
-    return visit.answer if visit else None
-
-
-def _until_ticket(cluster: Cluster, customer: str, leader: str) -> None:
-    _until(cluster, leader, lambda: cluster.world.customers.tickets(customer), f"{customer} gets no ticket")
-
-
-def _sell(cluster: Cluster, customer: str, seat: int, leader: str) -> None:
-    _settle(cluster)
-    cluster.order(customer, seat, leader)
-    _until_ticket(cluster, customer, leader)
-
-
-def _catch_up(cluster: Cluster, follower: str, leader: str) -> None:
-    def has_caught_up() -> bool:
-        return cluster[follower].commit_index == cluster[leader].log.last_index
-
-    _until(cluster, leader, has_caught_up, f"{follower} does not catch up with {leader}")
-
-
-def _try_in_vain(cluster: Cluster, leader: str) -> None:
-    """Let a leader that cannot reach a majority send one more heartbeat."""
-    _settle(cluster)
-    Director(cluster).attempt("heartbeat", leader)
-    _settle(cluster)
-
-
 def _open_the_doors(cluster: Cluster) -> None:
-    _elect(cluster, "S1")
+    elect(cluster, "S1")
     cluster.partition(["S1"], ["S2", "S3"])
-    _elect(cluster, "S2")
+    elect(cluster, "S2")
     cluster.order("Ben", 14, "S1")
 
 
 def _send_cleo_to_s1(cluster: Cluster) -> None:
     cluster.order("Cleo", 14, "S1")
-    _try_in_vain(cluster, "S1")
+    try_in_vain(cluster, "S1")
 
 
 def _send_cleo_to_s2(cluster: Cluster) -> None:
-    _sell(cluster, "Cleo", 14, "S2")
+    sell(cluster, "Cleo", 14, "S2")
 
 
 def _reboot_s1(cluster: Cluster) -> None:
@@ -128,19 +65,19 @@ def _reboot_s1(cluster: Cluster) -> None:
 
 
 def _mend_the_network(cluster: Cluster) -> None:
-    _settle(cluster)
+    settle(cluster)
     cluster.heal()
-    _catch_up(cluster, "S1", "S2")
-    _settle(cluster)
+    catch_up(cluster, "S1", "S2")
+    settle(cluster)
     cluster.order("Ben", 14, "S2")
-    _until(cluster, "S2", lambda: _answer_to("Ben", cluster) == SOLD_OUT, "Ben does not hear that his seat is sold")
+    run_until(cluster, "S2", lambda: answer_to("Ben", cluster) == SOLD_OUT, "Ben does not hear that his seat is sold")
 
 
 def _crash_the_leader(cluster: Cluster) -> None:
     """Mia's order reaches only S3. So S1 cannot win an election, and S3 will have to go back in S1's log."""
-    _settle(cluster)
+    settle(cluster)
     cluster.propose("open", "S2", client="Mia", seq=0)
-    _settle(cluster)
+    settle(cluster)
     cluster.order("Mia", "any", "S2", client="Mia", seq=1)
     Director(cluster).deliver("S2", "S3").lose_all()
     cluster.crash("S2")
@@ -153,37 +90,37 @@ def _mend_and_crash(cluster: Cluster) -> None:
 
 def _let_s1_run(cluster: Cluster) -> None:
     cluster.timeout("S1")
-    _settle(cluster)
+    settle(cluster)
     if cluster["S1"].is_leader:
         raise Stuck("S1 wins an election, although its log is behind.")
 
 
 def _let_s3_run(cluster: Cluster) -> None:
-    _elect(cluster, "S3")
-    _catch_up(cluster, "S1", "S3")
+    elect(cluster, "S3")
+    catch_up(cluster, "S1", "S3")
 
 
 def _let_mia_order(cluster: Cluster, number: int) -> None:
-    _settle(cluster)
+    settle(cluster)
     cluster.order("Mia", "any", "S3", client="Mia", seq=number)
-    _until_ticket(cluster, "Mia", "S3")
+    until_ticket(cluster, "Mia", "S3")
 
 
 def _switch_s1_off(cluster: Cluster) -> None:
-    _settle(cluster)
+    settle(cluster)
     cluster.crash("S1")
     cluster.order("Dan", 13, "S3")
-    _try_in_vain(cluster, "S3")
+    try_in_vain(cluster, "S3")
 
 
 def _restart_from_a_snapshot(cluster: Cluster) -> None:
-    _settle(cluster)
+    settle(cluster)
     cluster.compact("S3")
     cluster.restart("S2")
-    _catch_up(cluster, "S2", "S3")
+    catch_up(cluster, "S2", "S3")
     if cluster["S2"].log.snapshot.last_included_index == 0:
         raise Stuck("S2 gets no snapshot.")
-    _sell(cluster, "Dan", 13, "S3")
+    sell(cluster, "Dan", 13, "S3")
 
 
 def _replace_a_server(cluster: Cluster) -> None:
@@ -191,20 +128,20 @@ def _replace_a_server(cluster: Cluster) -> None:
         leader = cluster["S3"]
         return leader.configuration.members == ("S2", "S3", "S4") and leader.commit_index == leader.log.last_index
 
-    _settle(cluster)
+    settle(cluster)
     cluster.reconfigure(learners={"S4"}, server="S3")
-    _catch_up(cluster, "S4", "S3")
-    _settle(cluster)
+    catch_up(cluster, "S4", "S3")
+    settle(cluster)
     cluster.reconfigure({"S2", "S3", "S4"}, server="S3")
-    _until(cluster, "S3", has_moved, "the change of members does not end")
-    _settle(cluster)
+    run_until(cluster, "S3", has_moved, "the change of members does not end")
+    settle(cluster)
     cluster.crash("S1")
 
 
 def _sell_the_last_ticket(cluster: Cluster) -> None:
     cluster.ask("Ben", 16, "S3")
-    _until(cluster, "S3", lambda: _answer_to("Ben", cluster) == FREE, "Ben does not hear that seat 16 is free")
-    _sell(cluster, "Ben", 16, "S3")
+    run_until(cluster, "S3", lambda: answer_to("Ben", cluster) == FREE, "Ben does not hear that seat 16 is free")
+    sell(cluster, "Ben", 16, "S3")
 
 
 def _close_the_evening(cluster: Cluster) -> None:

@@ -27,50 +27,58 @@ _SMALLEST = "The smallest case"
 _START_TAG = re.compile(r'<(?P<tag>\w+) class="rl-verdict-(?P<part>\w+)"')
 
 # As in view/static/frame/theme.css. White text is readable on the first three in both themes.
-_ALARM, _ACCENT, _GREY = "#c24400", "#00629c", "#565b64"
-_LINE = "color-mix(in srgb, currentColor 20%, transparent)"
-_WASH = "color-mix(in srgb, currentColor 5%, transparent)"
-_LINK = "color-mix(in srgb, #2b93d1 65%, currentColor)"
+ALARM, ACCENT, _GREY = "#c24400", "#00629c", "#565b64"
+LINE = "color-mix(in srgb, currentColor 20%, transparent)"
+WASH = "color-mix(in srgb, currentColor 5%, transparent)"
+LINK = "color-mix(in srgb, #2b93d1 65%, currentColor)"
 _FONT = "14px/1.45 Inter, system-ui, sans-serif"
-_CODE_FONT = "0.93em ui-monospace, Menlo, Consolas, monospace"
-_SOFT = "color-mix(in srgb, currentColor 80%, transparent)"  # opacity would make links too pale
+CODE_FONT = "0.93em ui-monospace, Menlo, Consolas, monospace"
+SOFT = "color-mix(in srgb, currentColor 80%, transparent)"  # opacity would make links too pale
 _TEXT = "margin:6px 0 0;max-width:820px;text-align:left"
 _TAG = "display:inline-block;padding:0 9px;border-radius:10px;font-size:12px;font-weight:700;line-height:20px"
 _OPENER = "display:list-item;width:fit-content;min-height:24px;font-size:13px;font-weight:600;cursor:pointer"
 _INLINE_STYLES = {
-    "passed": f"{_TAG};background:{_ACCENT};color:#fff",
-    "harmful": f"{_TAG};background:{_ALARM};color:#fff",
+    "passed": f"{_TAG};background:{ACCENT};color:#fff",
+    "harmful": f"{_TAG};background:{ALARM};color:#fff",
     "failed": f"{_TAG};background:{_GREY};color:#fff",
     "headline": f"{_TEXT};font-size:17px;font-weight:700;line-height:1.3",
     "text": _TEXT,
     "harm": _TEXT,
-    "quiet": f"{_TEXT};font-size:13px;color:{_SOFT}",
+    "quiet": f"{_TEXT};font-size:13px;color:{SOFT}",
     "reminder": f"{_TEXT};margin:0",
-    "line": f"{_TEXT};font:{_CODE_FONT};user-select:all",
-    "case": f"margin:10px 0 0;padding:9px 12px;border-radius:11px;background:{_WASH}",
+    "line": f"{_TEXT};font:{CODE_FONT};user-select:all",
+    "case": f"margin:10px 0 0;padding:9px 12px;border-radius:11px;background:{WASH}",
     "heading": f"{_TEXT};margin:0 0 -4px;font-size:13px;font-weight:700",
     "fold": "margin:6px 0 0",
-    "opener": f"{_OPENER};color:{_LINK}",
-    "code": f"font:{_CODE_FONT}",
-    "link": f"color:{_LINK};text-decoration:underline",
+    "opener": f"{_OPENER};color:{LINK}",
+    "code": f"font:{CODE_FONT}",
+    "link": f"color:{LINK};text-decoration:underline",
 }
 
 
 def card_of(verdict: "Verdict") -> str:
     """Return the HTML of a verdict on its own, with its invisible record."""
-    content = _content(verdict)
-    html = _START_TAG.sub(_with_inline_style, content)
-    if verdict.record:
-        html += verdict.record.html()
-    border = f"2px solid {_LINK}" if verdict.passed else f"1px solid {_LINE}"
+    record = verdict.record.html() if verdict.record else ""
+    return boxed(verdict._content(), is_stressed=verdict.passed, invisible=record)
+
+
+def boxed(content: str, *, is_stressed: bool = False, invisible: str = "") -> str:
+    """Return a card with inline styles around some HTML. What is `invisible` does not change the card's id."""
+    html = with_inline_styles(content) + invisible
+    border = f"2px solid {LINK}" if is_stressed else f"1px solid {LINE}"
     box = f"box-sizing:border-box;margin:4px 0;padding:12px 18px;border:{border};border-radius:14px"
     style = f"{box};font:{_FONT};overflow-wrap:anywhere"
     return f'<div class="raft-verdict" data-card="{_id_of(content)}" style="{style}">{html}</div>'
 
 
+def with_inline_styles(content: str) -> str:
+    """Return HTML in which the parts of a card have styles in place of their classes."""
+    return _START_TAG.sub(_with_inline_style, content)
+
+
 def card_for_lab(verdict: "Verdict") -> dict[str, str]:
     """Return the `html` of a verdict for a lab's aside, and the `id` by which the lab finds the card of `card_of`."""
-    content = _content(verdict)
+    content = verdict._content()
     return {"id": _id_of(content), "html": content}
 
 
@@ -79,7 +87,8 @@ def situation_prefix(step_number: int | None) -> str:
     return f"{_SMALLEST}: " if step_number is None else f"Step {step_number} of the run: "
 
 
-def _content(verdict: "Verdict") -> str:
+def content_of(verdict: "Verdict") -> str:
+    """Return the HTML inside the card of an ordinary exercise."""
     return "".join(_reminder(verdict) if verdict.is_reminder else _judgement(verdict))
 
 
@@ -92,40 +101,40 @@ def _with_inline_style(start: re.Match[str]) -> str:
 
 
 def _reminder(verdict: "Verdict") -> list[str]:
-    parts = [_paragraph(escape(verdict.summary), "reminder")]
+    parts = [paragraph(escape(verdict.summary), "reminder")]
     if verdict.line:
-        parts.append(_paragraph(escape(verdict.line), "line"))
+        parts.append(paragraph(escape(verdict.line), "line"))
     return parts
 
 
 def _judgement(verdict: "Verdict") -> list[str]:
     # The grader looks for the ✓ and its sentence in saved output, so no element may come between their words.
-    parts = [_tag(verdict), _paragraph(escape(verdict.headline), "headline")]
+    parts = [_tag(verdict), paragraph(escape(verdict.headline), "headline")]
     if verdict.harm:
-        parts.append(_paragraph(escape(verdict.harm), "harm"))
+        parts.append(paragraph(escape(verdict.harm), "harm"))
     if verdict.difference:
         parts.append(_situation(verdict.difference, is_open=verdict.passed, has_a_lab=bool(verdict.counterexample)))
     if verdict.picture:
         parts.append(verdict.picture)
     if verdict.looked and (verdict.passed or not verdict.picture):
-        parts.append(_paragraph(_marked_up(verdict.looked), "quiet" if verdict.passed else "text"))
+        parts.append(paragraph(marked_up(verdict.looked), "quiet" if verdict.passed else "text"))
     if verdict.rule:
-        parts.append(_folded("Show the rule", _paragraph(_marked_up(verdict.rule))))
+        parts.append(folded("Show the rule", paragraph(marked_up(verdict.rule))))
     if verdict.counterexample:
-        parts.append(_paragraph(_invitation(verdict.counterexample), "quiet"))
+        parts.append(paragraph(invitation(verdict.counterexample), "quiet"))
     if links := _links_for(verdict.summary):
-        parts.append(_paragraph(links, "quiet"))
+        parts.append(paragraph(links, "quiet"))
     if verdict.advice:
-        parts.append(_paragraph(escape(verdict.advice), "quiet"))
+        parts.append(paragraph(escape(verdict.advice), "quiet"))
     return parts
 
 
 def _tag(verdict: "Verdict") -> str:
     if verdict.passed:
-        return _element("span", "passed", "Passed")
+        return element("span", "passed", "Passed")
     if verdict.harm:
-        return _element("span", "harmful", "A promise breaks")
-    return _element("span", "failed", "Partly right" if verdict.points else "Not yet")
+        return element("span", "harmful", "A promise breaks")
+    return element("span", "failed", "Partly right" if verdict.points else "Not yet")
 
 
 def _situation(difference: "Difference", *, is_open: bool, has_a_lab: bool) -> str:
@@ -137,25 +146,26 @@ def _situation(difference: "Difference", *, is_open: bool, has_a_lab: bool) -> s
         title = "A smaller case than this run"
     situation = difference.situation.removeprefix(situation_prefix(number))
     heading = "How these servers differ from Raft" if is_open else f"{title}: your code differs from Raft"
-    seen = _paragraph(heading, "heading") + _paragraph(_marked_up(situation))
-    contrast = _paragraph(_marked_up(f"{difference.expected} {difference.found}"))
-    rule = _paragraph(_marked_up(difference.rule)) if difference.rule else ""
+    seen = paragraph(heading, "heading") + paragraph(marked_up(situation))
+    contrast = paragraph(marked_up(f"{difference.expected} {difference.found}"))
+    rule = paragraph(marked_up(difference.rule)) if difference.rule else ""
     is_error = difference.about in ("error", "purity")
     if is_open:
         rest = contrast + rule
     elif is_error:  # nobody can guess an error message
-        rest = contrast + (rule and _folded("Show the rule", rule))
+        rest = contrast + (rule and folded("Show the rule", rule))
     else:
-        rest = _folded("What should happen here?", contrast + rule)
-    box = _element("div", "case", seen + rest)
+        rest = folded("What should happen here?", contrast + rule)
+    box = element("div", "case", seen + rest)
     if is_open and has_a_lab:  # beside a run, there is room for either the praise or this
-        return _folded("Show the bug", box)
+        return folded("Show the bug", box)
     if is_another_story and not (is_open or is_error):  # the headline and the lab already tell one story
-        return _folded("Stuck? Show a small case in which your code goes wrong", box)
+        return folded("Stuck? Show a small case in which your code goes wrong", box)
     return box
 
 
-def _invitation(run: "Counterexample") -> str:
+def invitation(run: "Counterexample") -> str:
+    """Return HTML that says what the lab beside the card shows."""
     steps = len(run.actions)
     if run.violation.invariant == NO_HANDLER_FAILS:
         return "The lab shows the moment before your code fails."
@@ -172,22 +182,24 @@ def _links_for(summary: str) -> str:
     return f"Read it in the source: {', '.join(links)}." if links else ""
 
 
-def _folded(title: str, content: str) -> str:
-    return _element("details", "fold", _element("summary", "opener", title) + content)
+def folded(title: str, content: str) -> str:
+    """Return HTML that shows its content only on request."""
+    return element("details", "fold", element("summary", "opener", title) + content)
 
 
-def _paragraph(html: str, part: str = "text") -> str:
-    return _element("p", part, html)
+def paragraph(html: str, part: str = "text") -> str:
+    """Return a paragraph with the class of a part of the card."""
+    return element("p", part, html)
 
 
-def _element(tag: str, part: str, html: str) -> str:
+def element(tag: str, part: str, html: str) -> str:
     """Return an element with the class of a part of the card. `_INLINE_STYLES` lists the parts."""
     return f'<{tag} class="rl-verdict-{part}">{html}</{tag}>'
 
 
-def _marked_up(text: str) -> str:
+def marked_up(text: str) -> str:
     """Return text as HTML, in which names from the code look like code, and sources are links."""
-    html = _NAME_IN_CODE.sub(_element("span", "code", r"\g<0>"), escape(text, quote=False))
+    html = _NAME_IN_CODE.sub(element("span", "code", r"\g<0>"), escape(text, quote=False))
     return _SOURCES.sub(_link, html)
 
 

@@ -1,0 +1,127 @@
+"""The scenes of lesson 14, in which the shop runs on the student's page."""
+
+import contextlib
+import io
+from itertools import pairwise
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import names
+from raft_lab.course.capstone.comparison import Comparison
+from raft_lab.course.capstone.longest_night import MOVES, SERVERS
+from raft_lab.course.capstone.page_answer import PageAnswer
+from raft_lab.course.capstone.stages import STAGES, stages_written
+from raft_lab.course.lessons.lesson_14 import YOUR_RAFT
+from raft_lab.course.progress.answers import my_answer, passed_answer
+from raft_lab.course.progress.directing import Stuck
+from raft_lab.one_page.host import as_server
+from raft_lab.raft import Command, Server
+from raft_lab.sim import Cluster, World
+from raft_lab.sim.shop.server import Shop
+from raft_lab.view.lab import Lab
+from raft_lab.view.questions import Progress
+from raft_lab.view.tours import Tour
+
+
+def your_shop() -> Lab:
+    """Open a shop with the complete stages of the page that you checked last. The engine plays the other stages."""
+    page = PageAnswer(my_answer(YOUR_RAFT))
+    if refusal := page.refusal():
+        raise RaftLabError(refusal)
+    written = stages_written(page.defines())
+
+    def first_sale(cluster: Cluster) -> Progress:
+        has_sold = bool(cluster.world.customers.tickets())
+        milestones = (
+            ("Press Next event until a server leads.", has_sold or cluster.leader is not None),
+            ("Order a seat below, and press Play.", has_sold),
+        )
+        return Progress("Sell a ticket.", _who_plays(written), has_sold, milestones)
+
+    cluster = Cluster(3, server=page.server(written, Shop.max_entries_per_message))
+    return cluster.lab(goal=first_sale, show=["commands", "next-event"], speed=2)
+
+
+def _who_plays(written: int) -> str:
+    """Say which parts the student's code plays, if it has this many complete stages."""
+    if written == 0:
+        return "The engine plays every part, because stage 1 is not complete."
+    if written == len(STAGES):
+        return "Your code plays every part."
+    roles = [f"the {stage.name}" for stage in STAGES[:-1]]
+    yours = f"Your code plays {names(roles[:written])}."
+    if written == len(roles):
+        return f"{yours} The engine only chooses what survives a crash."
+    return f"{yours} The engine still plays {names(roles[written:])}, and chooses what survives a crash."
+
+
+def the_longest_night() -> Lab:
+    """Sell tickets through a partition and a power cut, with your latest page that passed all five stages.
+
+    Until there is such a page, the engine plays a rehearsal. This runs the code in your folder `my_raft`.
+    """
+    page = passed_answer(YOUR_RAFT)
+    result = "*Three tickets, and no seat sold twice.*"
+    if page is None:
+        ending = f"{result} That was our engine. Come back when your page has passed all five stages."
+        return _night(Shop, Tour("A rehearsal, with our engine", MOVES, ending))
+    ending = f"{result} Your code cast every vote, and committed every order. *You have written Raft.*"
+    with contextlib.redirect_stdout(io.StringIO()):  # what the page prints in advance would only confuse
+        return _night(as_server(page, Shop), Tour("The longest night, on your code alone", MOVES, ending))
+
+
+def _night(server: type[Server], tour: Tour) -> Lab:
+    """Return a lab with the tour. If its story is not true of these servers, show where it goes wrong instead."""
+    rehearsal = Cluster(SERVERS, server=server)
+    try:
+        _play(tour, rehearsal)
+    except RaftLabError as error:
+        return rehearsal.lab(title=f"The night stops here: {error}")
+    return Cluster(SERVERS, server=server).lab(goal=tour, show="ring", speed=4)
+
+
+def _play(tour: Tour, cluster: Cluster) -> None:
+    for move in tour.moves:
+        move.run(cluster)
+        if cluster.violations:
+            raise Stuck("your servers have broken a promise.")
+
+
+def noors_list(cluster: Cluster) -> Progress:
+    """Return which of three alarming things you have done to a shop. Give this function to a lab as its `goal`."""
+    worlds = [step.world for step in cluster.history]
+    milestones = (
+        ("Two servers lead at once.", any(map(_has_two_leaders, worlds))),
+        ("A server deletes an order.", any(_deletes_an_order(*pair) for pair in pairwise(worlds))),
+        ("A ticket is sold while a server is down.", any(_sells_in_an_outage(*pair) for pair in pairwise(worlds))),
+    )
+    is_done = all(is_reached for _, is_reached in milestones)
+    if cluster.violations:
+        summary = "Your servers have broken a promise. Go back to see how."
+    elif is_done:
+        summary = "You did all that, and no promise broke."
+    else:
+        summary = "No promise has broken so far."
+    return Progress("Work through Noor’s list.", summary, is_done and not cluster.violations, milestones)
+
+
+def _has_two_leaders(world: World) -> bool:
+    return sum(state.is_leader for name, state in world.servers.items() if name not in world.crashed) > 1
+
+
+def _deletes_an_order(before: World, after: World) -> bool:
+    for name, state in before.servers.items():
+        log = after.servers[name].log
+        if log is not state.log:
+            deleted = set(state.log.entries) - set(log.entries)
+            if any(isinstance(entry.value, Command) for entry in deleted):
+                return True
+    return False
+
+
+def _sells_in_an_outage(before: World, after: World) -> bool:
+    return bool(after.crashed) and len(after.customers.tickets()) > len(before.customers.tickets())
+
+
+def both_pages() -> Comparison:
+    """Show our page beside yours, once yours has passed all five stages."""
+    return Comparison.with_saved_answer(YOUR_RAFT)
