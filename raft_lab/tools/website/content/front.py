@@ -20,16 +20,20 @@ class Card(NamedTuple):
         title: its heading.
         number: its two digits, which choose its picture.
         sentence: what happens in it.
-        minutes: about how long it takes.
-        ticks: how many ticks a reader can earn in it.
+        duration: about how long it takes, in words.
+        ticks: how many ticks finish it.
+        extra: the keys of its other ticks.
+        is_optional: whether the course can be finished without it.
     """
 
     page: str
     title: str
     number: str = ""
     sentence: str = ""
-    minutes: int = 0
+    duration: str = ""
     ticks: int = 0
+    extra: tuple[str, ...] = ()
+    is_optional: bool = False
 
 
 def write_front_pages(site: Site, titles: Mapping[str, str]) -> None:
@@ -41,7 +45,8 @@ def write_front_pages(site: Site, titles: Mapping[str, str]) -> None:
     """
     recording = json.dumps(recorded_answers(), ensure_ascii=False, separators=(",", ":"))
     game = {"kind": kind_of(Game), "recording": site.add("assets/game-answers.json", recording.encode())}
-    site.write("index", "front.html", game=game, cards=cards_for(titles), level_count=len(LEVELS))
+    has_shortcut = {stop.notebook for stop in stops() if stop.is_in_short_course} < titles.keys()
+    site.write("index", "front.html", game=game, cards=cards_for(titles), has_shortcut=has_shortcut, level_count=len(LEVELS))
     site.write("game", "game.html", game=game, title=TEXTS["game"]["title"], description=TEXTS["game"]["description"])
 
 
@@ -53,5 +58,7 @@ def cards_for(titles: Mapping[str, str]) -> list[Card]:
 def _card_of(page: str, title: str) -> Card:
     for stop in stops():
         if stop.notebook == page:
-            return Card(page, title, stop.number, TEXTS["lessons"][stop.number], stop.minutes, len(stop.items))
+            sentence = TEXTS["lessons"][stop.number]
+            extra = tuple(item.key for item in stop.items if item not in stop.needed)
+            return Card(page, title, stop.number, sentence, stop.duration(), len(stop.needed), extra, stop.is_optional)
     return Card(page, title)

@@ -51,7 +51,10 @@ class Lesson:
     @property
     def facts(self) -> str:
         """Its number and how long it takes, or "" if these are not known."""
-        return f"Lesson {self.stop.number} · about {self.stop.minutes} minutes" if self.stop else ""
+        if self.stop is None:
+            return ""
+        kind = "Optional lesson" if self.stop.is_optional else "Lesson"
+        return f"{kind} {self.stop.number} · about {self.stop.duration()}"
 
 
 def read_lesson(path: Path, addresses: Mapping[str, str]) -> Lesson:

@@ -41,7 +41,7 @@ function drawPictures() {
 function showProgress() {
   for (const card of CARDS) {
     const total = Number(card.dataset.ticks);
-    const done = Math.min(total, ticksIn(card.dataset.lesson ?? ""));
+    const done = Math.min(total, ticksIn(card.dataset.lesson ?? "", card.dataset.extra?.split(" ")));
     const words = done === total ? "✓ done" : `${done} of ${total} done`;
     setText(/** @type {Element} */ (card.querySelector(".progress")), done > 0 ? words : "");
   }

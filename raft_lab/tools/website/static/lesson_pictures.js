@@ -264,6 +264,30 @@ function cutCable() {
   ];
 }
 
+function witness() {
+  /** @type {(x: number, term: number) => Value} */
+  const majority = (x, term) => inTerm(term, at(x, 66, strokePart(centredPath(150, 72 + 12 * term, 38), HUE, 4)));
+  const withOrder = serverPart(1, { shows: at(0, 9, facePart("Ben"), 0.42) });
+  return [
+    majority(82, 1),
+    majority(158, 2),
+    [49, 83].map((y) => [at(50, y, withOrder, 0.6), at(190, y, serverPart(2), 0.6)]),
+    at(120, 66, withOrder, 0.95),
+    at(143, 45, TICK_PART, 1.2),
+  ];
+}
+
+function onePage() {
+  const stages = [36, 28, 40, 24, 32].map((length, row) => {
+    return at(-26, 19 * row - 38, [at(0, 0, TICK_PART, 0.8), strokePart(`M15 -3h${length}M23 4h20`, WIRE, 2.5)]);
+  });
+  return [
+    at(62, 66, [shapePart(centredPath(84, 108, 6), CARD, EDGE), stages], 1, -4),
+    at(142, 92, arrowPart(24)),
+    at(190, 95, serverPart(3, { leads: true, shows: at(0, 7, TICKET_PART, 0.66) }), 1.2),
+  ];
+}
+
 /** @type {Map<string, () => Value>} */
 const PICTURES = new Map(Object.entries({
   "00": soldTwice,
@@ -279,4 +303,6 @@ const PICTURES = new Map(Object.entries({
   "10": nightShift,
   "11": voteWithAnOrder,
   "12": cutCable,
+  "13": witness,
+  "14": onePage,
 }));

@@ -168,10 +168,13 @@ export function saveFiles(files) {
 /**
  * Return how many ticks the reader has in a lesson.
  * @param {string} lessonNumber such as "01"
+ * @param {string[]} [ignored] the keys of ticks that do not count
  */
-export function ticksIn(lessonNumber) {
+export function ticksIn(lessonNumber, ignored = []) {
   const matches = Object.keys(savedFiles()).map((path) => TICK.exec(path));
-  return new Set(matches.filter((match) => match?.[2] === lessonNumber).map((match) => match?.[1])).size;
+  const keys = new Set(matches.filter((match) => match?.[2] === lessonNumber).map((match) => match?.[1]));
+  for (const key of ignored) keys.delete(key);
+  return keys.size;
 }
 
 addEventListener("storage", ({ key }) => {
