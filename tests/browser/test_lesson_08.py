@@ -21,14 +21,13 @@ def test_a_student_breaks_a_rule_finds_the_step_and_hides_a_bug(page: Page, jupy
 
     expect(lesson.cell("l8-test").locator(".jp-OutputArea")).to_contain_text("40 seats sold, 0 problems")
 
-    expect(lesson.cell("l8-first-lab")).to_contain_text("breaks Election Safety in 6 steps.")
-    expect(lesson.cell("l8-first-lab")).to_contain_text("SOLD TWICE")
     expect(lesson.cell("l8-room-ravi")).to_contain_text("found nothing")
 
-    search = lesson.cell("l8-deep-run")
+    search = lesson.cell("l8-room-crash")
+    expect(search).to_contain_text("breaks Election Safety in 8 steps.")
     expect(search).to_contain_text("SOLD TWICE")
-    search.get_by_role("button", name="Step 4:").click()
-    expect(search).to_contain_text("S1 committed entry 2 of term 2, but it leads term 4.")
+    search.get_by_role("button", name="Step 1:").click()
+    expect(search).to_contain_text("election")
 
     expect(lesson.cell("l8-fuzz-run")).to_contain_text("Random run 152 sells a seat twice.")
     expect(lesson.cell("l8-game-run").locator(".rl-game")).to_contain_text("The whole of Raft")

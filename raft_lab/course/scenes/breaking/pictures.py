@@ -13,13 +13,19 @@ _PATCHES = {
     "one vote per term": "Vote for every candidate",
     "durable vote": "Keep the vote in memory",
     "current-term commit": "Commit whatever a majority stores",
+    "election restriction": "Vote without comparing logs",
 }
 """The titles of Ravi's patches, by the rule that each removes."""
+_IN_OLDER_LESSONS = ("one vote per term", "durable vote", "current-term commit")
 
 
-def ravis_test() -> Picture:
-    """Sell seats with each of Ravi's patches on a day without faults, and show the tickets."""
-    patches = [_sell_seats_without(rule) for rule in _PATCHES]
+def ravis_test(*rules: str) -> Picture:
+    """Sell seats with each of Ravi's patches on a day without faults, and show the tickets.
+
+    Args:
+        *rules: the rule that each patch removes. Older copies of the lesson name none, and get their three patches.
+    """
+    patches = [_sell_seats_without(rule) for rule in rules or _IN_OLDER_LESSONS]
     lines = ("{title}: {sold} seats sold, {problems} problems".format(**patch) for patch in patches)
     return Picture("pictures/searches/patches.js", {"patches": patches}, "\n".join(lines))
 
@@ -31,7 +37,12 @@ def _sell_seats_without(rule: str) -> Json:
         cluster.order(f"Guest{seat}", seat=seat)
         cluster.run(20)
     sold = len(cluster.world.customers.tickets())
-    return {"title": _PATCHES[rule], "rule": rule, "sold": sold, "problems": len(cluster.violations)}
+    return {
+        "title": _PATCHES.get(rule, "Your own patch"),
+        "rule": rule,
+        "sold": sold,
+        "problems": len(cluster.violations),
+    }
 
 
 def ravis_bugs() -> Picture:

@@ -27,7 +27,7 @@ function patchPart({ title, rule, sold, problems }, index) {
 function render({ model, el }) {
   const frame = new WidgetFrame(el, { label: "Ravi’s test" });
   const patches = model.get("data").patches.map(patchPart);
-  fill(frame.picture)`<div class="rf-patches">${patches}${raviPart("All three pass. Can I merge?")}</div>`;
+  fill(frame.picture)`<div class="rf-patches">${patches}${raviPart("My patches pass. Can I merge?")}</div>`;
   frame.caption.show({
     headline: "Ravi’s test finds no problem.",
     reason: "Each ticket is a seat that the patched servers have sold.",
