@@ -26,7 +26,7 @@ from raft_lab.tools.grading.classroom.deadlines import extensions, in_time, loca
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.grader import grade, known_names
 from raft_lab.tools.grading.levels.confined import unprotected_programs
-from raft_lab.tools.grading.marks.uncounted_capstone import remarks_on_capstone
+from raft_lab.tools.grading.marks.uncounted import remarks_on_capstone
 from raft_lab.tools.grading.marks.unknown_tasks import unknown_tasks_of_class
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.own.trial import try_before_grading

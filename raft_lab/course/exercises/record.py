@@ -15,7 +15,7 @@ from raft_lab.base.values import Value
 
 MAX_CODE_CHARS = 100_000  # the length of the longest program that is recorded; an answer usually has under 2,000
 _ATTRIBUTE = "data-raft-lab-record-1"  # the number is the version of the format
-_RECORD = re.compile(rf"{_ATTRIBUTE}=\W{{1,2}}([\w=-]+)")
+_RECORD = re.compile(rf"{_ATTRIBUTE}=\W{{1,2}}([\w=-]+)(?:\W{{2,3}}data-share=\W{{1,2}}(0\.\d{{1,4}}))?")
 
 
 class Record(Value):
@@ -27,7 +27,7 @@ class Record(Value):
         python: the version of Python in the notebook, such as "3.13".
         warning: why the grader may not be able to run the answer, as the student was told; otherwise ''.
         share: how much of the task's points the check gave, from 0 to 1. A lesson's page shows it to the reader. The
-            grader never reads it.
+            grader gives no points for it, but tells the instructor if a capstone earns less.
     """
 
     task: str
@@ -55,11 +55,11 @@ class Record(Value):
 
 def records_in(output: str) -> tuple[Record, ...]:
     """Return the different records in a cell's output, as HTML or as JSON. Leave out those that are damaged."""
-    records = (_decoded(text) for text in dict.fromkeys(_RECORD.findall(output)))
+    records = (_decoded(text, float(share or 1)) for text, share in dict.fromkeys(_RECORD.findall(output)))
     return tuple(record for record in records if record is not None)
 
 
-def _decoded(text: str) -> Record | None:
+def _decoded(text: str, share: float) -> Record | None:
     try:
         content = json.loads(base64.urlsafe_b64decode(text))
         json.dumps(content, ensure_ascii=False).encode()  # half of a surrogate pair could not be saved in a result
@@ -67,5 +67,5 @@ def _decoded(text: str) -> Record | None:
         return None
     match content:
         case [str(task), str(program), str(python), str(warning)] if len(program) <= MAX_CODE_CHARS:
-            return Record(task, program, python[:10], warning[:500])
+            return Record(task, program, python[:10], warning[:500], share)
     return None

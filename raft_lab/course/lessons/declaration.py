@@ -13,6 +13,7 @@ from raft_lab.course.lessons.catalog import name_of
 OUR_MODULE = "raft_lab.course"
 OWN_MODULES = "checks_"  # begins the name of the module with the checks of an instructor's lesson
 CAPSTONE = "your-raft"
+_TUPLES_OF_A_PAGE = ("Entry", "RequestVote", "RequestVoteReply", "AppendEntries", "AppendEntriesReply")
 
 
 class Checks(Protocol):
@@ -67,6 +68,11 @@ class Task(Value):
     def is_capstone(self) -> bool:
         """Whether the answer is a whole page of Raft. This task counts only if an instructor asks for it."""
         return self.is_ours and self.name == CAPSTONE
+
+    @property
+    def also_defines(self) -> tuple[str, ...]:
+        """The global names that belong to an answer even if its code never mentions them."""
+        return _TUPLES_OF_A_PAGE if self.is_capstone else ()
 
     @property
     def called(self) -> str:

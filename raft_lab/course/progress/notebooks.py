@@ -65,5 +65,7 @@ def _has_passed(record: Record, output: str) -> bool:
     """A check also records an answer that earns only some of the points. The verdict beside it tells them apart."""
     if record.line:
         return True
+    if record.share < 1:
+        return False
     tasks = [item.task for stop in outline.stops() for item in stop.items if item.task]
     return any(task.name == record.task and re.search(task.exercise.praise, output) for task in tasks)

@@ -3,6 +3,7 @@
 The grader sends these requests to another process. A notebook's check tries the same requests inside its kernel.
 
     proxy.py       classes and functions that a check uses in place of the student's; start here
+    page_proxy.py  the same for the capstone's page
     asking.py      asks the answer for steps and calls, and distrusts its replies
     protocol.py    the requests and the replies
     encoding.py    how the values in replies are written as JSON

@@ -1,7 +1,8 @@
 """The answer's end of the conversation with the grader: describe the answer, and run its steps and calls."""
 
 from collections.abc import Callable, Generator, Sequence
-from typing import Any
+from functools import cached_property
+from typing import TYPE_CHECKING, Any
 
 from raft_lab import HandlerError, RaftLabError, Server, State
 from raft_lab.base.errors import FailureKind, failure_kind_of
@@ -10,6 +11,7 @@ from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.own_methods import is_plain, own_methods
+from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.protocol import (
     Description,
@@ -27,6 +29,9 @@ from raft_lab.raft.guard.step import where_it_failed
 from raft_lab.raft.guard.student_code import student_code
 from raft_lab.sim.saved import outcomes
 
+if TYPE_CHECKING:
+    from raft_lab.course.capstone.page_answer import PageAnswer
+
 MAX_WORK = 15_000_000  # the most loop iterations and calls that an answer may need in total while it is graded
 
 
@@ -40,6 +45,7 @@ class Answerer:
         self.handlers: dict[Request, Callable[..., object]] = {
             Request.STEPS: self.do_steps,
             Request.METHOD: self.do_method,
+            Request.PAGE: self.do_page,
             Request.CALL: self.do_call,
             Request.SEND: self.do_send,
             Request.THROW: self.do_throw,
@@ -52,8 +58,11 @@ class Answerer:
         except HandlerError as error:
             return encoding.dumps(Failure(error=str(error), kind=error.kind))
 
-    def describe(self, exercise: Any) -> Description:
+    def describe(self, task: Task) -> Description:
         """Return what the grader needs to make a proxy of the answer, and why the answer is refused, if it is."""
+        if task.is_capstone:  # its check asks for all else, stage by stage
+            return Description(kind="page", name=getattr(self.answer, "__name__", ""))
+        exercise = task.exercise
         if not callable(self.answer):
             return _describe_value(self.answer)
         if isinstance(self.answer, type):
@@ -84,7 +93,8 @@ class Answerer:
         before = encoding.thaw(step.state)
 
         def do_step() -> Any:  # a step limits its own work
-            return stepped(with_rules(self.answer, step.rules), Situation(before, step.event, step.now))
+            server = self._page.server(*step.variant) if step.variant else self.answer
+            return stepped(with_rules(server, step.rules), Situation(before, step.event, step.now))
 
         return outcomes.pack_outcome(before, self._run(do_step), encoding.write)
 
@@ -96,6 +106,19 @@ class Answerer:
             return getattr(server, name)(*arguments)
 
         return Returned(value=encoding.pack(self._run_limited(call_method)))
+
+    # The capstone
+
+    @cached_property
+    def _page(self) -> "PageAnswer":
+        from raft_lab.course.capstone.page_answer import PageAnswer  # other checks need not load the capstone
+
+        return PageAnswer(self.answer)
+
+    def do_page(self, method: str, arguments: tuple[Any, ...], options: dict[str, Any]) -> Returned:
+        """Call a method of the `PageAnswer`, which limits the page's work itself."""
+        result = self._run(lambda: getattr(self._page, method)(*arguments, **options))
+        return Returned(value=encoding.pack(result))
 
     # Functions and generators
 

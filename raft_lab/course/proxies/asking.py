@@ -93,9 +93,13 @@ class Asker(ABC):
     def step(self, rules: Rules, state: State, event: Event, now: int, here: Here) -> Outcome:
         """Return what the answer does in a step. Ask it only once, and only if the step cannot be done `here`."""
         step = StepInput(rules, state, event, now)
+        if step not in self.known and (local_outcome := here(state, event, now)):
+            return local_outcome
+        return self.outcome_of(step)
+
+    def outcome_of(self, step: StepInput) -> Outcome:
+        """Return what the answer does in a step. Ask it only once."""
         if step not in self.known:
-            if local_outcome := here(state, event, now):
-                return local_outcome
             self._ask_for([step])
         outcome = self.known[step]
         if isinstance(outcome, AnswerFailure):

@@ -19,6 +19,7 @@ REPLY_LENGTH = struct.Struct(">I")  # the number of bytes in the reply that foll
 BATCH = 50  # the number of steps that are sent in one request, if they are known beforehand
 
 Rules = tuple[tuple[str, ...], tuple[str, ...]]  # the rules that are off, and the optional ones that are on
+Variant = tuple[int, int]  # the arguments of `PageAnswer.server`
 
 
 class Request(StrEnum):
@@ -31,6 +32,7 @@ class Request(StrEnum):
         LOAD_RECORDED: run a program that a check has recorded. The reply is a `Description`.
         STEPS: let a class of servers do some steps. The reply lists the changes or the `Failure` of each step.
         METHOD: call a method of a class of servers. The reply is a `Returned`.
+        PAGE: call a method of a capstone's `PageAnswer`. The reply is a `Returned`.
         CALL: call a function. The reply is a `Returned`, or a `Started` if the function is a generator.
         SEND: resume a generator with a value. The reply is a `Returned` with the pair (has finished, its value).
         THROW: resume a generator with an exception. The reply is the same as for SEND.
@@ -43,6 +45,7 @@ class Request(StrEnum):
     LOAD_RECORDED = auto()
     STEPS = auto()
     METHOD = auto()
+    PAGE = auto()
     CALL = auto()
     SEND = auto()
     THROW = auto()
@@ -50,12 +53,16 @@ class Request(StrEnum):
 
 
 class StepInput(NamedTuple):
-    """Everything that determines the outcome of a server's step. `now` is the server's local time."""
+    """Everything that determines the outcome of a server's step.
+
+    `now` is the server's local time. Only the steps of a capstone's page have a `variant`.
+    """
 
     rules: Rules
     state: State
     event: Event
     now: int
+    variant: Variant | None = None
 
 
 class Failure(TypedDict):
@@ -119,7 +126,7 @@ class Description(TypedDict, total=False):
     started: bool
     failed: str
     refused: str
-    kind: Literal["class", "function", "value"]
+    kind: Literal["class", "function", "value", "page"]
     name: str
     value: Any
     is_subclass: bool

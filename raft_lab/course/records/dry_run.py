@@ -62,7 +62,7 @@ def rehearse(task: Task, program: str, seed: int, is_costly: bool = False) -> Ve
     """
     try:
         answerer = Answerer(run_program(program))
-        description = encoding.loads(encoding.dumps(answerer.describe(task.exercise)))
+        description = encoding.loads(encoding.dumps(answerer.describe(task)))
         with contextlib.nullcontext() if is_costly else briefly():
             return verdict_on(task, description, _InThisProcess(answerer), seed)
     except (HandlerError, Ended) as error:

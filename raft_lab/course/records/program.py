@@ -24,7 +24,7 @@ import linecache
 import math
 import sys
 from collections import deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from textwrap import indent
 from types import FunctionType, ModuleType
 from typing import Any, NamedTuple
@@ -35,26 +35,40 @@ from raft_lab.course.records import classes
 from raft_lab.course.records.libraries import import_of
 from raft_lab.course.records.sources import CannotRecord, Definition, definition_of, rename, spell_out_super
 from raft_lab.raft.guard.numpy_values import without_numpy
-from raft_lab.raft.guard.student_code import enclosing_variables, global_names
+from raft_lab.raft.guard.student_code import enclosing_variables, global_names, student_code
 
 _FILE = "<recorded answer>"
 _LITERALS = (type(None), bool, int, str, bytes)
 _TOO_LARGE = f"the code and the variables that it uses have more than {MAX_CODE_CHARS:,} characters"
 
 
-def program_of(answer: Any) -> str:
+def program_of(answer: Any, names: Sequence[str] = ()) -> str:
     """Return a program whose last line is an expression for `answer`: a class, a function or a plain value.
+
+    Args:
+        answer: what the student gave to the check.
+        names: global variables beside the answer's functions that the program needs, even if these do not use them.
 
     Raises:
         CannotRecord: the answer uses something that no program could make again, such as an open file.
     """
     try:
-        program = _Writer().program(without_numpy(answer))
+        program = _Writer().program(without_numpy(answer), _globals_beside(answer, names))
     except RecursionError:
         raise CannotRecord("it uses a value that contains itself") from None
     if len(program) > MAX_CODE_CHARS:
         raise CannotRecord(_TOO_LARGE)
     return program
+
+
+def _globals_beside(answer: Any, names: Sequence[str]) -> dict[str, Any]:
+    """Return the values that these names have where the answer's functions were defined."""
+    values = {}
+    for name in names:
+        for function in student_code(answer).functions:
+            if name in function.__globals__:
+                values[name] = function.__globals__[name]
+    return values
 
 
 def run_program(program: str) -> Any:
@@ -93,7 +107,9 @@ class _Writer:
         self.needed_later: deque[tuple[str, Any]] = deque()
         self.value_count = 0
 
-    def program(self, answer: Any) -> str:
+    def program(self, answer: Any, variables: dict[str, Any]) -> str:
+        for name, value in variables.items():  # first, so that they keep their names
+            self.variable(name, value)
         last_line = self.expression(answer)
         while self.needed_later:
             self.assign(*self.needed_later.popleft())

@@ -62,7 +62,7 @@ def judge_and_record(exercise: object, answer: Any, seed: int, judge: Callable[[
 def _record_of(task: Task, answer: Any) -> Record:
     python = f"{sys.version_info.major}.{sys.version_info.minor}"
     try:
-        return Record(task.name, program_of(answer), python)
+        return Record(task.name, program_of(answer, task.also_defines), python)
     except CannotRecord as error:
         return Record(task.name, "", python, warning=f"{error}.")
     except Exception as error:  # no object of a student, however odd, may keep the check from running

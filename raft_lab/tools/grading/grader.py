@@ -18,7 +18,7 @@ from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.levels.partial_credit import with_partial_credit
 from raft_lab.tools.grading.marks.marking import grade_answer
-from raft_lab.tools.grading.marks.uncounted_capstone import remarks_on_capstone
+from raft_lab.tools.grading.marks.uncounted import remarks_on_capstone
 from raft_lab.tools.grading.marks.unknown_tasks import remarks_on_unknown_tasks
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.own.trial import try_before_grading

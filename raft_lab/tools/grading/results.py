@@ -106,7 +106,8 @@ class Mark(Value):
         checked: if the notebook shows a better result, the code that earned it, as far as that is known.
         scenarios: for a program, how it did in each named scenario of the level.
         credit: a sentence that explains partial credit for these scenarios.
-        story: for a program, the `steps` with the lines that it read and wrote, or with the steps that repeat.
+        story: for a program, the `steps` with the lines that it read and wrote, or with the steps that repeat. For the
+            capstone, the `steps` with the student's lines that made the mistake.
         doubt: the kind of remark in `shown`: "too_many", "untested" or "skipped". It is None for all others.
     """
 

@@ -7,6 +7,7 @@ The files:
     checking.py         the mark of one answer, which runs in sandbox/
     choices.py          the mark of a multiple-choice question
     unknown_tasks.py    tasks in a submission that the course does not have
+    uncounted.py        a capstone that was started, but is not graded
     shown.py            the results that a notebook's saved output shows
     skipped_answers.py  answers in files that are not graded
 """

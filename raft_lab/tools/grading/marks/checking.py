@@ -9,6 +9,7 @@ from raft_lab import HandlerError
 from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.purity import as_bag
+from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
@@ -181,6 +182,8 @@ class AnswerChecker:
 
     def _differs_elsewhere(self, first: Sandbox, number: int) -> str:
         """Repeat a sample in a process whose sets have another order. Return what to say if results differ, or ''."""
+        if self.task.is_capstone:  # a page may make any safe choice, so the order of its sets does not matter
+            return ""
         if first.repeats:  # the answer is a function, and these are its calls
             with Sandbox(REPEATS, self.silence_s) as second:
                 self._load(second, number, describe=False)
@@ -257,6 +260,9 @@ def mark_of(exercise: Task | str, verdict: Verdict, course: Course = OURS) -> Ma
             steps=tuple(sentence.strip() for sentence in run.sentences()),
             run=playable(run),
         )
+    if isinstance(verdict, CapstoneVerdict) and mark.steps:
+        paragraphs = ("\n".join(mark.steps), verdict.where, verdict.harm)
+        mark = replace(mark, story="\n\n".join(filter(None, paragraphs)))
     return mark
 
 

@@ -60,12 +60,18 @@ def results_shown(task: Task, notebook: Notebook, course: Course) -> Iterator[Sh
                     yield Shown(task.points, line, cell)
             elif is_about_task:  # the line is a number
                 yield Shown(float(line), f"{float(line):g} points", cell)
+        for record in cell.records:
+            if task.is_capstone and record.task == task.name:
+                points = task.scaled(round(record.share * task.exercise.points))
+                yield Shown(points, f"{points:g} points", cell)
 
 
 def _means_passed(task: Task, line: str, notebook: Notebook, cell_is_about_task: bool, course: Course) -> bool:
     """Return whether a line with ✓ is about this task. An unknown sentence belongs to the task that its cell checks."""
     if _praises(task, line, notebook):
         return True
+    if task.is_capstone:  # each of its stages has a ✓, too
+        return False
     return cell_is_about_task and not _praises_any_task(line, notebook, course)
 
 

@@ -108,6 +108,8 @@ class AnswerProcess(Answerer):
             about_code["digest"] = answer.digest()
             about_code["fingerprint"] = fingerprint(statement.node for statement in answer.depends)
             about_code["source"] = notebook.source_of(answer)
+        if self.tasks[task].is_capstone:  # if a page lacks a name such as Entry, it must not get the engine's
+            predefined = {name: predefined[name] for name in (self.tasks[task].called, "display")}
         return about_code | self._load(lambda: run_answer(notebook, number, predefined), task, describe)
 
     def do_load_recorded(self, program: str, task: str, describe: bool) -> Description:
@@ -128,7 +130,7 @@ class AnswerProcess(Answerer):
             return Description(refused=f"Not allowed: {error}.")
         except (Exception, SystemExit, GeneratorExit) as error:
             return Description(failed=error_message(error), failure_kind=failure_kind_of(error))
-        return self.describe(self.tasks[task].exercise) if describe else Description()
+        return self.describe(self.tasks[task]) if describe else Description()
 
 
 def _prepare_process(task: Task, tasks: Iterable[Task]) -> None:

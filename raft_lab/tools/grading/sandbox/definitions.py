@@ -109,7 +109,8 @@ def find(
     answers = [*likely_answers, *search.defined_in(search.other_cells)]
     if not answers:
         raise search.why_nothing_was_found()
-    note = "" if likely_answers else _IN_ANOTHER_CELL
+    is_plain_page = task.is_capstone and not any(cell.names for cell in cells)  # such as raft.py
+    note = "" if likely_answers or is_plain_page else _IN_ANOTHER_CELL
     answers += search.with_later_corrections(answers[0])
     flags = _compiler_flags(search.slicer.statements)
     left_out = search.invalid_answer() or search.unchecked_answer(answers) or search.lost_helper(answers[0])
@@ -169,7 +170,7 @@ class _Search:
         """
         if not answer.depends:
             return
-        depends_at_the_end = self.slicer.needed(answer.value, len(self.slicer.statements))
+        depends_at_the_end = self._needed(answer.value, len(self.slicer.statements))
         is_still_the_same_answer = answer.depends[-1] in depends_at_the_end
         if is_still_the_same_answer:
             yield replace(answer, depends=depends_at_the_end)
@@ -240,9 +241,13 @@ class _Search:
 
     def _answer_if_defined(self, value: ast.expr, cell: int, end: int) -> Iterator[AnswerInCells]:
         """Yield the answer that `value` is before statement number `end`, unless it is a name that nothing defines."""
-        depends = self.slicer.needed(value, end)
-        if depends or not isinstance(value, ast.Name):
-            yield AnswerInCells(value, cell, depends)
+        if not isinstance(value, ast.Name) or self.slicer.needed(value, end):
+            yield AnswerInCells(value, cell, self._needed(value, end))
+
+    def _needed(self, value: ast.expr, end: int) -> list[Statement]:
+        """Return the statements that define `value`, and the other names that belong to an answer."""
+        others = [ast.Name(name, ast.Load()) for name in self.task.also_defines]
+        return self.slicer.needed(ast.Tuple([value, *others], ast.Load()), end)
 
 
 def _checked_values(statement: ast.stmt, check_names: Collection[str]) -> Iterator[ast.expr]:
