@@ -20,24 +20,24 @@ from multiprocessing import get_context
 from pathlib import Path
 
 from course import answer_cells
+from course.answer_cells import SHORT_TASKS
 from course.right import RIGHT
 from course.wrong import WRONG
 from raft_lab.cli import dispatch as cli
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 from raft_lab.tools.grading.grader import grade
 from raft_lab.tools.grading.sandbox.fork_server import close_fork_servers
 
-SOLUTIONS = {name: graded.solution for name, graded in GRADED.items()}
+SOLUTIONS = {name: graded.solution for name, graded in SHORT_TASKS.items()}
 
 
 def hand_in(folder: Path, student: str, written: dict[str, str]) -> None:
     """A student's copies of the lessons, with what was written in place of the drafts."""
     (folder / student).mkdir(parents=True)
-    for lesson in dict.fromkeys(graded.lesson for graded in GRADED.values()):
+    for lesson in dict.fromkeys(graded.lesson for graded in SHORT_TASKS.values()):
         plain = json.loads((answer_cells.LESSONS / f"{lesson}.ipynb").read_text(encoding="utf-8"))
         notebook = with_nbgrader_cells(plain, lesson)  # only these have cells for the answers to puzzles
-        for graded in GRADED.values():
+        for graded in SHORT_TASKS.values():
             if graded.lesson == lesson and graded.name in written:
                 cell = next(cell for cell in notebook["cells"] if cell["id"] == graded.cell)
                 cell["source"] = answer_cells.filled_in(graded, written[graded.name])
@@ -47,7 +47,7 @@ def hand_in(folder: Path, student: str, written: dict[str, str]) -> None:
 def mixed(number: int) -> dict[str, str]:
     """What student `number` wrote: about a third is the solution, a third another right answer, a third is wrong."""
     written = {}
-    for place, name in enumerate(GRADED):
+    for place, name in enumerate(SHORT_TASKS):
         bank = ({"": SOLUTIONS[name]}, RIGHT.get(name) or {"": SOLUTIONS[name]}, WRONG[name])[(number + place) % 3]
         written[name] = list(bank.values())[(number // 3) % len(bank)]
     return written
@@ -78,7 +78,7 @@ def main() -> None:
         spent, took = processor_s() - begun, time.perf_counter() - wall
     points = sum(result.points for result in results.results) / sum(result.max_points for result in results.results)
     marks = [mark for result in results.results for mark in result.marks]
-    print(f"{count} submissions of {len(GRADED)} exercises: {spent:.1f} s of processor time, {took:.1f} s in all")
+    print(f"{count} submissions of {len(SHORT_TASKS)} exercises: {spent:.1f} s of processor time, {took:.1f} s in all")
     print(f"{60 * count / spent:.2f} submissions a minute and core; {points:.0%} of the points; "
           f"{sum(mark.passed for mark in marks)} of {len(marks)} answers passed")  # fmt: skip
 

@@ -26,12 +26,11 @@ from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import expect, sync_playwright
 from course import answer_cells
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.course.lessons.graded import GRADED
 from website import live
 from website.reader import Bench
 
 HERE = Path(__file__).parents[2]
-TASKS = [task for task in GRADED.values() if task.defines != "my_run"]
+TASKS = [task for task in answer_cells.SHORT_TASKS.values() if task.defines != "my_run"]
 IN_A_SHELL = """\
 import json, sys, time
 from IPython.core.interactiveshell import InteractiveShell

@@ -12,9 +12,12 @@ import nbformat
 
 from raft_lab.course.lessons.answer_cells import between
 from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 
 LESSONS = Path(__file__).parents[2] / "lessons"
+SHORT_TASKS = {name: task for name, task in GRADED.items() if not task.is_capstone}
+"""The tasks that the banks of answers cover. The capstone has its own right and wrong pages."""
 
 
 def source(graded: Task) -> str:

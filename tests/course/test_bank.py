@@ -55,7 +55,7 @@ def test_a_nearly_right_answer_gets_no_tick(name: str, title: str) -> None:
 def test_there_are_enough_of_both_and_for_every_exercise() -> None:
     assert sum(map(len, RIGHT.values())) >= 12
     assert sum(map(len, WRONG.values())) >= 60
-    assert WRONG.keys() == GRADED.keys()
+    assert WRONG.keys() == answer_cells.SHORT_TASKS.keys()
     assert sum(map(len, WRONG_TOO.values())) == 30
     assert all(title in WRONG_TOO[name] for name, title in MISSED_AT_FIRST)
     assert not any(WRONG[name].keys() & titles.keys() for name, titles in WRONG_TOO.items())

@@ -39,7 +39,9 @@ def test_only_mutants_that_are_right_survive(name, title):
 
 def test_every_task_has_its_solution_and_another_answer_mutated():
     """A puzzle has no code, and a mutant of a hidden bug is just another bug."""
-    assert SURVIVORS.keys() == {name for name, task in GRADED.items() if task.defines != "my_run"} - {"hide-a-bug"}
+    assert SURVIVORS.keys() == {name for name, task in answer_cells.SHORT_TASKS.items() if task.defines != "my_run"} - {
+        "hide-a-bug"
+    }
     assert all("solution" in answers and len(answers) > 1 for answers in SURVIVORS.values())
 
 

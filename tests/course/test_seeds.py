@@ -55,7 +55,7 @@ def test_a_right_answer_passes_under_every_seed(task, answer, request):
 
 
 def test_there_are_careful_answers_to_every_coding_task():
-    assert set(CAREFUL) == {called(name) for name, task in GRADED.items() if task.defines != "my_run"}
+    assert set(CAREFUL) == {called(name) for name, task in answer_cells.SHORT_TASKS.items() if task.defines != "my_run"}
 
 
 FIGURE_2_WORD_FOR_WORD = """

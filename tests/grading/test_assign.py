@@ -40,6 +40,7 @@ def test_with_all_lessons_students_get_those_without_exercises_too_and_no_link_l
     links = {link for path in students.glob("*.ipynb") for link in re.findall(r"\]\(([^):]+)\)", path.read_text())}
     assert {"00-start-here.ipynb", "09-sounds-right.ipynb"} < {path.name for path in students.iterdir()}
     assert "01-leader-election.ipynb" in links
+    assert not (tmp_path / "source" / "14-your-raft").exists()  # nbgrader would add its points to the total
     assert [link for link in links if not (students / link.partition("#")[0]).is_file()] == []
     assert (students / "skeletons" / "raft.go").is_file()
 

@@ -22,9 +22,9 @@ from grading.handed_in import RIGHT, cell, hand_in, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli import grade as grade_command
 from raft_lab.cli.dispatch import main
-from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.grader import grade
 from raft_lab.tools.grading.marks.checking import NOT_THE_SAME_VALUE
+from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.reporting.reports import class_page, student_page, write_gradescope, write_reports
 from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.sandbox import fork_server
@@ -401,7 +401,9 @@ def test_what_needs_a_persons_eye_is_told_at_the_end(tmp_path, capsys):
 
 
 def test_the_summary_leaves_out_lessons_that_nobody_handed_in():
-    marks = tuple(Mark(name, 0, 5, False, "", notebook="x.ipynb" * (name == "increment")) for name in GRADED)
+    marks = tuple(
+        Mark(name, 0, 5, False, "", notebook="x.ipynb" * (name == "increment")) for name in OURS.default_tasks
+    )
     said = grade_command.summary(Results((Result("ada", "key", marks),)))
     assert said.splitlines()[1:] == [
         "  revisions: 0 of 1 passed",

@@ -65,7 +65,7 @@ def graded_in(lesson: str) -> list[Any]:
 def course(tmp_path_factory: pytest.TempPathFactory) -> Path:
     needs.package("nbgrader")
     folder = tmp_path_factory.mktemp("course")
-    assign(LESSONS, folder, seed=4711)
+    assign(LESSONS, folder, WITH_EXERCISES, seed=4711)
     run(folder, "-c", GENERATE, *WITH_EXERCISES)  # the command of that name, once for all of them
     return folder
 

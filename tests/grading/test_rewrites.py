@@ -25,6 +25,7 @@ from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.results import Mark
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
@@ -39,7 +40,7 @@ SHORT = ("figure-8", "has-quorum", "may-write")
 
 def collection() -> Iterator[tuple[str, str, bool]]:
     """Yield an exercise, an answer to it, and whether that is right."""
-    for name, task in GRADED.items():
+    for name, task in OURS.default_tasks.items():
         yield name, task.solution, True
         for right in RIGHT.get(name, {}).values():
             yield name, right, True

@@ -528,7 +528,11 @@ def test_no_process_is_left_behind():
 
 # --- The same verdict as in a notebook ---------------------------------------------------------------
 
-FUNCTIONS = [name for name, graded in GRADED.items() if not hasattr(graded.exercise, "base") and name != "hide-a-bug"]
+FUNCTIONS = [
+    name
+    for name, graded in answer_cells.SHORT_TASKS.items()
+    if not hasattr(graded.exercise, "base") and name != "hide-a-bug"
+]
 
 
 def in_lesson(name, source):

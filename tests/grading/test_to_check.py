@@ -17,6 +17,7 @@ from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies.protocol import read_failure_kind
 from raft_lab.tools.grading.marks.drafts import handed_out
 from raft_lab.tools.grading.marks.marking import IN_FILES, grade_answer
+from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.reporting.reports import class_page, student_page
 from raft_lab.tools.grading.results import LEFT_OUT, Doubt, Mark, Result, Results
 from raft_lab.tools.grading.submissions.forms import Cell, result_shown
@@ -93,7 +94,9 @@ def test_the_class_page_begins_with_what_to_look_at() -> None:
 
 def whole_course() -> Results:
     """A student who handed in one lesson, although all lessons were graded."""
-    nothing = {name: Mark(name, 0, task.exercise.points, False, "", started=False) for name, task in GRADED.items()}
+    nothing = {
+        name: Mark(name, 0, task.exercise.points, False, "", started=False) for name, task in OURS.default_tasks.items()
+    }
     begun = {name: replace(mark, notebook="01.ipynb") for name, mark in nothing.items() if "01-" in GRADED[name].lesson}
     return Results((Result("ada", "key", tuple((nothing | begun).values())),))
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import re
 from contextlib import suppress
 from pathlib import Path
@@ -90,9 +91,18 @@ def test_see_it_happen_solves_no_puzzle(monkeypatch: pytest.MonkeyPatch) -> None
             assert not solves(cluster, puzzle), run
 
 
+def secret_part(name: str) -> str:
+    """Return a solution. Of the capstone's, return the handlers' conditions, since its lesson gives the interface."""
+    task = GRADED[name]
+    if not task.is_capstone:
+        return task.solution
+    conditions = [node for node in ast.walk(ast.parse(task.solution)) if isinstance(node, ast.BoolOp)]
+    return "\n".join(ast.get_source_segment(task.solution, node) for node in conditions)
+
+
 @pytest.mark.parametrize("name", GRADED)
 def test_no_cell_contains_a_line_of_a_solution(name: str) -> None:
     written = "\n".join(cells(GRADED[name].lesson, "code") + cells(GRADED[name].lesson, "markdown"))
-    lines = [line.strip().removesuffix(":") for line in GRADED[name].solution.splitlines()]
+    lines = [line.strip().removesuffix(":") for line in secret_part(name).splitlines()]
 
     assert [line for line in lines if len(line) > 10 and line in written] == []

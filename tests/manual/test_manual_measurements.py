@@ -10,7 +10,6 @@ from course.careful import CAREFUL
 from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
-from raft_lab.course.lessons.graded import GRADED
 
 
 def test_the_page_counts_our_collections_of_answers() -> None:
@@ -18,7 +17,10 @@ def test_the_page_counts_our_collections_of_answers() -> None:
     right, careful, wrong, wrong_too = (sum(map(len, bank.values())) for bank in (RIGHT, CAREFUL, WRONG, WRONG_TOO))
     blind_right, blind_wrong = blind_answers("right"), blind_answers("wrong")
     refused, missed = (sum("misjudged" in answer for answer in answers) for answers in (blind_right, blind_wrong))
-    assert f"| the {len(GRADED)} solutions, and {right + careful + len(blind_right)} right answers" in page
+    assert (
+        f"| the {len(answer_cells.SHORT_TASKS)} solutions, and {right + careful + len(blind_right)} right answers"
+        in page
+    )
     assert f"| all but {refused} pass" in page
     assert f"| {len(blind_wrong)} nearly right answers" in page
     assert f"| all but {missed} are caught" in page
@@ -28,6 +30,6 @@ def test_the_page_counts_our_collections_of_answers() -> None:
 def test_a_student_of_the_benchmark_answers_every_task(tmp_path: Path) -> None:
     written = mixed(0)
     hand_in(tmp_path, "ada", written)
-    for name, task in GRADED.items():
+    for name, task in answer_cells.SHORT_TASKS.items():
         notebook = json.loads((tmp_path / "ada" / f"{task.lesson}.ipynb").read_text(encoding="utf-8"))
         assert answer_cells.filled_in(task, written[name]) in [cell["source"] for cell in notebook["cells"]]

@@ -1,16 +1,13 @@
 """The proxy for a capstone's page. The check runs here, and asks the page's process for every step."""
 
 import functools
-from collections.abc import Callable
 from typing import Any, ClassVar, cast
 
-from raft_lab.base.errors import HandlerError
 from raft_lab.compare.situations.situation import Crash
 from raft_lab.course.capstone.page_answer import PageAnswer
-from raft_lab.course.proxies import encoding
-from raft_lab.course.proxies.asking import NO_ANSWER, Asker
+from raft_lab.course.proxies.asking import Asker
 from raft_lab.course.proxies.protocol import Request, StepInput, Variant
-from raft_lab.raft import Event, Log, Outcome, Server, State
+from raft_lab.raft import Event, Outcome, Server, State
 from raft_lab.sim.shop.server import Shop
 
 
