@@ -58,6 +58,8 @@ def run(options: argparse.Namespace) -> int:
     lessons = inflected(count, "lesson")
     for_students = options.out / "students"
     say(f"{count} {lessons} with exercises: students' copies in {for_students}, nbgrader's in {options.out}.")
+    if not options.lessons:
+        say("Students get the capstone, too. It counts only if you assign and grade it with --lessons 14.")
     say(f"To grade the submissions: {_grade_command(options)}")
     return 0
 
