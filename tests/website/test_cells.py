@@ -51,7 +51,9 @@ def test_every_scene_that_uses_the_readers_work_is_listed():
     modules = [ast.parse(path.read_text(encoding="utf-8")) for path in Path(scenes.__file__).parent.rglob("*.py")]
     functions = {node.name: ast.unparse(node) for tree in modules for node in tree.body if hasattr(node, "name")}
     uses = {name: re.search(r"\bmy_(?:shop|answer)\((\w+)", source) for name, source in functions.items()}
-    readers = {name for name, source in functions.items() if re.search(r"\b(passed_answer|rehearse)\(", source)}
+    readers = {
+        name for name, source in functions.items() if re.search(r"\b(passed_answer|achieved|rehearse)\(", source)
+    }
 
     assert {name: use[1] for name, use in uses.items() if use} == RUN_AN_ANSWER
     assert readers | {"course_map", "rule_card"} == READ_PROGRESS.keys()

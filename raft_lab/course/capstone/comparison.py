@@ -6,9 +6,6 @@ from keyword import kwlist
 
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.feedback.card import CODE_FONT, LINE, LINK, SOFT, boxed
-from raft_lab.course.progress import outline
-from raft_lab.course.progress.answers import achieved
-from raft_lab.course.progress.saving import Achievement
 
 _LOCKED = "Our page stays closed until yours has passed all five stages."
 _TOKEN = re.compile(rf'''(?P<prose>"""[\s\S]*?"""|#.*)|".*?"|'.*?'|\b(?P<keyword>{"|".join(kwlist)})\b''')
@@ -28,16 +25,6 @@ class Comparison(Value):
 
     yours: str = ""
     ours: str = ""
-
-    @classmethod
-    def with_saved_answer(cls, exercise: object) -> "Comparison":
-        """Return the latest answer to an exercise that has passed, with the solution. This runs no code."""
-        item = outline.item_of(exercise)
-        achievement = achieved(item) if item else None
-        if not (item and item.task and isinstance(achievement, Achievement)):
-            return cls()
-        code, _, _ = achievement.module.rpartition("\nanswer = ")
-        return cls(code.strip(), item.task.solution)
 
     def __repr__(self) -> str:
         return self.ours or _LOCKED

@@ -1,5 +1,6 @@
 """The result of the capstone's check."""
 
+from raft_lab.course.capstone.card import content_of, reminder_of
 from raft_lab.course.capstone.lines import Line
 from raft_lab.course.exercises.verdict import Verdict
 
@@ -43,3 +44,14 @@ class CapstoneVerdict(Verdict):
         return "\n\n".join(str(part) for part in parts if part)
 
     __repr__ = __str__
+
+    def _content(self) -> str:
+        return content_of(self)
+
+    def _ipython_display_(self) -> None:
+        from IPython.display import display
+
+        super()._ipython_display_()
+        if self.failed_stage:
+            reminder = {"text/html": reminder_of(self.failed_stage), "text/plain": ""}
+            display(reminder, raw=True)  # type: ignore[no-untyped-call]

@@ -124,9 +124,9 @@ class Lesson:
 
 
 def _our_page() -> str:
-    """Return the capstone's solution. On the site it is '', because a browser tab gets only compiled code."""
+    """Return the capstone's solution."""
     page = Path(__file__).parents[2] / "one_page" / "raft.py"
-    return page.read_text(encoding="utf-8") if page.exists() else ""
+    return page.read_text(encoding="utf-8")
 
 
 def imported_tasks() -> list[Task]:

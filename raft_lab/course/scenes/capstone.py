@@ -11,8 +11,10 @@ from raft_lab.course.capstone.longest_night import MOVES, SERVERS
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.stages import STAGES, stages_written
 from raft_lab.course.lessons.lesson_14 import YOUR_RAFT
-from raft_lab.course.progress.answers import my_answer, passed_answer
+from raft_lab.course.progress import outline
+from raft_lab.course.progress.answers import achieved, my_answer, passed_answer
 from raft_lab.course.progress.directing import Stuck
+from raft_lab.course.progress.saving import Achievement
 from raft_lab.one_page.host import as_server
 from raft_lab.raft import Command, Server
 from raft_lab.sim import Cluster, World
@@ -124,4 +126,9 @@ def _sells_in_an_outage(before: World, after: World) -> bool:
 
 def both_pages() -> Comparison:
     """Show our page beside yours, once yours has passed all five stages."""
-    return Comparison.with_saved_answer(YOUR_RAFT)
+    item = outline.item_of(YOUR_RAFT)
+    achievement = achieved(item) if item else None
+    if not (item and item.task and isinstance(achievement, Achievement)):
+        return Comparison()
+    code, _, _ = achievement.module.rpartition("\nanswer = ")
+    return Comparison(code.strip(), item.task.solution)

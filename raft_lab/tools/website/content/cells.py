@@ -25,6 +25,7 @@ RUN_AN_ANSWER = {
     "noors_last_try": "REQUEST_VOTE",
     "your_commit_rule": "ADVANCE_COMMIT_INDEX",
     "your_follower": "APPEND_ENTRIES",
+    "your_shop": "YOUR_RAFT",
 }
 """The scenes that run the answer that was checked last, each with its exercise."""
 
@@ -33,6 +34,8 @@ READ_PROGRESS: dict[str, Literal["answers", "ticks"]] = {
     "rule_card": "ticks",
     "opening_night": "answers",
     "friday": "answers",
+    "the_longest_night": "answers",
+    "both_pages": "answers",
 }
 """The functions that read the folder `my_raft`, each with what it uses of it."""
 

@@ -73,6 +73,10 @@ LOADED_LATER = (
     "course/lessons/answer_cells.py",
     "course/lessons/graded.py",
     "course/lessons/nbgrader_cells.py",
+    "course/lessons/lesson_14.py",
+    "course/scenes/capstone.py",
+    "course/capstone/",
+    "one_page/",
     "course/homework.py",
     "course/proxies/",
     "course/quiz/",
@@ -83,8 +87,8 @@ LOADED_LATER = (
     "histories/first_values.py",
     "histories/readings.py",
 )
-"""The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, whatever
-only these need, and the sweeps of earlier editions."""
+"""The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, the capstone,
+whatever only these need, and the sweeps of earlier editions."""
 _STUBS_FOR_EDITORS = ("grading/", "programs.py", "recordings.py", "serve/", "website.py")
 UNUSED_FOLDERS = (
     *_STUBS_FOR_EDITORS,
@@ -113,6 +117,7 @@ TRIED_IN_VAIN = ("yaml.cyaml",)
 """A library of the second pack tries to import these, and fails. That must not need the rest either."""
 
 _OURS = f"{PACKAGES}/raft_lab/"
+_SHOWN_TO_READERS = f"{_OURS}one_page/raft.py"  # lesson 14 needs its source
 _WITHOUT_DOCSTRINGS = 2  # a level of optimization
 _INTERNAL = (
     "base/",
@@ -214,7 +219,7 @@ def _compiled(files: Files) -> Files:
     """Return the files with bytecode in place of source code."""
     compiled = {}
     for path, content in files.items():
-        if path.endswith(".py"):
+        if path.endswith(".py") and path != _SHOWN_TO_READERS:
             needs_docstrings = path.startswith(_OURS) and not _is_in(_INTERNAL, path)
             level = 0 if needs_docstrings else _WITHOUT_DOCSTRINGS
             code = compile(content, path, "exec", dont_inherit=True, optimize=level)
