@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import functools
 import re
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
@@ -10,19 +12,24 @@ import pytest
 from course.test_minutes import update_minutes
 from lessons.sittings import LESSONS, sittings
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.progress.outline import Stop, stops
 
 ROOT = Path(__file__).parents[2]
 MANUAL = ROOT / "lessons" / "manual"
 PAGES = (MANUAL / "teaching.md", ROOT / "README.md")
+SHORT_TASKS = [task for task in GRADED.values() if not task.is_capstone]
+CAPSTONE = "14-your-raft"
 
 
 def up_to_date(page: str) -> str:
     """Return the page with its tables and counts as they should be."""
     page = with_rows(page, "| points |\n|---|---|---|---|\n", rows_of_tasks())
-    page = with_rows(page, "| tasks | points |\n|---|---|--:|--:|\n", rows_of_lessons())
-    points = sum(task.exercise.points for task in GRADED.values())
-    page = re.sub(r"\d+ tasks, \d+ points", f"{len(GRADED)} tasks, {points:g} points", page)
-    return re.sub(r"\b\d+ tasks\b", f"{len(GRADED)} tasks", page)
+    page = with_rows(page, "| tasks | points |\n|---|---|---|--:|--:|\n", rows_of_lessons())
+    for name, lessons in parts_of_the_course().items():
+        page = re.sub(rf"(?<={name} takes about )\d+ hours", hours_of(lessons), page)
+    points = sum(task.exercise.points for task in SHORT_TASKS)
+    page = re.sub(r"\d+ tasks, \d+ points", f"{len(SHORT_TASKS)} tasks, {points:g} points", page)
+    return re.sub(r"\b\d+ tasks\b", f"{len(SHORT_TASKS)} tasks", page)
 
 
 def with_rows(page: str, end_of_head: str, rows: list[str]) -> str:
@@ -38,17 +45,44 @@ def rows_of_tasks() -> list[str]:
     return rows
 
 
+def parts_of_the_course() -> dict[str, list[Stop]]:
+    return {
+        "short course": [stop for stop in stops() if stop.is_in_short_course],
+        "essential path": [stop for stop in stops() if not stop.is_optional],
+        "all": list(stops()),
+    }
+
+
+def path_of(stop: Stop) -> Path:
+    return ROOT / "lessons" / f"{stop.notebook}.ipynb"
+
+
+@functools.cache
+def minutes_of(path: Path) -> list[int]:
+    return sittings(path)
+
+
+def hours_of(lessons: list[Stop]) -> str:
+    return f"{sum(sum(minutes_of(path_of(stop))) for stop in lessons) / 60:.0f} hours"
+
+
+def tasks_and_points(lessons: list[Stop]) -> str:
+    points = [item.points for stop in lessons for item in stop.items if item.task]
+    return f"{len(points)} | {sum(points):g}" if points else " | "
+
+
 def rows_of_lessons() -> list[str]:
     rows = []
-    total_minutes = 0
-    for path in LESSONS:
-        minutes = sittings(path)
-        total_minutes += sum(minutes)
-        points = [task.exercise.points for task in GRADED.values() if task.lesson == path.stem]
-        tasks = f"{len(points)} | {sum(points):g}" if points else " | "
-        rows.append(f"| [{title_of(path)}](../{path.name}) | {' + '.join(map(str, minutes))} | {tasks} |\n")
-    total_points = sum(task.exercise.points for task in GRADED.values())
-    return [*rows, f"| **all** | **{total_minutes / 60:.0f} hours** | **{len(GRADED)}** | **{total_points:g}** |\n"]
+    for stop in stops():
+        path = path_of(stop)
+        part = "optional" if stop.is_optional else "essential"
+        if stop.is_in_short_course:
+            part += ", short course"
+        minutes = " + ".join(map(str, minutes_of(path)))
+        rows.append(f"| [{title_of(path)}](../{path.name}) | {part} | {minutes} | {tasks_and_points([stop])} |\n")
+    for name, lessons in parts_of_the_course().items():
+        rows.append(f"| **{name}** | | **{hours_of(lessons)}** | {tasks_and_points(lessons)} |\n")
+    return rows
 
 
 def title_of(lesson: Path) -> str:
@@ -60,15 +94,33 @@ def title_of(lesson: Path) -> str:
 @pytest.mark.parametrize("path", PAGES, ids=lambda path: path.name)
 def test_the_table_and_the_counts_are_those_of_the_exercises(path: Path) -> None:
     page = path.read_text(encoding="utf-8")
-    assert f"{len(GRADED)} tasks" in page
+    assert f"{len(SHORT_TASKS)} tasks" in page
     assert page == up_to_date(page), "run `python -m course.test_instructors` in the folder tests"
 
 
 @pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
 def test_a_lesson_fits_into_sittings_and_has_notes_for_the_lecture(path: Path) -> None:
-    assert max(sittings(path)) <= 45
+    assert max(sittings(path)) <= (75 if path.stem == CAPSTONE else 45)  # as teaching.md says
     assert "(glossary.md)" in path.read_text(encoding="utf-8")
     assert f"## {path.stem[:2]} " in (MANUAL / "lecture-notes.md").read_text(encoding="utf-8")
+
+
+def test_the_schedules_and_the_lecture_notes_follow_the_path() -> None:
+    notes = (MANUAL / "lecture-notes.md").read_text(encoding="utf-8")
+    assert re.findall(r"(?m)^## (\d\d) ", notes) == [stop.number for stop in stops()]
+    teaching = (MANUAL / "teaching.md").read_text(encoding="utf-8")
+    schedules = re.findall(r"(?m)^\| the (.+) in \d+ weeks .*\n((?:\|.*\n)+)", teaching)
+    assert len(schedules) == 3
+    for name, rows in schedules:
+        planned = " ".join(row.split("|")[2] for row in rows.splitlines())
+        numbers = list(dict.fromkeys(re.findall(r"\b\d\d\b", planned)))
+        assert numbers == [stop.number for stop in parts_of_the_course()[name]]
+
+
+def test_each_lesson_links_to_the_next_one_on_its_path() -> None:
+    for lessons in parts_of_the_course().values():
+        for stop, following in pairwise(lessons):
+            assert f"({following.notebook}.ipynb)" in path_of(stop).read_text(encoding="utf-8"), stop.notebook
 
 
 @pytest.mark.slow

@@ -41,7 +41,8 @@ def links():
 
 
 def test_it_has_every_lesson_and_every_graded_exercise():
-    assert [stop.notebook for stop in outline.stops()] == sorted(path.stem for path in LESSONS.glob("*.ipynb"))
+    notebooks = outline.along_the_path(LESSONS.glob("*.ipynb"))
+    assert [stop.notebook for stop in outline.stops()] == [path.stem for path in notebooks]
     assert {item.name for stop in outline.stops() for item in stop.items if item.task} == set(GRADED)
 
 
@@ -68,7 +69,7 @@ class TestWhereToContinue:
     def test_after_a_finished_lesson_comes_the_next(self):
         finish("00", "01")
         assert links()[-1] == "02-log-replication.ipynb"
-        assert "12 of 96 points" in course_map().summary.totals
+        assert "12 of 116 points" in course_map().summary.totals
 
     def test_an_open_exercise_is_linked_and_so_is_the_next_lesson(self):
         finish("01", but=["tally"])
@@ -91,6 +92,23 @@ class TestWhereToContinue:
         assert course_map().summary.headline == "You have finished the course."
         assert "continue here" not in course_map()._repr_html_()
 
+    def test_the_path_needs_no_optional_lesson_and_no_extra_task(self):
+        finish("00", "01", "02", "03", "04", "05", "06", "07", but=["back-up"])
+        assert links()[-1] == "13-prove-it.ipynb"
+        finish("13", "14")
+        assert course_map().summary.headline == "You have finished the course."
+
+    def test_optional_work_keeps_its_ticks_and_points(self):
+        finish("02", "08")
+        assert "26 of 116 points" in course_map().summary.totals
+        assert course_map()._repr_html_().count("✓") == 6
+        assert course_map().summary.current.stop.number == "03"
+
+    def test_practice_in_an_early_lesson_does_not_skip_to_the_proof(self):
+        finish("00", "01")
+        tick(13, "practice-win")
+        assert course_map().summary.current.stop.number == "02"
+
     def test_the_game_is_linked_but_is_never_the_place_to_continue(self, monkeypatch):
         finish("00", "01", "02", but=["tally"])
         monkeypatch.setenv("JPY_SESSION_NAME", "lessons/12-sell-seat-14-twice.ipynb")
@@ -98,7 +116,7 @@ class TestWhereToContinue:
         assert course_map().summary.current.stop.number == "03"
 
 
-def test_the_course_can_be_finished_in_a_folder_without_the_game(tmp_path):
+def test_the_course_can_be_finished_in_a_folder_without_the_optional_lessons(tmp_path):
     numbers = [stop.number for stop in outline.stops() if not stop.is_optional]
     with new_kernel(copy_lessons(tmp_path, *numbers)):
         finish(*numbers)
@@ -111,6 +129,14 @@ def test_lessons_that_were_not_assigned_have_no_link_and_do_not_count(tmp_path):
         assert set(links()) == {"01-leader-election.ipynb", "04-membership-changes.ipynb"}
         assert course_map().summary.current.stop.number == "04"
         assert "12 of 25 points" in course_map().summary.totals
+
+
+def test_an_optional_lesson_that_was_assigned_is_not_called_finished(tmp_path):
+    with new_kernel(copy_lessons(tmp_path, "08")):
+        assert course_map().summary.current.stop.number == "08"
+    with new_kernel(copy_lessons(tmp_path, "07")):
+        finish("07")
+        assert course_map().summary.headline == "You have finished the essential lessons that you have here."
 
 
 def test_it_is_light_and_says_when_it_was_made():

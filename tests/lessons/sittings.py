@@ -19,10 +19,29 @@ LEVEL_MINUTES = 3  # to play a level of the game
 QUESTION_MINUTES = 0.5  # to think, beyond reading the question, its answers and one explanation
 LINE_MINUTES = 0.1  # to read a line of code, and look at its result
 POINT_MINUTES = 2.5
+PRACTICE_MINUTES = 4  # to get three questions of one kind right in a row
+MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage includes finding its mistakes
+    "l13-practice-mixed": 5 * PRACTICE_MINUTES,
+    "l13-tricks-picture": 15,
+    "l13-lines-picture": 7,
+    "l13-proof": 8,
+    "l14-stage-1": 20,
+    "l14-stage-2": 40,
+    "l14-stage-3": 60,
+    "l14-stage-4": 30,
+    "l14-stage-5": 10,
+    "l14-night-lab": 5,
+    "l14-attack-lab": 10,
+    "l14-compare-pages": 10,
+}
 
 
 def minutes(cell):
     """Return how long a cell takes."""
+    return MINUTES_OF_WORK.get(cell.id, 0) + _counted_minutes(cell)
+
+
+def _counted_minutes(cell):
     if cell.cell_type == "markdown":
         return _reading(re.sub(r"\]\([^)]*\)|<[^>]*>", " ", cell.source))
     source = with_its_scenes(cell.source)
@@ -48,6 +67,8 @@ def _levels_played(source):
 
 def _is_solved_in(cell, task):
     """Return whether this is the cell of an exercise, or the one that plays its puzzle."""
+    if task.is_capstone:  # its stages have their own minutes
+        return False
     return cell.id == task.cell or f"{called(task.name)}.play(" in cell.source
 
 

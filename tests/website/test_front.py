@@ -69,8 +69,14 @@ def test_on_any_way_through_the_recording_a_session_gives_the_same_answers():
 
 def test_only_our_own_lessons_get_a_picture_and_a_duration():
     ours, other = cards_for({"01-leader-election": "Elections", "01-paxos": "Paxos"})
-    assert (ours.number, ours.minutes > 0, ours.ticks > 0) == ("01", True, True)
-    assert (other.title, other.number, other.sentence, other.minutes) == ("Paxos", "", "", 0)
+    assert (ours.number, ours.duration.endswith(" minutes"), ours.ticks > 0) == ("01", True, True)
+    assert (other.title, other.number, other.sentence, other.duration) == ("Paxos", "", "", "")
+
+
+def test_a_card_says_what_the_course_can_be_finished_without():
+    replication, capstone, breaking = cards_for({"02-log-replication": "", "14-your-raft": "", "08-break-it": ""})
+    assert (replication.ticks, replication.extra) == (3, ("lesson_02_back_up",))
+    assert (capstone.duration, capstone.is_optional, breaking.is_optional) == ("an afternoon", False, True)
 
 
 @pytest.mark.parametrize("device", [LAPTOP, PHONE], ids=["laptop", "phone"])
