@@ -1,0 +1,125 @@
+/** One moment of a trick: five logs inside the two majorities, and the people below them. */
+
+import { candidateHatPart, leaderHatPart } from "../../art/hats.js";
+import { placedPart } from "../../art/pen.js";
+import { facePart, personPart, RAISED_HAND } from "../../art/people.js";
+import { ticketPart } from "../../art/props.js";
+import { CROSS_PART, TICK_PART } from "../../art/signs.js";
+import { markup } from "../../common/dom.js";
+import { hueOf } from "../../common/theme.js";
+
+/**
+ * @typedef {import("../../art/people.js").Mood} Mood
+ * @typedef {{term: number, customer: string, isCommitted: boolean}} Slip a no-op has no customer
+ * @typedef {{name: string, term: number, role: string, log: Slip[], vote: boolean | null}} Column
+ */
+
+/**
+ * From `course/proof/moments.py`.
+ * @typedef {object} Moment
+ * @property {Column[]} servers
+ * @property {string[]} confirmed who has confirmed Ben's order. These are always the first servers
+ * @property {string[]} tickets who has a ticket for seat 14
+ */
+
+const HAT_WIDTH = 108;
+
+/**
+ * Describe a moment.
+ * @param {Moment} moment
+ * @param {string[]} asked the servers whose votes S5 wants. These are always the last servers
+ * @param {{words: string, mood: Mood}} noor
+ */
+export function boardPart({ servers, confirmed, tickets }, asked, noor) {
+  const votes = servers.filter(({ vote }) => vote).length;
+  const hasWitness = asked.some((name) => confirmed.includes(name));
+  const rows = Math.max(...servers.map(({ log }) => log.length));
+  const isSoldTwice = tickets.length > 1;
+  const mood = isSoldTwice ? "shocked" : "happy";
+  return markup`
+    <div class="proof-board">
+      <div class="proof-logs" data-long=${rows > 4}>
+        <p class="proof-group proof-confirmed" style="grid-column: 1 / span ${confirmed.length}">
+          ${confirmed.length} of 5 confirmed Ben’s order
+        </p>
+        <p class="proof-group proof-asked" style="grid-column: span ${asked.length} / -1">
+          ${votes ? `${votes} of 5 voted for S5` : "S5 wants these votes"}
+        </p>
+        ${hasWitness && markup`<p class="proof-group proof-witness">the witness</p>`}
+        ${servers.map(columnPart)}
+        <p class="proof-key">dashed: not committed</p>
+      </div>
+      <div class="proof-people">
+        ${tickets.includes("Ben") ? holderPart("Ben", mood, 1) : bystanderPart("Ben", "waiting", 1)}
+        ${tickets.includes("Cleo") && holderPart("Cleo", mood, -1)}
+        <div class="proof-noor"><p>“${noor.words}”</p>${bystanderPart("Noor", noor.mood, -1)}</div>
+      </div>
+    </div>`;
+}
+
+/**
+ * Describe a tick or a cross among words.
+ * @param {boolean} isTick
+ */
+export function signPart(isTick) {
+  return markup`
+    <svg class="rl-art proof-sign" viewBox="-8 -8 16 16" aria-hidden="true">${isTick ? TICK_PART : CROSS_PART}</svg>`;
+}
+
+/**
+ * @param {Column} server
+ * @param {number} position
+ */
+function columnPart({ name, term, role, log, vote }, position) {
+  return markup`
+    <div class="proof-column" role="group" aria-label="${name}, ${role}" style="grid-column: ${position + 1}">
+      <svg class="rl-art proof-hat" viewBox="-54 -24 108 24" data-hue=${hueOf(term)} aria-hidden="true">
+        ${role === "leader" && leaderHatPart(role, HAT_WIDTH, false)}
+        ${role === "candidate" && candidateHatPart(role, HAT_WIDTH, false)}
+      </svg>
+      <p class="proof-server"><b>${name}</b> <span>in term ${term}</span></p>
+      <ol class="proof-list">${log.map(entryPart)}</ol>
+      <p class="proof-vote">${vote !== null && [signPart(vote), vote ? "votes" : "refuses"]}</p>
+    </div>`;
+}
+
+/** @param {Slip} entry */
+function entryPart({ term, customer, isCommitted }) {
+  const face = customer && markup`
+    <svg class="rl-art" viewBox="-40 -46 80 80" aria-hidden="true">${facePart(customer)}</svg>`;
+  return markup`
+    <li class="proof-slip" data-hue=${hueOf(term)} data-committed=${isCommitted}
+      title=${isCommitted ? "committed" : "not committed"}>
+      ${face}<b>${customer || "no-op"}</b><span>term ${term}</span>
+    </li>`;
+}
+
+/**
+ * Describe a customer with a ticket.
+ * @param {string} name
+ * @param {Mood} mood
+ * @param {number} facing
+ */
+function holderPart(name, mood, facing) {
+  const place = { x: facing * (RAISED_HAND.x + 46), y: RAISED_HAND.y - 20, scale: 1.35 };
+  const person = personPart(name, mood, facing, placedPart(place, ticketPart("14", -facing)));
+  return markup`
+    <div class="proof-person" data-facing=${facing} role="img" aria-label="${name} has a ticket for seat 14">
+      <svg class="rl-art" viewBox="${facing > 0 ? -55 : -165} -150 220 155" width="154">${person}</svg>
+      <b>${name}</b>
+    </div>`;
+}
+
+/**
+ * Describe a person without a ticket.
+ * @param {string} name
+ * @param {Mood} mood
+ * @param {number} facing
+ */
+function bystanderPart(name, mood, facing) {
+  return markup`
+    <div class="proof-person" role="img" aria-label=${name}>
+      <svg class="rl-art" viewBox="-55 -150 110 155" width="77">${personPart(name, mood, facing)}</svg>
+      <b>${name}</b>
+    </div>`;
+}

@@ -1,0 +1,258 @@
+/** Noor's nine tricks. The reader names the rule that stops each, switches it off, and can play both runs in a lab. */
+
+import { fill, make, markup } from "../../common/dom.js";
+import { initialize } from "../../common/saved_widget.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { recordedLabModel } from "../../frame/recorded_model.js";
+import { Lab } from "../../lab/lab.js";
+import { taskPart } from "../picture.js";
+import { boardPart, signPart } from "./board.js";
+import { numberPart, sentenceOf } from "./rules.js";
+import { rendererWithTicks, Ticks } from "./ticks.js";
+
+/**
+ * `course/proof/contents.py` explains the fields.
+ * @typedef {import("./board.js").Moment} Moment
+ * @typedef {{headline: string, reason: string, noor: string}} TrickWords
+ * @typedef {{end: Moment, tape: TapeState}} TrickRun
+ * @typedef {{goal: string, question: string, answer: string}} Finding
+ * @typedef {{goal: string, title: string, rule: number, switch: string, others: Record<number, string>, harm: string,
+ *   before: TrickWords, stopped: TrickWords, start: Moment, on: TrickRun, off: TrickRun}} Trick
+ */
+
+class Tricks {
+  ticks = new Ticks(() => this.#restore());
+  /** @type {Set<Trick>} */
+  #stopped = new Set();
+  #trick;
+  /**
+   * Whether the reader still has to name the rule, or else how its switch is set.
+   * @type {"asking" | "on" | "off"}
+   */
+  #phase = "asking";
+  /**
+   * The rules that the reader has tried in vain on this trick, the latest last.
+   * @type {number[]}
+   */
+  #misses = [];
+  #hasSeenHarm = false;
+  /** @type {Lab | undefined} */
+  #lab;
+
+  /**
+   * @param {HTMLElement} container
+   * @param {{rules: import("./rules.js").ProofRule[], findings: Finding[], tricks: Trick[]}} data
+   */
+  constructor(container, data) {
+    this.data = data;
+    this.#trick = data.tricks[0];
+    this.frame = new WidgetFrame(container, { label: "Noor’s nine tricks", kind: "proof-tricks" });
+    this.#paint();
+  }
+
+  close() {
+    this.#lab?.close();
+    this.frame.close();
+  }
+
+  get #nextTrick() {
+    const { tricks } = this.data;
+    const later = tricks.slice(tricks.indexOf(this.#trick) + 1);
+    return [...later, ...tricks].find((trick) => !this.#stopped.has(trick));
+  }
+
+  get #run() {
+    return this.#phase === "off" ? this.#trick.off : this.#trick.on;
+  }
+
+  /** Take over the work of an earlier day. A reader who has already begun stays at the same trick. */
+  #restore() {
+    const hasBegun = this.#stopped.size > 0 || this.#misses.length > 0;
+    for (const trick of this.data.tricks) {
+      if (this.ticks.reached.has(trick.goal)) this.#stopped.add(trick);
+    }
+    if (hasBegun) this.#paint();
+    else this.#open(this.#nextTrick ?? this.#trick);
+  }
+
+  /** @param {Trick} trick */
+  #open(trick) {
+    this.#trick = trick;
+    this.#phase = this.#stopped.has(trick) ? "on" : "asking";
+    this.#misses = [];
+    this.#hasSeenHarm = false;
+    this.#paint();
+  }
+
+  /** @param {Trick} trick */
+  #turnTo(trick) {
+    this.#open(trick);
+    if (this.#phase === "asking") this.#focus(".proof-anchor");
+  }
+
+  #startOver() {
+    this.#stopped.clear();
+    this.#turnTo(this.data.tricks[0]);
+  }
+
+  /** @param {number} rule */
+  #answer(rule) {
+    const trick = this.#trick;
+    if (rule !== trick.rule) {
+      this.#misses.push(rule);
+      this.#paint();
+      return;
+    }
+    this.#stopped.add(trick);
+    if (this.#isFound(trick.goal)) this.ticks.reach(trick.goal);
+    this.#open(trick);
+    this.#focus(".rl-primary");
+  }
+
+  #flipSwitch() {
+    this.#phase = this.#phase === "on" ? "off" : "on";
+    this.#hasSeenHarm = true;
+    this.#paint();
+  }
+
+  /** @param {string} goal */
+  #isFound(goal) {
+    return this.data.tricks.every((trick) => trick.goal !== goal || this.#stopped.has(trick));
+  }
+
+  /** @param {string} selector */
+  #focus(selector) {
+    /** @type {HTMLElement | null} */ (this.frame.root.querySelector(selector))?.focus();
+  }
+
+  /** Put a lab with the run in the place of the picture. */
+  #playRun() {
+    const { frame } = this;
+    const holder = make("div");
+    const tag = this.#phase === "off" ? `Without “${this.#trick.switch}”` : "With all rules";
+    fill(frame.head)`${taskPart(tag, this.#trick.title, buttonPart("Back to the tricks", () => this.#leaveRun()))}`;
+    fill(frame.aside)``;
+    fill(frame.picture)`${holder}`;
+    frame.band.hidden = true;
+    frame.showDisaster(false);
+    frame.measure();
+    const { tape } = this.#run;
+    const model = recordedLabModel(tape, { show: ["large-logs", "votes"], play: tape.cursor });
+    this.#lab = new Lab(model, holder, { label: "The run of this trick", parent: frame });
+    this.#lab.root.focus();
+  }
+
+  #leaveRun() {
+    this.#lab?.close();
+    this.#lab = undefined;
+    fill(this.frame.head)``;
+    this.frame.band.hidden = false;
+    this.#paint();
+    this.#focus(".rl-band-buttons button");
+  }
+
+  #paint() {
+    if (this.#lab) return;
+    const { frame } = this;
+    const isAsking = this.#phase === "asking";
+    const { start, on } = this.#trick;
+    const asked = on.end.servers.filter(({ vote }) => vote !== null).map(({ name }) => name);
+    fill(frame.picture)`${boardPart(isAsking ? start : this.#run.end, asked, this.#noor())}`;
+    fill(frame.aside)`${isAsking ? this.#questionPart() : this.#overviewPart()}`;
+    fill(frame.buttons)`${!isAsking && [buttonPart("Play the run", () => this.#playRun()), this.#onwardPart()]}`;
+    frame.showDisaster(this.#phase === "off");
+    frame.caption.show(this.#caption());
+  }
+
+  /** @returns {{words: string, mood: import("./board.js").Mood}} */
+  #noor() {
+    if (this.#phase === "asking") return { words: this.#trick.before.noor, mood: "calm" };
+    if (this.#phase === "on") return { words: this.#trick.stopped.noor, mood: "sad" };
+    return { words: "There! But I had to switch off a rule.", mood: "happy" };
+  }
+
+  #caption() {
+    const { before, stopped, harm } = this.#trick;
+    if (this.#phase === "asking") return before;
+    if (this.#phase === "on") return { ...stopped, note: this.ticks.warning };
+    return { headline: "S5 leads without Ben’s order. Seat 14 is sold twice.", reason: harm };
+  }
+
+  #onwardPart() {
+    const next = this.#nextTrick;
+    if (!this.#hasSeenHarm) return buttonPart("Switch the rule off", () => this.#flipSwitch(), { isPrimary: true });
+    if (next) return buttonPart("Try the next trick", () => this.#turnTo(next), { isPrimary: true });
+    if (this.#phase === "off") return buttonPart("Switch the rule on", () => this.#flipSwitch(), { isPrimary: true });
+    return buttonPart("Start over", () => this.#startOver());
+  }
+
+  #questionPart() {
+    const { rules, tricks } = this.data;
+    const { title, rule, others } = this.#trick;
+    const offered = rules.filter(({ number }) => number === rule || number in others);
+    const miss = this.#misses.at(-1);
+    const choices = offered.map((choice) =>
+      markup`
+      <button class="proof-choice" data-missed=${this.#misses.includes(choice.number)}
+        click=${() => this.#answer(choice.number)}>
+        ${numberPart(choice)}<b>${choice.name}</b><span>${sentenceOf(choice)}</span>
+      </button>`
+    );
+    return markup`
+      <div key="question">
+        <p class="pic-task proof-anchor" tabindex="-1">
+          <span class="pic-tag">Noor’s trick ${tricks.indexOf(this.#trick) + 1} of ${tricks.length}</span>${title}
+        </p>
+        <p class="proof-prompt">Which of these rules stops her?</p>
+        ${choices}
+        <p class="proof-miss" role="status">${miss && markup`<b>Not rule ${miss}.</b> ${others[miss]}`}</p>
+      </div>`;
+  }
+
+  #overviewPart() {
+    const { findings, tricks } = this.data;
+    const groups = findings.map(({ goal, question, answer }) =>
+      markup`
+      <p class="proof-finding" data-found=${this.#isFound(goal)}>${this.#isFound(goal) ? answer : question}</p>
+      <ul class="proof-list">${
+        tricks.filter((trick) => trick.goal === goal).map((trick) => this.#trickPart(trick))
+      }</ul>`
+    );
+    return markup`
+      <div key="overview">
+        <p class="pic-task">
+          <span class="pic-tag">${this.#stopped.size} of ${tricks.length} tricks stopped</span>
+          ${this.#nextTrick ? "Can S5 lead without Ben’s order?" : "Noor has run out of tricks."}
+        </p>
+        ${groups}
+      </div>`;
+  }
+
+  /** @param {Trick} trick */
+  #trickPart(trick) {
+    const isOpen = trick === this.#trick;
+    const isStopped = this.#stopped.has(trick);
+    return markup`
+      <li class="proof-trick" aria-current=${isOpen}>
+        <button aria-label="${trick.title} ${isStopped ? "Stopped." : "Not tried yet."}" click=${() =>
+      this.#turnTo(trick)}>
+          ${isStopped ? signPart(true) : markup`<span class="proof-sign proof-untried" />`}${trick.title}
+        </button>
+        ${isOpen && this.#switchPart()}
+      </li>`;
+  }
+
+  #switchPart() {
+    const { rule, switch: name } = this.#trick;
+    const isOn = this.#phase === "on";
+    return markup`
+      <p>${isOn ? `Right: rule ${rule} stops it.` : `If you weaken rule ${rule}, it works.`}</p>
+      <button class="proof-switch" role="switch" aria-checked="${isOn}" aria-label=${name} click=${() =>
+      this.#flipSwitch()}>
+        <span class="proof-track" />${isOn ? "On" : "Off"}: ${name}
+      </button>`;
+  }
+}
+
+export default { initialize, render: rendererWithTicks(Tricks) };
