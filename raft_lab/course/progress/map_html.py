@@ -104,7 +104,7 @@ def draw(cards: Sequence[Card], summary: Summary) -> str:
     return (
         f'<div class="raft-lab-map" style="{look.FRAME}">'
         f'<div tabindex="0" style="display:flex;flex-wrap:wrap;{floor}">'
-        f"{''.join(places)}{_own_handlers(*summary.handlers)}{extras}</div>"
+        f"{''.join(places)}{_own_handlers(*summary.handlers)}{_shortcut(cards)}{extras}</div>"
         f"{_band(summary)}</div>"
     )
 
@@ -132,10 +132,11 @@ def _lesson(card: Card, hue: str, *, is_current: bool) -> str:
     line_style = "dashed" if card.is_absent else "solid"
     line_colour = look.EDGE if is_reached else look.LINE
     edge = f"2px {line_style} {line_colour}"
+    question = "" if stop.is_optional else escape(stop.question)  # the path should stand out
     body = (
         f'<div style="display:flex;flex-direction:column;flex:1;min-width:0;overflow:hidden;border:{edge};'
         f'border-radius:11px;{look.PAPER}">{head}'
-        f'<div style="flex:1;padding:4px 7px 0">{escape(stop.question)}</div>{_foot(card)}</div>'
+        f'<div style="flex:1;padding:4px 7px 0">{question}</div>{_foot(card)}</div>'
     )
     return _awning(hue) + body if is_current else body
 
@@ -169,7 +170,7 @@ def _optional_lessons(cards: Sequence[Card]) -> str:
     for number, card in enumerate(cards):
         if card.stop.is_optional and (card.done or not card.is_absent):
             lesson = _lesson(card, look.HUES[number % len(look.HUES)], is_current=False)
-            places += f'<div style="{style}">{lesson}</div>'
+            places += f'<div title="{escape(card.stop.question)}" style="{style}">{lesson}</div>'
     if not places:
         return ""
     heading = f"flex:1 1 100%;margin:9px 6px 0;padding:6px 9px 0;border-top:2px dotted {_WIRE}"
@@ -207,11 +208,19 @@ def _own_handlers(written: int, total: int) -> str:
             f'background-color:{colour}"></span>'
         )
     return (
-        '<div style="display:flex;flex:1 1 100%;flex-wrap:wrap;align-items:center;gap:2px 14px;margin:8px 6px 0;'
+        '<div style="display:flex;flex:1 1 60%;flex-wrap:wrap;align-items:center;gap:2px 14px;margin:8px 6px 0;'
         f'padding:0 9px"><b>Your handlers: {written} of {total}</b>'
-        f'<span style="display:flex;flex:0 1 160px;gap:2px">{segments}</span>'
+        f'<span style="display:flex;flex:0 1 130px;gap:2px">{segments}</span>'
         f'<span style="{look.QUIET}">They sell tickets at the end of lesson 05.</span></div>'
     )
+
+
+def _shortcut(path: Sequence[Card]) -> str:
+    """Return the line that says what the short course skips, if the student has the whole path."""
+    if any(card.is_absent for card in path):
+        return ""
+    first, *_, last = (card.stop.number for card in path if not card.stop.is_in_short_course)
+    return f'<div style="margin:8px 15px 0"><b>Short course:</b> skip {first} to {last}.</div>'
 
 
 def _band(summary: Summary) -> str:
