@@ -22,6 +22,7 @@ class Row(Value):
         marked: the indexes of the entries to highlight.
         torn: the indexes of the entries that are about to be deleted.
         commit_index: how many entries to draw as committed.
+        is_down: whether the server has crashed.
     """
 
     name: str
@@ -33,6 +34,7 @@ class Row(Value):
     marked: tuple[int, ...] = ()
     torn: tuple[int, ...] = ()
     commit_index: int = 0
+    is_down: bool = False
 
 
 class Request(Value):
@@ -74,6 +76,7 @@ class Problem(Value):
         proof: the sentences that prove "safe" or "impossible", if the answer says so.
         history: how the logs arose, with a picture for each leader. It is empty if `run` shows that, or no run can.
         option_logs: if the options are logs, the log of each.
+        option_labels: if the options are logs, the word in front of each.
     """
 
     question: Question
@@ -84,6 +87,7 @@ class Problem(Value):
     proof: tuple[str, ...] = ()
     history: tuple[Slide, ...] = ()
     option_logs: tuple[Terms, ...] = ()
+    option_labels: tuple[str, ...] = ()
 
     @property
     def answer(self) -> int:

@@ -1,0 +1,31 @@
+"""Random choices that, unlike those of `random`, are the same in every version of Python."""
+
+from collections.abc import Iterable, Sequence
+from typing import TypeVar
+
+from raft_lab.sim.schedule import Draws, draw
+
+_T = TypeVar("_T")
+
+
+class Dice:
+    """A series of random choices that depends only on `key`."""
+
+    def __init__(self, *key: object) -> None:
+        self._draws = Draws(draw(*key))
+
+    def between(self, low: int, high: int) -> int:
+        """Return a number from `low` to `high` inclusive."""
+        return self._draws.between("", low, high)
+
+    def happens(self, probability: float) -> bool:
+        """Return True with this probability."""
+        return self._draws.happens("", probability)
+
+    def choice(self, items: Sequence[_T]) -> _T:
+        """Return one of the items."""
+        return items[self.between(0, len(items) - 1)]
+
+    def shuffled(self, items: Iterable[_T]) -> list[_T]:
+        """Return the items in a random order."""
+        return sorted(items, key=lambda _: self._draws.draw(""))

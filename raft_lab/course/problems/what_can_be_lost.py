@@ -1,0 +1,142 @@
+"""The question "Which entries can still be lost?" (section 5.4.2, Figure 8).
+
+It is asked only if each entry has either a proof that it is safe, or a run that erases it.
+"""
+
+from dataclasses import replace
+
+from raft_lab.base.words import names
+from raft_lab.course.problems.dice import Dice
+from raft_lab.course.problems.logs import (
+    Logs,
+    copied_up_to,
+    electable,
+    end_of,
+    entries,
+    holders,
+    indexes,
+    is_shield,
+    majority_of,
+    rivals,
+    voters_for,
+)
+from raft_lab.course.problems.options import as_question, by_size, misconceptions_of
+from raft_lab.course.problems.plans import plan_history
+from raft_lab.course.problems.problem import Problem, Row, Slide, Terms
+from raft_lab.course.problems.runs import election, play, restart, takeover
+from raft_lab.sim import Cluster
+
+CASES = [(0, False), (0, False), (1, False), (1, False), (2, True), (2, True), (3, False), (3, True)]
+"""The place of the right option, and whether an entry can be lost although a majority has it."""
+
+_GIVEN = (
+    "All servers have restarted, and no messages are in flight. Any number of elections may follow, but no disk fails. "
+    "An entry is lost once no log has it."
+)
+
+
+def attempt(dice: Dice, case: tuple[int, bool]) -> Problem | None:
+    """Return a question about a random history, or None if that history does not fit the case."""
+    place, majority_misleads = case
+    plan = plan_history(dice, servers=5, leaders=dice.between(3, 5))
+    logs = plan[-1].logs
+    for owner in dice.shuffled(name for name in logs if len(logs[name]) >= 3):
+        log = logs[owner]
+        on_majority = copied_up_to(logs, log, majority_of(logs))
+        safe = next((index for index in range(on_majority, 0, -1) if is_shield(logs, log[:index])), 0)
+        if (safe < on_majority) != majority_misleads:
+            continue
+        if safe < len(log) and not rivals(logs, log[: safe + 1]):
+            continue
+        if safe == 0 and dice.happens(0.6):  # otherwise, "all of them" would be a good guess
+            continue
+        beliefs = {belief: indexes(kept + 1, len(log)) for belief, kept in _believed_safe(logs, log).items()}
+        if guesses := by_size(dice, indexes(safe + 1, len(log)), beliefs, place):
+            break
+    else:
+        return None
+
+    played = play(plan)
+    restart(played.cluster, plan[-1].leader)
+    words = [_words(logs, owner, safe, len(log) - len(guess.answer)) for guess in guesses]
+    rows = [Row(name, logs[name], marked=indexes(1, len(log)) if name == owner else ()) for name in logs]
+    return Problem(
+        as_question(f"Which of {owner}'s entries can still be lost?", guesses, words),
+        _GIVEN,
+        Slide(tuple(rows)),
+        misconceptions_of(guesses),
+        run=_run(played.cluster, logs, owner, safe),
+        proof=_proof(logs, owner, safe),
+        history=played.slides,
+    )
+
+
+def _believed_safe(logs: Logs, log: Terms) -> dict[str, int]:
+    """Return up to which index each mistaken belief considers the log safe."""
+    majority = majority_of(logs)
+    return {
+        "An entry is safe once a majority has it.": copied_up_to(logs, log, majority),
+        "An entry is safe only if every server has it.": copied_up_to(logs, log, len(logs)),
+        "An entry is safe once it is on a disk.": len(log),
+        "A restart undoes all commits.": 0,
+        "An entry becomes safe when a later term follows it.": log.index(log[-1]),
+        "An entry is safe once it has a second copy.": copied_up_to(logs, log, 2),
+        "A bare majority is never enough.": copied_up_to(logs, log, majority + 1),
+    }
+
+
+def _words(logs: Logs, owner: str, safe: int, guessed_safe: int) -> tuple[str, str]:
+    log = logs[owner]
+    text = entries(guessed_safe + 1, len(log)).capitalize()
+    if guessed_safe < safe or safe == len(log):
+        having = holders(logs, log[:safe])
+        if len(having) == len(logs):
+            return text, f"Every server has {entries(1, safe)}, so every future leader does, too."
+        return text, f"The log is safe up to entry {safe}. {names(having)} have it, and no server can win without it."
+    rival = rivals(logs, log[: safe + 1])[0]
+    voters = names(voters_for(logs, rival))
+    return text, f"{rival} lacks {owner}'s entry {safe + 1}. It can win with the votes of {voters}, and overwrite it."
+
+
+def _proof(logs: Logs, owner: str, safe: int) -> tuple[str, ...]:
+    if safe == 0:
+        return ()
+    having = holders(logs, logs[owner][:safe])
+    if len(having) == len(logs):
+        return (
+            f"Every server has {entries(1, safe)}, so the next leader does, too.",
+            "A follower deletes only what conflicts with its leader's log, so this stays true in every term.",
+        )
+    return (
+        f"{names(having)} have {owner}'s log up to entry {safe}, and every winner needs a vote from one of them.",
+        "Every other log is less up-to-date than that entry, so only a server with the entry can win.",
+        "Such a leader never overwrites it, and no follower gets later entries without it. So both facts stay true.",
+    )
+
+
+def _run(cluster: Cluster, logs: Logs, owner: str, safe: int) -> tuple[Slide, ...]:
+    log = logs[owner]
+    having = holders(logs, log[:safe])
+    if safe == len(log):
+        lacking = [name for name in logs if name not in having]
+        challenger = max(lacking or electable(logs), key=lambda name: end_of(logs[name]))
+        return election(cluster, challenger), _safe_entries(logs, owner, safe)
+    rival = rivals(logs, log[: safe + 1])[0]
+    votes, erased = takeover(cluster, rival)
+    headline = f"{rival} wins, and erases {owner}'s {entries(safe + 1, len(log))}."
+    remark = "It appends an entry and repairs all logs, so its followers delete the torn entries."
+    rows = tuple(replace(row, marked=indexes(1, safe)) if row.name in having else row for row in erased.rows)
+    ending = (replace(votes, column=safe + 1), Slide(rows, headline, remark, column=safe + 1))
+    return (_safe_entries(logs, owner, safe), *ending) if safe else ending
+
+
+def _safe_entries(logs: Logs, owner: str, safe: int) -> Slide:
+    having = holders(logs, logs[owner][:safe])
+    rows = []
+    for name, log in logs.items():
+        if name in having:
+            rows.append(Row(name, log, note=f"has entry {safe}", sign="yes", marked=indexes(1, safe)))
+        else:
+            rows.append(Row(name, log, note="cannot win", detail="a majority refuses it", sign="no"))
+    remark = f"Every future leader has {entries(1, safe)}."
+    return Slide(tuple(rows), f"{owner}'s log is safe up to entry {safe}.", remark, column=safe)

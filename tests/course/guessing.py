@@ -1,0 +1,41 @@
+"""Ways to answer a practice question without looking at its logs."""
+
+from collections import Counter
+from collections.abc import Callable, Sequence
+from statistics import mean
+
+from raft_lab.course.problems.problem import Problem
+
+
+def difference(a: str, b: str) -> int:
+    ours, theirs = (Counter(text.replace(",", "").split()) for text in (a, b))
+    return (ours - theirs).total() + (theirs - ours).total()
+
+
+def success_rates(problems: Sequence[Problem]) -> dict[str, float]:
+    """Return how often each way of guessing is right. It chooses at random among the options that it likes best."""
+    seen = problems[: len(problems) // 2]
+    right = Counter(problem.question.options[problem.answer].text for problem in seen)
+    offered = Counter(option.text for problem in seen for option in problem.question.options)
+    likings: dict[str, Callable[[str, list[str]], float]] = {
+        "first": lambda text, texts: text == texts[0],
+        "second": lambda text, texts: text == texts[1],
+        "third": lambda text, texts: text == texts[2],
+        "last": lambda text, texts: text == texts[3],
+        "longest": lambda text, _: len(text),
+        "shortest": lambda text, _: -len(text),
+        "no": lambda text, _: text.startswith(("No", "Refuses")),
+        "most typical": lambda text, texts: -sum(difference(text, other) for other in texts),
+        "odd one out": lambda text, texts: sum(difference(text, other) for other in texts),
+    }
+    rates = {name: mean(_chance(problem, liking) for problem in problems) for name, liking in likings.items()}
+    rates["often right before"] = mean(
+        _chance(problem, lambda text, _: (right[text] + 1) / (offered[text] + 4)) for problem in problems[len(seen) :]
+    )
+    return rates
+
+
+def _chance(problem: Problem, liking: Callable[[str, list[str]], float]) -> float:
+    texts = [option.text for option in problem.question.options]
+    scores = [liking(text, texts) for text in texts]
+    return (scores[problem.answer] == max(scores)) / scores.count(max(scores))
