@@ -157,9 +157,9 @@ def _foot(card: Card) -> str:
         facts = "not on this site" if on_a_page() else "not in this folder"
         signs = signs if card.done else ""
     return (
-        '<div style="display:flex;flex-wrap:wrap;align-items:center;justify-content:space-between;gap:2px 4px;'
-        f'padding:4px 7px 6px"><span style="display:flex;flex-wrap:wrap;gap:1px">{signs}</span>'
-        f'<span style="{look.QUIET};white-space:nowrap">{facts}</span></div>'
+        '<div style="display:flex;flex-wrap:wrap;align-items:center;gap:2px 1px;'
+        f'padding:4px 7px 6px">{signs}'
+        f'<span style="{look.QUIET};margin-left:auto;white-space:nowrap">{facts}</span></div>'
     )
 
 
