@@ -26,6 +26,7 @@ from raft_lab.raft import Event, Outcome, Rejected, Server
 from raft_lab.raft.guard.checks import mistake
 from raft_lab.raft.guard.student_code import outside_values, student_code
 from raft_lab.search.renaming import renamed
+from raft_lab.sim.traits import ServerTraits
 
 SAMPLE = 10  # how many situations of each kind to try
 
@@ -98,7 +99,9 @@ def _examine(server: type[Server], sample: Iterable[Situation]) -> _Refusal | No
 
 
 def names_servers(server: Any) -> bool:
-    """Return whether a class treats some servers differently because of their names."""
+    """Return whether a class treats some servers differently because of their names. A page may do so."""
+    if ServerTraits(server).is_page:
+        return True
     try:
         refuse_impure(server)
     except HandlerError as error:
@@ -157,6 +160,8 @@ def _check_behaviour(server: type[Server], sample: Iterable[Situation]) -> None:
         outcome = _checked_step(server, situation, shared)
         if outcome is None:
             continue  # the search that needs this step reports the failure
+        if ServerTraits(server).is_page:
+            continue  # its state keeps the order of its dicts, which may harmlessly follow that of a set
         if _depends_on_names(server, situation, outcome, other_names):
             # A class may prefer servers that it mentions. If other names matter too, the order of a set decides.
             unmentioned = {old: new for old, new in other_names.items() if old not in mentioned}

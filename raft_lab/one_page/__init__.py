@@ -1,4 +1,15 @@
-"""Raft on one page (raft.py), and the host that runs such a page in the lab (host.py)."""
+"""Raft on one page, and the code that runs such a plain class, called a page, in the lab.
+
+Read raft.py. The other files are the machinery behind `as_server`:
+
+    host.py         the `Server` that runs a page, and the `host` that the page calls
+    page.py         what a page declares: its tuples, its first fields, and the values that its servers share
+    fields.py       a page's fields as a `State`, and back
+    wire.py         a page's entries and messages as the lab's, and back; messages.py has room for its own fields
+    freezing.py     any ordinary Python value as an immutable one, and back
+    declaration.py  the mistakes that show before a page runs
+    mistakes.py     how a mistake is explained, with the student's line; the words are in mistakes.toml
+"""
 
 from raft_lab.one_page.raft import Raft
 

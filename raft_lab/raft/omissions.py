@@ -1,11 +1,13 @@
 """What a relative of Raft leaves out, and why. Raft itself leaves out nothing.
 
-A class lists these things in a mapping called `leaves_out`. Each key is the name of a rule, `SNAPSHOTS` or
-`CHANGES_OF_MEMBERS`. Each value is the reason that users see when they ask for that thing.
+A class lists these things in a mapping called `leaves_out`. Each key is the name of a rule, or one of the
+constants below. Each value is the reason that users see when they ask for that thing.
 """
 
 SNAPSHOTS = "snapshots"
 CHANGES_OF_MEMBERS = "changes of members"
+STRONG_READS = "strong reads"
+TRANSFERS = "leadership transfers"
 
 
 def why_left_out(server: object, name: str) -> str:

@@ -12,6 +12,7 @@ from raft_lab.raft.membership import Configuration
 from raft_lab.raft.messages import Message
 
 MEMBERS_IN_USE = "members in use"  # the key in `State.extra` of a program that does not use its latest configuration
+OWN_FIELDS = "own_fields"  # the key in `State.extra` of the fields that only a plain class knows; see `as_server`
 
 
 class Follower(ShownValue):

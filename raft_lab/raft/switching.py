@@ -13,6 +13,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.raft.quorums import Quorums
 from raft_lab.raft.rules import rule
 from raft_lab.raft.server import Server
+from raft_lab.raft.state import OWN_FIELDS
 
 
 def without(server: type[Server], *names: str) -> type[Server]:
@@ -203,6 +204,8 @@ def modified(server: Any) -> str:
     parts = []
     if is_all_ours(own) and "known_as" in vars(own):
         parts.append(own.known_as)
+    elif OWN_FIELDS in own.volatile and hasattr(own, "page"):  # `as_server` has made it
+        parts.append(HANDLERS_OF + own.page.__name__)
     elif _has_other_handlers(own):
         parts.append(HANDLERS_OF + own.__name__)
     if isinstance(server.quorums, Quorums) and not server.quorums.are_majorities:

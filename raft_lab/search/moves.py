@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from raft_lab.base.values import Value
 from raft_lab.raft import Command, Configuration
+from raft_lab.raft.omissions import STRONG_READS, TRANSFERS
 from raft_lab.raft.state import Follower, State
 from raft_lab.search import shoppers
 from raft_lab.sim import actions as act
@@ -102,6 +103,10 @@ def refused_bounds(bounds: Bounds, behaviour: Behaviour) -> tuple[str, ...]:
     refused = [] if ServerTraits(behaviour).has_snapshots else ["compactions"]
     if ServerTraits(behaviour).has_fixed_members:
         refused += ["reconfigurations", "single_changes"]
+    if ServerTraits(behaviour).why_without(STRONG_READS):
+        refused.append("reads")
+    if ServerTraits(behaviour).why_without(TRANSFERS):
+        refused.append("transfers")
     return tuple(name for name in refused if getattr(bounds, name))
 
 

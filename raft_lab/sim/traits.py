@@ -6,6 +6,7 @@ from typing import Any, Literal
 from raft_lab.raft import Event, Server, State
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS, why_left_out
 from raft_lab.raft.quorums import MAJORITIES, Quorums
+from raft_lab.raft.state import OWN_FIELDS
 from raft_lab.sim.external import ExternalServer
 
 
@@ -50,6 +51,11 @@ class ServerTraits:
     def is_relative(self) -> bool:
         """Whether the servers differ from Raft on purpose, as Paxos and flexible quorums do."""
         return self.algorithm != "Raft" or not self.quorums.are_majorities
+
+    @property
+    def is_page(self) -> bool:
+        """Whether `as_server` has made the class from a plain one, which may follow Figure 2 in its own way."""
+        return OWN_FIELDS in getattr(self.server, "volatile", ())
 
     @property
     def known_as(self) -> str:
@@ -99,12 +105,16 @@ class ServerTraits:
 
     @property
     def has_own_voting_rule(self) -> bool:
-        """Whether the class overrides `may_vote_for`."""
+        """Whether the class overrides `may_vote_for`, or votes without it."""
+        if self.is_page:
+            return True
         return getattr(self.server, "may_vote_for", Server.may_vote_for) is not Server.may_vote_for
 
     @property
     def has_standard_commit_rule(self) -> bool:
         """Whether `Server.may_commit` decides what a leader commits."""
+        if self.is_page:
+            return False
         return self.program is None and getattr(self.server, "may_commit", None) is Server.may_commit
 
     @property

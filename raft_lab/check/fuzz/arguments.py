@@ -155,4 +155,5 @@ def _find_mix(mix: object, server: type[Server]) -> Mix | None:
 def _mixes_for(server: type[Server]) -> Mapping[str, Mix]:
     if issubclass(server, FuzzableProgram):
         return {mix.name: mix for mix in server.supported_mixes()}
-    return {**RELATIVES_MIXES, **MIXES} if ServerTraits(server).is_relative else MIXES
+    traits = ServerTraits(server)
+    return {**RELATIVES_MIXES, **MIXES} if traits.is_relative or traits.is_page else MIXES

@@ -69,6 +69,8 @@ class Plan(Value):
             mixes = self.server.supported_mixes()
             return mixes[seed % len(mixes)]
         defaults = relatives.DEFAULT_MIXES if ServerTraits(self.server).is_relative else _DEFAULT_MIXES
+        if ServerTraits(self.server).is_page:
+            defaults = relatives.MIXES_FOR_PAGES
         return defaults[draw(seed, "mix") % len(defaults)]
 
     def counts(self, broken: Iterable[Violation]) -> list[Violation]:

@@ -9,7 +9,7 @@ from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.explore import Report, explore
 from raft_lab.check.fuzz.generation.random_run import scenario
-from raft_lab.check.fuzz.generation.relatives import applicable, usual_size
+from raft_lab.check.fuzz.generation.relatives import applicable, playable, usual_size
 from raft_lab.check.fuzz.mixes import SCENARIOS
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.compare.differences import OPTIONAL
@@ -85,13 +85,15 @@ def _starting_worlds(server: type[Server], size: int | None) -> list[World]:
     """Return new clusters with and without optional rules, and the world after two thirds of each scenario."""
     no_rules: tuple[str, ...] = ()
     variants = [with_rules(server, *applicable(rules, server)) for rules in (no_rules, *OPTIONAL)]
+    if ServerTraits(server).is_page:  # it has hardly any optional rules, so most variants are the same
+        variants = list(dict.fromkeys(variants))
     worlds = [Cluster(size or usual_size(server), server=variant).world for variant in variants]
     # The scenarios are stories about Raft, each with its own size.
     if size is not None or ServerTraits(server).is_relative:
         return worlds
     if server.another_machine:  # the scenarios' clients speak to the lab's own state machine
         return worlds
-    for name in SCENARIOS:
+    for name in playable(SCENARIOS, server):
         if opening := scenario(name, server):  # type: ignore[arg-type]  # classes are hashable
             world = opening.start
             for action in opening.actions[: len(opening.actions) * 2 // 3]:

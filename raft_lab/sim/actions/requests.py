@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Any, ClassVar
 
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Configuration, Event, Log, Machine, Server, Snapshot, State, base, state as events
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS
 from raft_lab.sim.actions.action import Action, Braces, OnServer
@@ -214,6 +215,10 @@ class Swap(Action):
         # A shop opens, or it closes and its promises end.
         if ServerTraits(self.behaviour).sells_tickets != world.is_shop:
             ghosts = ghosts.with_customers(NO_CUSTOMERS if world.is_shop else new_diary(world.servers.values()))
+        if ServerTraits(world.behaviour).is_page and not ServerTraits(self.behaviour).is_page:
+            # The page's own fields would be out of date if it ever took over again.
+            servers = {name: replace(state, extra=FrozenMap()) for name, state in world.servers.items()}
+            world = replace(world, servers=FrozenMap(servers))
         return Transition(replace(world, ghosts=ghosts, behaviour=self.behaviour))
 
 

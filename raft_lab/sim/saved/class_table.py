@@ -15,6 +15,8 @@ SERVERS = {
     "PrimaryAndBackup": "raft_lab.sim.shop.backup",
     "PaxosShop": "raft_lab.sim.shop.paxos",
     "Shop": "raft_lab.sim.shop.server",
+    "OnePage": "raft_lab.one_page.host",
+    "OnePageShop": "raft_lab.one_page.host",
     "KVServer": "raft_lab.kv.server",
     "TheosShop0": "raft_lab.course.claims",
     "TheosShop1": "raft_lab.course.claims",
@@ -49,6 +51,7 @@ MODULES = {
     "Clients": "raft_lab.kv.clients.clients",  # they repeat what users asked of the store
     "Electors": "raft_lab.kube.pods.electors",  # they repeat what users asked of pods
     "Program": "raft_lab.tools.programs.server",  # it stands for a server that was a separate program
+    "EXTENDED": "raft_lab.one_page.messages",  # the classes of messages to which a page has added fields, by name
     "KINDS": "raft_lab.tools.programs.lines.protocol",  # the classes of such a program's messages, by name
 }
 """For each name, the module that defines it."""

@@ -75,7 +75,7 @@ def _plain_server(name: str, known: ServerClasses) -> type[Server]:
     elif name.startswith("program("):  # never run a command that a file names
         known[name] = load_class("Program").of(None, name)
     else:
-        class_name = name.split()[-1]  # without "your"
+        class_name = name.removeprefix("your ")
         calls = f"Cluster.load(path, {class_name}) or Cluster.from_share(text, {class_name})"
         raise Unreadable(f"it needs the handlers of {name}: give that class, {calls}")
     return known[name]

@@ -222,6 +222,8 @@ def _choose(data: Any, hints: Sequence[Any]) -> Any:
     # The messages of a separate program have classes of their own, with one more field: the line that it wrote.
     if isinstance(data, dict) and "line" in data and AppendEntries in hints:  # only `Message` has this member
         return load_class("KINDS")[data["is"]]
+    if isinstance(data, dict) and "extra" in data and AppendEntries in hints:  # a page has added fields to it
+        return load_class("EXTENDED")[data["is"]]
     for hint in hints:
         if _looks_like(data, hint):
             return hint

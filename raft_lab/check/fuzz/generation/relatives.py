@@ -1,4 +1,4 @@
-"""Fit random runs to Raft's relatives: Paxos, and classes with flexible quorums.
+"""Fit random runs to Raft's relatives: Paxos, and classes with flexible quorums. Pages need the same.
 
 Their members are fixed, Paxos has no snapshots, and a cluster must be large enough for both quorums. They differ from
 Raft in what a new leader knows and does, so their own mixes replace leaders far more often than Raft's do.
@@ -8,13 +8,24 @@ import functools
 from collections.abc import Mapping
 from dataclasses import replace
 
-from raft_lab.check.fuzz.mixes import LEASES, MIXES, SWARM, Mix
+from raft_lab.check.fuzz.mixes import LEASES, MIXES, SWARM, USUAL_WEIGHTS, Mix
 from raft_lab.raft import Server
+from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS, STRONG_READS, TRANSFERS
 from raft_lab.raft.rules import rule
 from raft_lab.sim.actions.requests import MAX_SERVERS
 from raft_lab.sim.traits import ServerTraits
 
-_CHANGES_OF_MEMBERS = ("boot", "learner", "joint", "single")
+_ACTIONS = {  # the kinds of random actions that need each thing that a class can leave out
+    CHANGES_OF_MEMBERS: ("boot", "learner", "joint", "single"),
+    SNAPSHOTS: ("compact",),
+    STRONG_READS: ("read", "lease"),
+    TRANSFERS: ("transfer",),
+}
+_SCENARIOS = {  # the same for the scenarios in which a run may start
+    CHANGES_OF_MEMBERS: ("joint_consensus_split", "single_server_bug", "two_changes_at_once"),
+    SNAPSHOTS: ("needs_snapshot", "snapshot_over_a_stray_tail"),
+    STRONG_READS: ("read_of_a_new_leader",),
+}
 
 # Groups of events for `Mix.must`. `coverage.py` says when each of them happens.
 _BASICS = ("leader elected", "leader deposed", "committed", "read answered", "crash", "restart")
@@ -69,6 +80,7 @@ RELATIVES_MIXES: Mapping[str, Mix] = {
 }
 
 DEFAULT_MIXES = (LEASES, *[FIXED_MEMBERS, SHORT_REIGNS] * 2, *[HALF_DONE, CHANGING_QUORUMS] * 3)  # a seed draws one
+MIXES_FOR_PAGES = (SWARM, SWARM, SWARM, SHORT_REIGNS, HALF_DONE, CHANGING_QUORUMS)
 
 
 def has_own_quorums(server: object) -> bool:
@@ -95,19 +107,33 @@ def applicable(rules: tuple[str, ...], server: type[Server]) -> tuple[str, ...]:
     return tuple(name for name in rules if rule(name).applies_to(server))
 
 
+def _left_out(names: Mapping[str, tuple[str, ...]], server: type[Server]) -> list[str]:
+    """Return the names that are listed under the things that a class leaves out."""
+    return [name for thing in names if ServerTraits(server).why_without(thing) for name in names[thing]]
+
+
+def playable(scenarios: tuple[str, ...], server: type[Server]) -> tuple[str, ...]:
+    """Return those of the `scenarios` that need nothing that this class leaves out."""
+    return tuple(name for name in scenarios if name not in _left_out(_SCENARIOS, server))
+
+
 @functools.lru_cache(maxsize=64)
 def fitted(mix: Mix, server: type[Server]) -> Mix:
-    """Return the mix without what a relative cannot do. For Raft, return the mix itself."""
-    if not ServerTraits(server).is_relative:
+    """Return the mix without what a class leaves out. For Raft, return the mix itself."""
+    is_relative = ServerTraits(server).is_relative
+    left_out = _left_out(_ACTIONS, server)
+    if not is_relative and not left_out:
         return mix
-    left_out = _CHANGES_OF_MEMBERS if ServerTraits(server).has_snapshots else (*_CHANGES_OF_MEMBERS, "compact")
+    weights = {kind: weight for kind, weight in mix.weights.items() if kind not in left_out}
+    weights |= {kind: 0 for kind in left_out if kind in USUAL_WEIGHTS}
     return replace(
         mix,
-        weights={kind: weight for kind, weight in mix.weights.items() if kind not in left_out},
+        weights=weights,
         rules=applicable(mix.rules, server),
         options=applicable(mix.options, server),
         sizes=_sizes(mix, server),
-        staged=0,  # the scenarios are stories about Raft
+        staged=0 if is_relative else mix.staged,  # the scenarios are stories about Raft
+        scenarios=playable(mix.scenarios, server),
         must=_expected_events(mix, server),
     )
 
@@ -127,4 +153,6 @@ def _expected_events(mix: Mix, server: type[Server]) -> tuple[str, ...]:
     if not _is_built_in(mix):
         return mix.must
     events = mix.must if mix.name in RELATIVES_MIXES else _BASICS
+    if ServerTraits(server).why_without(STRONG_READS):
+        events = tuple(event for event in events if event != "read answered")
     return (*events, *_OF_PAXOS) if ServerTraits(server).algorithm == "Paxos" else events

@@ -21,12 +21,15 @@ _PLAIN_WORDS = {
 def badge_of(step: Step) -> str:
     """Return `step.modified` in the reader's words. The name of a relative has a badge of its own."""
     is_relative = bool(name_of_relative(step.world))
-    if not is_relative and ServerTraits(step.world.behaviour).declared_promises is not None:
+    traits = ServerTraits(step.world.behaviour)
+    if not is_relative and not traits.is_page and traits.declared_promises is not None:
         return ""  # such servers do not claim to be Raft
     modified = _without_name_of_relative(step) if is_relative else step.modified
     parts = modified.split(", ")
     if parts[0].startswith(HANDLERS_OF) and is_the_readers(step.world.behaviour):
         parts[0] = YOUR_CODE
+    elif parts[0].startswith(HANDLERS_OF) and traits.is_page:
+        parts[0] = "Raft on one page"
     return ", ".join(_PLAIN_WORDS.get(part, part) for part in parts)
 
 

@@ -84,7 +84,12 @@ def _fields(message: rpc.Message) -> Json:
     if line := getattr(message, "line", ""):
         body: Json = json.loads(line)["body"]
         return body
-    return {name: getattr(message, name) for name in message.__dataclass_fields__}
+    fields = {name: getattr(message, name) for name in message.__dataclass_fields__}
+    if own_fields := fields.pop("extra", ()):
+        from raft_lab.one_page.freezing import in_words  # the site loads this only for a lesson that runs a page
+
+        fields |= {name: in_words(value) for name, value in own_fields if name != "entries"}
+    return fields
 
 
 def _field_text(value: Any) -> str:

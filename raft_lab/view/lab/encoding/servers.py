@@ -46,12 +46,21 @@ def encode_server(state: raft.State, step: Step) -> Json:
             client: f"command {session.seq}, reply {session.reply!r}"
             for client, session in state.machine.sessions.items()
         },
-        "extra": {name: repr(value) for name, value in state.extra.items()},
+        "extra": _encode_extra(state),
         "timer": _encode_main_timer(state, schedule),
         "due": due_times(state.id, schedule),
         "can": _refusals(state.id, world),
         **_encode_optional_fields(state, step),
     }
+
+
+def _encode_extra(state: raft.State) -> dict[str, str]:
+    """Return the fields that the server's class has added, as texts."""
+    if raft.OWN_FIELDS not in state.extra:
+        return {name: repr(value) for name, value in state.extra.items()}
+    from raft_lab.one_page.freezing import in_words  # the site loads this only for a lesson that runs a page
+
+    return {name: in_words(value) for name, value in state.extra[raft.OWN_FIELDS] if name != "log"}
 
 
 def role_of(state: raft.State, world: World) -> str:

@@ -1,0 +1,194 @@
+"""What a page declares: its five tuples, its code, and the values that all its servers share."""
+
+import dis
+import inspect
+from collections import Counter, deque
+from collections.abc import Iterator, Mapping
+from enum import Enum, EnumType
+from types import CodeType, FunctionType
+from typing import Any
+
+from raft_lab.one_page import raft
+from raft_lab.one_page.mistakes import Mistake
+from raft_lab.raft import Entry, Noop
+from raft_lab.raft.guard.student_code import enclosing_variables, nested_code, student_code
+
+ATOMS = frozenset({type(None), bool, int, float, str, bytes})
+MESSAGES = ("RequestVote", "RequestVoteReply", "AppendEntries", "AppendEntriesReply")
+MUTABLE = (list, dict, set, deque)
+
+
+class Form:
+    """A page's class for entries, or for one kind of message.
+
+    Attributes:
+        cls: that class.
+        fields: the names of its fields, in order.
+        usual_fields: those that the lab knows.
+        own_fields: those that the page has added.
+        required: the own fields that have no default.
+    """
+
+    def __init__(self, name: str, cls: Any) -> None:
+        if not isinstance(cls, type):
+            raise Mistake("tuple", kind=name)
+        parameters = inspect.signature(cls).parameters
+        self.cls: Any = cls
+        self.fields = tuple(parameters)
+        self.usual_fields: tuple[str, ...] = getattr(raft, name)._fields
+        self.own_fields = tuple(field for field in self.fields if field not in self.usual_fields)
+        self.required = [field for field in self.own_fields if parameters[field].default is inspect.Parameter.empty]
+        for field in self.usual_fields:
+            if field not in self.fields:
+                raise Mistake("tuple field", kind=name, field=field, fields=", ".join(self.usual_fields))
+
+
+class Page:
+    """A plain class, and what the host has found out about it.
+
+    Attributes:
+        cls: the class.
+        entry: the form of its entries.
+        messages: the form of each kind of message, by name.
+        namespaces: all its code, each with its global names.
+        read: the names that its code reads as attributes, or mentions in strings.
+        written: the names of the attributes that its code assigns.
+        keys: by `id`, the key of each constant: a class, code or another object that belongs to no single server.
+        first_fields: the frozen fields of each new server so far, by its name, its peers and its entries per message.
+    """
+
+    def __init__(self, cls: type) -> None:
+        self.cls: Any = cls
+        code = student_code(cls)
+        self._functions = code.functions
+        self.namespaces: dict[CodeType, dict[str, Any]] = {}
+        for function in code.functions:
+            self.namespaces |= dict.fromkeys(nested_code(function.__code__, "").values(), function.__globals__)
+        instructions = [instruction for each in self.namespaces for instruction in dis.get_instructions(each)]
+        loaded = (each.argval for each in instructions if each.opname in ("LOAD_ATTR", "LOAD_METHOD", "LOAD_CONST"))
+        self.read = {name for name in loaded if isinstance(name, str)}
+        self.written = {each.argval for each in instructions if each.opname == "STORE_ATTR"}
+        self.entry = Form("Entry", self._find("Entry"))
+        self.messages = {name: Form(name, self._find(name)) for name in MESSAGES}
+        self.first_fields: dict[tuple[str, tuple[str, ...], int], dict[str, Any]] = {}
+
+        self.keys: dict[int, str] = {}
+        self._constants: dict[str, Any] = {}
+        self._shared: dict[str, Any] = {}
+        forms = [form.cls for form in (self.entry, *self.messages.values())]
+        for constant in (int, bool, *MUTABLE, Counter, *forms, *self.namespaces, *code.functions):
+            self.key_of(constant)
+        for binding in code.bindings:
+            self._add_constant(binding.name, binding.value)
+        self._class_data = [
+            (base, name) for base in cls.__mro__ for name, value in vars(base).items() if _is_data(name, value)
+        ]
+
+    def _find(self, name: str) -> object:
+        """Return the class that the page means by this name. If it has none yet, return that of our own page."""
+        if hasattr(self.cls, name):
+            return getattr(self.cls, name)
+        for namespace in self._scopes():
+            if name in namespace:
+                return namespace[name]
+        return getattr(raft, name)
+
+    def _scopes(self) -> Iterator[Mapping[str, Any]]:
+        """Yield the scopes in which the page's methods look names up."""
+        yield from map(enclosing_variables, self._functions)
+        for base in self.cls.__mro__:
+            for member in vars(base).values():
+                if isinstance(member, FunctionType):
+                    names = inspect.unwrap(member).__globals__
+                    # A notebook may have imported the lab's classes, which have the same names.
+                    yield {name: value for name, value in names.items() if type(value) is not type(Entry)}
+
+    def plain_entry(self, entry: Entry, index: int = 0) -> Any:
+        """Return the page's entry for the lab's entry at `index`."""
+        command = None if type(entry.value) is Noop else entry.value
+        if not self.entry.own_fields:
+            return self.entry.cls(term=entry.term, command=command)
+        own: dict[str, object] = dict.fromkeys(self.entry.required)
+        if "index" in self.entry.own_fields:
+            own["index"] = index
+        return self.entry.cls(term=entry.term, command=command, **own)
+
+    # Constants
+
+    def _add_constant(self, name: str, value: Any) -> None:
+        """Know a value from the start, because a state that names it may come from another process."""
+        if isinstance(value, EnumType):
+            for member in value.__members__.values():  # type: ignore[var-annotated]
+                self.key_of(member)
+        is_immutable = type(value) in ATOMS or isinstance(value, (tuple, frozenset, self.entry.cls))
+        if not is_immutable:
+            self.key_of(value, name)
+
+    def key_of(self, constant: object, name: str = "") -> str:
+        """Return the text that stands for a constant in frozen values. `name` is for an object that has none."""
+        if id(constant) not in self.keys:
+            if isinstance(constant, Enum):
+                key = f"{type(constant).__name__}.{constant.name}"
+            else:
+                key = constant.co_qualname if isinstance(constant, CodeType) else getattr(constant, "__name__", name)
+            while key in self._constants:
+                key += "'"
+            self._constants[key] = constant
+            self.keys[id(constant)] = key
+        return self.keys[id(constant)]
+
+    def constant(self, key: str) -> Any:
+        """Return the constant with this key. A saved state can name nothing but what the page itself uses."""
+        if key not in self._constants:
+            raise Mistake("unknown value", key=key)
+        return self._constants[key]
+
+    # What servers share
+
+    def share(self, field: str, value: object) -> None:
+        """Record that `__init__` gives every server the very same object in this field."""
+        self.key_of(value, field)
+        self._shared[f"the {type(value).__name__} in self.{field}"] = value
+
+    def shared_values(self) -> dict[str, Any]:
+        """Return a copy of each value that all servers share, by its description."""
+        values = {f"{base.__name__}.{name}": vars(base).get(name) for base, name in self._class_data}
+        return {what: _copy(value) for what, value in (values | self._shared).items()}
+
+    def check_shared(self, before: Mapping[str, Any]) -> None:
+        """Raise a `Mistake` if a shared value has changed since `shared_values` returned `before`."""
+        for what, value in self.shared_values().items():
+            if what in before and value != before[what]:
+                raise Mistake("shared", what=what)
+
+    def restore_shared(self, before: Mapping[str, Any]) -> None:
+        """Undo a failed step's changes to shared values, so that it fails in the same way when it is repeated."""
+        for base, name in self._class_data:
+            earlier = before[f"{base.__name__}.{name}"]
+            if isinstance(earlier, MUTABLE) and isinstance(vars(base).get(name), MUTABLE):
+                _refill(vars(base)[name], earlier)
+            elif vars(base).get(name) is not earlier:
+                setattr(base, name, earlier)
+        for what, value in self._shared.items():
+            if what in before and isinstance(value, MUTABLE):
+                _refill(value, before[what])
+
+
+def _is_data(name: str, value: object) -> bool:
+    return not name.startswith("__") and (type(value) in ATOMS or isinstance(value, MUTABLE))
+
+
+def _copy(value: Any) -> Any:
+    """Copy nested containers, but not the other objects in them, which may not equal their copies."""
+    if isinstance(value, dict):
+        return {key: _copy(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [_copy(item) for item in value]
+    return value.copy() if isinstance(value, MUTABLE) else value
+
+
+def _refill(container: Any, items: object) -> None:
+    if container != items:
+        container.clear()
+        add = container.update if isinstance(container, dict | set) else container.extend
+        add(_copy(items))
