@@ -1,9 +1,10 @@
 """Read from a trick's run what its picture shows: the logs, the two majorities, and who has a ticket."""
 
-from raft_lab.course.proof.scripts import SEAT
-from raft_lab.raft import Entry, Leader, State
+from raft_lab.course.proof.scripts import SEAT, Run
+from raft_lab.raft import AppendEntries, Entry, Leader, State
 from raft_lab.raft.messages import RequestVoteReply
 from raft_lab.sim import Step
+from raft_lab.sim.actions import Deliver
 from raft_lab.view.lab.encoding.slips import encode_entry
 from raft_lab.view.payload import Json
 
@@ -25,6 +26,17 @@ def moment_at(step: Step) -> Json:
         )
     tickets = sorted(ticket.customer for ticket in world.customers.tickets() if ticket.seat == str(SEAT))
     return {"servers": servers, "confirmed": _confirmed_until(step), "tickets": tickets}
+
+
+def held_message(run: Run) -> Json | None:
+    """Describe the message that is on its way when the trick begins, and arrives first. Not every trick has one."""
+    for step in run.cluster.now.path()[run.start.id + 1 :]:
+        if isinstance(step.action, Deliver) and step.action.message in run.in_flight:
+            message = step.action.message
+            entries = message.entries if isinstance(message, AppendEntries) else ()
+            slips = [{"term": entry.term, "customer": _customer_of(entry, step)} for entry in entries]
+            return {"src": message.src, "dst": message.dst, "entries": slips}
+    return None
 
 
 def _entries_of(state: State) -> list[tuple[int, Entry]]:
@@ -64,7 +76,7 @@ def _votes_for_s5(last: Step) -> dict[str, bool]:
     term = last.world.servers["S5"].current_term
     votes = {"S5": True}
     for step in last.path():
-        message = getattr(step.action, "message", None)
+        message = step.action.message if isinstance(step.action, Deliver) else None
         if isinstance(message, RequestVoteReply) and (message.dst, message.term) == ("S5", term):
             votes[message.src] = message.vote_granted
     return votes

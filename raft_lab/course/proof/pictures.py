@@ -7,7 +7,7 @@ from raft_lab.course.card.contents import contents as card_contents
 from raft_lab.course.progress import answers, outline
 from raft_lab.course.progress.saving import Achievement
 from raft_lab.course.proof.contents import Trick, contents
-from raft_lab.course.proof.moments import moment_at
+from raft_lab.course.proof.moments import held_message, moment_at
 from raft_lab.course.proof.scripts import Run, play
 from raft_lab.view.lab.encoding.frames import Recording, compress
 from raft_lab.view.payload import Json
@@ -86,7 +86,11 @@ def _played_tricks() -> list[Json]:
 def _runs_of(trick: Trick) -> Json:
     with_rule = play(trick)
     without_rule = play(trick, switched_off=trick.switch)
-    return {"start": moment_at(with_rule.start), "on": _encoded(with_rule, trick), "off": _encoded(without_rule, trick)}
+    return {
+        "start": moment_at(with_rule.start) | {"message": held_message(with_rule)},
+        "on": _encoded(with_rule, trick),
+        "off": _encoded(without_rule, trick),
+    }
 
 
 def _encoded(run: Run, trick: Trick) -> Json:

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from raft_lab import Cluster, Server, Shop, with_quorums, with_rules, without
 from raft_lab.course.proof.contents import Trick
+from raft_lab.raft import Message
 from raft_lab.sim import Step
 from raft_lab.sim.scenarios import Director
 
@@ -22,19 +23,21 @@ class Run(NamedTuple):
     Attributes:
         cluster: its cluster, at the last step.
         start: the last step before the trick.
+        in_flight: the messages that are on their way at that step.
     """
 
     cluster: Cluster
     start: Step
+    in_flight: tuple[Message, ...]
 
 
 def play(trick: Trick, *, switched_off: str = "") -> Run:
     """Play a trick, with all rules or without one: a name in `RULES`, or "a majority elects"."""
     script = _SCRIPTS[trick.name](_shop_without(switched_off))
     cluster = next(script)
-    start = cluster.now
+    run = Run(cluster, cluster.now, tuple(cluster.messages))
     next(script, None)
-    return Run(cluster, start)
+    return run
 
 
 def _shop_without(switch: str) -> type[Server]:

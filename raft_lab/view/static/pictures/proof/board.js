@@ -1,6 +1,6 @@
 /** One moment of a trick: five logs inside the two majorities, and the people below them. */
 
-import { candidateHatPart, leaderHatPart } from "../../art/hats.js";
+import { candidateHatPart, leaderHatPart, plainHatPart } from "../../art/hats.js";
 import { placedPart } from "../../art/pen.js";
 import { facePart, personPart, RAISED_HAND } from "../../art/people.js";
 import { ticketPart } from "../../art/props.js";
@@ -10,7 +10,8 @@ import { hueOf } from "../../common/theme.js";
 
 /**
  * @typedef {import("../../art/people.js").Mood} Mood
- * @typedef {{term: number, customer: string, isCommitted: boolean}} Slip a no-op has no customer
+ * @typedef {{term: number, customer: string, isCommitted?: boolean}} Slip a no-op has no customer
+ * @typedef {{src: string, dst: string, entries: Slip[]}} HeldMessage without entries, it asks for a vote
  * @typedef {{name: string, term: number, role: string, log: Slip[], vote: boolean | null}} Column
  */
 
@@ -20,6 +21,7 @@ import { hueOf } from "../../common/theme.js";
  * @property {Column[]} servers
  * @property {string[]} confirmed who has confirmed Ben's order. These are always the first servers
  * @property {string[]} tickets who has a ticket for seat 14
+ * @property {HeldMessage | null} [message] what Noor is about to deliver
  */
 
 const HAT_WIDTH = 108;
@@ -30,7 +32,8 @@ const HAT_WIDTH = 108;
  * @param {string[]} asked the servers whose votes S5 wants. These are always the last servers
  * @param {{words: string, mood: Mood}} noor
  */
-export function boardPart({ servers, confirmed, tickets }, asked, noor) {
+export function boardPart(moment, asked, noor) {
+  const { servers, confirmed, tickets } = moment;
   const votes = servers.filter(({ vote }) => vote).length;
   const hasWitness = asked.some((name) => confirmed.includes(name));
   const rows = Math.max(...servers.map(({ log }) => log.length));
@@ -46,7 +49,7 @@ export function boardPart({ servers, confirmed, tickets }, asked, noor) {
           ${votes ? `${votes} of 5 voted for S5` : "S5 wants these votes"}
         </p>
         ${hasWitness && markup`<p class="proof-group proof-witness">the witness</p>`}
-        ${servers.map(columnPart)}
+        ${servers.map((_, position) => columnPart(moment, position))}
         <p class="proof-key">dashed: not committed</p>
       </div>
       <div class="proof-people">
@@ -67,19 +70,32 @@ export function signPart(isTick) {
 }
 
 /**
- * @param {Column} server
+ * @param {Moment} moment
  * @param {number} position
  */
-function columnPart({ name, term, role, log, vote }, position) {
+function columnPart({ servers, message }, position) {
+  const { name, term, role, log, vote } = servers[position];
+  const isReplaced = servers.some((other) => other.role === "leader" && other.term > term);
+  const leaderHat = isReplaced ? plainHatPart("old leader", HAT_WIDTH, "") : leaderHatPart(role, HAT_WIDTH, false);
   return markup`
     <div class="proof-column" role="group" aria-label="${name}, ${role}" style="grid-column: ${position + 1}">
       <svg class="rl-art proof-hat" viewBox="-54 -24 108 24" data-hue=${hueOf(term)} aria-hidden="true">
-        ${role === "leader" && leaderHatPart(role, HAT_WIDTH, false)}
+        ${role === "leader" && leaderHat}
         ${role === "candidate" && candidateHatPart(role, HAT_WIDTH, false)}
       </svg>
       <p class="proof-server"><b>${name}</b> <span>in term ${term}</span></p>
       <ol class="proof-list">${log.map(entryPart)}</ol>
-      <p class="proof-vote">${vote !== null && [signPart(vote), vote ? "votes" : "refuses"]}</p>
+      ${message?.dst === name && messagePart(message)}
+      ${vote !== null && markup`<p class="proof-vote">${signPart(vote)}${vote ? "votes" : "refuses"}</p>`}
+    </div>`;
+}
+
+/** @param {HeldMessage} message */
+function messagePart({ src, entries }) {
+  return markup`
+    <div class="proof-message" role="group" aria-label="A message on its way">
+      <p>↑ from ${src}</p>
+      ${entries.length ? markup`<ol class="proof-list">${entries.map(entryPart)}</ol>` : "Vote for me?"}
     </div>`;
 }
 
@@ -89,7 +105,7 @@ function entryPart({ term, customer, isCommitted }) {
     <svg class="rl-art" viewBox="-40 -46 80 80" aria-hidden="true">${facePart(customer)}</svg>`;
   return markup`
     <li class="proof-slip" data-hue=${hueOf(term)} data-committed=${isCommitted}
-      title=${isCommitted ? "committed" : "not committed"}>
+      title=${isCommitted && "committed"}>
       ${face}<b>${customer || "no-op"}</b><span>term ${term}</span>
     </li>`;
 }

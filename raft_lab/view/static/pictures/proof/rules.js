@@ -17,5 +17,6 @@ export function numberPart({ number, name }) {
  * @param {ProofRule} rule
  */
 export function sentenceOf({ role, short }) {
-  return short.replace(/\b[Ii]t\b/, (word) => word === "It" ? role : role.toLowerCase());
+  const subject = role.replace("Every", "A");
+  return short.replace(/\b[Ii]t\b/, (word) => word === "It" ? subject : subject.toLowerCase());
 }

@@ -89,6 +89,7 @@ class Tricks {
   #turnTo(trick) {
     this.#open(trick);
     if (this.#phase === "asking") this.#focus(".proof-anchor");
+    this.#bringIntoView(".proof-board");
   }
 
   #startOver() {
@@ -102,18 +103,21 @@ class Tricks {
     if (rule !== trick.rule) {
       this.#misses.push(rule);
       this.#paint();
+      this.#bringIntoView(".proof-miss");
       return;
     }
     this.#stopped.add(trick);
     if (this.#isFound(trick.goal)) this.ticks.reach(trick.goal);
     this.#open(trick);
     this.#focus(".rl-primary");
+    this.#bringIntoView(".proof-board");
   }
 
   #flipSwitch() {
     this.#phase = this.#phase === "on" ? "off" : "on";
     this.#hasSeenHarm = true;
     this.#paint();
+    this.#bringIntoView(".proof-board");
   }
 
   /** @param {string} goal */
@@ -123,7 +127,16 @@ class Tricks {
 
   /** @param {string} selector */
   #focus(selector) {
-    /** @type {HTMLElement | null} */ (this.frame.root.querySelector(selector))?.focus();
+    /** @type {HTMLElement | null} */ (this.frame.root.querySelector(selector))?.focus({ preventScroll: true });
+  }
+
+  /**
+   * Scroll to what has changed, if the screen is too small for the board and the question together.
+   * @param {string} selector
+   */
+  #bringIntoView(selector) {
+    const { root, height } = this.frame;
+    if (root.offsetHeight > height) root.querySelector(selector)?.scrollIntoView({ block: "nearest" });
   }
 
   /** Put a lab with the run in the place of the picture. */
@@ -223,7 +236,7 @@ class Tricks {
       <div key="overview">
         <p class="pic-task">
           <span class="pic-tag">${this.#stopped.size} of ${tricks.length} tricks stopped</span>
-          ${this.#nextTrick ? "Can S5 lead without Ben’s order?" : "Noor has run out of tricks."}
+          ${this.#nextTrick ? "Can Noor undo the sale to Ben?" : "Noor has run out of tricks."}
         </p>
         ${groups}
       </div>`;

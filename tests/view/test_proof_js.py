@@ -1,0 +1,134 @@
+"""The two widgets of lesson 13 on a plain page, with this process as their kernel."""
+
+import itertools
+import re
+
+import pytest
+
+from browser.driver import expect
+from raft_lab.course.progress import answers, folder
+from raft_lab.course.proof.contents import contents
+from raft_lab.course.scenes import proof
+from raft_lab.view.assets import STATIC
+from view.fit import fit_problems
+from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
+
+_, TRICKS, LINES = contents()
+
+
+@pytest.fixture
+def page(blank_page, tmp_path, monkeypatch):
+    monkeypatch.setattr(folder, "my_raft", lambda *_: tmp_path)
+    monkeypatch.setattr(answers, "memory", answers.Memory())
+    blank_page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    return blank_page
+
+
+def press(page, *names):
+    for name in names:
+        page.get_by_role("button", name=re.compile(rf"^{name}\b")).press("Enter")
+
+
+def expect_caption(page, words):
+    expect(page.locator(".rl-caption:visible")).to_contain_text(words)
+
+
+def test_every_trick_is_named_stopped_and_let_through_and_fits_a_laptop(page):
+    shown = Shown(page, proof.nine_tricks())
+    for trick in TRICKS:
+        wrong, reason = max(trick.others.items(), key=lambda other: len(other[1]))
+        press(page, f"Rule {wrong}")
+        expect(page.locator(".proof-miss")).to_contain_text(reason)
+        assert fit_problems(shown.root) == [], trick.name
+        press(page, f"Rule {trick.rule}")
+        for caption, tickets in ((trick.stopped["reason"], 1), (trick.harm, 2)):
+            expect_caption(page, caption)
+            assert page.locator(".rl-ticket").count() == tickets
+            assert fit_problems(shown.root) == [], trick.name
+            page.keyboard.press("Enter")  # the focus is on the button that leads on
+    shown.settle()
+
+    expect(shown.root).to_contain_text("Noor has run out of tricks.")
+    assert len(answers.memory.achievements) == 4
+
+
+def test_a_run_plays_from_the_trick_on_and_leads_back(page):
+    Shown(page, proof.nine_tricks())
+    press(page, "Rule 6")
+    page.get_by_role("switch").press("Space")
+    press(page, "Play the run")
+    expect(page.locator(".rl-lab[data-step]")).to_be_focused()
+
+    page.keyboard.press("End")
+    expect_caption(page, "Two tickets")
+    page.keyboard.press("Home")
+    expect_caption(page, TRICKS[0].before["reason"])
+    press(page, "Back to the tricks")
+
+    expect_caption(page, TRICKS[0].harm)
+    expect(page.get_by_role("button", name="Play the run")).to_be_focused()
+
+
+def test_after_a_restart_the_tricks_continue_with_the_first_unfinished_group(page):
+    shown = Shown(page, proof.nine_tricks())
+    press(page, "Rule 6")
+    shown.settle()
+    answers.memory.clear()
+
+    again = Shown(page, proof.nine_tricks())
+
+    expect(again.root).to_contain_text("trick 2 of 9")
+    assert again.widget.data == shown.widget.data  # the site relies on that
+
+
+def test_on_a_phone_the_answer_comes_into_view(page):
+    page.set_viewport_size({"width": 390, "height": 560})
+    shown = Shown(page, proof.nine_tricks())
+
+    shown.click(page.get_by_role("button", name="Rule 7"))
+    expect(page.locator(".proof-miss")).to_be_in_viewport()
+    shown.click(page.get_by_role("button", name="Rule 6"))
+    expect(page.locator(".proof-logs")).to_be_in_viewport(ratio=1)
+
+
+def test_exactly_the_orders_that_prove_it_are_accepted(page):
+    accepted = page.evaluate(
+        """async ([code, lines, orders]) => {
+          const { flawInOrder } = await import(URL.createObjectURL(new Blob([code], { type: "text/javascript" })));
+          return orders.filter((order) => !flawInOrder(order.map((number) => lines[number - 1])));
+        }""",
+        [
+            (STATIC / "pictures/proof/marking.js").read_text(encoding="utf-8"),
+            [line._asdict() for line in LINES],
+            [list(order) for order in itertools.permutations(range(1, 6))],
+        ],
+    )
+
+    assert accepted == [[1, 2, 3, 4, 5], [1, 2, 4, 3, 5]]
+
+
+def test_the_proof_is_built_by_keyboard_and_its_tick_survives_a_restart(page):
+    shown = Shown(page, proof.five_lines())
+    press(page, "Check")
+    expect_caption(page, "Line 1 comes too early.")
+    for move, times in (("Move down: S5 had", 3), ("Move down: S5’s log", 2), ("Move up: Suppose", 1)):
+        press(page, move)
+        for _ in range(times - 1):
+            page.keyboard.press("Enter")  # the focus moves with the line
+
+    press(page, "Check", "Rule 3", "Check")
+    expect_caption(page, "Line 1 does not need rule 3.")
+    press(page, "Rule 3", "Check")
+    expect_caption(page, LINES[0].needs["14"])
+    for rules in ([14], [6, 14], [8], [2, 4, 10], [7, 9, 12]):
+        shown.settle()
+        assert (fit_problems(shown.root), answers.memory.achievements) == ([], {})
+        press(page, *(f"Rule {rule}" for rule in rules), "Check")
+    shown.settle()
+    answers.memory.clear()
+
+    again = Shown(page, proof.five_lines())
+    expect_caption(page, "Lines 1 and 5 contradict each other")
+    assert fit_problems(again.root) == []
+    press(page, "Build it again", "Check")
+    expect_caption(page, "Line 1 comes too early.")
