@@ -54,7 +54,7 @@ def test_every_trick_is_named_stopped_and_let_through_and_fits_a_laptop(page):
 
 def test_a_run_plays_from_the_trick_on_and_leads_back(page):
     Shown(page, proof.nine_tricks())
-    press(page, "Rule 6")
+    press(page, "Rule 6", "Just ask", "Rule 8")
     page.get_by_role("switch").press("Space")
     press(page, "Play the run")
     expect(page.locator(".rl-lab[data-step]")).to_be_focused()
@@ -62,10 +62,10 @@ def test_a_run_plays_from_the_trick_on_and_leads_back(page):
     page.keyboard.press("End")
     expect_caption(page, "Two tickets")
     page.keyboard.press("Home")
-    expect_caption(page, TRICKS[0].before["reason"])
+    expect_caption(page, TRICKS[4].before["reason"])
     press(page, "Back to the tricks")
 
-    expect_caption(page, TRICKS[0].harm)
+    expect_caption(page, TRICKS[4].harm)
     expect(page.get_by_role("button", name="Play the run")).to_be_focused()
 
 

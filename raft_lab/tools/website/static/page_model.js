@@ -195,10 +195,15 @@ export class PageModel {
  * Compare two values of widgets. Different versions of zlib may compress the same tape differently.
  * @param {any} one
  * @param {any} other
+ * @returns {Promise<boolean>}
  */
 async function areEqual(one, other) {
   if (JSON.stringify(one) === JSON.stringify(other)) return true;
-  if (!one?.packed || !other?.packed) return false;
+  if (!(one instanceof Object && other instanceof Object)) return false;
+  if (!one.packed || !other.packed) { // a picture can have tapes anywhere in its data
+    const names = Object.keys({ ...one, ...other });
+    return (await Promise.all(names.map((name) => areEqual(one[name], other[name])))).every(Boolean);
+  }
   const unpacked = async (/** @type {any} */ tape) => ({ ...tape, packed: await unpackSteps(tape.packed) });
   return JSON.stringify(await unpacked(one)) === JSON.stringify(await unpacked(other));
 }

@@ -151,9 +151,10 @@ class Tricks {
     frame.showDisaster(false);
     frame.measure();
     const { tape } = this.#run;
-    const model = recordedLabModel(tape, { show: ["large-logs", "votes"], play: tape.cursor });
+    const model = recordedLabModel(tape, { show: ["large-logs", "votes"] });
     this.#lab = new Lab(model, holder, { label: "The run of this trick", parent: frame });
     this.#lab.root.focus();
+    this.#lab.session.playIntroduction(tape.cursor);
   }
 
   #leaveRun() {
