@@ -1,4 +1,4 @@
-"""`raft-lab assign`: create the notebooks for students, and the source notebooks for nbgrader, or a quiz."""
+"""`raft-lab assign`: create the notebooks for students, and those for nbgrader; or a quiz; or a sheet to print."""
 
 import argparse
 from pathlib import Path
@@ -6,8 +6,8 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.terminal import own_command
-from raft_lab.base.words import inflected
-from raft_lab.cli.argument_types import Commands, add_tasks_option, lesson_numbers
+from raft_lab.base.words import counted, inflected
+from raft_lab.cli.argument_types import Commands, add_tasks_option, lesson_numbers, whole_number
 from raft_lab.cli.output import refuse_to_overwrite, say
 
 
@@ -36,12 +36,18 @@ def add_command(commands: Commands) -> None:
     )
     add_tasks_option(parser)
     parser.add_argument(
-        "--seed", type=int, default=0, metavar="N", help="the seed for graded checks; students do not see it"
+        "--seed", type=int, default=0, metavar="N", help="the seed for graded checks, or for --sheet; students do not see it"
     )
     parser.add_argument(
         "--quiz", action="store_true", help="instead of lessons, make a quiz in which each student has other puzzles"
     )
     parser.add_argument("--roster", type=Path, metavar="CLASS.csv", help="the class list for --quiz")
+    parser.add_argument(
+        "--sheet",
+        type=whole_number(1, 100),
+        metavar="QUESTIONS",
+        help="instead of lessons, make a sheet to print with this many questions about logs, and its key",
+    )
     parser.add_argument(
         "--no-instructors-page", action="store_true", help="not needed: students never get the pages for instructors"
     )
@@ -51,6 +57,8 @@ def run(options: argparse.Namespace) -> int:
     """Write the notebooks, and say how to grade them later."""
     from raft_lab.tools.grading.assign import assign
 
+    if options.sheet:
+        return _assign_sheet(options)
     if options.quiz or options.roster:
         return _assign_quiz(options)
     files = assign(original_lessons(), options.out, options.lessons, options.seed, tasks=options.tasks, say=say)
@@ -61,6 +69,18 @@ def run(options: argparse.Namespace) -> int:
     if not options.lessons:
         say("Students get the capstone, too. It counts only if you assign and grade it with --lessons 14.")
     say(f"To grade the submissions: {_grade_command(options)}")
+    return 0
+
+
+def _assign_sheet(options: argparse.Namespace) -> int:
+    from raft_lab.tools.grading.quiz.printed import write_sheet
+
+    if options.lessons or options.tasks or options.quiz or options.roster:
+        raise RaftLabError("--sheet makes its own questions: leave out --lessons, --tasks, --quiz and --roster")
+    files = write_sheet(options.out, options.sheet, options.seed)
+    say(f"The sheet with {counted(options.sheet, 'question')} is {files.sheet}. Open it in a browser, and print it.")
+    say(f"Its key is {files.key}. Keep it private.")
+    say("Anyone who guesses the seed can make the key. For an exam, use a long random number as --seed.")
     return 0
 
 

@@ -89,14 +89,16 @@ def _beliefs(running: Logs, needed: int) -> dict[str, Servers]:
     beliefs["A candidate's own vote does not count."] = _winners(running, needed + 1)
     if len(running) % 2 == 0:
         beliefs["Half of the running servers are enough."] = _winners(running, len(running) // 2)
+    else:
+        beliefs["A majority of the running servers is enough."] = _winners(running, majority_of(running))
     return {belief: winners for belief, winners in beliefs.items() if winners}
 
 
 def _because(running: Logs, winners: Servers, guessed: Servers) -> str:
     for name in guessed:
         if name not in winners:
-            ahead = [other for other in running if other not in voters_for(running, name)]
-            return f"{name} cannot get three votes: {names(ahead)} have more up-to-date logs."
+            ahead = [f"{other}'s" for other in running if other not in voters_for(running, name)]
+            return f"{name} cannot get three votes: its log is less up-to-date than {names(ahead)}."
     forgotten = [name for name in winners if name not in guessed]
     weakest = min(forgotten or winners, key=lambda name: end_of(running[name]))
     voters = names(voters_for(running, weakest))

@@ -1,0 +1,67 @@
+"""A sheet of practice questions to print, and its key. Each is a web page that needs no other file."""
+
+from pathlib import Path
+from typing import NamedTuple
+
+import jinja2
+
+from raft_lab import __version__
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import refuse_unwritable, write_whole
+from raft_lab.course.problems.dice import Dice
+from raft_lab.course.problems.kinds import KINDS, make_problem
+from raft_lab.course.problems.problem import Problem
+from raft_lab.course.problems.still import slide_svg
+from raft_lab.tools.grading.quiz.owners import SHEETS
+
+_TEMPLATES = jinja2.Environment(
+    loader=jinja2.FileSystemLoader(Path(__file__).parent),
+    autoescape=True,
+    undefined=jinja2.StrictUndefined,
+    trim_blocks=True,
+    lstrip_blocks=True,
+)
+_LABEL_LETTERS = "BCDFGHJKLMNPQRSTVWXZ"  # without vowels, they spell no words
+
+
+class Printed(NamedTuple):
+    """The files of a sheet and its key."""
+
+    sheet: Path
+    key: Path
+
+
+def sheet_problems(count: int, seed: int) -> list[Problem]:
+    """Return different questions, with the kinds in turn. A longer sheet begins with those of a shorter one."""
+    dice, kinds = Dice("sheet", seed), list(KINDS)
+    problems: list[Problem] = []
+    while len(problems) < count:
+        problem = make_problem(kinds[len(problems) % len(kinds)], dice.between(0, 2**63))
+        if all(problem.shown != earlier.shown for earlier in problems):
+            problems.append(problem)
+    return problems
+
+
+def write_sheet(out: Path, count: int, seed: int) -> Printed:
+    """Write a sheet and its key. A label pairs them: with the seed, students could make the key themselves.
+
+    Raises:
+        RaftLabError: a file cannot be written, or it exists with other content.
+    """
+    dice = Dice("label", count, seed)
+    label = "".join(dice.choice(_LABEL_LETTERS) for _ in range(4))
+    files = Printed(out / SHEETS / f"sheet-{label}.html", out / f"key-{label}.html")
+    template = _TEMPLATES.get_template("printed.html")
+    shared = {"problems": sheet_problems(count, seed), "label": label, "svg": slide_svg}
+    pages = {
+        files.sheet: template.render(shared, is_key=False),
+        files.key: template.render(shared, is_key=True, seed=seed, version=__version__),
+    }
+    for file, page in pages.items():
+        refuse_unwritable(file)
+        if file.exists() and file.read_bytes() != page.encode():
+            raise RaftLabError(f"{file} already exists with other content: choose another folder")
+    files.sheet.parent.mkdir(parents=True, exist_ok=True)
+    for file, page in pages.items():
+        write_whole(file, page)
+    return files
