@@ -36,7 +36,11 @@ def add_command(commands: Commands) -> None:
     )
     add_tasks_option(parser)
     parser.add_argument(
-        "--seed", type=int, default=0, metavar="N", help="the seed for graded checks, or for --sheet; students do not see it"
+        "--seed",
+        type=int,
+        default=0,
+        metavar="N",
+        help="the seed for graded checks, or for --sheet; students do not see it",
     )
     parser.add_argument(
         "--quiz", action="store_true", help="instead of lessons, make a quiz in which each student has other puzzles"

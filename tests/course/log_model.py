@@ -54,7 +54,7 @@ def safe_length(logs: Logs, log: Log, elections: int = 3) -> int:
     """Return how much of `log` the winners of the next few elections all have. A winner can erase what it lacks."""
     seen = {tuple(sorted(logs))}
     for term in range(100, 100 + elections - 1):
-        for before in list(seen):
+        for before in seen.copy():
             for _, outcomes in reigns(before, term, range(2)):
                 seen.update(tuple(sorted(after)) for after in product(*outcomes))
     leaders: set[Log] = set()

@@ -37,7 +37,7 @@ def logs_of(problem: Problem) -> dict[str, log_model.Log]:
 
 def judge_win(problem: Problem, texts: list[str]) -> list[bool]:
     logs = logs_of(problem)
-    running = {name: log for name, log in logs.items() if f"{name} stays down" not in problem.given}
+    running = {row.name: row.log for row in problem.shown.rows if row.note != "is down"}
     winners = [name for name, log in running.items() if log_model.can_win(log, list(running.values()), len(logs))]
     for election in problem.run[:-1]:
         assert any(row.leads for row in election.rows) == (servers(election.headline)[0] in winners)
@@ -123,7 +123,7 @@ def test_questions_vary_and_guessing_mostly_fails(kind: str) -> None:
 def test_a_seed_gives_the_same_question_in_every_version_of_python() -> None:
     problems = [made(kind, seed) for kind in KINDS for seed in range(5)]
     text = "".join(f"{slide_text(problem.shown)} {problem.answer}" for problem in problems)
-    assert hashlib.sha256(text.encode()).hexdigest()[:12] == "DIGEST"
+    assert hashlib.sha256(text.encode()).hexdigest()[:12] == "1a5ca0f3474f"
 
 
 @each_kind

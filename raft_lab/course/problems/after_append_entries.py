@@ -34,6 +34,8 @@ CASES = [*Case, Case.NOTHING_NEW, Case.CONFLICT, Case.CONFLICT]
 
 _REFUSED = (Case.OLD_TERM, Case.GAP, Case.MISMATCH)
 _LONGEST_OPTION = 7
+_AT_THE_END = "New entries always go at the end of the log."
+_ONE_TOO_EARLY = "The first new entry goes at the previous index."
 
 
 class Result(NamedTuple):
@@ -63,8 +65,8 @@ def attempt(dice: Dice, case: Case) -> Problem | None:
     request = Request(sender.term, prev, sender.log[prev - 1], sender.log[prev : prev + count])
     if len(log) < 3 or len(request.entries) < count or _case_of(log, now.term, request) is not case:
         return None
-    if case is Case.OLD_TERM and _case_of(log, request.term, request) in _REFUSED:
-        return None  # the term must be the only reason
+    if case is Case.OLD_TERM and _case_of(log, request.term, request) not in (Case.CONFLICT, Case.EXTENSION):
+        return None  # only its term must keep the message from changing the log
     spliced = _spliced(log, request)
     right = Result(case not in _REFUSED, spliced if case in (Case.CONFLICT, Case.EXTENSION) else log)
     wrong = wrong_guesses(dice, right, _beliefs(log, request, case))
@@ -76,10 +78,10 @@ def attempt(dice: Dice, case: Case) -> Problem | None:
     guesses = dice.shuffled([Guess(right), *wrong[: OPTIONS - 1]])
     shown = Slide((Row(name, log, note=f"is in term {now.term}"),), request=request)
     reason = _reason(name, log, now.term, request)
-    words = [(str(guess.answer), reason) for guess in guesses]
+    words = [(str(guess.answer), _because(guess, right, request, reason)) for guess in guesses]
     return Problem(
         as_question(f"How does {name} reply, and what is its log afterwards?", guesses, words),
-        f"{name} is a follower in term {now.term}. It gets this AppendEntries, which may have been delayed. It follows Figure 2.",
+        f"{name} is in term {now.term}, and follows Figure 2. It gets this AppendEntries, which may be a late one.",
         shown,
         misconceptions_of(guesses),
         run=_run(shown, request, case, right),
@@ -151,19 +153,31 @@ def _beliefs(log: Terms, request: Request, case: Case) -> dict[str, Result]:
             beliefs["A follower ignores a message that repeats an entry."] = Result(True, log)
     if case in _REFUSED:
         beliefs["Accepting means only that the message arrived."] = Result(True, log)
-    beliefs["New entries always go at the end of the log."] = Result(True, log + new)
+    beliefs[_AT_THE_END] = Result(True, log + new)
     if new and case not in _REFUSED:
-        beliefs["The first new entry goes at the previous index."] = Result(True, log[: prev - 1] + new)
+        beliefs[_ONE_TOO_EARLY] = Result(True, log[: prev - 1] + new)
     return {belief: result for belief, result in beliefs.items() if 0 < len(result.log) <= _LONGEST_OPTION}
+
+
+def _because(guess: Guess[Result], right: Result, request: Request, reason: str) -> str:
+    """Explain an option. The `reason` for the right one also refutes most of the others."""
+    prev = request.prev_log_index
+    if right.accepts and guess.misconception in (_AT_THE_END, _ONE_TOO_EARLY):
+        return f"The previous index is {prev}, so the message's first entry belongs at index {prev + 1}."
+    if not right.accepts and guess.answer == Result(True, right.log):
+        last = prev + len(request.entries)
+        return f"By accepting, the follower would confirm the sender's log up to entry {last}, which it does not have."
+    return reason
 
 
 def _reason(name: str, log: Terms, term: int, request: Request) -> str:
     prev = request.prev_log_index
     spliced = _spliced(log, request)
     shared = shared_length(log, spliced)
+    new = entries(shared + 1, len(spliced))
     match _case_of(log, term, request):
         case Case.OLD_TERM:
-            return f"The message is from term {request.term}, but {name} is in term {term}. It refuses, and changes nothing."
+            return f"The message is from term {request.term}, not {term}. {name} refuses, and changes nothing."
         case Case.GAP:
             return f"{name} has no entry {prev}, so it refuses, and changes nothing."
         case Case.MISMATCH:
@@ -172,14 +186,15 @@ def _reason(name: str, log: Terms, term: int, request: Request) -> str:
         case Case.HEARTBEAT:
             return f"Entry {prev} matches, so {name} accepts. A message without entries conflicts with nothing."
         case Case.NOTHING_NEW:
-            return f"Entry {prev} matches, so {name} accepts. It already has {entries(prev + 1, shared)}, and nothing conflicts."
+            repeated = entries(prev + 1, shared)
+            return f"Entry {prev} matches, so {name} accepts. It already has {repeated}, and nothing conflicts."
         case Case.CONFLICT:
             return (
                 f"Entry {prev} matches, but entry {shared + 1} conflicts. "
-                f"{name} deletes {entries(shared + 1, len(log))}, and stores the leader's {entries(shared + 1, len(spliced))}."
+                f"{name} deletes {entries(shared + 1, len(log))}, and stores the leader's {new}."
             )
         case Case.EXTENSION:
-            return f"Entry {prev} matches, and nothing conflicts. {name} appends only what it lacks: {entries(shared + 1, len(spliced))}."
+            return f"Entry {prev} matches, and nothing conflicts. {name} appends only what it lacks: {new}."
 
 
 def _run(shown: Slide, request: Request, case: Case, result: Result) -> tuple[Slide, ...]:

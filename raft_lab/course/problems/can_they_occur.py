@@ -74,6 +74,8 @@ def attempt(dice: Dice, case: str) -> Problem | None:
         "election": _surprising_winner(logs, last),
     }
     wrong = dice.shuffled([dice.choice(found) for kind, found in objections.items() if found and kind != case])
+    if case != "leaders" and not objections["leaders"] and dice.happens(0.8):
+        return None  # otherwise, this objection would be right too often when it is offered
     if len(wrong) < OPTIONS - (2 if refutation else 1) or len(set(logs.values())) < len(logs):
         return None
 
@@ -101,9 +103,8 @@ def _with_one_change(reign: Reign) -> list[Logs]:
     changed: list[Logs] = []
     for name, log in reign.logs.items():
         for place, term in enumerate(log):
-            for other in (term - 1, term + 1):
-                if 1 <= other <= _HIGHEST_TERM:
-                    changed.append({**reign.logs, name: (*log[:place], other, *log[place + 1 :])})
+            others = [other for other in (term - 1, term + 1) if 1 <= other <= _HIGHEST_TERM]
+            changed += [{**reign.logs, name: (*log[:place], other, *log[place + 1 :])} for other in others]
     return changed
 
 
@@ -175,8 +176,8 @@ def _lost_election(logs: Logs) -> Refutation | None:
         return None
     proof = (
         f"Before term {term}, its leader's log ended at {holder}'s entry {start}. {names(ahead)} are more up-to-date.",
-        "They cannot have got ahead after voting: a voter refuses older leaders, and no log shows a later one.",
-        f"So neither voted for that log, and one vote cannot win term {term}.",
+        "A voter refuses older leaders, and no log shows a later one. So a voter could not have moved ahead since.",
+        f"This means that neither voted for that leader, and one vote cannot win term {term}.",
     )
     marked = {holder: indexes(start, start + 1)} | {name: (len(logs[name]),) for name in ahead}
     return Refutation(_ELECTION.format(term), "Any server could have won the last election.", proof, marked)
@@ -211,7 +212,7 @@ def _harmless_conflicts(logs: Logs) -> list[Answer]:
 
 def _uneven_terms(logs: Logs) -> list[Answer]:
     found = []
-    for term in range(1, _HIGHEST_TERM + 1):
+    for term in range(3, _HIGHEST_TERM + 1):  # a true objection hardly ever names an earlier term
         having = [log for log in logs.values() if term in log]
         has_one_start = len({log[: log.index(term)] for log in having}) == 1
         if has_one_start and all(map(_is_sorted, having)) and len({log.count(term) for log in having}) > 1:

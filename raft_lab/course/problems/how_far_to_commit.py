@@ -25,6 +25,8 @@ def attempt(dice: Dice, place: int) -> Problem | None:
         return None
     if not committed and not rivals(reign.logs, reign.log[:on_majority]) and dice.happens(0.8):
         return None  # most runs should show the harm that the rule prevents
+    if place == CASES[-1] and len(committed) < max(5, len(reign.log)):
+        return None  # the whole of a long log is often a wrong option, so it must often be the right one, too
     guesses = by_size(dice, committed, _beliefs(reign, on_majority), place)
     if not guesses:
         return None
@@ -34,10 +36,10 @@ def attempt(dice: Dice, place: int) -> Problem | None:
     words = [(_text(guess.answer), _because(reign, on_majority, guess.answer)) for guess in guesses]
     given = (
         f"{reign.leader} leads term {reign.term}, and its commit index was 0 when it won. "
-        "A match index says how far a follower has confirmed the leader's log. No more replies arrive."
+        "A match index says how far a follower has confirmed the leader's log. Choose the complete list."
     )
     return Problem(
-        as_question(f"Which entries does the commit rule let {reign.leader} commit?", guesses, words),
+        as_question(f"Which entries does the commit rule let {reign.leader} commit now?", guesses, words),
         given,
         Slide(_rows(reign)),
         misconceptions_of(guesses),
@@ -100,9 +102,10 @@ def _because(reign: Reign, on_majority: int, guessed: tuple[int, ...]) -> str:
 def _rows(reign: Reign) -> tuple[Row, ...]:
     rows = []
     for name, match_index in _match_indexes(reign).items():
-        leads = name == reign.leader
-        note = f"leads term {reign.term}" if leads else f"match index {match_index}"
-        rows.append(Row(name, reign.logs[name], leads=leads, note=note))
+        if name == reign.leader:
+            rows.append(Row(name, reign.log, leads=True, note=f"leads term {reign.term}"))
+        else:
+            rows.append(Row(name, reign.logs[name], note=f"match index {match_index}", match_index=match_index))
     return tuple(rows)
 
 

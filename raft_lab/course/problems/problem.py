@@ -23,6 +23,7 @@ class Row(Value):
         torn: the indexes of the entries that are about to be deleted.
         commit_index: how many entries to draw as committed.
         is_down: whether the server has crashed.
+        match_index: how many entries it has confirmed to the leader, if the question is about that.
     """
 
     name: str
@@ -35,6 +36,7 @@ class Row(Value):
     torn: tuple[int, ...] = ()
     commit_index: int = 0
     is_down: bool = False
+    match_index: int = 0
 
 
 class Request(Value):

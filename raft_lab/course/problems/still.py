@@ -36,14 +36,15 @@ def _fields(request: Request) -> tuple[str, ...]:
 
 
 def slide_svg(slide: Slide) -> str:
-    """Draw the logs and their notes. Highlighted entries are grey with a thick edge; deleted ones are struck out."""
+    """Draw the logs and their notes. Highlighted entries are grey with a thick edge; deleted ones are crossed out."""
     columns = max(len(row.log) for row in slide.rows)
     if slide.request:
         columns = max(columns, slide.request.prev_log_index + len(slide.request.entries))
     notes_x = _left_of(columns + 1) + 4
     parts = [label(2, 12, "index", _NAME_WIDTH, _SMALL)]
     for index in range(1, columns + 1):
-        parts.append(label(_left_of(index) + _SIDE / 2, 12, str(index), _SIDE, _SMALL, "middle"))
+        middle = _left_of(index) + _SIDE / 2
+        parts.append(label(middle, 12, str(index), _SIDE, _SMALL, "middle"))
     y = _HEADING_HEIGHT
     if slide.request:
         parts.append(placed(0, y, _request(slide.request, notes_x)))
@@ -71,12 +72,11 @@ def _left_of(index: int) -> int:
 
 def _entry(index: int, term: int, *, is_marked: bool = False, is_torn: bool = False) -> str:
     fill, edge = (_GREY, 2.2) if is_marked else (_WHITE, 1)
-    parts = [
-        box(0, 0, _SIDE, _SIDE, 4, fill=fill, stroke=_BLACK, stroke_width=edge),
-        label(_SIDE / 2, 17, str(term), _SIDE, _LARGE, "middle"),
-    ]
+    parts = [box(0, 0, _SIDE, _SIDE, 4, fill=fill, stroke=_BLACK, stroke_width=edge)]
     if is_torn:
-        parts.append(element("path", d=f"M0 {_SIDE}L{_SIDE} 0", stroke=_BLACK))
+        parts.append(element("path", d=f"M0 {_SIDE}L{_SIDE} 0M0 0L{_SIDE} {_SIDE}", stroke=_BLACK, stroke_width=1.4))
+        parts.append(box(6, 5, _SIDE - 12, _SIDE - 10, 0, fill=fill))  # the term must stay readable
+    parts.append(label(_SIDE / 2, 17, str(term), _SIDE, _LARGE, "middle"))
     return placed(_left_of(index), 0, *parts)
 
 

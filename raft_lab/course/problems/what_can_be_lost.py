@@ -31,7 +31,7 @@ CASES = [(0, False), (0, False), (1, False), (1, False), (2, True), (2, True), (
 
 _GIVEN = (
     "All servers have restarted, and no messages are in flight. Any number of elections may follow, but no disk fails. "
-    "An entry is lost once no log has it."
+    "Choose the complete list."
 )
 
 
@@ -47,8 +47,6 @@ def attempt(dice: Dice, case: tuple[int, bool]) -> Problem | None:
         if (safe < on_majority) != majority_misleads:
             continue
         if safe < len(log) and not rivals(logs, log[: safe + 1]):
-            continue
-        if safe == 0 and dice.happens(0.6):  # otherwise, "all of them" would be a good guess
             continue
         beliefs = {belief: indexes(kept + 1, len(log)) for belief, kept in _believed_safe(logs, log).items()}
         if guesses := by_size(dice, indexes(safe + 1, len(log)), beliefs, place):
@@ -95,7 +93,8 @@ def _words(logs: Logs, owner: str, safe: int, guessed_safe: int) -> tuple[str, s
         return text, f"The log is safe up to entry {safe}. {names(having)} have it, and no server can win without it."
     rival = rivals(logs, log[: safe + 1])[0]
     voters = names(voters_for(logs, rival))
-    return text, f"{rival} lacks {owner}'s entry {safe + 1}. It can win with the votes of {voters}, and overwrite it."
+    lost = entries(safe + 1, len(log))
+    return text, f"{rival} lacks {owner}'s {lost}, and can still win with the votes of {voters}."
 
 
 def _proof(logs: Logs, owner: str, safe: int) -> tuple[str, ...]:
@@ -109,8 +108,8 @@ def _proof(logs: Logs, owner: str, safe: int) -> tuple[str, ...]:
         )
     return (
         f"{names(having)} have {owner}'s log up to entry {safe}, and every winner needs a vote from one of them.",
-        "Every other log is less up-to-date than that entry, so only a server with the entry can win.",
-        "Such a leader never overwrites it, and no follower gets later entries without it. So both facts stay true.",
+        "Every other log ends in an earlier term than that entry, or earlier in its term. So none of those can win.",
+        "A leader with the entry never overwrites it, and copies it before any later one. So both facts stay true.",
     )
 
 

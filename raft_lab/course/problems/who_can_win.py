@@ -14,25 +14,27 @@ from raft_lab.sim import Cluster
 
 Servers = tuple[str, ...]
 
-CASES = [(0, 0), (0, 1), (1, 0), (1, 1), (2, 0), (2, 1), (3, 0), (3, 0)]
-"""The place of the right option, and how many servers are down."""
+CASES = [(0, 2, 1), (0, 1, 2), (1, 1, 2), (1, 0, 3), (2, 0, 3), (2, 1, 3), (3, 0, 4), (3, 0, 4)]
+"""The place of the right option, how many servers are down, and how many can win."""
 
 _BY_LENGTH = "The longer log is the more up-to-date one."
 
 
-def attempt(dice: Dice, case: tuple[int, int]) -> Problem | None:
+def attempt(dice: Dice, case: tuple[int, int, int]) -> Problem | None:
     """Return a question about a random history, or None if that history does not fit the case."""
-    place, down_count = case
+    place, down_count, winner_count = case
     plan = plan_history(dice, servers=5, leaders=dice.between(3, 4))
     logs = plan[-1].logs
     if not all(logs.values()):
         return None
-    down = dice.shuffled(logs)[:down_count]
+    down = sorted(dice.shuffled(logs)[:down_count])
     running = {name: log for name, log in logs.items() if name not in down}
     needed = majority_of(logs)
     winners = _winners(running, needed)
+    if len(winners) != winner_count:
+        return None
     beliefs = _beliefs(running, needed)
-    if beliefs[_BY_LENGTH] == winners and dice.happens(0.8):  # comparing lengths must seldom be enough
+    if beliefs[_BY_LENGTH] == winners and dice.happens(0.7):  # comparing lengths must seldom be enough
         return None
     guesses = by_size(dice, winners, beliefs, place)
     if not guesses:
@@ -43,7 +45,8 @@ def attempt(dice: Dice, case: tuple[int, int]) -> Problem | None:
     given = f"All servers are in term {plan[-1].term}. There is no leader, and no messages are in flight."
     for name in down:
         played.cluster.crash(name)
-        given += f" {name} stays down."
+    if down:
+        given += f" {names(down)} will stay down."
     rows = [Row(name, log, note="is down" if name in down else "", is_down=name in down) for name, log in logs.items()]
     words = [(names(guess.answer), _because(running, winners, guess.answer)) for guess in guesses]
     return Problem(

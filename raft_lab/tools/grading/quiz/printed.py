@@ -37,7 +37,9 @@ def sheet_problems(count: int, seed: int) -> list[Problem]:
     problems: list[Problem] = []
     while len(problems) < count:
         problem = make_problem(kinds[len(problems) % len(kinds)], dice.between(0, 2**63))
-        if all(problem.shown != earlier.shown for earlier in problems):
+        is_new = all(problem.shown != earlier.shown for earlier in problems)
+        same_letter = sum(problem.answer == earlier.answer for earlier in problems)
+        if is_new and same_letter <= max(1, len(problems) // 3):  # by chance, one letter could pass a short exam
             problems.append(problem)
     return problems
 
