@@ -119,14 +119,14 @@ class Stepper:
         If its message is not in flight, the most similar one takes its place.
         """
         if isinstance(action, OnMessage) and action.message not in self.world.network:
-            substitute = _most_similar(action.message, self.world.network)
+            substitute = most_similar(action.message, self.world.network)
             if substitute is None:
                 return None
             action = replace(action, message=substitute)
         return action if self.refusal(action) is None else None
 
 
-def _most_similar(wanted: Message, in_flight: Iterable[Message]) -> Message | None:
+def most_similar(wanted: Message, in_flight: Iterable[Message]) -> Message | None:
     """Return the message of the same kind, sender and receiver that has the most equal fields, or None.
 
     If several are equally similar, prefer one that carries the same commands. Once a run lacks one of two commands,
