@@ -55,6 +55,7 @@ from .lessons.lesson_08 import AGREE as AGREE, FIND_THE_STEP as FIND_THE_STEP, H
 from .lessons.lesson_11 import CHOOSE as CHOOSE
 from .lessons.lesson_14 import YOUR_RAFT as YOUR_RAFT
 from .majorities import two_majorities_picture as two_majorities_picture
+from .problems.widget import practice as practice
 from .progress.answers import my_answer as my_answer
 from .progress.map import course_map as course_map
 from .progress.shop import my_shop as my_shop

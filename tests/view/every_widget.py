@@ -6,7 +6,7 @@ import pkgutil
 from importlib import import_module
 
 from raft_lab import Cluster, explore, play
-from raft_lab.course import FIGURE_8_RUN, ask, quiz_puzzle, rule_card
+from raft_lab.course import FIGURE_8_RUN, ask, practice, quiz_puzzle, rule_card
 from raft_lab.course.leases import lease_picture
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.quiz.codes import PuzzleCode, content_of
@@ -52,6 +52,7 @@ def every_widget() -> list[Widget]:
         FuzzChart(),
         lease_picture(),
         quorum_grid(2),
+        practice(seed=1),
         rule_card(),
         chart(explore(Cluster(1), term=1)),
         design.search_for_attacks(),

@@ -35,6 +35,7 @@ ADVANCED = (
     "course/lessons/lesson_08/",
     "course/lessons/lesson_11.py",
     "course/proof/",
+    "course/problems/",
     "course/runs/lesson_09.py",
     "course/scenes/breaking/",
     "course/scenes/design.py",

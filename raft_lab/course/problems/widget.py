@@ -1,0 +1,158 @@
+"""Show endless practice. The browser marks each answer at once, and Python counts it and makes the next question."""
+
+import secrets
+from collections.abc import Iterable
+from dataclasses import asdict
+from typing import Any
+
+import traitlets
+
+from raft_lab.base.browser import on_a_page
+from raft_lab.course.problems import preview
+from raft_lab.course.problems.drill import STREAK_TO_FINISH, Drill, Waiting
+from raft_lab.course.problems.kinds import KINDS
+from raft_lab.course.progress import answers, outline
+from raft_lab.course.progress.saving import Achievement
+from raft_lab.view.assets import Script
+from raft_lab.view.payload import Json
+from raft_lab.view.request_numbers import RequestNumbers
+from raft_lab.view.widget import Widget
+
+_LESSON = 13  # it has the ticks, wherever they are earned
+_READY_PER_KIND = 2  # the question on screen, and the next one
+_WARM_UP_SEED = 1
+
+
+class Practice(Widget):
+    """Endless questions about logs. `practice` makes this widget, and explains the arguments.
+
+    Attributes:
+        data: the streak and the unanswered questions of each kind, as JSON for the browser.
+    """
+
+    _esm = Script("pictures/practice/practice.js")
+
+    data: Any = traitlets.Dict().tag(sync=True)
+
+    def __init__(self, kinds: Iterable[str], seed: int | None) -> None:
+        super().__init__()
+        self._earns_ticks = seed is None
+        # On the site, a widget must open as it was recorded. So its seed and its ticks wait for the browser's "hello".
+        self._awaits_seed = seed is None and on_a_page()
+        if seed is None:
+            seed = _WARM_UP_SEED if self._awaits_seed else secrets.randbits(48)
+        self._drills = {kind: Drill(kind, seed) for kind in kinds}
+        if not self._awaits_seed:
+            self._read_ticks()
+        self._first = min(self._drills.values(), key=lambda drill: drill.is_finished)
+        self._first.add_question(is_warm_up=self._awaits_seed)
+        self._numbers = RequestNumbers()
+        self._publish()
+        self.on_msg(self._receive)
+
+    def _receive(self, _widget: object, request: object, _buffers: object) -> None:
+        match self._numbers.read(request):
+            case {"do": "hello", "seed": int(seed)}:
+                self._greet(seed)
+            case {"do": "answer", "kind": str(kind), "number": int(number), "option": int() | None as option}:
+                self._count(kind, number, option)
+            case _:
+                return
+        self._publish()
+        self.send(self._numbers.stamped({"type": "heard"}))
+        self._make_questions()
+
+    def _greet(self, seed: int) -> None:
+        if self._awaits_seed:
+            self._awaits_seed = False
+            for drill in self._drills.values():
+                drill.reseed(seed)
+        self._read_ticks()
+
+    def _read_ticks(self) -> None:
+        if not self._earns_ticks:
+            return
+        for kind, drill in self._drills.items():
+            drill.is_finished |= isinstance(answers.achieved(outline.goal(_LESSON, _goal_of(kind))), Achievement)
+
+    def _count(self, kind: str, number: int, option: int | None) -> None:
+        if drill := self._drills.get(kind):
+            drill.answer(number, option)
+            if self._earns_ticks and drill.streak == STREAK_TO_FINISH:
+                answers.tick(_LESSON, _goal_of(kind))
+
+    def _make_questions(self) -> None:
+        """Fill the queues while the student reads. Every kind gets its first question before any gets a second."""
+        for wanted in range(1, _READY_PER_KIND + 1):
+            for drill in self._drills.values():
+                if len(drill.waiting) < wanted:
+                    drill.add_question()
+                    self._publish()
+
+    def _publish(self) -> None:
+        kinds = [_encode_drill(drill) for drill in self._drills.values()]
+        self.data = {"kinds": kinds, "goal": STREAK_TO_FINISH, "earns_ticks": self._earns_ticks}
+
+    def _draw(self) -> dict[str, str]:
+        if not self._first.waiting:  # another thread of the kernel is still making the next question
+            return {"text/plain": KINDS[self._first.kind].title}
+        return preview.mimebundle(self._first.waiting[0].problem)
+
+
+def practice(*kinds: str, seed: int | None = None) -> Practice:
+    """Ask endless questions about logs, and explain each answer.
+
+    Three right answers in a row finish a kind, and earn its tick in lesson 13. You can keep going afterwards.
+
+    Args:
+        kinds: what to ask. "win" asks who can win an election, "append" what a log is after an AppendEntries,
+            "commit" how far a leader may commit, "lost" which entries can still be lost, and "occur" whether some logs
+            can occur. By default, all five take turns.
+        seed: a number that gives the same questions each time, such as for a lecture. These earn no ticks.
+
+    Raises:
+        ValueError: if a kind is unknown.
+        TypeError: if `seed` is not a whole number.
+
+    Example:
+        >>> from raft_lab.course import practice
+        >>> questions = practice("append", "commit")
+    """
+    for kind in kinds:
+        if not isinstance(kind, str) or kind not in KINDS:
+            raise ValueError(f"{kind!r} is not a kind of question; choose from {', '.join(map(repr, KINDS))}")
+    if not isinstance(seed, int | None):
+        raise TypeError(f"seed is a whole number, not {seed!r}")
+    return Practice(kinds or KINDS, seed)
+
+
+def _goal_of(kind: str) -> str:
+    return f"practice-{kind}"
+
+
+def _encode_drill(drill: Drill) -> Json:
+    return {
+        "name": drill.kind,
+        "title": KINDS[drill.kind].title,
+        "streak": drill.streak,
+        "is_finished": drill.is_finished,
+        "waiting": [_encode_question(waiting) for waiting in drill.waiting],
+    }
+
+
+def _encode_question(waiting: Waiting) -> Json:
+    problem = waiting.problem
+    return {
+        "number": waiting.number,
+        "is_warm_up": waiting.is_warm_up,
+        "text": problem.question.text,
+        "given": problem.given,
+        "answers": problem.question.encode_options(can_run=False),
+        "misconceptions": problem.misconceptions,
+        "option_logs": problem.option_logs,
+        "option_labels": problem.option_labels,
+        "shown": asdict(problem.shown),
+        "run": [asdict(slide) for slide in problem.run],
+        "history": [asdict(slide) for slide in problem.history],
+        "proof": problem.proof,
+    }

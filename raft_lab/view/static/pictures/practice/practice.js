@@ -1,0 +1,325 @@
+/** Endless questions about logs. The kernel keeps the next ones ready; see `course/problems/widget.py`. */
+
+import { withTermChips } from "../../common/controls.js";
+import { fill, make, markup, setVisible } from "../../common/dom.js";
+import { consume, horizontalDirection } from "../../common/keyboard.js";
+import { isDisconnected } from "../../common/model.js";
+import { clamp } from "../../common/numbers.js";
+import { initialize } from "../../common/saved_widget.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { KernelLink } from "../../frame/kernel_link.js";
+import { QuestionCard } from "../../frame/question.js";
+import { SimpleGuess } from "../../frame/question_state.js";
+import { Autoplay } from "../autoplay.js";
+import { boardPart, indexCount, smallLogPart } from "./board.js";
+import { streakInWords, streaksPart } from "./streaks.js";
+import { Turns } from "./turns.js";
+
+/** @typedef {import("./turns.js").Kind} Kind */
+/** @typedef {import("./turns.js").Problem} Problem */
+
+const SLIDE_MS = 4000;
+
+class Practice {
+  #turns = new Turns();
+  #card = new QuestionCard({ onChoose: (key) => this.#choose(key), onSubmit: () => this.#goOn() });
+  #proof = make("div", { "aria-live": "polite" });
+  #kindName;
+  #problem;
+  #guess;
+  /** The name of the kind whose next question the reader waits for, or "". */
+  #awaited = "";
+  /** The place of the slide on screen, among `#slides`. */
+  #position = 0;
+  #autoplay = new Autoplay();
+  #isPlaying = false;
+  #showsHistory = false;
+  #showsProof = false;
+
+  /**
+   * @param {Model} model
+   * @param {HTMLElement} container
+   */
+  constructor(model, container) {
+    this.model = model;
+    this.frame = new WidgetFrame(container, {
+      label: "Practice",
+      kind: "rl-practice",
+      onKey: (event) => this.#runShortcut(event),
+      remote: { back: () => this.#move(-1), forward: () => this.#move(1) },
+    });
+    this.frame.aside.append(this.#card.element, this.#proof);
+    this.#card.element.setAttribute("aria-label", "Question");
+    ignoreRepeatedPresses(this.frame);
+    const ready = this.#kinds.filter(({ waiting }) => waiting.length);
+    const kind = ready.find(({ is_finished }) => !is_finished) ?? ready[0];
+    this.#kindName = kind.name;
+    this.#problem = kind.waiting[0];
+    this.#guess = new SimpleGuess(this.#problem.answers);
+
+    const [seed] = crypto.getRandomValues(new Uint32Array(1));
+    /** @type {KernelLink} */
+    this.link = new KernelLink({
+      onChange: () => this.#paint(),
+      catchUp: () => this.link.send({ do: "hello", seed }),
+      stillPossible: "You can answer this question, but it may not count.",
+    });
+    this.link.attach(model, () => isDisconnected(this.frame.root), { "change:data": () => this.#update() });
+    this.#paint();
+    this.frame.measure();
+  }
+
+  close() {
+    this.#autoplay.stop();
+    this.link.detach(this.model);
+    this.frame.close();
+  }
+
+  /** @returns {Kind[]} */
+  get #kinds() {
+    return this.model.get("data").kinds;
+  }
+
+  get #kind() {
+    return /** @type {Kind} */ (this.#kinds.find(({ name }) => name === this.#kindName));
+  }
+
+  get #isImpossible() {
+    return this.#kindName === "occur" && this.#problem.proof.length > 0;
+  }
+
+  /** The slides that the reader can step through now. */
+  get #slides() {
+    const { shown, run, history } = this.#problem;
+    if (!this.#guess.mark) return [shown];
+    return this.#showsHistory ? history : [shown, ...run];
+  }
+
+  // What the reader does
+
+  /** @param {string} key */
+  #choose(key) {
+    this.#awaited = "";
+    this.#guess.choose(key);
+    this.#paint();
+  }
+
+  /** Do what the main button says. */
+  #goOn() {
+    const { mark, keys } = this.#guess;
+    if (mark) this.#turnTo(this.#turns.kindAfter(this.#kinds, this.#kind, mark.isRight));
+    else if (keys.length) this.#findOut();
+  }
+
+  #findOut() {
+    this.#awaited = "";
+    this.#guess.decide({ wasShown: false });
+    this.#report(Number(this.#guess.keys[0]));
+    this.#showHistory(false);
+  }
+
+  #skipWarmUp() {
+    this.#report(null);
+    this.#turnTo(this.#kind);
+  }
+
+  /** @param {number | null} option */
+  #report(option) {
+    this.#turns.noteAnswered(this.#kind, this.#problem);
+    this.link.request({ do: "answer", kind: this.#kindName, number: this.#problem.number, option });
+  }
+
+  /** @param {Kind} kind */
+  #toggleKind(kind) {
+    this.#turns.only = kind.name === this.#turns.only ? "" : kind.name;
+    this.#awaited = "";
+    if (this.#turns.only && kind !== this.#kind) this.#turnTo(kind);
+    else this.#paint();
+  }
+
+  /**
+   * Show the next question of a kind, as soon as it is ready.
+   * @param {Kind} kind
+   */
+  #turnTo(kind) {
+    const problem = this.#turns.problemOf(kind);
+    this.#awaited = problem ? "" : kind.name;
+    if (!problem) return this.#paint();
+    const hadFocus = this.frame.root.matches(":focus-within");
+    this.#kindName = kind.name;
+    this.#problem = problem;
+    this.#guess = new SimpleGuess(problem.answers);
+    this.#showsProof = false;
+    this.#stopAt(0);
+    if (!hadFocus) return;
+    this.#card.focus();
+    this.frame.picture.scrollIntoView({ block: "nearest" });
+  }
+
+  /** @param {boolean} showsHistory it opens at its beginning, and the answer at its end */
+  #showHistory(showsHistory) {
+    this.#showsHistory = showsHistory;
+    this.#stopAt(showsHistory ? 0 : this.#slides.length - 1);
+  }
+
+  /** The proof is about the logs of the question, so it comes with their slide. */
+  #toggleProof() {
+    this.#showsProof = !this.#showsProof;
+    this.#showsHistory = false;
+    this.#stopAt(this.#showsProof ? 0 : this.#slides.length - 1);
+  }
+
+  #togglePlay() {
+    if (this.#isPlaying) return this.#stopAt(this.#position);
+    const last = this.#slides.length - 1;
+    if (this.#position === last) this.#position = this.#slides.indexOf(this.#problem.shown); // before the first step
+    this.#autoplay.play(() => {
+      this.#position += 1;
+      this.#isPlaying = this.#position < last;
+      this.#paint();
+      return this.#isPlaying;
+    }, SLIDE_MS);
+  }
+
+  /** @param {number} steps */
+  #move(steps) {
+    this.#stopAt(clamp(this.#position + steps, 0, this.#slides.length - 1));
+  }
+
+  /** @param {number} position */
+  #stopAt(position) {
+    this.#autoplay.stop();
+    this.#isPlaying = false;
+    this.#position = position;
+    this.#paint();
+  }
+
+  /** @param {KeyboardEvent} event */
+  #runShortcut(event) {
+    const direction = horizontalDirection(event);
+    if (direction) this.#move(direction);
+    return direction !== 0;
+  }
+
+  // Painting
+
+  #update() {
+    const awaited = this.#kinds.find(({ name }) => name === this.#awaited);
+    if (awaited) this.#turnTo(awaited);
+    else this.#paint();
+  }
+
+  #paint() {
+    const { frame } = this;
+    const board = boardPart(this.#slides[this.#position], indexCount(this.#slides));
+    const names = { current: this.#kindName, only: this.#turns.only };
+    fill(frame.head)`${streaksPart(this.model.get("data"), names, (kind) => this.#toggleKind(kind))}`;
+    fill(frame.picture)`${board}${this.#explanationPart()}`;
+    fill(frame.buttons)`${this.#buttonsPart()}`;
+    fill(this.#proof)`${this.#showsProof && proofPart("What is safe, and why", this.#problem.proof)}`;
+    this.#paintCard();
+    frame.caption.show(this.#caption());
+    frame.showNotice(this.link.notice);
+  }
+
+  #caption() {
+    const { shown, given } = this.#problem;
+    const slide = this.#slides[this.#position];
+    if (slide === shown) return { headline: this.#kind.title, reason: this.#guess.mark ? given : this.#standing() };
+    return { headline: slide.headline, reason: this.#isImpossible ? "The framed entries show why." : slide.remark };
+  }
+
+  #standing() {
+    if (this.#problem.is_warm_up) return "After this warm-up, your answers count.";
+    return streakInWords(this.model.get("data"), this.#kind);
+  }
+
+  #paintCard() {
+    const { text, given, option_logs, option_labels, is_warm_up } = this.#problem;
+    const { keys, mark } = this.#guess;
+    const choices = this.#guess.choices.map((choice, position) => {
+      const log = option_logs[position];
+      const picture = log && smallLogPart(log, option_labels[position], choice.words);
+      return { ...choice, picture, because: explanationOf(this.#problem, position) };
+    });
+    if (mark) this.#card.show({ text, choices, keys, mark, tag: this.#standing() });
+    else this.#card.show({ text, choices, keys, note: given, tag: is_warm_up ? "Warm-up" : "Practice" });
+    setVisible(this.#card.element, !this.#showsProof);
+  }
+
+  /** Describe what explains the answer below the logs. Impossible logs have a proof in place of a run. */
+  #explanationPart() {
+    if (!this.#guess.mark) return markup`<div class="pr-steps" />`;
+    const { history, proof } = this.#problem;
+    if (this.#isImpossible) return proofPart("The contradiction", proof);
+    const count = this.#slides.length;
+    const isAtEnd = this.#position === count - 1;
+    const playLabel = this.#isPlaying ? "Pause" : "Play the run";
+    const proofLabel = this.#showsProof ? "Hide the proof" : "Show the proof";
+    const historyLabel = this.#showsHistory ? "Back to the answer" : "How did these logs arise?";
+    return markup`
+      <div class="pr-steps">
+        ${buttonPart(playLabel, () => this.#togglePlay())}
+        ${buttonPart("‹", () => this.#move(-1), { isOff: this.#position === 0, spokenName: "Back" })}
+        ${buttonPart("›", () => this.#move(1), { isOff: isAtEnd, spokenName: "Forward" })}
+        <span class="rl-quiet">${this.#position + 1} of ${count}</span>
+        ${proof.length > 0 && buttonPart(proofLabel, () => this.#toggleProof())}
+        ${history.length > 0 && buttonPart(historyLabel, () => this.#showHistory(!this.#showsHistory))}
+      </div>`;
+  }
+
+  #buttonsPart() {
+    const { mark, keys } = this.#guess;
+    const canSkip = this.#problem.is_warm_up && !mark;
+    const isOff = Boolean(this.#awaited) || !keys.length;
+    let label = mark ? "Next question" : "Find out";
+    if (this.#awaited && !this.link.whyGone) label = "One moment…";
+    return markup`
+      <span hidden=${!canSkip}>${buttonPart("Skip", () => this.#skipWarmUp())}</span>
+      ${buttonPart(label, () => this.#goOn(), { isPrimary: true, isOff })}`;
+  }
+}
+
+/**
+ * Keep a double click, or an Enter key that is held down, from rushing past the explanation.
+ * @param {WidgetFrame} frame
+ */
+function ignoreRepeatedPresses({ root, buttons }) {
+  buttons.addEventListener("click", (event) => {
+    if (event.detail > 1) consume(event);
+  }, { capture: true });
+  root.addEventListener("keydown", (event) => {
+    if (event.key === "Enter" && event.repeat) consume(event);
+  }, { capture: true });
+}
+
+/**
+ * Return why an answer is right or wrong. A wrong one does not repeat what the right one says.
+ * @param {Problem} problem
+ * @param {number} position
+ */
+function explanationOf({ answers, misconceptions }, position) {
+  const { because, right } = answers[position];
+  if (right) return because;
+  const belief = `*False belief: “${misconceptions[position]}”*`;
+  const isRepeated = answers.some((other) => other.right && other.because === because);
+  return isRepeated ? belief : `${belief} ${because}`;
+}
+
+/**
+ * @param {string} title
+ * @param {string[]} sentences
+ */
+function proofPart(title, sentences) {
+  const lines = sentences.map((sentence) => markup`<li>${withTermChips(sentence)}</li>`);
+  return markup`<div key="proof" class="pr-proof"><p class="rl-question-title">${title}</p><ol>${lines}</ol></div>`;
+}
+
+/** @param {{model: Model, el: HTMLElement}} context */
+function render({ model, el }) {
+  const practice = new Practice(model, el);
+  return () => practice.close();
+}
+
+export default { initialize, render };

@@ -1,0 +1,51 @@
+/** The strip that shows how many answers in a row were right, for each kind of question. */
+
+import { markup } from "../../common/dom.js";
+import { integersBetween } from "../../common/numbers.js";
+import { signPart } from "../../frame/question.js";
+
+/** @typedef {import("./turns.js").Kind} Kind */
+
+/**
+ * Describe the strip. If there are several kinds, each is a button that asks for only that kind.
+ * @param {{kinds: Kind[], goal: number}} data
+ * @param {{current: string, only: string}} names of the kind on screen, and of the one that the reader has chosen
+ * @param {(kind: Kind) => void} onPress
+ */
+export function streaksPart({ kinds, goal }, { current, only }, onPress) {
+  const items = kinds.map((kind) => {
+    const content = markup`<span>${kind.title}</span> ${dotsPart(kind, goal)}`;
+    if (kinds.length === 1) return markup`<p class="pr-kind" aria-current="true">${content}</p>`;
+    const isChosen = kind.name === only;
+    return markup`
+      <button class="pr-kind" aria-current=${kind.name === current} aria-pressed="${isChosen}"
+        title=${isChosen ? "Mix the kinds again" : "Ask only this kind"} click=${() =>
+      onPress(kind)}>${content}</button>`;
+  });
+  return markup`<div class="pr-kinds" role="group" aria-label="Kinds of questions">${items}</div>`;
+}
+
+/**
+ * Return a sentence about how far the reader is.
+ * @param {{kinds: Kind[], goal: number, earns_ticks: boolean}} data
+ * @param {Kind} kind the one on screen
+ */
+export function streakInWords({ kinds, goal, earns_ticks }, { streak, is_finished }) {
+  if (!is_finished && streak === 0) return `Get ${goal} in a row to finish this kind.`;
+  if (!is_finished) return `${streak} right so far, and ${goal - streak} to go.`;
+  if (streak > goal) return `${streak} in a row!`;
+  if (kinds.length > 1 && kinds.every((kind) => kind.is_finished)) {
+    return `You have finished all ${kinds.length} kinds!`;
+  }
+  return earns_ticks ? "Finished! The tick is on your map." : "You have finished this kind.";
+}
+
+/**
+ * @param {Kind} kind
+ * @param {number} goal
+ */
+function dotsPart({ streak, is_finished }, goal) {
+  const dots = integersBetween(1, goal).map((place) => signPart(is_finished || place <= streak ? "right" : "open"));
+  const label = is_finished ? "finished" : `${streak} of ${goal} in a row`;
+  return markup`<span class="pr-dots" role="img" aria-label=${label} data-finished=${is_finished}>${dots}</span>`;
+}

@@ -1,0 +1,149 @@
+"""Practice on a plain page, with this process as its kernel."""
+
+import pytest
+
+from browser.driver import expect
+from raft_lab.base.browser import PAGE_VARIABLE
+from raft_lab.course import practice
+from raft_lab.course.problems.kinds import KINDS
+from view.fit import fit_problems
+from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
+
+
+@pytest.fixture
+def page(lab):
+    lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
+    return lab.page
+
+
+def waiting(shown, kind):
+    return [question.problem for question in shown.widget._drills[kind].waiting]
+
+
+def button(shown, name):
+    return shown.root.get_by_role("button", name=name, exact=True)
+
+
+def answer(shown, kind, *, is_right):
+    problem = waiting(shown, kind)[0]
+    shown.root.get_by_role("radio").nth(problem.answer if is_right else problem.answer - 1).check()
+    shown.click(button(shown, "Find out"))
+    return problem
+
+
+def expect_logs(shown, slide):
+    terms = [str(term) for row in slide.rows for term in row.log]
+    expect(shown.root.locator(".pr-row:not(.pr-request) .pr-entry")).to_have_text(terms)
+
+
+def test_the_keyboard_alone_finishes_a_kind(page):
+    shown = Shown(page, practice("append", seed=1))
+    shown.root.get_by_role("radio").first.focus()
+    for streak in range(3):
+        expect(shown.root.get_by_role("img", name=f"{streak} of 3 in a row")).to_be_visible()
+        problem = waiting(shown, "append")[0]
+        for key in ("Space", *["ArrowDown"] * problem.answer, "Enter"):
+            page.keyboard.press(key)
+        shown.settle()
+        expect(shown.root.locator("output")).to_contain_text("Right.")
+        expect_logs(shown, problem.run[-1])
+        for _ in problem.run:
+            page.keyboard.press("ArrowLeft")
+        expect_logs(shown, problem.shown)
+        page.keyboard.press("Enter")
+    expect(shown.root.get_by_role("img", name="finished")).to_be_visible()
+
+
+def test_the_next_question_does_not_wait_for_a_busy_kernel(page):
+    shown = Shown(page, practice("append", seed=1))
+    for problem in waiting(shown, "append"):
+        expect_logs(shown, problem.shown)
+        shown.root.get_by_role("radio").first.check()
+        button(shown, "Find out").click()
+        button(shown, "Next question").click()
+    expect(button(shown, "One moment…")).to_be_visible()
+
+    shown.settle()
+
+    expect_logs(shown, waiting(shown, "append")[0].shown)
+
+
+def test_a_double_click_does_not_skip_the_explanation(page):
+    shown = Shown(page, practice("append", seed=1))
+    shown.root.get_by_role("radio").first.check()
+    button(shown, "Find out").dblclick()
+    expect(button(shown, "Next question")).to_be_visible()
+
+
+def test_kinds_take_turns_except_after_a_mistake_or_a_choice(page):
+    shown = Shown(page, practice("append", "occur", seed=1))
+    current = shown.root.locator("[aria-current]")
+    for is_right, following in ((False, "append"), (True, "occur")):
+        answer(shown, "append", is_right=is_right)
+        button(shown, "Next question").click()
+        expect(current).to_contain_text(KINDS[following].title)
+
+    shown.root.get_by_role("button", name=KINDS["append"].title).press("Enter")
+    answer(shown, "append", is_right=True)
+    button(shown, "Next question").click()
+
+    expect(current).to_contain_text(KINDS["append"].title)
+
+
+def test_the_run_plays_from_its_first_step_and_ends_with_the_next_question(lab_apart):
+    shown = Shown(lab_apart.page, practice("win", seed=1))
+    problem = answer(shown, "win", is_right=True)
+    lab_apart.page.clock.install()
+    headline = shown.root.locator(".rl-headline")
+    button(shown, "Play the run").click()
+    for slide in problem.run:
+        expect(headline).to_have_text(slide.headline)
+        lab_apart.page.clock.fast_forward(4000)
+
+    button(shown, "Play the run").click()
+    button(shown, "Next question").click()
+    lab_apart.page.clock.fast_forward(4000)
+
+    expect(headline).to_have_text(KINDS["win"].title)
+
+
+def test_a_reader_of_the_site_can_skip_the_warm_up(page, monkeypatch):
+    monkeypatch.setenv(PAGE_VARIABLE, "1")
+    shown = Shown(page, practice("append"))
+    expect(shown.root).to_contain_text("Warm-up")
+    shown.click(button(shown, "Skip"))
+    expect(button(shown, "Skip")).to_be_hidden()
+    expect_logs(shown, waiting(shown, "append")[0].shown)
+
+
+def test_a_saved_question_is_explained_without_a_kernel(page):
+    shown = Shown(page, practice("append", seed=1))
+    page.evaluate("model.comm_live = false; model.emit('comm_live_update')")
+    problem = answer(shown, "append", is_right=True)
+    expect(shown.root).to_contain_text(problem.run[-1].headline)
+    expect(shown.root).to_contain_text("Run this cell again")
+
+
+@pytest.mark.parametrize("count", [1, pytest.param(12, marks=pytest.mark.repetition)])
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_mistake_gets_its_misconception_and_everything_fits_a_laptop(page, kind, count):
+    shown = Shown(page, practice(kind, seed=2))
+    for _ in range(count):
+        assert fit_problems(shown.root) == []
+        problem = answer(shown, kind, is_right=False)
+        reason = shown.root.locator("[data-look=wrong] .rl-choice-reason")
+        expect(reason).to_be_visible()
+        expect(reason).to_contain_text(problem.misconceptions[problem.answer - 1])
+        assert fit_problems(shown.root) == []
+        if problem.proof:
+            if kind == "lost":
+                shown.click(button(shown, "Show the proof"))
+            expect(shown.root.get_by_role("listitem")).to_have_text(list(problem.proof))
+            assert fit_problems(shown.root) == []
+        if problem.history:
+            shown.click(button(shown, "How did these logs arise?"))
+        for slide in problem.history:
+            expect_logs(shown, slide)
+            assert fit_problems(shown.root) == []
+            page.keyboard.press("ArrowRight")
+        shown.click(button(shown, "Next question"))
