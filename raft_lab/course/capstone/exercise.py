@@ -1,21 +1,88 @@
-"""The check of the capstone."""
+"""The check of the capstone. It judges what a page's servers promise, and never compares them with ours."""
 
+from dataclasses import replace
 from typing import Any
 
+from raft_lab.base.errors import HandlerError
+from raft_lab.base.words import names
+from raft_lab.course.capstone.evidence import Evidence, evidence_for
+from raft_lab.course.capstone.explanation import explained, failed_at
 from raft_lab.course.capstone.page_answer import PageAnswer
-from raft_lab.course.capstone.stages import POINTS_PER_STAGE, STAGES
+from raft_lab.course.capstone.random_runs import random_stories
+from raft_lab.course.capstone.search import Search
+from raft_lab.course.capstone.stages import CANDIDATE, POINTS_PER_STAGE, STAGES, stages_written
+from raft_lab.course.capstone.stories import FOR_FOLLOWERS, STORIES
 from raft_lab.course.capstone.verdict import CapstoneVerdict
+from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
+from raft_lab.course.exercises.verdict import evidence
 
 
 class Capstone:
-    """The exercise in which students write all of Raft, in five stages."""
+    """The exercise in which students write all of Raft, in five stages.
+
+    Attributes:
+        points: how many points all stages earn together.
+        praise: a regular expression for the beginning of the sentence that a right answer gets.
+    """
 
     points = POINTS_PER_STAGE * len(STAGES)
     praise = "Your Raft passes all five stages"
 
     @checks_an_answer
     def check(self, answer: Any, *, seed: int = 0) -> CapstoneVerdict:
-        """Return how many stages pass."""
+        """Return how many stages pass, and show the mistake in the first one that fails.
+
+        The engine plays the stages that you have not written yet. The verdict is the same on every machine.
+
+        Args:
+            answer: your class `Raft`. If its code raises an error, the verdict says so.
+            seed: chooses one more random run.
+
+        Example:
+            >>> from raft_lab.course import YOUR_RAFT
+            >>> YOUR_RAFT.check("Raft")
+            ✗ Give check() your class itself, as in YOUR_RAFT.check(Raft).
+        """
         page = answer if isinstance(answer, PageAnswer) else PageAnswer(answer)
-        return CapstoneVerdict(False, page.refusal() or "The stages cannot be checked yet.")
+        try:
+            if refusal := page.refusal():
+                return CapstoneVerdict(False, refusal)
+            return self._judge(page, seed)
+        except HandlerError as error:  # outside of any run, such as in `__init__`
+            return CapstoneVerdict(False, str(error), failure_kind=error.kind)
+
+    def _judge(self, page: PageAnswer, seed: int) -> CapstoneVerdict:
+        defined = page.defines()
+        written, obstacle = _runnable_stages(page, stages_written(defined))
+        if is_brief():
+            search = Search(page, STORIES[:1], for_followers=())
+        else:
+            search = Search(page, [*STORIES, *random_stories(seed)], FOR_FOLLOWERS)
+        if finding := search.first_mistake(written):
+            start = search.start_of(finding.story, finding.playing)
+            shown = Evidence(finding.broken) if is_brief() else evidence_for(finding.broken, start)
+            verdict = explained(page, finding, shown)
+            if finding.playing < min(written, CANDIDATE):
+                return replace(verdict, looked=f"In this run, the engine plays the stages after {finding.playing}.")
+            return verdict
+        if obstacle:
+            return failed_at(written + 1, obstacle)
+        looked = evidence(f"{search.runs} runs with {search.different_steps:,} different steps") if written else ""
+        verdict = CapstoneVerdict(False, "", looked=looked, points=POINTS_PER_STAGE * written, stages_passed=written)
+        if written == len(STAGES):
+            return replace(verdict, passed=True, summary=f"{self.praise}.")
+        following = STAGES[written]
+        unwritten = tuple(name for name in following.needs if name not in defined)
+        summary = f"Next is stage {following.number}, the {following.name}: write {names(unwritten)}."
+        if written:
+            summary = f"Your Raft passes {written} of {len(STAGES)} stages. {summary}"
+        return replace(verdict, summary=summary, unwritten=unwritten, is_reminder=True)
+
+
+def _runnable_stages(page: PageAnswer, written: int) -> tuple[int, str]:
+    """Return how many of the written stages can run, and what keeps the next one from running, or ''."""
+    for stage in STAGES[: written + 1]:
+        if obstacle := page.obstacle(stage.number):
+            return stage.number - 1, obstacle
+    return written, ""

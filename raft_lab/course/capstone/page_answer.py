@@ -2,11 +2,15 @@
 
 from typing import Any
 
+from raft_lab.base.errors import HandlerError
+from raft_lab.compare.purity import refuse_impure
 from raft_lab.course.capstone.lines import lines_run
-from raft_lab.course.capstone.stages import CRASH, names_up_to
-from raft_lab.one_page.host import as_server
+from raft_lab.course.capstone.own_work import borrowed
+from raft_lab.course.capstone.partner import partner
+from raft_lab.course.capstone.stages import CRASH, VOTER, names_up_to
+from raft_lab.course.exercises.allowed import not_allowed
+from raft_lab.one_page.host import hosted
 from raft_lab.raft import Event, Server, State
-from raft_lab.sim.shop.server import Shop
 
 
 class PageAnswer:
@@ -18,12 +22,21 @@ class PageAnswer:
 
     def __init__(self, page: Any) -> None:
         self._page = page
-        self._servers: dict[tuple[int, int], type[Server]] = {}
 
     def refusal(self) -> str:
         """Return why the page cannot be checked, or ''."""
         if not isinstance(self._page, type):
             return "Give check() your class itself, as in YOUR_RAFT.check(Raft)."
+        return borrowed(self._page) or not_allowed(self._page)
+
+    def obstacle(self, stage: int) -> str:
+        """Return why the page cannot run up to this stage, such as a misspelled handler; or ''."""
+        try:
+            server = self.server(stage, Server.max_entries_per_message)
+            if stage == VOTER:  # this reads all of the page's code; the host watches what it does
+                refuse_impure(server, sample=())
+        except HandlerError as error:
+            return str(error)
         return ""
 
     def defines(self) -> tuple[str, ...]:
@@ -32,12 +45,7 @@ class PageAnswer:
 
     def server(self, stage: int, entries_per_message: int) -> type[Server]:
         """Return a shop that runs the page up to this stage. The engine plays the later stages."""
-        key = (stage, entries_per_message)
-        if key not in self._servers:
-            server = as_server(self._page, Shop)
-            server.max_entries_per_message = entries_per_message
-            self._servers[key] = server
-        return self._servers[key]
+        return hosted(self._page, partner(entries_per_message), only=names_up_to(stage))
 
     def lines(self, stage: int, entries_per_message: int, state: State, event: Event) -> tuple[tuple[Any, ...], ...]:
         """Return the fields of each `Line` that runs when such a `server` handles an event."""

@@ -1,0 +1,157 @@
+"""Turn a failed run into a short one that a lab can show."""
+
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from itertools import takewhile
+from typing import NamedTuple
+
+from raft_lab.base.errors import FailureKind
+from raft_lab.base.values import FrozenMap
+from raft_lab.check.counterexample import Counterexample
+from raft_lab.check.fuzz.stepper import most_similar
+from raft_lab.course.capstone.harm import Harmed, harm_after, watch_for_harm
+from raft_lab.course.capstone.moment import Moment
+from raft_lab.course.capstone.trial import Broken, Trial
+from raft_lab.course.exercises.feedback.shrinking import shrunk
+from raft_lab.raft import Message
+from raft_lab.sim import Violation, World
+from raft_lab.sim.actions import Action, Deliver, Duplicate
+
+_BUDGET = 3000  # steps for shortening a run
+_ENDLESS = (FailureKind.STEP_LIMIT, FailureKind.ENDLESS)
+_WHOLE_RUN = 8  # if the mistake comes within this many steps, the run is shown from its beginning
+_LEAD_IN = 4  # otherwise, it begins this many steps before the mistake
+
+
+class Evidence(NamedTuple):
+    """A mistake, and the continuation of its run that does harm, if one was found."""
+
+    broken: Broken
+    harmed: Harmed | None = None
+
+    @property
+    def steps(self) -> tuple[Moment, ...]:
+        """The whole run."""
+        return (self.harmed or self.broken).steps
+
+
+def evidence_for(broken: Broken, start: Trial) -> Evidence:
+    """Return a short run with the same kind of mistake, and with harm if possible. `start` is a new cluster."""
+    mistake = broken.mistake
+    error = mistake.details.get("error")
+    if mistake.kind.is_stall or (error and error.kind in _ENDLESS):  # each attempt would take long
+        return Evidence(broken)
+    harmed = harm_after(_resumed(start, broken.steps)) if mistake.kind.is_unsafe else None
+    shortener = _Shortener(Evidence(broken, harmed), start)
+    shortener.attempt(_causes(shortener.best.steps))
+    shrunk(tuple(step.action for step in shortener.best.steps), shortener.attempt)
+    return shortener.best
+
+
+def _resumed(start: Trial, steps: Sequence[Moment]) -> Trial:
+    run = start.fork()
+    for step in steps:
+        run.follow(step)
+    return run
+
+
+def _causes(steps: Sequence[Moment]) -> list[Action]:
+    """Return the actions without those that neither changed a server nor sent a message that arrived."""
+    arrived = {step.message for step in steps}
+    useful = [step for step in steps[:-1] if step.after is not step.before or arrived & set(step.outcome.messages)]
+    return [step.action for step in (*useful, steps[-1])]
+
+
+class _Shortener:
+    """The shortest run so far, and how many more steps may be tried."""
+
+    def __init__(self, best: Evidence, start: Trial) -> None:
+        self.best = best
+        self._start = start
+        self._steps_left = _BUDGET
+
+    def attempt(self, actions: Sequence[Action]) -> bool:
+        """Replay these actions. If they show the same, they become the shortest run. Return whether they did."""
+        found = self._replay(actions) if self._steps_left > 0 else None
+        self.best = found or self.best
+        return found is not None
+
+    def _replay(self, actions: Sequence[Action]) -> Evidence | None:
+        known = zip(self.best.broken.steps[:-1], actions, strict=False)
+        unchanged = [step for step, _ in takewhile(lambda pair: pair[0].action is pair[1], known)]
+        run = _resumed(self._start, unchanged)
+        rest = iter(actions[len(unchanged) :])
+        try:
+            self._perform(run, rest)
+        except Broken as broken:
+            if _signature(broken) == _signature(self.best.broken):
+                return self._with_harm(broken, run, rest) if self.best.harmed else Evidence(broken)
+        return None
+
+    def _with_harm(self, broken: Broken, run: Trial, rest: Iterable[Action]) -> Evidence | None:
+        run.watch = watch_for_harm
+        try:
+            watch_for_harm(run.steps)
+            self._perform(run, rest)
+        except Harmed as harmed:
+            return Evidence(broken, harmed)
+        except Broken:  # the student's code has failed
+            pass
+        return None
+
+    def _perform(self, run: Trial, actions: Iterable[Action]) -> None:
+        """Perform what is possible. If a message was not sent in this run, the most similar one takes its place."""
+        for action in actions:
+            self._steps_left -= 1
+            if not isinstance(action, Deliver) or action.message in run.sent:
+                run.do(action)
+            elif similar := most_similar(action.message, reversed(run.sent)):
+                run.do(Deliver(similar))
+
+
+def _signature(broken: Broken) -> tuple[object, ...]:
+    """Return what must stay the same in a shorter run: the kind of mistake, and the handler that makes it."""
+    wrong = broken.steps[-1]
+    return broken.mistake.name, type(wrong.message or wrong.action)
+
+
+def shown_run(evidence: Evidence, violation: Violation) -> tuple[Counterexample, int]:
+    """Return the run from shortly before its mistake on, and the number of the wrong step in it."""
+    steps, count = evidence.steps, len(evidence.broken.steps)
+    first = 0 if count <= _WHOLE_RUN else count - 1 - _LEAD_IN
+    start = _world_before(steps, first)
+    in_flight = Counter(start.network)
+    actions: list[Action] = []
+    wrong_step = 0
+    for number, step in enumerate(steps[first:], start=first + 1):
+        if step.message:
+            if in_flight[step.message] == 1 and step.message in _awaited(steps[number:]):
+                actions.append(Duplicate(step.message))
+            else:
+                in_flight[step.message] -= 1
+        in_flight.update(step.outcome.messages)
+        actions.append(step.action)
+        if number == count:
+            wrong_step = len(actions)
+    return Counterexample(start, tuple(actions), violation, shortest=False), wrong_step
+
+
+def _world_before(steps: Sequence[Moment], first: int) -> World:
+    """Return the world before a step, with its customers, and with only the messages that will still arrive."""
+    world = steps[0].before
+    for step in steps[:first]:
+        world = step.action.perform(world.plus([step.message] if step.message else [])).world
+    return replace(world, network=FrozenMap()).plus(_awaited(steps[first:]))
+
+
+def _awaited(steps: Sequence[Moment]) -> list[Message]:
+    """Return the messages that arrive in these steps, but must have been sent before them."""
+    known: set[Message] = set()
+    awaited = []
+    for step in steps:
+        if step.message and step.message not in known:
+            awaited.append(step.message)
+            known.add(step.message)
+        known.update(step.outcome.messages)
+    return awaited

@@ -1,0 +1,101 @@
+"""What voters and candidates promise."""
+
+from raft_lab.course.capstone.moment import Moment
+from raft_lab.course.capstone.promises.mistake import Mistake, Mistakes
+from raft_lab.raft.messages import RequestVote, RequestVoteReply
+from raft_lab.raft.state import Follower
+from raft_lab.sim.actions import Timeout
+
+
+def vote(step: Moment, m: RequestVote) -> Mistakes:
+    """Check the answer to a candidate."""
+    log = step.old.log
+    is_up_to_date = (m.last_log_term, m.last_log_index) >= (log.last_term, log.last_index)
+    if any(reply.vote_granted for reply in step.sent(RequestVoteReply)):
+        yield from _grant(step, m, is_up_to_date)
+    else:
+        yield from _refuse(step, m, is_up_to_date)
+
+
+def _grant(step: Moment, m: RequestVote, is_up_to_date: bool) -> Mistakes:
+    if m.term < step.old.current_term:
+        yield Mistake("vote_for_old_term")
+    if step.after.ghosts.leader_of.get(m.term) == m.src:
+        return  # this candidate has already won, so one more vote changes nothing
+    if (first := step.ledger.ballots[step.key]) != m.src:
+        yield Mistake("second_vote", first=first)
+    if not is_up_to_date:
+        yield Mistake("vote_for_old_log", theirs=_end(m.last_log_index, m.last_log_term), own=_own_end(step))
+    if step.new.voted_for != m.src:
+        yield Mistake("vote_not_noted")
+    is_repeated = (step.old.current_term, step.old.voted_for) == (m.term, m.src)
+    if not step.outcome.timer_reset and not is_repeated:
+        yield Mistake("no_timer_at_vote")
+
+
+def _refuse(step: Moment, m: RequestVote, is_up_to_date: bool) -> Mistakes:
+    old, new = step.old, step.new
+    is_newer = m.term > old.current_term
+    is_undecided = m.term == old.current_term and m.term not in step.after.ghosts.leader_of
+    if is_up_to_date and is_newer and old.voted_for not in (None, m.src) and new.voted_for == old.voted_for:
+        yield Mistake("old_vote_kept")
+    if is_up_to_date and (is_newer or (is_undecided and old.voted_for is None)):
+        yield Mistake("vote_refused", theirs=_end(m.last_log_index, m.last_log_term), own=_own_end(step))
+    if new.voted_for == m.src != old.voted_for:
+        yield Mistake("refusal_noted_as_vote")
+    if step.outcome.timer_reset and not is_newer:  # many real servers reset it whenever they adopt a term
+        yield Mistake("timer_at_refusal")
+
+
+def _end(index: int, term: int) -> str:
+    return f"ends with entry {index} of term {term}" if index else "is empty"
+
+
+def _own_end(step: Moment) -> str:
+    return _end(step.old.log.last_index, step.old.log.last_term)
+
+
+def keep_vote(step: Moment) -> Mistakes:
+    """Check that a server remembers its vote. It may replace it with the server that has won the term."""
+    ballot = step.ledger.ballots.get(step.key)
+    winner = step.after.ghosts.leader_of.get(step.new.current_term, ballot)
+    if ballot and step.new.voted_for not in (ballot, winner):
+        yield Mistake("vote_forgotten", first=ballot)
+
+
+def campaign(step: Moment) -> Mistakes:
+    """Check the beginning of an election."""
+    new = step.new
+    if new.current_term <= step.old.current_term:
+        yield Mistake("no_new_term")
+    if isinstance(new.role, Follower):
+        yield Mistake("no_candidate")
+    if new.voted_for != new.id:
+        yield Mistake("no_own_vote")
+    if new.is_leader:
+        return
+    if peers := step.left_out(RequestVote):
+        yield Mistake("voter_not_asked", peer=peers[0])
+    if not step.outcome.timer_reset:
+        yield Mistake("no_timer_at_election")
+
+
+def ask_for_vote(step: Moment, sent: RequestVote) -> Mistakes:
+    """Check that a candidate describes its log correctly."""
+    log = step.old.log
+    if (sent.last_log_index, sent.last_log_term) != (log.last_index, log.last_term):
+        yield Mistake("wrong_log_described", sent=sent, own=_own_end(step))
+
+
+def win(step: Moment) -> Mistakes:
+    """Check that a candidate becomes leader if a majority has voted for it, and only then."""
+    old, new = step.old, step.new
+    if new.is_leader and not step.still_leads:
+        voters = [name for name in step.after.servers if step.ledger.ballots.get((name, new.current_term)) == new.id]
+        if len(voters) < step.majority:
+            yield Mistake("leads_without_majority", voters=" and ".join(voters) or "none", count=len(voters))
+        if isinstance(old.role, Follower) and not isinstance(step.action, Timeout):
+            yield Mistake("follower_leads")
+    votes = len(step.ledger.supporters.get(step.key, ()))
+    if votes >= step.majority and new.current_term not in step.after.ghosts.leader_of:
+        yield Mistake("alone_not_leading" if len(step.after.servers) == 1 else "majority_ignored", count=votes)

@@ -1,0 +1,68 @@
+"""Find the step that is to blame when a leader and its followers make no progress.
+
+A server may put these duties off, for example until the next heartbeat. So they count only once the cluster is stuck.
+"""
+
+from collections.abc import Sequence
+
+from raft_lab.course.capstone.moment import Moment
+from raft_lab.course.capstone.promises.mistake import Mistake
+from raft_lab.raft import State
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply
+from raft_lab.raft.state import Leader
+
+Blame = tuple[Moment, Mistake]
+
+
+def blame_for_stall(last_round: Sequence[Moment], leader: State, followers: Sequence[State]) -> Blame:
+    """Follow the leader's last entry on its way, and return the first step that fails to move it on.
+
+    Args:
+        last_round: a heartbeat timeout, and the deliveries that followed it.
+        leader: the leader's state after that round.
+        followers: the states of the servers that it can reach.
+    """
+    last = leader.log.last_index
+    for follower in followers:
+        if not follower.log.same_prefix(leader.log, last):
+            return _not_copied(last_round, follower.id, follower.log.common_with(leader.log) + 1)
+    leaders_step = _last_step_of(leader.id, last_round)
+    if leader.commit_index < last:
+        return leaders_step, _not_committed(leader, followers)
+    if leader.last_applied < last:
+        return leaders_step, Mistake("never_applies")
+    behind = next(follower for follower in followers if follower.last_applied < last)
+    step = _last_step_of(behind.id, last_round)
+    if behind.commit_index >= last:
+        return step, Mistake("never_applies")
+    m = step.message
+    if isinstance(m, AppendEntries) and min(m.leader_commit, m.prev_log_index + len(m.entries)) < last:
+        return last_round[0], Mistake("commit_never_told", sent=m, reach=m.prev_log_index + len(m.entries))
+    return step, Mistake("follower_never_commits", index=last)
+
+
+def _last_step_of(server: str, steps: Sequence[Moment]) -> Moment:
+    return next(step for step in reversed(steps) if step.new.id == server)
+
+
+def _not_copied(last_round: Sequence[Moment], peer: str, index: int) -> Blame:
+    followers_step = _last_step_of(peer, last_round)
+    request = followers_step.message
+    leaders_step = next(step for step in reversed(last_round) if step.message and step.message.src == peer)
+    reply = leaders_step.message
+    if isinstance(request, AppendEntries) and isinstance(reply, AppendEntriesReply) and not reply.success:
+        if reply.prev_log_index != request.prev_log_index:
+            return followers_step, Mistake("refusal_names_other_entry", named=reply.prev_log_index, index=index)
+        return leaders_step, Mistake("never_goes_back", prev=request.prev_log_index, index=index)
+    role = leaders_step.new.role
+    if isinstance(role, Leader) and role.progress[peer].next_index < index:
+        return leaders_step, Mistake("never_goes_on", next_index=role.progress[peer].next_index, index=index)
+    return last_round[0], Mistake("never_sends", peer=peer, index=index)
+
+
+def _not_committed(leader: State, followers: Sequence[State]) -> Mistake:
+    if not followers:
+        return Mistake("alone_never_commits")
+    assert isinstance(leader.role, Leader)
+    known = {peer: progress.match_index for peer, progress in leader.role.progress.items()}
+    return Mistake("never_commits", count=len(followers) + 1, known=known)

@@ -1,0 +1,218 @@
+"""The directed runs. Each leads into situations in which a rule of Raft matters, and `Trial` judges every step.
+
+They say who hears from whom, and never count messages or entries. So they work with or without a no-op, and with any
+way to batch entries or to go back. Simple stories come first, because a verdict shows the first mistake.
+"""
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from raft_lab.course.capstone.promises.mistake import Mistake
+from raft_lab.course.capstone.trial import Broken, Trial
+from raft_lab.sim.actions import Deliver, Timeout
+
+S1, S2, S3, S4, S5 = "S1", "S2", "S3", "S4", "S5"
+MANY = 100  # entries per message, as in the lab
+
+
+class Story(NamedTuple):
+    """A run, and the cluster that it needs.
+
+    Attributes:
+        play: directs the run.
+        size: the number of servers.
+        entries_per_message: what their host recommends.
+    """
+
+    play: Callable[[Trial], None]
+    size: int
+    entries_per_message: int = MANY
+
+
+def rivals(run: Trial) -> None:
+    """Let two candidates ask the same voter: before and after it hears from the winner, and after a crash."""
+    run.timeout(S1, S3).ask(S1, S2)
+    run.fork().ask(S3, S2)
+    run.fork().reboot(S2).probe(S2)
+    run.probe().heartbeat(S1).ask(S1, S2, S3).probe()
+    run.reboot(S1).haunt(S1).recover()
+
+
+def ordinary_day(run: Trial) -> None:
+    """Sell seats without any fault. An order for any seat shows whether a server applies it twice."""
+    peers = run.others(S1)
+    run.order(S1).elect(S1, *peers).settle(run.names)
+    run.order(S1, command="buy any Ben").settle(run.names).sync(S1, *peers)
+    run.order(S1, command="buy any Cleo").order(S1, command="buy any Ben").sync(S1, *peers)
+    for _ in range(6):
+        run.heartbeat(S1).settle(run.names)
+    if not run[S1].is_leader:
+        last = next(number for number, step in enumerate(run.steps) if step.old.is_leader and not step.new.is_leader)
+        raise Broken(run.steps[: last + 1], Mistake("leader_gives_up"))
+    run.probe(*run.names[:2])
+    run.fork().elect(run.names[-1], *run.names[:-1]).recover()
+    run.reboot(*run.names).recover()
+
+
+def missed_order(run: Trial) -> None:
+    """Commit an order that S3 misses, and S2 does not know to be committed. Then anything may happen next."""
+    run.elect(S1, S2).sell(S1, S2, S3).lose()
+    run.order(S1).heartbeat(S1).ask(S1, S2).probe(S2)
+    run.fork().reboot(S2).probe(S2)
+    _everyone_campaigns(run)
+    run.fork().elect(S2, S3).sell(S2, S3).probe(S1).recover()
+    run.timeout(S3).ask(S3, S1).timeout(S2).ask(S2, S1).recover()
+
+
+def old_leader(run: Trial) -> None:
+    """Cut off a leader that goes on taking orders, so that its log is the longest, but not the newest."""
+    run.elect(S1, S2).sell(S1, S2, S3).order(S1, 4).heartbeat(S1)
+    run.elect(S3, S2).probe(S2).sell(S3, S2).probe()
+    _everyone_campaigns(run)
+    run.fork().recover().probe(S1)
+    run.elect(S2, S3).sell(S2, S3).heartbeat(S2).probe(S1).recover().probe(S1, S2)
+
+
+def stray_tail(run: Trial) -> None:
+    """Leave orders on S1 that are never committed, after entries that are. New leaders must replace them."""
+    run.elect(S1, S2).order(S1, 2).heartbeat(S1).settle(run.names).order(S1, 3).lose()
+    run.elect(S2, S3).heartbeat(S2).probe(S1).sell(S2, S3).heartbeat(S2).probe(S1)
+    run.fork().reboot(S1).recover()
+    run.elect(S3, S2).sell(S3, S2).heartbeat(S3).probe(S1).recover().probe(S1)
+
+
+def same_order_twice(run: Trial) -> None:
+    """Let Ben order from two leaders, so that two logs differ only in their terms."""
+    run.elect(S1, S2).order(S1, command="buy 14 Ben")
+    run.elect(S3, S2).order(S3, command="buy 14 Ben").sync(S3, S1)
+    run.order(S3, command="buy 14 Ben").recover()
+
+
+def second_campaign(run: Trial) -> None:
+    """Let a candidate collect too few votes in each of several terms, with late and repeated replies."""
+    run.timeout(S1).ask(S1, S2).probe(S1).tell(S1, S3)
+    run.fork().reboot(S1).haunt(S1)
+    run.fork().timeout(S4, S4).tell(S4, S1).haunt(S1).timeout(S1).ask(S1, S4)
+    run.timeout(S1).probe(S1).ask(S1, S4).probe(S1, S4)
+    run.timeout(S2, S2, S1).ask(S1, S2, S3).tell(S2, S1).probe(S1).ask(S1, S4).probe(S1)
+    run.timeout(S3).tell(S3, S1).timeout(S1).ask(S1, S2).haunt(S1).recover()
+
+
+def late_request(run: Trial) -> None:
+    """Let old requests reach a server that has entered a new term without voting in it."""
+    run.elect(S1, S2).sell(S1, S2).timeout(S2)
+    run.timeout(S3, S3, S3).tell(S3, S1).probe(S1)
+    run.timeout(S2).probe(S1).recover()
+
+
+def too_few_copies(run: Trial) -> None:
+    """Give a leader one follower less than it needs, then just enough, and then followers with uneven logs."""
+    run.elect(S1, S2, S3).sell(S1, S2).haunt(S1).heartbeat(S1).sell(S1, S3).sync(S1, S2, S3)
+    run.sell(S1, S4).order(S1).probe(S1).sell(S1, *run.names[-2:]).recover()
+
+
+def overtaking(run: Trial) -> None:
+    """Let orders come faster than replies, and let messages overtake each other."""
+    run.elect(S1, S2).sync(S1, S2, S3).order(S1).heartbeat(S1).tell(S1, S2)
+    run.order(S1).heartbeat(S1).order(S1).heartbeat(S1).probe()
+    run.haunt(S2).haunt(S1).probe(S2).haunt(S3).settle(run.names, copies=2)
+    run.recover().haunt(S1).heartbeat(S1).ask(S1, S2).haunt(S2).recover()
+
+
+def figure_8(run: Trial) -> None:
+    """Let a leader copy an entry of an older term to a majority, while a rival can still overwrite it."""
+    rival, voters = run.names[-1], run.names[1 : len(run.names) // 2 + 1]
+    run.elect(S1, *voters).sync(S1, *run.others(S1)).order(S1, 2)
+    run.elect(rival, *voters).order(rival).elect(S1, *voters)
+    run.fork().sync(S1, *voters).heartbeat(S1).elect(rival, *voters).recover()
+    run.order(S1).lose()
+    for _ in range(2 * run[S1].log.last_index):
+        run.heartbeat(S1).ask(S1, *voters)
+
+
+def second_reign(run: Trial) -> None:
+    """Let S1 lead again after its log was overwritten. What S2 confirmed in its first reign is no longer true."""
+    run.elect(S1, S2, S3).sell(S1, S2, count=3)
+    run.elect(S5, S3, S4).sell(S5, S1).probe(S1)
+    run.elect(S1, S3, S4).probe(S1).sell(S1, S3).probe(S1)
+    run.heartbeat(S1).tell(S1, S2).haunt(S2).haunt(S1).recover()
+
+
+def repeated_refusals(run: Trial) -> None:
+    """Let a follower with an empty log refuse. Its refusals arrive several times, and again much later."""
+    run.elect(S1, S2).sell(S1, S2, count=2).elect(S2, S1).order(S2).lose().heartbeat(S2).tell(S2, S3)
+    impatient = run.fork()
+    for _ in range(6):
+        impatient.haunt(S2)
+    impatient.recover()
+    run.fork().timeout(S1).tell(S1, S2).probe(S2).timeout(S2).probe(S2)
+    run.fork().reboot(S2).probe(S2)
+    run.settle(run.names, copies=2).recover().haunt(S2).haunt(S2).recover()
+
+
+def figure_7(run: Trial) -> None:
+    """Give five servers logs with missing entries, extra entries or both, from several terms. Then repair them."""
+    run.elect(S1, S2, S3).sell(S1, S2, S3, S5)
+    run.elect(S5, S3, S4).order(S5, 2).reboot(S5).elect(S5, S3, S4).order(S5, 2)
+    run.elect(S1, S2, S3).sell(S1, S2).order(S1, 2)
+    run.elect(S2, S3, S4).order(S2)
+    _everyone_campaigns(run)
+    run.fork().elect(S5, S3, S4).recover()
+    run.elect(S1, S3, S4).recover().probe(S5)
+
+
+def long_log(run: Trial) -> None:
+    """Let one follower fall far behind, and let an old leader keep a long tail."""
+    run.elect(S1, S2).sell(S1, S2, count=12).order(S1, 12)
+    run.elect(S2, S3).sell(S2, S3)
+    _everyone_campaigns(run)
+    run.recover().reboot(S3).sync(S2, S3)
+
+
+def many_terms(run: Trial) -> None:
+    """Let a server that was cut off come back with a much higher term."""
+    run.elect(S1, S2).sell(S1, S2).timeout(*[S3] * 11).probe(S1)
+    run.depose(S1).recover()
+
+
+def _everyone_campaigns(run: Trial) -> None:
+    """Let each server ask all others for their votes, in a fork. Each request arrives twice."""
+    highest = max(run[name].current_term for name in run.names)
+    for name in run.names:
+        fork = run.fork().depose(name).lose()
+        if fork[name].is_leader:
+            fork.reboot(name)
+        fork.timeout(*[name] * (highest - fork[name].current_term))
+        for request in fork.do(Timeout(name)):
+            fork.do(Deliver(request))
+            fork.do(Deliver(request))
+
+
+STORIES = (
+    Story(rivals, 3),
+    Story(missed_order, 3),
+    Story(ordinary_day, 3),
+    Story(old_leader, 3),
+    Story(late_request, 3),
+    Story(second_campaign, 5),
+    Story(too_few_copies, 5),
+    Story(overtaking, 3),
+    Story(overtaking, 3, 1),
+    Story(figure_8, 3, 1),
+    Story(figure_8, 3),
+    Story(figure_8, 5, 1),
+    Story(stray_tail, 3, 1),
+    Story(same_order_twice, 3),
+    Story(second_reign, 5),
+    Story(repeated_refusals, 3, 2),
+    Story(second_campaign, 4),
+    Story(too_few_copies, 4),
+    Story(ordinary_day, 2),
+    Story(ordinary_day, 1),
+    Story(figure_7, 5, 2),
+    Story(many_terms, 3),
+    Story(long_log, 3),
+)
+
+FOR_FOLLOWERS = (Story(stray_tail, 3, 1), Story(stray_tail, 3), Story(missed_order, 3))
+"""These also run with the lab's leader, because the student's own may never send what a follower gets wrong."""

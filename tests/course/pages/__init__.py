@@ -1,0 +1,41 @@
+"""Right and wrong capstones. Each is plain.txt with a few replacements, as listed in right.toml and wrong.toml."""
+
+import linecache
+import tomllib
+import zlib
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from raft_lab.course.capstone.stages import STAGES
+
+HERE = Path(__file__).parent
+PLAIN = (HERE / "plain.txt").read_text(encoding="utf-8")
+HABITS = tomllib.loads((HERE / "right.toml").read_text(encoding="utf-8"))
+DESIGNS = HABITS.pop("designs")
+_BY_STAGE = tomllib.loads((HERE / "wrong.toml").read_text(encoding="utf-8"))
+WRONG = {name: (stage.number, edits) for stage in STAGES for name, edits in _BY_STAGE[stage.name].items()}
+
+
+def edited(edits: Sequence[str], source: str = PLAIN) -> str:
+    """Apply edits. Each is the name of a habit, or has the form "old => new"."""
+    for edit in edits:
+        if edit in HABITS:
+            source = edited(HABITS[edit], source)
+        else:
+            old, new = edit.split(" =>")
+            assert old in source, old
+            source = source.replace(old, new.removeprefix(" "), 1)
+    return source
+
+
+def page_of(source: str, stages: int = 5) -> Any:
+    """Run a page like a notebook's cell. Return its class, without the later stages."""
+    file = f"cell-{zlib.crc32(source.encode())}"
+    linecache.cache[file] = (len(source), None, source.splitlines(keepends=True), file)
+    namespace: dict[str, Any] = {"__name__": "__main__"}
+    exec(compile(source, file, "exec"), namespace)
+    for stage in STAGES[stages:]:
+        for name in stage.needs:
+            delattr(namespace["Raft"], name)
+    return namespace["Raft"]
