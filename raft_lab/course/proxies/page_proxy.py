@@ -7,11 +7,13 @@ from raft_lab.compare.situations.situation import Crash
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.proxies.asking import Asker
 from raft_lab.course.proxies.protocol import Request, StepInput, Variant
-from raft_lab.raft import Event, Outcome, Server, State
+from raft_lab.one_page.host import Hosted
+from raft_lab.raft import Event, Log, Outcome, Server, State
+from raft_lab.relatives.fixed_members import FixedMembers
 from raft_lab.sim.shop.server import Shop
 
 
-class _RemoteShop(Shop):
+class _RemoteShop(FixedMembers, Shop):
     """A shop whose servers run a page in another process.
 
     Attributes:
@@ -21,6 +23,15 @@ class _RemoteShop(Shop):
 
     sandbox: ClassVar[Asker]
     variant: ClassVar[Variant]
+
+    volatile: ClassVar = Hosted.volatile
+    promises: ClassVar = Hosted.promises
+    leaves_out: ClassVar = Hosted.leaves_out
+
+    @classmethod
+    def initial(cls, id: str, log: Log, current_term: int = 0, voted_for: str | None = None) -> State:
+        """See `Server.initial`. It is the same for all pages."""
+        return Hosted.initial(id, log, current_term, voted_for)
 
     @classmethod
     def step(cls, state: State, event: Event, now: int = 0) -> Outcome:
