@@ -69,6 +69,16 @@ def test_a_run_plays_from_the_trick_on_and_leads_back(page):
     expect(page.get_by_role("button", name="Play the run")).to_be_focused()
 
 
+def test_a_run_opens_where_the_picture_was(page):
+    shown = Shown(page, proof.nine_tricks())
+    page.add_style_tag(content="body { padding-block: 900px }")
+
+    press(page, "Rule 6", "Play the run")
+
+    expect(page.locator(".rl-lab[data-step]")).to_be_visible()
+    expect(shown.root).to_be_in_viewport(ratio=0.98)
+
+
 def test_after_a_restart_the_tricks_continue_with_the_first_unfinished_group(page):
     shown = Shown(page, proof.nine_tricks())
     press(page, "Rule 6")

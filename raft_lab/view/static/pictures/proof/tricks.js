@@ -131,18 +131,20 @@ class Tricks {
   }
 
   /**
-   * Scroll to what has changed, if the screen is too small for the board and the question together.
+   * Scroll to the whole widget, or to the part that has changed if the screen is too small for that.
    * @param {string} selector
    */
   #bringIntoView(selector) {
     const { root, height } = this.frame;
-    if (root.offsetHeight > height) root.querySelector(selector)?.scrollIntoView({ block: "nearest" });
+    const target = root.offsetHeight > height ? root.querySelector(selector) : root;
+    target?.scrollIntoView({ block: "nearest" });
   }
 
   /** Put a lab with the run in the place of the picture. */
   #playRun() {
     const { frame } = this;
     const holder = make("div");
+    frame.root.style.minHeight = `${Math.min(frame.root.offsetHeight, frame.height)}px`; // or the page would jump
     const tag = this.#phase === "off" ? `Without “${this.#trick.switch}”` : "With all rules";
     fill(frame.head)`${taskPart(tag, this.#trick.title, buttonPart("Back to the tricks", () => this.#leaveRun()))}`;
     fill(frame.aside)``;
@@ -153,7 +155,8 @@ class Tricks {
     const { tape } = this.#run;
     const model = recordedLabModel(tape, { show: ["large-logs", "votes"] });
     this.#lab = new Lab(model, holder, { label: "The run of this trick", parent: frame });
-    this.#lab.root.focus();
+    this.#focus(".rl-lab");
+    this.#bringIntoView(".rl-head");
     this.#lab.session.playIntroduction(tape.cursor);
   }
 
@@ -163,6 +166,7 @@ class Tricks {
     fill(this.frame.head)``;
     this.frame.band.hidden = false;
     this.#paint();
+    this.frame.root.style.minHeight = "";
     this.#focus(".rl-band-buttons button");
   }
 
