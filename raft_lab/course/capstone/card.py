@@ -39,6 +39,7 @@ _LOOKS = {
     "later": f"border:2px dashed {LINE};color:{SOFT}",
 }
 _SIGNS = {"passed": "✓", "failed": "✗"}
+_SIGNATURE = f"margin:10px 0 3px;font:700 {CODE_FONT};color:{LINK}"
 _COLUMN = "flex:1 1 320px;min-width:0"
 
 
@@ -105,7 +106,7 @@ def _next_stage(verdict: "CapstoneVerdict") -> list[str]:
 def _instructions(stage: int) -> str:
     brief = brief_of(stage)
     duties = "".join(
-        paragraph(f"<b>{element('span', 'code', escape(code))}</b><br>{_with_code(duty)}")
+        f'<div translate="no" style="{_SIGNATURE}">{escape(code)}</div><div>{_with_code(duty)}</div>'
         for code, duty in brief.write.items()
     )
     rules = "".join(paragraph(f"<b>Rule {rule.number}.</b> {escape(rule.exact)}") for rule in brief.rules)
@@ -119,7 +120,11 @@ def _with_code(text: str) -> str:
 
 
 def _mistake(verdict: "CapstoneVerdict") -> list[str]:
-    parts = [paragraph(escape(f"✗ {verdict.mistake or verdict.summary}"), "headline")]
+    sentence = verdict.mistake or verdict.summary
+    if verdict.failure_kind:  # an error message is too long for a headline
+        parts = [paragraph("✗ Your code stops with an error.", "headline"), paragraph(marked_up(sentence))]
+    else:
+        parts = [paragraph(escape(f"✗ {sentence}"), "headline")]
     if verdict.code:
         parts.append(_own_lines(verdict))
     if verdict.harm:

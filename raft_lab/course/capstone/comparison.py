@@ -19,7 +19,7 @@ class Comparison(Value):
     """Two pages, which a notebook shows side by side.
 
     Attributes:
-        yours: the student's code, or '' if it could not be saved.
+        yours: the student's code, or '' if Python no longer has it.
         ours: our code, or '' if the student may not see it yet.
     """
 

@@ -1,7 +1,9 @@
 """The scenes of lesson 14, in which the shop runs on the student's page."""
 
 import contextlib
+import inspect
 import io
+import linecache
 from itertools import pairwise
 
 from raft_lab.base.errors import RaftLabError
@@ -9,13 +11,13 @@ from raft_lab.base.words import names
 from raft_lab.course.capstone.comparison import Comparison
 from raft_lab.course.capstone.longest_night import MOVES, SERVERS
 from raft_lab.course.capstone.page_answer import PageAnswer
-from raft_lab.course.capstone.stages import STAGES, stages_written
+from raft_lab.course.capstone.stages import STAGES, names_up_to, stages_written
 from raft_lab.course.lessons.lesson_14 import YOUR_RAFT
 from raft_lab.course.progress import outline
-from raft_lab.course.progress.answers import achieved, my_answer, passed_answer
+from raft_lab.course.progress.answers import achieved, memory, my_answer, passed_answer
 from raft_lab.course.progress.directing import Stuck
 from raft_lab.course.progress.saving import Achievement
-from raft_lab.one_page.host import as_server
+from raft_lab.one_page.host import as_server, hosted
 from raft_lab.raft import Command, Server
 from raft_lab.sim import Cluster, World
 from raft_lab.sim.shop.server import Shop
@@ -26,10 +28,11 @@ from raft_lab.view.tours import Tour
 
 def your_shop() -> Lab:
     """Open a shop with the complete stages of the page that you checked last. The engine plays the other stages."""
-    page = PageAnswer(my_answer(YOUR_RAFT))
-    if refusal := page.refusal():
+    page = my_answer(YOUR_RAFT)
+    answer = PageAnswer(page)
+    if refusal := answer.refusal():
         raise RaftLabError(refusal)
-    written = stages_written(page.defines())
+    written = stages_written(answer.defines())
 
     def first_sale(cluster: Cluster) -> Progress:
         has_sold = bool(cluster.world.customers.tickets())
@@ -39,7 +42,7 @@ def your_shop() -> Lab:
         )
         return Progress("Sell a ticket.", _who_plays(written), has_sold, milestones)
 
-    cluster = Cluster(3, server=page.server(written, Shop.max_entries_per_message))
+    cluster = Cluster(3, server=hosted(page, Shop, only=names_up_to(written)))
     return cluster.lab(goal=first_sale, show=["commands", "next-event"], speed=2)
 
 
@@ -125,10 +128,17 @@ def _sells_in_an_outage(before: World, after: World) -> bool:
 
 
 def both_pages() -> Comparison:
-    """Show our page beside yours, once yours has passed all five stages."""
+    """Show our page once yours has passed all five stages. If it has passed since Python started, show both."""
     item = outline.item_of(YOUR_RAFT)
     achievement = achieved(item) if item else None
     if not (item and item.task and isinstance(achievement, Achievement)):
         return Comparison()
-    code, _, _ = achievement.module.rpartition("\nanswer = ")
-    return Comparison(code.strip(), item.task.solution)
+    return Comparison(_as_written(memory.passed.get(item.key)), item.task.solution)
+
+
+def _as_written(page: type | None) -> str:
+    """Return the cell that defines a page, or ''. The copy in `my_raft` has lost its comments and its order."""
+    handler = inspect.unwrap(getattr(page, "on_request_vote", object))
+    if not inspect.isfunction(handler):
+        return ""
+    return "".join(linecache.getlines(handler.__code__.co_filename))

@@ -1,0 +1,118 @@
+"""What lesson 14 shows: the verdict's card, and the shop on a student's page."""
+
+import pytest
+
+from course.pages import DESIGNS, PLAIN, edited, page_of
+from lessons.cells import LESSONS, code_cells, run_alone
+from raft_lab import Cluster, Shop, as_server
+from raft_lab.course import YOUR_RAFT
+from raft_lab.course.capstone.briefs import brief_of
+from raft_lab.course.capstone.lines import Line
+from raft_lab.course.capstone.longest_night import MOVES, SERVERS
+from raft_lab.course.capstone.stages import STAGES
+from raft_lab.course.capstone.verdict import CapstoneVerdict
+from raft_lab.course.exercises.feedback.card import card_of
+from raft_lab.course.progress.answers import remember
+from raft_lab.course.progress.directing import catch_up, elect, sell
+from raft_lab.course.scenes import capstone
+
+
+@pytest.fixture(autouse=True)
+def _in_an_empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def checked(page, *, passed=False):
+    remember(YOUR_RAFT, page, CapstoneVerdict(passed, ""))
+
+
+def words_of(lab):
+    return str({name: value for name, value in lab.get_state().items() if not name.startswith("_")})
+
+
+@pytest.mark.parametrize("stage", STAGES, ids=lambda stage: stage.name)
+def test_the_card_says_all_that_the_next_stage_needs(stage):
+    card = card_of(CapstoneVerdict(False, "", stages_passed=stage.number - 1, unwritten=stage.needs))
+
+    assert all(any(code.startswith(name) for code in brief_of(stage.number).write) for name in stage.needs)
+    assert all(f"Rule {number}." in card for number in stage.rules)
+    assert (card.count("✓"), card.count("✗")) == (stage.number - 1, 0)
+    assert f"the {stage.name}: next" in card
+
+
+def test_the_card_shows_the_blamed_line_as_text_or_else_the_lines_that_ran():
+    code = tuple(Line(number, "vote", "if a <b> c:") for number in (7, 8, 9, 12))
+
+    assert "if a &lt;b&gt; c:" in card_of(CapstoneVerdict(False, "", failed_stage=1, code=code, blamed=(8,)))
+    assert "vote: 7–9, 12" in card_of(CapstoneVerdict(False, "", failed_stage=1, code=code))
+
+
+def test_the_draft_fails_stage_1_with_a_run_but_its_shop_sells():
+    draft = next(cell for cell in code_cells(LESSONS[14]) if cell.id == "l14-raft-answer")
+    verdict = run_alone(draft.source)
+    assert (verdict.failed_stage, verdict.counterexample.violation.invariant) == (1, "Election Safety")
+
+    cluster = capstone.your_shop().cluster
+    cluster.run_until(leader=True)
+    sell(cluster, "Ben", 14, cluster.leader)
+
+
+@pytest.mark.parametrize(
+    ("stages", "words"),
+    [
+        (0, "The engine plays every part"),
+        (2, "the voter and the follower. The engine still plays the leader and the candidate,"),
+        (4, "The engine only chooses what survives a crash."),
+        (5, "Your code plays every part."),
+    ],
+)
+def test_the_shop_says_what_the_engine_still_plays(stages, words):
+    checked(page_of(PLAIN, stages))
+    lab = capstone.your_shop()
+
+    assert words in words_of(lab)
+    elect(lab.cluster, "S1")
+    sell(lab.cluster, "Ben", 14, "S1")
+
+
+@pytest.mark.parametrize("design", DESIGNS)
+def test_every_right_design_gets_through_the_night(design):
+    cluster = Cluster(SERVERS, server=as_server(page_of(edited(DESIGNS[design])), Shop))
+    for move in MOVES:
+        for detour in move.detours:
+            fork = cluster.now
+            detour.run(cluster)
+            assert not cluster["S2"].is_leader
+            cluster.goto(fork)
+        move.run(cluster)
+
+    assert len(cluster.world.customers.tickets()) == 3
+    assert capstone.noors_list(cluster).solved
+
+
+def test_only_a_page_that_has_passed_plays_the_night_and_opens_ours():
+    checked(page_of(PLAIN, stages=4))
+    assert "A rehearsal, with our engine" in words_of(capstone.the_longest_night())
+    assert "on_request_vote" not in capstone.both_pages()._repr_html_()
+
+    checked(page_of(PLAIN), passed=True)
+    assert "on your code alone" in words_of(capstone.the_longest_night())
+    assert capstone.both_pages().yours == PLAIN
+    assert "class Raft" in capstone.both_pages().ours
+
+
+def test_a_mistake_that_the_check_has_missed_gets_no_happy_ending():
+    page = page_of(PLAIN)
+    page.persistent = ("current_term", "voted_for")
+    checked(page, passed=True)
+
+    assert "The night stops here" in words_of(capstone.the_longest_night())
+
+
+def test_an_ordinary_sale_does_nothing_on_noors_list():
+    cluster = Cluster(3, server=as_server(page_of(PLAIN), Shop))
+    elect(cluster, "S1")
+    sell(cluster, "Ben", 14, "S1")
+    catch_up(cluster, "S3", "S1")
+
+    assert not any(is_reached for _, is_reached in capstone.noors_list(cluster).milestones)
