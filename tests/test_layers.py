@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 PACKAGE = Path(__file__).parents[1] / "raft_lab"
-LOWER_LAYERS = ("_moved", "base", "raft", "relatives", "sim", "histories", "search", "compare", "check")
+LOWER_LAYERS = ("_moved", "base", "raft", "relatives", "sim", "one_page", "histories", "search", "compare", "check")
 
 SHOWING = "raft_lab.base.showing"
 """The only module that imports from higher layers: types, and each view inside the function that needs it."""

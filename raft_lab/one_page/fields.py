@@ -45,7 +45,7 @@ def first_fields(page: Page, name: str, peers: tuple[str, ...], host: Any) -> di
         for field, value in fields.items():
             is_immutable = type(value) in ATOMS or isinstance(value, tuple | frozenset | Enum)
             if value is getattr(twin, field, None) and value is not host and not is_immutable:
-                page.share(field, value)
+                page.share(name, field, value)
         fields |= {field: getattr(new, field) for field in _REQUIRED}  # the class itself may have the first value
         page.first_fields[key] = Freezer(page, {"server": new, "host": host}).fields(fields)
     return page.first_fields[key]

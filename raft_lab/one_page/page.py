@@ -80,9 +80,13 @@ class Page:
             self.key_of(constant)
         for binding in code.bindings:
             self._add_constant(binding.name, binding.value)
-        self._class_data = [
-            (base, name) for base in cls.__mro__ for name, value in vars(base).items() if _is_data(name, value)
-        ]
+        self._class_data: list[tuple[type, str]] = []
+        for base in cls.__mro__:
+            for name, value in vars(base).items():
+                if _is_data(name, value):
+                    self._class_data.append((base, name))
+                elif not name.startswith("__") and not isinstance(value, type | Enum):
+                    self._watch(f"{base.__name__}.{name}", value)
 
     def _find(self, name: str) -> object:
         """Return the class that the page means by this name. If it has none yet, return that of our own page."""
@@ -145,10 +149,17 @@ class Page:
 
     # What servers share
 
-    def share(self, field: str, value: object) -> None:
-        """Record that `__init__` gives every server the very same object in this field."""
-        self.key_of(value, field)
-        self._shared[f"the {type(value).__name__} in self.{field}"] = value
+    def share(self, server: str, field: str, value: object) -> None:
+        """Record that `__init__` puts an object into a field without creating it."""
+        self.key_of(value, f"{server}'s {field}")
+        self._watch(f"the {type(value).__name__} in self.{field}", value)
+
+    def _watch(self, what: str, value: object) -> None:
+        """Watch a container, or an object of the student's own. A library's object, such as a logger, may change."""
+        if isinstance(value, MUTABLE):
+            self._shared.setdefault(what, value)
+        elif type(value).__module__ == self.cls.__module__ and hasattr(value, "__dict__"):
+            self._shared.setdefault(what, vars(value))
 
     def shared_values(self) -> dict[str, Any]:
         """Return a copy of each value that all servers share, by its description."""
@@ -170,7 +181,7 @@ class Page:
             elif vars(base).get(name) is not earlier:
                 setattr(base, name, earlier)
         for what, value in self._shared.items():
-            if what in before and isinstance(value, MUTABLE):
+            if what in before:
                 _refill(value, before[what])
 
 

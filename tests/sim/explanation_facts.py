@@ -80,6 +80,8 @@ class Step:
 
         Let the server do the step again, and watch it.
         """
+        if hasattr(self.before.behaviour, "page"):  # it has no method to watch, and only one configuration
+            return [(self.old.commit_index + 1, self.new.commit_index, self.old.configuration)]
         found = []
 
         class Watched(self.before.behaviour):
@@ -236,6 +238,15 @@ def has_joint_votes(s, f):
     )
 
 
+def recipients(s, kind):
+    return {m.dst for m in s.said if type(m).__name__ == kind}
+
+
+def goes_along(s):
+    """Whether the server sends anything but a refusal."""
+    return any(getattr(m, "success", True) and getattr(m, "vote_granted", True) for m in s.said)
+
+
 def ignores_as(role):
     """The server is in this role, where the answer does not count, and does nothing."""
 
@@ -348,7 +359,9 @@ CHECKS = {
         s.m.term == f["old"] < f["term"] == s.old.current_term
         and any((m.dst, m.term) == (f["src"], f["old"]) for m in s.said)
     ),
-    "acts_on_old": lambda s, f: s.m.term == f["old"] < f["term"] == s.old.current_term and s.old != s.new,
+    "acts_on_old": lambda s, f: (
+        s.m.term == f["old"] < f["term"] == s.old.current_term and (s.old != s.new or goes_along(s))
+    ),
     "ignores_as_leader": ignores_as(Leader),
     "ignores_as_candidate": ignores_as(Candidate),
     "ignores_as_precandidate": ignores_as(PreCandidate),
@@ -607,6 +620,18 @@ CHECKS = {
     "unchanged": lambda s, f: s.old == s.new,
     "does_nothing": lambda s, f: s.old == s.new,
     # Programs
+    "crashes_with_more": lambda s, f: s.action.verb == "crash" and s.new.on_disk == s.old.on_disk,
+    "sends_no_reply": lambda s, f: s.m.src not in recipients(s, f"{type(s.m).__name__}Reply"),
+    "skips_heartbeats": lambda s, f: s.action.verb == "heartbeat" and not f["skipped"] & recipients(s, "AppendEntries"),
+    "is_candidate": lambda s, f: (
+        isinstance(s.new.role, Candidate)
+        and s.new.current_term == f["term"]
+        and f["asked"] == (recipients(s, "RequestVote") or "nobody")
+    ),
+    "does_not_go_back": lambda s, f: (
+        not s.m.success
+        and (not s.new.is_leader or s.new.role.progress[s.m.src].next_index >= s.old.role.progress[s.m.src].next_index)
+    ),
     "is_killed": lambda s, f: s.action.verb == "crash" and s.name in s.done.world.crashed,
     "receives": lambda s, f: s.m.dst == s.name if s.m else shortened(s.action.op) in f["what"],
     "is_no_voter": lambda s, f: s.old == s.new and not s.new.configuration.is_voter(s.name),

@@ -76,6 +76,9 @@ def test_a_run_of_our_own_server_classes_opens_by_itself(name, tmp_path):
     if name == "PrimaryAndBackup":  # it has two servers, and none of Raft's rules
         cluster = Cluster(2, server=load_class(name))
         cluster.timeout("S2")
+    elif name.startswith("OnePage"):  # its other rules are in its own code
+        cluster = Cluster(3, server=load_class(name), rules=["one entry a message"])
+        cluster.swap(load_class(name), without=["session de-duplication"])
     else:
         cluster = Cluster(3, server=load_class(name), rules=["pre-vote"])
         rule = "log consistency check" if "Paxos" in name else "durable vote"  # Paxos need not remember its vote

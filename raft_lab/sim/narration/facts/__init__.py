@@ -15,6 +15,7 @@ that do something else, and they name every important change: term, role, log an
     paxos_logs.py      what changed in a log whose entries can get another term
     paxos_state.py     what a server of Paxos remembers besides Raft's state
     rival_leaders.py   two leaders of one term, whose entries look alike
+    pages.py           a class from `as_server`, which may send and save other things than Raft
     backup.py          a primary and its backup, which need none of Raft's words
     environment.py     steps that concern no server: the network, time and clients
 """

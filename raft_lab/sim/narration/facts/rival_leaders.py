@@ -15,7 +15,7 @@ def meets_rival(step: ServerStep) -> list[Fact]:
 
 def unstored_entry(step: ServerStep, m: rpc.AppendEntries) -> Fact | None:
     """Name the first entry of an accepted message that is not in the follower's log, if there is one."""
-    if not step.traits.is_relative:
+    if not step.traits.is_relative and not step.traits.is_page:
         return None
     log = step.new.log
     for index, sent in enumerate(m.entries, start=m.prev_log_index + 1):
@@ -29,7 +29,8 @@ def unstored_entry(step: ServerStep, m: rpc.AppendEntries) -> Fact | None:
 def misread_commit(step: ServerStep, m: rpc.AppendEntries, entries: Entries) -> Fact | None:
     """Name the first of these committed entries that is something else in the leader's log, if there is one."""
     leader = step.before.servers.get(m.src)
-    if not step.traits.is_relative or leader is None or not leader.is_leader or leader.current_term != m.term:
+    may_differ = step.traits.is_relative or step.traits.is_page
+    if not may_differ or leader is None or not leader.is_leader or leader.current_term != m.term:
         return None
     for index in range(entries.first, entries.last + 1):
         own, theirs = entry_at(step.new.log, index), entry_at(leader.log, index)

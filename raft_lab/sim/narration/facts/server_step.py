@@ -46,7 +46,7 @@ class ServerStep:
     def state_is_unchanged(self) -> bool:
         """Return whether nothing changed, except for what waits for the disk."""
         new = replace(self.new, waiting=self.old.waiting, disk=self.old.disk)
-        if self.traits.reports_own_state:  # its extra state grows with every line that it reads
+        if self.traits.reports_own_state or self.traits.is_page:  # its extra state may change with every message
             new = replace(new, extra=self.old.extra)
         return new == self.old
 

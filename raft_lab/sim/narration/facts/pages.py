@@ -1,0 +1,72 @@
+"""Correct the facts about a page. The usual ones assume that a server sends and saves what the lab's Raft does."""
+
+from raft_lab.raft import messages as rpc
+from raft_lab.raft.state import Candidate, Leader
+from raft_lab.sim import actions
+from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.wording import Fact, message_name
+
+_REFUSALS = ("refuses_old_term", "voted_already", "log_is_newer", "does_not_vote", "ignores_candidate")
+
+
+def true_of_page(step: ServerStep, facts: list[Fact]) -> list[Fact]:
+    """Return the facts of a step, without claims about what the page has not done."""
+    m = step.message
+    facts = [_corrected(step, fact) for fact in facts if fact.kind != "because_leads"]
+    if isinstance(m, rpc.RequestVote | rpc.AppendEntries) and not _recipients(step, *rpc.ANSWERS):
+        facts = [fact for fact in facts if fact.kind not in _REFUSALS]
+        return [*facts, step.fact("sends_no_reply", what=message_name(m))]
+    return facts
+
+
+def _recipients(step: ServerStep, *kinds: type) -> frozenset[str]:
+    return frozenset(m.dst for m in step.done.sent if isinstance(m, kinds))
+
+
+def _corrected(step: ServerStep, fact: Fact) -> Fact:
+    peers = frozenset(step.before.servers) - {step.name}
+    asked = _recipients(step, rpc.RequestVote)
+    is_candidate = isinstance(step.action, actions.Timeout) and isinstance(step.new.role, Candidate)
+    match fact.kind:
+        case "sends_heartbeats" if skipped := peers - _recipients(step, rpc.AppendEntries):
+            return step.fact("skips_heartbeats", skipped=skipped)
+        case "campaigns" if asked == peers:
+            return fact
+        case "campaigns" | "does_nothing" | "new_term" if is_candidate:
+            return step.fact("is_candidate", term=step.new.current_term, asked=asked or "nobody")
+        case "refuses_old_term" if any(map(_says_yes, step.done.sent)):
+            return step.fact("acts_on_old", **fact.data)
+        case "too_late" if step.done.sent:
+            return step.fact("acts_on_old", **fact.data)
+        case "retries" | "known_refusal" | "stays_there":
+            return _after_refusal(step, fact)
+        case "deletes" if not _has_conflict(step):
+            return step.fact("deletes_needlessly", **fact.data)
+        case "deletes_needlessly" if _has_conflict(step):
+            return step.fact("deletes", **fact.data)
+        case "crashes" if step.new.commit_index or step.new.last_applied or step.new.extra or step.new.leader_id:
+            return step.fact("crashes_with_more")
+    return fact
+
+
+def _says_yes(reply: rpc.Message) -> bool:
+    return getattr(reply, "vote_granted", False) or getattr(reply, "success", False)
+
+
+def _after_refusal(step: ServerStep, fact: Fact) -> Fact:
+    """Say that a leader goes back only if it does. If it does not, only the page knows why."""
+    assert step.message is not None
+    peer, old, new = step.message.src, step.old.role, step.new.role
+    leads = isinstance(old, Leader) and isinstance(new, Leader)
+    if leads and new.progress[peer].next_index < old.progress[peer].next_index:  # type: ignore[union-attr]
+        return fact
+    return step.fact("does_not_go_back", peer=peer)
+
+
+def _has_conflict(step: ServerStep) -> bool:
+    """Return False if the server has received entries, and nothing in that message contradicts its log."""
+    m, log = step.message, step.old.log
+    if not isinstance(m, rpc.AppendEntries):
+        return True
+    terms = enumerate([m.prev_log_term, *(entry.term for entry in m.entries)], start=m.prev_log_index)
+    return any(index <= log.last_index and not log.matches(index, term) for index, term in terms)
