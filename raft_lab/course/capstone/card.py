@@ -40,6 +40,7 @@ _LOOKS = {
 }
 _SIGNS = {"passed": "✓", "failed": "✗"}
 _SIGNATURE = f"margin:10px 0 3px;font:700 {CODE_FONT};color:{LINK}"
+_RULES = f"align-self:start;padding:2px 12px 8px;border-radius:11px;background:{WASH};font-size:13px"
 _COLUMN = "flex:1 1 320px;min-width:0"
 
 
@@ -109,8 +110,9 @@ def _instructions(stage: int) -> str:
         f'<div translate="no" style="{_SIGNATURE}">{escape(code)}</div><div>{_with_code(duty)}</div>'
         for code, duty in brief.write.items()
     )
+    duties += paragraph(f"Stuck? There are hints below, under <b>Stage {stage}</b>.", "quiet")
     rules = "".join(paragraph(f"<b>Rule {rule.number}.</b> {escape(rule.exact)}") for rule in brief.rules)
-    strip = f"{_COLUMN};padding:2px 12px 8px;border-radius:11px;background:{WASH};font-size:13px"
+    strip = f"{_COLUMN};{_RULES}"
     columns = f'<div style="{_COLUMN}">{duties}</div><div style="{strip}">{rules}</div>'
     return f'<div style="display:flex;flex-wrap:wrap;gap:18px;margin-top:8px">{columns}</div>'
 

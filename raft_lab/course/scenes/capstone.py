@@ -117,7 +117,7 @@ def _deletes_an_order(before: World, after: World) -> bool:
     for name, state in before.servers.items():
         log = after.servers[name].log
         if log is not state.log:
-            deleted = set(state.log.entries) - set(log.entries)
+            deleted = set(state.log) - set(log)
             if any(isinstance(entry.value, Command) for entry in deleted):
                 return True
     return False
