@@ -39,6 +39,7 @@ MISTAKES = [  # the changes, and a pattern for the message
     (("[Entry(0, None)]", "[]"), r"must start with self.log = \[Entry\(0, None\)\]"),
     (("last_applied].command", "last_applied]"), "not the whole entry"),
     (("self.last_applied += 1", "pass"), "takes too long: apply_committed on S. .* line"),
+    ((SEND, f"while True: {SEND}"), r"Which loop never ends\? \(line"),
     (in_init("self.numbers = (n for n in peers)"), "cannot keep the generator in numbers"),
     (
         ("        self.next_index = {}", "", "    persistent", "    next_index = {}\n    persistent"),

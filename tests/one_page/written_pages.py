@@ -123,6 +123,7 @@ WRONG = {
     "forgets its vote": ('"voted_for", ', ""),
     "saves too much": ('"log")', '"log", "role", "last_applied", "next_index", "match_index")'),
     "no vote reply": ("self.host.send(candidate, RequestVoteReply(self.current_term, granted))", "pass"),
+    "an unrecorded vote": ("self.voted_for = candidate", "pass"),
     "no refusal": ("self.host.send(leader, refusal)", "pass"),
     "few heartbeats": ("peers:\n            self.send_entries", "peers[1:]:\n            self.send_entries"),
     "keeps its term": ("self.current_term += 1", "pass"),

@@ -1,6 +1,6 @@
 """Correct the facts about a page. The usual ones assume that a server sends and saves what the lab's Raft does."""
 
-from raft_lab.raft import messages as rpc
+from raft_lab.raft import Server, messages as rpc
 from raft_lab.raft.state import Candidate, Leader
 from raft_lab.sim import actions
 from raft_lab.sim.narration.facts.server_step import ServerStep
@@ -44,7 +44,9 @@ def _corrected(step: ServerStep, fact: Fact) -> Fact:
             return step.fact("deletes_needlessly", **fact.data)
         case "deletes_needlessly" if _has_conflict(step):
             return step.fact("deletes", **fact.data)
-        case "crashes" if step.new.commit_index or step.new.last_applied or step.new.extra or step.new.leader_id:
+        case "votes" if step.new.voted_for != fact.data["candidate"]:
+            return step.fact("votes_unrecorded", **fact.data)
+        case "crashes" | "loses_data" if step.new != Server.crashed(step.old) and step.new.on_disk == step.old.on_disk:
             return step.fact("crashes_with_more")
     return fact
 
