@@ -10,13 +10,14 @@ from html import unescape
 
 import pytest
 
-from course import answer_cells
+from course import answer_cells, pages
 from course.kernel import Kernel
 from grading.handed_in import cell, notebook
 from grading.own_tasks import write_example
 from raft_lab.cli.dispatch import main
 from raft_lab.course import YOUR_RAFT
 from raft_lab.course.capstone.stages import STAGES
+from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.lessons.answer_cells import between, solved, split
 from raft_lab.course.lessons.graded import GRADED
@@ -73,9 +74,16 @@ def _in_an_empty_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
 
+@pytest.fixture
+def _few_runs():
+    with briefly():
+        yield
+
+
 @pytest.mark.slow
 def test_a_plain_file_earns_all_points_and_is_recognised_as_the_published_one():
-    mark = mark_of(TASK.solution, "raft.py")
+    demo = "if __name__ == '__main__':\n    server = Raft('S1', [], None)\n    server.on_election_timeout()"
+    mark = mark_of(TASK.solution + demo, "raft.py")
     assert (mark.passed, mark.points, mark.note) == (True, 20, ""), mark.summary
     assert mark.code == published(TASK.name)
 
@@ -90,6 +98,7 @@ UNFINISHED_FOLLOWERS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("title", UNFINISHED_FOLLOWERS)
+@pytest.mark.usefixtures("_few_runs")
 def test_an_unfinished_stage_keeps_the_earlier_points(title):
     _, mark = both_verdicts(f"{up_to(1)}    {UNFINISHED_FOLLOWERS[title]}")
     assert mark.points == 4
@@ -142,9 +151,26 @@ class Raft(Raft):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("_few_runs")
 def test_own_fields_and_classes_work_in_the_sandbox():
     _, mark = both_verdicts(up_to(1) + OWN_TYPES)
     assert mark.points == 4
+
+
+@pytest.mark.repetition
+@pytest.mark.parametrize("name", pages.DESIGNS)
+def test_every_safe_design_passes_in_the_grader_too(name):
+    _, mark = both_verdicts(pages.edited(pages.DESIGNS[name]))
+    assert mark.passed
+
+
+@pytest.mark.repetition
+@pytest.mark.parametrize("name", pages.WRONG)
+def test_every_mistake_gets_the_same_run_and_lines_in_the_grader(name):
+    _, edits = pages.WRONG[name]
+    verdict, mark = both_verdicts(pages.edited(edits))
+    assert verdict.where in mark.found
+    assert not mark.needs_a_look()
 
 
 BORROWED = {
@@ -168,6 +194,7 @@ def test_our_code_earns_nothing(title):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("_few_runs")
 def test_a_record_rescues_the_passed_stages_but_gives_no_tick(tmp_path):
     with Kernel() as kernel:
         checked = kernel.run(between(DRAFT, up_to(1)), TASK.cell)
@@ -180,6 +207,7 @@ def test_a_record_rescues_the_passed_stages_but_gives_no_tick(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("_few_runs")
 def test_the_instructor_learns_if_the_notebook_showed_more_stages():
     output = {"data": {"text/html": Record(TASK.name, "", share=0.6).html()}}
     mark = mark_of(notebook([cell(TASK.cell, between(DRAFT, up_to(1))) | {"outputs": [output]}]))
@@ -215,6 +243,7 @@ def test_unless_it_is_named_the_total_stays_and_the_instructor_is_told(handed_in
     ("options", "points", "most"),
     [([], None, "96"), (["--lessons", "01,14"], "4", "32"), (["--exercises", "your-raft"], "4", "20")],
 )
+@pytest.mark.usefixtures("_few_runs")
 def test_the_command_counts_it_or_says_how(handed_in, tmp_path, capsys, options, points, most):
     assert main(["grade", str(handed_in), "--out", "grades.csv", "--workers", "1", *options]) == 0
     ada, _ = csv.DictReader((tmp_path / "grades.csv").read_text(encoding="utf-8").splitlines())

@@ -92,7 +92,7 @@ class Mark(Value):
         rule: the rule that the answer breaks, with its section.
         situation: the smallest situation in which the answer differs from the rule.
         expected: what the rule says in that situation.
-        found: what the answer does instead.
+        found: what the answer does instead. For the capstone, the lines that made the mistake, and its harm.
         steps: the shortest run that shows the mistake, one sentence for each step.
         run: the same run in the form that the browser plays, or None.
         looked: how much the checks have tried.
@@ -106,8 +106,7 @@ class Mark(Value):
         checked: if the notebook shows a better result, the code that earned it, as far as that is known.
         scenarios: for a program, how it did in each named scenario of the level.
         credit: a sentence that explains partial credit for these scenarios.
-        story: for a program, the `steps` with the lines that it read and wrote, or with the steps that repeat. For the
-            capstone, the `steps` with the student's lines that made the mistake.
+        story: for a program, the `steps` with the lines that it read and wrote, or with the steps that repeat.
         doubt: the kind of remark in `shown`: "too_many", "untested" or "skipped". It is None for all others.
     """
 
@@ -276,6 +275,8 @@ def _as_plain_text(mark: Mark) -> str:
     lines = [mark.corrected or mark.shown, mark.summary]
     if mark.situation:
         lines.append(f"{mark.situation} {mark.expected} {mark.found}")
+    else:
+        lines.append(mark.found)
     if mark.property and mark.steps:
         lines.append(f"Broken property: {mark.property}")
     if mark.rule:

@@ -260,9 +260,8 @@ def mark_of(exercise: Task | str, verdict: Verdict, course: Course = OURS) -> Ma
             steps=tuple(sentence.strip() for sentence in run.sentences()),
             run=playable(run),
         )
-    if isinstance(verdict, CapstoneVerdict) and mark.steps:
-        paragraphs = ("\n".join(mark.steps), verdict.where, verdict.harm)
-        mark = replace(mark, story="\n\n".join(filter(None, paragraphs)))
+    if isinstance(verdict, CapstoneVerdict):
+        mark = replace(mark, found=f"{verdict.where}\n\n{verdict.harm}".strip())
     return mark
 
 

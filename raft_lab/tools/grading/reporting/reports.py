@@ -59,7 +59,7 @@ def student_page(result: Result, course: Course = OURS) -> str:
 def _asides_of(mark: Mark) -> list[str]:
     """Return the sentences in small print below a mark."""
     asides = [sentence for sentence in (mark.looked, mark.note) if sentence]
-    if mark.layer and not mark.passed:
+    if mark.layer and mark.states and not mark.passed:
         unit = _WHAT_A_LAYER_COUNTS.get(mark.layer, "of them")
         asides.append(f"Caught by {mark.layer}, after {mark.states:,} {unit}.")
     if mark.notebook:

@@ -140,7 +140,8 @@ class _Search:
         self.slicer = Slicer(predefined)
         for number, cell in enumerate(cells):
             try:
-                self.slicer.add(number, _parse_cell(cell.source, file_name_of(number)).body)
+                nodes = _parse_cell(cell.source, file_name_of(number)).body
+                self.slicer.add(number, [node for node in nodes if not (task.is_capstone and _is_demo(node))])
             except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
                 self.syntax_errors[number] = _explain_syntax_error(error, cell.source)
 
@@ -248,6 +249,11 @@ class _Search:
         """Return the statements that define `value`, and the other names that belong to an answer."""
         others = [ast.Name(name, ast.Load()) for name in self.task.also_defines]
         return self.slicer.needed(ast.Tuple([value, *others], ast.Load()), end)
+
+
+def _is_demo(node: ast.stmt) -> bool:
+    """Return whether this is the block with which a file tries out its class. It may run for minutes."""
+    return isinstance(node, ast.If) and ast.unparse(node.test) == "__name__ == '__main__'"
 
 
 def _checked_values(statement: ast.stmt, check_names: Collection[str]) -> Iterator[ast.expr]:
