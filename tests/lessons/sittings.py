@@ -23,8 +23,6 @@ PRACTICE_MINUTES = 4  # to get three questions of one kind right in a row
 MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage includes finding its mistakes
     "l1-practice-questions": PRACTICE_MINUTES,
     "l2-practice-questions": 2 * PRACTICE_MINUTES,
-    "l1-practice-questions": PRACTICE_MINUTES,
-    "l2-practice-questions": 2 * PRACTICE_MINUTES,
     "l13-practice-mixed": 5 * PRACTICE_MINUTES,
     "l13-tricks-picture": 15,
     "l13-lines-picture": 7,
