@@ -200,7 +200,7 @@ class Instance:
             self._check_new_field(name)
         frozen = Freezer(self._page, self._given).fields(fields)
         if frozen["log"] != self._implied["log"]:
-            self._entries()
+            self._entries(frozen["log"])
         return frozen
 
     def _check_new_field(self, name: str) -> None:
@@ -209,19 +209,22 @@ class Instance:
         if meant := closest(name, self._first, _MISSPELLED):
             raise Mistake("misspelled field", field=name, meant=meant)
 
-    def _entries(self) -> tuple[Entry, ...]:
+    def _entries(self, frozen_log: Any) -> tuple[Entry, ...]:
         log = self.object.log
         if not isinstance(log, list):
             raise Mistake("log", value=log)
         if not log or getattr(log[0], "term", 0) > 0:
             raise Mistake("placeholder")
+        tag, _, items = frozen_log
+        if tag == "list" and set(map(type, items)) == {Entry}:  # freezing has already translated them
+            return tuple(items[1:])
         return tuple(map(lab_entry, log[1:]))
 
     def publish(self, received: Message | None = None) -> OwnFields:
         """Update the lab's copy from the page. Return the fields that do not follow from that copy."""
         frozen, server = self.check(), self._server
         if frozen["log"] != self._implied["log"]:
-            self._publish_log()
+            self._publish_log(self._entries(frozen["log"]))
         server.role = self._lab_role(received)
         for name in (*_NUMBERS, "voted_for"):
             setattr(server, name, frozen[name])
@@ -230,8 +233,8 @@ class Instance:
         own = [(name, value) for name, value in frozen.items() if value != expected.get(name, ABSENT)]
         return (*own, *((name, ABSENT) for name in sorted(expected.keys() - frozen.keys())))
 
-    def _publish_log(self) -> None:
-        log, entries = self._server.log, self._entries()
+    def _publish_log(self, entries: tuple[Entry, ...]) -> None:
+        log = self._server.log
         if entries[: len(log)] != log.after(0):
             self._server.log = log.truncate(1).append(*entries)
         elif len(entries) > len(log):

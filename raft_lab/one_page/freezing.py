@@ -71,7 +71,7 @@ class Freezer:
             return value
         if id(value) in self._references:
             return self._references[id(value)]
-        if kind is self._page.entry.cls and (entry := self._plain_entry(value)):
+        if kind is self._page.entry.cls and (entry := self._page.twins.get(id(value)) or self._plain_entry(value)):
             return entry
         if id(value) in self._page.keys:
             return "constant", self._page.keys[id(value)], ()

@@ -16,6 +16,7 @@ from raft_lab.raft.guard.student_code import enclosing_variables, nested_code, s
 ATOMS = frozenset({type(None), bool, int, float, str, bytes})
 MESSAGES = ("RequestVote", "RequestVoteReply", "AppendEntries", "AppendEntriesReply")
 MUTABLE = (list, dict, set, deque)
+_MAX_TWINS = 4_000
 
 
 class Form:
@@ -54,6 +55,7 @@ class Page:
         read: the names that its code reads as attributes, or mentions in strings.
         written: the names of the attributes that its code assigns.
         keys: by `id`, the key of each constant: a class, code or another object that belongs to no single server.
+        twins: by `id`, the page's entry for one of the lab's, and the reverse. Only tuples can be reused like this.
         first_fields: the frozen fields of each new server so far, by its name, its peers and its entries per message.
     """
 
@@ -72,6 +74,7 @@ class Page:
         self.messages = {name: Form(name, self._find(name)) for name in MESSAGES}
         self.first_fields: dict[tuple[str, tuple[str, ...], int], dict[str, Any]] = {}
 
+        self.twins: dict[int, Any] = {}
         self.keys: dict[int, str] = {}
         self._constants: dict[str, Any] = {}
         self._shared: dict[str, Any] = {}
@@ -109,9 +112,16 @@ class Page:
 
     def plain_entry(self, entry: Entry, index: int = 0) -> Any:
         """Return the page's entry for the lab's entry at `index`."""
+        if twin := self.twins.get(id(entry)):
+            return twin
         command = None if type(entry.value) is Noop else entry.value
         if not self.entry.own_fields:
-            return self.entry.cls(term=entry.term, command=command)
+            plain = self.entry.cls(term=entry.term, command=command)
+            if isinstance(plain, tuple):
+                if len(self.twins) > _MAX_TWINS:
+                    self.twins = {}
+                self.twins |= {id(entry): plain, id(plain): entry}  # each keeps the other's `id` in use
+            return plain
         own: dict[str, object] = dict.fromkeys(self.entry.required)
         if "index" in self.entry.own_fields:
             own["index"] = index

@@ -84,7 +84,7 @@ def _lab_value(page: Page, kind: str, name: str, message: Any) -> object:
     value = getattr(message, name)
     if name == "entries":
         if isinstance(value, list | tuple) and not hasattr(value, "command"):
-            return tuple(map(lab_entry, value))
+            return tuple(page.twins.get(id(entry)) or lab_entry(entry) for entry in value)
         expected = "a list of entries"
     elif name in _TRUTH_VALUES:
         if value in (True, False, None):

@@ -2,6 +2,7 @@
 
 import copy
 import pickle
+from collections import defaultdict
 
 import pytest
 
@@ -10,6 +11,7 @@ from raft_lab import ActionRefused, Cluster, Command, RaftLabError, Server, Shop
 from raft_lab.one_page import Raft
 from raft_lab.one_page.declaration import HANDLERS
 from raft_lab.one_page.host import hosted
+from raft_lab.one_page.wire import plain_message
 from raft_lab.raft.server import _handler_of
 from raft_lab.raft.state import Receive
 from raft_lab.sim.narration.narrator import narrate
@@ -26,18 +28,14 @@ class Recorder:
 
     def __init__(self, entries_per_message):
         self.entries_per_message = entries_per_message
-        self.calls = []
+        self.calls = defaultdict(list)
 
     def __getattr__(self, name):
-        return lambda *arguments: self.calls.append((name, copy.deepcopy(arguments)))
+        return lambda *arguments: self.calls[name].append(copy.deepcopy(arguments))
 
 
 def data_of(page):
     return {name: value for name, value in vars(page).items() if name != "host" and not callable(value)}
-
-
-def by_recipient(calls):
-    return sorted(calls, key=lambda call: call[1][0] if call[0] == "send" else "")
 
 
 def compare_with_long_lived_objects(page, seed):
@@ -55,7 +53,7 @@ def compare_with_long_lived_objects(page, seed):
             vars(objects[name]).update(saved)
         if action.verb not in ("deliver", "timeout", "heartbeat", "propose"):
             continue
-        live, host.calls = objects[name], []
+        live, host.calls = objects[name], defaultdict(list)
         event = Receive(action.message) if action.verb == "deliver" else action.event
         if action.verb == "deliver":
             m = copy.deepcopy(originals[action.message])
@@ -65,10 +63,15 @@ def compare_with_long_lived_objects(page, seed):
             live.on_client_request(Command(event.op, event.client, event.seq))
         else:
             getattr(live, _handler_of(type(event).__name__))()
-        calls = run.server.observed(before.servers[name], event).calls
-        assert by_recipient(call[:2] for call in calls) == by_recipient(host.calls)
-        sent = [arguments[1] for kind, arguments in by_recipient(host.calls) if kind == "send"]
-        originals.update(zip(done.sent, sent, strict=True))
+        sent = sorted(host.calls["send"], key=lambda arguments: arguments[0])
+        assert [(m.dst, plain_message(run.server._declared, m)) for m in done.sent] == sent
+        originals.update(zip(done.sent, (message for _, message in sent), strict=True))
+        assert bool(done.timer_reset) == bool(host.calls["reset_election_timer"])
+        reference = Server(before.servers[name])
+        for _, command in host.calls["apply"]:
+            if isinstance(command, Command):
+                reference.apply_command(command)
+        assert done.world.servers[name].machine == reference.machine
         rebuilt = run.server(done.world.servers[name])
         rebuilt._build()
         assert data_of(rebuilt._instance.object) == data_of(live)

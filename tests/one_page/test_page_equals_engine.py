@@ -8,6 +8,7 @@ import pytest
 from one_page.written_pages import SOURCE, stormy_run
 from raft_lab import AppendEntriesReply, Bounds, Cluster, Leader, Progress, Server, as_server, explore, with_rules
 from raft_lab.one_page import Raft
+from raft_lab.one_page.host import Hosted
 from raft_lab.raft import FrozenMap
 from raft_lab.sim import scenarios
 
@@ -38,7 +39,7 @@ def compared(monkeypatch):
     steps = set()
 
     def step(cls, state, event, now=0):
-        ours = cls.observed(state, event, now).outcome
+        ours = Hosted.step.__func__(cls, state, event, now)
         theirs = with_rules(StepsBack, *cls.rules_on).step(state, event, now)
         assert replace(ours, state=in_figure_2(ours.state)) == replace(theirs, state=in_figure_2(theirs.state))
         assert in_figure_2(cls.crashed(state)) == Server.crashed(state)
