@@ -123,7 +123,7 @@ def test_questions_vary_and_guessing_mostly_fails(kind: str) -> None:
 def test_a_seed_gives_the_same_question_in_every_version_of_python() -> None:
     problems = [made(kind, seed) for kind in KINDS for seed in range(5)]
     text = "".join(f"{slide_text(problem.shown)} {problem.answer}" for problem in problems)
-    assert hashlib.sha256(text.encode()).hexdigest()[:12] == "1a5ca0f3474f"
+    assert hashlib.sha256(text.encode()).hexdigest()[:12] == "add81cf4ecd2"
 
 
 @each_kind

@@ -14,6 +14,8 @@ from raft_lab.sim import Cluster
 CASES = range(4)
 """The place of the right option. In the first place, it is "No entries", as in Figure 8."""
 
+_ONLY_OWN_TERM = "Entries of earlier terms are never committed."
+
 
 def attempt(dice: Dice, place: int) -> Problem | None:
     """Return a question about a random history, or None if that history does not fit the case."""
@@ -25,9 +27,12 @@ def attempt(dice: Dice, place: int) -> Problem | None:
         return None
     if not committed and not rivals(reign.logs, reign.log[:on_majority]) and dice.happens(0.8):
         return None  # most runs should show the harm that the rule prevents
-    if place == CASES[-1] and len(committed) < max(5, len(reign.log)):
-        return None  # the whole of a long log is often a wrong option, so it must often be the right one, too
-    guesses = by_size(dice, committed, _beliefs(reign, on_majority), place)
+    if place == CASES[-1] and len(committed) < 5:
+        return None  # long ranges are often wrong options, so they must often be right, too
+    beliefs = _beliefs(reign, on_majority)
+    if dice.happens(0.9):  # this option ends where the right one does, so it gives a hint
+        del beliefs[_ONLY_OWN_TERM]
+    guesses = by_size(dice, committed, beliefs, place)
     if not guesses:
         return None
 
@@ -72,7 +77,7 @@ def _beliefs(reign: Reign, on_majority: int) -> dict[str, tuple[int, ...]]:
         "Copies count before they are confirmed.": _committed_by(reign, stored),
         "Every follower must confirm an entry.": _committed_by(reign, _confirmed_by(reign, servers)),
         "The leader's own copy does not count.": _committed_by(reign, _confirmed_by(reign, majority + 1)),
-        "Entries of earlier terms are never committed.": indexes(reign.first_index, on_majority),
+        _ONLY_OWN_TERM: indexes(reign.first_index, on_majority),
         too_few: _committed_by(reign, _confirmed_by(reign, 2)),
         "A leader commits an entry when it appends it.": indexes(1, len(reign.log)),
         "A leader commits just the entries that it won with.": indexes(1, reign.first_index - 1),
