@@ -243,7 +243,7 @@ class Practice {
       const picture = log && smallLogPart(log, option_labels[position], choice.words);
       return { ...choice, picture, because: explanationOf(this.#problem, position) };
     });
-    if (mark) this.#card.show({ text, choices, keys, mark, tag: this.#standing() });
+    if (mark) this.#card.show({ text, choices, keys, mark, tag: mark.isRight ? this.#standing() : "Not quite" });
     else this.#card.show({ text, choices, keys, note: given, tag: is_warm_up ? "Warm-up" : "Practice" });
     setVisible(this.#card.element, !this.#showsProof);
   }

@@ -37,7 +37,7 @@ export function streakInWords({ kinds, goal, earns_ticks }, { streak, is_finishe
   if (kinds.length > 1 && kinds.every((kind) => kind.is_finished)) {
     return `You have finished all ${kinds.length} kinds!`;
   }
-  return earns_ticks ? "Finished! The tick is on your map." : "You have finished this kind.";
+  return earns_ticks ? "You have earned the tick for this kind." : "You have finished this kind.";
 }
 
 /**
