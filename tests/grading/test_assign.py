@@ -41,7 +41,8 @@ def test_with_all_lessons_students_get_those_without_exercises_too_and_no_link_l
     assert {"00-start-here.ipynb", "09-sounds-right.ipynb"} < {path.name for path in students.iterdir()}
     assert "01-leader-election.ipynb" in links
     assert not (tmp_path / "source" / "14-your-raft").exists()  # nbgrader would add its points to the total
-    assert [link for link in links if not (students / link.partition("#")[0]).is_file()] == []
+    to_other_files = [link for link in links if not link.startswith("#")]
+    assert [link for link in to_other_files if not (students / link.partition("#")[0]).is_file()] == []
     assert (students / "skeletons" / "raft.go").is_file()
 
 

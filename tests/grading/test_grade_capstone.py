@@ -15,12 +15,13 @@ from course.kernel import Kernel
 from grading.handed_in import cell, notebook
 from grading.own_tasks import write_example
 from raft_lab.cli.dispatch import main
-from raft_lab.course import YOUR_RAFT
+from raft_lab.course import YOUR_RAFT, my_answer
 from raft_lab.course.capstone.stages import STAGES
 from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.lessons.answer_cells import between, solved, split
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.progress.answers import memory
 from raft_lab.course.progress.notebooks import recorded_in
 from raft_lab.tools.grading.grader import grade, known_names
 from raft_lab.tools.grading.marks.marking import FROM_THE_RECORD, grade_answer
@@ -72,6 +73,8 @@ def both_verdicts(page: str):
 @pytest.fixture(autouse=True)
 def _in_an_empty_folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
+    yield
+    memory.clear()
 
 
 @pytest.fixture
@@ -213,6 +216,15 @@ def test_the_instructor_learns_if_the_notebook_showed_more_stages():
     mark = mark_of(notebook([cell(TASK.cell, between(DRAFT, up_to(1))) | {"outputs": [output]}]))
     assert mark.points == 4
     assert "shows “12 points”" in mark.shown
+
+
+@pytest.mark.usefixtures("_few_runs")
+def test_a_whole_page_earns_the_tick_and_runs_again_after_a_restart(tmp_path):
+    (tmp_path / FILE).write_text(lesson_with(DRAFT), encoding="utf-8")
+    with Kernel() as kernel:
+        kernel.run(answer_cells.solved(TASK))
+        memory.clear()
+        assert YOUR_RAFT.check(my_answer(YOUR_RAFT)).passed
 
 
 def test_no_form_of_the_draft_counts_as_started():
