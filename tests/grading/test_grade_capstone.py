@@ -12,6 +12,7 @@ import pytest
 
 from course import answer_cells, pages
 from course.kernel import Kernel
+from course.student import new_kernel
 from grading.handed_in import cell, notebook
 from grading.own_tasks import write_example
 from raft_lab.cli.dispatch import main
@@ -199,7 +200,7 @@ def test_our_code_earns_nothing(title):
 @pytest.mark.slow
 @pytest.mark.usefixtures("_few_runs")
 def test_a_record_rescues_the_passed_stages_but_gives_no_tick(tmp_path):
-    with Kernel() as kernel:
+    with new_kernel(tmp_path) as kernel:
         checked = kernel.run(between(DRAFT, up_to(1)), TASK.cell)
     saved = notebook([checked | {"source": f"{up_to(1)}    def on_append_entries(self,"}])
     mark = mark_of(saved)
@@ -221,9 +222,9 @@ def test_the_instructor_learns_if_the_notebook_showed_more_stages():
 @pytest.mark.usefixtures("_few_runs")
 def test_a_whole_page_earns_the_tick_and_runs_again_after_a_restart(tmp_path):
     (tmp_path / FILE).write_text(lesson_with(DRAFT), encoding="utf-8")
-    with Kernel() as kernel:
+    with new_kernel(tmp_path) as kernel:
         kernel.run(answer_cells.solved(TASK))
-        memory.clear()
+    with new_kernel(tmp_path):
         assert YOUR_RAFT.check(my_answer(YOUR_RAFT)).passed
 
 

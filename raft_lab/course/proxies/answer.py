@@ -93,7 +93,7 @@ class Answerer:
         before = encoding.thaw(step.state)
 
         def do_step() -> Any:  # a step limits its own work
-            server = self._page.server(*step.variant) if step.variant else self.answer
+            server: type = self._page.server(*step.variant) if step.variant else self.answer
             return stepped(with_rules(server, step.rules), Situation(before, step.event, step.now))
 
         return outcomes.pack_outcome(before, self._run(do_step), encoding.write)
