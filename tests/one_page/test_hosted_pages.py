@@ -8,6 +8,7 @@ import pytest
 
 from one_page.written_pages import SAFE, WRONG, page_with, stormy_run
 from raft_lab import ActionRefused, Cluster, Command, RaftLabError, Server, Shop, as_server, explore, fuzz, without
+from raft_lab.check.fuzz.generation.random_run import scenario
 from raft_lab.one_page import Raft
 from raft_lab.one_page.declaration import HANDLERS
 from raft_lab.one_page.host import hosted
@@ -168,6 +169,10 @@ def test_explore_and_fuzz_accept_our_page():
     assert not (report.failure)
     assert report.refused == ("reads",)
     assert not fuzz(as_server(Raft), seeds=6, progress=False).is_wrong
+
+
+def test_fuzz_skips_a_scenario_that_needs_another_design():
+    assert scenario("late_short_request", as_server(page_with(*SAFE["a pipeline at heartbeats"]))) is None
 
 
 @pytest.mark.repetition

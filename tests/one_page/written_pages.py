@@ -105,6 +105,11 @@ SAFE = {
     "no no-op": ("self.append(None)", "self.on_heartbeat_timeout()"),
     "a no-op in words": ("self.append(None)", "self.append('no-op')"),
     "a saved commit index": ('"log")', '"log", "commit_index")'),
+    "a pipeline at heartbeats": (
+        "for peer in self.peers:\n            self.send_entries(peer)\n        self.adv", "self.adv",
+        "prev = first - 1", "prev = first - 1; self.next_index[peer] += len(entries)",
+        "answers_latest_request and ", "", "-= 1", "= m.prev_log_index",
+    ),
     "indexes that go back": (
         "elif m.match_index > self.match_index[peer]:", "else:",
         "if m.match_index < self.last_index:", "if False:",

@@ -123,5 +123,9 @@ def scenario(name: str, server: type[Server]) -> Opening | None:
         cluster: Cluster = getattr(scenarios, name)(server)
     except RaftLabError:
         return None
+    except (StopIteration, LookupError, ValueError):  # the script needs a message that a page may send only later
+        if ServerTraits(server).is_page:
+            return None
+        raise
     first, *later = cluster.history
     return Opening(first.world, tuple(step.action for step in later if step.action is not None))
