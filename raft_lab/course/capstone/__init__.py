@@ -2,12 +2,17 @@
 
 exercise.py      the check; start here
 stages.py        the five stages
+search.py        plays the runs, and finds the first stage with a mistake
+partner.py       the engine that plays the missing stages
 page_answer.py   everything that touches the student's class. In the grader, this part runs in another process
 lines.py         which of the student's lines ran in a step, and what each of them changed
 trial.py         a run on the student's servers, in which every step is judged
+moment.py        one such step, and what the servers have promised so far
 stories.py       the directed runs
 random_runs.py   the random ones
 promises/        what each step must keep
-evidence.py      shortens a failed run, and continues it until the mistake does harm
-verdict.py       the result
+harm.py          continues a failed run until the mistake does harm
+evidence.py      shortens it
+explanation.py   adds the student's lines and the rule
+verdict.py       the result; card.py draws it
 """

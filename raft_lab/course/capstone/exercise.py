@@ -64,7 +64,9 @@ class Capstone:
             shown = Evidence(finding.broken) if is_brief() else evidence_for(finding.broken, start)
             verdict = explained(page, finding, shown)
             if finding.playing < min(written, CANDIDATE):
-                return replace(verdict, looked=f"In this run, the engine plays the stages after {finding.playing}.")
+                return replace(
+                    verdict, looked=f"In this run, the engine takes over from stage {finding.playing + 1} on."
+                )
             return verdict
         if obstacle:
             return failed_at(written + 1, obstacle)

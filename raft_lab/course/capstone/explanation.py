@@ -57,18 +57,28 @@ def explained(page: PageAnswer, finding: Finding, evidence: Evidence) -> Capston
 
 def _blamed(code: Sequence[Line], kind: Kind) -> tuple[int, ...]:
     """Return the line that had the wrong effect, after the line that most likely led to it."""
-    position = next((position for position, line in enumerate(code) if kind.effect in line.effects), None)
-    if position is None:
+    positions = [position for position, line in enumerate(code) if kind.effect in line.effects]
+    if not positions:
         return ()
-    earlier = code[:position]
-    if kind.clue:
-        causes = [line for line in earlier if re.search(kind.clue, line.text.partition("#")[0])]
-    else:
-        causes = [line for line in earlier if line.text.lstrip().startswith(_CONDITIONS)]
-    # These lines run for every message, and seldom explain what its own handler does.
-    if code[position].function != "on_any_message":
-        causes = [line for line in causes if line.function != "on_any_message"]
-    return tuple(line.number for line in (*causes[-1:], code[position]))
+    # A log often goes wrong where entries are deleted, before others are appended. Elsewhere, the last word counts.
+    position = positions[0] if kind.effect == "log" else positions[-1]
+    cause = _cause_of(code[position], code[:position], kind.clue)
+    return (cause.number, code[position].number) if cause else (code[position].number,)
+
+
+def _cause_of(effect: Line, earlier: Sequence[Line], clue: str) -> Line | None:
+    """Return the latest line that matches the clue. Without a clue, return the condition around the effect."""
+    if clue:
+        handlers = (line for line in reversed(earlier) if line.function != "on_any_message")
+        return next((line for line in handlers if re.search(clue, line.text.partition("#")[0])), None)
+    for line in reversed(earlier):
+        if line.function == effect.function and _indentation(line) < _indentation(effect):
+            return line if line.text.lstrip().startswith(_CONDITIONS) else None
+    return None
+
+
+def _indentation(line: Line) -> int:
+    return len(line.text) - len(line.text.lstrip())
 
 
 def _rule_in_words(number: int) -> str:

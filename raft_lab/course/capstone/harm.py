@@ -1,14 +1,14 @@
 """Continue a run after a mistake, until it breaks a property of Figure 3 in a way that customers would notice."""
 
 from collections.abc import Sequence
-from random import Random
 
 from raft_lab.course.capstone.moment import Moment
 from raft_lab.course.capstone.trial import Broken, Trial
 from raft_lab.raft import State
 from raft_lab.raft.messages import RequestVote
 from raft_lab.sim import Violation
-from raft_lab.sim.actions import Deliver, Restart
+from raft_lab.sim.actions import Crash, Deliver, Restart
+from raft_lab.sim.choices import Choices
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.of_raft import election_safety
 from raft_lab.sim.invariants.reading import order_in
@@ -16,6 +16,7 @@ from raft_lab.sim.shop.orders import ANY
 
 _BUDGET = 1200  # steps
 _ATTEMPTS = 20
+_MAX_TIMEOUTS = 3  # with more in a row, a run would be tedious to watch
 
 
 class Harmed(Exception):
@@ -63,7 +64,7 @@ def _missing_order(state: State, ghosts: Ghosts) -> Violation | None:
 
 def harm_after(mistaken: Trial) -> Harmed | None:
     """Search for harm after the last step of a run: let its leaders go on for a while, and then try every rival."""
-    random = Random(0)
+    random = Choices("harm")
     steps_left = _BUDGET
 
     def watch(steps: Sequence[Moment]) -> None:
@@ -76,8 +77,8 @@ def harm_after(mistaken: Trial) -> Harmed | None:
         run.watch = watch
         try:
             _spread(run)
-            for _ in range(min(attempt, random.randint(1, 3))):
-                _go_on(run, random)
+            for _ in range(min(attempt, random.between(1, 3))):
+                _go_on(run, mistaken.steps[-1], random)
             _try_rivals(run)
         except Harmed as harmed:
             return harmed
@@ -97,13 +98,29 @@ def _spread(run: Trial) -> None:
         run.do(Deliver(wrong.outcome.messages[0]))
 
 
-def _go_on(run: Trial, random: Random) -> None:
+def _go_on(run: Trial, wrong: Moment, random: Choices) -> None:
+    """Let a server lead and take an order, with as little help as possible. A crash that went wrong happens again."""
     leaders = [name for name in run.names if run[name].is_leader]
-    leader = random.choice(leaders if leaders and random.random() < 0.8 else run.names)
-    peers = random.sample(run.others(leader), len(run.names) // 2)
-    if not run[leader].is_leader:
-        run.elect(leader, *peers)
-    run.sell(leader, *peers[: random.choice((1, len(peers)))])
+    likely = leaders or [wrong.new.id]
+    leader = random.one_of(likely if random.happens(0.8) else run.names)
+    peers = random.shuffled(run.others(leader))[: len(run.names) // 2]
+    _campaign(run, leader, peers)
+    if random.happens(0.3):
+        run.order(leader).heartbeat(leader).tell(leader, *peers).order(leader).haunt(leader)
+    else:
+        run.sell(leader, *peers[: random.one_of((1, len(peers)))])
+    if isinstance(wrong.action, Crash):
+        run.reboot(*peers)
+
+
+def _campaign(run: Trial, name: str, voters: Sequence[str]) -> None:
+    """Let these voters answer in a server's present election. If that is not enough, it starts another one."""
+    requests = [m for m in run.sent if isinstance(m, RequestVote) and m.src == name and m.dst in voters]
+    for request in requests:
+        if request.term == run[name].current_term and not run[name].is_leader:
+            run.exchange(request)
+    if not run[name].is_leader:
+        run.elect(name, *voters)
 
 
 def _try_rivals(run: Trial) -> None:
@@ -111,7 +128,6 @@ def _try_rivals(run: Trial) -> None:
     latest = max(run[name].current_term for name in run.names)
     for name in run.names:
         fork = run.fork().depose(name)
-        fork.timeout(*[name] * (latest - fork[name].current_term))
-        for request in [m for m in fork.sent if isinstance(m, RequestVote) and (m.src, m.term) == (name, latest)]:
-            fork.exchange(request)
-        fork.elect(name, *run.others(name))
+        for _ in range(min(latest - fork[name].current_term, _MAX_TIMEOUTS)):
+            fork.timeout(name)
+        _campaign(fork, name, run.others(name))

@@ -10,7 +10,17 @@ from typing import Any, NamedTuple
 from raft_lab.raft.guard.work_limit import is_students_file
 
 _HOST_CALLS = ("send", "apply", "redirect", "reset_election_timer")
-_FIELDS = ("current_term", "voted_for", "log", "commit_index", "last_applied", "role", "leader_id", "match_index")
+_FIELDS = (
+    "current_term",
+    "voted_for",
+    "log",
+    "commit_index",
+    "last_applied",
+    "role",
+    "leader_id",
+    "votes",
+    "match_index",
+)
 
 
 class Line(NamedTuple):

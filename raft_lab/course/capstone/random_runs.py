@@ -1,11 +1,11 @@
 """Random runs, for the situations that no story has foreseen."""
 
 from functools import partial
-from random import Random
 
 from raft_lab.course.capstone.stories import MANY, Story
 from raft_lab.course.capstone.trial import Trial
 from raft_lab.sim.actions import Deliver
+from raft_lab.sim.choices import Choices
 
 _CLUSTERS = ((3, 1), (3, 2), (3, MANY), (5, 2), (4, 1))  # servers, and entries per message
 _MOVES = 40
@@ -14,35 +14,36 @@ _WEIGHTS = {"elect": 3, "order": 4, "exchange": 6, "deliver": 3, "late": 4, "tim
 
 def random_stories(seed: int) -> list[Story]:
     """Return the runs of the students' seed, 0. Another seed adds one, so what fails in a notebook fails everywhere."""
-    stories = [Story(partial(_wander, f"0 {number}"), *cluster) for number, cluster in enumerate(_CLUSTERS)]
+    stories = [Story(partial(_wander, 0, number), *cluster) for number, cluster in enumerate(_CLUSTERS)]
     if seed:
-        stories.append(Story(partial(_wander, str(seed)), *_CLUSTERS[seed % len(_CLUSTERS)]))
+        stories.append(Story(partial(_wander, seed, 0), *_CLUSTERS[seed % len(_CLUSTERS)]))
     return stories
 
 
-def _wander(seed: str, run: Trial) -> None:
-    random = Random(seed)
-    for move in random.choices(list(_WEIGHTS), list(_WEIGHTS.values()), k=_MOVES):
-        _make(move, run, random)
+def _wander(seed: int, number: int, run: Trial) -> None:
+    random = Choices("capstone", seed, number)
+    moves = [move for move, weight in _WEIGHTS.items() for _ in range(weight)]
+    for _ in range(_MOVES):
+        _make(random.one_of(moves), run, random)
     run.recover()
 
 
-def _make(move: str, run: Trial, random: Random) -> None:
+def _make(move: str, run: Trial, random: Choices) -> None:
     """Make one move with random servers. If it needs a leader and there is none, hold an election instead."""
-    name, *voters = random.sample(run.names, len(run.names) // 2 + 1)
+    name, *voters = random.shuffled(run.names)[: len(run.names) // 2 + 1]
     leaders = [other for other in run.names if run[other].is_leader]
-    leader = random.choice(leaders or [name])
-    peer = random.choice(run.others(leader))
+    leader = random.one_of(leaders or [name])
+    peer = random.one_of(run.others(leader))
     match move:
         case "order" if leaders:
             run.order(leader)
         case "exchange" if leaders:
-            run.heartbeat(leader).ask(leader, *[peer] * random.randint(1, 3))
+            run.heartbeat(leader).ask(leader, *[peer] * random.between(1, 3))
         case "sync" if leaders:
             run.sync(leader, peer)
         case "deliver" | "late":
-            messages = list(run.pending if move == "deliver" else run.sent)
-            for message in random.sample(messages, min(3, len(messages))):
+            messages = run.pending if move == "deliver" else run.sent
+            for message in random.shuffled(messages)[:3]:
                 run.do(Deliver(message))
         case "timeout":
             run.timeout(name)

@@ -11,7 +11,7 @@ from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.stages import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER
 from raft_lab.course.capstone.stories import Story
 from raft_lab.course.capstone.trial import Broken, Trial
-from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, Message, RequestVote, RequestVoteReply
 from raft_lab.sim.actions import Crash, Heartbeat, Propose, Restart, Timeout
 
 _STAGE_OF: dict[type, int] = {
@@ -91,21 +91,25 @@ class Search:
         return earliest
 
     def _any_mistake(self, playing: int, written: int) -> Finding | None:
-        for story in self._stories:
-            finding = self._play(story, playing)
-            if finding and not self._is_due_to_the_engine(finding, written):
-                return finding
-        for story in self._for_followers if playing > FOLLOWER else ():
-            finding = self._play(story, FOLLOWER)
+        runs = [(story, playing) for story in self._stories if story.first_stage <= playing]
+        if playing >= FOLLOWER:
+            runs += [(story, FOLLOWER) for story in self._for_followers]
+        for story, stages in dict.fromkeys(runs):
+            finding = self._play(story, stages)
             if finding and not self._is_due_to_the_engine(finding, written):
                 return finding
         return None
 
     def _is_due_to_the_engine(self, finding: Finding, written: int) -> bool:
-        """Return whether the page only fails because the engine does not set its own fields, as its later stages do."""
-        if finding.playing == written or finding.broken.mistake.kind.is_unsafe:
+        """Return whether the page may only have failed because the engine does not set the page's own fields."""
+        if finding.playing == written:
             return False
-        return self._play(finding.story, written) is None
+        run = self.start_of(finding.story, written)
+        try:
+            finding.story.play(run)
+        except Broken:
+            return False
+        return not finding.broken.mistake.kind.is_unsafe or any(map(_says_more, run.sent))
 
     def _play(self, story: Story, playing: int) -> Finding | None:
         self.runs += 1
@@ -114,3 +118,9 @@ class Search:
         except Broken as broken:
             return Finding(broken, story, playing)
         return None
+
+
+def _says_more(message: Message) -> bool:
+    """Return whether a request has fields of the page's own, other than the names of its sender and receiver."""
+    own_fields = getattr(message, "extra", ()) if isinstance(message, RequestVote | AppendEntries) else ()
+    return any(value not in (message.src, message.dst) for _, value in own_fields)

@@ -8,7 +8,10 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from raft_lab.course.capstone.promises.mistake import Mistake
+from raft_lab.course.capstone.promises.stalls import match_indexes
+from raft_lab.course.capstone.stages import CANDIDATE, FOLLOWER, LEADER, VOTER
 from raft_lab.course.capstone.trial import Broken, Trial
+from raft_lab.raft.messages import AppendEntriesReply
 from raft_lab.sim.actions import Deliver, Timeout
 
 S1, S2, S3, S4, S5 = "S1", "S2", "S3", "S4", "S5"
@@ -22,11 +25,13 @@ class Story(NamedTuple):
         play: directs the run.
         size: the number of servers.
         entries_per_message: what their host recommends.
+        first_stage: the run is left out until the student has written this stage.
     """
 
     play: Callable[[Trial], None]
     size: int
     entries_per_message: int = MANY
+    first_stage: int = VOTER
 
 
 def rivals(run: Trial) -> None:
@@ -51,7 +56,7 @@ def ordinary_day(run: Trial) -> None:
         raise Broken(run.steps[: last + 1], Mistake("leader_gives_up"))
     run.probe(*run.names[:2])
     run.fork().elect(run.names[-1], *run.names[:-1]).recover()
-    run.reboot(*run.names).recover()
+    run.reboot(*run.names).haunt(S1).recover()
 
 
 def missed_order(run: Trial) -> None:
@@ -107,7 +112,13 @@ def late_request(run: Trial) -> None:
 
 def too_few_copies(run: Trial) -> None:
     """Give a leader one follower less than it needs, then just enough, and then followers with uneven logs."""
-    run.elect(S1, S2, S3).sell(S1, S2).haunt(S1).heartbeat(S1).sell(S1, S3).sync(S1, S2, S3)
+    run.elect(S1, S2, S3).sell(S1, S2).haunt(S1).sync(S1, S2)
+    index = run[S1].log.last_index
+    run.sell(S1, S3).sync(S1, S3).sync(S1, S3)
+    known = match_indexes(run[S1])
+    if known and run[S1].commit_index < index <= min(known[S2], known[S3]):
+        raise Broken(run.steps, Mistake("waits_for_later_entries", index=index, known=known))
+    run.sync(S1, S2, S3)
     run.sell(S1, S4).order(S1).probe(S1).sell(S1, *run.names[-2:]).recover()
 
 
@@ -148,6 +159,26 @@ def repeated_refusals(run: Trial) -> None:
     run.fork().timeout(S1).tell(S1, S2).probe(S2).timeout(S2).probe(S2)
     run.fork().reboot(S2).probe(S2)
     run.settle(run.names, copies=2).recover().haunt(S2).haunt(S2).recover()
+
+
+def haunted_repair(run: Trial) -> None:
+    """Let a leader of two terms bring S3 up to date. At each point on the way, all earlier messages arrive again."""
+    run.elect(S1, S2).sell(S1, S2, count=2).reboot(S1).elect(S1, S2).sell(S1, S2).lose().heartbeat(S1)
+    for request in [m for m in run.sent if m.dst == S3 and m.term < run[S1].current_term]:
+        run.tell(S1, S3).do(Deliver(request))  # these refusals have the leader's new term
+    for _ in range(2 * run[S1].log.last_index):
+        run.heartbeat(S1).ask(S1, S3)
+        run.fork().haunt(S1).sync(S1, S3)
+        refused = run.fork()
+        for message in run.sent:
+            if isinstance(message, AppendEntriesReply) and not message.success:
+                refused.do(Deliver(message))
+        refused.sync(S1, S3)
+
+
+def one_stray_entry(run: Trial) -> None:
+    """Let a follower's log conflict only in its last entry."""
+    run.elect(S1, S2).sell(S1, S2, S3).order(S1).elect(S2, S3).recover()
 
 
 def figure_7(run: Trial) -> None:
@@ -195,24 +226,26 @@ STORIES = (
     Story(old_leader, 3),
     Story(late_request, 3),
     Story(second_campaign, 5),
-    Story(too_few_copies, 5),
-    Story(overtaking, 3),
-    Story(overtaking, 3, 1),
-    Story(figure_8, 3, 1),
-    Story(figure_8, 3),
-    Story(figure_8, 5, 1),
-    Story(stray_tail, 3, 1),
-    Story(same_order_twice, 3),
-    Story(second_reign, 5),
-    Story(repeated_refusals, 3, 2),
-    Story(second_campaign, 4),
-    Story(too_few_copies, 4),
-    Story(ordinary_day, 2),
-    Story(ordinary_day, 1),
+    Story(too_few_copies, 5, first_stage=LEADER),
+    Story(overtaking, 3, first_stage=FOLLOWER),
+    Story(overtaking, 3, 1, first_stage=FOLLOWER),
+    Story(figure_8, 3, 1, first_stage=FOLLOWER),
+    Story(figure_8, 3, first_stage=LEADER),
+    Story(figure_8, 5, 1, first_stage=LEADER),
+    Story(stray_tail, 3, 1, first_stage=FOLLOWER),
+    Story(one_stray_entry, 3, first_stage=FOLLOWER),
+    Story(same_order_twice, 3, first_stage=FOLLOWER),
+    Story(second_reign, 5, first_stage=LEADER),
+    Story(repeated_refusals, 3, 2, first_stage=FOLLOWER),
+    Story(haunted_repair, 3, 1, first_stage=LEADER),
+    Story(second_campaign, 4, first_stage=CANDIDATE),
+    Story(too_few_copies, 4, first_stage=LEADER),
+    Story(ordinary_day, 2, first_stage=LEADER),
+    Story(ordinary_day, 1, first_stage=LEADER),
     Story(figure_7, 5, 2),
     Story(many_terms, 3),
     Story(long_log, 3),
 )
 
-FOR_FOLLOWERS = (Story(stray_tail, 3, 1), Story(stray_tail, 3), Story(missed_order, 3))
+FOR_FOLLOWERS = (Story(stray_tail, 3, 1, first_stage=FOLLOWER), Story(stray_tail, 3), Story(missed_order, 3))
 """These also run with the lab's leader, because the student's own may never send what a follower gets wrong."""

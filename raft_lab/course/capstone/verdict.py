@@ -16,7 +16,8 @@ class CapstoneVerdict(Verdict):
         wrong_step: the number of that step in the `counterexample`, or 0 if no single step is to blame. The steps
             after it show the `harm`.
         code: the student's lines that ran in that step, in the order of their first use.
-        blamed: the numbers of the lines that had the wrong effect. There are none if the code left something out.
+        blamed: the numbers of the line that had the wrong effect, and of the one that most likely led to it. There are
+            none if the code left something out.
         rule_number: the number of the broken `rule` on the card, or 0.
     """
 
@@ -34,7 +35,7 @@ class CapstoneVerdict(Verdict):
         """The student's lines that made the mistake, in words; or ''."""
         blamed = [line for line in self.code if line.number in self.blamed]
         if blamed:
-            return "\n".join(f"In step {self.wrong_step}, this happened in {line}" for line in blamed)
+            return f"Look at your code in step {self.wrong_step}:\n" + "\n".join(map(str, blamed))
         if self.code:
             return f"In step {self.wrong_step}, your code ran these lines:\n" + "\n".join(map(str, self.code))
         return ""

@@ -3,7 +3,7 @@
 from raft_lab.course.capstone.moment import Moment
 from raft_lab.course.capstone.promises.mistake import Mistake, Mistakes
 from raft_lab.raft.messages import RequestVote, RequestVoteReply
-from raft_lab.raft.state import Follower
+from raft_lab.raft.state import Candidate, Follower
 from raft_lab.sim.actions import Timeout
 
 
@@ -90,8 +90,11 @@ def ask_for_vote(step: Moment, sent: RequestVote) -> Mistakes:
 def win(step: Moment) -> Mistakes:
     """Check that a candidate becomes leader if a majority has voted for it, and only then."""
     old, new = step.old, step.new
-    if new.is_leader and not step.still_leads:
-        voters = [name for name in step.after.servers if step.ledger.ballots.get((name, new.current_term)) == new.id]
+    has_won = new.is_leader and not step.still_leads
+    if has_won or isinstance(new.role, Candidate):
+        yield from _count(step)
+    if has_won:
+        voters = _voters(step)
         if len(voters) < step.majority:
             yield Mistake("leads_without_majority", voters=" and ".join(voters) or "none", count=len(voters))
         if isinstance(old.role, Follower) and not isinstance(step.action, Timeout):
@@ -99,3 +102,23 @@ def win(step: Moment) -> Mistakes:
     votes = len(step.ledger.supporters.get(step.key, ()))
     if votes >= step.majority and new.current_term not in step.after.ghosts.leader_of:
         yield Mistake("alone_not_leading" if len(step.after.servers) == 1 else "majority_ignored", count=votes)
+
+
+def _voters(step: Moment) -> list[str]:
+    """Return the servers that have really voted for this one in its term."""
+    me, term = step.key
+    return [name for name in step.after.servers if step.ledger.ballots.get((name, term)) == me]
+
+
+def _count(step: Moment) -> Mistakes:
+    """Check the votes that a candidate lists, or the reply that has made it a leader too early."""
+    role, m, voters = step.new.role, step.message, _voters(step)
+    false_votes = sorted(role.votes.difference(voters)) if isinstance(role, Candidate) else []
+    leads_too_early = step.new.is_leader and len(voters) < step.majority
+    if isinstance(m, RequestVoteReply) and (m.src in false_votes or leads_too_early):
+        if not m.vote_granted:
+            yield Mistake("refusal_counted")
+        if m.term < step.new.current_term:
+            yield Mistake("old_vote_counted")
+    if false_votes:
+        yield Mistake("false_vote", peer=false_votes[0])

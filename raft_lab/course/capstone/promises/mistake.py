@@ -16,7 +16,7 @@ class Kind(NamedTuple):
         text: the template of its sentence.
         rule: the number of the rule on the card that it breaks, or 0.
         effect: the field or the host's method through which a line makes this mistake; '' if something is left out.
-        clue: a regular expression for the line that decides on that effect. By default, it is the latest condition.
+        clue: a regular expression for the line that decides on that effect. By default, it is the condition around it.
         is_unsafe: whether it may lead to a broken property of Figure 3.
         is_stall: whether it takes a whole run without progress to show that this is a mistake.
         harm: what can follow from it, or ''.

@@ -63,6 +63,11 @@ def _not_copied(last_round: Sequence[Moment], peer: str, index: int) -> Blame:
 def _not_committed(leader: State, followers: Sequence[State]) -> Mistake:
     if not followers:
         return Mistake("alone_never_commits")
-    assert isinstance(leader.role, Leader)
-    known = {peer: progress.match_index for peer, progress in leader.role.progress.items()}
-    return Mistake("never_commits", count=len(followers) + 1, known=known)
+    return Mistake("never_commits", count=len(followers) + 1, known=match_indexes(leader))
+
+
+def match_indexes(state: State) -> dict[str, int]:
+    """Return a leader's match_index for each peer. Other servers have none."""
+    if not isinstance(state.role, Leader):
+        return {}
+    return {peer: progress.match_index for peer, progress in state.role.progress.items()}

@@ -1,0 +1,56 @@
+"""How long each stage of the capstone takes to pass, beside the tick of `append-entries`.
+
+    python -m benchmarks.capstone [--rounds 3]
+
+Each check is the first in a new IPython shell, so it also records its answer and rehearses the grader. The table has
+the median processor time in seconds. The command fails if a stage takes more than three times as long as the tick.
+"""
+
+import argparse
+import ast
+import json
+from statistics import median
+
+from benchmarks.ticks import HERE, IN_A_SHELL, imports_and_solution, run_python
+from raft_lab.course.capstone.stages import STAGES
+from raft_lab.course.lessons.graded import GRADED
+
+MAX_RATIO = 3
+
+
+def cell_up_to(stage: int) -> tuple[str, str]:
+    """Return the imports and the answer cell, with our page up to this stage."""
+    later = {name for following in STAGES[stage:] for name in following.needs}
+    tree = ast.parse(GRADED["your-raft"].solution)
+    page = next(node for node in tree.body if isinstance(node, ast.ClassDef))
+    page.body = [node for node in page.body if name_of(node) not in later]
+    return "from raft_lab.course import YOUR_RAFT", f"{ast.unparse(tree)}\nYOUR_RAFT.check(Raft)"
+
+
+def name_of(node: ast.stmt) -> str:
+    return ast.unparse(node.targets[0]) if isinstance(node, ast.Assign) else getattr(node, "name", "")
+
+
+def seconds_for(cell: tuple[str, str]) -> float:
+    script = IN_A_SHELL.replace("verdict.passed", "(verdict.passed or verdict.unwritten)")
+    return json.loads(run_python(HERE, script, given=json.dumps([cell])).splitlines()[-1])[0]
+
+
+def main() -> None:
+    """Print the table."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--rounds", type=int, default=3)
+    cells = {"append-entries": imports_and_solution(GRADED["append-entries"])}
+    cells |= {stage.name: cell_up_to(stage.number) for stage in STAGES}
+    rounds = [{name: seconds_for(cell) for name, cell in cells.items()} for _ in range(parser.parse_args().rounds)]
+    medians = {name: median(times[name] for times in rounds) for name in cells}
+    tick = medians["append-entries"]
+    print(f"{'':18}{'seconds':>8}{'ratio':>8}")
+    for name, seconds in medians.items():
+        print(f"{name:18}{seconds:8.2f}{seconds / tick:8.2f}")
+    if max(medians.values()) > MAX_RATIO * tick:
+        raise SystemExit(f"A stage takes more than {MAX_RATIO} times as long as the tick.")
+
+
+if __name__ == "__main__":
+    main()

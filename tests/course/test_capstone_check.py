@@ -1,0 +1,106 @@
+"""The capstone's check passes safe designs, and shows each mistake in a run that a lab can repeat."""
+
+from string import Formatter
+
+import pytest
+
+from course.pages import DESIGNS, HABITS, PLAIN, WRONG, edited, page_of
+from raft_lab.course import YOUR_RAFT
+from raft_lab.course.capstone.promises.mistake import kinds
+from raft_lab.course.exercises.check_modes import briefly
+
+IN_EVERY_RUN = {
+    *("figure-2", "careful", "trusts-own-field"),
+    *("longest-log", "commits-whole-log", "figure-8", "goes-back-below-match", "counts-twice", "loses-vote"),
+}
+
+
+def sampled(names):
+    return [
+        pytest.param(name, marks=pytest.mark.slow if name in IN_EVERY_RUN else pytest.mark.repetition) for name in names
+    ]
+
+
+def verdict_on(mistake, stages=5):
+    return YOUR_RAFT.check(page_of(edited(WRONG[mistake][1]), stages))
+
+
+@pytest.mark.parametrize("name", sampled([*DESIGNS, *HABITS]))
+def test_a_safe_design_passes(name):
+    verdict = YOUR_RAFT.check(page_of(edited(DESIGNS.get(name, [name]))), seed=len(name))
+    assert (verdict.passed, verdict.points) == (True, 20), verdict
+
+
+@pytest.mark.repetition
+@pytest.mark.parametrize("stages", [1, 2, 3, 4])
+@pytest.mark.parametrize("name", DESIGNS)
+def test_a_safe_design_passes_on_the_way(name, stages):
+    verdict = YOUR_RAFT.check(page_of(edited(DESIGNS[name]), stages))
+    assert (verdict.stages_passed, verdict.failed_stage) == (stages, 0), verdict
+
+
+@pytest.mark.parametrize("name", sampled(WRONG))
+def test_a_mistake_fails_its_own_stage_with_a_short_run(name):
+    stage, _ = WRONG[name]
+    verdict = verdict_on(name, stage if name not in IN_EVERY_RUN else 5)
+    assert (verdict.failed_stage, verdict.points) == (stage, 4 * (stage - 1)), verdict
+    run = verdict.counterexample
+    assert 1 <= verdict.wrong_step <= 12
+    assert len(run.actions) <= 25
+    broken = {violation.invariant for step in run.cluster().history for violation in step.violations}
+    if run.violation.invariant in ("Election Safety", "Leader Completeness", "State Machine Safety"):
+        assert run.violation.invariant in broken
+
+
+def test_an_unwritten_stage_is_next_and_no_mistake():
+    verdict = YOUR_RAFT.check(page_of(PLAIN, stages=1))
+    assert (verdict.passed, verdict.points, verdict.failed_stage) == (False, 4, 0)
+    assert verdict.unwritten == ("on_append_entries",)
+    assert "✗" not in str(verdict)
+
+
+def test_a_verdict_has_the_line_the_harm_and_the_rule():
+    verdict = verdict_on("only-last-term")
+    assert "of on_request_vote: is_up_to_date = m.last_log_term >= self.log[-1].term" in verdict.where
+    assert "without Cleo's committed order" in verdict.harm
+    assert verdict.rule_number == 8
+    assert verdict.counterexample.cluster().world.customers.tickets("Cleo")
+
+
+def test_the_same_page_gets_the_same_verdict():
+    assert str(verdict_on("votes-twice")) == str(verdict_on("votes-twice"))
+
+
+def test_the_earliest_stage_with_a_mistake_fails():
+    both = edited([*WRONG["own-vote-not-noted"][1], *WRONG["longest-log"][1]])
+    assert YOUR_RAFT.check(page_of(both)).failed_stage == 1
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [("silent-refusal", "sent no RequestVoteReply back"), ("misspelled-field", "Did you mean self.voted_for?")],
+)
+def test_a_slip_gets_a_plain_message(name, words):
+    assert words in verdict_on(name).mistake
+
+
+@pytest.mark.parametrize(
+    ("edit", "stage", "words"),
+    [
+        ('"voted_for", => "voted",', 5, "voted"),
+        ("def on_election_timeout => def on_election_timout", 4, "on_election_timout"),
+        ("on_client_request(self, command) => on_client_request(self)", 3, "on_client_request"),
+        ("is_free = => import random; is_free =", 1, "random"),
+    ],
+)
+def test_a_stage_that_cannot_run_costs_no_earlier_points(edit, stage, words):
+    with briefly():
+        verdict = YOUR_RAFT.check(page_of(edited([edit])))
+    assert (verdict.failed_stage, verdict.stages_passed) == (stage, stage - 1)
+    assert words in verdict.mistake
+
+
+def test_every_kind_of_mistake_has_a_valid_template_and_rule():
+    for kind in kinds().values():
+        assert list(Formatter().parse(kind.text))
+        assert 0 <= kind.rule <= 14
