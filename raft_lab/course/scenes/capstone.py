@@ -118,7 +118,7 @@ def _deletes_an_order(before: World, after: World) -> bool:
         log = after.servers[name].log
         if log is not state.log:
             deleted = set(state.log) - set(log)
-            if any(isinstance(entry.value, Command) for entry in deleted):
+            if any(isinstance(entry.value, Command) for _, entry in deleted):
                 return True
     return False
 
