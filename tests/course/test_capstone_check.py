@@ -91,6 +91,8 @@ def test_a_slip_gets_a_plain_message(name, words):
         ("def on_election_timeout => def on_election_timout", 4, "on_election_timout"),
         ("on_client_request(self, command) => on_client_request(self)", 3, "on_client_request"),
         ("is_free = => import random; is_free =", 1, "random"),
+        ("self.current_term += 1 => import random; self.current_term += 1", 4, "random"),
+        ("copies = => import time; copies =", 3, "time"),
     ],
 )
 def test_a_stage_that_cannot_run_costs_no_earlier_points(edit, stage, words):

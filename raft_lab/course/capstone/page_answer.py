@@ -1,5 +1,6 @@
 """Everything in the check that touches the student's class. In the grader, this part runs in another process."""
 
+from itertools import chain
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
@@ -7,10 +8,11 @@ from raft_lab.compare.purity import refuse_impure
 from raft_lab.course.capstone.lines import lines_run
 from raft_lab.course.capstone.own_work import borrowed
 from raft_lab.course.capstone.partner import partner
-from raft_lab.course.capstone.stages import CRASH, VOTER, names_up_to
+from raft_lab.course.capstone.stages import CRASH, names_up_to
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.one_page.host import hosted
 from raft_lab.raft import Event, Server, State
+from raft_lab.raft.guard.student_code import functions_in, student_code
 
 
 class PageAnswer:
@@ -33,8 +35,8 @@ class PageAnswer:
         """Return why the page cannot run up to this stage, such as a misspelled handler; or ''."""
         try:
             server = self.server(stage, Server.max_entries_per_message)
-            if stage == VOTER:  # this reads all of the page's code; the host watches what it does
-                refuse_impure(server, sample=())
+            # This only reads the code, since the host watches what it does.
+            refuse_impure(server if stage == CRASH else _code_up_to(self._page, stage), sample=())
         except HandlerError as error:
             return str(error)
         return ""
@@ -51,3 +53,16 @@ class PageAnswer:
         """Return the fields of each `Line` that runs when such a `server` handles an event."""
         server = self.server(stage, entries_per_message)
         return tuple(tuple(line) for line in lines_run(self._page, lambda: server.step(state, event)))
+
+
+def _code_up_to(page: type, stage: int) -> type[Server]:
+    """Return a class that leads `refuse_impure` only to the handlers up to this stage, and to the methods they name."""
+    reached = {}
+    waiting = ["__init__", *names_up_to(stage)]
+    while waiting:
+        name = waiting.pop()
+        if name not in reached:
+            reached[name] = functions_in(getattr(page, name, None))
+            waiting += [used for function in reached[name] for used in sorted(student_code(function).names)]
+    users_code = type("UsersCode", (), {"_methods": tuple(chain.from_iterable(reached.values()))})
+    return type(page.__name__, (users_code, Server), {})

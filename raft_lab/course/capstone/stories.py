@@ -222,10 +222,10 @@ def _everyone_campaigns(run: Trial) -> None:
 STORIES = (
     Story(rivals, 3),
     Story(missed_order, 3),
+    Story(second_campaign, 5),
     Story(ordinary_day, 3),
     Story(old_leader, 3),
     Story(late_request, 3),
-    Story(second_campaign, 5),
     Story(too_few_copies, 5, first_stage=LEADER),
     Story(overtaking, 3, first_stage=FOLLOWER),
     Story(overtaking, 3, 1, first_stage=FOLLOWER),

@@ -73,6 +73,8 @@ def campaign(step: Moment) -> Mistakes:
     if new.voted_for != new.id:
         yield Mistake("no_own_vote")
     if new.is_leader:
+        if step.majority > 1:
+            yield Mistake("leads_at_timeout")
         return
     if peers := step.left_out(RequestVote):
         yield Mistake("voter_not_asked", peer=peers[0])
