@@ -100,7 +100,7 @@ def test_the_table_and_the_counts_are_those_of_the_exercises(path: Path) -> None
 
 @pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
 def test_a_lesson_fits_into_sittings_and_has_notes_for_the_lecture(path: Path) -> None:
-    assert max(sittings(path)) <= (75 if path.stem == CAPSTONE else 45)  # as teaching.md says
+    assert max(sittings(path)) <= 45  # as teaching.md says
     assert "(glossary.md)" in path.read_text(encoding="utf-8")
     assert f"## {path.stem[:2]} " in (MANUAL / "lecture-notes.md").read_text(encoding="utf-8")
 
