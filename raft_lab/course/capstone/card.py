@@ -8,6 +8,7 @@ from html import escape
 from typing import TYPE_CHECKING
 
 from raft_lab.base.words import names
+from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.course.capstone.briefs import brief_of
 from raft_lab.course.capstone.lines import Line
 from raft_lab.course.capstone.stages import STAGES, Stage
@@ -113,7 +114,7 @@ def _instructions(stage: int) -> str:
     duties += paragraph(f"Stuck? There are hints below, under <b>Stage {stage}</b>.", "quiet")
     rules = "".join(paragraph(f"<b>Rule {rule.number}.</b> {escape(rule.exact)}") for rule in brief.rules)
     strip = f"{_COLUMN};{_RULES}"
-    columns = f'<div style="{_COLUMN}">{duties}</div><div style="{strip}">{rules}</div>'
+    columns = f'<div style="{_COLUMN};flex-grow:3">{duties}</div><div style="{strip}">{rules}</div>'
     return f'<div style="display:flex;flex-wrap:wrap;gap:18px;margin-top:8px">{columns}</div>'
 
 
@@ -123,7 +124,8 @@ def _with_code(text: str) -> str:
 
 def _mistake(verdict: "CapstoneVerdict") -> list[str]:
     sentence = verdict.mistake or verdict.summary
-    if verdict.failure_kind:  # an error message is too long for a headline
+    run = verdict.counterexample
+    if run and run.violation.invariant == NO_HANDLER_FAILS:  # an error message is too long for a headline
         parts = [paragraph("✗ Your code stops with an error.", "headline"), paragraph(marked_up(sentence))]
     else:
         parts = [paragraph(escape(f"✗ {sentence}"), "headline")]
@@ -135,8 +137,8 @@ def _mistake(verdict: "CapstoneVerdict") -> list[str]:
         parts.append(paragraph(marked_up(verdict.looked), "quiet"))
     if verdict.rule:
         parts.append(folded("Show the rule", paragraph(marked_up(verdict.rule))))
-    if verdict.counterexample:
-        parts.append(paragraph(invitation(verdict.counterexample), "quiet"))
+    if run:
+        parts.append(paragraph(invitation(run), "quiet"))
     return parts
 
 
@@ -163,5 +165,5 @@ def _ranges(code: tuple[Line, ...], function: str) -> str:
 
 def _line(line: Line) -> str:
     style = f"display:flex;gap:8px;margin-top:4px;font:{CODE_FONT};font-size:12px;line-height:1.35"
-    code = escape(line.text.strip() or f"in {line.function}")
+    code = escape(line.text.strip() or f"in {line.function}").replace("(", "(<wbr>")
     return f'<div translate="no" style="{style}"><b style="flex:none">{line.number}</b><span>{code}</span></div>'
