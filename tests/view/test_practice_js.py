@@ -90,6 +90,18 @@ def test_kinds_take_turns_except_after_a_mistake_or_a_choice(page):
     expect(current).to_contain_text(KINDS["append"].title)
 
 
+def test_a_question_without_a_history_can_follow_an_open_history(page):
+    shown = Shown(page, practice("append", "occur", seed=1))
+    answer(shown, "append", is_right=True)
+    button(shown, "How did these logs arise?").click()
+    button(shown, "Next question").click()
+
+    answer(shown, "occur", is_right=True)
+
+    expect(shown.root.locator("output")).to_contain_text("Right.")
+    expect(shown.root.get_by_role("img", name="1 of 3 in a row")).to_have_count(2)
+
+
 def test_the_run_plays_from_its_first_step_and_ends_with_the_next_question(lab_apart):
     shown = Shown(lab_apart.page, practice("win", seed=1))
     problem = answer(shown, "win", is_right=True)

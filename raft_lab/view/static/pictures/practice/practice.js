@@ -150,6 +150,7 @@ class Practice {
     this.#kindName = kind.name;
     this.#problem = problem;
     this.#guess = new SimpleGuess(problem.answers);
+    this.#showsHistory = false;
     this.#showsProof = false;
     this.#stopAt(0);
     if (!hadFocus) return;
