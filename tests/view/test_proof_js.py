@@ -126,11 +126,13 @@ def test_the_proof_is_built_by_keyboard_and_its_tick_survives_a_restart(page):
         for _ in range(times - 1):
             page.keyboard.press("Enter")  # the focus moves with the line
 
-    press(page, "Check", "Rule 3", "Check")
+    press(page, "Check")
+    expect_caption(page, "We have swapped them")
+    press(page, "Rule 3", "Check")
     expect_caption(page, "Line 1 does not need rule 3.")
     press(page, "Rule 3", "Check")
     expect_caption(page, LINES[0].needs["14"])
-    for rules in ([14], [6, 14], [8], [2, 4, 10], [7, 9, 12]):
+    for rules in ([14], [6, 14], [2, 4, 10], [2, 8], [7, 9, 12]):
         shown.settle()
         assert (fit_problems(shown.root), answers.memory.achievements) == ([], {})
         press(page, *(f"Rule {rule}" for rule in rules), "Check")

@@ -176,8 +176,9 @@ def _lost_election(logs: Logs) -> Refutation | None:
         return None
     proof = (
         f"Before term {term}, its leader's log ended at {holder}'s entry {start}. {names(ahead)} are more up-to-date.",
-        "A voter refuses older leaders, and no log shows a later one. So a voter could not have moved ahead since.",
-        f"This means that neither voted for that leader, and one vote cannot win term {term}.",
+        "After its vote, a voter refuses older leaders, and no log shows a later one. "
+        f"So only an entry of term {term} could have put it ahead since.",
+        f"Neither has such an entry, so neither voted for that leader. One vote cannot win term {term}.",
     )
     marked = {holder: indexes(start, start + 1)} | {name: (len(logs[name]),) for name in ahead}
     return Refutation(_ELECTION.format(term), "Any server could have won the last election.", proof, marked)

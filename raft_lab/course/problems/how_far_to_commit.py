@@ -100,7 +100,8 @@ def _because(reign: Reign, on_majority: int, guessed: tuple[int, ...]) -> str:
             f"{reign.leader} must wait until a majority confirms an entry of term {reign.term}."
         )
     return (
-        f"Entry {index} is from {reign.leader}'s own term, and {known} have it. That commits all earlier entries, too."
+        f"Entry {index} is from {reign.leader}'s own term, and is confirmed on {known}. "
+        "That commits all earlier entries, too."
     )
 
 

@@ -108,7 +108,7 @@ def _proof(logs: Logs, owner: str, safe: int) -> tuple[str, ...]:
         )
     return (
         f"{names(having)} have {owner}'s log up to entry {safe}, and every winner needs a vote from one of them.",
-        "Every other log ends in an earlier term than that entry, or earlier in its term. So none of those can win.",
+        "Every other log is less up-to-date than a log that ends with that entry. So no other server can win.",
         "A leader with the entry never overwrites it, and copies it before any later one. So both facts stay true.",
     )
 

@@ -23,7 +23,7 @@ const OPENING = {
 };
 const CONCLUSION = {
   headline: "Lines 1 and 5 contradict each other, so there is no such leader.",
-  reason: "An older entry is committed only together with one like Ben’s. By Log Matching, later leaders have it, too.",
+  reason: "Every later leader has Ben’s order. By Log Matching, it also has all entries before the order.",
 };
 
 class Lines {
@@ -100,8 +100,13 @@ class Lines {
       this.#paint({ headline: `Line ${this.#lines.indexOf(flaw.line) + 1} comes too early.`, reason: flaw.reason });
       return;
     }
+    const isAsInLesson = this.#lines.every((line, position) => line === this.data.lines[position]);
+    const reason = isAsInLesson
+      ? "Lines 3 and 4 do not use each other, so either can come first."
+      : "Lines 3 and 4 work in either order. We have swapped them to match the text below.";
+    this.#lines = [...this.data.lines];
     this.#phase = "rules";
-    this.#askForRules("That order works.", "Lines 3 and 4 do not use each other, so either can come first.");
+    this.#askForRules("That order works.", reason);
   }
 
   /**
