@@ -1,6 +1,9 @@
 """Everything in the check that touches the student's class. In the grader, this part runs in another process."""
 
-from itertools import chain
+import dis
+from collections.abc import Iterator
+from itertools import chain, pairwise
+from types import FunctionType
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
@@ -63,6 +66,14 @@ def _code_up_to(page: type, stage: int) -> type[Server]:
         name = waiting.pop()
         if name not in reached:
             reached[name] = functions_in(getattr(page, name, None))
-            waiting += [used for function in reached[name] for used in sorted(student_code(function).names)]
+            waiting += [used for function in reached[name] for used in _names_on_self(function)]
     users_code = type("UsersCode", (), {"_methods": tuple(chain.from_iterable(reached.values()))})
     return type(page.__name__, (users_code, Server), {})
+
+
+def _names_on_self(function: FunctionType) -> Iterator[str]:
+    """Yield each name that follows `self.`, so that `self.log.append` does not count as a method of the page."""
+    for code in student_code(function).codes.values():
+        for owner, attribute in pairwise(dis.get_instructions(code)):
+            if attribute.opname in ("LOAD_ATTR", "LOAD_METHOD") and owner.argrepr.endswith("self"):
+                yield attribute.argval
