@@ -13,6 +13,7 @@ IN_EVERY_RUN = {
     *("figure-2", "careful", "trusts-own-field"),
     *("longest-log", "commits-whole-log", "figure-8", "goes-back-below-match", "counts-twice", "loses-vote"),
 }
+SHOWN_BY_OWN_LEADER = {"ignores-terms-of-replies", "refusal-without-prev"}  # the engine's leader makes up for these
 
 
 def sampled(names):
@@ -42,7 +43,7 @@ def test_a_safe_design_passes_on_the_way(name, stages):
 @pytest.mark.parametrize("name", sampled(WRONG))
 def test_a_mistake_fails_its_own_stage_with_a_short_run(name):
     stage, _ = WRONG[name]
-    verdict = verdict_on(name, stage if name not in IN_EVERY_RUN else 5)
+    verdict = verdict_on(name, 5 if name in IN_EVERY_RUN | SHOWN_BY_OWN_LEADER else stage)
     assert (verdict.failed_stage, verdict.points) == (stage, 4 * (stage - 1)), verdict
     run = verdict.counterexample
     assert 1 <= verdict.wrong_step <= 12

@@ -177,7 +177,8 @@ def haunted_repair(run: Trial) -> None:
 
 
 def one_stray_entry(run: Trial) -> None:
-    """Let a follower's log conflict only in its last entry."""
+    """Let a follower's log conflict only in its last entry, which may also be its first."""
+    run.fork().elect(S1, S2).elect(S2, S3).sync(S2, S3).elect(S3, S2).heartbeat(S3).probe(S1).recover()
     run.elect(S1, S2).sell(S1, S2, S3).order(S1).elect(S2, S3).recover()
 
 
