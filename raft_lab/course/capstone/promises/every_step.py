@@ -8,7 +8,7 @@ from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVot
 from raft_lab.raft.state import Applied, Candidate, Follower
 from raft_lab.sim.actions import Crash, Deliver, Heartbeat, Propose, Restart, Timeout
 
-_REPLY_TO = {RequestVote: RequestVoteReply, AppendEntries: AppendEntriesReply}
+_REPLY_TO: dict[type, type] = {RequestVote: RequestVoteReply, AppendEntries: AppendEntriesReply}
 
 
 def mistakes_in(step: Moment) -> Mistakes:
