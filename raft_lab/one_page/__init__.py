@@ -6,7 +6,7 @@ Read raft.py. The other files are the machinery behind `as_server`:
     page.py         what a page declares: its tuples, its first fields, and the values that its servers share
     fields.py       a page's fields as a `State`, and back
     wire.py         a page's entries and messages as the lab's, and back; messages.py has room for its own fields
-    freezing.py     any ordinary Python value as an immutable one, and back
+    freezing.py     any ordinary Python value as an immutable one, and back; sorted_set.py fixes the order of sets
     declaration.py  the mistakes that show before a page runs
     mistakes.py     how a mistake is explained, with the student's line; the words are in mistakes.toml
 """

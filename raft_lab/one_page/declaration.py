@@ -3,7 +3,8 @@
 import dis
 import inspect
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
+from itertools import pairwise
 from types import CodeType
 from typing import Any
 
@@ -25,11 +26,15 @@ HANDLERS = {
 NAMES = frozenset({*HANDLERS, "persistent"})
 
 _HANDLER_PREFIX = re.compile(r"^(on|handle|receive)(_|(?=[A-Z]))")
+_INTERACTIVE = ("input", "breakpoint", "exit", "quit")
+_TEXT_FIELDS = ("id", "voted_for", "leader_id")
 _SUSPENDED = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
 
 
 def check_methods(page: Page, wanted: Collection[str]) -> None:
     """Raise a `Mistake` if `__init__` or one of the `wanted` handlers is misspelled or cannot be called."""
+    if page.cls.__init__ is object.__init__:
+        raise Mistake("no __init__")
     _check_signature(page.cls, "__init__", ("id", "peers", "host"))
     for name, parameters in HANDLERS.items():
         if name in wanted and hasattr(page.cls, name):
@@ -40,12 +45,18 @@ def check_methods(page: Page, wanted: Collection[str]) -> None:
         is_unused = name not in HANDLERS and name not in page.read and not looks_names_up
         if is_unused and inspect.isfunction(getattr(page.cls, name, None)):
             _check_unused_method(page.cls, name, missing)
-    for code in page.namespaces:
+    for code, global_names in page.namespaces.items():
+        for name in missing:
+            outside = getattr(global_names.get(name), "__code__", None)
+            if outside and outside not in page.namespaces:
+                raise Mistake("outside the class", place_in(outside), name=name)
         for inner in code.co_consts:
             if isinstance(inner, CodeType) and inner.co_name in missing:
                 raise Mistake("nested handler", place_in(inner), method=inner.co_name, outer=code.co_name)
     for code in _reachable(page, wanted):
         _check_compared_roles(code)
+        _check_identities(code)
+        _check_global_names(code, page.namespaces[code])
 
 
 def takes(cls: type, name: str, parameters: Collection[str]) -> bool:
@@ -65,18 +76,25 @@ def place_of_method(cls: type, name: str) -> str:
 
 
 def _check_signature(cls: type, name: str, parameters: tuple[str, ...]) -> None:
-    if not takes(cls, name, parameters):
+    if not takes(cls, name, parameters) or _are_swapped(getattr(cls, name), parameters):
         raise Mistake("signature", place_of_method(cls, name), method=name, parameters=", ".join(("self", *parameters)))
     code = getattr(getattr(cls, name), "__code__", None)
     if code and code.co_flags & _SUSPENDED:
         raise Mistake("suspended", place_in(code), method=name)
 
 
+def _are_swapped(method: Any, parameters: tuple[str, ...]) -> bool:
+    """Return whether a method has the usual names for its parameters, but in another order."""
+    written = tuple(inspect.signature(method).parameters)[1:]
+    return written != parameters and set(written) == set(parameters)
+
+
 def _check_unused_method(cls: type, name: str, missing: Collection[str]) -> None:
     """Refuse a method that looks like a missing handler. A helper that nothing calls yet is fine."""
     as_handler = "on_" + _HANDLER_PREFIX.sub("", name).lower().replace("response", "reply")
     if _HANDLER_PREFIX.match(name):
-        meant = closest(as_handler, HANDLERS, cutoff=0.6)
+        same_words = (handler for handler in HANDLERS if set(handler.split("_")) == set(as_handler.split("_")))
+        meant = next(same_words, "") or closest(as_handler, HANDLERS, cutoff=0.6)
     else:
         meant = as_handler if as_handler in HANDLERS and takes(cls, name, HANDLERS[as_handler]) else ""
     if meant in missing:
@@ -85,10 +103,15 @@ def _check_unused_method(cls: type, name: str, missing: Collection[str]) -> None
 
 def _reachable(page: Page, handlers: Collection[str]) -> Iterator[CodeType]:
     """Yield the code of these handlers, and of the functions that they name, directly or not."""
-    names, waiting = set(handlers), list(page.namespaces)
+    names, waiting = {"__init__", *handlers}, list(page.namespaces)
+    if "on_heartbeat_timeout" in handlers:  # the lab's candidate then calls it
+        names.add("become_leader")
     while code := next((code for code in waiting if code.co_name in names), None):
         waiting.remove(code)
-        names.update(code.co_names)
+        for owner, used in pairwise(dis.get_instructions(code)):
+            is_own_method = used.opname in ("LOAD_ATTR", "LOAD_METHOD") and owner.argrepr.endswith("self")
+            if is_own_method or used.opname == "LOAD_GLOBAL":  # `self.log.append` is not the page's own `append`
+                names.add(used.argval)
         yield code
 
 
@@ -102,8 +125,44 @@ def _check_compared_roles(code: CodeType) -> None:
         values = constant.argval if isinstance(constant.argval, tuple | frozenset) else [constant.argval]
         for value in values:
             if isinstance(value, str) and value not in ROLES:
-                place = place_in(code, constant.positions.lineno if constant.positions else None)
+                place = _place_of(code, constant)
                 raise Mistake("no such role", place, value=value, suggestion=suggestion(value, ROLES))
+
+
+def _check_identities(code: CodeType) -> None:
+    """Refuse `is` for text and for servers' names. Its result depends on whether the text has crossed a network."""
+    instructions = list(dis.get_instructions(code))
+    for left, right, operation in zip(instructions, instructions[1:], instructions[2:], strict=False):
+        if operation.opname != "IS_OP":
+            continue
+        if right.opname == "LOAD_CONST":
+            is_text = isinstance(right.argval, str)
+        else:
+            is_text = _reads_a_name(right) or (_reads_a_name(left) and right.opname.startswith("LOAD_FAST"))
+        if is_text:
+            raise Mistake("identity", _place_of(code, operation))
+
+
+def _reads_a_name(instruction: dis.Instruction) -> bool:
+    return instruction.opname == "LOAD_ATTR" and instruction.argval in _TEXT_FIELDS
+
+
+def _check_global_names(code: CodeType, global_names: Mapping[str, Any]) -> None:
+    """Refuse code that assigns a global variable, waits for the keyboard, ends the kernel, or forgets `self.id`."""
+    for instruction in dis.get_instructions(code):
+        name = instruction.argval
+        if instruction.opname == "STORE_GLOBAL":
+            raise Mistake("shared", _place_of(code, instruction), what=f"the variable {name}")
+        if instruction.opname != "LOAD_GLOBAL" or inspect.isfunction(global_names.get(name)):
+            continue
+        if name in _INTERACTIVE:
+            raise Mistake("interactive", _place_of(code, instruction), name=name)
+        if name == "id":
+            raise Mistake("built-in id", _place_of(code, instruction))
+
+
+def _place_of(code: CodeType, instruction: dis.Instruction) -> str:
+    return place_in(code, instruction.positions.lineno if instruction.positions else None)
 
 
 def check_persistent(page: Page, first_fields: Collection[str]) -> None:
@@ -111,6 +170,11 @@ def check_persistent(page: Page, first_fields: Collection[str]) -> None:
     if not hasattr(page.cls, "persistent"):
         if "persistent" in first_fields and "persistent" not in page.read:
             raise Mistake("persistent in __init__")
+        for code, global_names in page.namespaces.items():
+            if "persistent" in code.co_varnames:
+                raise Mistake("persistent in a method", method=code.co_name)
+            if isinstance(global_names.get("persistent"), tuple | list | set):
+                raise Mistake("outside the class", name="persistent")
         for name in dir(page.cls):
             is_unused_list = isinstance(getattr(page.cls, name, None), tuple | list | set) and name not in page.read
             if is_unused_list and closest(name, ["persistent"]):

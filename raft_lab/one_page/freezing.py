@@ -14,6 +14,7 @@ from typing import Any
 
 from raft_lab.one_page.mistakes import Mistake
 from raft_lab.one_page.page import ATOMS, Page
+from raft_lab.one_page.sorted_set import SortedSet
 from raft_lab.raft import Command, Entry, Noop
 
 ABSENT = ("absent", None, ())  # in place of a field that the object does not have
@@ -66,7 +67,7 @@ class Freezer:
         return frozen
 
     def _freeze(self, value: Any) -> Any:
-        kind = type(value)
+        kind = set if type(value) is SortedSet else type(value)
         if kind in ATOMS:
             return value
         if id(value) in self._references:
@@ -183,7 +184,7 @@ class Thawer:
             return frozen
         tag, detail, items = frozen
         if tag in _CONTAINERS:
-            return self._container(_CONTAINERS[tag], tag, detail, items)
+            return self._container(SortedSet if tag == "set" else _CONTAINERS[tag], tag, detail, items)
         if tag in self._given:
             return self._given[tag]
         return self._other(tag, detail, items)

@@ -12,6 +12,7 @@ from pathlib import Path
 from types import CodeType, FrameType
 from typing import Any
 
+from raft_lab.base.errors import HandlerError
 from raft_lab.raft.guard.step import where_it_failed
 from raft_lab.raft.guard.work_limit import is_students_file
 
@@ -31,6 +32,20 @@ class Mistake(BaseException):
         super().__init__(TEXTS[key].format(**gaps))
         self.key = key
         self.place = place
+
+
+class _WithoutTraceback(Exception):
+    def _render_traceback_(self) -> list[str]:
+        """Let a notebook show only the message. The traceback would contain only the lab's own code."""
+        return [str(self)]
+
+
+class CannotRun(_WithoutTraceback, HandlerError):
+    """A page has a mistake that shows before its first step."""
+
+
+class NotAPage(_WithoutTraceback, TypeError):
+    """Something other than a plain class was given as a page."""
 
 
 def closest(name: str, known: Iterable[str], cutoff: float = 0.7) -> str:
@@ -78,6 +93,10 @@ def explain(error: BaseException) -> str:
             return f"{text}. Did you mean self.host.{error.name}?"
         if meant := closest(error.name, [name for name in dir(error.obj) if not name.startswith("__")]):
             return f"{text}. Did you mean {meant}?"
+    if isinstance(error, NameError) and error.name:
+        frame, _ = list(traceback.walk_tb(error.__traceback__))[-1]
+        if error.name in dir(frame.f_locals.get("self")):
+            return f"{text}. Did you mean self.{error.name}?"
     return text
 
 

@@ -11,7 +11,7 @@ from typing import Any
 from raft_lab.one_page import raft
 from raft_lab.one_page.mistakes import Mistake
 from raft_lab.raft import Entry, Noop
-from raft_lab.raft.guard.student_code import enclosing_variables, nested_code, student_code
+from raft_lab.raft.guard.student_code import enclosing_variables, nested_code, outside_values, student_code
 
 ATOMS = frozenset({type(None), bool, int, float, str, bytes})
 MESSAGES = ("RequestVote", "RequestVoteReply", "AppendEntries", "AppendEntriesReply")
@@ -83,6 +83,13 @@ class Page:
             self.key_of(constant)
         for binding in code.bindings:
             self._add_constant(binding.name, binding.value)
+        for function in code.functions:
+            for name, value in outside_values(function).items():
+                if not isinstance(value, type | Enum):
+                    self._watch(f"the variable {name}", value)
+            for value in function.__defaults__ or ():
+                if isinstance(value, MUTABLE) and function.__name__ != "__init__":
+                    self._watch(f"a default value of {function.__name__}", value)
         self._class_data: list[tuple[type, str]] = []
         for base in cls.__mro__:
             for name, value in vars(base).items():

@@ -47,12 +47,29 @@ MISTAKES = [  # the changes, and a pattern for the message
     ),
     (
         (*before_class("SEEN = []"), *in_init("self.seen = SEEN"), *on_message("self.seen.append(1)")),
-        r"all servers share the list in self.seen.*: self.seen.append",
+        r"all servers share the variable SEEN.*: self.seen.append",
     ),
     (
         (*before_class("class Box: pass"), "    pers", "    box = Box()\n    pers", *on_message("self.box.m = m")),
         r"all servers share Raft.box.*: self.box.m = m",
     ),
+    ((*before_class("SEEN = []"), *on_message("SEEN.append(m)")), r"share the variable SEEN.*: SEEN.append"),
+    ((*before_class("N = 0"), *on_message("global N; N += 1")), r"share the variable N.*: global N"),
+    (("(self, m)", "(self, m, seen=[])", *on_message("seen.append(m)")), "share a default value of on_any_message"),
+    (("__init__", "_init_"), "has no __init__"),
+    (("def on_request_vote(", "def on_vote_request("), r"mean on_request_vote\?"),
+    (("(self, candidate, m)", "(self, m, candidate)"), r"Write: def on_request_vote\(self, candidate, m\)"),
+    (("on_any_message", "unused", *before_class("def on_any_message(self, m): pass")), r"outside the class.*\(line"),
+    (("persistent =", "#", *before_class("persistent = ('log',)")), "persistent is outside the class"),
+    (("persistent =", "#", *on_message("persistent = ('log',)")), "persistent is inside on_any_message"),
+    (("> self.current_term", "> current_term"), r"mean self.current_term\?"),
+    (("voted_for = self.id", "voted_for = id"), r"mean self.id\? \(line"),
+    (("== candidate", "is candidate"), r"Use == or != instead \(line"),
+    (("current_term = m.term", "current_term = m.term,"), r"whole number.*: self.current_term = m.term,\)"),
+    (("Entry(self.current_term, command)", "(self.current_term, command)"), "not an entry.*: self.log.append"),
+    (on_message("input()"), r"input\(\) would stop the lab.*\(line"),
+    (on_message("breakpoint()"), r"breakpoint\(\) would stop the lab"),
+    (("votes.add", "votes.append"), "'set' object has no attribute 'append'"),
 ]
 # fmt: on
 
@@ -87,6 +104,18 @@ def test_harmless_additions_are_accepted(changes):
 def test_a_mistake_in_a_later_stage_does_not_spoil_an_earlier_one():
     page = page_with('role == "candidate"', 'role == "Candidate"', "(self, voter, m)", "(self, m)", '"log")', '"lg")')
     assert hosted(page, only=["on_any_message", "on_request_vote"]).handlers == {"on_any_message", "on_request_vote"}
+
+
+def test_a_set_in_a_field_has_the_same_order_in_every_process():
+    in_order = "assert ''.join(self.letters - {'a'}) == 'bcdefgh' and self.letters.copy().pop() == 'a'"
+    run(page_with(*in_init("self.letters = set('hgfedcba')"), *on_message(in_order)))
+
+
+@pytest.mark.parametrize("page", [object(), page_with("__init__", "_init_")])
+def test_a_notebook_shows_no_traceback_for_a_page_that_cannot_run(page):
+    with pytest.raises((TypeError, HandlerError)) as raised:
+        as_server(page)
+    assert raised.value._render_traceback_() == [str(raised.value)]
 
 
 def test_a_search_refuses_random_numbers():

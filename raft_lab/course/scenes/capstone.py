@@ -18,6 +18,7 @@ from raft_lab.course.progress.answers import achieved, memory, my_answer, passed
 from raft_lab.course.progress.directing import Stuck
 from raft_lab.course.progress.saving import Achievement
 from raft_lab.one_page.host import as_server, hosted
+from raft_lab.one_page.mistakes import CannotRun
 from raft_lab.raft import Command, Server
 from raft_lab.sim import Cluster, World
 from raft_lab.sim.shop.server import Shop
@@ -31,7 +32,7 @@ def your_shop() -> Lab:
     page = my_answer(YOUR_RAFT)
     answer = PageAnswer(page)
     if refusal := answer.refusal():
-        raise RaftLabError(refusal)
+        raise CannotRun(refusal)
     written = stages_written(answer.defines())
 
     def first_sale(cluster: Cluster) -> Progress:
