@@ -96,6 +96,8 @@ UNFINISHED_FOLLOWERS = {
     "an empty method": "def on_append_entries(self, leader, m): pass",
     "a wrong signature": "def on_append_entries(self): pass",
     "a name that only the engine has": "def on_append_entries(self, leader, m): self.role = Follower",
+    "a call of display": "def on_append_entries(self, leader, m): display(m)",
+    "a breakpoint": "def on_append_entries(self, leader, m): breakpoint()",
     "random numbers": "def on_append_entries(self, leader, m): import random",
     "an endless loop": "def on_append_entries(self, leader, m):\n        while True: m = m",
 }
