@@ -33,7 +33,8 @@ class Capstone:
     def check(self, answer: Any, *, seed: int = 0) -> CapstoneVerdict:
         """Return how many stages pass, and show the mistake in the first one that fails.
 
-        The engine plays the stages that you have not written yet. The verdict is the same on every machine.
+        The engine plays the stages that you have not written yet. The verdict is the same on every machine,
+        unless your code depends on the order of a set that it has just built.
 
         Args:
             answer: your class `Raft`. If its code raises an error, the verdict says so.

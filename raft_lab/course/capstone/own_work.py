@@ -25,7 +25,9 @@ def _our_names_in(page: type) -> Iterator[str]:
         if module.partition(".")[0] == _OURS:
             yield module
     for binding in code.bindings:
-        if _has_our_code(binding.value):
+        # In the grader, an empty lambda of ours stands in for IPython's `display`.
+        is_stand_in = binding.name == "display" and getattr(binding.value, "__name__", "") == "<lambda>"
+        if _has_our_code(binding.value) and not is_stand_in:
             yield binding.name
 
 

@@ -11,7 +11,7 @@ from raft_lab.compare.purity import refuse_impure
 from raft_lab.course.capstone.lines import lines_run
 from raft_lab.course.capstone.own_work import borrowed
 from raft_lab.course.capstone.partner import partner
-from raft_lab.course.capstone.stages import CRASH, names_up_to
+from raft_lab.course.capstone.stages import CRASH, LEADER, names_up_to
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.one_page.host import hosted
 from raft_lab.raft import Event, Server, State
@@ -62,6 +62,8 @@ def _code_up_to(page: type, stage: int) -> type[Server]:
     """Return a class that leads `refuse_impure` only to the handlers up to this stage, and to the methods they name."""
     reached = {}
     waiting = ["__init__", *names_up_to(stage)]
+    if stage >= LEADER:  # the engine's candidate calls it
+        waiting.append("become_leader")
     while waiting:
         name = waiting.pop()
         if name not in reached:
