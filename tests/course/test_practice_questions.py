@@ -49,6 +49,7 @@ def judge_append(problem: Problem, texts: list[str]) -> list[bool]:
     assert m is not None
     result = log_model.receive(row.log, numbers(row.note)[0], m.term, m.prev_log_index, m.prev_log_term, m.entries)
     assert problem.run[-1].rows[-1].log == result[1]
+    assert problem.option_logs.count(row.log) == 2, "the unchanged log must be offered with both replies"
     return [(text.startswith("Accepts"), tuple(numbers(text))) == result for text in texts]
 
 

@@ -1,6 +1,7 @@
 """The question "What does a follower do with this AppendEntries?" (sections 5.1 and 5.3).
 
 The options include the reply. Otherwise, "the log stays the same" would be right for most kinds of message.
+Every question offers the unchanged log with both replies, so that their presence gives nothing away.
 """
 
 from dataclasses import replace
@@ -75,6 +76,7 @@ def attempt(dice: Dice, case: Case) -> Problem | None:
 
     played = play(plan)
     assert _delivered(played, sender.leader, name, request) == right, "the engine must confirm the answer"
+    wrong.sort(key=lambda guess: guess.answer.log != log)
     guesses = dice.shuffled([Guess(right), *wrong[: OPTIONS - 1]])
     shown = Slide((Row(name, log, note=f"is in term {now.term}"),), request=request)
     reason = _reason(name, log, now.term, request)
@@ -146,6 +148,7 @@ def _beliefs(log: Terms, request: Request, case: Case) -> dict[str, Result]:
             beliefs["A follower refuses entries that conflict with its own."] = Result(False, log)
             beliefs["A follower skips every index that it already has."] = Result(True, log + spliced[len(log) :])
             beliefs["After deleting, a follower needs another message."] = Result(False, kept)
+            beliefs["A follower stores entries only once they are committed."] = Result(True, log)
         case Case.HEARTBEAT | Case.NOTHING_NEW | Case.EXTENSION if prev < len(log):
             beliefs["A follower's log must end where the message ends."] = Result(True, spliced)
             beliefs["The previous entry must be the follower's last one."] = Result(False, log)
