@@ -29,6 +29,9 @@ def pytest_configure() -> None:
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     sys.dont_write_bytecode = False
 
+    # The lessons call `practice()` without a seed. Every kernel inherits this one, so that a failure can be repeated.
+    os.environ.setdefault("_RAFT_LAB_PRACTICE_SEED", "1")
+
     # Runs consist of many small objects that stay in use, so frequent garbage collections find next to nothing.
     gc.set_threshold(50_000, 20, 20)
 

@@ -75,6 +75,12 @@ def test_a_seed_repeats_its_questions_and_so_earns_no_tick():
     assert not has_tick()
 
 
+def test_without_a_seed_only_the_tests_get_the_same_questions_again(monkeypatch):
+    assert opened().data == opened().data
+    monkeypatch.delenv("_RAFT_LAB_PRACTICE_SEED")
+    assert opened().data != opened().data
+
+
 def test_a_page_opens_with_the_recorded_warm_up_and_goes_on_with_new_questions(monkeypatch):
     monkeypatch.setenv(PAGE_VARIABLE, "1")
     recorded = practice("append").data

@@ -1,5 +1,6 @@
 """Show endless practice. The browser marks each answer at once, and Python counts it and makes the next question."""
 
+import os
 import secrets
 from collections.abc import Iterable
 from dataclasses import asdict
@@ -21,6 +22,7 @@ from raft_lab.view.widget import Widget
 _LESSON = 13  # it has the ticks, wherever they are earned
 _READY_PER_KIND = 2  # the question on screen, and the next one
 _WARM_UP_SEED = 1
+_TEST_SEED_VARIABLE = "_RAFT_LAB_PRACTICE_SEED"
 
 
 class Practice(Widget):
@@ -40,7 +42,7 @@ class Practice(Widget):
         # On the site, a widget must open as it was recorded. So its seed and its ticks wait for the browser's "hello".
         self._awaits_seed = seed is None and on_a_page()
         if seed is None:
-            seed = _WARM_UP_SEED if self._awaits_seed else secrets.randbits(48)
+            seed = _WARM_UP_SEED if self._awaits_seed else _fresh_seed()
         self._drills = {kind: Drill(kind, seed) for kind in kinds}
         if not self._awaits_seed:
             self._read_ticks()
@@ -124,6 +126,13 @@ def practice(*kinds: str, seed: int | None = None) -> Practice:
     if not isinstance(seed, int | None):
         raise TypeError(f"seed is a whole number, not {seed!r}")
     return Practice(kinds or KINDS, seed)
+
+
+def _fresh_seed() -> int:
+    """Return a random seed, unless our tests have fixed it. They run the lessons' cells unchanged, in other kernels."""
+    if fixed := os.environ.get(_TEST_SEED_VARIABLE):
+        return int(fixed)
+    return secrets.randbits(48)
 
 
 def _goal_of(kind: str) -> str:
