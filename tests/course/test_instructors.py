@@ -25,6 +25,7 @@ def up_to_date(page: str) -> str:
     """Return the page with its tables and counts as they should be."""
     page = with_rows(page, "| points |\n|---|---|---|---|\n", rows_of_tasks())
     page = with_rows(page, "| tasks | points |\n|---|---|---|--:|--:|\n", rows_of_lessons())
+    page = re.sub(r"(?<=\| hours \| points \|\n\|---\|---\|--:\|--:\|\n)(\|.*\n)+", rows_of_weeks, page)
     for name, lessons in parts_of_the_course().items():
         page = re.sub(rf"(?<={name} takes about )\d+ hours", hours_of(lessons), page)
     points = sum(task.exercise.points for task in SHORT_TASKS)
@@ -83,6 +84,17 @@ def rows_of_lessons() -> list[str]:
     for name, lessons in parts_of_the_course().items():
         rows.append(f"| **{name}** | | **{hours_of(lessons)}** | {tasks_and_points(lessons)} |\n")
     return rows
+
+
+def rows_of_weeks(schedule: re.Match[str]) -> str:
+    """Return the rows of a schedule, with the hours and the points of each week's lessons."""
+    rows = []
+    for week, numbers in re.findall(r"(?m)^\| (\d+) \| (.+?) \|", schedule[0]):
+        lessons = [stop for stop in stops() if stop.number in numbers.split(", ")]
+        half_hours = round(sum(sum(minutes_of(path_of(stop))) for stop in lessons) / 30)
+        points = sum(item.points for stop in lessons for item in stop.items if item.task)
+        rows.append(f"| {week} | {numbers} | {half_hours / 2:.1f} | {points:g} |\n")
+    return "".join(rows)
 
 
 def title_of(lesson: Path) -> str:
