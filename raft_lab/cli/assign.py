@@ -59,7 +59,7 @@ def add_command(commands: Commands) -> None:
 
 def run(options: argparse.Namespace) -> int:
     """Write the notebooks, and say how to grade them later."""
-    from raft_lab.tools.grading.assign import assign
+    from raft_lab.tools.grading.assign import assign, without_exercises
 
     if options.sheet:
         return _assign_sheet(options)
@@ -69,10 +69,16 @@ def run(options: argparse.Namespace) -> int:
     count = sum(file.is_relative_to(options.out / "source") for file in files if file.suffix == ".ipynb")
     lessons = inflected(count, "lesson")
     for_students = options.out / "students"
+    ungraded = without_exercises(original_lessons(), options.lessons)
+    graded = [lesson for lesson in options.lessons if lesson not in ungraded]
+    if ungraded:
+        say(f"Students get {', '.join(ungraded.values())} in {for_students}, with nothing to hand in.")
+        if not graded:
+            return 0
     say(f"{count} {lessons} with exercises: students' copies in {for_students}, nbgrader's in {options.out}.")
     if not options.lessons:
         say("Students get the capstone, too. It counts only if you assign and grade it with --lessons 14.")
-    say(f"To grade the submissions: {_grade_command(options)}")
+    say(f"To grade the submissions: {_grade_command(options, graded)}")
     return 0
 
 
@@ -120,12 +126,12 @@ def _assign_quiz(options: argparse.Namespace) -> int:
     return 0
 
 
-def _grade_command(options: argparse.Namespace) -> str:
+def _grade_command(options: argparse.Namespace, lessons: list[str]) -> str:
     words = ["grade", "SUBMISSIONS", "--out", "grades.csv", "--reports", "reports/"]
     if options.tasks:
         words += ["--tasks", str(options.tasks)]
-    if options.lessons:
-        words += ["--lessons", ",".join(options.lessons)]
+    if lessons:
+        words += ["--lessons", ",".join(lessons)]
     if options.seed:
         words += ["--seed", str(options.seed)]
     return own_command(*words)

@@ -56,7 +56,15 @@ def test_the_seed_and_the_solutions_are_in_the_instructors_copies_only(tmp_path)
     assert "BEGIN SOLUTION" not in students
 
 
-@pytest.mark.parametrize("wanted", ["09", "01,banana", "00"])
+@pytest.mark.parametrize(("wanted", "graded"), [("13", []), ("00,03,13", ["03"])])
+def test_a_lesson_without_exercises_is_handed_out_but_not_graded(tmp_path, capsys, wanted, graded):
+    assert main(["assign", str(tmp_path), "--lessons", wanted]) == 0
+    assert sorted(path.name[:2] for path in tmp_path.glob("students/*.ipynb")) == wanted.split(",")
+    assert [path.name[:2] for path in tmp_path.glob("source/*")] == graded
+    assert capsys.readouterr().out.partition("--lessons")[2].split() == graded
+
+
+@pytest.mark.parametrize("wanted", ["99", "01,banana", "00,99"])
 def test_assign_knows_its_lessons_and_writes_nothing_of_others(tmp_path, capsys, wanted):
     assert main(["assign", str(tmp_path / "course"), "--lessons", wanted]) == 1
     error = capsys.readouterr().err

@@ -152,8 +152,8 @@ def test_nothing_is_written_over_and_what_is_no_lesson_is_told(tmp_path: Path) -
     edited.write_text("my own version", encoding="utf-8")
     assign(LESSONS, tmp_path, ["01-leader-election"])
     assert edited.read_text(encoding="utf-8") == "my own version"
-    with pytest.raises(RaftLabError, match="no lesson '09' with exercises; choose from 01, 02"):
-        assign(LESSONS, tmp_path / "more", ["09"])
+    with pytest.raises(RaftLabError, match="no lesson '99' with exercises; choose from 01, 02"):
+        assign(LESSONS, tmp_path / "more", ["99"])
     assert not (tmp_path / "more").exists()
     shutil.rmtree(tmp_path / "source")
     with pytest.raises(RaftLabError, match="cannot be read"):

@@ -89,7 +89,7 @@ def assign(
         if not path.is_file():
             refuse_unwritable(path)
     if own:
-        try_out(own, course.chosen(wanted), seed, say)
+        try_out(own, _graded(lessons, wanted, course), seed, say)
 
     kept = [str(path) for path, text in texts.items() if _differs(path, text)]
     for path, text in texts.items():
@@ -102,6 +102,25 @@ def assign(
         )
     _warn_about_leftovers(out, say)
     return list(texts)
+
+
+def without_exercises(lessons: Path, wanted: Collection[str]) -> dict[str, str]:
+    """Return the names of the wanted lessons that have nothing to grade, by what `wanted` calls them."""
+    found = {}
+    for path in sorted(lessons.glob("[0-9][0-9]-*.ipynb")):
+        for called in (path.stem, OURS.short_name(path.stem)):
+            if called in wanted and path.stem not in OURS.lessons:
+                found[called] = path.stem
+    return found
+
+
+def _graded(lessons: Path, wanted: Collection[str], course: Course) -> list[str]:
+    """Return the names of the wanted lessons that get a source for nbgrader."""
+    ungraded = without_exercises(lessons, wanted)
+    others = [lesson for lesson in wanted if lesson not in ungraded]
+    if wanted and not others:
+        return []
+    return course.chosen(others)
 
 
 def _warn_about_leftovers(out: Path, say: Callable[[str], object]) -> None:
@@ -118,8 +137,9 @@ def _texts_by_path(
     lessons: Path, out: Path, wanted: Collection[str], seed: int, page: bool, course: Course
 ) -> dict[Path, str | bytes]:
     """Return all files of an assignment. The arguments are those of `assign`."""
-    names = course.chosen(wanted)
+    names = _graded(lessons, wanted, course)
     ours = [name for name in names if name not in course.handouts]
+    ours += without_exercises(lessons, wanted).values()
     documents = [lessons / f"{name}.ipynb" for name in ours] if wanted else sorted(lessons.glob("*.*"))
     texts = {out / "students" / name: text for name, text in _for_students(lessons, documents, page, course).items()}
     for name in names:
