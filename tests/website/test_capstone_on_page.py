@@ -41,6 +41,7 @@ def test_a_reader_writes_raft_and_returns_to_it(open_page):
 
     page.reload()
     page.wait_for_selector("html[data-drawn]")
+    page.keyboard.press("Shift")  # until the reader does something, the page returns to its last place
     expect_to_see(page, "l14-night-lab", "on your code alone")
     expect_to_see(page, "l14-compare-pages", "Raft on one page")
     expect_to_see(page, "l14-shop-lab", "Your code plays every part.")
