@@ -10,10 +10,11 @@ from raft_lab.course.capstone.promises.mistake import kinds
 from raft_lab.course.exercises.check_modes import briefly
 
 IN_EVERY_RUN = {
-    *("figure-2", "careful", "trusts-own-field"),
-    *("longest-log", "commits-whole-log", "figure-8", "goes-back-below-match", "counts-twice", "loses-vote"),
+    *("figure-2", "careful", "trusts-own-field", "caches-last-term"),
+    *("longest-log", "remembers-match", "figure-8", "goes-back-below-match", "counts-twice", "loses-vote"),
 }
 SHOWN_BY_OWN_LEADER = {"ignores-terms-of-replies", "refusal-without-prev"}  # the engine's leader makes up for these
+CAUSED_IN_AN_EARLIER_TERM = {"believes-old-reply", "keeps-match-index", "remembers-match"}  # their runs begin there
 
 
 def sampled(names):
@@ -46,8 +47,9 @@ def test_a_mistake_fails_its_own_stage_with_a_short_run(name):
     verdict = verdict_on(name, 5 if name in IN_EVERY_RUN | SHOWN_BY_OWN_LEADER else stage)
     assert (verdict.failed_stage, verdict.points) == (stage, 4 * (stage - 1)), verdict
     run = verdict.counterexample
-    assert 1 <= verdict.wrong_step <= 12
-    assert len(run.actions) <= 25
+    earlier = 18 if name in CAUSED_IN_AN_EARLIER_TERM else 0
+    assert 1 <= verdict.wrong_step <= 12 + earlier
+    assert len(run.actions) <= 25 + earlier
     broken = {violation.invariant for step in run.cluster().history for violation in step.violations}
     if run.violation.invariant in ("Election Safety", "Leader Completeness", "State Machine Safety"):
         assert run.violation.invariant in broken
@@ -66,6 +68,56 @@ def test_a_verdict_has_the_line_the_harm_and_the_rule():
     assert "without Cleo's committed order" in verdict.harm
     assert verdict.rule_number == 8
     assert verdict.counterexample.cluster().world.customers.tickets("Cleo")
+
+
+def test_a_partial_page_learns_that_the_engine_does_not_update_its_field():
+    verdict = YOUR_RAFT.check(page_of(edited(["caches-last-term"]), stages=1))
+    assert "does not update your own last_term." in verdict.summary
+    assert "engine" not in verdict_on("votes-twice", stages=1).note
+
+
+@pytest.mark.slow
+def test_a_field_that_the_engine_does_not_update_costs_a_complete_page_no_stage():
+    page = page_of(edited(["caches-last-term", *WRONG["counts-twice"][1]]))
+    assert YOUR_RAFT.check(page).failed_stage == 4
+
+
+def test_a_stage_that_breaks_every_run_does_not_hide_an_earlier_mistake():
+    edits = ["caches-last-term", *WRONG["votes-twice"][1], *WRONG["own-vote-not-noted"][1]]
+    assert YOUR_RAFT.check(page_of(edited(edits))).failed_stage == 1
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("edits", "words"),
+    [
+        (WRONG["stops-at-old-entry"][1], "else: break"),
+        (WRONG["only-leaders-step-down"][1], "if self.role == 'leader'"),
+        (WRONG["loses-vote"][1], "persistent = "),
+        (
+            ["hints", "0, len(self.log)) => 0, len(self.log) + 1)", "min(m.length, m.prev_log_index) => m.length"],
+            "+ 1))",
+        ),
+        (["caches-last-term", ', "last_term") => )'], "has reset its last_term"),
+    ],
+)
+def test_a_verdict_points_to_the_cause(edits, words):
+    verdict = YOUR_RAFT.check(page_of(edited(edits)))
+    assert verdict.blamed
+    assert words in verdict.where + verdict.note
+
+
+@pytest.mark.slow
+def test_a_run_begins_in_the_term_of_its_cause():
+    start = verdict_on("keeps-match-index").counterexample.start.servers["S1"]
+    assert (start.is_leader, start.current_term) == (True, 1)
+
+
+@pytest.mark.parametrize("name", ["silent-refusal", "timer-at-refusal"])
+def test_a_safe_habit_against_the_contract_is_accused_of_no_harm(name):
+    verdict = verdict_on(name)
+    assert "contract" in verdict.note
+    assert (verdict.harm, verdict.counterexample.violation.invariant) == ("", "The contract")
 
 
 def test_the_same_page_gets_the_same_verdict():

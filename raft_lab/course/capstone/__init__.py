@@ -14,5 +14,7 @@ promises/        what each step must keep
 harm.py          continues a failed run until the mistake does harm
 evidence.py      shortens it
 explanation.py   adds the student's lines and the rule
+blame.py         chooses those lines
+notes.py         what the wrong step does not show, such as the engine's part in it
 verdict.py       the result; card.py draws it
 """

@@ -31,7 +31,7 @@ from raft_lab.course.exercises.feedback.card import (
 if TYPE_CHECKING:
     from raft_lab.course.capstone.verdict import CapstoneVerdict
 
-_MAX_LINES = 2  # more do not fit beside the run; print(verdict) has them all
+_MAX_LINES = 2  # more do not fit beside the run; the listing below it has them all
 _STAGE = "flex:1 1 auto;padding:2px 1px;border-radius:8px;text-align:center;white-space:nowrap"
 _LOOKS = {
     "passed": f"border:2px solid {ACCENT};background:{ACCENT};color:#fff",
@@ -61,6 +61,18 @@ def content_of(verdict: "CapstoneVerdict") -> str:
 def reminder_of(stage: int) -> str:
     """Return the folded instructions for a stage, to show below its failing run."""
     return with_inline_styles(folded(f"Show what stage {stage} asks for", _instructions(stage)))
+
+
+def listing_of(verdict: "CapstoneVerdict") -> str:
+    """Return the suspects that do not all fit beside the run, and a folded list of all lines that ran in the step."""
+    blamed = [line for line in verdict.code if line.number in verdict.blamed]
+    html = ""
+    if len(blamed) > _MAX_LINES:
+        heading = paragraph(f"All lines to look at in step {verdict.wrong_step}", "heading")
+        html += element("div", "case", heading + "".join(map(_line, blamed)))
+    if len(verdict.code) > len(blamed):
+        html += folded(f"Show every line that ran in step {verdict.wrong_step}", "".join(map(_line, verdict.code)))
+    return with_inline_styles(html)
 
 
 def _row(verdict: "CapstoneVerdict") -> str:
@@ -129,6 +141,8 @@ def _mistake(verdict: "CapstoneVerdict") -> list[str]:
         parts = [paragraph("✗ Your code stops with an error.", "headline"), paragraph(marked_up(sentence))]
     else:
         parts = [paragraph(escape(f"✗ {sentence}"), "headline")]
+    if verdict.note:
+        parts.append(paragraph(marked_up(verdict.note)))
     if verdict.code:
         parts.append(_own_lines(verdict))
     if verdict.harm:
@@ -143,11 +157,14 @@ def _mistake(verdict: "CapstoneVerdict") -> list[str]:
 
 
 def _own_lines(verdict: "CapstoneVerdict") -> str:
-    """Return a box with the lines that had the wrong effect. If something was left out, it lists the lines that ran."""
+    """Return a box with the first and the last blamed line. If there are none, it lists the lines that ran."""
     blamed = [line for line in verdict.code if line.number in verdict.blamed]
     if blamed:
         heading = f"Your code in step {verdict.wrong_step}"
-        rows = [_line(line) for line in blamed[-_MAX_LINES:]]
+        if len(blamed) > _MAX_LINES:
+            heading += " (more below)"
+            blamed = [blamed[0], blamed[-1]]
+        rows = [_line(line) for line in blamed]
     else:
         heading = f"The lines that ran in step {verdict.wrong_step}"
         functions = dict.fromkeys(line.function for line in verdict.code)

@@ -1,7 +1,7 @@
 """Turn a failed run into a short one that a lab can show."""
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import takewhile
 from typing import NamedTuple
@@ -11,17 +11,19 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.stepper import most_similar
 from raft_lab.course.capstone.harm import Harmed, harm_after, watch_for_harm
-from raft_lab.course.capstone.moment import Moment
+from raft_lab.course.capstone.moment import Moment, sending_step
+from raft_lab.course.capstone.promises.stalls import match_indexes
 from raft_lab.course.capstone.trial import Broken, Trial
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.raft import Message
 from raft_lab.sim import Violation, World
-from raft_lab.sim.actions import Action, Deliver, Duplicate
+from raft_lab.sim.actions import Action, Crash, Deliver, Duplicate
 
 _BUDGET = 3000  # steps for shortening a run
 _ENDLESS = (FailureKind.STEP_LIMIT, FailureKind.ENDLESS)
 _WHOLE_RUN = 8  # if the mistake comes within this many steps, the run is shown from its beginning
-_LEAD_IN = 4  # otherwise, it begins this many steps before the mistake
+_LEAD_IN = 4  # otherwise, it begins this many steps before the mistake, or at an earlier cause
+_FURTHEST_CAUSE = 30  # in steps before the mistake
 
 
 class Evidence(NamedTuple):
@@ -117,9 +119,9 @@ def _signature(broken: Broken) -> tuple[object, ...]:
 
 
 def shown_run(evidence: Evidence, violation: Violation) -> tuple[Counterexample, int]:
-    """Return the run from shortly before its mistake on, and the number of the wrong step in it."""
+    """Return the run from the cause of its mistake on, and the number of the wrong step in it."""
     steps, count = evidence.steps, len(evidence.broken.steps)
-    first = 0 if count <= _WHOLE_RUN else count - 1 - _LEAD_IN
+    first = _first_shown(evidence.broken)
     start = _world_before(steps, first)
     in_flight = Counter(start.network)
     actions: list[Action] = []
@@ -135,6 +137,35 @@ def shown_run(evidence: Evidence, violation: Violation) -> tuple[Counterexample,
         if number == count:
             wrong_step = len(actions)
     return Counterexample(start, tuple(actions), violation, shortest=False), wrong_step
+
+
+def _first_shown(broken: Broken) -> int:
+    """Return how many steps at the beginning of a run the student need not see."""
+    steps = broken.steps
+    if len(steps) <= _WHOLE_RUN:
+        return 0
+    lead_in = len(steps) - 1 - _LEAD_IN
+    if broken.mistake.kind.is_stall:  # such a run is not shortened, so most of its steps do not matter
+        return lead_in
+    causes = [steps.index(step) for step in _earlier_causes(steps) if step in steps[-_FURTHEST_CAUSE:]]
+    return min([lead_in, *causes])
+
+
+def _earlier_causes(steps: Sequence[Moment]) -> Iterator[Moment]:
+    """Yield the step that sent the last message, and those in which its receiver forgot or kept something hidden."""
+    wrong = steps[-1]
+    if sending := sending_step(steps):
+        yield sending
+    for step in steps:
+        if step.new.id != wrong.new.id:
+            continue
+        if isinstance(step.action, Crash) and step.changed_own_fields:
+            yield step
+        elif step.message and step.new.current_term < wrong.new.current_term:
+            has_counted = step.still_leads and match_indexes(step.old) != match_indexes(step.new)
+            has_noted = step.changed_own_fields and type(step.old.role) is type(step.new.role) is type(wrong.new.role)
+            if has_noted or (has_counted and wrong.new.is_leader):
+                yield step
 
 
 def _world_before(steps: Sequence[Moment], first: int) -> World:

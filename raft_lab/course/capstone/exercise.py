@@ -11,7 +11,7 @@ from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.random_runs import random_stories
 from raft_lab.course.capstone.search import Search
 from raft_lab.course.capstone.stages import CANDIDATE, POINTS_PER_STAGE, STAGES, stages_written
-from raft_lab.course.capstone.stories import FOR_FOLLOWERS, STORIES
+from raft_lab.course.capstone.stories import STORIES
 from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
@@ -56,10 +56,7 @@ class Capstone:
     def _judge(self, page: PageAnswer, seed: int) -> CapstoneVerdict:
         defined = page.defines()
         written, obstacle = _runnable_stages(page, stages_written(defined))
-        if is_brief():
-            search = Search(page, STORIES[:1], for_followers=())
-        else:
-            search = Search(page, [*STORIES, *random_stories(seed)], FOR_FOLLOWERS)
+        search = Search(page, STORIES[:1] if is_brief() else [*STORIES, *random_stories(seed)])
         if finding := search.first_mistake(written):
             start = search.start_of(finding.story, finding.playing)
             shown = Evidence(finding.broken) if is_brief() else evidence_for(finding.broken, start)

@@ -1,10 +1,12 @@
 """Find out which of a student's lines run in one step, and what each of them does."""
 
 import linecache
+import re
 import sys
 from collections.abc import Callable
 from copy import copy
-from types import FrameType
+from itertools import takewhile
+from types import CodeType, FrameType
 from typing import Any, NamedTuple
 
 from raft_lab.raft.guard.work_limit import is_students_file
@@ -31,12 +33,16 @@ class Line(NamedTuple):
         function: the function that contains it.
         text: its code, with the indentation; or '' if Python does not have the source.
         effects: the fields that it changed, and the host's methods that it called.
+        caller: the number of the line that called its function when it last had an effect, or 0.
+        skipped: the code right after it that did not run.
     """
 
     number: int
     function: str
     text: str
     effects: tuple[str, ...] = ()
+    caller: int = 0
+    skipped: str = ""
 
     def __str__(self) -> str:
         place = f"line {self.number} of {self.function}"
@@ -55,7 +61,15 @@ def lines_run(page: type, step: Callable[[], object]) -> tuple[Line, ...]:
         step()
     finally:
         sys.settrace(earlier)
-    return tuple(line._replace(effects=tuple(sorted(effects))) for line, effects in tracer.effects.items())
+    return tuple(map(tracer.completed, tracer.effects))
+
+
+def lines_of_persistent(page: Any) -> list[Line]:
+    """Return the lines that assign `persistent`, in the cell or file that defines the page's `__init__`."""
+    code = getattr(page.__init__, "__code__", None)
+    source = enumerate(linecache.getlines(code.co_filename) if code else [], start=1)
+    lines = (Line(number, f"class {page.__name__}", text.rstrip()) for number, text in source)
+    return [line for line in lines if re.match(r"\s+persistent\b.*=", line.text)]
 
 
 class _Tracer:
@@ -64,9 +78,21 @@ class _Tracer:
     def __init__(self, page: type) -> None:
         self.effects: dict[Line, set[str]] = {}
         self._page = page
+        self._callers: dict[Line, int] = {}
+        self._codes: dict[Line, CodeType] = {}
         self._server: object = None
         self._fields: dict[str, object] = {}
         self._running: list[Line | None] = []  # the current line of each call that has not returned yet
+
+    def completed(self, line: Line) -> Line:
+        """Return a line with all that is known about it after the step."""
+        code = self._codes[line]
+        ran = {other.number for other in self.effects}
+        later = sorted({number for _, _, number in code.co_lines() if number and number > line.number})
+        left_out = takewhile(lambda number: number not in ran, later)
+        skipped = "".join(linecache.getline(code.co_filename, number) for number in left_out)
+        effects = tuple(sorted(self.effects[line]))
+        return line._replace(effects=effects, caller=self._callers.get(line, 0), skipped=skipped)
 
     def on_call(self, frame: FrameType, *_: Any) -> Any:
         """Return the function that traces the lines of this call, or None if they are of no interest."""
@@ -94,6 +120,7 @@ class _Tracer:
             text = linecache.getline(frame.f_code.co_filename, frame.f_lineno).rstrip()
             line = self._running[-1] = Line(frame.f_lineno, frame.f_code.co_name, text)
             self.effects.setdefault(line, set())
+            self._codes[line] = frame.f_code
         return self._on_line
 
     def _note_changes(self) -> None:
@@ -105,3 +132,5 @@ class _Tracer:
     def _note(self, effects: set[str]) -> None:
         if self._running and (line := self._running[-1]):
             self.effects[line] |= effects
+            if effects and len(self._running) > 1 and (caller := self._running[-2]):
+                self._callers[line] = caller.number

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TypeVar
 
 from raft_lab.raft import Log, Message, Outcome, State
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
+from raft_lab.raft.state import OWN_FIELDS
 from raft_lab.sim import World
 from raft_lab.sim.actions import Action, Crash, Deliver, Timeout
 
@@ -106,6 +107,12 @@ class Moment:
         """Whether the server leads the same term before and after the step."""
         return self.old.is_leader and self.new.is_leader and self.old.current_term == self.new.current_term
 
+    @property
+    def changed_own_fields(self) -> set[str]:
+        """The fields that the step has changed, among those that the lab does not show."""
+        old, new = (set(state.extra.get(OWN_FIELDS, ())) for state in (self.old, self.new))
+        return {name for name, _ in old ^ new}
+
     def sent(self, kind: type[M], to: str = "") -> list[M]:
         """Return the messages of one kind that the server sent; with `to`, only those for that server."""
         return [m for m in self.outcome.messages if to in ("", m.dst) and isinstance(m, kind)]
@@ -113,3 +120,8 @@ class Moment:
     def left_out(self, kind: type) -> list[str]:
         """Return the peers to which the server sent no message of this kind."""
         return [peer for peer in self.after.servers if peer != self.new.id and not self.sent(kind, peer)]
+
+
+def sending_step(steps: Sequence[Moment]) -> Moment | None:
+    """Return the latest step that sent the message of the last step, or None if no message arrives there."""
+    return next((step for step in reversed(steps) if steps[-1].message in step.outcome.messages), None)

@@ -8,14 +8,18 @@ from typing import Any
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.compare.purity import refuse_impure
-from raft_lab.course.capstone.lines import lines_run
+from raft_lab.course.capstone.lines import lines_of_persistent, lines_run
 from raft_lab.course.capstone.own_work import borrowed
 from raft_lab.course.capstone.partner import partner
 from raft_lab.course.capstone.stages import CRASH, LEADER, names_up_to
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.one_page.host import hosted
+from raft_lab.one_page.page import Page
+from raft_lab.one_page.raft import Raft
 from raft_lab.raft import Event, Server, State
 from raft_lab.raft.guard.student_code import functions_in, student_code
+
+_USUAL_FIELDS = frozenset(vars(Raft("S1", [], None)))  # type: ignore[no-untyped-call]
 
 
 class PageAnswer:
@@ -56,6 +60,23 @@ class PageAnswer:
         """Return the fields of each `Line` that runs when such a `server` handles an event."""
         server = self.server(stage, entries_per_message)
         return tuple(tuple(line) for line in lines_run(self._page, lambda: server.step(state, event)))
+
+    def lines_of_persistent(self) -> tuple[tuple[Any, ...], ...]:
+        """Return the fields of each `Line` that assigns `persistent`."""
+        return tuple(tuple(line) for line in lines_of_persistent(self._page))
+
+    def own_fields(self, functions: tuple[str, ...] | None = None) -> tuple[str, ...]:
+        """Return the added fields of the state and the messages that these functions use. By default, all count."""
+        page = Page(self._page)
+        forms = (page.entry, *page.messages.values())
+        added = page.written.union(*(form.own_fields for form in forms))
+        added.difference_update(_USUAL_FIELDS, *(form.usual_fields for form in forms))
+        used: set[str] = set()
+        for code in page.namespaces:
+            is_wanted = functions is None or any(name in functions for name in code.co_qualname.split("."))
+            if is_wanted and code.co_name != "__init__":
+                used.update(code.co_names)
+        return tuple(sorted(added & used))
 
 
 def _code_up_to(page: type, stage: int) -> type[Server]:

@@ -2,12 +2,15 @@
 
 from functools import partial
 
+from raft_lab.course.capstone.stages import FOLLOWER
 from raft_lab.course.capstone.stories import MANY, Story
 from raft_lab.course.capstone.trial import Trial
 from raft_lab.sim.actions import Deliver
 from raft_lab.sim.choices import Choices
 
 _CLUSTERS = ((3, 1), (3, 2), (3, MANY), (5, 2), (4, 1))  # servers, and entries per message
+_UNSTABLE_CLUSTERS = ((3, 1), (3, MANY), (5, 2))
+_REIGNS = 8
 _MOVES = 40
 _WEIGHTS = {"elect": 3, "order": 4, "exchange": 6, "deliver": 3, "late": 4, "timeout": 1, "reboot": 1, "sync": 1}
 
@@ -15,6 +18,8 @@ _WEIGHTS = {"elect": 3, "order": 4, "exchange": 6, "deliver": 3, "late": 4, "tim
 def random_stories(seed: int) -> list[Story]:
     """Return the runs of the students' seed, 0. Another seed adds one, so what fails in a notebook fails everywhere."""
     stories = [Story(partial(_wander, 0, number), *cluster) for number, cluster in enumerate(_CLUSTERS)]
+    for number, (size, entries_per_message) in enumerate(_UNSTABLE_CLUSTERS):
+        stories.append(Story(partial(_short_reigns, number), size, entries_per_message, first_stage=FOLLOWER))
     if seed:
         stories.append(Story(partial(_wander, seed, 0), *_CLUSTERS[seed % len(_CLUSTERS)]))
     return stories
@@ -26,6 +31,27 @@ def _wander(seed: int, number: int, run: Trial) -> None:
     for _ in range(_MOVES):
         _make(random.one_of(moves), run, random)
     run.recover()
+
+
+def _short_reigns(number: int, run: Trial) -> None:
+    """Replace each leader in the middle of its work, so that the logs and the servers' memories drift far apart."""
+    random = Choices("reigns", number)
+    for _ in range(_REIGNS):
+        leader, *voters = _electable(run, random)
+        if run[leader].is_leader:
+            run.timeout(voters[0])
+        run.elect(leader, *voters)
+        for peer in random.shuffled(run.others(leader))[: random.between(0, 2)]:
+            run.order(leader).heartbeat(leader).ask(leader, *[peer] * random.between(0, 3)).tell(leader, peer)
+        run.order(leader, random.between(0, 2))
+        _make(random.one_of(("late", "late", "reboot", "timeout")), run, random)
+    run.recover()
+
+
+def _electable(run: Trial, random: Choices) -> list[str]:
+    """Return a random majority, beginning with the server whose log is the most up-to-date."""
+    majority = random.shuffled(run.names)[: len(run.names) // 2 + 1]
+    return sorted(majority, key=lambda name: (run[name].log.last_term, run[name].log.last_index), reverse=True)
 
 
 def _make(move: str, run: Trial, random: Choices) -> None:

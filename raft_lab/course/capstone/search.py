@@ -1,17 +1,19 @@
 """Play the runs on a page, and find the first stage that has a mistake.
 
-All written stages run together, so a right page needs one pass. Only after a mistake do the stages before it run again,
-with the engine in place of the others.
+Only a run in which all written stages play can fail a page. A mistake ends its run, so it may hide one in an earlier
+stage. To find that one, the earlier stages then run again, with the engine in place of the others.
 """
 
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from raft_lab.course.capstone.lines import Line
+from raft_lab.course.capstone.moment import Moment
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.stages import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER
 from raft_lab.course.capstone.stories import Story
-from raft_lab.course.capstone.trial import Broken, Trial
-from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, Message, RequestVote, RequestVoteReply
+from raft_lab.course.capstone.trial import Broken, Trial, event_of
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raft_lab.sim.actions import Crash, Heartbeat, Propose, Restart, Timeout
 
 _STAGE_OF: dict[type, int] = {
@@ -49,6 +51,21 @@ class Finding(NamedTuple):
         stage = next(stage for kind, stage in _STAGE_OF.items() if isinstance(wrong.message or wrong.action, kind))
         return min(stage, self.playing)
 
+    def lines(self, page: PageAnswer, step: Moment) -> tuple[Line, ...]:
+        """Return the student's lines that ran in a step. For a crash, return the line that says what survives."""
+        if isinstance(step.action, Crash):
+            lines = page.lines_of_persistent() if self.playing == CRASH else ()
+        else:
+            lines = page.lines(self.playing, self.story.entries_per_message, step.old, event_of(step.action))
+        return tuple(Line(*line) for line in lines)
+
+    def own_fields(self, page: PageAnswer) -> tuple[str, ...]:
+        """Return the fields that the student has added, and on which the mistake may depend."""
+        mistake = self.broken.mistake
+        if mistake.kind.is_stall or "error" in mistake.details:
+            return page.own_fields()
+        return page.own_fields(tuple(line.function for line in self.lines(page, self.broken.steps[-1])))
+
 
 class Search:
     """The runs of one check.
@@ -56,18 +73,17 @@ class Search:
     Args:
         page: the student's page.
         stories: the runs for all of its stages.
-        for_followers: further runs, in which the engine leads.
 
     Attributes:
         runs: how many runs were played.
     """
 
-    def __init__(self, page: PageAnswer, stories: Sequence[Story], for_followers: Sequence[Story]) -> None:
+    def __init__(self, page: PageAnswer, stories: Sequence[Story]) -> None:
         self.runs = 0
         self._page = page
         self._stories = stories
-        self._for_followers = for_followers
         self._starts: dict[tuple[int, int, int], Trial] = {}
+        self._findings: dict[tuple[Story, int], Finding | None] = {}
 
     @property
     def different_steps(self) -> int:
@@ -91,36 +107,31 @@ class Search:
         return earliest
 
     def _any_mistake(self, playing: int, written: int) -> Finding | None:
-        runs = [(story, playing) for story in self._stories if story.first_stage <= playing]
-        if playing >= FOLLOWER:
-            runs += [(story, FOLLOWER) for story in self._for_followers]
-        for story, stages in dict.fromkeys(runs):
-            finding = self._play(story, stages)
-            if finding and not self._is_due_to_the_engine(finding, written):
+        for story in self._stories:
+            finding = self._play(story, playing) if story.first_stage <= playing else None
+            if finding and playing < written:
+                finding = self._confirmed(finding, written)
+            if finding:
                 return finding
         return None
 
-    def _is_due_to_the_engine(self, finding: Finding, written: int) -> bool:
-        """Return whether the page may only have failed because the engine does not set the page's own fields."""
-        if finding.playing == written:
-            return False
-        run = self.start_of(finding.story, written)
-        try:
-            finding.story.play(run)
-        except Broken:
-            return False
-        return not finding.broken.mistake.kind.is_unsafe or any(map(_says_more, run.sent))
+    def _confirmed(self, mixed: Finding, written: int) -> Finding | None:
+        """Play a story again with all written stages. Return None if the engine may have caused its mistake."""
+        own = self._play(mixed.story, written)
+        if own is None or own.stage <= mixed.playing:
+            return own
+        if not mixed.own_fields(self._page):
+            return mixed
+        # If a later stage breaks every run, nothing shows that the earlier ones deserve their points.
+        ever_works = any(self._play(story, written) is None for story in self._stories if story.size > 1)
+        return None if ever_works else mixed
 
     def _play(self, story: Story, playing: int) -> Finding | None:
-        self.runs += 1
-        try:
-            story.play(self.start_of(story, playing))
-        except Broken as broken:
-            return Finding(broken, story, playing)
-        return None
-
-
-def _says_more(message: Message) -> bool:
-    """Return whether a request has fields of the page's own, other than the names of its sender and receiver."""
-    own_fields = getattr(message, "extra", ()) if isinstance(message, RequestVote | AppendEntries) else ()
-    return any(value not in (message.src, message.dst) for _, value in own_fields)
+        if (story, playing) not in self._findings:
+            self.runs += 1
+            self._findings[story, playing] = None
+            try:
+                story.play(self.start_of(story, playing))
+            except Broken as broken:
+                self._findings[story, playing] = Finding(broken, story, playing)
+        return self._findings[story, playing]

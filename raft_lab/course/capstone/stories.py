@@ -65,6 +65,7 @@ def missed_order(run: Trial) -> None:
     run.order(S1).heartbeat(S1).ask(S1, S2).probe(S2)
     run.fork().reboot(S2).probe(S2)
     _everyone_campaigns(run)
+    _everyone_campaigns(run.fork().reboot(*run.names))
     run.fork().elect(S2, S3).sell(S2, S3).probe(S1).recover()
     run.timeout(S3).ask(S3, S1).timeout(S2).ask(S2, S1).recover()
 
@@ -74,6 +75,7 @@ def old_leader(run: Trial) -> None:
     run.elect(S1, S2).sell(S1, S2, S3).order(S1, 4).heartbeat(S1)
     run.elect(S3, S2).probe(S2).sell(S3, S2).probe()
     _everyone_campaigns(run)
+    run.fork().reboot(S2).probe(S2)
     run.fork().recover().probe(S1)
     run.elect(S2, S3).sell(S2, S3).heartbeat(S2).probe(S1).recover().probe(S1, S2)
 
@@ -207,6 +209,46 @@ def many_terms(run: Trial) -> None:
     run.depose(S1).recover()
 
 
+def half_shared_term(run: Trial) -> None:
+    """Let followers refuse in a term whose first entries match the leader's, but are not known to be committed."""
+    run.elect(S1, S2, S3).sell(S1, S2, count=2).order(S1, 3)
+    run.elect(S2, S3, S4).order(S2).reboot(S2).elect(S2, S3, S4)
+    run.fork().order(S2, 3).reboot(S2).elect(S2, S3, S4).sell(S2, S1)
+    run.sell(S2, S1)
+
+
+def outdated_follower(run: Trial) -> None:
+    """Let S2 confirm orders that a later leader replaces. S2 learns of the new term in each possible way."""
+    run.elect(S1, S2, S3).sell(S1, S2, S3).sell(S1, S2, count=2)
+    run.elect(S3, S4, S5).order(S3).heartbeat(S3).reboot(S3)
+    old_requests = [m for m in run.sent if (m.src, m.dst) == (S3, S2)]
+    run.elect(S3, S4, S5).sell(S3, S4, S5)
+    run.fork().sync(S3, S2)
+    run.fork().timeout(S2, S2).sync(S3, S2)
+    run.fork().haunt(S2).sync(S3, S2)
+    run.fork().reboot(S2).sync(S3, S2)
+    for _ in range(run[S3].log.last_index):
+        run.lose().heartbeat(S3).ask(S3, S2)
+        for request in old_requests:  # their refusals can send the leader back further than needed
+            run.exchange(request)
+
+
+def split_votes(run: Trial) -> None:
+    """Let all servers refuse each other, term after term. Afterwards, each must still be able to vote and to win."""
+    for _ in range(3):
+        run.timeout(*run.names).settle(run.names)
+    for name in run.names:
+        run.fork().elect(name, run.others(name)[0])
+    run.timeout(S1).haunt(S1).ask(S1, S3).recover()
+
+
+def taking_turns(run: Trial) -> None:
+    """Let two servers depose each other without a crash, so that each returns to every role with its old memory."""
+    for leader, rival in [(S1, S2), (S2, S1)] * 2:
+        run.elect(leader, S3).sell(leader, rival, S3).order(leader, 2)
+    _everyone_campaigns(run)  # a log that was overwritten must count as it is now
+
+
 def _everyone_campaigns(run: Trial) -> None:
     """Let each server ask all others for their votes, in a fork. Each request arrives twice."""
     highest = max(run[name].current_term for name in run.names)
@@ -244,9 +286,11 @@ STORIES = (
     Story(ordinary_day, 2, first_stage=LEADER),
     Story(ordinary_day, 1, first_stage=LEADER),
     Story(figure_7, 5, 2),
+    Story(stray_tail, 3, first_stage=FOLLOWER),
+    Story(half_shared_term, 5, first_stage=FOLLOWER),
+    Story(outdated_follower, 5, 1, first_stage=FOLLOWER),
+    Story(split_votes, 3),
+    Story(taking_turns, 3),
     Story(many_terms, 3),
     Story(long_log, 3),
 )
-
-FOR_FOLLOWERS = (Story(stray_tail, 3, 1, first_stage=FOLLOWER), Story(stray_tail, 3), Story(missed_order, 3))
-"""These also run with the lab's leader, because the student's own may never send what a follower gets wrong."""

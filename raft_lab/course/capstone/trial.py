@@ -275,7 +275,7 @@ class Trial:
                 break
         if not is_owed or self.watch is not judge:
             return self
-        step, mistake = blame_for_stall(self.steps[first:], self[leader], [self[name] for name in followers])
+        step, mistake = blame_for_stall(self.steps, first, self[leader], [self[name] for name in followers])
         raise Broken(self.steps[: self.steps.index(step) + 1], mistake)
 
     def sell(self, leader: str, *followers: str, count: int = 1) -> Self:

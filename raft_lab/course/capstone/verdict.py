@@ -1,6 +1,6 @@
 """The result of the capstone's check."""
 
-from raft_lab.course.capstone.card import content_of, reminder_of
+from raft_lab.course.capstone.card import content_of, listing_of, reminder_of
 from raft_lab.course.capstone.lines import Line
 from raft_lab.course.exercises.verdict import Verdict
 
@@ -13,11 +13,11 @@ class CapstoneVerdict(Verdict):
         failed_stage: the number of the stage with the mistake, or 0 if no mistake was found.
         unwritten: if no mistake was found, the names that the next stage still needs.
         mistake: what the student's code did wrong, in a sentence or two; or ''. The summary includes it.
+        note: what the student cannot see in that step, such as the engine's part in it; or ''. The summary includes it.
         wrong_step: the number of that step in the `counterexample`, or 0 if no single step is to blame. The steps
             after it show the `harm`.
         code: the student's lines that ran in that step, in the order of their first use.
-        blamed: the numbers of the line that had the wrong effect, and of the one that most likely led to it. There are
-            none if the code left something out.
+        blamed: the numbers of the lines that most likely made the mistake. There may be none.
         rule_number: the number of the broken `rule` on the card, or 0.
     """
 
@@ -25,6 +25,7 @@ class CapstoneVerdict(Verdict):
     failed_stage: int = 0
     unwritten: tuple[str, ...] = ()
     mistake: str = ""
+    note: str = ""
     wrong_step: int = 0
     code: tuple[Line, ...] = ()
     blamed: tuple[int, ...] = ()
@@ -54,5 +55,5 @@ class CapstoneVerdict(Verdict):
 
         super()._ipython_display_()
         if self.failed_stage:
-            reminder = {"text/html": reminder_of(self.failed_stage), "text/plain": ""}
+            reminder = {"text/html": listing_of(self) + reminder_of(self.failed_stage), "text/plain": ""}
             display(reminder, raw=True)  # type: ignore[no-untyped-call]

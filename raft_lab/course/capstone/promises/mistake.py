@@ -17,6 +17,8 @@ class Kind(NamedTuple):
         rule: the number of the rule on the card that it breaks, or 0.
         effect: the field or the host's method through which a line makes this mistake; '' if something is left out.
         clue: a regular expression for the line that decides on that effect. By default, it is the condition around it.
+            If no line had the effect, it matches the code that should have had it.
+        is_contract: whether a safe design may do this, so that only the lesson's contract forbids it.
         is_unsafe: whether it may lead to a broken property of Figure 3.
         is_stall: whether it takes a whole run without progress to show that this is a mistake.
         harm: what can follow from it, or ''.
@@ -26,6 +28,7 @@ class Kind(NamedTuple):
     rule: int = 0
     effect: str = ""
     clue: str = ""
+    is_contract: bool = False
     is_unsafe: bool = False
     is_stall: bool = False
     harm: str = ""

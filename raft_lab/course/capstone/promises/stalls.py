@@ -14,27 +14,28 @@ from raft_lab.raft.state import Leader
 Blame = tuple[Moment, Mistake]
 
 
-def blame_for_stall(last_round: Sequence[Moment], leader: State, followers: Sequence[State]) -> Blame:
+def blame_for_stall(steps: Sequence[Moment], first: int, leader: State, followers: Sequence[State]) -> Blame:
     """Follow the leader's last entry on its way, and return the first step that fails to move it on.
 
     Args:
-        last_round: a heartbeat timeout, and the deliveries that followed it.
+        steps: the whole run.
+        first: where its last round begins: a heartbeat timeout, and the deliveries that followed it.
         leader: the leader's state after that round.
         followers: the states of the servers that it can reach.
     """
-    last = leader.log.last_index
+    last_round, last = steps[first:], leader.log.last_index
     for follower in followers:
         if not follower.log.same_prefix(leader.log, last):
             return _not_copied(last_round, follower.id, follower.log.common_with(leader.log) + 1)
     leaders_step = _last_step_of(leader.id, last_round)
     if leader.commit_index < last:
-        return leaders_step, _not_committed(leader, followers)
+        return _last_confirmation(steps, leader, followers) or leaders_step, _not_committed(leader, followers)
     if leader.last_applied < last:
-        return leaders_step, Mistake("never_applies")
+        return _last_commit(steps, leader) or leaders_step, Mistake("never_applies")
     behind = next(follower for follower in followers if follower.last_applied < last)
     step = _last_step_of(behind.id, last_round)
     if behind.commit_index >= last:
-        return step, Mistake("never_applies")
+        return _last_commit(steps, behind) or step, Mistake("never_applies")
     m = step.message
     if isinstance(m, AppendEntries) and min(m.leader_commit, m.prev_log_index + len(m.entries)) < last:
         return last_round[0], Mistake("commit_never_told", sent=m, reach=m.prev_log_index + len(m.entries))
@@ -43,6 +44,23 @@ def blame_for_stall(last_round: Sequence[Moment], leader: State, followers: Sequ
 
 def _last_step_of(server: str, steps: Sequence[Moment]) -> Moment:
     return next(step for step in reversed(steps) if step.new.id == server)
+
+
+def _last_confirmation(steps: Sequence[Moment], leader: State, followers: Sequence[State]) -> Moment | None:
+    """Return the step in which a leader learned that these followers have its log. Later replies tell it nothing."""
+    known = match_indexes(leader)
+    if any(known[follower.id] < leader.log.last_index for follower in followers):
+        return None
+    with_this_log = (step for step in steps if step.new.id == leader.id and step.new.log == leader.log)
+    return next((step for step in with_this_log if match_indexes(step.new) == known), None)
+
+
+def _last_commit(steps: Sequence[Moment], state: State) -> Moment | None:
+    """Return the step in which a server reached its commit_index, unless it has applied entries since."""
+    for step in reversed(steps):
+        if step.new.id == state.id and step.old.commit_index != state.commit_index:
+            return step if step.new.last_applied == state.last_applied else None
+    return None
 
 
 def _not_copied(last_round: Sequence[Moment], peer: str, index: int) -> Blame:

@@ -1,0 +1,50 @@
+"""Say what a student must know about a mistake, but cannot see in its step."""
+
+from collections.abc import Iterator
+
+from raft_lab.base.words import names
+from raft_lab.course.capstone.blame import callers_of
+from raft_lab.course.capstone.moment import sending_step
+from raft_lab.course.capstone.page_answer import PageAnswer
+from raft_lab.course.capstone.search import Finding
+from raft_lab.course.capstone.stages import CANDIDATE, CRASH
+from raft_lab.sim.actions import Crash
+
+
+def notes_on(finding: Finding, page: PageAnswer) -> Iterator[str]:
+    """Yield sentences about the contract, the page's own fields, and the message that arrived."""
+    if finding.broken.mistake.kind.is_contract:
+        yield "The lesson's contract forbids this, even where it does no harm."
+    yield from _own_fields(finding, page)
+    yield from _message(finding, page)
+
+
+def _own_fields(finding: Finding, page: PageAnswer) -> Iterator[str]:
+    used = finding.own_fields(page)
+    if used and finding.playing < CANDIDATE:
+        yield (
+            f"The engine plays the later stages here, and does not update your own {names(used)}. "
+            "If that is the cause, use the draft's fields instead until all five stages are written."
+        )
+        return
+    *earlier, wrong = finding.broken.steps
+    crashes = [step for step in earlier if isinstance(step.action, Crash) and step.new.id == wrong.new.id]
+    if lost := [name for name in used if any(name in crash.changed_own_fields for crash in crashes)]:
+        yield f"An earlier crash of {wrong.new.id} has reset its {names(lost)}."
+        if finding.playing < CRASH:
+            yield "Until you write stage 5, the engine saves none of your own fields."
+
+
+def _message(finding: Finding, page: PageAnswer) -> Iterator[str]:
+    steps = finding.broken.steps
+    m, sending = steps[-1].message, sending_step(steps)
+    if m is None or sending is None:
+        return
+    if steps[-1].before.servers[m.src].current_term > m.term:
+        yield f"The message arrives late: {m.src} sent it while it was still in term {m.term}."
+    hints = [f"{name} = {value}" for name, value in getattr(m, "extra", ()) if type(value) is int]
+    if hints and finding.broken.mistake.kind.is_stall:
+        code = finding.lines(page, sending)
+        if sends := [line for line in code if "send" in line.effects]:
+            origin, *_ = callers_of(sends[-1], code) or sends[-1:]
+            yield f"The cause may also be {m.src}'s message, which has {names(hints)} ({origin})."
