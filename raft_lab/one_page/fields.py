@@ -53,7 +53,9 @@ def first_fields(page: Page, name: str, peers: tuple[str, ...], host: Any) -> di
 
 def _check_first_values(new: Any, twin: Any) -> None:
     for field in _REQUIRED:
-        if not hasattr(new, field) or isinstance(getattr(type(new), field, None), property):
+        if isinstance(getattr(type(new), field, None), property):
+            raise Mistake("property", field=field)
+        if not hasattr(new, field):
             raise Mistake("missing field", field=field)
     for field, expected in {**dict.fromkeys(_NUMBERS, 0), "voted_for": None}.items():
         if getattr(new, field) != expected:

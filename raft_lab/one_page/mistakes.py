@@ -2,6 +2,7 @@
 
 import difflib
 import linecache
+import re
 import sys
 import tomllib
 import traceback
@@ -17,6 +18,8 @@ from raft_lab.raft.guard.step import where_it_failed
 from raft_lab.raft.guard.work_limit import is_students_file
 
 TEXTS: dict[str, str] = tomllib.loads(Path(__file__).with_name("mistakes.toml").read_text(encoding="utf-8"))
+PLACE = re.compile(r" \(line (?P<number>\d+) of (?P<function>[\w<>]+): (?P<text>.*)\)")
+"""Matches what `place_in` has added to a message, so that a card can set it as code."""
 _USUAL_NAMES = {"term": "current_term", "state": "role", "leader": "leader_id", "vote": "voted_for"}
 
 

@@ -41,7 +41,8 @@ class Form:
         self.required = [field for field in self.own_fields if parameters[field].default is inspect.Parameter.empty]
         for field in self.usual_fields:
             if field not in self.fields:
-                raise Mistake("tuple field", kind=name, field=field, fields=", ".join(self.usual_fields))
+                key = "tuple field" if issubclass(cls, tuple) else "tuple parameter"
+                raise Mistake(key, kind=name, field=field, fields=", ".join(self.usual_fields))
 
 
 class Page:
@@ -100,11 +101,15 @@ class Page:
 
     def _find(self, name: str) -> object:
         """Return the class that the page means by this name. If it has none yet, return that of our own page."""
-        if hasattr(self.cls, name):
+        if isinstance(getattr(self.cls, name, None), type):  # a method may have the same name
             return getattr(self.cls, name)
         for namespace in self._scopes():
             if name in namespace:
                 return namespace[name]
+        for namespace in self._scopes():
+            for other in (f"{name}Args", f"{name}Request", f"{name}RPC", name.replace("Reply", "Response")):
+                if isinstance(namespace.get(other), type):
+                    raise Mistake("tuple name", kind=name, other=other)
         return getattr(raft, name)
 
     def _scopes(self) -> Iterator[Mapping[str, Any]]:

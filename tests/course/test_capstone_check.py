@@ -4,8 +4,9 @@ from string import Formatter
 
 import pytest
 
-from course.pages import DESIGNS, HABITS, PLAIN, WRONG, edited, page_of
+from course.pages import DESIGNS, FINISHED, HABITS, PLAIN, WRONG, edited, page_of
 from raft_lab.course import YOUR_RAFT
+from raft_lab.course.capstone.card import content_of
 from raft_lab.course.capstone.promises.mistake import kinds
 from raft_lab.course.exercises.check_modes import briefly
 
@@ -14,7 +15,7 @@ IN_EVERY_RUN = {
     *("longest-log", "remembers-match", "figure-8", "goes-back-below-match", "counts-twice", "loses-vote"),
 }
 SHOWN_BY_OWN_LEADER = {"ignores-terms-of-replies", "refusal-without-prev"}  # the engine's leader makes up for these
-CAUSED_IN_AN_EARLIER_TERM = {"believes-old-reply", "keeps-match-index", "remembers-match"}  # their runs begin there
+CAUSED_IN_AN_EARLIER_TERM = {"believes-old-reply", "keeps-match-index", "remembers-match", "skips-repeated-request"}  # their runs begin there
 
 
 def sampled(names):
@@ -31,6 +32,13 @@ def verdict_on(mistake, stages=5):
 def test_a_safe_design_passes(name):
     verdict = YOUR_RAFT.check(page_of(edited(DESIGNS.get(name, [name]))), seed=len(name))
     assert (verdict.passed, verdict.points) == (True, 20), verdict
+
+
+@pytest.mark.repetition
+@pytest.mark.parametrize("name", FINISHED)
+def test_a_page_in_another_style_passes(name):
+    verdict = YOUR_RAFT.check(page_of(FINISHED[name]))
+    assert verdict.passed, verdict
 
 
 @pytest.mark.repetition
@@ -99,12 +107,34 @@ def test_a_stage_that_breaks_every_run_does_not_hide_an_earlier_mistake():
             "+ 1))",
         ),
         (["caches-last-term", ', "last_term") => )'], "has reset its last_term"),
+        (["caches-last-term", "last_term = entry.term => last_term = max(self.last_term, entry.term)"], "last_term = 2"),
+        (["self.votes = {self.id} => self.votes = set(self.id)"], "self.votes = {'1', 'S'}"),
     ],
 )
 def test_a_verdict_points_to_the_cause(edits, words):
     verdict = YOUR_RAFT.check(page_of(edited(edits)))
     assert verdict.blamed
     assert words in verdict.where + verdict.note
+
+
+@pytest.mark.slow
+def test_a_wrong_next_index_fails_the_stage_that_set_it():
+    source = edited([", self.match_index = {}, {} =>  = self.match_index = {}"], FINISHED["beginner"])
+    verdict = YOUR_RAFT.check(page_of(source))
+    assert verdict.failed_stage == 4
+    assert "of won: self.match_index[p] = 0" in verdict.note
+
+
+@pytest.mark.slow
+def test_a_stage_that_fails_only_with_later_ones_says_so():
+    source = edited(["self.log[i].term == self.current_term and =>"], FINISHED["beginner"])
+    assert "may have passed before" in YOUR_RAFT.check(page_of(source)).looked
+
+
+def test_the_card_sets_the_line_of_an_error_as_code():
+    card = content_of(verdict_on("misspelled-field"))
+    assert "<span>self.votedfor = candidate</span>" in card
+    assert "(line" not in card
 
 
 @pytest.mark.slow

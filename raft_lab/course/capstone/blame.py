@@ -8,7 +8,7 @@ from raft_lab.course.capstone.promises.mistake import Kind
 
 _CONDITIONS = ("if ", "elif ", "while ", "case ")
 _EXITS = ("return", "break", "continue")
-_ASSIGNMENT = re.compile(r"([\w, ]+?) *[-+]?=(?!=)")  # of local variables
+_ASSIGNMENT = re.compile(r"([\w, ]+?) *([-+]?)=(?!=)")  # of local variables
 _VARIABLE = re.compile(r"(?<![.\w])\w+")
 _MAX_LINES = 5
 
@@ -32,6 +32,9 @@ def callers_of(line: Line, code: Sequence[Line]) -> list[Line]:
 def _behind_effect(effect: Line, code: Sequence[Line], clue: str) -> Iterator[Line]:
     """Yield a line, and the latest line before it that matches the clue. Without one, yield what it depends on."""
     yield effect
+    for line in _before(effect, code):  # it may only pass on a field that has just gone wrong
+        if "commit_index" in line.effects and "commit_index" in _statement(effect):
+            yield line
     for line in _before(effect, code):
         if clue and line.function != "on_any_message" and re.search(clue, _statement(line)):
             yield line
@@ -65,15 +68,16 @@ def _condition_around(inner: Line, code: Sequence[Line]) -> list[Line]:
 
 
 def _definitions(user: Line, code: Sequence[Line]) -> Iterator[Line]:
-    """Yield the latest assignment to each local variable in a line."""
+    """Yield the latest assignment to each local variable in a line. For a counter, also yield its first value."""
     wanted = set(_VARIABLE.findall(_statement(user)))
     for line in _before(user, code):
         assignment = _ASSIGNMENT.match(_statement(line))
         if assignment and line.function == user.function:
             assigned = wanted.intersection(assignment[1].replace(" ", "").split(","))
             if assigned:
-                wanted -= assigned
                 yield line
+            if not assignment[2]:
+                wanted -= assigned
 
 
 def _before(line: Line, code: Sequence[Line]) -> Iterator[Line]:

@@ -27,6 +27,7 @@ from raft_lab.course.exercises.feedback.card import (
     paragraph,
     with_inline_styles,
 )
+from raft_lab.one_page.mistakes import PLACE
 
 if TYPE_CHECKING:
     from raft_lab.course.capstone.verdict import CapstoneVerdict
@@ -64,12 +65,12 @@ def reminder_of(stage: int) -> str:
 
 
 def listing_of(verdict: "CapstoneVerdict") -> str:
-    """Return the suspects that do not all fit beside the run, and a folded list of all lines that ran in the step."""
+    """Return all blamed lines with their values, and a folded list of all lines that ran in the step."""
     blamed = [line for line in verdict.code if line.number in verdict.blamed]
     html = ""
-    if len(blamed) > _MAX_LINES:
+    if len(blamed) > _MAX_LINES or any(line.values for line in blamed):
         heading = paragraph(f"All lines to look at in step {verdict.wrong_step}", "heading")
-        html += element("div", "case", heading + "".join(map(_line, blamed)))
+        html += element("div", "case", heading + "".join(map(_line_with_values, blamed)))
     if len(verdict.code) > len(blamed):
         html += folded(f"Show every line that ran in step {verdict.wrong_step}", "".join(map(_line, verdict.code)))
     return with_inline_styles(html)
@@ -137,14 +138,23 @@ def _with_code(text: str) -> str:
 def _mistake(verdict: "CapstoneVerdict") -> list[str]:
     sentence = verdict.mistake or verdict.summary
     run = verdict.counterexample
-    if run and run.violation.invariant == NO_HANDLER_FAILS:  # an error message is too long for a headline
-        parts = [paragraph("✗ Your code stops with an error.", "headline"), paragraph(marked_up(sentence))]
+    place = PLACE.search(sentence)
+    if place or (run and run.violation.invariant == NO_HANDLER_FAILS):  # an error message is too long for a headline
+        parts = [
+            paragraph("✗ Your code stops with an error.", "headline"),
+            paragraph(marked_up(PLACE.sub("", sentence))),
+        ]
     else:
         parts = [paragraph(escape(f"✗ {sentence}"), "headline")]
-    if verdict.note:
-        parts.append(paragraph(marked_up(verdict.note)))
+    if place:
+        line = Line(int(place["number"]), place["function"], place["text"])
+        parts.append(
+            element("div", "case", paragraph(escape(f"Your code in {line.function}"), "heading") + _line(line))
+        )
     if verdict.code:
         parts.append(_own_lines(verdict))
+    if verdict.note:
+        parts.append(paragraph(marked_up(verdict.note)))
     if verdict.harm:
         parts.append(paragraph(escape(verdict.harm), "harm"))
     if verdict.looked:
@@ -178,6 +188,11 @@ def _ranges(code: tuple[Line, ...], function: str) -> str:
     starts = [number for number in numbers if number - 1 not in numbers]
     ends = [number for number in numbers if number + 1 not in numbers]
     return ", ".join(str(start) if start == end else f"{start}–{end}" for start, end in zip(starts, ends, strict=True))
+
+
+def _line_with_values(line: Line) -> str:
+    values = f'<div style="margin-left:32px;font-size:12px;color:{SOFT}">{escape(line.values)}</div>'
+    return _line(line) + (values if line.values else "")
 
 
 def _line(line: Line) -> str:

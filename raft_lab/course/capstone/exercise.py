@@ -17,6 +17,11 @@ from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.verdict import evidence
 
+_REOPENED = (
+    "This stage may have passed before. Your later stages differ from the engine's, "
+    "so they can uncover a mistake here, or cause one."
+)
+
 
 class Capstone:
     """The exercise in which students write all of Raft, in five stages.
@@ -65,7 +70,7 @@ class Capstone:
                 return replace(
                     verdict, looked=f"In this run, the engine takes over from stage {finding.playing + 1} on."
                 )
-            return verdict
+            return replace(verdict, looked=_REOPENED) if search.needs_later_stages(finding) else verdict
         if obstacle:
             return failed_at(written + 1, obstacle)
         looked = evidence(f"{search.runs} runs with {search.different_steps:,} different steps") if written else ""

@@ -3,12 +3,15 @@
 import linecache
 import re
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from copy import copy
 from itertools import takewhile
 from types import CodeType, FrameType
 from typing import Any, NamedTuple
 
+from raft_lab.base.words import names
+from raft_lab.one_page.sorted_set import SortedSet
+from raft_lab.one_page.wire import is_number
 from raft_lab.raft.guard.work_limit import is_students_file
 
 _HOST_CALLS = ("send", "apply", "redirect", "reset_election_timer")
@@ -21,8 +24,12 @@ _FIELDS = (
     "role",
     "leader_id",
     "votes",
+    "next_index",
     "match_index",
 )
+_TARGET = re.compile(r"^\s*([\w.\[\], ]+=(?!=)|for .*? in )")  # what a line assigns, and does not read
+_VARIABLE = re.compile(r"""(?<![\w."'])(\w+)(?:\.(\w+))?""")
+_MAX_VALUE = 60  # characters
 
 
 class Line(NamedTuple):
@@ -35,6 +42,7 @@ class Line(NamedTuple):
         effects: the fields that it changed, and the host's methods that it called.
         caller: the number of the line that called its function when it last had an effect, or 0.
         skipped: the code right after it that did not run.
+        values: a sentence with the simple values that it read when it last ran, or ''.
     """
 
     number: int
@@ -43,6 +51,7 @@ class Line(NamedTuple):
     effects: tuple[str, ...] = ()
     caller: int = 0
     skipped: str = ""
+    values: str = ""
 
     def __str__(self) -> str:
         place = f"line {self.number} of {self.function}"
@@ -72,6 +81,31 @@ def lines_of_persistent(page: Any) -> list[Line]:
     return [line for line in lines if re.match(r"\s+persistent\b.*=", line.text)]
 
 
+def _values_in(text: str, variables: Mapping[str, Any]) -> str:
+    """Describe the simple values of the local variables in a line, and of their fields."""
+    code = _TARGET.sub("", text.partition("#")[0])
+    bound = re.findall(r"\w+", " ".join(re.findall(r"\bfor (.*?) in ", code)))  # by a comprehension
+    shown = {}
+    for match in _VARIABLE.finditer(code):
+        name, field = match.groups()
+        value: Any = ... if name in bound else variables.get(name, ...)
+        if field:
+            fields = value._asdict() if hasattr(type(value), "_asdict") else getattr(value, "__dict__", {})
+            value = fields.get(field, ...)
+        if _is_simple(value):
+            shown[match[0]] = repr(SortedSet(value) if isinstance(value, set) else value)
+    pairs = [f"{name} = {value}" for name, value in shown.items() if len(value) <= _MAX_VALUE]
+    return f"It last ran with {names(pairs)}." if pairs else ""
+
+
+def _is_simple(value: Any) -> bool:
+    """Return whether a value can be shown without running the student's code."""
+    if type(value) is dict:
+        value = [*value, *value.values()]
+    items = value if type(value) in (list, set, SortedSet) else [value]
+    return all(item is None or type(item) in (bool, str) or is_number(item) for item in items)
+
+
 class _Tracer:
     """Compares the server's fields after every line."""
 
@@ -79,6 +113,7 @@ class _Tracer:
         self.effects: dict[Line, set[str]] = {}
         self._page = page
         self._callers: dict[Line, int] = {}
+        self._values: dict[Line, str] = {}
         self._codes: dict[Line, CodeType] = {}
         self._server: object = None
         self._fields: dict[str, object] = {}
@@ -92,7 +127,9 @@ class _Tracer:
         left_out = takewhile(lambda number: number not in ran, later)
         skipped = "".join(linecache.getline(code.co_filename, number) for number in left_out)
         effects = tuple(sorted(self.effects[line]))
-        return line._replace(effects=effects, caller=self._callers.get(line, 0), skipped=skipped)
+        return line._replace(
+            effects=effects, caller=self._callers.get(line, 0), skipped=skipped, values=self._values[line]
+        )
 
     def on_call(self, frame: FrameType, *_: Any) -> Any:
         """Return the function that traces the lines of this call, or None if they are of no interest."""
@@ -121,6 +158,7 @@ class _Tracer:
             line = self._running[-1] = Line(frame.f_lineno, frame.f_code.co_name, text)
             self.effects.setdefault(line, set())
             self._codes[line] = frame.f_code
+            self._values[line] = _values_in(text, frame.f_locals)
         return self._on_line
 
     def _note_changes(self) -> None:

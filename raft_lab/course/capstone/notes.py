@@ -7,16 +7,31 @@ from raft_lab.course.capstone.blame import callers_of
 from raft_lab.course.capstone.moment import sending_step
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.search import Finding
-from raft_lab.course.capstone.stages import CANDIDATE, CRASH
+from raft_lab.course.capstone.stages import CANDIDATE, CRASH, LEADER
 from raft_lab.sim.actions import Crash
+
+_AFTER_A_BARE_START = ("fails", "never_commits", "alone_never_commits", "waits_for_later_entries")
 
 
 def notes_on(finding: Finding, page: PageAnswer) -> Iterator[str]:
     """Yield sentences about the contract, the page's own fields, and the message that arrived."""
     if finding.broken.mistake.kind.is_contract:
         yield "The lesson's contract forbids this, even where it does no harm."
+    yield from _indexes(finding, page)
     yield from _own_fields(finding, page)
     yield from _message(finding, page)
+
+
+def _indexes(finding: Finding, page: PageAnswer) -> Iterator[str]:
+    wrong = finding.broken.steps[-1]
+    if finding.origin:
+        if writers := [line for line in finding.lines(page, finding.origin) if "next_index" in line.effects]:
+            yield f"An earlier step moved a next_index outside the log ({writers[-1]})."
+    elif finding.playing == LEADER and wrong.old.is_leader and finding.broken.mistake.name in _AFTER_A_BARE_START:
+        yield (
+            "The engine won this election for you, and sets next_index and match_index only for the peers. "
+            "If your leader needs more, set it in become_leader(self), which the engine calls."
+        )
 
 
 def _own_fields(finding: Finding, page: PageAnswer) -> Iterator[str]:
@@ -43,7 +58,7 @@ def _message(finding: Finding, page: PageAnswer) -> Iterator[str]:
     if steps[-1].before.servers[m.src].current_term > m.term:
         yield f"The message arrives late: {m.src} sent it while it was still in term {m.term}."
     hints = [f"{name} = {value}" for name, value in getattr(m, "extra", ()) if type(value) is int]
-    if hints and finding.broken.mistake.kind.is_stall:
+    if hints and finding.broken.mistake.name in ("never_goes_back", "never_goes_on"):
         code = finding.lines(page, sending)
         if sends := [line for line in code if "send" in line.effects]:
             origin, *_ = callers_of(sends[-1], code) or sends[-1:]

@@ -13,7 +13,8 @@ from raft_lab.course.capstone.own_work import borrowed
 from raft_lab.course.capstone.partner import partner
 from raft_lab.course.capstone.stages import CRASH, LEADER, names_up_to
 from raft_lab.course.exercises.allowed import not_allowed
-from raft_lab.one_page.host import hosted
+from raft_lab.one_page.fields import first_fields
+from raft_lab.one_page.host import Host, hosted
 from raft_lab.one_page.page import Page
 from raft_lab.one_page.raft import Raft
 from raft_lab.raft import Event, Server, State
@@ -71,6 +72,8 @@ class PageAnswer:
         forms = (page.entry, *page.messages.values())
         added = page.written.union(*(form.own_fields for form in forms))
         added.difference_update(_USUAL_FIELDS, *(form.usual_fields for form in forms))
+        first = first_fields(page, "S1", ("S2", "S3"), Host(None))
+        added -= {name for name, value in first.items() if value == "S1"}  # other names for `id`
         used: set[str] = set()
         for code in page.namespaces:
             is_wanted = functions is None or any(name in functions for name in code.co_qualname.split("."))

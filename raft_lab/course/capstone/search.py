@@ -8,12 +8,13 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from raft_lab.course.capstone.lines import Line
-from raft_lab.course.capstone.moment import Moment
+from raft_lab.course.capstone.moment import Moment, sending_step
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.stages import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER
 from raft_lab.course.capstone.stories import Story
 from raft_lab.course.capstone.trial import Broken, Trial, event_of
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
+from raft_lab.raft.state import Leader, State
 from raft_lab.sim.actions import Crash, Heartbeat, Propose, Restart, Timeout
 
 _STAGE_OF: dict[type, int] = {
@@ -43,9 +44,17 @@ class Finding(NamedTuple):
     playing: int
 
     @property
+    def origin(self) -> Moment | None:
+        """The earlier step that moved a next_index outside the log, if the wrong step may have tripped over that."""
+        *earlier, wrong = self.broken.steps
+        if self.broken.mistake.name not in ("fails", "prev_outside_log") or not _points_outside(wrong.old):
+            return None
+        return next(step for step in reversed(earlier) if step.new.id == wrong.new.id and not _points_outside(step.old))
+
+    @property
     def stage(self) -> int:
         """The stage whose handler took the wrong step. If the engine played that one, the last of the student's."""
-        wrong = self.broken.steps[-1]
+        wrong = self.origin or self.broken.steps[-1]
         if self.broken.mistake.name == "term_not_adopted" and wrong.new.current_term == wrong.old.current_term:
             return VOTER  # this is the duty of on_any_message
         stage = next(stage for kind, stage in _STAGE_OF.items() if isinstance(wrong.message or wrong.action, kind))
@@ -61,10 +70,18 @@ class Finding(NamedTuple):
 
     def own_fields(self, page: PageAnswer) -> tuple[str, ...]:
         """Return the fields that the student has added, and on which the mistake may depend."""
-        mistake = self.broken.mistake
-        if mistake.kind.is_stall or "error" in mistake.details:
+        mistake, steps = self.broken.mistake, self.broken.steps
+        if "error" in mistake.details:  # this step cannot be traced
             return page.own_fields()
-        return page.own_fields(tuple(line.function for line in self.lines(page, self.broken.steps[-1])))
+        code = self.lines(page, steps[-1])
+        if mistake.kind.is_stall and (sending := sending_step(steps)):
+            code += self.lines(page, sending)
+        return page.own_fields(tuple(line.function for line in code))
+
+
+def _points_outside(state: State) -> bool:
+    known = state.role.progress.values() if isinstance(state.role, Leader) else ()
+    return any(not 1 <= progress.next_index <= state.log.last_index + 1 for progress in known)
 
 
 class Search:
@@ -105,6 +122,10 @@ class Search:
             earliest = finding
             playing = finding.stage - 1
         return earliest
+
+    def needs_later_stages(self, finding: Finding) -> bool:
+        """Return whether a mistake's story shows nothing when the engine plays the stages after the one that fails."""
+        return self._play(finding.story, finding.stage) is None
 
     def _any_mistake(self, playing: int, written: int) -> Finding | None:
         for story in self._stories:

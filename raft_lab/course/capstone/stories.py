@@ -249,6 +249,23 @@ def taking_turns(run: Trial) -> None:
     _everyone_campaigns(run)  # a log that was overwritten must count as it is now
 
 
+def same_leader_again(run: Trial) -> None:
+    """Let S2 hear from one leader in two terms, with different entries at the same indexes."""
+    run.elect(S1, S2, S3).sell(S1, S2, count=2)
+    run.elect(S5, S3, S4).sell(S5, S1)
+    run.elect(S1, S3, S4).sell(S1, S2)
+
+
+def older_term_wins(run: Trial) -> None:
+    """Replace S3's entries with those of an older term, so that its last term goes down. Hold elections on the way."""
+    run.elect(S1, S2).order(S1, 2).elect(S3, S2).order(S3).elect(S1, S2).lose()
+    for _ in range(run[S1].log.last_index + 1):
+        before = run[S3].log
+        run.heartbeat(S1).ask(S1, S2, S3)
+        if run[S3].log != before:
+            _everyone_campaigns(run)
+
+
 def _everyone_campaigns(run: Trial) -> None:
     """Let each server ask all others for their votes, in a fork. Each request arrives twice."""
     highest = max(run[name].current_term for name in run.names)
@@ -289,6 +306,8 @@ STORIES = (
     Story(stray_tail, 3, first_stage=FOLLOWER),
     Story(half_shared_term, 5, first_stage=FOLLOWER),
     Story(outdated_follower, 5, 1, first_stage=FOLLOWER),
+    Story(same_leader_again, 5, 1, first_stage=FOLLOWER),
+    Story(older_term_wins, 3, 1, first_stage=FOLLOWER),
     Story(split_votes, 3),
     Story(taking_turns, 3),
     Story(many_terms, 3),

@@ -36,7 +36,8 @@ class CapstoneVerdict(Verdict):
         """The student's lines that made the mistake, in words; or ''."""
         blamed = [line for line in self.code if line.number in self.blamed]
         if blamed:
-            return f"Look at your code in step {self.wrong_step}:\n" + "\n".join(map(str, blamed))
+            rows = (f"{line}\n    {line.values}".rstrip() for line in blamed)
+            return f"Look at your code in step {self.wrong_step}:\n" + "\n".join(rows)
         if self.code:
             return f"In step {self.wrong_step}, your code ran these lines:\n" + "\n".join(map(str, self.code))
         return ""

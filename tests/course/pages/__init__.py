@@ -1,4 +1,7 @@
-"""Right and wrong capstones. Each is plain.txt with a few replacements, as listed in right.toml and wrong.toml."""
+"""Right and wrong capstones. Each is plain.txt with a few replacements, as listed in right.toml and wrong.toml.
+
+The right pages in finished/ were written by a model from the lesson and the paper, in five styles.
+"""
 
 import linecache
 import tomllib
@@ -11,6 +14,7 @@ from raft_lab.course.capstone.stages import STAGES
 
 HERE = Path(__file__).parent
 PLAIN = (HERE / "plain.txt").read_text(encoding="utf-8")
+FINISHED = {path.stem: path.read_text(encoding="utf-8") for path in sorted(HERE.glob("finished/*.txt"))}
 HABITS = tomllib.loads((HERE / "right.toml").read_text(encoding="utf-8"))
 DESIGNS = HABITS.pop("designs")
 _BY_STAGE = tomllib.loads((HERE / "wrong.toml").read_text(encoding="utf-8"))
