@@ -15,7 +15,13 @@ IN_EVERY_RUN = {
     *("longest-log", "remembers-match", "figure-8", "goes-back-below-match", "counts-twice", "loses-vote"),
 }
 SHOWN_BY_OWN_LEADER = {"ignores-terms-of-replies", "refusal-without-prev"}  # the engine's leader makes up for these
-CAUSED_IN_AN_EARLIER_TERM = {"believes-old-reply", "keeps-match-index", "remembers-match", "skips-repeated-request"}  # their runs begin there
+CAUSED_IN_AN_EARLIER_TERM = {
+    "any-other-term",
+    "believes-old-reply",
+    "keeps-match-index",
+    "remembers-match",
+    "skips-repeated-request",
+}  # their runs begin there
 
 
 def sampled(names):
@@ -107,7 +113,10 @@ def test_a_stage_that_breaks_every_run_does_not_hide_an_earlier_mistake():
             "+ 1))",
         ),
         (["caches-last-term", ', "last_term") => )'], "has reset its last_term"),
-        (["caches-last-term", "last_term = entry.term => last_term = max(self.last_term, entry.term)"], "last_term = 2"),
+        (
+            ["caches-last-term", "last_term = entry.term => last_term = max(self.last_term, entry.term)"],
+            "last_term = 2",
+        ),
         (["self.votes = {self.id} => self.votes = set(self.id)"], "self.votes = {'1', 'S'}"),
     ],
 )
@@ -129,6 +138,14 @@ def test_a_wrong_next_index_fails_the_stage_that_set_it():
 def test_a_stage_that_fails_only_with_later_ones_says_so():
     source = edited(["self.log[i].term == self.current_term and =>"], FINISHED["beginner"])
     assert "may have passed before" in YOUR_RAFT.check(page_of(source)).looked
+
+
+@pytest.mark.slow
+def test_a_run_does_not_say_that_a_counted_vote_is_ignored():
+    source = edited(['self.role == "candidate" and len => len'], FINISHED["beginner"])
+    verdict = YOUR_RAFT.check(page_of(source))
+    assert verdict.failed_stage == 4
+    assert "ignores" not in str(verdict.counterexample)
 
 
 def test_the_card_sets_the_line_of_an_error_as_code():

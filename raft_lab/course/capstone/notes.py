@@ -58,7 +58,7 @@ def _message(finding: Finding, page: PageAnswer) -> Iterator[str]:
     if steps[-1].before.servers[m.src].current_term > m.term:
         yield f"The message arrives late: {m.src} sent it while it was still in term {m.term}."
     hints = [f"{name} = {value}" for name, value in getattr(m, "extra", ()) if type(value) is int]
-    if hints and finding.broken.mistake.name in ("never_goes_back", "never_goes_on"):
+    if hints and finding.broken.mistake.name in ("never_goes_back", "never_goes_on", "storm"):
         code = finding.lines(page, sending)
         if sends := [line for line in code if "send" in line.effects]:
             origin, *_ = callers_of(sends[-1], code) or sends[-1:]

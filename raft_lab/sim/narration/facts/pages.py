@@ -27,6 +27,7 @@ def _corrected(step: ServerStep, fact: Fact) -> Fact:
     peers = frozenset(step.before.servers) - {step.name}
     asked = _recipients(step, rpc.RequestVote)
     is_candidate = isinstance(step.action, actions.Timeout) and isinstance(step.new.role, Candidate)
+    has_noted = step.new.extra != step.old.extra  # in a field that the lab does not show
     match fact.kind:
         case "sends_heartbeats" if skipped := peers - _recipients(step, rpc.AppendEntries):
             return step.fact("skips_heartbeats", skipped=skipped)
@@ -38,6 +39,8 @@ def _corrected(step: ServerStep, fact: Fact) -> Fact:
             return step.fact("acts_on_old", **fact.data)
         case "too_late" if step.done.sent:
             return step.fact("acts_on_old", **fact.data)
+        case "too_late" | "ignores_as_follower" | "ignores_as_leader" | "ignores_as_no_leader" if has_noted:
+            return step.fact("receives", what=fact.data["what"])
         case "retries" | "known_refusal" | "stays_there":
             return _after_refusal(step, fact)
         case "deletes" if not _has_conflict(step):
