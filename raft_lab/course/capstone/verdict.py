@@ -54,7 +54,7 @@ class CapstoneVerdict(Verdict):
     def _ipython_display_(self) -> None:
         from IPython.display import display
 
-        super()._ipython_display_()
+        Verdict._ipython_display_(self)  # on Python 3.11, a `Value` cannot use `super()`
         if self.failed_stage:
             reminder = {"text/html": listing_of(self) + reminder_of(self.failed_stage), "text/plain": ""}
             display(reminder, raw=True)  # type: ignore[no-untyped-call]
