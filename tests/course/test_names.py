@@ -1,6 +1,7 @@
 """`raft_lab/course/__init__.pyi` lists the exercises for editors and notebooks. It must agree with the lessons."""
 
 from importlib import import_module
+from pkgutil import iter_modules
 
 import raft_lab.course
 from raft_lab.course.lessons import all_declared, declared, modules
@@ -26,3 +27,10 @@ def test_every_exercise_that_notebooks_can_import_is_the_one_that_its_lesson_dec
 
 def test_the_line_to_add_is_one_that_the_stub_could_contain() -> None:
     assert line_that_exports("TALLY") == "from .lessons.lesson_01 import TALLY as TALLY"
+
+
+def test_the_catalog_lists_every_lesson_in_its_folder():
+    package = import_module("raft_lab.course.lessons")
+    names = sorted(module.name for module in iter_modules(package.__path__) if module.name.startswith("lesson_"))
+
+    assert [module.rpartition(".")[2] for module in modules()] == names

@@ -3,17 +3,16 @@
 import sys
 from functools import cache
 from importlib import import_module
-from pathlib import Path
-from pkgutil import iter_modules
 from types import ModuleType
 from typing import Any
 
+_NUMBERS = ("01", "02", "03", "04", "05", "06", "07", "08", "11", "14")
+"""The lessons that have exercises. On the site, this folder lacks the later ones until they are imported."""
 
-@cache
+
 def modules() -> tuple[str, ...]:
     """Return the names of the lessons' modules, in order."""
-    names = sorted(module.name for module in iter_modules([str(Path(__file__).parent)]))
-    return tuple(f"{__package__}.{name}" for name in names if name.startswith("lesson_"))
+    return tuple(f"{__package__}.lesson_{number}" for number in _NUMBERS)
 
 
 def declared(name: str) -> Any:
