@@ -36,7 +36,7 @@ def rule_card() -> Picture:
 
 
 def _task_of(rule: CardRule) -> Item:
-    lesson = next(stop for stop in outline.stops() if stop.number == rule.lesson)
+    lesson = outline.stop_of(rule.lesson)
     return next(item for item in lesson.items if item.name == rule.tick)
 
 

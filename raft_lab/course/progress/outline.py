@@ -2,9 +2,9 @@
 
 import functools
 import re
-import sys
 import tomllib
 from collections.abc import Iterable
+from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -99,30 +99,30 @@ def _graded(task: Task) -> Item:
     return Item(task.lesson, task.name, task.title, task)
 
 
-@functools.cache
 def stops() -> tuple[Stop, ...]:
     """Return all lessons in the order of the path. This imports the exercises of every lesson."""
+    return tuple(stop_of(notebook[:2]) for notebook in _tables())
+
+
+@functools.cache
+def stop_of(number: str) -> Stop:
+    """Return the lesson with a number such as "01". This imports only its own exercises."""
+    [(notebook, table)] = [(name, table) for name, table in _tables().items() if name.startswith(number)]
+    modules = [import_module(name) for name in catalog.modules() if name.endswith(number)]
+    by_name = {task.name: task for module in modules for task in module.LESSON.tasks}
+    graded = [_graded(by_name[name]) for name in table.get("order", by_name)]
     minutes = tomllib.loads(MINUTES.read_text(encoding="utf-8"))
-    catalog.all_declared()  # imports the lessons
-    tasks = [task for module in catalog.modules() for task in sys.modules[module].LESSON.tasks]
-    found = []
-    for notebook, table in _tables().items():
-        by_name = {task.name: task for task in tasks if task.lesson == notebook}
-        graded = [_graded(by_name[name]) for name in table.get("order", by_name)]
-        items = (*_listed(notebook, "goals"), *_listed(notebook, "puzzles"), *graded)
-        stop = Stop(
-            notebook,
-            table["title"],
-            table["question"],
-            minutes[notebook],
-            items,
-            is_optional=table.get("optional", False),
-            is_in_short_course=table.get("short", False),
-            extra=tuple(table.get("extra", ())),
-            shared=tuple(table.get("shared", ())),
-        )
-        found.append(stop)
-    return tuple(found)
+    return Stop(
+        notebook,
+        table["title"],
+        table["question"],
+        minutes[notebook],
+        (*_listed(notebook, "goals"), *_listed(notebook, "puzzles"), *graded),
+        is_optional=table.get("optional", False),
+        is_in_short_course=table.get("short", False),
+        extra=tuple(table.get("extra", ())),
+        shared=tuple(table.get("shared", ())),
+    )
 
 
 def along_the_path(notebooks: Iterable[Path]) -> list[Path]:
