@@ -9,7 +9,7 @@ from raft_lab.sim.actions import Deliver
 from raft_lab.sim.choices import Choices
 
 _CLUSTERS = ((3, 1), (3, 2), (3, MANY), (5, 2), (4, 1))  # servers, and entries per message
-_UNSTABLE_CLUSTERS = ((3, 1), (3, MANY), (5, 2))
+_UNSTABLE_CLUSTERS = ((3, 1), (3, MANY))
 _REIGNS = 8
 _MOVES = 40
 _WEIGHTS = {"elect": 3, "order": 4, "exchange": 6, "deliver": 3, "late": 4, "timeout": 1, "reboot": 1, "sync": 1}
