@@ -8,6 +8,7 @@ from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import Value
 from raft_lab.base.words import inflected
 from raft_lab.sim import Action, Cluster, Timing, Violation, World
+from raft_lab.sim.actions import Deliver
 from raft_lab.sim.traits import ServerTraits
 
 if TYPE_CHECKING:
@@ -51,8 +52,15 @@ class Replayable:
         """Describe what happens, in one numbered line for each action."""
         sentences = [str(step.sentence) for step in self.cluster().history[1:]]
         not_performed = self.actions[len(sentences) :]  # the cluster stops before an action whose handler fails
-        sentences += [f"{action} fails." for action in not_performed]
+        sentences += [self._failure(action) for action in not_performed]
         return [f"  {number}. {sentence}" for number, sentence in enumerate(sentences, start=1)]
+
+    def _failure(self, action: Action) -> str:
+        """Say that an action fails. A page has its own classes of messages, so the lab's would confuse its author."""
+        if isinstance(action, Deliver) and ServerTraits(self.start.behaviour).is_page:
+            m = action.message
+            return f"{m.dst} receives {m.src}'s {type(m).__name__} of term {m.term}, and its handler fails."
+        return f"{action} fails."
 
     def _beginning(self) -> list[str]:
         """Say where the run begins, unless that is a new cluster."""

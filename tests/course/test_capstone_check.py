@@ -6,13 +6,14 @@ import pytest
 
 from course.pages import DESIGNS, FINISHED, HABITS, PLAIN, WRONG, edited, page_of
 from raft_lab.course import YOUR_RAFT
-from raft_lab.course.capstone.card import content_of
+from raft_lab.course.capstone.card import content_of, listing_of
 from raft_lab.course.capstone.promises.mistake import kinds
 from raft_lab.course.exercises.check_modes import briefly
 
 IN_EVERY_RUN = {
     *("figure-2", "careful", "trusts-own-field", "caches-last-term"),
     *("longest-log", "remembers-match", "figure-8", "goes-back-below-match", "counts-twice", "loses-vote"),
+    *("heartbeat-commits-tail", "stops-at-entry-100", "applies-only-new-commits"),
 }
 SHOWN_BY_OWN_LEADER = {"ignores-terms-of-replies", "refusal-without-prev"}  # the engine's leader makes up for these
 CAUSED_IN_AN_EARLIER_TERM = {
@@ -86,8 +87,54 @@ def test_a_verdict_has_the_line_the_harm_and_the_rule():
 
 def test_a_partial_page_learns_that_the_engine_does_not_update_its_field():
     verdict = YOUR_RAFT.check(page_of(edited(["caches-last-term"]), stages=1))
-    assert "does not update your own last_term." in verdict.summary
-    assert "engine" not in verdict_on("votes-twice", stages=1).note
+    assert "does not update your own last_term." in str(verdict).splitlines()[-1]
+    assert "does not update" in listing_of(verdict)
+
+
+def brief_verdict(edits, stages=2):
+    with briefly():
+        return YOUR_RAFT.check(page_of(edited(edits), stages))
+
+
+def test_a_constant_is_not_called_stale():
+    edits = ["self.votes = set() => self.votes = set(); self.all = set(peers)", "is_free = => is_free = self.all or"]
+    verdict = brief_verdict(edits, stages=1)
+    assert verdict.failed_stage == 1
+    assert "engine" not in str(verdict)
+
+
+@pytest.mark.slow
+def test_a_run_does_not_move_an_old_vote_into_the_new_term():
+    verdict = YOUR_RAFT.check(page_of(edited([", self.voted_for = m.term, None =>  = m.term"]), stages=1))
+    assert "Its voted_for is" in verdict.counterexample.sentences()[-1]
+
+
+@pytest.mark.slow
+def test_a_run_names_only_the_entries_that_were_overwritten():
+    verdict = YOUR_RAFT.check(page_of(edited(["del self.log[index:] => self.log[index] = entry"]), stages=2))
+    run = verdict.counterexample
+    m = run.actions[verdict.wrong_step - 1].message
+    facts = run.cluster().history[verdict.wrong_step].sentence.facts
+    ends = [fact.data["entries"].last for fact in facts if fact.kind in ("erases", "deletes", "stores_from")]
+    assert ends == [m.prev_log_index + len(m.entries)] * 2
+
+
+@pytest.mark.slow
+def test_an_index_error_names_the_line_that_committed_too_much_and_no_internals():
+    verdict = YOUR_RAFT.check(page_of(edited(["min(m.leader_commit, match) => m.leader_commit"]), stages=2))
+    assert "of on_append_entries: self.commit_index = " in verdict.mistake
+    assert "(line" not in content_of(verdict)
+    assert "No Handler Fails" not in str(verdict)
+    assert "src=" not in str(verdict)
+
+
+def test_the_caller_of_a_setter_is_blamed_even_with_slots():
+    fields = tuple(vars(page_of(PLAIN)("S1", [], None)))
+    edits = [
+        f"class Raft: => class Raft:\n    __slots__ = {fields}\n    def put(self, *change): setattr(self, *change)",
+        "prev = m.prev_log_index => self.put('voted_for', None)\n        prev = m.prev_log_index",
+    ]
+    assert brief_verdict(edits).where.splitlines()[1].endswith("self.put('voted_for', None)")
 
 
 @pytest.mark.slow
@@ -107,6 +154,17 @@ def test_a_stage_that_breaks_every_run_does_not_hide_an_earlier_mistake():
     [
         (WRONG["stops-at-old-entry"][1], "else: break"),
         (WRONG["only-leaders-step-down"][1], "if self.role == 'leader'"),
+        (["if index > self.last_index => if index > self.last_index and entry not in self.log"], "entry not in"),
+        (["self.votes = {self.id} => self.votes.add(self.id)"], "self.current_term += 1"),
+        (
+            [
+                "hints",
+                "!= m.prev_log_term: => != m.prev_log_term:\n            hint = len(self.log) + 1",
+                "0, len(self.log)) => 0, hint)",
+                "min(m.length, m.prev_log_index) => m.length",
+            ],
+            "hint = len",
+        ),
         (WRONG["loses-vote"][1], "persistent = "),
         (
             ["hints", "0, len(self.log)) => 0, len(self.log) + 1)", "min(m.length, m.prev_log_index) => m.length"],

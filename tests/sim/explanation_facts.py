@@ -621,6 +621,7 @@ CHECKS = {
     "does_nothing": lambda s, f: s.old == s.new,
     # Programs
     "crashes_with_more": lambda s, f: s.action.verb == "crash" and s.new.on_disk == s.old.on_disk,
+    "vote_is_taken": lambda s, f: not s.said[0].vote_granted and s.new.voted_for == f["other"],
     "votes_unrecorded": lambda s, f: s.said[0].vote_granted and s.new.voted_for != f["candidate"] == s.said[0].dst,
     "sends_no_reply": lambda s, f: s.m.src not in recipients(s, f"{type(s.m).__name__}Reply"),
     "skips_heartbeats": lambda s, f: s.action.verb == "heartbeat" and not f["skipped"] & recipients(s, "AppendEntries"),

@@ -10,6 +10,7 @@ _CONDITIONS = ("if ", "elif ", "while ", "case ")
 _EXITS = ("return", "break", "continue")
 _ASSIGNMENT = re.compile(r"([\w, ]+?) *([-+]?)=(?!=)")  # of local variables
 _VARIABLE = re.compile(r"(?<![.\w])\w+")
+_LAST_ARGUMENT = re.compile(r"[,=] *(\w+)\)+$")
 _MAX_LINES = 5
 
 
@@ -27,6 +28,15 @@ def blamed_lines(code: Sequence[Line], kind: Kind) -> list[Line]:
 def callers_of(line: Line, code: Sequence[Line]) -> list[Line]:
     """Return the line that called this line's function, if there is one."""
     return [other for other in code if other.number == line.caller]
+
+
+def source_of_last_argument(call: Line, code: Sequence[Line]) -> Line:
+    """Return the line that computed a call's last argument. Unless that is a local variable, it is the call itself."""
+    if argument := _LAST_ARGUMENT.search(_statement(call)):
+        for line in _definitions(call, code):
+            if re.match(rf"{argument[1]}\b", _statement(line)):
+                return line
+    return call
 
 
 def _behind_effect(effect: Line, code: Sequence[Line], clue: str) -> Iterator[Line]:

@@ -65,7 +65,7 @@ def reminder_of(stage: int) -> str:
 
 
 def listing_of(verdict: "CapstoneVerdict") -> str:
-    """Return all blamed lines with their values, and a folded list of all lines that ran in the step."""
+    """Return all blamed lines with their values, a folded list of all lines that ran, and the caveat."""
     blamed = [line for line in verdict.code if line.number in verdict.blamed]
     html = ""
     if len(blamed) > _MAX_LINES or any(line.values for line in blamed):
@@ -73,6 +73,8 @@ def listing_of(verdict: "CapstoneVerdict") -> str:
         html += element("div", "case", heading + "".join(map(_line_with_values, blamed)))
     if len(verdict.code) > len(blamed):
         html += folded(f"Show every line that ran in step {verdict.wrong_step}", "".join(map(_line, verdict.code)))
+    if verdict.caveat:
+        html += paragraph(marked_up(verdict.caveat))
     return with_inline_styles(html)
 
 
@@ -138,19 +140,11 @@ def _with_code(text: str) -> str:
 def _mistake(verdict: "CapstoneVerdict") -> list[str]:
     sentence = verdict.mistake or verdict.summary
     run = verdict.counterexample
-    place = PLACE.search(sentence)
-    if place or (run and run.violation.invariant == NO_HANDLER_FAILS):  # an error message is too long for a headline
-        parts = [
-            paragraph("✗ Your code stops with an error.", "headline"),
-            paragraph(marked_up(PLACE.sub("", sentence))),
-        ]
+    is_error = PLACE.search(sentence) or (run and run.violation.invariant == NO_HANDLER_FAILS)
+    if is_error:  # its message is too long for a headline
+        parts = [paragraph("✗ Your code stops with an error.", "headline"), *map(_error, sentence.splitlines())]
     else:
         parts = [paragraph(escape(f"✗ {sentence}"), "headline")]
-    if place:
-        line = Line(int(place["number"]), place["function"], place["text"])
-        parts.append(
-            element("div", "case", paragraph(escape(f"Your code in {line.function}"), "heading") + _line(line))
-        )
     if verdict.code:
         parts.append(_own_lines(verdict))
     if verdict.note:
@@ -164,6 +158,15 @@ def _mistake(verdict: "CapstoneVerdict") -> list[str]:
     if run:
         parts.append(paragraph(invitation(run), "quiet"))
     return parts
+
+
+def _error(sentence: str) -> str:
+    """Return a sentence about an error. If it names one of the student's lines, that line follows in a box."""
+    html = paragraph(marked_up(PLACE.sub("", sentence)))
+    if place := PLACE.search(sentence):
+        line = Line(int(place["number"]), place["function"], place["text"])
+        html += element("div", "case", paragraph(escape(f"Your code in {line.function}"), "heading") + _line(line))
+    return html
 
 
 def _own_lines(verdict: "CapstoneVerdict") -> str:

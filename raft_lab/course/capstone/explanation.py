@@ -5,7 +5,7 @@ from dataclasses import replace
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.course.capstone.blame import blamed_lines
 from raft_lab.course.capstone.evidence import Evidence, shown_run
-from raft_lab.course.capstone.notes import notes_on
+from raft_lab.course.capstone.notes import caveat_on, notes_on
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.search import Finding
 from raft_lab.course.capstone.stages import POINTS_PER_STAGE, STAGES
@@ -32,9 +32,12 @@ def explained(page: PageAnswer, finding: Finding, evidence: Evidence) -> Capston
     """Return the verdict on a mistake, with the run in `evidence`."""
     mistake, wrong = evidence.broken.mistake, evidence.broken.steps[-1]
     sentence, kind = mistake.sentence(wrong), mistake.kind
+    shortened = finding._replace(broken=evidence.broken)
     verdict = replace(failed_at(finding.stage, sentence), layer=EXPLORATION)
-    if note := " ".join(notes_on(finding._replace(broken=evidence.broken), page)):
+    if note := " ".join(notes_on(shortened, page)):
         verdict = replace(verdict, summary=f"{verdict.summary}\n{note}", note=note)
+    if caveat := caveat_on(shortened, page):
+        verdict = replace(verdict, summary=f"{verdict.summary}\n{caveat}", caveat=caveat)
     if error := mistake.details.get("error"):  # its message already names the line
         run, number = shown_run(evidence, Violation(NO_HANDLER_FAILS, sentence, failure_kind=error.kind))
         return replace(verdict, counterexample=run, wrong_step=number, failure_kind=error.kind)

@@ -3,6 +3,7 @@
 import linecache
 import re
 import sys
+from collections import Counter
 from collections.abc import Callable, Mapping
 from copy import copy
 from itertools import takewhile
@@ -10,6 +11,7 @@ from types import CodeType, FrameType
 from typing import Any, NamedTuple
 
 from raft_lab.base.words import names
+from raft_lab.one_page.freezing import fields_of
 from raft_lab.one_page.sorted_set import SortedSet
 from raft_lab.one_page.wire import is_number
 from raft_lab.raft.guard.work_limit import is_students_file
@@ -29,6 +31,7 @@ _FIELDS = (
 )
 _TARGET = re.compile(r"^\s*([\w.\[\], ]+=(?!=)|for .*? in )")  # what a line assigns, and does not read
 _VARIABLE = re.compile(r"""(?<![\w."'])(\w+)(?:\.(\w+))?""")
+_SETS_ANY_FIELD = re.compile(r"\b(vars\(|setattr\(|__dict__)")
 _MAX_VALUE = 60  # characters
 
 
@@ -41,7 +44,7 @@ class Line(NamedTuple):
         text: its code, with the indentation; or '' if Python does not have the source.
         effects: the fields that it changed, and the host's methods that it called.
         caller: the number of the line that called its function when it last had an effect, or 0.
-        skipped: the code right after it that did not run.
+        skipped: the code right after it that did not run, or that its condition skipped in some round of a loop.
         values: a sentence with the simple values that it read when it last ran, or ''.
     """
 
@@ -90,7 +93,7 @@ def _values_in(text: str, variables: Mapping[str, Any]) -> str:
         name, field = match.groups()
         value: Any = ... if name in bound else variables.get(name, ...)
         if field:
-            fields = value._asdict() if hasattr(type(value), "_asdict") else getattr(value, "__dict__", {})
+            fields = value._asdict() if hasattr(type(value), "_asdict") else fields_of(value)
             value = fields.get(field, ...)
         if _is_simple(value):
             shown[match[0]] = repr(SortedSet(value) if isinstance(value, set) else value)
@@ -115,6 +118,7 @@ class _Tracer:
         self._callers: dict[Line, int] = {}
         self._values: dict[Line, str] = {}
         self._codes: dict[Line, CodeType] = {}
+        self._counts: Counter[int] = Counter()  # how often each line has run, by its number
         self._server: object = None
         self._fields: dict[str, object] = {}
         self._running: list[Line | None] = []  # the current line of each call that has not returned yet
@@ -122,9 +126,10 @@ class _Tracer:
     def completed(self, line: Line) -> Line:
         """Return a line with all that is known about it after the step."""
         code = self._codes[line]
-        ran = {other.number for other in self.effects}
         later = sorted({number for _, _, number in code.co_lines() if number and number > line.number})
-        left_out = takewhile(lambda number: number not in ran, later)
+        left_out = list(takewhile(lambda number: not self._counts[number], later))
+        if not left_out and line.text.lstrip().startswith(("if ", "elif ")):
+            left_out = [number for number in later[:1] if self._counts[number] < self._counts[line.number]]
         skipped = "".join(linecache.getline(code.co_filename, number) for number in left_out)
         effects = tuple(sorted(self.effects[line]))
         return line._replace(
@@ -157,18 +162,23 @@ class _Tracer:
             text = linecache.getline(frame.f_code.co_filename, frame.f_lineno).rstrip()
             line = self._running[-1] = Line(frame.f_lineno, frame.f_code.co_name, text)
             self.effects.setdefault(line, set())
+            self._counts[line.number] += 1
             self._codes[line] = frame.f_code
             self._values[line] = _values_in(text, frame.f_locals)
         return self._on_line
 
     def _note_changes(self) -> None:
-        stored = getattr(self._server, "__dict__", {})  # reading a property would run the student's code
+        stored = fields_of(self._server)  # reading a property would run the student's code
         fields = {name: copy(stored.get(name)) for name in _FIELDS}
         self._note({name for name in _FIELDS if fields[name] != self._fields.get(name)})
         self._fields = fields
 
     def _note(self, effects: set[str]) -> None:
-        if self._running and (line := self._running[-1]):
-            self.effects[line] |= effects
-            if effects and len(self._running) > 1 and (caller := self._running[-2]):
-                self._callers[line] = caller.number
+        lines = [line for line in self._running if line]
+        if not effects or not lines:
+            return
+        if len(lines) > 1 and _SETS_ANY_FIELD.search(lines[-1].text):  # its caller chooses the field and the value
+            lines.pop()
+        self.effects[lines[-1]] |= effects
+        if len(lines) > 1:
+            self._callers[lines[-1]] = lines[-2].number

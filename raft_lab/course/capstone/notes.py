@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from raft_lab.base.words import names
-from raft_lab.course.capstone.blame import callers_of
+from raft_lab.course.capstone.blame import callers_of, source_of_last_argument
 from raft_lab.course.capstone.moment import sending_step
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.search import Finding
@@ -22,6 +22,20 @@ def notes_on(finding: Finding, page: PageAnswer) -> Iterator[str]:
     yield from _message(finding, page)
 
 
+def caveat_on(finding: Finding, page: PageAnswer) -> str:
+    """Name the student's own fields that may be stale, or return ''. Only state that handlers change can go stale."""
+    if finding.playing >= CANDIDATE:
+        return ""
+    changing = set(page.reassigned_fields()).union(*(step.changed_own_fields for step in finding.broken.steps))
+    stale = [name for name in finding.own_fields(page) if name in changing]
+    if not stale:
+        return ""
+    return (
+        f"The engine plays the later stages here, and does not update your own {names(stale)}. "
+        "If your code looks right, use the draft's fields until all five stages are written."
+    )
+
+
 def _indexes(finding: Finding, page: PageAnswer) -> Iterator[str]:
     wrong = finding.broken.steps[-1]
     if finding.origin:
@@ -36,12 +50,6 @@ def _indexes(finding: Finding, page: PageAnswer) -> Iterator[str]:
 
 def _own_fields(finding: Finding, page: PageAnswer) -> Iterator[str]:
     used = finding.own_fields(page)
-    if used and finding.playing < CANDIDATE:
-        yield (
-            f"The engine plays the later stages here, and does not update your own {names(used)}. "
-            "If that is the cause, use the draft's fields instead until all five stages are written."
-        )
-        return
     *earlier, wrong = finding.broken.steps
     crashes = [step for step in earlier if isinstance(step.action, Crash) and step.new.id == wrong.new.id]
     if lost := [name for name in used if any(name in crash.changed_own_fields for crash in crashes)]:
@@ -61,5 +69,6 @@ def _message(finding: Finding, page: PageAnswer) -> Iterator[str]:
     if hints and finding.broken.mistake.name in ("never_goes_back", "never_goes_on", "storm"):
         code = finding.lines(page, sending)
         if sends := [line for line in code if "send" in line.effects]:
-            origin, *_ = callers_of(sends[-1], code) or sends[-1:]
+            call, *_ = callers_of(sends[-1], code) or sends[-1:]
+            origin = source_of_last_argument(call, code)  # added fields usually come last
             yield f"The cause may also be {m.src}'s message, which has {names(hints)} ({origin})."

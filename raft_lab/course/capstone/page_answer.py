@@ -70,9 +70,9 @@ class PageAnswer:
         """Return the added fields of the state and the messages that these functions use. By default, all count."""
         page = Page(self._page)
         forms = (page.entry, *page.messages.values())
-        added = page.written.union(*(form.own_fields for form in forms))
-        added.difference_update(_USUAL_FIELDS, *(form.usual_fields for form in forms))
         first = first_fields(page, "S1", ("S2", "S3"), Host(None))
+        added = page.written.union(first, *(form.own_fields for form in forms))
+        added.difference_update(_USUAL_FIELDS, *(form.usual_fields for form in forms))
         added -= {name for name, value in first.items() if value == "S1"}  # other names for `id`
         used: set[str] = set()
         for code in page.namespaces:
@@ -80,6 +80,21 @@ class PageAnswer:
             if is_wanted and code.co_name != "__init__":
                 used.update(code.co_names)
         return tuple(sorted(added & used))
+
+    def reassigned_fields(self) -> tuple[str, ...]:
+        """Return the fields of the state that the page also assigns outside of `__init__`."""
+        page = Page(self._page)
+        assigned: set[str] = set()
+        for code in page.namespaces:
+            if code.co_name != "__init__":
+                assigned.update(each.argval for each in dis.get_instructions(code) if each.opname == "STORE_ATTR")
+        return tuple(sorted(assigned.intersection(first_fields(page, "S1", ("S2", "S3"), Host(None)))))
+
+    def extends_requests(self) -> bool:
+        """Return whether the page adds fields to entries or requests, which the engine would have to guess."""
+        page = Page(self._page)
+        forms = (page.entry, page.messages["RequestVote"], page.messages["AppendEntries"])
+        return any(form.own_fields for form in forms)
 
 
 def _code_up_to(page: type, stage: int) -> type[Server]:

@@ -1,7 +1,8 @@
 """Play the runs on a page, and find the first stage that has a mistake.
 
-Only a run in which all written stages play can fail a page. A mistake ends its run, so it may hide one in an earlier
-stage. To find that one, the earlier stages then run again, with the engine in place of the others.
+At first, all written stages play. A mistake ends its run, so it may hide one in an earlier stage. To find that one,
+the earlier stages then run again, with the engine in place of the others. The voter and the follower must also stay
+safe with the engine's leader, which sends legal messages that the student's leader may never send.
 """
 
 from collections.abc import Sequence
@@ -121,6 +122,8 @@ class Search:
         while playing and (finding := self._any_mistake(playing, written)):
             earliest = finding
             playing = finding.stage - 1
+        if written > FOLLOWER and (earliest is None or earliest.stage > FOLLOWER):
+            return self._unsafe_with_engine() or earliest
         return earliest
 
     def needs_later_stages(self, finding: Finding) -> bool:
@@ -133,6 +136,17 @@ class Search:
             if finding and playing < written:
                 finding = self._confirmed(finding, written)
             if finding:
+                return finding
+        return None
+
+    def _unsafe_with_engine(self) -> Finding | None:
+        """Return an unsafe answer to one of the engine's requests, unless an added field may be the cause."""
+        for story in self._stories:
+            finding = self._play(story, FOLLOWER) if story.also_with_engine else None
+            if finding is None or not finding.broken.mistake.kind.is_unsafe:
+                continue
+            is_request = isinstance(finding.broken.steps[-1].message, RequestVote | AppendEntries)
+            if is_request and not finding.own_fields(self._page) and not self._page.extends_requests():
                 return finding
         return None
 

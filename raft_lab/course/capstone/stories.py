@@ -26,12 +26,14 @@ class Story(NamedTuple):
         size: the number of servers.
         entries_per_message: what their host recommends.
         first_stage: the run is left out until the student has written this stage.
+        also_with_engine: whether the engine's leader still plays it, too, once the student has written a leader.
     """
 
     play: Callable[[Trial], None]
     size: int
     entries_per_message: int = MANY
     first_stage: int = VOTER
+    also_with_engine: bool = False
 
 
 def rivals(run: Trial) -> None:
@@ -209,6 +211,25 @@ def many_terms(run: Trial) -> None:
     run.depose(S1).recover()
 
 
+def rush(run: Trial) -> None:
+    """Let more orders arrive at once than fit into a message. After a crash, the follower applies them all again."""
+    run.elect(S1, S2).sell(S1, S2, count=MANY + 10).reboot(S2).sell(S1, S2)
+
+
+def long_outage(run: Trial) -> None:
+    """Cut off S3 for many heartbeats, and later for many terms. Both times, it must catch up."""
+    run.elect(S1, S2).sell(S1, S2, S3).sell(S1, S2)
+    for _ in range(110):
+        run.lose().heartbeat(S1).ask(S1, S2)
+    run.sell(S1, S3).timeout(*[S3] * 110).depose(S1).recover()
+
+
+def long_conflict(run: Trial) -> None:
+    """Let a new leader go back through a long tail, in which every entry conflicts with its own."""
+    run.elect(S1, S2).sell(S1, S2, S3).order(S1, 35)
+    run.elect(S2, S3).order(S2, 35).reboot(S2).elect(S2, S3).sell(S2, S1)
+
+
 def half_shared_term(run: Trial) -> None:
     """Let followers refuse in a term whose first entries match the leader's, but are not known to be committed."""
     run.elect(S1, S2, S3).sell(S1, S2, count=2).order(S1, 3)
@@ -292,7 +313,7 @@ STORIES = (
     Story(figure_8, 3, 1, first_stage=FOLLOWER),
     Story(figure_8, 3, first_stage=LEADER),
     Story(figure_8, 5, 1, first_stage=LEADER),
-    Story(stray_tail, 3, 1, first_stage=FOLLOWER),
+    Story(stray_tail, 3, 1, first_stage=FOLLOWER, also_with_engine=True),
     Story(one_stray_entry, 3, first_stage=FOLLOWER),
     Story(same_order_twice, 3, first_stage=FOLLOWER),
     Story(second_reign, 5, first_stage=LEADER),
@@ -312,4 +333,7 @@ STORIES = (
     Story(taking_turns, 3),
     Story(many_terms, 3),
     Story(long_log, 3),
+    Story(long_outage, 3),
+    Story(long_conflict, 3, first_stage=FOLLOWER),
+    Story(rush, 2, first_stage=FOLLOWER),
 )

@@ -1,5 +1,7 @@
 """The result of the capstone's check."""
 
+from raft_lab.check.counterexample import Run
+from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.course.capstone.card import content_of, listing_of, reminder_of
 from raft_lab.course.capstone.lines import Line
 from raft_lab.course.exercises.verdict import Verdict
@@ -14,6 +16,8 @@ class CapstoneVerdict(Verdict):
         unwritten: if no mistake was found, the names that the next stage still needs.
         mistake: what the student's code did wrong, in a sentence or two; or ''. The summary includes it.
         note: what the student cannot see in that step, such as the engine's part in it; or ''. The summary includes it.
+        caveat: which of the student's own fields may be stale, because the engine plays later stages; or ''.
+            The summary ends with it.
         wrong_step: the number of that step in the `counterexample`, or 0 if no single step is to blame. The steps
             after it show the `harm`.
         code: the student's lines that ran in that step, in the order of their first use.
@@ -26,6 +30,7 @@ class CapstoneVerdict(Verdict):
     unwritten: tuple[str, ...] = ()
     mistake: str = ""
     note: str = ""
+    caveat: str = ""
     wrong_step: int = 0
     code: tuple[Line, ...] = ()
     blamed: tuple[int, ...] = ()
@@ -43,10 +48,17 @@ class CapstoneVerdict(Verdict):
         return ""
 
     def __str__(self) -> str:
-        parts = [self.headline, self.where, self.harm, self.counterexample, self.looked, self.rule]
+        headline = self.headline.removesuffix(self.caveat).rstrip()  # it is rarely the cause, so it comes last
+        parts = [headline, self.where, self.harm, self._run_in_words(), self.looked, self.rule, self.caveat]
         return "\n\n".join(str(part) for part in parts if part)
 
     __repr__ = __str__
+
+    def _run_in_words(self) -> str:
+        run = self.counterexample
+        if run and run.violation.invariant == NO_HANDLER_FAILS:  # the headline already has the error
+            return str(Run(run.start, run.actions))
+        return str(run or "")
 
     def _content(self) -> str:
         return content_of(self)

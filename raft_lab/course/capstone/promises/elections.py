@@ -123,4 +123,7 @@ def _count(step: Moment) -> Mistakes:
         if m.term < step.new.current_term:
             yield Mistake("old_vote_counted")
     if false_votes:
+        earlier = step.old.role.votes if isinstance(step.old.role, Candidate) else frozenset()
+        if isinstance(step.action, Timeout) and false_votes[0] in earlier:
+            yield Mistake("old_votes_kept", peer=false_votes[0])
         yield Mistake("false_vote", peer=false_votes[0])

@@ -10,6 +10,7 @@ from raft_lab.course.capstone.promises.mistake import Mistake
 from raft_lab.raft import State
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply
 from raft_lab.raft.state import Leader
+from raft_lab.sim.actions import Crash
 
 Blame = tuple[Moment, Mistake]
 
@@ -35,6 +36,8 @@ def blame_for_stall(steps: Sequence[Moment], first: int, leader: State, follower
     behind = next(follower for follower in followers if follower.last_applied < last)
     step = _last_step_of(behind.id, last_round)
     if behind.commit_index >= last:
+        if crash := _crash_that_kept_commit(steps, behind):
+            return crash, Mistake("never_applies_again")
         return _last_commit(steps, behind) or step, Mistake("never_applies")
     m = step.message
     if isinstance(m, AppendEntries) and min(m.leader_commit, m.prev_log_index + len(m.entries)) < last:
@@ -60,6 +63,15 @@ def _last_commit(steps: Sequence[Moment], state: State) -> Moment | None:
     for step in reversed(steps):
         if step.new.id == state.id and step.old.commit_index != state.commit_index:
             return step if step.new.last_applied == state.last_applied else None
+    return None
+
+
+def _crash_that_kept_commit(steps: Sequence[Moment], state: State) -> Moment | None:
+    """Return the crash that a server's commit_index has survived, if the server has applied nothing since."""
+    for step in reversed(steps):
+        if step.new.id == state.id and isinstance(step.action, Crash):
+            was_applied = step.old.last_applied == step.new.commit_index == state.commit_index
+            return step if was_applied and state.last_applied == 0 else None
     return None
 
 

@@ -1,18 +1,20 @@
 """Correct the facts about a page. The usual ones assume that a server sends and saves what the lab's Raft does."""
 
+from dataclasses import replace
+
 from raft_lab.raft import Server, messages as rpc
 from raft_lab.raft.state import Candidate, Leader
 from raft_lab.sim import actions
 from raft_lab.sim.narration.facts.server_step import ServerStep
-from raft_lab.sim.narration.wording import Fact, message_name
+from raft_lab.sim.narration.wording import Entries, Fact, message_name
 
-_REFUSALS = ("refuses_old_term", "voted_already", "log_is_newer", "does_not_vote", "ignores_candidate")
+_REFUSALS = ("refuses_old_term", "vote_is_taken", "log_is_newer", "does_not_vote", "ignores_candidate")
 
 
 def true_of_page(step: ServerStep, facts: list[Fact]) -> list[Fact]:
     """Return the facts of a step, without claims about what the page has not done."""
     m = step.message
-    facts = [_corrected(step, fact) for fact in facts if fact.kind != "because_leads"]
+    facts = [_corrected(step, _without_kept_entries(step, fact)) for fact in facts if fact.kind != "because_leads"]
     if isinstance(m, rpc.RequestVote | rpc.AppendEntries) and not _recipients(step, *rpc.ANSWERS):
         facts = [fact for fact in facts if fact.kind not in _REFUSALS]
         return [*facts, step.fact("sends_no_reply", what=message_name(m))]
@@ -47,11 +49,32 @@ def _corrected(step: ServerStep, fact: Fact) -> Fact:
             return step.fact("deletes_needlessly", **fact.data)
         case "deletes_needlessly" if _has_conflict(step):
             return step.fact("deletes", **fact.data)
+        case "stores_from" if not _are_from_message(step, fact.data["entries"]):
+            return step.fact("stores", entries=fact.data["entries"])
+        case "voted_already":  # voted_for may be left over from an earlier term
+            return step.fact("vote_is_taken", candidate=fact.data["candidate"], other=step.new.voted_for)
         case "votes" if step.new.voted_for != fact.data["candidate"]:
             return step.fact("votes_unrecorded", **fact.data)
         case "crashes" | "loses_data" if step.new != Server.crashed(step.old) and step.new.on_disk == step.old.on_disk:
             return step.fact("crashes_with_more")
     return fact
+
+
+def _without_kept_entries(step: ServerStep, fact: Fact) -> Fact:
+    """Leave out the entries at the end that have not changed. A page may overwrite only the middle of its log."""
+    if fact.kind not in ("deletes", "stores", "stores_from"):
+        return fact
+    first, last = fact.data["entries"]
+    old, new = dict(step.old.log), dict(step.new.log)
+    while last > first and old.get(last) == new.get(last):
+        last -= 1
+    return replace(fact, data={**fact.data, "entries": Entries(first, last)})
+
+
+def _are_from_message(step: ServerStep, stored: Entries) -> bool:
+    m = step.message
+    sent = dict(enumerate(m.entries, start=m.prev_log_index + 1)) if isinstance(m, rpc.AppendEntries) else {}
+    return all(step.new.log.entry(index) == sent.get(index) for index in range(stored.first, stored.last + 1))
 
 
 def _says_yes(reply: rpc.Message) -> bool:
