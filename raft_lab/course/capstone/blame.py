@@ -25,6 +25,15 @@ def blamed_lines(code: Sequence[Line], kind: Kind) -> list[Line]:
     return [line for line in code if line in likeliest]
 
 
+def two_likeliest(blamed: Sequence[Line]) -> list[Line]:
+    """Return the first and the last blamed line. If a helper is told what to commit, its caller replaces the last."""
+    first, *middle, last = blamed
+    for caller in callers_of(last, middle):
+        if "commit_index" in last.effects and not _statement(caller).endswith("()"):
+            return [first, caller]
+    return [first, last]
+
+
 def callers_of(line: Line, code: Sequence[Line]) -> list[Line]:
     """Return the line that called this line's function, if there is one."""
     return [other for other in code if other.number == line.caller]

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from raft_lab.base.words import names
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
+from raft_lab.course.capstone.blame import two_likeliest
 from raft_lab.course.capstone.briefs import brief_of
 from raft_lab.course.capstone.lines import Line
 from raft_lab.course.capstone.stages import STAGES, Stage
@@ -170,13 +171,13 @@ def _error(sentence: str) -> str:
 
 
 def _own_lines(verdict: "CapstoneVerdict") -> str:
-    """Return a box with the first and the last blamed line. If there are none, it lists the lines that ran."""
+    """Return a box with up to two blamed lines. If there are none, it lists the lines that ran."""
     blamed = [line for line in verdict.code if line.number in verdict.blamed]
     if blamed:
         heading = f"Your code in step {verdict.wrong_step}"
         if len(blamed) > _MAX_LINES:
             heading += " (more below)"
-            blamed = [blamed[0], blamed[-1]]
+            blamed = two_likeliest(blamed)
         rows = [_line(line) for line in blamed]
     else:
         heading = f"The lines that ran in step {verdict.wrong_step}"
