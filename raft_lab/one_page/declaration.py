@@ -10,7 +10,7 @@ from typing import Any
 
 from raft_lab.one_page.fields import ROLES
 from raft_lab.one_page.mistakes import Mistake, closest, place_in, suggestion
-from raft_lab.one_page.page import Page
+from raft_lab.one_page.page import Page, instructions_of
 
 HANDLERS = {
     "on_any_message": ("m",),
@@ -108,7 +108,7 @@ def _reachable(page: Page, handlers: Collection[str]) -> Iterator[CodeType]:
         names.add("become_leader")
     while code := next((code for code in waiting if code.co_name in names), None):
         waiting.remove(code)
-        for owner, used in pairwise(dis.get_instructions(code)):
+        for owner, used in pairwise(instructions_of(code)):
             is_own_method = used.opname in ("LOAD_ATTR", "LOAD_METHOD") and owner.argrepr.endswith("self")
             if is_own_method or used.opname == "LOAD_GLOBAL":  # `self.log.append` is not the page's own `append`
                 names.add(used.argval)
@@ -117,7 +117,7 @@ def _reachable(page: Page, handlers: Collection[str]) -> Iterator[CodeType]:
 
 def _check_compared_roles(code: CodeType) -> None:
     """Refuse a comparison such as `self.role == "Leader"`, which is never true."""
-    instructions = list(dis.get_instructions(code))
+    instructions = list(instructions_of(code))
     for field, constant, operation in zip(instructions, instructions[1:], instructions[2:], strict=False):
         reads_role = field.opname == "LOAD_ATTR" and field.argval == "role"
         if not (reads_role and constant.opname == "LOAD_CONST" and operation.opname in ("COMPARE_OP", "CONTAINS_OP")):
@@ -131,7 +131,7 @@ def _check_compared_roles(code: CodeType) -> None:
 
 def _check_identities(code: CodeType) -> None:
     """Refuse `is` for text and for servers' names. Its result depends on whether the text has crossed a network."""
-    instructions = list(dis.get_instructions(code))
+    instructions = list(instructions_of(code))
     for left, right, operation in zip(instructions, instructions[1:], instructions[2:], strict=False):
         if operation.opname != "IS_OP":
             continue
@@ -149,7 +149,7 @@ def _reads_a_name(instruction: dis.Instruction) -> bool:
 
 def _check_global_names(code: CodeType, global_names: Mapping[str, Any]) -> None:
     """Refuse code that assigns a global variable, waits for the keyboard, ends the kernel, or forgets `self.id`."""
-    for instruction in dis.get_instructions(code):
+    for instruction in instructions_of(code):
         name = instruction.argval
         if instruction.opname == "STORE_GLOBAL":
             raise Mistake("shared", _place_of(code, instruction), what=f"the variable {name}")

@@ -1,6 +1,7 @@
 """What a page declares: its five tuples, its code, and the values that all its servers share."""
 
 import dis
+import functools
 import inspect
 from collections import Counter, deque
 from collections.abc import Iterator, Mapping
@@ -17,6 +18,12 @@ ATOMS = frozenset({type(None), bool, int, float, str, bytes})
 MESSAGES = ("RequestVote", "RequestVoteReply", "AppendEntries", "AppendEntriesReply")
 MUTABLE = (list, dict, set, deque)
 _MAX_TWINS = 4_000
+
+
+@functools.lru_cache(maxsize=256)
+def instructions_of(code: CodeType) -> tuple[dis.Instruction, ...]:
+    """Return the instructions of a function. Decoding them is slow, and a check hosts each page many times."""
+    return tuple(dis.get_instructions(code))
 
 
 class Form:
@@ -67,7 +74,7 @@ class Page:
         self.namespaces: dict[CodeType, dict[str, Any]] = {}
         for function in code.functions:
             self.namespaces |= dict.fromkeys(nested_code(function.__code__, "").values(), function.__globals__)
-        instructions = [instruction for each in self.namespaces for instruction in dis.get_instructions(each)]
+        instructions = [instruction for each in self.namespaces for instruction in instructions_of(each)]
         loaded = (each.argval for each in instructions if each.opname in ("LOAD_ATTR", "LOAD_METHOD", "LOAD_CONST"))
         self.read = {name for name in loaded if isinstance(name, str)}
         self.written = {each.argval for each in instructions if each.opname == "STORE_ATTR"}

@@ -1,6 +1,5 @@
 """Everything in the check that touches the student's class. In the grader, this part runs in another process."""
 
-import dis
 from collections.abc import Iterator
 from itertools import chain, pairwise
 from types import FunctionType
@@ -15,7 +14,7 @@ from raft_lab.course.capstone.stages import CRASH, LEADER, names_up_to
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.one_page.fields import first_fields
 from raft_lab.one_page.host import Host, hosted
-from raft_lab.one_page.page import Page
+from raft_lab.one_page.page import Page, instructions_of
 from raft_lab.one_page.raft import Raft
 from raft_lab.raft import Event, Server, State
 from raft_lab.raft.guard.student_code import functions_in, student_code
@@ -87,7 +86,7 @@ class PageAnswer:
         assigned: set[str] = set()
         for code in page.namespaces:
             if code.co_name != "__init__":
-                assigned.update(each.argval for each in dis.get_instructions(code) if each.opname == "STORE_ATTR")
+                assigned.update(each.argval for each in instructions_of(code) if each.opname == "STORE_ATTR")
         return tuple(sorted(assigned.intersection(first_fields(page, "S1", ("S2", "S3"), Host(None)))))
 
     def extends_requests(self) -> bool:
@@ -115,6 +114,6 @@ def _code_up_to(page: type, stage: int) -> type[Server]:
 def _names_on_self(function: FunctionType) -> Iterator[str]:
     """Yield each name that follows `self.`, so that `self.log.append` does not count as a method of the page."""
     for code in student_code(function).codes.values():
-        for owner, attribute in pairwise(dis.get_instructions(code)):
+        for owner, attribute in pairwise(instructions_of(code)):
             if attribute.opname in ("LOAD_ATTR", "LOAD_METHOD") and owner.argrepr.endswith("self"):
                 yield attribute.argval
