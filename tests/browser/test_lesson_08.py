@@ -27,7 +27,7 @@ def test_a_student_breaks_a_rule_finds_the_step_and_hides_a_bug(page: Page, jupy
     expect(search).to_contain_text("breaks Election Safety in 8 steps.")
     expect(search).to_contain_text("SOLD TWICE")
     search.get_by_role("button", name="Step 4:").click()
-    expect(search).to_contain_text("It loses its vote, which had not reached its disk.")
+    expect(search).to_contain_text("In term 1, S3 forgot its vote for S1.")
 
     expect(lesson.cell("l8-fuzz-run")).to_contain_text("Random run 152 sells a seat twice.")
     expect(lesson.cell("l8-game-run").locator(".rl-game")).to_contain_text("The whole of Raft")

@@ -54,7 +54,16 @@ export function goToCell({ content: notebook }, id) {
   if (index < 0) return;
   notebook.activeCellIndex = index;
   notebook.activate();
-  notebook.scrollToItem(index, "start").catch(() => {}); // the reader's own scrolling can cancel this
+  // On a slow machine, the cells above are still being drawn. So follow the cell until the reader does something.
+  const frame = notebook.node.ownerDocument.defaultView;
+  const observer = new frame.ResizeObserver(() => {
+    if (notebook.activeCell?.model.id !== id) observer.disconnect();
+    else notebook.scrollToItem(notebook.activeCellIndex, "start").catch(() => {}); // other scrolling can cancel this
+  });
+  observer.observe(notebook.viewportNode);
+  for (const event of ["wheel", "keydown", "pointerdown"]) {
+    frame.addEventListener(event, () => observer.disconnect(), { once: true, capture: true });
+  }
 }
 
 /**
