@@ -264,3 +264,14 @@ def test_every_kind_of_mistake_has_a_valid_template_and_rule():
     for kind in kinds().values():
         assert list(Formatter().parse(kind.text))
         assert 0 <= kind.rule <= 14
+
+
+@pytest.mark.slow
+def test_a_line_in_a_loop_shows_only_the_values_that_held_in_every_round():
+    with briefly():
+        verdict = YOUR_RAFT.check(
+            page_of(edited([]).replace("self.match_index[peer] = 0", "self.match_index[peer] = 1"))
+        )
+    values = next(line.values for line in verdict.code if "self.send_entries(peer)" in line.text)
+    assert "peer =" not in values
+    assert any("m.term = 1" in line.values for line in verdict.code)

@@ -73,7 +73,7 @@ def test_an_answer_that_does_anything_else_is_searched_as_ever():
 @pytest.mark.slow
 def test_a_class_with_fields_of_its_own_is_asked_for_every_step(asked):
     assert mark(WITH_A_FIELD).passed
-    assert "ElectionTimeout" in {type(event).__name__ for _, _, event, _ in alone(asked)}
+    assert "ElectionTimeout" in {type(event).__name__ for _, _, event, *_ in alone(asked)}
 
 
 def also(body: str) -> str:

@@ -1,10 +1,10 @@
 """The check of the capstone. It judges what a page's servers promise, and never compares them with ours."""
 
-import gc
 from dataclasses import replace
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.base.garbage import seldom_collecting
 from raft_lab.base.words import names
 from raft_lab.course.capstone.evidence import Evidence, evidence_for
 from raft_lab.course.capstone.explanation import explained, failed_at
@@ -18,7 +18,6 @@ from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.verdict import evidence
 
-_OBJECTS_PER_COLLECTION = 100_000  # the search keeps every step, so frequent garbage collections only cost time
 _REOPENED = (
     "This stage may have passed before. Your later stages differ from the engine's, "
     "so they can uncover a mistake here, or cause one."
@@ -53,17 +52,14 @@ class Capstone:
             ✗ Give check() your class itself, as in YOUR_RAFT.check(Raft).
         """
         page = answer if isinstance(answer, PageAnswer) else PageAnswer(answer)
-        usual_thresholds = gc.get_threshold()
-        gc.set_threshold(_OBJECTS_PER_COLLECTION)
         try:
             if refusal := page.refusal():
                 return CapstoneVerdict(False, refusal)
             return self._judge(page, seed)
         except HandlerError as error:  # outside of any run, such as in `__init__`
             return CapstoneVerdict(False, str(error), failure_kind=error.kind)
-        finally:
-            gc.set_threshold(*usual_thresholds)
 
+    @seldom_collecting()
     def _judge(self, page: PageAnswer, seed: int) -> CapstoneVerdict:
         defined = page.defines()
         written, obstacle = _runnable_stages(page, stages_written(defined))

@@ -45,7 +45,7 @@ class Line(NamedTuple):
         effects: the fields that it changed, and the host's methods that it called.
         caller: the number of the line that called its function when it last had an effect, or 0.
         skipped: the code right after it that did not run, or that its condition skipped in some round of a loop.
-        values: a sentence with the simple values that it read when it last ran, or ''.
+        values: a sentence with the simple values that it read, or ''. Those that varied in a loop are left out.
     """
 
     number: int
@@ -84,7 +84,7 @@ def lines_of_persistent(page: Any) -> list[Line]:
     return [line for line in lines if re.match(r"\s+persistent\b.*=", line.text)]
 
 
-def _values_in(text: str, variables: Mapping[str, Any]) -> str:
+def _values_in(text: str, variables: Mapping[str, Any]) -> list[str]:
     """Describe the simple values of the local variables in a line, and of their fields."""
     code = _TARGET.sub("", text.partition("#")[0])
     bound = re.findall(r"\w+", " ".join(re.findall(r"\bfor (.*?) in ", code)))  # by a comprehension
@@ -97,8 +97,7 @@ def _values_in(text: str, variables: Mapping[str, Any]) -> str:
             value = fields.get(field, ...)
         if _is_simple(value):
             shown[match[0]] = repr(SortedSet(value) if isinstance(value, set) else value)
-    pairs = [f"{name} = {value}" for name, value in shown.items() if len(value) <= _MAX_VALUE]
-    return f"It last ran with {names(pairs)}." if pairs else ""
+    return [f"{name} = {value}" for name, value in shown.items() if len(value) <= _MAX_VALUE]
 
 
 def _is_simple(value: Any) -> bool:
@@ -116,7 +115,7 @@ class _Tracer:
         self.effects: dict[Line, set[str]] = {}
         self._page = page
         self._callers: dict[Line, int] = {}
-        self._values: dict[Line, str] = {}
+        self._values: dict[Line, list[str]] = {}
         self._codes: dict[Line, CodeType] = {}
         self._counts: Counter[int] = Counter()  # how often each line has run, by its number
         self._server: object = None
@@ -132,9 +131,8 @@ class _Tracer:
             left_out = [number for number in later[:1] if self._counts[number] < self._counts[line.number]]
         skipped = "".join(linecache.getline(code.co_filename, number) for number in left_out)
         effects = tuple(sorted(self.effects[line]))
-        return line._replace(
-            effects=effects, caller=self._callers.get(line, 0), skipped=skipped, values=self._values[line]
-        )
+        values = f"It ran with {names(self._values[line])}." if self._values[line] else ""
+        return line._replace(effects=effects, caller=self._callers.get(line, 0), skipped=skipped, values=values)
 
     def on_call(self, frame: FrameType, *_: Any) -> Any:
         """Return the function that traces the lines of this call, or None if they are of no interest."""
@@ -164,7 +162,8 @@ class _Tracer:
             self.effects.setdefault(line, set())
             self._counts[line.number] += 1
             self._codes[line] = frame.f_code
-            self._values[line] = _values_in(text, frame.f_locals)
+            values = _values_in(text, frame.f_locals)
+            self._values[line] = [value for value in self._values.get(line, values) if value in values]
         return self._on_line
 
     def _note_changes(self) -> None:

@@ -63,7 +63,7 @@ def _message(finding: Finding, page: PageAnswer) -> Iterator[str]:
     m, sending = steps[-1].message, sending_step(steps)
     if m is None or sending is None:
         return
-    if steps[-1].before.servers[m.src].current_term > m.term:
+    if all(steps[-1].before.servers[name].current_term > m.term for name in (m.src, m.dst)):
         yield f"The message arrives late: {m.src} sent it while it was still in term {m.term}."
     hints = [f"{name} = {value}" for name, value in getattr(m, "extra", ()) if type(value) is int]
     if hints and finding.broken.mistake.name in ("never_goes_back", "never_goes_on", "storm"):

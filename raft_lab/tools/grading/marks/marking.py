@@ -4,14 +4,13 @@ A student may have several answers: in several files, in several cells of a note
 have left in its output. This module decides which of them are graded, and the best one counts.
 """
 
-import contextlib
-import gc
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
 from operator import attrgetter
 from typing import NamedTuple
 
+from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.nbgrader_cells import plays
@@ -66,18 +65,7 @@ class _Marks(NamedTuple):
         return max(self.marks, key=lambda mark: (mark.points, len(mark.passed_scenarios())))
 
 
-@contextlib.contextmanager
-def _seldom_collecting() -> Iterator[None]:
-    """Collect garbage less often, because the collector would scan all recorded steps again and again."""
-    usual_thresholds = gc.get_threshold()
-    gc.set_threshold(100_000, 50, 50)
-    try:
-        yield
-    finally:
-        gc.set_threshold(*usual_thresholds)
-
-
-@_seldom_collecting()
+@seldom_collecting()
 def grade_answer(
     submission: Submission, exercise: str, seed: int = 0, silence_s: float = SILENCE_S, course: Course = OURS
 ) -> Mark:
