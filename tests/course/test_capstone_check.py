@@ -7,6 +7,7 @@ import pytest
 from course.pages import DESIGNS, FINISHED, HABITS, PLAIN, WRONG, edited, page_of
 from raft_lab.course import YOUR_RAFT
 from raft_lab.course.capstone.card import content_of, listing_of
+from raft_lab.course.capstone.lines import lines_run
 from raft_lab.course.capstone.promises.mistake import kinds
 from raft_lab.course.exercises.check_modes import briefly
 
@@ -266,12 +267,13 @@ def test_every_kind_of_mistake_has_a_valid_template_and_rule():
         assert 0 <= kind.rule <= 14
 
 
-@pytest.mark.slow
 def test_a_line_in_a_loop_shows_only_the_values_that_held_in_every_round():
-    with briefly():
-        verdict = YOUR_RAFT.check(
-            page_of(edited([]).replace("self.match_index[peer] = 0", "self.match_index[peer] = 1"))
-        )
-    values = next(line.values for line in verdict.code if "self.send_entries(peer)" in line.text)
-    assert "peer =" not in values
-    assert any("m.term = 1" in line.values for line in verdict.code)
+    page = page_of(
+        "class Raft:\n"
+        "    def on_heartbeat_timeout(self):\n"
+        "        term = 1\n"
+        "        for peer in ('S2', 'S3'):\n"
+        "            message = (peer, term)\n"
+    )
+    lines = lines_run(page, page().on_heartbeat_timeout)
+    assert lines[-1].values == "It ran with term = 1."
