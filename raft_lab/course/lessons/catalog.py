@@ -15,6 +15,13 @@ def modules() -> tuple[str, ...]:
     return tuple(f"{__package__}.lesson_{number}" for number in _NUMBERS)
 
 
+def tasks_of(number: str) -> list[Any]:
+    """Return the graded tasks of the lesson with a number such as "01", without importing the other lessons."""
+    if number not in _NUMBERS:
+        return []
+    return list(import_module(f"{__package__}.lesson_{number}").LESSON.tasks)
+
+
 def declared(name: str) -> Any:
     """Return the exercise or puzzle that a lesson declares under a name, or None.
 

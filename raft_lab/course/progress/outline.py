@@ -4,7 +4,6 @@ import functools
 import re
 import tomllib
 from collections.abc import Iterable
-from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -108,8 +107,7 @@ def stops() -> tuple[Stop, ...]:
 def stop_of(number: str) -> Stop:
     """Return the lesson with a number such as "01". This imports only its own exercises."""
     [(notebook, table)] = [(name, table) for name, table in _tables().items() if name.startswith(number)]
-    modules = [import_module(name) for name in catalog.modules() if name.endswith(number)]
-    by_name = {task.name: task for module in modules for task in module.LESSON.tasks}
+    by_name = {task.name: task for task in catalog.tasks_of(number)}
     graded = [_graded(by_name[name]) for name in table.get("order", by_name)]
     minutes = tomllib.loads(MINUTES.read_text(encoding="utf-8"))
     return Stop(
