@@ -73,6 +73,8 @@ def test_drafts_and_solutions_get_the_same_verdicts_everywhere(open_page, live_s
     assert points_graded(tmp_path, lesson[:2], "--seed", str(SEED)) == shown
 
     page.reload()  # a new Python must find all that the other cells need
+    page.wait_for_selector("html[data-drawn]")
+    page.keyboard.press("Shift")  # until the reader does something, the page returns to its last place
     cells = nbformat.read(live_site / "files" / f"{lesson}.ipynb", as_version=4).cells
     for cell in (cell_on_page(cell, cells) for cell in cells if cell.cell_type == "code"):
         root = page.locator(f"#{cell.id}")
