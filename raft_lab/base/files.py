@@ -124,7 +124,7 @@ def write_whole(path: str | PathLike[str], text: str | bytes) -> Path:
     # Names of files in another encoding can contain half a character.
     data = text if isinstance(text, bytes) else text.encode(errors="backslashreplace")
     try:
-        if why := _why_not_written(target, len(data)):
+        if why := why_not_written(target, len(data)):
             raise TraceError(f"{path} cannot be written: {why}")
         _write_through_draft(target, data)
     except (OSError, UnicodeEncodeError) as error:
@@ -133,7 +133,7 @@ def write_whole(path: str | PathLike[str], text: str | bytes) -> Path:
     return path
 
 
-def _why_not_written(target: Path, size: int) -> str:
+def why_not_written(target: Path, size: int) -> str:
     """Return why a file of `size` bytes must not be written to `target`, or ''."""
     if size > MAX_FILE_BYTES:
         return f"it would be larger than {MAX_FILE_BYTES // 2**20} MiB"
@@ -156,13 +156,13 @@ def _write_through_draft(target: Path, data: bytes) -> None:
             file.write(data)
             file.flush()
             os.fsync(file.fileno())
-        _replace(draft, target)
+        replace_patiently(draft, target)
     finally:
         with contextlib.suppress(OSError):  # after a success, it is already gone
             draft.unlink()
 
 
-def _replace(draft: Path, target: Path) -> None:
+def replace_patiently(draft: Path, target: Path) -> None:
     """Try for about a second: on Windows, no file can be replaced while a virus scanner or Excel has it open."""
     for _ in range(20):
         with contextlib.suppress(PermissionError):
