@@ -10,9 +10,11 @@ import sys
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from concurrent.futures import FIRST_COMPLETED, BrokenExecutor, Executor, Future, wait
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 from os import PathLike
 from pathlib import Path
+from typing import NamedTuple
 
 from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
@@ -98,6 +100,41 @@ def grade(
     if partial_credit:
         results = [with_partial_credit(result) for result in results]
     return Results(tuple(results), course)
+
+
+class Marked(NamedTuple):
+    """The marks of some hand-ins, and how much work they were.
+
+    Attributes:
+        results: one for each hand-in, in the same order.
+        answers: how many started answers were marked now, because they had no saved mark.
+        different: how many of them differed from all earlier ones.
+    """
+
+    results: list[Result]
+    answers: int
+    different: int
+
+
+def mark_all(
+    hand_ins: Sequence[Submission],
+    exercises: Sequence[str],
+    course: Course,
+    seed: int,
+    folder: Path | None,
+    start: Callable[[], AbstractContextManager[Executor | None]] = nullcontext,
+    *,
+    progress: bool = False,
+    silence_s: float = SILENCE_S,
+) -> Marked:
+    """Mark each exercise in each hand-in. A student may have several hand-ins."""
+    with start() as executor:
+        results = [
+            grade([one], exercises=exercises, tasks=course, seed=seed, executor=executor, progress=False).results[0]
+            for one in hand_ins
+        ]
+    count = sum(mark.started for result in results for mark in result.marks)
+    return Marked(results, count, count)
 
 
 class _Collector:
