@@ -5,7 +5,9 @@ The result does not depend on this computer's language. A date that can mean two
 
 import re
 from contextlib import suppress
-from datetime import date, datetime, time
+from datetime import date, datetime, time, tzinfo
+
+from raft_lab.base.errors import RaftLabError
 
 _MONTHS = "january february march april may june july august september october november december"
 _WEEKDAY = re.compile(r"^(mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? ")
@@ -23,12 +25,15 @@ _DATES = (
 )
 # Brightspace writes 930 AM, and Blackboard 09-30-00, because file names cannot contain colons.
 _CLOCK = r"(?P<hour>\d\d?)(?:[-:._]?(?P<minute>\d\d)(?:[-:._]\d\d)?)?(?: ?(?P<half>[ap])\.?m\.?)?"
+# The end of 2026-10-05T23:59-05 may be a time zone or seconds, and that of 2026-10-05-05:00 a time zone or a time.
+UNCLEAR_ZONE = re.compile(r".*\d:\d\d-\d\d|\d{4}-?\d\d-?\d\d ?(\+[\d:]+|-\d\d(:?\d\d)?)")
 
 
-def read_date(text: str) -> datetime | date | None:
+def read_date(text: str, zone: tzinfo | None = None) -> datetime | date | None:
     """Return the local time in a text, or only the day if it has no time of day.
 
-    Return None if the text is no date, or if it can mean two different days.
+    Return None if the text is no date, or if it can mean two different days. If the text names a time zone, its time is
+    converted to `zone`, or else to this computer's.
 
     Example:
         >>> from raft_lab.tools.grading.classroom.dates import read_date
@@ -43,16 +48,51 @@ def read_date(text: str) -> datetime | date | None:
             with suppress(ValueError):
                 meanings.add(_meaning(match))
     if not meanings:
-        return _read_iso_8601(text)
+        return _read_iso_8601(text, zone)
     return meanings.pop() if len(meanings) == 1 else None
 
 
-def _read_iso_8601(text: str) -> datetime | date | None:
-    """Read the forms that only programs write. A time with a time zone is converted to this computer's."""
+def read_deadline(text: str) -> datetime:
+    """Return the minute that an instructor has named, with a time zone only if the text has one.
+
+    A day means its last minute.
+
+    Raises:
+        RaftLabError: the text is no date, or it can mean two different times.
+    """
+    text = text.strip()
+    when = None if UNCLEAR_ZONE.fullmatch(text) else read_date(text)
+    if when is None:
+        raise RaftLabError(f"the deadline {text!r} is not clear: write it like 2026-10-05T23:59, or 5 Oct 2026 23:59")
+    if not isinstance(when, datetime):
+        return datetime.combine(when, time(23, 59))
+    with suppress(ValueError):
+        if (with_zone := datetime.fromisoformat(text)).tzinfo:
+            when = with_zone
+    return when.replace(second=0, microsecond=0)
+
+
+def zoned(when: datetime, zone: tzinfo | None = None) -> datetime:
+    """Give a time that has no time zone this `zone`, or else the one that this computer has on that day."""
+    if when.tzinfo:
+        return when
+    return when.replace(tzinfo=zone) if zone else when.astimezone()
+
+
+def in_words(when: datetime) -> str:
+    """Return a time that has a time zone like this: Monday, 5 October 2026, at 23:59 (UTC-5)."""
+    sign, hours, minutes = re.findall(r"[+-]|\d\d", f"{when:%z}")[:3]
+    offset = f"{sign}{int(hours)}:{minutes}".removesuffix(":00").removesuffix("+0")
+    return f"{when:%A}, {when.day} {when:%B %Y}, at {when:%H:%M} (UTC{offset})"
+
+
+def _read_iso_8601(text: str, zone: tzinfo | None) -> datetime | date | None:
+    """Read the forms that only programs write. The arguments are those of `read_date`."""
     with suppress(ValueError):
         return date.fromisoformat(text)
     with suppress(ValueError, OverflowError, OSError):
-        return datetime.fromisoformat(text).astimezone().replace(tzinfo=None)
+        when = datetime.fromisoformat(text)
+        return when.astimezone(zone).replace(tzinfo=None) if when.tzinfo else when
     return None
 
 

@@ -1,0 +1,152 @@
+"""What an instructor has decided about an assignment. Both assignment.toml and the command's options fill these in."""
+
+from datetime import datetime
+from pathlib import Path
+from typing import Literal
+
+from raft_lab import __version__
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import FrozenMap, Value
+from raft_lab.tools.grading.grader import known_names
+from raft_lab.tools.grading.own.loading import course_of
+from raft_lab.tools.grading.quiz.marking import QUIZ
+from raft_lab.tools.grading.register import LEVEL_OF, Course
+
+SETTINGS_FILE = "assignment.toml"
+CLASS_LIST = "class.csv"
+THIS_VERSION = ".".join(__version__.split(".")[:2])
+"""The part of raft_lab's version that an assignment depends on, such as 1.1."""
+
+_DEFAULT_LEVELS = (1, 2, 3, 4)
+
+
+class Late(Value):
+    """How files count that came after the deadline.
+
+    Attributes:
+        grace_minutes: a file that is at most this late counts as on time.
+        percent_per_day: how much of the earned points is taken off for each day that has begun.
+        last_day: a file that is more days late does not count. None means that there is no such day.
+        if_time_unknown: how many days late a file counts as, if Canvas has only marked it as LATE.
+    """
+
+    grace_minutes: int = 0
+    percent_per_day: float = 0
+    last_day: int | None = None
+    if_time_unknown: int | None = None
+
+
+class Correction(Value):
+    """Points that the instructor gives for one task, instead of the grader's.
+
+    Attributes:
+        student: a name, an ID or an email address.
+        task: the task's name.
+        points: the final points. Neither a weight nor a penalty changes them.
+        reason: what the student reads on their page.
+        answers: short hashes of the student's answers at the time of the correction, or '' if they are not known.
+    """
+
+    student: str
+    task: str
+    points: float
+    reason: str = ""
+    answers: str = ""
+
+
+class Settings(Value):
+    """All that decides the grades of an assignment, besides the class list and the students' files.
+
+    Attributes:
+        title: names the assignment on its pages, and its column in Canvas.
+        lessons: the numbers or names of the lessons that count. Without lessons and exercises, all but the capstone do.
+        exercises: single tasks that count. If it has some tasks of one of the `lessons`, only those count.
+        version: the version of raft_lab that the assignment was made with, such as 1.1.
+        seed: chooses the random cases of the checks. 0 is the public seed, which students' notebooks use.
+        deadline: the last minute that is on time, with its time zone.
+        class_list: the path of the class list, relative to the assignment's folder, or ''.
+        counts: which of a student's answers to a task counts.
+        group_work: whether everyone in a group on the class list gets the group's answers.
+        own_tasks: the path of the instructor's file of tasks, relative to the assignment's folder, or ''.
+        program: if students hand in programs, the file to run. Of several names, the first that is there counts.
+        levels: the levels at which programs are graded. Without any, these are 1 to 4.
+        partial_credit: whether a program earns some points at a level that it fails.
+        quiz: whether this is a quiz with personal puzzles. Its secret is in the assignment's folder.
+        points: other weights, by task. 0 leaves a task out.
+        late: how late files count. None means that they do not count.
+        extensions: later deadlines with their time zones, by a student's name, ID or email address.
+        corrections: the points that the instructor has changed.
+    """
+
+    title: str = ""
+    lessons: tuple[str, ...] = ()
+    exercises: tuple[str, ...] = ()
+    version: str = THIS_VERSION
+    seed: int = 0
+    deadline: datetime | None = None
+    class_list: str = ""
+    counts: Literal["best", "latest"] = "best"
+    group_work: bool = False
+    own_tasks: str = ""
+    program: tuple[str, ...] = ()
+    levels: tuple[int, ...] = ()
+    partial_credit: bool = False
+    quiz: bool = False
+    points: FrozenMap[str, float] = FrozenMap()
+    late: Late | None = None
+    extensions: FrozenMap[str, datetime] = FrozenMap()
+    corrections: tuple[Correction, ...] = ()
+
+    def course(self, folder: Path) -> Course:
+        """Return the course that has the assignment's tasks. This runs the instructor's file of tasks in `folder`."""
+        if self.quiz:
+            return QUIZ
+        return course_of(folder / self.own_tasks if self.own_tasks else None)
+
+    def assigned(self, course: Course) -> tuple[str, ...]:
+        """Return the names of the assignment's tasks in the course's order, including those whose weight is 0.
+
+        Raises:
+            RaftLabError: a lesson, a task or a level is unknown, or they do not fit together.
+        """
+        if self.quiz:
+            return tuple(course.points)
+        if self.program:
+            return known_names(self._level_names(), course)
+        if self.levels:
+            raise RaftLabError("--levels is for programs: name the file to run, as in --program raft.py")
+        if self.partial_credit:
+            raise RaftLabError("--partial-credit is for programs: name the file to run, as in --program raft.py")
+        if not self.lessons:
+            return known_names(self.exercises or None, course)
+        names = list(self.exercises)
+        for lesson in course.chosen(self.lessons):
+            of_lesson = [task.name for task in course.tasks_of(lesson)]
+            if set(self.exercises).isdisjoint(of_lesson):  # otherwise, `exercises` has chosen among them
+                names += of_lesson
+        return known_names(names, course)
+
+    def max_points(self, course: Course) -> dict[str, float]:
+        """Return what each task that counts is worth, in the course's order."""
+        usual = course.points
+        return {
+            name: self.points.get(name, usual[name]) for name in self.assigned(course) if self.points.get(name) != 0
+        }
+
+    def _level_names(self) -> list[str]:
+        has_folder_in_name = any("/" in name for name in self.program)
+        if self.exercises or self.lessons or has_folder_in_name:
+            raise RaftLabError("--program takes a file's name without folders, and --levels instead of exercises")
+        return [f"level-{number}" for number in self.levels or _DEFAULT_LEVELS]
+
+
+def level_numbers(text: str | None) -> tuple[int, ...]:
+    """Read the value of --levels, which may be missing.
+
+    Raises:
+        RaftLabError: one of the words between its commas is not the number of a level.
+    """
+    numbers = [word.strip() for word in text.split(",")] if text else []
+    if any(f"level-{number}" not in LEVEL_OF for number in numbers):
+        raise RaftLabError(f"--levels takes numbers from 1 to {len(LEVEL_OF)}, such as 1,2,3")
+    return tuple(map(int, numbers))
