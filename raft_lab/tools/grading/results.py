@@ -34,6 +34,7 @@ NOT_STARTED = "not started"  # replaces the mistake in tables
 UNREAD = "notebook"  # replaces the exercise's name in tables if a whole notebook could not be read
 UNREAD_PROGRAM = "program"  # replaces it if programs are graded
 _NO_LAYER = "–"
+_DIGITS_OF_A_SUM = 10  # so that 3.2 + 6.4 is 9.6, and not 9.600000000000001
 
 # What can come of a scenario. Saved results contain these words.
 PASSED = "passed"
@@ -105,7 +106,7 @@ class Mark(Value):
         source: the code that was graded, or the answer's cell if no answer was found.
         checked: if the notebook shows a better result, the code that earned it, as far as that is known.
         scenarios: for a program, how it did in each named scenario of the level.
-        credit: a sentence that explains partial credit for these scenarios.
+        credit: sentences that explain partial credit for these scenarios, and a late penalty.
         story: for a program, the `steps` with the lines that it read and wrote, or with the steps that repeat.
         doubt: the kind of remark in `shown`: "too_many", "untested" or "skipped". It is None for all others.
     """
@@ -188,16 +189,18 @@ class Result(Value):
     @property
     def points(self) -> float:
         """The sum of the student's points."""
-        return sum(mark.points for mark in self.marks)
+        return round(sum(mark.points for mark in self.marks), _DIGITS_OF_A_SUM)
 
     @property
     def max_points(self) -> float:
         """The sum of the points that were possible."""
-        return sum(mark.max_points for mark in self.marks)
+        return round(sum(mark.max_points for mark in self.marks), _DIGITS_OF_A_SUM)
 
     def text(self) -> str:
         """Return the result as JSON. Equal results give equal texts."""
-        content = {"format": FORMAT, "version": VERSION, **dataclasses.asdict(self)}
+        marks = tuple(Mark(**fields_of(mark, Mark)) for mark in self.marks)
+        plain = replace(Result(**fields_of(self, Result)), marks=marks)
+        content = {"format": FORMAT, "version": VERSION, **dataclasses.asdict(plain)}
         return json.dumps(content, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
 
     def save(self, path: str | PathLike[str]) -> Path:
@@ -215,7 +218,7 @@ class Result(Value):
             content = json.loads(read_whole(path))
             if content.pop("format") != FORMAT or content.pop("version") != VERSION:
                 raise RaftLabError(f"{path} has no grades that this version of raft_lab can read")
-            marks = tuple(_mark_from_json(fields) for fields in content.pop("marks"))
+            marks = tuple(mark_from_json(fields) for fields in content.pop("marks"))
             unread = tuple(content.pop("unread"))
             remarks = tuple(content.pop("remarks", ()))  # older files have none
             return cls(marks=marks, unread=unread, remarks=remarks, **content)
@@ -257,7 +260,13 @@ class Result(Value):
         return json.dumps(content, indent=1, ensure_ascii=False) + "\n"
 
 
-def _mark_from_json(fields: Mapping[str, Any]) -> Mark:
+def fields_of(value: Mark | Result, base: type[Mark] | type[Result]) -> dict[str, Any]:
+    """Return the fields of a mark or a result by name, without those that a subclass of `base` adds."""
+    return {one.name: getattr(value, one.name) for one in dataclasses.fields(base)}
+
+
+def mark_from_json(fields: Mapping[str, Any]) -> Mark:
+    """Return the mark with these saved fields."""
     scenarios = tuple(ScenarioMark(**scenario) for scenario in fields.get("scenarios", ()))  # older files have none
     converted = {**fields, "steps": tuple(fields["steps"]), "scenarios": scenarios, "doubt": _doubt_in(fields)}
     return Mark(**converted)
@@ -437,7 +446,7 @@ def _remarks_on(result: Result) -> str:
     for mark in result.marks:
         if remark := mark.corrected or mark.shown:
             remarks.append(f"{mark.exercise}: {remark}")
-        elif mark.credit:
+        elif mark.credit and not mark.passed and mark.scenarios:
             passed = f"{len(mark.passed_scenarios())} of {len(mark.scenarios)} scenarios"
             remarks.append(f"{mark.exercise}: {'partial credit' if mark.points else 'no credit'} for {passed}")
         elif not mark.started:

@@ -1,0 +1,78 @@
+"""Results after the arithmetic of an assignment, with the facts that led to their points.
+
+Students read these facts as sentences in the fields of `Mark` and `Result`. The fields here are for code that must
+decide something, such as why a grade has changed. `Result.text` does not save them.
+"""
+
+from dataclasses import field
+
+from raft_lab.base.values import Value
+from raft_lab.tools.grading.results import Mark, Result, Results
+
+NO_ANSWERS = "none"  # saved with a correction, so never reword it
+
+
+class Account(Value):
+    """How the points for one task came about. Times are texts such as 2026-10-05 23:59, or '' if there is none.
+
+    Attributes:
+        answer: a hash of the files in the hand-in that the mark is about, or '' if the student has none.
+        all_answers: short hashes of all the student's answers to the task. A correction saves them, to notice new ones.
+        share: the part of the points that the answer earns, from 0 to 1. It is 0 if the answer came too late to count.
+        handed_in: when the answer came.
+        due: the deadline for this answer.
+        has_extension: whether that deadline is later than the one of the class.
+        days_late: for how many days there is a penalty.
+        percent_off: that penalty.
+        before_penalty: the points with the task's weight.
+        before_correction: the points after the penalty.
+    """
+
+    answer: str = ""
+    all_answers: str = NO_ANSWERS
+    share: float = 0.0
+    handed_in: str = ""
+    due: str = ""
+    has_extension: bool = False
+    days_late: int = 0
+    percent_off: float = 0.0
+    before_penalty: float = 0.0
+    before_correction: float = 0.0
+
+
+class ScoredMark(Mark):
+    """A mark with its final points, and with the `account` that explains them."""
+
+    account: Account = field(default_factory=Account)
+
+
+class ScoredResult(Result):
+    """One student's final marks. Its `key` changes only with the student's hand-ins.
+
+    Attributes:
+        was_late: whether any file came after the student's deadline.
+        has_uncounted_files: whether a file came too late to count.
+    """
+
+    marks: tuple[ScoredMark, ...]
+    was_late: bool = False
+    has_uncounted_files: bool = False
+
+
+class ScoredResults(Results):
+    """The final results of a class.
+
+    Attributes:
+        title: the title of the assignment, or ''.
+        remarks: sentences for the instructor about corrections that may be out of date.
+        has_chosen_tasks: whether the instructor has named the lessons or tasks.
+    """
+
+    results: tuple[ScoredResult, ...]
+    title: str = ""
+    remarks: tuple[str, ...] = ()
+    has_chosen_tasks: bool = False
+
+    def handed_in(self) -> Results:
+        """Leave out the lessons that nobody handed in, unless the instructor has assigned them."""
+        return self if self.has_chosen_tasks else Results.handed_in(self)
