@@ -36,11 +36,13 @@ _OWN_IDS = re.compile(  # columns in which two students cannot have the same val
     re.IGNORECASE,
 )
 _GROUPS = re.compile("(group|team)s?([ _]name)?|gruppen?|groupes?|grupos?", re.IGNORECASE)
+_CANVAS_ASSIGNMENT = re.compile(r"(?P<title>.*\S)\s+\((?P<id>\d+)\)")
 
 # The contents of cells
 _NO_GROUP = ("", "na", "nan", "none", "null")  # as `plain` writes them
 _NO_ID = (*_NO_GROUP, "0", "tbd", "unknown")
-_NOBODY = ("", "Points Possible", "Test Student")  # rows of Canvas that are not students
+POINTS_POSSIBLE = "Points Possible"  # begins the row in which Canvas says what each assignment is worth
+_NOBODY = ("", POINTS_POSSIBLE, "Test Student")  # rows of Canvas that are not students
 _ROUNDED = re.compile(r"\dE\+\d")  # a spreadsheet saves a long number as 1.23E+11
 _FOOTER = re.compile(r"(total|average)s?( ?:|$| \d)|\d+ students$|# ", re.IGNORECASE)
 
@@ -69,6 +71,27 @@ class Person(NamedTuple):
         return self.name
 
 
+class CanvasAssignment(NamedTuple):
+    """An assignment that exists in Canvas.
+
+    Attributes:
+        title: its name in Canvas.
+        id: Canvas's number for it.
+        column: the number of its column in the class list.
+        points_possible: the cell that says what it is worth, or '' if there is none.
+    """
+
+    title: str
+    id: str
+    column: int
+    points_possible: str
+
+    @property
+    def header(self) -> str:
+        """The name of its column, such as "Homework 1 (5501)"."""
+        return f"{self.title} ({self.id})"
+
+
 class ClassList:
     """The students in a CSV file. Each is known by a label: the name under which the student appears in all results.
 
@@ -79,6 +102,7 @@ class ClassList:
         header: the names of the columns.
         titles: the same in lower case.
         platform: the platform that exported the list.
+        canvas_assignments: the assignments that have a column, if the list is from Canvas.
         name_columns: the numbers of the columns that make up a name, family name last.
         id_columns: the numbers of the columns with IDs and addresses that tell students apart.
         people: each student's name and IDs, by label.
@@ -96,11 +120,15 @@ class ClassList:
         self.header, *rows = read_table(path, _weight_in_header)
         self.titles = [normalize("NFKC", title).casefold() for title in self.header]
         self.platform = _platform_with(self.titles)
+        self.canvas_assignments = _canvas_assignments(self.header, rows) if self.platform is Platform.CANVAS else []
         self.name_columns = _name_columns(self.header)
 
         # The titles suggest which columns have IDs. These help to find the students' rows, and the rows then show
         # which of the columns really tell students apart.
-        self.id_columns = [column for column, title in enumerate(self.header) if _IDS.fullmatch(title)]
+        with_points = {assignment.column for assignment in self.canvas_assignments}  # such as "Login server (12)"
+        self.id_columns = [
+            column for column, title in enumerate(self.header) if _IDS.fullmatch(title) and column not in with_points
+        ]
         rows = [row for row in map(self._with_restored_ids, rows) if self._is_student(row)]
         self.id_columns = [column for column in self.id_columns if self._tells_students_apart(column, rows)]
         rows_by_person = self._rows_by_person(rows)
@@ -231,6 +259,15 @@ def _platform_with(titles: list[str]) -> Platform:
     if "identifier" in titles:
         return Platform.MOODLE
     return Platform.UNKNOWN
+
+
+def _canvas_assignments(header: Row, rows: list[Row]) -> list[CanvasAssignment]:
+    points_possible = next((row for row in rows if POINTS_POSSIBLE in row), [""] * len(header))
+    return [
+        CanvasAssignment(found["title"], found["id"], column, points_possible[column])
+        for column, title in enumerate(header)
+        if (found := _CANVAS_ASSIGNMENT.fullmatch(title))
+    ]
 
 
 def _weight_in_header(cell: str) -> int:

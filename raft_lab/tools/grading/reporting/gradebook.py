@@ -1,33 +1,94 @@
 """Write the points in the columns of the class list, so that Canvas or Moodle can import them."""
 
-from raft_lab.tools.grading.classroom.class_list import ClassList, Platform, Row
+from dataclasses import replace
+
+from raft_lab.base.words import names
+from raft_lab.tools.grading.classroom.class_list import POINTS_POSSIBLE, ClassList, Platform, Row
 from raft_lab.tools.grading.classroom.tables import as_csv, number
+from raft_lab.tools.grading.reporting.gradebook_column import TITLE_IN_SETTINGS, Column, about_the_column, column_for
 from raft_lab.tools.grading.results import Mark, Result, Results
 
+_EXCUSED = "Excused in Canvas, so these points do not go to the gradebook."
+_MAX_NAMES = 10  # in a remark that may apply to the whole class
 _CANVAS_IDS = ("id", "sis user id", "sis login id", "integration id", "root account")  # as its import expects them
 
 
 def as_table(class_list: ClassList, results: Results, title: str) -> str:
-    """Return a line of CSV for each student on the list who has a grade.
+    """Return a line of CSV for each student on the list who has a grade and is not excused.
 
     Args:
         class_list: gives the other columns.
         results: the results under the names on that list.
-        title: the title of the column with the points. Moodle's grading worksheet already has such a column.
-    """
-    points = {}
-    for result in results.results:
-        if result.student in class_list.rows and _has_a_grade(result):
-            points[result.student] = _scaled_points(result, class_list)
+        title: the assignment's title, which chooses the column with the points.
 
+    Raises:
+        NoGradebook: the platform would not import the points correctly.
+    """
+    column = column_for(class_list, title)
+    points = _points_to_import(class_list, results, column)
     if class_list.platform is Platform.CANVAS:
-        rows = _for_canvas(class_list, points, title, max_points=results.results[0].max_points)
-    elif class_list.platform is Platform.MOODLE and "grade" in class_list.titles:
-        rows = _for_moodles_worksheet(class_list, points)
+        maximum = results.results[0].max_points if column.maximum is None else column.maximum
+        rows = _for_canvas(class_list, points, column.header, maximum)
+    elif column.position is not None:
+        rows = _for_moodles_worksheet(class_list, points, column.position)
     else:
         rows = [[*class_list.header, title]]
         rows += [[*class_list.rows[student], text] for student, text in points.items()]
     return as_csv(rows, formulas=True)  # the platform must get its own cells back unchanged
+
+
+def remarks(class_list: ClassList, results: Results, title: str, title_source: str = TITLE_IN_SETTINGS) -> list[str]:
+    """Return what the instructor should know before importing `as_table`. `column_for` explains `title_source`."""
+    column = column_for(class_list, title, title_source)
+    lines = about_the_column(class_list, title, results.results[0].max_points, title_source)
+    if excused := _excused(class_list, column):
+        lines.append(f"These students are excused in Canvas, and the import leaves them so: {names(excused)}.")
+
+    locked, replaced = [], []
+    for student, points in _points_to_import(class_list, results, column).items():
+        row = class_list.rows[student]
+        present = "" if column.position is None else row[column.position]
+        if class_list.by_title(row).get("grade can be changed") == "No":
+            locked.append(student)
+        elif number(present) not in (None, number(points)):
+            replaced.append(f"{student} ({present} -> {points})")
+    if locked:
+        lines.append(f"Moodle will skip these students, whose grades are locked or overridden: {_first_of(locked)}.")
+    if replaced:
+        lines.append(f"The import replaces these points, which are in the class list: {_first_of(replaced)}.")
+    return lines
+
+
+def with_excuses(class_list: ClassList, results: Results, title: str) -> Results:
+    """Return the results with a remark for each student who is excused from the assignment with this title."""
+    excused = _excused(class_list, column_for(class_list, title))
+    remarked = (
+        replace(result, remarks=(*result.remarks, _EXCUSED)) if result.student in excused else result
+        for result in results.results
+    )
+    return replace(results, results=tuple(remarked))
+
+
+def _first_of(students: list[str]) -> str:
+    if len(students) <= _MAX_NAMES:
+        return names(students)
+    return names([*students[:_MAX_NAMES], f"{len(students) - _MAX_NAMES} more"])
+
+
+def _excused(class_list: ClassList, column: Column) -> list[str]:
+    if class_list.platform is not Platform.CANVAS or column.position is None:
+        return []
+    return [student for student, row in class_list.rows.items() if row[column.position].upper() == "EX"]
+
+
+def _points_to_import(class_list: ClassList, results: Results, column: Column) -> dict[str, str]:
+    """Return the points by student. Excused students get none, because points would replace the excuse."""
+    students = class_list.rows.keys() - _excused(class_list, column)
+    return {
+        result.student: _scaled_points(result, column)
+        for result in results.results
+        if result.student in students and _has_a_grade(result)
+    }
 
 
 def _has_a_grade(result: Result) -> bool:
@@ -50,10 +111,9 @@ def _is_for_an_unreadable_file(mark: Mark, result: Result) -> bool:
     return mark.summary in result.unread
 
 
-def _scaled_points(result: Result, class_list: ClassList) -> str:
+def _scaled_points(result: Result, column: Column) -> str:
     """Return the points, converted to the assignment's maximum grade if the list has one."""
-    cells = class_list.by_title(class_list.rows[result.student])
-    maximum = number(cells.get("maximum grade", "")) or result.max_points
+    maximum = column.maximum or result.max_points
     return f"{round(result.points * maximum / result.max_points, 2):g}"
 
 
@@ -64,7 +124,7 @@ def _for_canvas(class_list: ClassList, points: dict[str, str], title: str, max_p
         return [row[column] for column in columns]
 
     empty_cells = [""] * (len(columns) - 1)
-    rows = [[*identifying_cells(class_list.header), title], ["Points Possible", *empty_cells, f"{max_points:g}"]]
+    rows = [[*identifying_cells(class_list.header), title], [POINTS_POSSIBLE, *empty_cells, f"{max_points:g}"]]
     for student, text in points.items():
         rows.append([*identifying_cells(class_list.rows[student]), text])
     return rows
@@ -78,8 +138,7 @@ def _canvas_columns(class_list: ClassList) -> list[int]:
     return list(dict.fromkeys([*family_name_first, *known_ids, *class_list.id_columns, titles.index("section")]))
 
 
-def _for_moodles_worksheet(class_list: ClassList, points: dict[str, str]) -> list[Row]:
-    grade_column = class_list.titles.index("grade")
+def _for_moodles_worksheet(class_list: ClassList, points: dict[str, str], grade_column: int) -> list[Row]:
     rows = [class_list.header]
     for student, text in points.items():
         row = list(class_list.rows[student])
