@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole, write_whole
 from raft_lab.base.values import Value
+from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
 
@@ -280,14 +281,20 @@ def _doubt_in(fields: Mapping[str, Any]) -> Doubt | None:
     return next((doubt for words, doubt in _DOUBTS_IN_OLD_FILES.items() if remark.startswith(words)), None)
 
 
+def broken_property(mark: Mark) -> str:
+    """Return a line that names the property that a mark's run breaks, or ''. A crash is explained in its summary."""
+    if not mark.property or not mark.steps or mark.property == NO_HANDLER_FAILS:
+        return ""
+    return f"Broken property: {mark.property}"
+
+
 def _as_plain_text(mark: Mark) -> str:
     lines = [mark.corrected or mark.shown, mark.summary]
     if mark.situation:
         lines.append(f"{mark.situation} {mark.expected} {mark.found}")
     else:
         lines.append(mark.found)
-    if mark.property and mark.steps:
-        lines.append(f"Broken property: {mark.property}")
+    lines.append(broken_property(mark))
     if mark.rule:
         lines.append(f"Rule: {mark.rule}")
     scenarios = [f"Scenario “{scenario.name}”: {scenario.outcome}." for scenario in mark.scenarios]

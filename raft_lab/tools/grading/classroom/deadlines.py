@@ -1,22 +1,97 @@
-"""Decide which files came in time.
-
-Times are texts such as 2026-10-05 23:59, in the time zone of this computer. In this form, a later time is a greater
-text. An unknown time is '', and so is the deadline of a class that has none.
-"""
+"""Read when files came, and the deadlines on a class list. `assignment/lateness.py` decides what follows from them."""
 
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import UTC, date, datetime, tzinfo
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.classroom.dates import read_date
+from raft_lab.tools.grading.classroom.dates import UNCLEAR_ZONE, read_date, read_deadline, zoned
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.results import Results
+from raft_lab.tools.grading.submissions import names as file_names
 from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
+
+_NO_DEADLINE = ("", "-", "–", "na", "n/a", "n.a.", "#n/a", "nan", "none", "null")  # in a class list: no extension
+_MOODLES_COLUMN = "last modified (submission)"
+_LIKE_DEADLINE = re.compile(r"deadline|extension|\bdue\b")  # in the title of a column
+
+
+def reported_time(hand_in: Submission) -> str:
+    """Return when the files of a hand-in came: in the platform's words, `LATE`, `ON_TIME`, or ''."""
+    return next((file.handed_in for file in (*hand_in.notebooks, *hand_in.skipped)), "")
+
+
+def read_time(text: str, zone: tzinfo | None = UTC) -> datetime | date | None:
+    """Return the minute or the day in a text, on the clock of this `zone`. Return None if the text is not clear."""
+    when = None if UNCLEAR_ZONE.fullmatch(text.strip()) else read_date(text, zone)
+    return when.replace(second=0, microsecond=0) if isinstance(when, datetime) else when
+
+
+def as_text(when: datetime | date) -> str:
+    """Return a time such as 2026-10-05 23:59. In this form, a later time is a greater text."""
+    return f"{when:%Y-%m-%d %H:%M}"
+
+
+def upload_of(hand_in: Submission) -> int:
+    """Return Canvas's number for the last file of a hand-in, or 0. Later uploads have higher numbers."""
+    return max((file_names.upload_number(file.name) for file in hand_in.notebooks), default=0)
+
+
+def order_of_arrival(hand_in: Submission) -> tuple[bool, str, int]:
+    """Return a key that sorts hand-ins by what is known of their times. Those that may be late come last."""
+    reported = reported_time(hand_in)
+    when = read_time(reported)
+    return reported == LATE, as_text(when) if when else "", upload_of(hand_in)
+
+
+def files_with_work(hand_in: Submission) -> list[str]:
+    """Return the names of the files that have code. The times of other files do not matter."""
+    return [file.name for file in hand_in.notebooks if file.cells or file.files]
+
+
+def listed_deadlines(roster: Roster, zone: tzinfo | None) -> dict[str, datetime]:
+    """Return each student's latest date in the column Deadline. A date without a time zone gets this `zone`.
+
+    Raises:
+        RaftLabError: a date is not clear.
+    """
+    deadlines = {}
+    for student in roster.rows:
+        try:
+            if cells := _filled_cells(roster, student, "deadline"):
+                deadlines[student] = max(zoned(read_deadline(cell), zone) for cell in cells)
+        except RaftLabError as error:
+            raise RaftLabError(f"on the class list, for {student}, {error}") from None
+    return deadlines
+
+
+def columns_without_effect(roster: Roster, has_deadline: bool) -> Iterator[str]:
+    """Yield a remark for each column of the class list that seems to have deadlines, but is not used."""
+    for title, heading in zip(roster.titles, roster.header, strict=True):
+        if not _LIKE_DEADLINE.search(title) or not any(_filled_cells(roster, name, title) for name in roster.rows):
+            continue
+        if title == "deadline" and not has_deadline:
+            yield f"The column {heading} of the class list has no effect without a deadline, so all late work counts."
+        elif title != "deadline" and has_deadline:
+            yield f"The column {heading} of the class list has no effect. If it has extensions, rename it to Deadline."
+
+
+def missing_from_download(results: Results, roster: Roster | None) -> list[str]:
+    """Return the students without a submission who did hand in, according to Moodle's worksheet."""
+    absent = [result.student for result in results.results if not result.has_submission]
+    return [student for student in absent if roster and _filled_cells(roster, student, _MOODLES_COLUMN)]
+
+
+def _filled_cells(roster: Roster, student: str, column: str) -> list[str]:
+    """Return a student's cells in a column of dates, without mere placeholders."""
+    return [cell for cell in roster.cells(student, column) if cell.casefold().strip("-–/ ") not in _NO_DEADLINE]
+
+
+# What follows goes away once the command uses `scored`.
 
 _UNKNOWN = "Counted, although the time is not known"
 _NO_DEADLINE = ("", "-", "–", "na", "n/a", "n.a.", "#n/a", "nan", "none", "null")  # in a class list: no extension
@@ -175,12 +250,6 @@ def _has_entries(roster: Roster, column: str) -> bool:
 def has_uncounted_files(remarks: Iterable[str]) -> bool:
     """Return whether the remarks of `in_time` name a file that came too late to count."""
     return any(re.match(rf"{_LATE}( \(.*?\))? {_NOT_COUNTED}:", remark) for remark in remarks)
-
-
-def missing_from_download(results: Results, roster: Roster | None) -> list[str]:
-    """Return the students without a submission who did hand in, according to Moodle's worksheet."""
-    absent = [result.student for result in results.results if not result.has_submission]
-    return [student for student in absent if _time_on_worksheet(student, roster)]
 
 
 def _extension(student: str, due: str, roster: Roster | None) -> str:

@@ -6,9 +6,9 @@ always gets a remark for the instructor.
 
 import sys
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
-from typing import ClassVar
+from typing import ClassVar, NamedTuple
 
 from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
@@ -16,13 +16,14 @@ from raft_lab.course.quiz.codes import PLACES, PuzzleCode, codes_in, task_name, 
 from raft_lab.game.personal.kinds import TOPICS
 from raft_lab.game.personal.making import PuzzleMaker
 from raft_lab.game.personal.puzzle import PersonalPuzzle
+from raft_lab.tools.grading.classroom.deadlines import order_of_arrival
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.quiz.answers import Answer, answer_in, stray_moves
 from raft_lab.tools.grading.quiz.owners import Owners
 from raft_lab.tools.grading.quiz.replay import UNREADABLE, replayed, without_points
 from raft_lab.tools.grading.quiz.sheets import NAME, POINTS
 from raft_lab.tools.grading.register import Course
-from raft_lab.tools.grading.results import TOO_LATE, Mark, Result, Results
+from raft_lab.tools.grading.results import Mark, Result
 from raft_lab.tools.grading.submissions.submission import Submission
 
 MAX_LINES = 10
@@ -60,11 +61,11 @@ class _Quiz(Course):
 QUIZ = _Quiz(tasks={})
 
 
-def grade_quiz(handed_in: Sequence[Submission], owners: Owners, roster: Roster, progress: bool = False) -> Results:
-    """Return the results of a quiz, under the names of the submissions.
+def mark_quiz(hand_ins: Sequence[Submission], owners: Owners, roster: Roster, progress: bool = False) -> list[Result]:
+    """Return the result of each hand-in, in the same order. Deadlines do not matter here.
 
     Args:
-        handed_in: the submissions.
+        hand_ins: the files that arrived together, for all students.
         owners: knows the secret of the quiz, and whose sheet each is.
         roster: the class list, which says whose submission each is.
         progress: whether to show a progress bar.
@@ -74,33 +75,37 @@ def grade_quiz(handed_in: Sequence[Submission], owners: Owners, roster: Roster, 
     """
     from tqdm import tqdm
 
-    submissions = _one_for_each_student(handed_in, roster)
-    _refuse_another_quiz(submissions, owners)
+    by_student: defaultdict[str, list[Submission]] = defaultdict(list)
+    for hand_in in sorted(hand_ins, key=order_of_arrival):
+        by_student[roster.listed_as(hand_in.student)].append(hand_in)
+    _refuse_another_quiz(by_student.values(), owners)
     grader = _Grader(roster, owners)
     interval_s = 0.1 if sys.stderr.isatty() else 60.0  # in a log, each update is a line
-    counted = tqdm(submissions, disable=not progress, unit=" sheets", mininterval=interval_s)
-    return Results(tuple(map(grader.result_of, counted)), QUIZ)
+    results: dict[Submission, Result] = {}
+    for student, own in tqdm(by_student.items(), disable=not progress, unit=" sheets", mininterval=interval_s):
+        work = _Work(student, own, tried={place: set() for place in PLACES})
+        results |= {hand_in: grader.result_of(hand_in, work) for hand_in in own}
+    return [results[hand_in] for hand_in in hand_ins]
 
 
-def _one_for_each_student(handed_in: Sequence[Submission], roster: Roster) -> list[Submission]:
-    """Join what a student has handed in under different names, so that a good file cannot hide a doubtful one."""
-    by_student: defaultdict[str, list[Submission]] = defaultdict(list)
-    for submission in handed_in:
-        by_student[roster.listed_as(submission.student)].append(submission)
-    return [
-        replace(
-            parts[0],
-            notebooks=tuple(notebook for part in parts for notebook in part.notebooks),
-            remarks=tuple(remark for part in parts for remark in part.remarks),
-        )
-        for parts in by_student.values()
-    ]
+class _Work(NamedTuple):
+    """All hand-ins of one student. A good one must not hide a doubtful one, and more of them give no more tries.
+
+    Attributes:
+        student: the name on the class list.
+        hand_ins: the earliest first.
+        tried: the lines of moves that were tried so far, by the number of the puzzle.
+    """
+
+    student: str
+    hand_ins: list[Submission]
+    tried: dict[int, set[str]]
 
 
-def _refuse_another_quiz(submissions: list[Submission], owners: Owners) -> None:
+def _refuse_another_quiz(students_hand_ins: Iterable[list[Submission]], owners: Owners) -> None:
     """Stop if the sheets do not fit the secret or the class list. That is the instructor's mistake."""
     secret = owners.secret
-    sheets = [codes for codes in map(_all_codes, submissions) if codes]
+    sheets = [codes for codes in map(_all_codes, students_hand_ins) if codes]
     strangers = sum(all(code.quiz != secret.quiz_tag for code in codes) for codes in sheets)
     if strangers > len(sheets) / 2:  # a few students may have mixed up their files
         raise RaftLabError(
@@ -115,8 +120,13 @@ def _refuse_another_quiz(submissions: list[Submission], owners: Owners) -> None:
         )
 
 
-def _all_codes(submission: Submission) -> list[PuzzleCode]:
-    return [code for notebook in submission.notebooks for cell in notebook.cells for code in codes_in(cell.source)]
+def _all_codes(hand_ins: list[Submission]) -> list[PuzzleCode]:
+    cells = [cell for hand_in in hand_ins for notebook in hand_in.notebooks for cell in notebook.cells]
+    return [code for cell in cells for code in codes_in(cell.source)]
+
+
+def _answers_in(hand_ins: list[Submission], place: int) -> list[Answer]:
+    return [answer for hand_in in hand_ins for file in hand_in.notebooks if (answer := answer_in(file, place))]
 
 
 class _Grader:
@@ -126,31 +136,26 @@ class _Grader:
         self._owners = owners
         self._maker = PuzzleMaker()
 
-    def result_of(self, submission: Submission) -> Result:
-        stray = [line for file in submission.notebooks if not file.too_late for line in stray_moves(file)]
-        marks = tuple(_with_stray_moves(self._mark(submission, place), stray) for place in PLACES)
+    def result_of(self, submission: Submission, work: _Work) -> Result:
+        stray = [line for file in submission.notebooks for line in stray_moves(file)]
+        marks = tuple(_with_stray_moves(self._mark(submission, place, work), stray) for place in PLACES)
         unread = tuple(notebook.complaint() for notebook in submission.notebooks if notebook.trouble)
         return Result(submission.student, submission.digest(), marks, unread, submission.remarks, __version__)
 
-    def _mark(self, submission: Submission, place: int) -> Mark:
+    def _mark(self, submission: Submission, place: int, work: _Work) -> Mark:
         """Return the best mark for a puzzle, with all that the instructor should know about its codes."""
-        found = [answer for notebook in submission.notebooks if (answer := answer_in(notebook, place))]
+        found = _answers_in([submission], place)
         if not found:
             complaints = [notebook.complaint() for notebook in submission.notebooks if notebook.is_unreadable]
             return without_points(place, complaints[0] if complaints else NOT_THERE, started=bool(complaints))
-        started = [answer for answer in found if answer.lines] or found
-        counting = submission.counting([answer.notebook for answer in started])
-        answers = [answer for answer in started if answer.notebook in counting]
-        if not answers:
-            return replace(without_points(place, TOO_LATE), notebook=started[0].notebook.name)
-
-        student = self._roster.listed_as(submission.student)
+        answers = [answer for answer in found if answer.lines] or found
+        student = work.student
         own = [answer for answer in answers if self._may_be_own(answer, student)]
         if own:
-            mark = _best_mark(self._own_puzzle(submission, place, student), place, own)
+            mark = _best_mark(self._own_puzzle(work.hand_ins, place, student), place, own, work.tried[place])
         else:
             mark = self._on_a_foreign_sheet(answers[0], place, student)
-        doubts = [doubt for answer in found for doubt in self._doubts(answer, student)]
+        doubts = [doubt for answer in _answers_in(work.hand_ins, place) for doubt in self._doubts(answer, student)]
         unsaid = [doubt for doubt in dict.fromkeys(doubts) if doubt not in mark.shown]
         shown = " ".join([mark.shown, *unsaid]).strip()
         return replace(mark, shown=shown, started=mark.started or bool(shown))
@@ -173,9 +178,9 @@ class _Grader:
             return False
         return not answer.codes or not all(self._is_foreign(code, student) for code in answer.codes)
 
-    def _own_puzzle(self, submission: Submission, place: int, student: str) -> PersonalPuzzle:
+    def _own_puzzle(self, hand_ins: list[Submission], place: int, student: str) -> PersonalPuzzle:
         """Return a student's puzzle: from its sealed code, or else by making it again."""
-        own_codes = [code for code in _all_codes(submission) if self._is_own(code, student)]
+        own_codes = [code for code in _all_codes(hand_ins) if self._is_own(code, student)]
         for code in own_codes:
             if code.place == place:
                 return code.puzzle()
@@ -217,14 +222,22 @@ def _with_stray_moves(mark: Mark, stray: list[str]) -> Mark:
     return replace(mark, shown=f"{mark.shown} {remark}".strip(), started=True)
 
 
-def _best_mark(puzzle: PersonalPuzzle, place: int, answers: list[Answer]) -> Mark:
-    """Return the mark for the best of a student's attempts at their own puzzle."""
-    files = {line: answer.notebook.name for answer in answers for line in answer.lines or [""]}
-    marks = {line: replace(replayed(puzzle, place, line), notebook=files[line]) for line in list(files)[:MAX_LINES]}
+def _best_mark(puzzle: PersonalPuzzle, place: int, answers: list[Answer], tried: set[str]) -> Mark:
+    """Return the mark for the best of a student's attempts at their own puzzle, and add them to those `tried`."""
+    files = {line: answer.notebook.name for answer in answers for line in answer.lines}
+    new_lines = [line for line in files if line not in tried]
+    tried.update(new_lines[: MAX_LINES - len(tried)])
+    marks = {line: replace(replayed(puzzle, place, line), notebook=files[line]) for line in files if line in tried}
+    if not marks:
+        mark = replace(without_points(place, TOO_MANY), shown=TOO_MANY) if files else replayed(puzzle, place, "")
+        return replace(mark, notebook=answers[-1].notebook.name)
     best = max(marks.values(), key=lambda mark: mark.points)
-    if len(files) > MAX_LINES:
+    if len(marks) < len(files):
         return replace(best, shown=TOO_MANY, note=TOO_MANY)
     unreadable = [line for line, mark in marks.items() if mark.summary == UNREADABLE]
     if unreadable and not best.passed:
         return replace(best, shown=MISTYPED.format(unreadable[0][:200]))
     return best
+
+
+grade_quiz = mark_quiz  # until the command no longer imports this name

@@ -13,11 +13,13 @@ from urllib.parse import quote
 import jinja2
 
 from raft_lab.base.files import write_whole
+from raft_lab.base.words import inflected
 from raft_lab.course.exercises.verdict import EXPLORATION, WALKS
 from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
 from raft_lab.tools.grading.reporting.outdated import write_page
 from raft_lab.tools.grading.reporting.similar import BY_CHANCE, equal_to_published, same_answers
-from raft_lab.tools.grading.results import LEFT_OUT, NOT_STARTED, UNREAD, Mark, Result, Results
+from raft_lab.tools.grading.results import LEFT_OUT, NOT_STARTED, UNREAD, Mark, Result, Results, broken_property
+from raft_lab.tools.grading.scores import ScoredResult, ScoredResults
 from raft_lab.tools.grading.submissions.names import file_name
 
 FEW = 5  # the class page hides longer lists of names until they are opened
@@ -51,6 +53,7 @@ def student_page(result: Result, course: Course = OURS) -> str:
         explained=explained,
         run_numbers={exercise: number for number, exercise in enumerate(runs)},
         asides_of=_asides_of,
+        broken_property=broken_property,
         graded_with=Results((result,)).graded_with,
     )
     return page.with_runs(f"{result.student}: Raft", body, list(runs.values()), style=_STYLE)
@@ -77,8 +80,13 @@ def class_page(results: Results, links: Mapping[str, str]) -> str:
         for mistake, students in counted.mistakes().items()
         if mistake.exercise != UNREAD and mistake.reason != NOT_STARTED
     }
+    title = results.title if isinstance(results, ScoredResults) else ""
+    submission_count = sum(result.has_submission for result in results.results)
     body = _TEMPLATES.get_template("class.html").render(
-        submission_count=sum(1 for result in results.results if result.has_submission),
+        title=title,
+        submissions=f"{submission_count} {inflected(submission_count, 'submission')}",
+        about_corrections=results.remarks if isinstance(results, ScoredResults) else (),
+        notes_on=_notes_on,
         has_left_out_lessons=counted is not results,
         left_out=LEFT_OUT,
         is_quiz=results.course.is_quiz,
@@ -98,11 +106,24 @@ def class_page(results: Results, links: Mapping[str, str]) -> str:
         few=FEW,
         graded_with=results.graded_with,
     )
-    return page.with_runs("Grades", body, [], style=_STYLE)
+    return page.with_runs(f"{title}: grades" if title else "Grades", body, [], style=_STYLE)
 
 
 def _needs_a_look(result: Result) -> bool:
     return bool(result.unread) or any(mark.needs_a_look() for mark in result.marks)
+
+
+def _notes_on(result: Result) -> list[str]:
+    """Return a word for each thing besides the answers that may have changed a student's points."""
+    notes = []
+    if isinstance(result, ScoredResult):
+        if any(mark.account.has_extension for mark in result.marks):
+            notes.append("extension")
+        if result.was_late:
+            notes.append("late")
+    if any(mark.corrected for mark in result.marks):
+        notes.append("corrected")
+    return notes
 
 
 def _points_of(result: Result, exercises: Sequence[str]) -> list[str]:

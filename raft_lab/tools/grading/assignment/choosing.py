@@ -1,0 +1,216 @@
+"""Choose which of a student's answers to a task counts, and compute its points with the weight and the penalty."""
+
+import hashlib
+from collections.abc import Sequence
+from dataclasses import replace
+from decimal import ROUND_HALF_UP, Decimal
+from typing import NamedTuple
+
+from raft_lab.base.words import counted, inflected
+from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.tools.grading.assignment.lateness import Arrival
+from raft_lab.tools.grading.classroom.deadlines import upload_of
+from raft_lab.tools.grading.marks.choices import answer_in, mark_of_choice
+from raft_lab.tools.grading.marks.marking import IN_FILES, THE_LATEST
+from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result, fields_of
+from raft_lab.tools.grading.scores import NO_ANSWERS, Account, ScoredMark
+from raft_lab.tools.grading.submissions.submission import Submission
+
+BEST_AFTER_PENALTY = "The exercise was handed in more than once; the best result after the late penalty counts."
+THE_LATEST_LATE = "The exercise was handed in more than once; the latest answer counts."
+NO_SECOND_TRY = "A late file cannot change an earlier answer to a question."
+GROUP_DISAGREES = "The group has handed in different answers. The best one counts, so an instructor should look at it."
+
+
+class Dated(NamedTuple):
+    """A hand-in with all that scoring knows about it.
+
+    Attributes:
+        files: the hand-in.
+        digest: a hash of these files.
+        sender: the student or group that handed them in, as named in the table.
+        arrival: when they came, and how they count.
+        result: their marks, before any weight or penalty.
+    """
+
+    files: Submission
+    digest: str
+    sender: str
+    arrival: Arrival
+    result: Result
+
+    def is_after(self, other: "Dated") -> bool:
+        """Return whether this hand-in is known to have come after the other one."""
+        if self.arrival.time and other.arrival.time:
+            return self.arrival.time > other.arrival.time
+        if self.arrival.is_late != other.arrival.is_late:
+            return self.arrival.is_late and not other.arrival.is_unknown
+        return upload_of(self.files) > upload_of(other.files) > 0
+
+
+class _Attempt(NamedTuple):
+    """What one hand-in has for a task."""
+
+    hand_in: Dated
+    mark: Mark
+
+    @property
+    def has_answer(self) -> bool:
+        """Whether an answer was marked, and not a draft, an unreadable file or the remark about a skipped one."""
+        mark = self.mark
+        if mark.doubt is Doubt.SKIPPED:
+            return bool(mark.source or mark.looked)
+        return mark.started and bool(mark.notebook)
+
+    @property
+    def points(self) -> float:
+        """The points after the penalty, but before the weight."""
+        return self.mark.points * (100 - self.hand_in.arrival.percent_off) / 100
+
+    def changed(self, **fields: object) -> "_Attempt":
+        """Return the attempt with other values in these fields of its mark."""
+        return _Attempt(self.hand_in, Mark(**{**fields_of(self.mark, Mark), **fields}))
+
+
+def counting_mark(hand_ins: Sequence[Dated], name: str, task: Task | None, weight: float, latest: bool) -> ScoredMark:
+    """Return the mark that counts for a task, before any correction.
+
+    Args:
+        hand_ins: all that count for the student, the earliest first. There is at least one.
+        name: the name of the task, level or puzzle.
+        task: the task, if it is one in a notebook.
+        weight: what it is worth.
+        latest: whether the latest answer counts, and not the best one.
+    """
+    attempts = [_Attempt(one, mark) for one in hand_ins for mark in one.result.marks if mark.exercise == name]
+    senders = dict.fromkeys(hand_in.sender for hand_in in hand_ins)
+    chosen = [_chosen([one for one in attempts if one.hand_in.sender == sender], task, latest) for sender in senders]
+    best = _best(chosen)
+    if task and isinstance(task.exercise, Choice) and len({one.mark.passed for one in chosen if one.mark.looked}) > 1:
+        best = best.changed(shown=GROUP_DISAGREES)
+    hashes = sorted({_hash_of(attempt) for attempt in attempts if attempt.has_answer})
+    return _scored(best, weight, all_answers=" ".join(hashes) or NO_ANSWERS)
+
+
+def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attempt:
+    """Return the attempt that counts, among those of one sender."""
+    answers = [one for one in attempts if one.has_answer and one.hand_in.arrival.counts]
+    without_answer = [one for one in attempts if not one.has_answer and one.hand_in.arrival.counts]
+    if not answers:
+        return _with_doubt_about(without_answer, _best([_unless_too_late(one) for one in attempts]))
+    if task and isinstance(task.exercise, Choice):
+        return _with_doubt_about(without_answer, _answer_to_question(answers, task, task.exercise, latest))
+
+    candidates = answers
+    if latest:  # a late answer replaces the one on time only if it earns more
+        candidates = _latest([one for one in answers if not one.hand_in.arrival.days_late])
+        candidates += _latest([one for one in answers if one.hand_in.arrival.days_late])
+    best = _best(candidates)
+    if len(candidates) > 1:
+        has_penalty = any(one.hand_in.arrival.percent_off for one in candidates)
+        best = _with_note(best, BEST_AFTER_PENALTY if has_penalty else IN_FILES)
+    if len(candidates) < len(answers):
+        best = _with_note(best, THE_LATEST_LATE if best.hand_in.arrival.days_late else THE_LATEST)
+    return _with_doubt_about(candidates + without_answer, best)
+
+
+def _answer_to_question(answers: list[_Attempt], task: Task, choice: Choice, latest: bool) -> _Attempt:
+    """Count only the answers that are least late, which must agree. Otherwise, trying every option would pay."""
+    fewest_days = min(one.hand_in.arrival.days_late for one in answers)
+    least_late = [one for one in answers if one.hand_in.arrival.days_late == fewest_days]
+    counting = _latest(least_late) if latest else least_late
+    answer = counting[-1]
+    if len(counting) > 1:
+        files = [file for one in reversed(counting) for file in one.hand_in.files.notebooks if answer_in(task, file)]
+        answer = _Attempt(answer.hand_in, mark_of_choice(task, choice, files))
+    return _with_note(answer, NO_SECOND_TRY) if len(least_late) < len(answers) else answer
+
+
+def _latest(attempts: list[_Attempt]) -> list[_Attempt]:
+    """Return the attempts that may be the latest. There are several if their order is not known."""
+    return [one for one in attempts if not any(other.hand_in.is_after(one.hand_in) for other in attempts)]
+
+
+def _best(attempts: list[_Attempt]) -> _Attempt:
+    """Return the attempt with the most points. Of equal ones, return the last of those that tell the most."""
+
+    def rank(attempt: _Attempt) -> tuple[float, ...]:
+        mark, arrival = attempt.mark, attempt.hand_in.arrival
+        progress = (len(mark.passed_scenarios()), attempt.has_answer, bool(mark.notebook), mark.started)
+        return attempt.points, *progress, arrival.counts, -arrival.days_late, bool(mark.shown)
+
+    return max(reversed(attempts), key=rank)
+
+
+def _unless_too_late(attempt: _Attempt) -> _Attempt:
+    """If an attempt came too late, remove its points and its verdict, and do not ask anyone to look at it."""
+    mark = attempt.mark
+    if attempt.hand_in.arrival.counts or not (attempt.has_answer or mark.shown):
+        return attempt
+    return _Attempt(attempt.hand_in, Mark(mark.exercise, 0.0, mark.max_points, False, TOO_LATE, notebook=mark.notebook))
+
+
+def _with_note(attempt: _Attempt, note: str) -> _Attempt:
+    return attempt.changed(note=f"{attempt.mark.note.removesuffix(IN_FILES).strip()} {note}".strip())
+
+
+def _with_doubt_about(others: list[_Attempt], best: _Attempt) -> _Attempt:
+    """Keep the best attempt from hiding a doubtful one that would earn more if it were right."""
+    if best.mark.shown:
+        return best
+    for other in others:
+        mark = other.mark
+        if mark.shown and other.changed(points=mark.max_points).points > best.points:
+            remark = f"{mark.shown} This is about another hand-in, for which the grader says: {mark.summary}"
+            return best.changed(shown=remark, doubt=mark.doubt, checked=mark.checked, started=True)
+    return best
+
+
+def _hash_of(attempt: _Attempt) -> str:
+    """Return a short text that changes with the answer, but not with the rest of its notebook or with the seed."""
+    mark = attempt.mark
+    programs = sorted(part for file in attempt.hand_in.files.notebooks for part in map(tuple, file.files))
+    answer = programs or mark.source or (mark.summary, mark.steps)  # questions and puzzles have no code
+    return hashlib.sha256(ascii(answer).encode()).hexdigest()[:8]
+
+
+def _scored(attempt: _Attempt, weight: float, all_answers: str) -> ScoredMark:
+    """Apply the weight and the penalty, and explain both to the student."""
+    mark, arrival = attempt.mark, attempt.hand_in.arrival
+    share = mark.points / mark.max_points if mark.max_points else float(mark.passed)
+    earned = mark.points
+    if weight != mark.max_points:
+        earned = weight if share == 1 else _rounded(share * weight)
+        worth = f"In this assignment, the exercise is worth {_in_words(weight)} instead of {mark.max_points:g}."
+        mark = replace(mark, max_points=weight, note=f"{mark.note} {worth}".strip())
+    points = earned
+    if earned and arrival.percent_off:
+        points = _rounded(earned * (100 - arrival.percent_off) / 100)
+        penalty = (
+            f"The answer earns {_in_words(earned)}. It counts as {counted(arrival.days_late, 'day')} late, "
+            f"which costs {arrival.percent_off:g}% and leaves {points:g}."
+        )
+        mark = replace(mark, credit=f"{mark.credit} {penalty}".strip())
+    account = Account(
+        answer=attempt.hand_in.digest,
+        all_answers=all_answers,
+        share=share,
+        handed_in=arrival.time,
+        due=arrival.due,
+        has_extension=arrival.has_extension,
+        days_late=arrival.days_late,
+        percent_off=arrival.percent_off,
+        before_penalty=earned,
+        before_correction=points,
+    )
+    return ScoredMark(**{**fields_of(mark, Mark), "points": points}, account=account)
+
+
+def _rounded(points: float) -> float:
+    """Round to hundredths, and half of one up, despite floating-point errors."""
+    return float(Decimal(f"{points:.9f}").quantize(Decimal("0.01"), ROUND_HALF_UP))
+
+
+def _in_words(points: float) -> str:
+    return f"{points:g} {inflected(points, 'point')}"

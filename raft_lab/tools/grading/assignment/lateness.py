@@ -1,0 +1,158 @@
+"""Decide how late each hand-in is, and what that costs.
+
+Most platforms report times without a zone. These are read on the clock of the deadline, so the zone of this computer
+never matters. Seconds are ignored: the whole last minute is on time.
+"""
+
+import math
+from collections.abc import Collection
+from datetime import UTC, datetime, time, timedelta
+from typing import NamedTuple
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import counted
+from raft_lab.tools.grading.assignment.settings import Late, Settings
+from raft_lab.tools.grading.classroom.deadlines import as_text, listed_deadlines, read_time, reported_time
+from raft_lab.tools.grading.classroom.finding import find_student
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
+from raft_lab.tools.grading.submissions.submission import Submission
+
+_SUMMER_TIME = timedelta(hours=1)
+
+
+class Arrival(NamedTuple):
+    """When a hand-in came, and how it counts.
+
+    Attributes:
+        time: such as 2026-10-05 23:59, or '' if it is not known.
+        due: its deadline in the same form, or ''.
+        has_extension: whether that deadline is later than the one of the class.
+        is_unknown: whether nothing tells if it came in time. Then it counts as on time.
+        is_late: whether it came after the deadline and its grace. Without a deadline, only Canvas can say so.
+        counts: whether it can earn points.
+        days_late: for how many days there is a penalty.
+        percent_off: that penalty.
+    """
+
+    time: str = ""
+    due: str = ""
+    has_extension: bool = False
+    is_unknown: bool = False
+    is_late: bool = False
+    counts: bool = True
+    days_late: int = 0
+    percent_off: float = 0.0
+
+    def late_remark(self) -> str:
+        """Return the words that come before the names of late files."""
+        remark = f"Handed in late ({self.time})" if self.time else "Handed in late"
+        if not self.counts:
+            return f"{remark} and not counted"
+        if self.percent_off:
+            return f"{remark}, with a penalty of {self.percent_off:g}% for {counted(self.days_late, 'day')}"
+        return remark
+
+
+def days_if_marked_late(late: Late) -> int:
+    """Return how many days late a file is if Canvas has only marked it. By default, that is the least it can be."""
+    return 1 if late.if_time_unknown is None else late.if_time_unknown
+
+
+class Deadlines:
+    """The deadline of each student.
+
+    Args:
+        settings: has the deadline of the class, extensions, and the rules for late work.
+        roster: the class list, which may have more extensions.
+        students: the names in the table of those who have handed in.
+
+    Attributes:
+        on_the_list: the dates on the class list, by student.
+        in_settings: the dates in the settings, by student.
+        extensions: the later of these two, for the students for whom it is after the deadline of the class.
+        unmatched: a message for each extension whose student is unknown. Without a class list, that is no mistake,
+            because the student may not have handed in yet.
+
+    Raises:
+        RaftLabError: an extension is not clear, or there is a class list and it names no single student.
+    """
+
+    def __init__(self, settings: Settings, roster: Roster | None, students: Collection[str]) -> None:
+        self._settings = settings
+        self._roster = roster
+        self.on_the_list: dict[str, datetime] = {}
+        self.in_settings: dict[str, datetime] = {}
+        self.extensions: dict[str, datetime] = {}
+        self.unmatched: list[str] = []
+        if settings.deadline is None:
+            return
+        if roster:
+            self.on_the_list = listed_deadlines(roster, settings.deadline.tzinfo)
+        for name, due in settings.extensions.items():
+            if student := self._student_called(name, students):
+                self.in_settings[student] = max(due, self.in_settings.get(student, due))
+        for student, due in (*self.on_the_list.items(), *self.in_settings.items()):
+            if due > self.extensions.get(student, settings.deadline):
+                self.extensions[student] = _on_the_clock_of(settings.deadline, due)
+
+    def _student_called(self, name: str, students: Collection[str]) -> str | None:
+        try:
+            return find_student(name, self._roster, students)
+        except RaftLabError as error:
+            if self._roster:
+                raise RaftLabError(f"Check the names under [extensions]. {error}") from None
+            self.unmatched.append(str(error))
+            return None
+
+    def arrival(self, hand_in: Submission) -> Arrival:
+        """Return how a hand-in counts."""
+        extension = self._extension_for(hand_in.student)
+        due = extension or self._settings.deadline
+        arrival = Arrival(due=as_text(due) if due else "", has_extension=bool(extension))
+        reported = reported_time(hand_in)
+        if reported == LATE and not extension:  # Canvas's mark is about the deadline of the class
+            return self._late_by(days_if_marked_late(self._settings.late or Late()), arrival)
+        when = read_time(reported, due.tzinfo if due else UTC)
+        if when is None:
+            return arrival._replace(is_unknown=reported != ON_TIME)
+
+        if isinstance(when, datetime):
+            earliest = latest = when
+        else:  # only the day is known, so the student gets the benefit of the doubt
+            earliest, latest = datetime.combine(when, time(0, 0)), datetime.combine(when, time(23, 59))
+        if days := self._days_late(earliest, due):
+            return self._late_by(days, arrival._replace(time=as_text(latest)))
+        if self._days_late(latest, due):
+            return arrival._replace(is_unknown=True)
+        return arrival._replace(time=as_text(latest))
+
+    def _extension_for(self, filed_as: str) -> datetime | None:
+        """Return the extension for the files with this name. A group has the latest one of its members."""
+        if not self.extensions:
+            return None
+        students = [filed_as, *self._roster.owners(filed_as)] if self._roster else [filed_as]
+        return max((self.extensions[student] for student in students if student in self.extensions), default=None)
+
+    def _days_late(self, when: datetime, due: datetime | None) -> int:
+        """Return how many days have begun since the deadline, or 0 until its grace has ended."""
+        if due is None:
+            return 0
+        delay = when - due.replace(tzinfo=None)
+        if delay / timedelta(minutes=1) <= (self._settings.late or Late()).grace_minutes:
+            return 0
+        return math.ceil(delay / timedelta(days=1))
+
+    def _late_by(self, days: int, arrival: Arrival) -> Arrival:
+        late = self._settings.late
+        if self._settings.deadline is None:
+            return arrival._replace(is_late=True)
+        if late is None or (late.last_day is not None and days > late.last_day):
+            return arrival._replace(is_late=True, counts=False)
+        return arrival._replace(is_late=True, days_late=days, percent_off=min(100, days * late.percent_per_day))
+
+
+def _on_the_clock_of(deadline: datetime, extension: datetime) -> datetime:
+    """Convert an extension to the deadline's zone, unless the zones differ only as summer and winter time do."""
+    difference = extension.replace(tzinfo=deadline.tzinfo) - extension
+    return extension if abs(difference) == _SUMMER_TIME else extension.astimezone(deadline.tzinfo)

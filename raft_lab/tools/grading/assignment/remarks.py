@@ -1,0 +1,79 @@
+"""Check extensions and corrections before grading, which can take long. Tell the instructor how times will count."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import datetime
+
+from raft_lab.base.words import counted
+from raft_lab.tools.grading.assignment.correcting import corrections_by_mark
+from raft_lab.tools.grading.assignment.lateness import Deadlines, days_if_marked_late
+from raft_lab.tools.grading.assignment.scoring import owners_of, students_in_table
+from raft_lab.tools.grading.assignment.settings import Settings
+from raft_lab.tools.grading.classroom.deadlines import (
+    as_text,
+    columns_without_effect,
+    files_with_work,
+    read_time,
+    reported_time,
+)
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
+from raft_lab.tools.grading.submissions.submission import Submission
+
+_MAX_NAMES = 20  # in one remark; the table of grades has a remark for each student
+
+
+def remarks_before_grading(
+    hand_ins: Sequence[Submission], settings: Settings, roster: Roster | None, course: Course
+) -> list[str]:
+    """Return sentences about extensions, unknown times, and settings without effect. The arguments are as for `scored`.
+
+    Raises:
+        RaftLabError: in all cases in which `scored` would.
+    """
+    students = students_in_table(owners_of(hand_ins, roster, settings.group_work), roster)
+    corrections_by_mark(settings, roster, students, course)
+    deadlines = Deadlines(settings, roster, students)
+    remarks = list(columns_without_effect(roster, has_deadline=bool(settings.deadline))) if roster else []
+    if settings.deadline:
+        remarks += _about_extensions(deadlines, settings.deadline)
+        remarks += _about_unknown_times(hand_ins, deadlines, roster)
+        remarks += _about_canvas(hand_ins, settings)
+    if left_out := sorted({one.task for one in settings.corrections}.difference(settings.max_points(course))):
+        remarks.append(f"These tasks do not count, so their corrections have no effect: {', '.join(left_out)}.")
+    return remarks
+
+
+def _about_extensions(deadlines: Deadlines, deadline: datetime) -> Iterator[str]:
+    if deadlines.extensions:
+        yield f"These students have an extension: {_with_dates(deadlines.extensions)}."
+    for place, dates in (("on the class list", deadlines.on_the_list), ("under [extensions]", deadlines.in_settings)):
+        if earlier := {student: due for student, due in dates.items() if due < deadline}:
+            yield f"These dates {place} are before the deadline, so they have no effect: {_with_dates(earlier)}."
+    for message in deadlines.unmatched:
+        yield f"An extension has no effect until a submission matches it. {message}"
+
+
+def _with_dates(dates: Mapping[str, datetime]) -> str:
+    return ", ".join(f"{student} ({as_text(due)})" for student, due in dates.items())
+
+
+def _about_unknown_times(hand_ins: Sequence[Submission], deadlines: Deadlines, roster: Roster | None) -> Iterator[str]:
+    unknown = [hand_in for hand_in in hand_ins if files_with_work(hand_in) and deadlines.arrival(hand_in).is_unknown]
+    students = dict.fromkeys(roster.listed_as(one.student) if roster else one.student for one in unknown)
+    if students:
+        names = listed(list(students), _MAX_NAMES)
+        yield f"The time of these students' work is not known, so it counts even if it was late: {names}."
+    if unread := [text for text in map(reported_time, unknown) if text not in ("", LATE) and not read_time(text)]:
+        yield f"A time such as {unread[0]!r} cannot be read, or can mean two days. Use the platform in English."
+
+
+def _about_canvas(hand_ins: Sequence[Submission], settings: Settings) -> Iterator[str]:
+    reported = set(map(reported_time, hand_ins))
+    if reported & {LATE, ON_TIME}:
+        yield "Canvas's file names have no times. Its mark LATE decides, so check that Canvas has the same due date."
+    late = settings.late
+    if LATE in reported and late:
+        rule = f"A file with that mark counts as {counted(days_if_marked_late(late), 'day')} late (if_time_unknown)"
+        yield f"{rule}, even if it came within grace_minutes." if late.grace_minutes else f"{rule}."

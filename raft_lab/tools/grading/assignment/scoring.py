@@ -1,0 +1,129 @@
+"""Turn marks into grades. This is only arithmetic: it runs no answer, reads no file, and does not look at the clock.
+
+`lateness.py` dates each hand-in, `choosing.py` finds the answer that counts for each task, and `correcting.py` applies
+the instructor's points.
+"""
+
+import hashlib
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+
+from raft_lab import __version__
+from raft_lab.tools.grading.assignment.choosing import Dated, counting_mark
+from raft_lab.tools.grading.assignment.correcting import corrected
+from raft_lab.tools.grading.assignment.lateness import Deadlines
+from raft_lab.tools.grading.assignment.settings import Settings
+from raft_lab.tools.grading.classroom.deadlines import files_with_work, order_of_arrival
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.levels.partial_credit import with_partial_credit
+from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.results import NOTHING_HANDED_IN, Result
+from raft_lab.tools.grading.scores import ScoredMark, ScoredResult, ScoredResults
+from raft_lab.tools.grading.submissions.submission import Submission
+
+_UNKNOWN = "Counted, although the time is not known"
+
+
+def scored(
+    hand_ins: Sequence[Submission], marked: Sequence[Result], settings: Settings, roster: Roster | None, course: Course
+) -> ScoredResults:
+    """Return the grade of each student on the class list, followed by those of unknown students.
+
+    Args:
+        hand_ins: the files that arrived together, for all students, in any order.
+        marked: the result of each of these hand-ins, with a mark for each task that counts.
+        settings: the assignment's rules.
+        roster: the class list, from `Roster.among` for these hand-ins.
+        course: the tasks, with their usual points.
+
+    Raises:
+        RaftLabError: an extension or a correction names no single student, or a correction has too many points.
+    """
+    owners = owners_of(hand_ins, roster, settings.group_work)
+    by_student: dict[str, list[Dated]] = {student: [] for student in students_in_table(owners, roster)}
+    deadlines = Deadlines(settings, roster, by_student)
+    dated = [
+        Dated(
+            hand_in,
+            digest=hand_in.digest(),
+            sender=roster.listed_as(hand_in.student) if roster else hand_in.student,
+            arrival=deadlines.arrival(hand_in),
+            result=with_partial_credit(result) if settings.partial_credit else result,
+        )
+        for hand_in, result in zip(hand_ins, marked, strict=True)
+    ]
+    for one in sorted(dated, key=lambda one: (order_of_arrival(one.files), one.digest)):
+        for student in owners[one.files.student]:
+            by_student[student].append(one)
+    weights = settings.max_points(course)
+    results = ScoredResults(
+        tuple(_result_of(student, own, weights, settings, course) for student, own in by_student.items()),
+        course,
+        title=settings.title,
+        has_chosen_tasks=bool(settings.lessons or settings.exercises),
+    )
+    return corrected(results, settings, roster)
+
+
+def owners_of(hand_ins: Sequence[Submission], roster: Roster | None, group_work: bool) -> dict[str, list[str]]:
+    """Return who gets the points for each name on the hand-ins. A name that is not on the list keeps its own."""
+    names = sorted({hand_in.student for hand_in in hand_ins})
+    if roster is None:
+        return {name: [name] for name in names}
+    return {name: roster.owners(name, group_work) or [name] for name in names}
+
+
+def students_in_table(owners: dict[str, list[str]], roster: Roster | None) -> list[str]:
+    """Return the students on the class list, and then the other `owners`."""
+    listed = list(roster.rows) if roster else []
+    return list(dict.fromkeys(listed + [student for students in owners.values() for student in students]))
+
+
+def _result_of(
+    student: str, hand_ins: list[Dated], weights: dict[str, float], settings: Settings, course: Course
+) -> ScoredResult:
+    if not hand_ins:
+        blank = (ScoredMark(name, 0.0, most, False, NOTHING_HANDED_IN, started=False) for name, most in weights.items())
+        return ScoredResult(student, key="", marks=tuple(blank), graded_with=__version__)
+    latest = settings.counts == "latest"
+    marks = (counting_mark(hand_ins, name, course.tasks.get(name), most, latest) for name, most in weights.items())
+    unread = (reason for one in hand_ins if not _was_replaced(one, hand_ins) for reason in one.result.unread)
+    return ScoredResult(
+        student,
+        key=hashlib.sha256(" ".join(sorted(one.digest for one in hand_ins)).encode()).hexdigest(),
+        marks=tuple(marks),
+        unread=tuple(dict.fromkeys(unread)),
+        remarks=tuple(dict.fromkeys(_remarks_for(student, hand_ins, times_matter=latest or bool(settings.deadline)))),
+        graded_with=__version__,
+        was_late=any(one.arrival.is_late for one in hand_ins),
+        has_uncounted_files=not all(one.arrival.counts for one in hand_ins),
+    )
+
+
+def _was_replaced(hand_in: Dated, hand_ins: list[Dated]) -> bool:
+    """Return whether later files that count have every task that this hand-in lacks. Then its damage is repaired."""
+    later = [one for one in hand_ins if one.arrival.counts and one.is_after(hand_in)]
+    in_later = {mark.exercise for one in later for mark in one.result.marks if mark.notebook}
+    return bool(in_later) and all(mark.passed or mark.exercise in in_later for mark in hand_in.result.marks)
+
+
+def _remarks_for(student: str, hand_ins: list[Dated], times_matter: bool) -> Iterator[str]:
+    """Yield sentences about extensions, late files, unknown tasks, and who of a group has handed in."""
+    files_by_remark: defaultdict[str, list[str]] = defaultdict(list)
+    for one in hand_ins:
+        arrival = one.arrival
+        if arrival.has_extension:
+            yield f"The deadline was extended to {arrival.due}."
+        elif arrival.days_late:
+            yield f"The deadline was {arrival.due}."
+        if arrival.is_late:
+            files_by_remark[arrival.late_remark()] += [file.name for file in one.files.notebooks]
+        elif arrival.is_unknown and times_matter:
+            files_by_remark[_UNKNOWN] += files_with_work(one.files)
+    for remark, names in files_by_remark.items():
+        if names:
+            yield f"{remark}: {', '.join(dict.fromkeys(names))}."
+    for one in hand_ins:
+        yield from one.result.remarks
+        if one.sender != student:
+            yield f"This includes the work that {one.files.student} handed in."
