@@ -50,7 +50,18 @@ class Roster(ClassList):
 
     def __init__(self, path: Path) -> None:
         super().__init__(path)
-        self._spellings = {student: may_be_called(person.name, *person.ids) for student, person in self.people.items()}
+        self._by_spelling: dict[str, list[str]] = {}
+        self._by_id: dict[str, list[str]] = {}
+        for student, person in self.people.items():
+            for spelling in may_be_called(person.name, *person.ids):
+                self._by_spelling.setdefault(spelling, []).append(student)
+            for identifier in set(map(comparable_id, person.ids)):
+                self._by_id.setdefault(identifier, []).append(student)
+        self._by_platforms_number: dict[str, list[str]] = {}
+        if title := _NUMBER_COLUMNS.get(self.platform):
+            for student, row in self.rows.items():
+                number = re.sub(r"^\D+", "", row[self.titles.index(title)])  # Moodle writes "Participant 501"
+                self._by_platforms_number.setdefault(number, []).append(student)
         # Submissions that have the name of a listed student but are someone else's, each with that student; see `among`
         self._namesakes: dict[str, str] = {}
 
@@ -84,7 +95,7 @@ class Roster(ClassList):
         if column not in self.titles:
             return []
         position = self.titles.index(column)
-        return [row[position] for student in self._owners(name) for row in self.all_rows[student]]
+        return [row[position] for student in self.owners(name) for row in self.all_rows[student]]
 
     def _by_name_and_id(self, submission: _NameAndId) -> list[str]:
         """Return the students who match a submission that has both a name and an ID."""
@@ -116,9 +127,7 @@ class Roster(ClassList):
         """Return the students who have the submission's ID. A platform's own number counts only in its own column."""
         if not self._has_number_of_this_platform(submission):
             return self._with_id(submission.id)
-        column = self.titles.index(_NUMBER_COLUMNS[self.platform])
-        # Moodle writes "Participant 501".
-        return [student for student, row in self.rows.items() if re.sub(r"^\D+", "", row[column]) == submission.id]
+        return list(self._by_platforms_number.get(submission.id, ()))
 
     def _contradiction(self, submission: _NameAndId) -> str:
         """Return a sentence if a submission has the name of one student on the list and the ID of another, or ''."""
@@ -130,13 +139,11 @@ class Roster(ClassList):
 
     def _exactly(self, text: str) -> list[str]:
         """Return the students who have this name or ID, apart from accents, punctuation and the order of words."""
-        letters = plain(text)
-        return [student for student, spellings in self._spellings.items() if letters in spellings]
+        return list(self._by_spelling.get(plain(text), ()))
 
     def _with_id(self, text: str) -> list[str]:
         """Return the students who have this ID in any column."""
-        wanted = comparable_id(restored_id(text))
-        return [student for student, person in self.people.items() if wanted in map(comparable_id, person.ids)]
+        return list(self._by_id.get(comparable_id(restored_id(text)), ()))
 
     def _despite_damage(self, name: str) -> list[str]:
         """Return the students whose names on the list are this one, apart from letters that were lost."""
@@ -154,7 +161,7 @@ class Roster(ClassList):
                 return matching[0]
         return []
 
-    def _owners(self, name: str, group_work: bool = False) -> list[str]:
+    def owners(self, name: str, group_work: bool = False) -> list[str]:
         """Return the students on the list who get the points of a submission.
 
         These are the members of the group after which it is named, or its one student. With `group_work`, they are all
@@ -209,7 +216,7 @@ class Roster(ClassList):
                     "and this ID is not in that student's row."
                 )
             elif submission and (contradiction := self._contradiction(submission)):
-                owners = " and ".join(self._owners(name)) or "nobody"
+                owners = " and ".join(self.owners(name)) or "nobody"
                 yield f"{contradiction} It counts for {owners}. Check the IDs on the class list."
 
     def matched_by_id(self, names: Iterable[str]) -> dict[str, str]:
@@ -237,7 +244,7 @@ class Roster(ClassList):
         blank = Result("", key="", marks=blank_marks, graded_with=results.results[0].graded_with)
         best = {student: replace(blank, student=student) for student in self.rows}
         for result in results.results:
-            owners = roster._owners(result.student, group_work)
+            owners = roster.owners(result.student, group_work)
             if not owners:  # the student is not on the list, and keeps the name of the submission
                 owners = [result.student]
             for student in owners:

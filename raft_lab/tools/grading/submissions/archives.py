@@ -19,6 +19,7 @@ from raft_lab.tools.archives.zip_archives import zip_entries
 MAX_FILES = 2_000  # the most files in an archive
 MAX_UNPACKED_BYTES = 64 * 2**20  # of all of them together
 CHECKPOINTS = ".ipynb_checkpoints"  # the folder in which Jupyter keeps a copy of each notebook
+ARCHIVE = re.compile(r"\.(zip|tar|tgz|tar\.\w+)$", re.IGNORECASE)
 
 # What the notebooks keep for a student; see `course/progress/saving.py`. A student's program may be in my_raft, too.
 _PROGRESS = re.compile(r"(?:^|/)my_raft/(?:README\.md|lesson_\d\d_\w+\.py|(?:ticks|__pycache__)(?:/.*)?)$")
@@ -66,6 +67,25 @@ def unpacked(name: str, data: bytes, with_checkpoints: bool = False) -> Iterator
         raise Unreadable(f"the archive cannot be unpacked: {obstacle.detail}"[:200]) from None
     except MemoryError:  # zipfile does not limit the memory for bzip2 and LZMA. The other students still get grades.
         raise Unreadable("the archive cannot be unpacked: it needs too much memory") from None
+
+
+def names_in(name: str, data: bytes) -> Iterator[tuple[str, bool]]:
+    """Yield the path of each file in an archive that `unpacked` has accepted, and whether it is an ordinary one.
+
+    Unlike `unpacked`, this includes links and hidden files.
+    """
+    with suppress(Obstacle):
+        if packing_of(data) in DECOMPRESSORS:
+            data = _decompressed(data)
+        if packing_of(data) == ZIP:
+            for entry in zip_entries(io.BytesIO(data)):
+                if not entry.is_dir():
+                    yield "/".join((name, *_safe_parts(entry.name))), not entry.is_symlink()
+        elif packing_of(data) == TAR:
+            for member in _listed_in_tar(data):
+                is_ordinary = member.is_ordinary and member.target is None
+                if member.content is not None or not is_ordinary:
+                    yield "/".join((name, *_safe_parts("/".join(member.path)))), is_ordinary
 
 
 def is_progress(parts: Sequence[str]) -> bool:

@@ -29,15 +29,16 @@ class Zipped(ZipEntry):
             raise _unreadable(self.archive.filename, error) from None
 
 
-def entries(path: Path) -> list[tuple[tuple[str, ...], Zipped]]:
-    """Return the files and folders in a zip file, without links, each with the parts of its path.
+def entries(path: Path, with_links: bool = False) -> list[tuple[tuple[str, ...], Zipped]]:
+    """Return the files and folders in a zip file, each with the parts of its path. Links are listed on request.
 
     "Compress" in a file manager puts everything into a folder with the name of the zip file. The paths begin below it.
 
     Raises:
         RaftLabError: the zip file is damaged, too large, or needs a password.
     """
-    files = [(_parts(entry), Zipped(entry.archive, entry.header)) for entry in _listed(path) if not entry.is_symlink()]
+    listed = [entry for entry in _listed(path) if with_links or not entry.is_symlink()]
+    files = [(_parts(entry), Zipped(entry.archive, entry.header)) for entry in listed]
     files = [(parts, file) for parts, file in files if parts and parts[0] != "__MACOSX"]
     is_all_in_one_folder = all(parts[0] == path.stem for parts, _ in files)
     if is_all_in_one_folder:

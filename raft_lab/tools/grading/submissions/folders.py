@@ -4,7 +4,6 @@ import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
-from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -117,7 +116,8 @@ class Folders:
         self._lessons = sorted(lessons or OURS.lessons, key=len, reverse=True)  # week-10 is not week-1
         self._checks = {f"{OWN_MODULES}{lesson.replace('-', '_')}.py" for lesson in self._lessons}
         self._roster = roster
-        self._guess = cache(self._guess_student)
+        # `functools.cache` would make a cycle that keeps the zip file open, and Windows cannot move an open file.
+        self._guesses: dict[str, _Guess] = {}
         # The folders in which each student's name occurs. A name in several folders may be that of several students,
         # unless it is certain. So all occurrences of a certain name count as one, which is None.
         self._found_in: defaultdict[str, set[Parts | None]] = defaultdict(set)
@@ -142,9 +142,18 @@ class Folders:
         yield f"Students found: {len(names)} ({first_to_last})."
         if self.others:
             yield f"Skipped, because they are not homework or do not name a student: {', '.join(self.others)}."
+        yield from self.doubts()
+
+    def doubts(self) -> Iterator[str]:
+        """Yield a remark if it is unclear how many students some names stand for."""
         if self.unclear:
             some = ", ".join(sorted(self.unclear)[:9])
             yield f"Names that may belong to one student or to several: {some}. To decide it, add --roster CLASS.csv."
+
+    def _guess(self, name: str) -> _Guess:
+        if name not in self._guesses:
+            self._guesses[name] = self._guess_student(name)
+        return self._guesses[name]
 
     def _guess_student(self, name: str) -> _Guess:
         """Return the student after whom a file or folder may be named."""

@@ -36,8 +36,13 @@ def visible(root: Path) -> Iterator[tuple[Parts, Path | Zipped]]:
     )
 
 
+def is_single_file(root: Path) -> bool:
+    """Return whether this is a file other than a zip file. It can only be one student's work."""
+    return root.is_file() and root.suffix.lower() != ".zip"
+
+
 def _visible_in_zip(root: Path) -> Iterator[tuple[Parts, Zipped]]:
-    listed = [(parts, entry) for parts, entry in entries(root) if not _is_hidden(parts)]
+    listed = [(parts, entry) for parts, entry in entries(root) if not is_hidden(parts)]
     folders_with_content: set[Parts] = set()
     for parts, _ in listed:
         folders_with_content.update(parts[:depth] for depth in range(len(parts)))
@@ -52,7 +57,7 @@ def _visible_in_folder(root: Path) -> Iterator[tuple[Parts, Path]]:
     for path in _paths_in(root):
         # A name with bytes that are not UTF-8 could not be saved in a result.
         parts = tuple(name.encode(errors="backslashreplace").decode() for name in path.relative_to(root).parts)
-        if _is_hidden(parts):
+        if is_hidden(parts):
             continue
         if not path.is_dir():
             yield _normalized(parts), path
@@ -71,7 +76,8 @@ def _looks_empty(folder: Path) -> bool:
     return all(path.is_symlink() or path.name.startswith(_HIDDEN_ANYWHERE) for path in folder.iterdir())
 
 
-def _is_hidden(parts: Parts) -> bool:
+def is_hidden(parts: Parts) -> bool:
+    """Return whether a path leads to a hidden file, to a student's saved progress, or to earlier grading's output."""
     if is_progress(parts):
         return True
     top = parts[0]

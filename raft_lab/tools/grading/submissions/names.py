@@ -161,6 +161,16 @@ def time_in(stem: str) -> str:
     return match.groupdict().get("time", "")
 
 
+def upload_number(path: str) -> int:
+    """Return Canvas's number for a file, or 0 if its name has none. A later upload has a higher number."""
+    name = path.partition("/")[0]
+    match = _by_platform(name)
+    if not (match and _is_canvas(match)):
+        return 0
+    number = re.match(r"_(\d{1,30})_", name[match.end("id") :])
+    return int(number[1]) if number else 0
+
+
 def is_person(name: str) -> bool:
     """Return whether a name may be a student's, and not just that of some work, such as "Homework 1 (1)"."""
     return not all(map(_WORK.fullmatch, re.findall(r"[^\W_]+", name.casefold())))

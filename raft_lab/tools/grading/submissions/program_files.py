@@ -4,19 +4,21 @@ import os
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import islice
 from pathlib import Path, PurePosixPath
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable
-from raft_lab.tools.grading.submissions.archives import NamedBytes, unpacked
+from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.submissions.archives import ARCHIVE, NamedBytes, unpacked
 from raft_lab.tools.grading.submissions.folders import File
 from raft_lab.tools.grading.submissions.names import COPY, PREFIX
 from raft_lab.tools.grading.submissions.notebooks import MAX_NOTEBOOKS, TOO_MANY_FILES, Notebook, refuse_unreadable
 
 MAX_BYTES_BESIDE = 16 * 2**20  # of all files beside a program together; the smallest ones are taken
 MAX_FILES_BESIDE = 10_000  # a rehearsal refuses a folder with more, which is probably a home folder
-_ARCHIVE = re.compile(r"\.(zip|tar|tgz|tar\.\w+)$", re.IGNORECASE)
+_MAX_FILES_NAMED = 5
 
 Upload = dict[PurePosixPath, bytes]  # the files that came at the same time, under the names that the student gave them
 
@@ -34,13 +36,31 @@ def read_programs(student: str, files: Sequence[File], names: Sequence[str]) -> 
     for time, upload in uploads.items():
         main_files = _main_files(upload, names)
         if skipped := main_files[MAX_NOTEBOOKS:]:
-            unreadable.append(Notebook(str(skipped[0]), trouble=TOO_MANY_FILES))
+            unreadable.append(Notebook(str(skipped[0]), trouble=TOO_MANY_FILES, handed_in=time))
         for main in main_files[:MAX_NOTEBOOKS]:
             needed = (NamedBytes(main.name, upload[main]), *_files_beside(main, upload))
             programs.append(Notebook(str(main), handed_in=time, files=needed))
+            unreadable += _too_large_for(programs[-1], upload)
     if not programs:
         return [*unreadable, _no_program(names, uploads.values())]
     return unreadable + programs
+
+
+def _too_large_for(program: Notebook, upload: Upload) -> list[Notebook]:
+    """Return an entry that names the files beside a program that it does not get, if there are any."""
+    folder = PurePosixPath(program.name).parent
+    given = {folder / file.name for file in program.files}
+    missing = sorted(str(path) for path in upload if folder in path.parents and path not in given)
+    if not missing:
+        return []
+    trouble = f"a program and the files beside it may have only {MAX_BYTES_BESIDE >> 20} MiB together"
+    return [Notebook(listed(missing, _MAX_FILES_NAMED), trouble=trouble, handed_in=program.handed_in)]
+
+
+def original_path(name: str, student: str) -> PurePosixPath:
+    """Return a path without what a platform or the student's name has added in front of each file and folder."""
+    prefix = re.compile(rf"(?:^|(?<=/))(?:{PREFIX}|{re.escape(student)}_)(?=\w)", re.IGNORECASE)
+    return PurePosixPath(prefix.sub("", name))
 
 
 def files_to_hand_in(program: Path) -> list[NamedBytes]:
@@ -83,22 +103,19 @@ def _read_uploads(student: str, files: Sequence[File]) -> tuple[dict[str, Upload
     """Return the uploads by their times, and the files that could not be read."""
     uploads: defaultdict[str, Upload] = defaultdict(dict)
     unreadable = []
-    # What a platform or the student's name has added in front of the name of a file or folder
-    prefix = re.compile(rf"(?:^|(?<=/))(?:{PREFIX}|{re.escape(student)}_)(?=\w)", re.IGNORECASE)
     for file in files:
         try:
             for name, data in _contents(file):
-                original_path = PurePosixPath(prefix.sub("", name))
-                uploads[file.time][original_path] = data
+                uploads[file.time][original_path(name, student)] = data
         except (Unreadable, OSError) as error:
-            unreadable.append(Notebook.from_error(file.name, error))
+            unreadable.append(replace(Notebook.from_error(file.name, error), handed_in=file.time))
     return uploads, unreadable
 
 
 def _contents(file: File) -> Iterable[NamedBytes]:
     refuse_unreadable(file.path)
     data = file.path.read_bytes()
-    return unpacked(file.name, data) if _ARCHIVE.search(file.name) else [NamedBytes(file.name, data)]
+    return unpacked(file.name, data) if ARCHIVE.search(file.name) else [NamedBytes(file.name, data)]
 
 
 def _main_files(upload: Upload, names: Sequence[str]) -> list[PurePosixPath]:
@@ -131,5 +148,5 @@ def _no_program(names: Sequence[str], uploads: Iterable[Upload]) -> Notebook:
         present += map(str, upload)
     if not present:
         return Notebook("The program", trouble=f"the submission has no {wanted}")
-    listed = ", ".join(present)[:200]
-    return Notebook("The program", trouble=f"the submission has no {wanted}, only {listed}")
+    only = ", ".join(present)[:200]
+    return Notebook("The program", trouble=f"the submission has no {wanted}, only {only}")

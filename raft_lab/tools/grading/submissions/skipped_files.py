@@ -4,6 +4,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import chain, islice
 from pathlib import Path, PurePosixPath
+from weakref import WeakKeyDictionary
+from zipfile import ZipFile, ZipInfo
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable
@@ -15,6 +17,9 @@ from raft_lab.tools.grading.submissions.notebooks import MAX_NOTEBOOKS, Notebook
 
 _PLAIN_TEXT = (".txt", ".md")
 _BACKUP = ".bak"
+
+_FilesByFolder = dict[PurePosixPath, dict[str, ZipInfo]]
+_FOLDERS_OF: WeakKeyDictionary[ZipFile, _FilesByFolder] = WeakKeyDictionary()
 
 
 def read_skipped(files: Sequence[File], graded: Sequence[Notebook]) -> list[Notebook]:
@@ -58,9 +63,12 @@ def _cells_of(file: NamedBytes) -> tuple[Cell, ...]:
 def _checkpoints_of(notebook: File, own_paths: set[PurePosixPath]) -> Iterator[File]:
     """Yield a notebook's checkpoint. Unless classmates share its folder, also yield those that have no notebook."""
     path = _path_of(notebook)
+    checkpoints = _files_in(path.parent / CHECKPOINTS, notebook)
+    if not checkpoints:
+        return
     neighbors = _files_in(path.parent, notebook)
     is_shared = any(READ.search(name) and path.parent / name not in own_paths for name in neighbors)
-    for name, source in sorted(_files_in(path.parent / CHECKPOINTS, notebook).items()):
+    for name, source in sorted(checkpoints.items()):
         original = name.replace("-checkpoint.", ".")
         if original == path.name or not (is_shared or original in neighbors):
             yield File(str(PurePosixPath(notebook.name).parent / CHECKPOINTS / name), source, notebook.time)
@@ -76,14 +84,24 @@ def _files_in(folder: PurePosixPath, beside: File) -> dict[str, Path | Zipped]:
     files: dict[str, Path | Zipped] = {}
     if isinstance(beside.path, Zipped):
         archive = beside.path.archive
-        prefix = f"{folder}/".removeprefix("./")
-        below = (entry for entry in archive.infolist() if entry.filename.startswith(prefix))
-        files = {entry.filename.removeprefix(prefix): Zipped(archive, entry) for entry in below}
+        files = {name: Zipped(archive, header) for name, header in _folders_in(archive).get(folder, {}).items()}
     else:
         with suppress(OSError):
             if not Path(folder).is_symlink():
                 files = {path.name: path for path in Path(folder).iterdir() if not path.is_symlink()}
-    return {name: path for name, path in files.items() if name and "/" not in name and not name.startswith(".")}
+    return {name: path for name, path in files.items() if not name.startswith(".")}
+
+
+def _folders_in(archive: ZipFile) -> _FilesByFolder:
+    """Return the files in each folder of a zip file. Searching its whole list for every notebook would be slow."""
+    if archive not in _FOLDERS_OF:
+        folders = _FOLDERS_OF[archive] = {}
+        for header in archive.infolist():
+            entry = Zipped(archive, header)
+            if not (entry.is_dir() or entry.is_symlink()):
+                path = PurePosixPath(entry.name)
+                folders.setdefault(path.parent, {})[path.name] = header
+    return _FOLDERS_OF[archive]
 
 
 def _path_of(file: File) -> PurePosixPath:

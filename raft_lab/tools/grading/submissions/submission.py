@@ -11,12 +11,9 @@ from raft_lab.base.values import Value
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.register import OURS, Course, cells_of_others
-from raft_lab.tools.grading.submissions.downloads import Zipped
 from raft_lab.tools.grading.submissions.folders import File, Folders
-from raft_lab.tools.grading.submissions.forms import stem_of
-from raft_lab.tools.grading.submissions.listing import Parts, visible
-from raft_lab.tools.grading.submissions.names import is_person, may_be_called, plain, students_named_in
 from raft_lab.tools.grading.submissions.notebooks import Notebook, read_notebooks
+from raft_lab.tools.grading.submissions.one_student import files_of
 from raft_lab.tools.grading.submissions.program_files import read_programs
 from raft_lab.tools.grading.submissions.skipped_files import read_skipped
 
@@ -103,7 +100,7 @@ def submissions(
         RaftLabError: the folder is missing, or nothing in it names a student.
     """
     folders = folder if isinstance(folder, Folders) else Folders(Path(folder), lessons)
-    return [_read(student, folders.students[student], programs) for student in sorted(folders.students)]
+    return [read_submission(student, folders.students[student], programs) for student in sorted(folders.students)]
 
 
 def refuse_packed_class(folder: Path, handed_in: Sequence[Submission]) -> None:
@@ -129,73 +126,11 @@ def submission_of(
     Raises:
         RaftLabError: `folder` cannot be read, or has the work of several students, and it is unclear which is meant.
     """
-    return _read(student, _files_of(student, Path(folder), roster), programs)
+    return read_submission(student, files_of(student, Path(folder), roster, programs).files, programs)
 
 
-def _files_of(student: str, root: Path, roster: Roster | None) -> list[File]:
-    """Return all files in `root`, or only this student's if it is a platform's download with several students."""
-    if root.is_file() and root.suffix.lower() != ".zip":
-        return [File(root.name, root)]
-    paths = [(parts, path) for parts, path in visible(root) if parts[-1]]  # without empty folders
-    if _names_several_students([parts for parts, _ in paths]):
-        by_student = Folders(root, roster=roster).students
-        matches = _students_meant_by(student, by_student, roster)
-        if len(matches) == 1:
-            return by_student[matches[0]]
-        # Refuse only a zip file. A student's own folder may have such names by chance, and must still be graded.
-        if root.is_file():
-            raise RaftLabError(
-                f"{root} contains the work of {len(by_student)} students, and {student!r} is not exactly one of them. "
-                f"Choose a name such as {min(by_student)!r}, or leave out --student to grade everyone"
-            )
-    elif _is_among_classmates(student, root, roster):
-        raise RaftLabError(
-            f"{root} seems to contain the work of several students. Give the path of {student}'s own folder or file "
-            "instead. If all of it is one student's work, write --student me"
-        )
-    return [File("/".join(parts), path) for parts, path in paths if not _is_link(path)]
-
-
-def _is_among_classmates(student: str, root: Path, roster: Roster | None) -> bool:
-    """Return whether `root` is not named after this student, and has work under that name and under other people's."""
-    if _students_meant_by(student, [stem_of(root.absolute().name)], roster):
-        return False
-    try:
-        names = Folders(root, roster=roster).students
-    except RaftLabError:  # nothing in it names a student
-        return False
-    own = _students_meant_by(student, names, roster)
-    return bool(own) and any(is_person(name) for name in names if name not in own)
-
-
-def _is_link(path: Path | Zipped) -> bool:
-    """Return whether this is a symbolic link, which may lead to another student's work."""
-    return isinstance(path, Path) and path.is_symlink()
-
-
-def _names_several_students(paths: Sequence[Parts]) -> bool:
-    """Return whether a learning platform has named these files and folders after more than one student."""
-    stems = {stem_of(name) for parts in paths for name in parts}
-    return len(students_named_in(stems)) > 1
-
-
-def _students_meant_by(asked: str, filed_names: Collection[str], roster: Roster | None) -> list[str]:
-    """Return the names in a download, such as turingalan_1235, that an instructor may mean by `asked`."""
-    if roster:
-        roster = roster.among(filed_names)
-        on_the_list = roster.students_called(asked)
-        if len(on_the_list) == 1:
-            return [filed_as for filed_as in filed_names if roster.students_called(filed_as) == on_the_list]
-    spellings = may_be_called(asked)
-    matches = []
-    for filed_as in filed_names:
-        name, _, number = filed_as.rpartition("_")
-        if spellings & {plain(filed_as), plain(name), number}:
-            matches.append(filed_as)
-    return matches
-
-
-def _read(student: str, files: Sequence[File], programs: Sequence[str]) -> Submission:
+def read_submission(student: str, files: Sequence[File], programs: Sequence[str]) -> Submission:
+    """Read a student's notebooks, or the programs with one of these names."""
     if programs:
         return Submission(student, tuple(read_programs(student, files, programs)))
     notebooks = read_notebooks(files)

@@ -1,0 +1,114 @@
+"""Decide when each file came, from what all downloads say about it. Deadlines play no part here.
+
+Moodle's file names have no times. Its worksheet has one time for each student: that of the latest change. So a
+worksheet dates only the download that it came with.
+"""
+
+from collections import defaultdict
+from collections.abc import Hashable, Iterator, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from raft_lab.tools.grading.assignment.downloads import MOODLES_TIME, Download
+from raft_lab.tools.grading.classroom.dates import read_date
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.submissions.names import LATE, ON_TIME, upload_number
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
+
+
+class Arrival(NamedTuple):
+    """Files of one student that came together, according to one download.
+
+    Attributes:
+        submission: the files.
+        time: when they came, in the words of the platform or the instructor; LATE or ON_TIME; or '' if unknown.
+        download: where they are.
+        is_from_worksheet: whether Moodle's worksheet has given the time.
+    """
+
+    submission: Submission
+    time: str
+    download: Download
+    is_from_worksheet: bool = False
+
+
+def arrivals(submission: Submission, download: Download, worksheets: Sequence[Roster]) -> Iterator[Arrival]:
+    """Divide a student's files in one download by their times. Each worksheet may give them another time."""
+    if download.handed_in and download.student:
+        yield Arrival(_dated(submission, download.handed_in), download.handed_in, download)
+        return
+    if times := {_time_on(worksheet, submission.student) for worksheet in worksheets} - {""}:
+        for time in times:
+            yield Arrival(_dated(submission, time), time, download, is_from_worksheet=True)
+        return
+    for in_name in {file.handed_in for file in (*submission.notebooks, *submission.skipped)}:
+        notebooks = tuple(file for file in submission.notebooks if file.handed_in == in_name)
+        skipped = tuple(file for file in submission.skipped if file.handed_in == in_name)
+        # One time for a whole class must not make files late that the platform knows to be on time.
+        time = download.handed_in if download.handed_in and in_name in ("", LATE) else in_name
+        yield Arrival(_dated(replace(submission, notebooks=notebooks, skipped=skipped), time), time, download)
+
+
+def _dated(submission: Submission, time: str) -> Submission:
+    notebooks = tuple(replace(file, handed_in=time) for file in submission.notebooks)
+    skipped = tuple(replace(file, handed_in=time) for file in submission.skipped)
+    return replace(submission, notebooks=notebooks, skipped=skipped)
+
+
+def _time_on(worksheet: Roster, student: str) -> str:
+    """Return when a student or the last member of a group handed in, in Moodle's words, or ''."""
+    times = [cell for cell in worksheet.cells(student, MOODLES_TIME) if any(map(str.isdigit, cell))]
+    return max(times, key=_sortable, default="")
+
+
+def _sortable(time: str) -> str:
+    return str(read_date(time) or "")
+
+
+def reconciled(own: Sequence[Arrival]) -> list[Arrival]:
+    """Return one student's different hand-ins, in an order that does not depend on that of the downloads."""
+    if len(own) == 1:
+        return list(own)
+    doubtful = in_conflict(own)
+    well_dated = {_works(arrival) for arrival in own if arrival.is_from_worksheet and arrival not in doubtful}
+    believed = [arrival for arrival in own if arrival not in doubtful or _works(arrival) not in well_dated]
+    different: dict[Submission, Arrival] = {}
+    for arrival in believed:
+        dated_elsewhere = {work for other in believed if _knows_better(other, arrival) for work in _works(other)}
+        notebooks = tuple(file for file in arrival.submission.notebooks if _work(file) not in dated_elsewhere)
+        if notebooks or not arrival.submission.notebooks:
+            submission = replace(arrival.submission, notebooks=notebooks)
+            different.setdefault(submission, arrival._replace(submission=submission))
+    return sorted(different.values(), key=_order)
+
+
+def in_conflict(own: Sequence[Arrival]) -> list[Arrival]:
+    """Return the hand-ins to which worksheets give the same time, although they differ. One worksheet does not fit."""
+    by_time = defaultdict(list)
+    for arrival in own:
+        if arrival.is_from_worksheet:
+            by_time[arrival.submission.student, _sortable(arrival.time) or arrival.time].append(arrival)
+    conflicts = [same for same in by_time.values() if len(same) > 1 and len(set(map(_works, same))) > 1]
+    return [arrival for same in conflicts for arrival in same]
+
+
+def _knows_better(other: Arrival, arrival: Arrival) -> bool:
+    """Return whether another download is more exact about the time: anything beats nothing, and a date beats LATE."""
+    if other.download is arrival.download or not other.time:
+        return False
+    return not arrival.time or (arrival.time == LATE and other.time not in (LATE, ON_TIME))
+
+
+def _work(file: Notebook) -> Hashable:
+    """Return what is equal for copies of a file, whatever a platform has called them."""
+    return file.cells, file.files, file.trouble
+
+
+def _works(arrival: Arrival) -> frozenset[Hashable]:
+    return frozenset(map(_work, arrival.submission.notebooks))
+
+
+def _order(arrival: Arrival) -> tuple[bool, int, str, str]:
+    last_upload = max((upload_number(file.name) for file in arrival.submission.notebooks), default=0)
+    return arrival.time == LATE, last_upload, arrival.time, arrival.submission.digest()

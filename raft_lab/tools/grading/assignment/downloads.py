@@ -1,0 +1,230 @@
+"""Keep a copy of each download in the assignment's folder. Deleting a copy undoes that download.
+
+    downloads/submissions-3f2a9c1d/
+        submissions.zip             the download under its own name; a folder is zipped
+        about-this-download.json    what --student and --handed-in said about it
+        worksheet-81c0e7aa.csv      Moodle's worksheet, if one came with it
+
+A zip file or folder that an instructor puts directly into downloads/ counts, too.
+"""
+
+import hashlib
+import json
+import re
+import shutil
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import Value
+from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.classroom.finding import find_student, lasting_name
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.register import OURS
+from raft_lab.tools.grading.submissions.forms import READ, stem_of
+from raft_lab.tools.grading.submissions.inventory import fingerprint, inventory, pack, refuse_too_large
+from raft_lab.tools.grading.submissions.listing import is_single_file
+from raft_lab.tools.grading.submissions.names import NOT_IN_NAMES_ON_WINDOWS, is_person, student_of
+
+FORMAT = "raft_lab download"
+VERSION = 1
+DOWNLOADS = "downloads"
+MOODLES_TIME = "last modified (submission)"  # the title of a column in its worksheet
+
+_NOTES = "about-this-download.json"
+_OUR_FOLDERS = ("students", "source", "release", "reports", ".saved")
+
+
+class Download(Value):
+    """A folder, zip file or single file with students' work, and what the instructor said about it.
+
+    Attributes:
+        path: where it can be read now.
+        student: whose work it is, or '' if the names of its files tell that.
+        handed_in: when it came, or '' if the instructor did not say.
+        worksheets: the class lists that came with it. Moodle's have the times of its files.
+        kept_at: where its copy is after the commit. None if there is no assignment's folder.
+        new_from: the path that the instructor gave, if this command adds the download.
+    """
+
+    path: Path
+    student: str = ""
+    handed_in: str = ""
+    worksheets: tuple[Path, ...] = ()
+    kept_at: Path | None = None
+    new_from: Path | None = None
+
+    @property
+    def name(self) -> str:
+        """Its path within downloads/, which does not change when the assignment is moved."""
+        if self.kept_at is None or self.kept_at.parent.name == DOWNLOADS:
+            return self.path.name
+        return f"{self.kept_at.parent.name}/{self.kept_at.name}"
+
+
+def all_downloads(
+    folder: Path,
+    new_paths: Sequence[Path],
+    transaction: Transaction,
+    roster: Roster | None,
+    student: str = "",
+    handed_in: str = "",
+    worksheet: Path | None = None,
+) -> list[Download]:
+    """Return an assignment's downloads, and stage copies of the new ones.
+
+    If a download is given again, it is not copied again. Its time is replaced, and its worksheet is added.
+
+    Args:
+        folder: the assignment's folder.
+        new_paths: the downloads of this command.
+        transaction: stages the copies.
+        roster: the class list.
+        student: whose work the new downloads are.
+        handed_in: when they came, with a time zone.
+        worksheet: the class list that came with them.
+
+    Raises:
+        RaftLabError: a download cannot be read or copied, or the student is not on the class list.
+    """
+    downloads = list(_kept_in(folder / DOWNLOADS, roster))
+    for path in new_paths:
+        _refuse_unsuitable(path, folder, is_one_students=bool(student))
+        download = next((kept for kept in downloads if not student and _is_copy(path, kept)), None)
+        if download is None:
+            owner = _owner(path, student, roster)
+            content = fingerprint(path)
+            candidates = [kept for kept in downloads if kept.student == owner and _can_have_notes(kept)]
+            download = next((kept for kept in candidates if fingerprint(kept.path) == content), None)
+            if download is None:
+                download = _copied(path, _place_for(path, content, owner, folder), owner, transaction)
+        others = [other for other in downloads if other is not download]
+        download = replace(download, handed_in=handed_in or download.handed_in)
+        if download.new_from or handed_in:
+            _write_notes(download, roster, transaction)
+        downloads = [*others, _with_worksheet(download, worksheet, transaction)]
+    return sorted(downloads, key=lambda download: download.name)
+
+
+def _kept_in(downloads: Path, roster: Roster | None) -> Iterator[Download]:
+    for path in sorted(downloads.glob("[!.]*")):
+        if (path / _NOTES).is_file():
+            download = _read_notes(path / _NOTES, roster)
+            if download.path.exists():
+                yield download
+        elif path.is_dir() and re.search(r"-[0-9a-f]{8}$", path.name) and any(path.glob("[!.]*")):
+            raise RaftLabError(f"{path / _NOTES} is missing. Delete {path}, and grade that download again.")
+        elif any(path.glob("[!.]*")) or READ.search(path.name):
+            yield Download(path, _owner(path, "", roster), kept_at=path)
+
+
+def _can_have_notes(download: Download) -> bool:
+    return download.kept_at is not None and download.kept_at.parent.name != DOWNLOADS
+
+
+def _is_copy(path: Path, kept: Download) -> bool:
+    """Return whether the instructor has named our copy of a download, or its folder."""
+    return _can_have_notes(kept) and path.resolve() in (kept.path.resolve(), kept.path.parent.resolve())
+
+
+def _refuse_unsuitable(path: Path, folder: Path, is_one_students: bool) -> None:
+    if not (path.is_file() or path.is_dir()):
+        raise RaftLabError(f"There is no file or folder {path}.")
+    given, assignment = path.resolve(), folder.resolve()
+    advice = "Give the zip file or folder that contains only the students' work."
+    if assignment.is_relative_to(given):
+        raise RaftLabError(f"{path} contains the assignment itself. {advice}")
+    if given == assignment / DOWNLOADS or any(given.is_relative_to(assignment / name) for name in _OUR_FOLDERS):
+        raise RaftLabError(f"{path} is a part of the assignment. {advice}")
+    if path.is_dir():
+        refuse_too_large(path)
+    if not is_one_students and {"assignment.toml", "students"} <= {item.parts[0] for item in inventory(path)}:
+        raise RaftLabError(f"{path} contains an assignment. {advice}")
+
+
+def _owner(path: Path, student: str, roster: Roster | None) -> str:
+    """Return whose work a download is, or '' if it may be that of a class."""
+    if student:
+        return find_student(student, roster) if roster else student
+    if not is_single_file(path):
+        return ""
+    stem = stem_of(path.name)
+    name = student_of(stem, OURS.lessons)
+    if roster and roster.owners(name):
+        return roster.listed_as(name)
+    if not roster and name != stem and is_person(name):
+        return name
+    raise RaftLabError(
+        f"{path} is a single file, and its name does not tell whose it is. Add --student NAME. "
+        "If it is an archive of the whole class, unpack it first."
+    )
+
+
+def _place_for(path: Path, content: str, owner: str, folder: Path) -> Path:
+    """Return where a download is kept. The file keeps its name, since that may tell the lesson, student or time."""
+    name = f"{path.resolve().name}.zip" if path.is_dir() else path.name
+    words = "-".join(re.findall(r"\w+", owner or stem_of(name)))[:40] or "download"
+    own_folder = f"{words}-{_short_hash(ascii((content, owner)).encode())}"
+    if name.lower() == _NOTES:
+        name = f"_{name}"
+    return folder / DOWNLOADS / own_folder / NOT_IN_NAMES_ON_WINDOWS.sub("_", name)
+
+
+def _short_hash(data: bytes) -> str:
+    return hashlib.sha256(data).hexdigest()[:8]
+
+
+def _copied(path: Path, target: Path, owner: str, transaction: Transaction) -> Download:
+    try:
+        staged = transaction.place_for(target)
+        if path.is_dir():
+            pack(path, staged, follow_links=not owner)
+        else:
+            shutil.copyfile(path, staged)
+    except OSError as error:
+        raise RaftLabError(f"{path} cannot be copied to {target.parent.parent}: {error}.") from None
+    return Download(staged, owner, worksheets=_worksheets_in(target.parent), kept_at=target, new_from=path)
+
+
+def _worksheets_in(folder: Path) -> tuple[Path, ...]:
+    return tuple(sorted(folder.glob("worksheet-*.csv")))
+
+
+def _with_worksheet(download: Download, worksheet: Path | None, transaction: Transaction) -> Download:
+    assert download.kept_at is not None
+    if worksheet is None or MOODLES_TIME not in Roster(worksheet).titles:
+        return download
+    name = f"worksheet-{_short_hash(worksheet.read_bytes())}.csv"
+    if any(kept.name == name for kept in download.worksheets):
+        return download
+    staged = transaction.copy(worksheet, download.kept_at.with_name(name))
+    return replace(download, worksheets=(*download.worksheets, staged))
+
+
+def _write_notes(download: Download, roster: Roster | None, transaction: Transaction) -> None:
+    assert download.kept_at is not None
+    notes = {
+        "format": FORMAT,
+        "version": VERSION,
+        "file": download.kept_at.name,
+        "student": download.student,
+        "student_id": lasting_name(download.student, roster),
+        "handed_in": download.handed_in,
+    }
+    transaction.write(download.kept_at.with_name(_NOTES), json.dumps(notes, indent=2) + "\n")
+
+
+def _read_notes(file: Path, roster: Roster | None) -> Download:
+    with suppress(ValueError, KeyError, TypeError):
+        notes = json.loads(file.read_bytes())
+        name, student, student_id, handed_in = (
+            str(notes[key]) for key in ("file", "student", "student_id", "handed_in")
+        )
+        if (notes["format"], notes["version"]) == (FORMAT, VERSION):
+            if student and roster:  # a newer class list may have another name for the student, or a namesake
+                student = roster.listed_as(student_id if roster.students_called(student_id) else student)
+            path = file.with_name(name)
+            return Download(path, student, handed_in, _worksheets_in(file.parent), kept_at=path)
+    raise RaftLabError(f"{file} is damaged or from a newer version. Delete its folder, and grade that download again.")

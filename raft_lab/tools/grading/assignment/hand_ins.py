@@ -1,0 +1,239 @@
+"""Collect each student's hand-ins from all downloads. A hand-in has the files that came at the same time."""
+
+import shlex
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+from typing import NamedTuple
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.tools.grading.assignment.arrivals import Arrival, arrivals, in_conflict, reconciled
+from raft_lab.tools.grading.assignment.downloads import MOODLES_TIME, Download
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.classroom.tables import as_csv
+from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.register import OURS, Course
+from raft_lab.tools.grading.result_keys import grader_version
+from raft_lab.tools.grading.submissions.cache import CachedReader
+from raft_lab.tools.grading.submissions.folders import File, Folders
+from raft_lab.tools.grading.submissions.inventory import fingerprint
+from raft_lab.tools.grading.submissions.left_out import LeftOut, Reason, never_listed
+from raft_lab.tools.grading.submissions.one_student import files_of, names_of_work
+from raft_lab.tools.grading.submissions.submission import Submission, refuse_packed_class
+
+_MAX_NAMED = 5  # files or students in one remark
+
+
+class Skipped(NamedTuple):
+    """A file that is not graded. If `student` is '', then `file` is its whole path within the download."""
+
+    download: str
+    student: str
+    file: str
+    reason: Reason
+
+
+class HandIns(NamedTuple):
+    """All that a class has handed in.
+
+    Attributes:
+        by_student: the hand-ins, by the name on the class list. Groups and unknown students keep their files' names.
+        roster: the class list, on which no student gets the work of a namesake.
+        remarks: sentences for the instructor. They name the first few skipped files of each kind.
+        skipped: all files that are not graded.
+    """
+
+    by_student: dict[str, list[Submission]]
+    roster: Roster | None
+    remarks: list[str]
+    skipped: list[Skipped]
+
+    def skipped_table(self) -> str:
+        """Return the skipped files as CSV."""
+        return as_csv([("download", "student", "file", "such files are skipped because"), *self.skipped])
+
+
+class _Contents(NamedTuple):
+    """What is in one download."""
+
+    submissions: list[Submission]
+    skipped: list[Skipped]
+    remarks: list[str]
+    cache_file: Path | None
+
+
+def hand_ins(
+    downloads: Sequence[Download],
+    course: Course,
+    exercises: Collection[str],
+    programs: Sequence[str],
+    roster: Roster | None,
+    cache: Path | None = None,
+) -> HandIns:
+    """Read all downloads. Their order does not matter.
+
+    Args:
+        downloads: what to read.
+        course: the tasks and lessons.
+        exercises: the names of the assignment's tasks.
+        programs: the names of programs to read instead of notebooks.
+        roster: the class list.
+        cache: a folder in which to remember what was read.
+
+    Raises:
+        RaftLabError: a download cannot be read or names no student, or a new one belongs to another assignment.
+    """
+    everything: list[Arrival] = []
+    skipped: list[Skipped] = []
+    remarks: list[str] = []
+    cache_files = set()
+    for download in sorted(downloads, key=lambda download: download.name):
+        try:
+            contents = _read(download, course, programs, roster, cache)
+        except RaftLabError as error:  # the instructor does not know the path of a staged copy
+            raise RaftLabError(
+                str(error).replace(str(download.path), str(download.new_from or download.path))
+            ) from None
+        if download.new_from:
+            _refuse_other_homework(download.new_from, contents.submissions, course, exercises, programs)
+        names = [submission.student for submission in contents.submissions]
+        worksheets = [Roster(path).among(names) for path in download.worksheets]
+        for submission in contents.submissions:
+            everything += arrivals(submission, download, worksheets)
+        skipped += contents.skipped
+        remarks += contents.remarks
+        cache_files.add(contents.cache_file)
+    if cache and not any(download.student and not download.kept_at for download in downloads):
+        with suppress(OSError):
+            for unused in set(cache.glob("*.json.gz")) - cache_files:
+                unused.unlink()
+
+    names = sorted({arrival.submission.student for arrival in everything})
+    roster = roster.among(names) if roster else None
+    by_student = _by_student(everything, roster)
+    if roster:
+        skipped = [file._replace(student=roster.listed_as(file.student)) if file.student else file for file in skipped]
+        remarks += _about_names(names, roster)
+        remarks += _about_worksheets(by_student, roster)
+    remarks += _about_skipped(skipped)
+    submissions = {student: [arrival.submission for arrival in own] for student, own in by_student.items()}
+    return HandIns(submissions, roster, list(dict.fromkeys(remarks)), skipped)
+
+
+def _read(
+    download: Download, course: Course, programs: Sequence[str], roster: Roster | None, cache: Path | None
+) -> _Contents:
+    remarks = []
+    if download.student:
+        chosen = files_of(download.student, download.path, roster, programs, course.lessons)
+        students = {download.student: chosen.files}
+        left_out = [] if chosen.is_from_a_class else never_listed(download.path, is_one_students=True)
+    else:
+        folders = Folders(download.path, names_of_work(programs, course.lessons), roster)
+        students = folders.students
+        left_out = [LeftOut(name, Reason.OF_NOBODY) for name in folders.others]
+        left_out += never_listed(download.path, is_one_students=False)
+        remarks = list(folders.doubts() if download.kept_at else folders.remarks())
+
+    cache_file = cache / f"{fingerprint(download.path)[:32]}-{grader_version()}.json.gz" if cache else None
+    reader = CachedReader(cache_file, programs)
+    skipped = [Skipped(download.name, download.student, *file) for file in left_out]
+    submissions = []
+    for student, files in sorted(students.items()):
+        read = reader.read(student, files)
+        submissions.append(_with_dated_complaints(read.submission, files))
+        skipped += [Skipped(download.name, student, *file) for file in read.left_out]
+    if not download.student:
+        refuse_packed_class(download.path, submissions)
+    reader.save()
+    return _Contents(submissions, skipped, remarks, cache_file)
+
+
+def _with_dated_complaints(submission: Submission, files: Sequence[File]) -> Submission:
+    """Give entries such as "the submission has no raft.py" a time, so that they do not become hand-ins of their own."""
+    if not files or not all(file.time for file in files):
+        return submission
+    notebooks = tuple(replace(file, handed_in=file.handed_in or files[0].time) for file in submission.notebooks)
+    return replace(submission, notebooks=notebooks)
+
+
+def _by_student(everything: Sequence[Arrival], roster: Roster | None) -> dict[str, list[Arrival]]:
+    by_student = defaultdict(list)
+    for arrival in everything:
+        name = arrival.submission.student
+        by_student[roster.listed_as(name) if roster else name].append(arrival)
+    return {student: reconciled(by_student[student]) for student in sorted(by_student)}
+
+
+def _refuse_other_homework(
+    path: Path, submissions: Sequence[Submission], course: Course, exercises: Collection[str], programs: Sequence[str]
+) -> None:
+    """Check that most students' work is for this assignment. Another one's download has other times and deadlines."""
+    advice = "It seems to be the download of another assignment."
+    if programs:
+        if len(submissions) > 1 and not any(file.files for work in submissions for file in work.notebooks):
+            raise RaftLabError(f"No student in {path} has a file {' or '.join(programs)}. {advice}")
+        return
+    foreign = [work for work in submissions if _is_other_homework(work, course, exercises)]
+    if len(foreign) > len(submissions) / 2:
+        example = next(file.name for file in foreign[0].notebooks if file.cells)
+        raise RaftLabError(
+            f"{path} has work for other tasks than those of this assignment, such as {example}. {advice}"
+        )
+
+
+def _is_other_homework(submission: Submission, course: Course, exercises: Collection[str]) -> bool:
+    """Return whether a submission has cells for answers, but nothing for this assignment."""
+    cells = [cell for file in submission.notebooks for cell in file.cells]
+    has_a_quiz = any("quiz_puzzle(" in cell.source for cell in cells)
+    tasks = [course.tasks[name] for name in exercises if name in course.tasks]
+    if (course.is_quiz and has_a_quiz) or any(submission.notebooks_with(task, course) for task in tasks):
+        return False
+    answer_cells = {task.cell for task in OURS.tasks.values()}
+    return has_a_quiz or any(cell.answers or answer_cells.intersection(cell.names) for cell in cells)
+
+
+def _about_names(names: Sequence[str], roster: Roster) -> Iterator[str]:
+    yield from roster.doubts(names)
+    if matched_by_id := roster.matched_by_id(names):
+        pairs = ", ".join(f"{name} is {student}" for name, student in matched_by_id.items())
+        yield f"These submissions match the class list, although their names differ from it: {pairs}."
+
+
+def _about_worksheets(by_student: Mapping[str, Sequence[Arrival]], roster: Roster) -> Iterator[str]:
+    """Yield remarks about kept downloads for which Moodle's worksheet is missing, or is from another moment."""
+    conflicts = {student: found for student, own in by_student.items() if (found := in_conflict(own))}
+    if conflicts:
+        places = sorted({str(arrival.download.kept_at) for found in conflicts.values() for arrival in found})
+        yield (
+            "These students have changed their files, but Moodle's worksheet gives both versions the same time, so "
+            f"one time is wrong: {listed(list(conflicts), _MAX_NAMED)}. The files are in {' and '.join(places)}. "
+            "Grade each download with --roster and the worksheet that was exported with it."
+        )
+    if MOODLES_TIME not in roster.titles:
+        return
+    undated = defaultdict(list)
+    for student, own in by_student.items():
+        for arrival in own:
+            if (
+                not arrival.time
+                and arrival.download.kept_at
+                and not arrival.download.student
+                and roster.owners(student)
+            ):
+                undated[arrival.download.kept_at].append(student)
+    for path, students in sorted(undated.items()):
+        yield (
+            f"No worksheet from Moodle tells when these students handed in: {listed(students, _MAX_NAMED)}. "
+            f"If they did so in Moodle, export the grading worksheet now, and grade {shlex.quote(str(path))} "
+            "with --roster and that file."
+        )
+
+
+def _about_skipped(skipped: Sequence[Skipped]) -> Iterator[str]:
+    for reason in Reason:
+        files = [file for file in skipped if file.reason is reason]
+        if names := dict.fromkeys(f"{file.file} ({file.student})" if file.student else file.file for file in files):
+            yield f"Skipped, because {reason}: {listed(list(names), _MAX_NAMED)}."
