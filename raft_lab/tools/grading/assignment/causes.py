@@ -1,0 +1,115 @@
+"""Say why a student's points have changed, by comparing the facts behind the old and the new ones.
+
+If several facts that bear on a task have changed in one run, all of them are named.
+"""
+
+from collections.abc import Collection, Iterator
+from datetime import datetime
+
+from raft_lab.base.words import counted, inflected
+from raft_lab.tools.grading.assignment.last_table import Cell, Row
+
+HANDED_IN = "handed in"
+UNKNOWN = "the cause is not known"
+
+_CORRECTION_REMOVED = "a correction was removed"
+_RULES_FOR_MARKS = {
+    "seed": "another seed",
+    "version": "another version of raft_lab",
+    "own_tasks": "your tasks have changed",
+    "program": "another name for the program",
+    "partial_credit": "the rule for partial credit has changed",
+    "counts": "the rule for which answer counts has changed",
+}
+
+
+def causes_of(task: str, old: Row, new: Row, in_both_tables: Collection[str]) -> list[str]:
+    """Return why the points for a task differ between a student's rows.
+
+    Args:
+        task: the task's name.
+        old: the row in the last table. It is empty if there was none.
+        new: the row in the new table, likewise.
+        in_both_tables: the hashes of the hand-ins that both tables have, for any student.
+    """
+    before, now = old.cells.get(task), new.cells.get(task)
+    if now and now.is_corrected:
+        return ["a correction"]
+    if now is None and new.hand_ins:
+        return [f"{task} no longer counts"]
+    if old.cells and old.rules is None:
+        return [UNKNOWN]
+    if before is None and old.hand_ins:
+        return [f"{task} now counts"]
+
+    causes = [_CORRECTION_REMOVED] if before and before.is_corrected else []
+    about_files = list(_about_files(old, new, in_both_tables))
+    if not (before and now and old.hand_ins):
+        return causes + about_files
+    if before.max_points != now.max_points and now.points:
+        causes.append(f"{task} is now worth {_points(now.max_points)}")
+    if (before.account.share, before.account.percent_off) != (now.account.share, now.account.percent_off):
+        causes += [*about_files, *_about_rules(old, new, before, now)]
+    return causes or [UNKNOWN]
+
+
+def _about_files(old: Row, new: Row, in_both_tables: Collection[str]) -> Iterator[str]:
+    before, now = dict(old.hand_ins).keys(), dict(new.hand_ins).keys()
+    if any(digest not in in_both_tables for digest in now - before):
+        yield "a new file" if before else HANDED_IN
+    if any(digest not in in_both_tables for digest in before - now):
+        yield "a file was removed or replaced"
+    if any(digest in in_both_tables for digest in before ^ now):
+        yield "the class list or the groups have changed"
+    if any(digest in before and digest in now for digest, _ in set(old.hand_ins) ^ set(new.hand_ins)):
+        yield "a file has another time"
+
+
+def _about_rules(old: Row, new: Row, before: Cell, now: Cell) -> Iterator[str]:
+    changed = {name for name, _ in (old.rules or {}).items() ^ (new.rules or {}).items()}
+    if old.was_late or new.was_late:
+        if before.account.due != now.account.due:
+            yield _about_deadline(before, now)
+        if "late" in changed:
+            yield "the rules for late work have changed"
+    if (before.account.share, before.account.answer) != (now.account.share, now.account.answer):
+        yield from (cause for name, cause in _RULES_FOR_MARKS.items() if name in changed)
+
+
+def _about_deadline(before: Cell, now: Cell) -> str:
+    if now.account.has_extension:
+        return f"an extension until {_day(now.account.due)}"
+    if not now.account.due:
+        return "the deadline was removed"
+    return "the extension no longer applies" if before.account.has_extension else "another deadline"
+
+
+def penalty_of(cells: Collection[Cell]) -> str:
+    """Return what these cells would earn on time and how late they are, or '' if they have no penalty."""
+    days = {cell.account.days_late for cell in cells if not cell.is_corrected and cell.account.before_penalty}
+    on_time = sum(cell.points if cell.is_corrected else cell.account.before_penalty for cell in cells)
+    if not any(days):
+        return ""
+    if len(days) > 1:
+        return f"{_points(on_time)}, some of them {counted(max(days), 'day')} late"
+    return f"{_points(on_time)}, {counted(max(days), 'day')} late"
+
+
+def first_arrival(row: Row) -> str:
+    """Describe a student's first hand-in, if it has no penalty."""
+    if row.was_late:
+        return "handed in late"
+    for cell in row.cells.values():
+        if cell.account.has_extension:
+            arrival = "on time" if cell.account.handed_in else HANDED_IN
+            return f"{arrival}, with an extension until {_day(cell.account.due)}"
+    return HANDED_IN
+
+
+def _points(points: float) -> str:
+    return f"{points:g} {inflected(points, 'point')}"
+
+
+def _day(time: str) -> str:
+    when = datetime.fromisoformat(time)
+    return f"{when.day} {when:%B}"

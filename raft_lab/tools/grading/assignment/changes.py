@@ -1,0 +1,202 @@
+"""Find the points that have changed since the last run, and add them to `changes.csv`.
+
+The list is published in the same transaction as the table. So each change is in it exactly once, and its lines always
+add up to the table.
+"""
+
+import itertools
+from collections.abc import Collection, Iterator
+from datetime import datetime
+from pathlib import Path
+from typing import NamedTuple
+
+from raft_lab.base.words import printable
+from raft_lab.tools.grading.assignment.causes import HANDED_IN, causes_of, first_arrival, penalty_of
+from raft_lab.tools.grading.assignment.last_table import (
+    COLUMNS_BESIDE_TASKS,
+    LOG_COLUMNS,
+    SAVED_TABLE,
+    Line,
+    Row,
+    Table,
+    last_table,
+    read_grades,
+    read_log,
+    rows_of,
+)
+from raft_lab.tools.grading.assignment.settings import Settings
+from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.classroom.tables import as_csv, number
+from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.scores import ScoredResults
+
+_MAX_EDITS_NAMED = 5
+_BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read accents
+_NO_ROW = Row({})
+
+
+class TaskChange(NamedTuple):
+    """How the points for one task have changed, and why. None means that there was, or is, no grade."""
+
+    task: str
+    old: float | None
+    new: float | None
+    cause: str
+
+
+class StudentChange(NamedTuple):
+    """How a student's total has changed, and why. It may be the same if the changes of the `tasks` cancel out."""
+
+    student: str
+    old: float | None
+    new: float | None
+    cause: str
+    tasks: tuple[TaskChange, ...]
+
+
+class Changes(NamedTuple):
+    """What differs from the last table.
+
+    Attributes:
+        students: those whose points have changed, in the order of the table.
+        is_first: whether no student had a grade before.
+        remarks: sentences for the instructor, such as that the table was edited by hand.
+    """
+
+    students: tuple[StudentChange, ...]
+    is_first: bool
+    remarks: tuple[str, ...]
+
+
+def record_changes(
+    transaction: Transaction,
+    results: ScoredResults,
+    settings: Settings,
+    *,
+    saved: Path,
+    log: Path,
+    table: Path | None,
+    only: Collection[str] | None = None,
+) -> Changes:
+    """Compare new results with the last table. Stage the longer list of changes, and what the next run must know.
+
+    Args:
+        transaction: will also publish the results.
+        results: the new results.
+        settings: what they were computed with.
+        saved: the folder in which the last table is remembered.
+        log: the path of `changes.csv`.
+        table: the path of `grades.csv`, if the command writes one.
+        only: the students whose rows are updated. By default, the results replace the whole table.
+    """
+    for file in filter(None, (log, table)):
+        transaction.watch(file)
+    last = last_table(saved, log, table)
+    rows = rows_of(results, settings)
+    if only is not None:
+        rows = last.rows | {student: row for student, row in rows.items() if student in only}
+    students = tuple(_changes_between(last.rows, rows))
+    remarks = list(_about_maximum(last.rows, rows))
+    if table:
+        remarks += _keep_edits(transaction, table, last.rows, rows)
+
+    lines = read_log(log)
+    run = last.run
+    if students:
+        run += 1
+        lines = lines or list(_opening_lines(last))
+        lines += [_line(run, change.student, task) for change in students for task in change.tasks]
+        columns = list(lines[0])  # the instructor may have added some
+        cells = ([line.get(column, "") for column in columns] for line in lines)
+        transaction.write(log, _BYTE_ORDER_MARK + as_csv([columns, *cells]))
+    transaction.write(saved / SAVED_TABLE, Table(rows, run).text())
+    return Changes(students, is_first=not any(row.cells for row in last.rows.values()), remarks=tuple(remarks))
+
+
+def _changes_between(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[StudentChange]:
+    in_both_tables = _hand_ins_in(old_rows) & _hand_ins_in(new_rows)
+    for student in new_rows | old_rows:
+        old, new = old_rows.get(student, _NO_ROW), new_rows.get(student, _NO_ROW)
+        tasks = []
+        all_causes = []
+        for task in new.cells | old.cells:
+            before, now = _points_for(task, old), _points_for(task, new)
+            if _as_cell(before) != _as_cell(now):
+                causes = causes_of(task, old, new, in_both_tables)
+                penalty = penalty_of([new.cells[task]]) if task in new.cells else ""
+                tasks.append(TaskChange(task, before, now, _joined(causes, penalty, new)))
+                all_causes += causes
+        if tasks:
+            cause = _joined(all_causes, penalty_of(new.cells.values()), new)
+            yield StudentChange(student, old.total, new.total, cause, tuple(tasks))
+
+
+def _hand_ins_in(rows: dict[str, Row]) -> set[str]:
+    return {digest for row in rows.values() for digest, _ in row.hand_ins}
+
+
+def _points_for(task: str, row: Row) -> float | None:
+    return row.cells[task].points if task in row.cells else None
+
+
+def _joined(causes: list[str], penalty: str, row: Row) -> str:
+    if set(causes) == {HANDED_IN}:
+        return penalty or first_arrival(row)
+    return "; ".join(dict.fromkeys(filter(None, [*causes, penalty])))
+
+
+def _about_maximum(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[str]:
+    """Yield a remark if the possible points have changed. That alters even the grades whose points stay the same."""
+    before, now = (
+        max((sum(cell.max_points for cell in row.cells.values()) for row in rows.values() if row.hand_ins), default=0)
+        for rows in (old_rows, new_rows)
+    )
+    if before and now and _as_cell(before) != _as_cell(now):
+        yield f"The possible points have changed from {before:g} to {now:g}."
+
+
+def _opening_lines(last: Table) -> Iterator[Line]:
+    """Yield the points that students already have when a new list of changes begins."""
+    for student, row in last.rows.items():
+        for task, cell in row.cells.items():
+            yield _line(last.run, student, TaskChange(task, None, cell.points, "from before this list began"))
+
+
+def _line(run: int, student: str, change: TaskChange) -> Line:
+    time = datetime.now().astimezone().isoformat(" ", "minutes")
+    cells = (str(run), time, student, change.task, _as_cell(change.old), _as_cell(change.new), change.cause)
+    return dict(zip(LOG_COLUMNS, cells, strict=True))
+
+
+def _as_cell(points: float | None) -> str:
+    return "" if points is None else f"{points:g}"
+
+
+def _keep_edits(transaction: Transaction, table: Path, old_rows: dict[str, Row], new_rows: dict[str, Row]) -> list[str]:
+    """If the new table would overwrite what the instructor has typed, stage a copy and return a remark."""
+    edits = []
+    for line in read_grades(table):
+        student = line["student"]
+        rows = [old_rows.get(student, _NO_ROW), new_rows.get(student, _NO_ROW)]
+        edits += [
+            printable(f"{student} ({column}: {text:.20})")
+            for column, text in line.items()
+            if text and not any(_could_be_ours(text, column, row) for row in rows)
+        ]
+    if not edits:
+        return []
+    names = (table.with_stem(f"{table.stem}-edited-{count}") for count in itertools.count(1))
+    copy = next(name for name in names if not name.exists())
+    transaction.copy(table, copy)
+    return [
+        f"{table} was edited: {listed(edits, _MAX_EDITS_NAMED)}. Edits in this file do not count, so the edited "
+        f"version is now {copy}. To change a student's points, make a correction."
+    ]
+
+
+def _could_be_ours(text: str, column: str, row: Row) -> bool:
+    """Return whether a cell of `grades.csv` agrees with a row. Only points and added columns are compared."""
+    if column in COLUMNS_BESIDE_TASKS and column != "points":
+        return True
+    points = row.total if column == "points" else _points_for(column, row)
+    return _as_cell(number(text)) == _as_cell(points or 0)

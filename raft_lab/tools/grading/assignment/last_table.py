@@ -1,0 +1,176 @@
+"""Remember the table that the last command published, with the facts behind its points.
+
+It is saved in `table.json`. If that file is lost or out of date, the points come from adding up `changes.csv`, and
+only the facts are unknown. Earlier versions of raft_lab have left nothing but `grades.csv`.
+"""
+
+import hashlib
+import json
+from contextlib import suppress
+from dataclasses import asdict
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.tools.grading.assignment.settings import Settings
+from raft_lab.tools.grading.classroom.tables import number, read_table
+from raft_lab.tools.grading.result_keys import grader_version
+from raft_lab.tools.grading.scores import Account, ScoredResults
+
+FORMAT = "raft_lab last table"
+VERSION = 1
+SAVED_TABLE = "table.json"
+LOG_COLUMNS = ("run", "time", "student", "task", "old", "new", "cause")
+COLUMNS_BESIDE_TASKS = ("student", "points", "max_points", "total", "remarks", "unread")  # in grades.csv
+
+Line = dict[str, str]
+"""A line of a CSV file, by the titles of its columns."""
+
+
+class Cell(NamedTuple):
+    """A student's points for one task. The other fields are known only if the row has its `rules`."""
+
+    points: float
+    max_points: float = 0
+    is_corrected: bool = False
+    account: Account = Account()
+
+
+class Row(NamedTuple):
+    """One student's points, and what they depend on.
+
+    Attributes:
+        cells: by task. A student who has handed in nothing has cells only for corrections.
+        rules: a hash of each setting that the row was graded with, or None if only the points are known.
+        hand_ins: the hash and the reported time of each of the student's hand-ins.
+        was_late: whether one of them was late.
+    """
+
+    cells: dict[str, Cell]
+    rules: dict[str, str] | None = None
+    hand_ins: tuple[tuple[str, str], ...] = ()
+    was_late: bool = False
+
+    @property
+    def total(self) -> float | None:
+        """The sum of the points, or None if the student has no grade."""
+        return round(sum(cell.points for cell in self.cells.values()), 6) if self.cells else None
+
+
+class Table(NamedTuple):
+    """The row of each student, and the number of the last run that has changed any points."""
+
+    rows: dict[str, Row]
+    run: int = 0
+
+    def text(self) -> str:
+        """Return the content of `table.json`."""
+        return json.dumps({"format": FORMAT, "version": VERSION, "run": self.run, "rows": self.rows}, default=asdict)
+
+
+def rows_of(results: ScoredResults, settings: Settings) -> dict[str, Row]:
+    """Return what must be remembered of each student's result."""
+    values = {
+        "seed": settings.seed,
+        "version": grader_version(),
+        "own_tasks": results.course.version,
+        "program": settings.program,
+        "partial_credit": settings.partial_credit,
+        "counts": settings.counts,
+        "late": settings.late,
+    }
+    rules = {name: hashlib.sha256(ascii(value).encode()).hexdigest()[:8] for name, value in values.items()}
+    rows = {}
+    for result in results.results:
+        cells = {
+            mark.exercise: Cell(mark.points, mark.max_points, bool(mark.corrected), mark.account)
+            for mark in result.marks
+            if result.has_submission or mark.corrected
+        }
+        rows[result.student] = Row(cells, rules, result.hand_ins, result.was_late)
+    return rows
+
+
+def last_table(saved: Path, log: Path, table: Path | None) -> Table:
+    """Return the table of the last run. Before the first run, it has no rows.
+
+    Args:
+        saved: the folder that has `table.json`.
+        log: the path of `changes.csv`.
+        table: the path of `grades.csv`, if the command writes one.
+    """
+    logged = _added_up(read_log(log))
+    remembered = _read_saved(saved / SAVED_TABLE)
+    # The runs differ if Git or a backup has brought another changes.csv.
+    if remembered and logged.run in (0, remembered.run):
+        return remembered
+    if logged.run:
+        return logged
+    return Table({line["student"]: _row_in_grades(line) for line in read_grades(table)})
+
+
+def read_log(log: Path) -> list[Line]:
+    """Return the lines of `changes.csv`, which a spreadsheet may have sorted and saved.
+
+    Raises:
+        RaftLabError: the file exists, but is something else.
+    """
+    if not log.exists():
+        return []
+    with suppress(RaftLabError):
+        lines = _read_lines(log, LOG_COLUMNS)
+        if all(line.keys() >= set(LOG_COLUMNS) and line["run"].isdecimal() for line in lines):
+            return lines
+    raise RaftLabError(f"{log} is not the list of changes that raft-lab wrote. Rename it, and a new list will begin.")
+
+
+def read_grades(table: Path | None) -> list[Line]:
+    """Return the lines of `grades.csv`, or none if it is missing or is no table of grades."""
+    if table and table.is_file():
+        with suppress(RaftLabError):
+            return [line for line in _read_lines(table, COLUMNS_BESIDE_TASKS) if line.get("student")]
+    return []
+
+
+def _read_lines(file: Path, columns: tuple[str, ...]) -> list[Line]:
+    header, *rows = read_table(file, weight=columns.count)
+    return [dict(zip(header, map(_unescaped, row), strict=True)) for row in rows]
+
+
+def _unescaped(cell: str) -> str:
+    """Remove the apostrophe with which `as_csv` keeps a name from being a formula."""
+    return cell[1:] if cell.startswith(("'=", "'+", "'-", "'@")) else cell
+
+
+def _added_up(log: list[Line]) -> Table:
+    rows: dict[str, Row] = {}
+    for line in sorted(log, key=lambda line: int(line["run"])):
+        cells = rows.setdefault(line["student"], Row({})).cells
+        if (points := number(line["new"])) is None:
+            cells.pop(line["task"], None)
+        else:
+            cells[line["task"]] = Cell(points)
+    last_run = max((int(line["run"]) for line in log), default=0)
+    return Table({student: row for student, row in rows.items() if row.cells}, last_run)
+
+
+def _row_in_grades(line: Line) -> Row:
+    by_task = {column: number(text) for column, text in line.items() if column not in COLUMNS_BESIDE_TASKS}
+    return Row({task: Cell(points) for task, points in by_task.items() if points is not None})
+
+
+def _read_saved(file: Path) -> Table | None:
+    with suppress(FileNotFoundError, ValueError, KeyError, TypeError, AttributeError):
+        content = json.loads(file.read_bytes())
+        if (content["format"], content["version"]) == (FORMAT, VERSION):
+            return Table({student: _saved_row(fields) for student, fields in content["rows"].items()}, content["run"])
+    return None
+
+
+def _saved_row(fields: list[Any]) -> Row:
+    saved_cells, rules, hand_ins, was_late = fields
+    cells = {
+        task: Cell(points, max_points, is_corrected, Account(**account))
+        for task, (points, max_points, is_corrected, account) in saved_cells.items()
+    }
+    return Row(cells, rules, tuple(map(tuple, hand_ins)), was_late)
