@@ -54,7 +54,12 @@ class Choice:
 
     def in_words(self, letters: str) -> str:
         """Return the options with these letters, such as "B (At least 2)"."""
-        return " and ".join(f"{letter} ({self.by_letter[letter]})" for letter in letters)
+        return " and ".join(f"{letter} ({self._within_a_sentence(letter)})" for letter in letters)
+
+    def _within_a_sentence(self, letter: str) -> str:
+        """Return an option. One with several lines begins a new line, so that its indentation stays true."""
+        option = self.by_letter[letter].strip("\n").rstrip()
+        return f"\n{option}\n" if "\n" in option else option
 
     def check(self, answer: object, *, seed: int = 0) -> Verdict:
         """Return a verdict that repeats the answer, or says how to write it. It never says whether it is right.

@@ -83,8 +83,9 @@ def _check_installation() -> None:
         raise CannotPublish("raft-lab site needs Python 3.12 or later, because JupyterLite's packages do")
     if find_spec("jupyterlite_pyodide_kernel") is None:
         raise CannotPublish(f"JupyterLite is missing: {pip_install('raft_lab[site]')}")
-    if find_spec("deno") is None:
-        raise CannotPublish(f"deno is missing: {pip_install('raft_lab[site]')}")
+    for module in ("deno", "math_core"):
+        if find_spec(module) is None:
+            raise CannotPublish(f"{module} is missing: {pip_install('raft_lab[site]')}")
 
 
 def _check_arguments(out: Path, repository: str) -> None:

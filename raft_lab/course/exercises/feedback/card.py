@@ -101,7 +101,9 @@ def _with_inline_style(start: re.Match[str]) -> str:
 
 
 def _reminder(verdict: "Verdict") -> list[str]:
-    parts = [paragraph(escape(verdict.summary), "reminder")]
+    # It may repeat a question's option, whose indentation matters and whose dollar signs begin no formula.
+    as_written = f'<span class="mathjax_ignore" style="white-space:pre-wrap">{escape(verdict.summary)}</span>'
+    parts = [paragraph(as_written, "reminder")]
     if verdict.line:
         parts.append(paragraph(escape(verdict.line), "line"))
     return parts

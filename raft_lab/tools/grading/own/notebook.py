@@ -3,7 +3,6 @@
 import json
 import re
 from collections.abc import Sequence
-from html import escape
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import inflected
@@ -14,6 +13,7 @@ from raft_lab.course.lessons.answer_cells import BEGIN, END
 from raft_lab.course.lessons.nbgrader_cells import Json, code_cell, markdown_cell, nbgrader_metadata
 from raft_lab.tools.grading.marks.choices import line_with_options
 from raft_lab.tools.grading.own.declared import OwnTask
+from raft_lab.tools.grading.plain_text import as_code_block, as_written_with_code, without_html
 
 ANSWER_CELL = re.compile(r"own-(?P<task>.+)-answer")
 _PLACE_OF_A_TASK = re.compile(r"(?:#\s*)?TASK:\s*(?P<task>\S+)", re.IGNORECASE)
@@ -43,7 +43,8 @@ def notebook_of(homework: Homework, module: str, points: Sequence[tuple[OwnTask,
     """
     unplaced = {task.declared.name: _cells_of(task, module, worth) for task, worth in points}
     cells = []
-    own_cells = [markdown_cell("title", f"# {homework.title}")] if written is None else _cleaned_cells(written)
+    title = markdown_cell("title", f"# {as_written_with_code(homework.title)}")
+    own_cells = [title] if written is None else _cleaned_cells(written)
     for cell in own_cells:
         place = _PLACE_OF_A_TASK.fullmatch("".join(cell["source"]).strip())
         if place is None:
@@ -81,21 +82,28 @@ def _cells_of(task: OwnTask, module: str, points: float) -> list[Json]:
     """Return the cells of a task: its text, and then its draft, its lab, or the place for a question's answer."""
     declared, check = task.declared, task.declared.check
     worth = f"{points:g} {inflected(points, 'point')}"
-    paragraphs = [f"## {declared.title} ({worth})", declared.text]
+    paragraphs = [f"## {as_written_with_code(declared.title)} ({worth})", declared.text]
     importing = f"from {module} import {task.called}"
     if isinstance(check, Puzzle):
         cells = [code_cell(f"own-{declared.name}-lab", f"{importing}\n\n{task.called}.play()", {})]
         if check.hint:
-            hint = f"<details><summary>Hint</summary>\n\n{escape(check.hint, quote=False)}\n\n</details>"
+            hint = f"<details><summary>Hint</summary>\n\n{without_html(check.hint)}\n\n</details>"
             cells.append(markdown_cell(f"own-{declared.name}-hint", hint))
     elif isinstance(check, Choice):
-        options = "\n".join(f"- **{letter}:** {option}" for letter, option in check.by_letter.items())
-        paragraphs += [options, check.instruction]
+        paragraphs += [_options_of(check), check.instruction]
         importing += f"\n\n{line_with_options(task.defines, check)}"
         cells = [_answer_cell(task, [importing, f'{BEGIN}\n{task.defines} = ""\n{END}'])]
     else:
         cells = [_answer_cell(task, [importing, declared.draft])]
     return [markdown_cell(f"own-{declared.name}-text", "\n\n".join(filter(None, paragraphs))), *cells]
+
+
+def _options_of(choice: Choice) -> str:
+    """Return a question's options as Markdown. If the layout of one matters, all are code, so that none stands out."""
+    options = choice.by_letter.items()
+    if any("\n" in option.rstrip() or option.startswith((" ", "\t")) for option in choice.options):
+        return "\n\n".join(f"**{letter}:**\n\n{as_code_block(option)}" for letter, option in options)
+    return "\n".join(f"- **{letter}:** {as_written_with_code(option)}" for letter, option in options)
 
 
 def _answer_cell(task: OwnTask, paragraphs: Sequence[str]) -> Json:

@@ -1,13 +1,13 @@
 """A student's sheet: a notebook with the rules of the quiz, and a text and a cell for each puzzle."""
 
 import json
-import re
 from collections.abc import Sequence
 
 from raft_lab.course.lessons.nbgrader_cells import code_cell, markdown_cell
 from raft_lab.course.quiz.codes import PuzzleCode, task_name, title_of
 from raft_lab.game.level import Level
 from raft_lab.game.personal.puzzle import MOVES
+from raft_lab.tools.grading.plain_text import as_written
 
 NAME = "raft-quiz"
 """The name of the work, with which each sheet's file name ends."""
@@ -69,7 +69,7 @@ _METADATA = {
 
 def sheet(name: str, codes: Sequence[PuzzleCode]) -> str:
     """Return the notebook of the student with this `name`, as JSON."""
-    introduction = _INTRODUCTION.format(name=_as_plain_markdown(name), moves=MOVES, points=POINTS)
+    introduction = _INTRODUCTION.format(name=as_written(name), moves=MOVES, points=POINTS)
     cells = [markdown_cell("quiz-introduction", introduction)]
     for code in codes:
         task = task_name(code.place)
@@ -99,8 +99,3 @@ def _text_of(level: Level) -> str:
         f"## {level.words.title}\n\n{about_the_servers(level)}\n\n"
         f"**Start.** {level.words.start}\n\n**Goal, in at most {MOVES} moves.** {level.goal.text}"
     )
-
-
-def _as_plain_markdown(text: str) -> str:
-    """Replace the characters that Markdown, HTML or a formula would interpret."""
-    return re.sub(r"[\\`*_\[\]<>&$#~|]", lambda found: f"&#{ord(found[0])};", text)

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from raft_lab.base.words import names
 from raft_lab.tools.grading.classroom.class_list import POINTS_POSSIBLE, ClassList, Platform, Row
 from raft_lab.tools.grading.classroom.tables import as_csv, number
+from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.gradebook_column import TITLE_IN_SETTINGS, Column, about_the_column, column_for
 from raft_lab.tools.grading.results import Mark, Result, Results
 
@@ -42,7 +42,7 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
     column = column_for(class_list, title, title_source)
     lines = about_the_column(class_list, title, results.results[0].max_points, title_source)
     if excused := _excused(class_list, column):
-        lines.append(f"These students are excused in Canvas, and the import leaves them so: {names(excused)}.")
+        lines.append(f"These students are excused in Canvas, and the import leaves them so: {', '.join(excused)}.")
 
     locked, replaced = [], []
     for student, points in _points_to_import(class_list, results, column).items():
@@ -53,9 +53,9 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
         elif number(present) not in (None, number(points)):
             replaced.append(f"{student} ({present} -> {points})")
     if locked:
-        lines.append(f"Moodle will skip these students, whose grades are locked or overridden: {_first_of(locked)}.")
+        lines.append(f"Moodle will skip these grades, which are locked or overridden: {listed(locked, _MAX_NAMES)}.")
     if replaced:
-        lines.append(f"The import replaces these points, which are in the class list: {_first_of(replaced)}.")
+        lines.append(f"The import replaces these points, which are in the class list: {listed(replaced, _MAX_NAMES)}.")
     return lines
 
 
@@ -67,12 +67,6 @@ def with_excuses(class_list: ClassList, results: Results, title: str) -> Results
         for result in results.results
     )
     return replace(results, results=tuple(remarked))
-
-
-def _first_of(students: list[str]) -> str:
-    if len(students) <= _MAX_NAMES:
-        return names(students)
-    return names([*students[:_MAX_NAMES], f"{len(students) - _MAX_NAMES} more"])
 
 
 def _excused(class_list: ClassList, column: Column) -> list[str]:

@@ -63,10 +63,10 @@ def read_lesson(path: Path, addresses: Mapping[str, str]) -> Lesson:
     Raises:
         CannotPublish: if a cell's words for its page do not fit.
     """
-    prose = Prose(addresses)
+    prose = Prose(addresses, path.name)
     cells = nbformat.read(path, as_version=4).cells  # type: ignore[no-untyped-call]
     texts = {
-        position: prose.to_html(worded_for_page(cell, path.name))
+        position: prose.cell_to_html(worded_for_page(cell, path.name), cell.get("attachments", {}))
         for position, cell in enumerate(cells)
         if cell.cell_type == "markdown"
     }

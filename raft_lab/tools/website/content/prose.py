@@ -1,23 +1,35 @@
-"""Markdown as the text of a page: headings get anchors, links lead to pages, and quotation marks are curved."""
+"""Markdown as the text of a page: headings get anchors, links lead to pages, and quotation marks are curved.
+
+It is Jupyter's Markdown, with formulas and pasted pictures. What a page cannot show is logged as a warning.
+"""
 
 import html
+import logging
 import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 from urllib.parse import quote
 
 import mistune
-from mistune.plugins.table import table
+from mistune.plugins.formatting import strikethrough
+from mistune.plugins.table import table, table_in_list, table_in_quote
+from mistune.plugins.url import parse_url_link
 from pygments import formatters, highlight, lexers
 from pygments.util import ClassNotFound
 
 from raft_lab.base.page_links import target_of
+from raft_lab.tools.website.content.formulas import Formulas
+from raft_lab.tools.website.content.pasted_pictures import ATTACHMENT, Attachments, with_pasted_pictures
 
 _COMMENT = re.compile(r"<!--.*?-->", re.DOTALL)
 _TAG = re.compile(r"<[^>]*>")
 _VERBATIM = "(?:code|kbd|pre|samp|script|style)"
-_CODE_OR_TAG = re.compile(rf"(<{_VERBATIM}\b.*?</{_VERBATIM}>|<[^>]*>)", re.DOTALL)
+_LITERAL_CHARACTER = r"<span>(?:[^<]|&#?\w+;)</span>"  # see grading/plain_text.py
+_CODE_OR_TAG = re.compile(rf"(<{_VERBATIM}\b.*?</{_VERBATIM}>|{_LITERAL_CHARACTER}|<[^>]*>)", re.DOTALL)
 _NUMBER_AND_UNIT = re.compile(r"(?<=\d) (?=(?:ms|s|MB|GB|MiB)\b)")
+# Mistune's own pattern would cut the last parenthesis off …/wiki/Raft_(algorithm).
+_BARE_ADDRESS = r"""https?://(?:[^\s<>()\[\]`]|\([^\s<>()]*\))+(?<![.,:;!?"'”’*_~])"""
+_TICKED_BOX = re.compile(r"(<li>(?:<p>)?)\[[xX]\](?= )")
 _BEFORE_A_QUOTATION = " \n([“"
 
 
@@ -41,19 +53,21 @@ class Prose(mistune.HTMLRenderer):
     Args:
         addresses: the address of each of the site's files, by its path among the lessons. A link to a lesson or a
             text that has none becomes plain text.
-        file: the path of this page among the lessons, if it is in a folder.
+        file: the path of this page among the lessons.
         code_links: addresses for pieces of code in the text, such as the name of a file.
     """
 
     def __init__(
         self, addresses: Mapping[str, str], file: str = "", code_links: Mapping[str, str] | None = None
     ) -> None:
-        super().__init__(escape=False)
+        super().__init__(escape=False, allow_harmful_protocols=[ATTACHMENT])
         self.headings: list[Heading] = []
         self._addresses = addresses
         self._file = file
         self._code_links = code_links or {}
-        self._markdown = mistune.Markdown(self, plugins=[table])
+        self._formulas = Formulas(self._warn)
+        self._markdown = mistune.Markdown(self, plugins=[table, table_in_list, table_in_quote, strikethrough])
+        self._markdown.inline.register("url_link", _BARE_ADDRESS, parse_url_link)
 
     @property
     def title(self) -> str:
@@ -62,15 +76,21 @@ class Prose(mistune.HTMLRenderer):
 
     def to_html(self, markdown: str) -> str:
         """Return Markdown as HTML. The title is left out, because the page shows it above the text."""
-        text = _typeset(str(self._markdown(markdown)))
+        text = _typeset(str(self._markdown(self._formulas.hidden(markdown))))
+        text = _CODE_OR_TAG.sub(lambda markup: self._formulas.as_typed(markup[0]), text)
+        text = self._formulas.drawn(text)
         return text.replace("<table>", '<table tabindex="0">')  # so that the keyboard can scroll a wide table
+
+    def cell_to_html(self, markdown: str, attachments: Attachments) -> str:
+        """Return a notebook's text cell as HTML, with the pictures that were pasted into it."""
+        return with_pasted_pictures(self.to_html(markdown), attachments, self._warn)
 
     def heading(self, text: str, level: int, **_: Any) -> str:
         """Give a heading the anchor that it has on GitHub, and also the one that it has in JupyterLab."""
-        words = words_in(text)
+        words = words_in(self._formulas.as_typed(text))
         is_title = level == 1 and not self.title
         anchor = self._unused(re.sub(r"[^\w -]", "", words.lower()).replace(" ", "-"))
-        shown = words_in(_typeset(text))
+        shown = words_in(self._formulas.as_words(_typeset(text)))
         in_jupyter = words.replace(" ", "-")
         is_repeated = any(shown == earlier.words or in_jupyter == earlier.anchor for earlier in self.headings)
         level = 1 if is_title else max(level, 2)
@@ -88,6 +108,9 @@ class Prose(mistune.HTMLRenderer):
 
     def image(self, text: str, url: str, title: str | None = None) -> str:
         """Show a picture from its place on the site."""
+        target = target_of(url, self._file)
+        if target and target[0] not in self._addresses:
+            self._warn(f"the picture {target[0]} is not copied to the site. Paste it into a notebook's cell instead")
         return super().image(text, self._on_site(url) or url, title)
 
     def block_html(self, html: str) -> str:
@@ -106,6 +129,9 @@ class Prose(mistune.HTMLRenderer):
     def block_code(self, code: str, info: str | None = None) -> str:
         """Colour a block of code if it names its language."""
         return f'<pre class="code"><code>{coloured(code, info or "text")}</code></pre>\n'
+
+    def _warn(self, problem: str) -> None:
+        logging.getLogger(__name__).warning("%s: %s.", self._file, problem)
 
     def _on_site(self, url: str) -> str:
         """Return the address on the site for one in the Markdown, or "" for a lesson or a text that the site lacks."""
@@ -140,7 +166,7 @@ def coloured(code: str, language: str = "python") -> str:
 
 def _typeset(text: str) -> str:
     """Return HTML with curved quotation marks, check boxes, and each number tied to its unit. Code stays as it is."""
-    pieces = _CODE_OR_TAG.split(text)
+    pieces = _CODE_OR_TAG.split(_TICKED_BOX.sub(r"\1☑", text))
     previous = " "
     for position, piece in enumerate(pieces):
         is_markup = position % 2 == 1

@@ -19,7 +19,7 @@ def write_texts(site: Site, folder: Path, addresses: Mapping[str, str]) -> None:
     for path in sorted(folder.glob("*.md")):
         if is_in_manual(path.name):
             continue
-        prose = Prose(addresses)
+        prose = Prose(addresses, path.name)
         text = prose.to_html(path.read_text(encoding="utf-8"))
         page = path.stem
         section = "teach" if page == "teach" else "manual"

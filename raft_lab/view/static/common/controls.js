@@ -3,8 +3,11 @@
 import { markup } from "./dom.js";
 import { hueOf } from "./theme.js";
 
-/** A text between asterisks. It neither begins nor ends with a space, so that "2 * 3 * 4" stays as it is. */
-const EMPHASIS = /(?<!\w)\*([^\s*](?:[^*]*[^\s*])?)\*(?!\w)/;
+/**
+ * A text between asterisks. It neither begins nor ends with a space, so that "2 * 3 * 4" stays as it is.
+ * An asterisk after a word or a closing bracket multiplies, as in (n+1)*(f+1)*(k+1).
+ */
+const EMPHASIS = /(?<![\w)\]*])\*([^\s*](?:[^*]*[^\s*])?)\*(?!\w)/;
 const TERM = /\b([Tt]erm \d+)\b/;
 
 /**

@@ -1,0 +1,50 @@
+"""Put plain text, such as a name or a question's option, into a Markdown cell, so that readers see it as written.
+
+Backslashes are not enough for that. After Jupyter has rendered the Markdown, MathJax searches the result for formulas,
+and our site curves its quotation marks. Both leave a character alone that has a `<span>` to itself.
+"""
+
+import html
+import re
+
+_CHANGED_AFTER_RENDERING = "$\\\"'["
+_SPECIAL = re.compile(
+    r"""
+    [\\`*_\[\]<>&$\#~|@"]
+    | (?<!\w)' | '(?!\w)      # a quotation mark, but not an apostrophe
+    | :(?=//) | (?<=www)\.    # an address would become a link, with our character references in it
+    """,
+    re.VERBOSE,
+)
+_SEVERAL_SPACES = re.compile(" {2,}")
+_CODE_OR_WORDS = re.compile(r"(?P<code>(?P<ticks>`++).+?(?<!`)(?P=ticks)(?!`))|`+|[^`]+", re.DOTALL)
+
+
+def as_written(text: str) -> str:
+    """Return Markdown that shows a line of text literally. It must follow something else in its line."""
+    escaped = _SPECIAL.sub(_escaped, text.expandtabs(4))
+    return _SEVERAL_SPACES.sub(lambda spaces: "&nbsp;" * len(spaces[0]), escaped)
+
+
+def as_written_with_code(text: str) -> str:
+    """Return Markdown that shows a text literally in one line, except that backticks mark code."""
+    line = " ".join(text.splitlines())
+    return _CODE_OR_WORDS.sub(lambda piece: piece["code"] or as_written(piece[0]), line)
+
+
+def without_html(markdown: str) -> str:
+    """Return Markdown in which tags are text. Code needs no escaping, and would show it."""
+    return _CODE_OR_WORDS.sub(lambda piece: piece["code"] or html.escape(piece[0], quote=False), markdown)
+
+
+def as_code_block(text: str) -> str:
+    """Return Markdown that keeps the lines of a text and their indentation."""
+    fence = "```"
+    while fence in text:
+        fence += "`"
+    return "\n".join([fence, text.strip("\r\n").rstrip(), fence])
+
+
+def _escaped(character: re.Match[str]) -> str:
+    reference = f"&#{ord(character[0])};"
+    return f"<span>{reference}</span>" if character[0] in _CHANGED_AFTER_RENDERING else reference
