@@ -55,7 +55,7 @@ def marks_in(folder: Path, quiz: Quiz) -> tuple[Mark, ...]:
     """Return the marks of the first submission in a folder."""
     roster = Roster(quiz.folder / "class.csv")
     owners = Owners(roster, read_secret(quiz.folder))
-    return marking.grade_quiz(submissions(folder, [NAME]), owners, roster).results[0].marks
+    return marking.mark_quiz(submissions(folder, [NAME]), owners, roster)[0].marks
 
 
 def edit(file: Path, pattern: str, replacement: str) -> None:
@@ -317,6 +317,18 @@ def test_many_guesses_are_not_all_tried(quiz, tmp_path):
     filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada), name="Ada Lovelace/last.ipynb")
     mark = marks_in(tmp_path, quiz)[0]
     assert (mark.points, mark.shown) == (0, marking.TOO_MANY)
+
+
+def test_more_hand_ins_give_no_more_guesses(quiz, tmp_path):
+    lines = [[f"guess {number}", "", ""] for number in range(marking.MAX_LINES)] + [solutions(quiz.ada)]
+    hand_ins = []
+    for day, moves in enumerate(lines, start=1):
+        name = f"12-5 - Ada Lovelace - {day} October 2026 930 AM/quiz.ipynb"
+        filled_in(quiz.ada.file, tmp_path / str(day), moves, name=name)
+        hand_ins += submissions(tmp_path / str(day), [NAME])
+    roster = Roster(quiz.folder / "class.csv")
+    latest, *_ = marking.mark_quiz(hand_ins[::-1], Owners(roster, read_secret(quiz.folder)), roster)
+    assert [(mark.passed, mark.shown) for mark in latest.marks] == [(False, marking.TOO_MANY), (True, ""), (True, "")]
 
 
 # --- Sheets that are not as they were handed out ---

@@ -52,11 +52,13 @@ class ScoredResult(Result):
     Attributes:
         was_late: whether any file came after the student's deadline.
         has_uncounted_files: whether a file came too late to count.
+        hand_ins: the hash and the reported time of each hand-in that belongs to the student.
     """
 
     marks: tuple[ScoredMark, ...]
     was_late: bool = False
     has_uncounted_files: bool = False
+    hand_ins: tuple[tuple[str, str], ...] = ()
 
 
 class ScoredResults(Results):

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Mapping, Sequence
+from functools import cache
 from os import PathLike
 from pathlib import Path
 from string import Template
@@ -55,6 +56,7 @@ def with_runs(
     )
 
 
+@cache  # bundling takes far longer than the rest of a page, and a class has hundreds of reports
 def _inline_script(widget: str) -> str:
     """Return a widget's script for use inside `page.html`, which knows the widget as `instrument`."""
     return bundle(widget).replace("export default {", "const instrument = {").replace("</script", "<\\/script")

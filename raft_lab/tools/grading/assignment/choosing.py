@@ -4,7 +4,7 @@ import hashlib
 from collections.abc import Sequence
 from dataclasses import replace
 from decimal import ROUND_HALF_UP, Decimal
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from raft_lab.base.words import counted, inflected
 from raft_lab.course.exercises.choice import Choice
@@ -18,7 +18,6 @@ from raft_lab.tools.grading.scores import NO_ANSWERS, Account, ScoredMark
 from raft_lab.tools.grading.submissions.submission import Submission
 
 BEST_AFTER_PENALTY = "The exercise was handed in more than once; the best result after the late penalty counts."
-THE_LATEST_LATE = "The exercise was handed in more than once; the latest answer counts."
 NO_SECOND_TRY = "A late file cannot change an earlier answer to a question."
 GROUP_DISAGREES = "The group has handed in different answers. The best one counts, so an instructor should look at it."
 
@@ -54,23 +53,21 @@ class _Attempt(NamedTuple):
 
     hand_in: Dated
     mark: Mark
+    has_answer: bool
 
     @property
-    def has_answer(self) -> bool:
-        """Whether an answer was marked, and not a draft, an unreadable file or the remark about a skipped one."""
-        mark = self.mark
-        if mark.doubt is Doubt.SKIPPED:
-            return bool(mark.source or mark.looked)
-        return mark.started and bool(mark.notebook)
+    def is_counted_answer(self) -> bool:
+        """Whether it has an answer that did not come too late."""
+        return self.has_answer and self.hand_in.arrival.counts
 
     @property
     def points(self) -> float:
         """The points after the penalty, but before the weight."""
         return self.mark.points * (100 - self.hand_in.arrival.percent_off) / 100
 
-    def changed(self, **fields: object) -> "_Attempt":
+    def changed(self, **fields: Any) -> "_Attempt":
         """Return the attempt with other values in these fields of its mark."""
-        return _Attempt(self.hand_in, Mark(**{**fields_of(self.mark, Mark), **fields}))
+        return self._replace(mark=replace(self.mark, **fields))
 
 
 def counting_mark(hand_ins: Sequence[Dated], name: str, task: Task | None, weight: float, latest: bool) -> ScoredMark:
@@ -83,19 +80,37 @@ def counting_mark(hand_ins: Sequence[Dated], name: str, task: Task | None, weigh
         weight: what it is worth.
         latest: whether the latest answer counts, and not the best one.
     """
-    attempts = [_Attempt(one, mark) for one in hand_ins for mark in one.result.marks if mark.exercise == name]
+    attempts = [
+        _Attempt(one, mark, _has_answer(one.files, mark, task))
+        for one in hand_ins
+        for mark in one.result.marks
+        if mark.exercise == name
+    ]
     senders = dict.fromkeys(hand_in.sender for hand_in in hand_ins)
     chosen = [_chosen([one for one in attempts if one.hand_in.sender == sender], task, latest) for sender in senders]
     best = _best(chosen)
-    if task and isinstance(task.exercise, Choice) and len({one.mark.passed for one in chosen if one.mark.looked}) > 1:
+    if (
+        task
+        and isinstance(task.exercise, Choice)
+        and len({one.mark.passed for one in chosen if one.is_counted_answer}) > 1
+    ):
         best = best.changed(shown=GROUP_DISAGREES)
     hashes = sorted({_hash_of(attempt) for attempt in attempts if attempt.has_answer})
     return _scored(best, weight, all_answers=" ".join(hashes) or NO_ANSWERS)
 
 
+def _has_answer(hand_in: Submission, mark: Mark, task: Task | None) -> bool:
+    """Return whether a mark is about an answer, and not about a draft, an unreadable file or a skipped one."""
+    if task and isinstance(task.exercise, Choice):
+        return any(answer_in(task, file) for file in hand_in.notebooks)
+    if mark.doubt is Doubt.SKIPPED:
+        return bool(mark.source)
+    return mark.started and bool(mark.notebook)
+
+
 def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attempt:
     """Return the attempt that counts, among those of one sender."""
-    answers = [one for one in attempts if one.has_answer and one.hand_in.arrival.counts]
+    answers = [one for one in attempts if one.is_counted_answer]
     without_answer = [one for one in attempts if not one.has_answer and one.hand_in.arrival.counts]
     if not answers:
         return _with_doubt_about(without_answer, _best([_unless_too_late(one) for one in attempts]))
@@ -103,15 +118,15 @@ def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attem
         return _with_doubt_about(without_answer, _answer_to_question(answers, task, task.exercise, latest))
 
     candidates = answers
-    if latest:  # a late answer replaces the one on time only if it earns more
+    if latest:  # a late answer replaces an earlier one only if it earns more
         candidates = _latest([one for one in answers if not one.hand_in.arrival.days_late])
-        candidates += _latest([one for one in answers if one.hand_in.arrival.days_late])
+        candidates += [one for one in answers if one.hand_in.arrival.days_late]
     best = _best(candidates)
-    if len(candidates) > 1:
+    if len(candidates) < len(answers) and not best.hand_in.arrival.days_late:
+        best = _with_note(best, THE_LATEST)
+    elif len(candidates) > 1:
         has_penalty = any(one.hand_in.arrival.percent_off for one in candidates)
         best = _with_note(best, BEST_AFTER_PENALTY if has_penalty else IN_FILES)
-    if len(candidates) < len(answers):
-        best = _with_note(best, THE_LATEST_LATE if best.hand_in.arrival.days_late else THE_LATEST)
     return _with_doubt_about(candidates + without_answer, best)
 
 
@@ -123,7 +138,7 @@ def _answer_to_question(answers: list[_Attempt], task: Task, choice: Choice, lat
     answer = counting[-1]
     if len(counting) > 1:
         files = [file for one in reversed(counting) for file in one.hand_in.files.notebooks if answer_in(task, file)]
-        answer = _Attempt(answer.hand_in, mark_of_choice(task, choice, files))
+        answer = answer._replace(mark=mark_of_choice(task, choice, files))
     return _with_note(answer, NO_SECOND_TRY) if len(least_late) < len(answers) else answer
 
 
@@ -148,7 +163,7 @@ def _unless_too_late(attempt: _Attempt) -> _Attempt:
     mark = attempt.mark
     if attempt.hand_in.arrival.counts or not (attempt.has_answer or mark.shown):
         return attempt
-    return _Attempt(attempt.hand_in, Mark(mark.exercise, 0.0, mark.max_points, False, TOO_LATE, notebook=mark.notebook))
+    return attempt._replace(mark=Mark(mark.exercise, 0.0, mark.max_points, False, TOO_LATE, notebook=mark.notebook))
 
 
 def _with_note(attempt: _Attempt, note: str) -> _Attempt:

@@ -119,13 +119,13 @@ class Deadlines:
 
         if isinstance(when, datetime):
             earliest = latest = when
-        else:  # only the day is known, so the student gets the benefit of the doubt
+        else:  # only the day is known, so the penalty is that of its first minute
             earliest, latest = datetime.combine(when, time(0, 0)), datetime.combine(when, time(23, 59))
-        if days := self._days_late(earliest, due):
-            return self._late_by(days, arrival._replace(time=as_text(latest)))
-        if self._days_late(latest, due):
-            return arrival._replace(is_unknown=True)
-        return arrival._replace(time=as_text(latest))
+        dated = arrival._replace(time=as_text(latest))
+        if due is None or self._is_within_grace(latest, due):
+            return dated
+        days = math.ceil((earliest - due.replace(tzinfo=None)) / timedelta(days=1))
+        return self._late_by(days, dated) if days > 0 else arrival._replace(is_unknown=True)
 
     def _extension_for(self, filed_as: str) -> datetime | None:
         """Return the extension for the files with this name. A group has the latest one of its members."""
@@ -134,14 +134,9 @@ class Deadlines:
         students = [filed_as, *self._roster.owners(filed_as)] if self._roster else [filed_as]
         return max((self.extensions[student] for student in students if student in self.extensions), default=None)
 
-    def _days_late(self, when: datetime, due: datetime | None) -> int:
-        """Return how many days have begun since the deadline, or 0 until its grace has ended."""
-        if due is None:
-            return 0
-        delay = when - due.replace(tzinfo=None)
-        if delay / timedelta(minutes=1) <= (self._settings.late or Late()).grace_minutes:
-            return 0
-        return math.ceil(delay / timedelta(days=1))
+    def _is_within_grace(self, when: datetime, due: datetime) -> bool:
+        minutes_late = (when - due.replace(tzinfo=None)) / timedelta(minutes=1)
+        return minutes_late <= (self._settings.late or Late()).grace_minutes
 
     def _late_by(self, days: int, arrival: Arrival) -> Arrival:
         late = self._settings.late

@@ -13,7 +13,7 @@ from raft_lab.tools.grading.assignment.choosing import Dated, counting_mark
 from raft_lab.tools.grading.assignment.correcting import corrected
 from raft_lab.tools.grading.assignment.lateness import Deadlines
 from raft_lab.tools.grading.assignment.settings import Settings
-from raft_lab.tools.grading.classroom.deadlines import files_with_work, order_of_arrival
+from raft_lab.tools.grading.classroom.deadlines import files_with_work, order_of_arrival, reported_time
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.levels.partial_credit import with_partial_credit
 from raft_lab.tools.grading.register import Course
@@ -97,6 +97,7 @@ def _result_of(
         graded_with=__version__,
         was_late=any(one.arrival.is_late for one in hand_ins),
         has_uncounted_files=not all(one.arrival.counts for one in hand_ins),
+        hand_ins=tuple((one.digest, reported_time(one.files)) for one in hand_ins),
     )
 
 

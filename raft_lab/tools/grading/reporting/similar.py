@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import field
 from functools import lru_cache
 from itertools import chain, combinations
-from math import log2
+from math import fsum, log2
 from typing import NamedTuple
 
 from raft_lab.base.values import Value
@@ -118,12 +118,13 @@ def _unlikely_matches(everyone: Sequence[Answers]) -> set[Answers]:
     with_answer = Counter(chain.from_iterable(everyone))
     with_exercise = Counter(exercise for exercise, _ in with_answer.elements())
     needed_bits = log2(len(everyone)) + MARGIN
+    bits = {answer: log2(with_exercise[answer[0]] / count) for answer, count in with_answer.items()}
+    answered = {answers: frozenset(dict(answers)) for answers in everyone}
     matches = set()
     for first, second in combinations(everyone, 2):
         same = first & second
-        rarity_bits = sum(log2(with_exercise[exercise] / with_answer[exercise, code]) for exercise, code in same)
-        answered_by_both = dict(first).keys() & dict(second).keys()
-        different_count = len(answered_by_both) - len(same)
+        rarity_bits = fsum(bits[answer] for answer in same)
+        different_count = len(answered[first] & answered[second]) - len(same)
         if rarity_bits - different_count >= needed_bits:
             matches.add(same)
     return matches
