@@ -28,7 +28,8 @@ class Request(StrEnum):
     Attributes:
         PROTECTIONS: list the protections that are in force. The reply is a list of names.
         IMPORT_CHECKS: import the module that students got with an instructor's own lesson. The reply is None.
-        LOAD: find an answer in a notebook's cells, and run its definition. The reply is a `Description`.
+        FIND: find the answers in a notebook's cells, but run nothing. The reply has a `Found` for each task.
+        LOAD: run the definition of one of these answers. The reply is a `Description`.
         LOAD_RECORDED: run a program that a check has recorded. The reply is a `Description`.
         STEPS: let a class of servers do some steps. The reply lists the changes or the `Failure` of each step.
         METHOD: call a method of a class of servers. The reply is a `Returned`.
@@ -41,6 +42,7 @@ class Request(StrEnum):
 
     PROTECTIONS = auto()
     IMPORT_CHECKS = auto()
+    FIND = auto()
     LOAD = auto()
     LOAD_RECORDED = auto()
     STEPS = auto()
@@ -93,14 +95,7 @@ class Description(TypedDict, total=False):
     """The reply to LOAD and LOAD_RECORDED: what the grader needs to know about an answer. Any key may be absent.
 
     Attributes:
-        answers: how many different answers the notebook has.
-        note: a remark for the report about where the answer was found.
-        left_out: a sentence about code that looks like an answer or its helper, but is not graded.
-        source: the answer's code, as the student wrote it.
-        digest: a hash of that code without its layout, so that the same answer is graded only once.
-        fingerprint: the code without its names and layout, to compare it with other students' answers.
-        missing: why the notebook has no answer.
-        started: whether the student has tried, if the answer is missing.
+        fingerprint: a recorded program without its names and layout, to compare it with other students' answers.
         failed: the error that the answer's definition raised.
         refused: why the answer is not allowed, for example because of a module that it imports.
         kind: what the answer is.
@@ -116,14 +111,7 @@ class Description(TypedDict, total=False):
         volatile: the same for its volatile fields.
     """
 
-    answers: int
-    note: str
-    left_out: str
-    source: str
-    digest: str
     fingerprint: str
-    missing: str
-    started: bool
     failed: str
     refused: str
     kind: Literal["class", "function", "value", "page"]

@@ -1,16 +1,13 @@
 """Grade the submissions of a class, on several cores or machines.
 
-Each student's result is saved as soon as it is available. If grading is started again, only missing results and changed
-submissions are graded. The results do not depend on where or in which order that happens.
+Each different answer is checked once, and marks are saved as soon as they are available. If grading is started again,
+only what is missing or has changed is graded. The results do not depend on where or in which order that happens.
 """
 
-import functools
-import itertools
 import sys
-from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from concurrent.futures import FIRST_COMPLETED, BrokenExecutor, Executor, Future, wait
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Callable, Collection, Iterator, Sequence
+from concurrent.futures import Executor
+from contextlib import AbstractContextManager, closing, nullcontext
 from dataclasses import replace
 from os import PathLike
 from pathlib import Path
@@ -18,20 +15,22 @@ from typing import NamedTuple
 
 from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.garbage import seldom_collecting
 from raft_lab.tools.grading.levels.partial_credit import with_partial_credit
-from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.marks.jobs import Grading
+from raft_lab.tools.grading.marks.marking import work_for_mark
+from raft_lab.tools.grading.marks.saved import SavedMarks
+from raft_lab.tools.grading.marks.sharing import AHEAD as AHEAD, SharedJobs, Unmarked
 from raft_lab.tools.grading.marks.uncounted import remarks_on_capstone
 from raft_lab.tools.grading.marks.unknown_tasks import remarks_on_unknown_tasks
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.own.trial import try_before_grading
 from raft_lab.tools.grading.register import Course
-from raft_lab.tools.grading.result_keys import key_of
+from raft_lab.tools.grading.result_keys import hand_in_key, result_key
 from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.tools.grading.submissions.names import file_name
 from raft_lab.tools.grading.submissions.submission import Submission, submission_of, submissions
-
-AHEAD = 64  # the number of answers that are handed to an executor in advance
 
 
 def grade(
@@ -78,25 +77,16 @@ def grade(
         RaftLabError: there is nothing to grade, there is no exercise of that name, `tasks` has a mistake, or this
             machine has a fault, such as a full disk. Such a fault never becomes a grade.
     """
-    from tqdm import tqdm
-
     course = course_of(tasks)
     names = known_names(exercises, course)
     try_before_grading(tasks, names, seed)
     everyone = _submissions(folder if handed_in is None else handed_in, student, course)
     if progress and exercises is None:
         sys.stderr.writelines(f"{remark}\n" for remark in remarks_on_capstone(everyone, names, course))
-    collector = _Collector(everyone, names, seed, keep, course)
-    to_grade = [submission for submission in everyone if submission.student not in collector.finished]
-    answers = itertools.product(to_grade, names)
-    mark_of = functools.partial(grade_answer, seed=seed, silence_s=silence_s, course=course)
-    interval_s = 0.1 if sys.stderr.isatty() else 60.0  # in a log, each update is a line
-    with tqdm(total=len(everyone) * len(names), disable=not progress, unit=" tasks", mininterval=interval_s) as bar:
-        bar.update(len(collector.finished) * len(names))
-        for submission, mark in _graded(answers, mark_of, executor):
-            bar.update()
-            collector.add(submission, mark)
-    results = [collector.result_of(submission) for submission in everyone]
+    collector = _Collector(everyone, Grading(course, names, seed, silence_s), SavedMarks(None))
+    if keep is not None:
+        collector.keep_results_in(Path(keep))
+    results = collector.mark_the_rest(lambda: nullcontext(executor), progress).results
     if partial_credit:
         results = [with_partial_credit(result) for result in results]
     return Results(tuple(results), course)
@@ -108,7 +98,7 @@ class Marked(NamedTuple):
     Attributes:
         results: one for each hand-in, in the same order.
         answers: how many started answers were marked now, because they had no saved mark.
-        different: how many of them differed from all earlier ones.
+        different: how many different ones were among them.
     """
 
     results: list[Result]
@@ -127,70 +117,99 @@ def mark_all(
     progress: bool = False,
     silence_s: float = SILENCE_S,
 ) -> Marked:
-    """Mark each exercise in each hand-in. A student may have several hand-ins."""
-    with start() as executor:
-        results = [
-            grade([one], exercises=exercises, tasks=course, seed=seed, executor=executor, progress=False).results[0]
-            for one in hand_ins
-        ]
-    count = sum(mark.started for result in results for mark in result.marks)
-    return Marked(results, count, count)
+    """Mark each exercise in each hand-in. A student may have several hand-ins.
+
+    Args:
+        hand_ins: what to mark.
+        exercises: names of tasks or levels, as `known_names` returns them.
+        course: the tasks and their points.
+        seed: chooses the random cases.
+        folder: where marks are saved between runs, or None.
+        start: provides the executor, or None for this process. It is called only if a mark is missing.
+        progress: whether to show a progress bar.
+        silence_s: how many seconds to wait for a reply from an answer that may never end.
+
+    Raises:
+        RaftLabError: this machine has a fault, such as a full disk. The marks so far stay saved.
+    """
+    with seldom_collecting():
+        collector = _Collector(hand_ins, Grading(course, tuple(exercises), seed, silence_s), SavedMarks(folder))
+    return collector.mark_the_rest(start, progress)
 
 
 class _Collector:
-    """Collects marks until a student's result is complete, and then saves it in the folder `keep`, if there is one.
+    """Collects the marks of hand-ins, which it knows by their numbers. It begins with the saved marks."""
 
-    Attributes:
-        finished: the complete results by student. From the start, they include the saved ones that are still valid.
-    """
+    def __init__(self, hand_ins: Sequence[Submission], grading: Grading, saved: SavedMarks) -> None:
+        self._hand_ins = hand_ins
+        self._grading = grading
+        self._saved = saved
+        self._keys = [hand_in_key(hand_in, grading.seed, grading.course) for hand_in in hand_ins]
+        self._marks = [
+            {name: mark for name in grading.exercises if (mark := saved.mark(result_key(key, [name])))}
+            for key in self._keys
+        ]
+        self._result_files: list[Path] = []
 
-    def __init__(
-        self,
-        everyone: Sequence[Submission],
-        exercises: Sequence[str],
-        seed: int,
-        keep: str | PathLike[str] | None,
-        course: Course,
-    ) -> None:
-        self._course = course
-        self._exercises = exercises
-        self._keys = {submission.student: key_of(submission, exercises, seed, course) for submission in everyone}
-        self._marks: defaultdict[str, dict[str, Mark]] = defaultdict(dict)
-        self._files: dict[str, Path] = {}
-        if keep is not None:
-            Path(keep).mkdir(parents=True, exist_ok=True)
-            self._files = {student: Path(keep, f"{file_name(student)}.json") for student in self._keys}
-        self.finished = _still_valid(self._files, self._keys)
+    def keep_results_in(self, folder: Path) -> None:
+        """Use the results in a folder that are still valid, and save each other result there once it is complete."""
+        folder.mkdir(parents=True, exist_ok=True)
+        self._result_files = [folder / f"{file_name(hand_in.student)}.json" for hand_in in self._hand_ins]
+        for file, key, marks in zip(self._result_files, self._keys, self._marks, strict=True):
+            try:
+                result = Result.load(file)
+            except RaftLabError:  # it is missing or damaged, so the student is graded again
+                continue
+            if result.key == result_key(key, self._grading.exercises):
+                marks.update({mark.exercise: mark for mark in result.marks})
 
-    def add(self, submission: Submission, mark: Mark) -> None:
-        student = submission.student
-        marks = self._marks[student]
-        marks[mark.exercise] = mark
-        if len(marks) < len(self._exercises):
-            return
-        in_order = tuple(marks[exercise] for exercise in self._exercises)
-        unread = tuple(notebook.complaint() for notebook in submission.notebooks if notebook.trouble)
-        self.finished[student] = Result(student, self._keys[student], in_order, unread, graded_with=__version__)
-        if student in self._files:
-            self.finished[student].save(self._files[student])
+    def mark_the_rest(self, start: Callable[[], AbstractContextManager[Executor | None]], progress: bool) -> Marked:
+        """Compute the marks that are missing, and return all results. The arguments are those of `mark_all`."""
+        from tqdm import tqdm
 
-    def result_of(self, submission: Submission) -> Result:
-        """Return a finished result. Its remarks are not saved with it, because a new deadline may change them."""
-        remarks = (*submission.remarks, *remarks_on_unknown_tasks(submission, self._course))
-        return replace(self.finished[submission.student], remarks=remarks)
+        unmarked = list(self._unmarked())
+        if not unmarked:
+            return Marked(self._results(), answers=0, different=0)
+        started = []
+        interval_s = 0.1 if sys.stderr.isatty() else 60.0  # in a log, each update is a line
+        with (
+            start() as executor,
+            tqdm(total=len(unmarked), disable=not progress, unit=" tasks", mininterval=interval_s) as bar,
+            closing(SharedJobs(self._grading, self._saved, executor).marks(unmarked)) as marks,
+        ):
+            for answer, mark in marks:
+                bar.update()
+                self._add(answer.hand_in, mark)
+                if mark.started:  # questions have no checks, so their summaries tell them apart
+                    started.append((mark.exercise, tuple(answer.checks) or mark.summary))
+        return Marked(self._results(), answers=len(started), different=len(set(started)))
 
+    def _unmarked(self) -> Iterator[Unmarked]:
+        for number, hand_in in enumerate(self._hand_ins):
+            for name in self._grading.exercises:
+                if name not in self._marks[number]:
+                    yield Unmarked(number, f"{name} of {hand_in.student}", work_for_mark(hand_in, name, self._grading))
 
-def _still_valid(files: Mapping[str, Path], keys: Mapping[str, str]) -> dict[str, Result]:
-    """Return the saved results that are for the same submission, grader, tasks, seed and exercises, by student."""
-    results = {}
-    for student, file in files.items():
-        try:
-            result = Result.load(file)
-        except RaftLabError:  # it is missing or damaged, so the student is graded again
-            continue
-        if result.key == keys[student]:
-            results[student] = result
-    return results
+    def _add(self, number: int, mark: Mark) -> None:
+        self._marks[number][mark.exercise] = mark
+        self._saved.add_mark(result_key(self._keys[number], [mark.exercise]), mark)
+        if self._result_files and len(self._marks[number]) == len(self._grading.exercises):
+            self._result(number).save(self._result_files[number])
+
+    def _result(self, number: int) -> Result:
+        hand_in = self._hand_ins[number]
+        key = result_key(self._keys[number], self._grading.exercises)
+        marks = tuple(self._marks[number][name] for name in self._grading.exercises)
+        unread = tuple(notebook.complaint() for notebook in hand_in.notebooks if notebook.trouble)
+        return Result(hand_in.student, key, marks, unread, graded_with=__version__)
+
+    def _results(self) -> list[Result]:
+        """Return all results with their remarks. These are not saved, because a new deadline may change them."""
+        results = []
+        for number, hand_in in enumerate(self._hand_ins):
+            remarks = (*hand_in.remarks, *remarks_on_unknown_tasks(hand_in, self._grading.course))
+            results.append(replace(self._result(number), remarks=remarks))
+        return results
 
 
 def _submissions(
@@ -231,37 +250,3 @@ def known_names(
                 f"there is no exercise {name!r}; the exercises are {', '.join(course.tasks)}{course.hint}"
             )
     return tuple(name for name in course.points if name in exercises)
-
-
-def _graded(
-    answers: Iterator[tuple[Submission, str]], mark_of: Callable[[Submission, str], Mark], executor: Executor | None
-) -> Iterator[tuple[Submission, Mark]]:
-    """Yield each submission with its mark for an exercise as soon as that is available."""
-    if executor is None:
-        for submission, name in answers:
-            yield submission, mark_of(submission, name)
-    else:
-        yield from _graded_by(executor, answers, mark_of)
-
-
-def _graded_by(
-    executor: Executor, answers: Iterator[tuple[Submission, str]], mark_of: Callable[[Submission, str], Mark]
-) -> Iterator[tuple[Submission, Mark]]:
-    """Keep `AHEAD` answers in the executor, and yield the results of those that finish."""
-    running: dict[Future[Mark], Submission] = {}
-    try:
-        while True:
-            for submission, name in itertools.islice(answers, AHEAD - len(running)):
-                running[executor.submit(mark_of, submission, name)] = submission
-            if not running:
-                return
-            for future in wait(running, return_when=FIRST_COMPLETED).done:
-                yield running.pop(future), future.result()
-    except BrokenExecutor as error:
-        raise RaftLabError(
-            f"a grading process was killed ({error}). Start grading again: saved results are not graded twice. If "
-            "the machine ran out of memory, use fewer workers"
-        ) from error
-    finally:
-        for future in running:
-            future.cancel()

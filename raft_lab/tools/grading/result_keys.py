@@ -3,16 +3,38 @@
 import functools
 import hashlib
 from collections.abc import Collection
+from dataclasses import astuple
 
 from raft_lab.base.lessons_folder import PACKAGE
+from raft_lab.tools.grading.marks.jobs import CheckAnswer, Grading, JudgeProgram
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.submissions.submission import Submission
 
 
-def key_of(submission: Submission, exercises: Collection[str], seed: int, course: Course = OURS) -> str:
-    """Return a text that differs whenever the result may differ."""
-    parts = [submission.digest(), grader_version(), course.version, str(seed), *sorted(exercises)]
-    return hashlib.sha256("\n".join(parts).encode()).hexdigest()
+def hand_in_key(submission: Submission, seed: int, course: Course = OURS) -> str:
+    """Return a text that differs whenever one of a submission's marks may differ."""
+    return hash_of(submission.digest(), grader_version(), course.version, seed)
+
+
+def result_key(hand_in: str, exercises: Collection[str]) -> str:
+    """Return the key of the marks for these exercises, given the `hand_in_key`."""
+    return hash_of(hand_in, sorted(exercises))
+
+
+def check_key(job: CheckAnswer | JudgeProgram, grading: Grading) -> str:
+    """Return a text that differs whenever a check's outcome may differ.
+
+    An instructor's check is made from the module of its lesson alone, so changes to other lessons do not matter.
+    """
+    course = grading.course
+    task = course.tasks.get(job.exercise)
+    own_checks = course.handouts[task.lesson].checks if task and task.lesson in course.handouts else ""
+    return hash_of(astuple(job), grader_version(), own_checks, course.points[job.exercise], grading.seed)
+
+
+def hash_of(*parts: object) -> str:
+    """Return a hash of texts, bytes, numbers and sequences of these."""
+    return hashlib.sha256(ascii(parts).encode()).hexdigest()
 
 
 @functools.cache
@@ -20,5 +42,5 @@ def grader_version() -> str:
     """Return a text that differs between versions of this package: a hash of its code and tables."""
     total = hashlib.sha256()
     for path in sorted((*PACKAGE.rglob("*.py"), *PACKAGE.rglob("*.toml"))):
-        total.update(str(path.relative_to(PACKAGE)).encode() + b"\0" + path.read_bytes())
+        total.update(path.relative_to(PACKAGE).as_posix().encode() + b"\0" + path.read_bytes())
     return total.hexdigest()[:16]

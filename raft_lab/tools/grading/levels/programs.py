@@ -18,7 +18,7 @@ from raft_lab.tools.programs.processes.machine import MachineFault
 from raft_lab.tools.programs.reporting.reports import lines_of_run, verdict_of
 from raft_lab.tools.programs.scenarios.results import ScenarioResult
 
-_BAD_LUCK = (FailureKind.KILLED, FailureKind.TIMED_OUT, FailureKind.NOT_STARTED)
+BAD_LUCK = (FailureKind.KILLED, FailureKind.TIMED_OUT, FailureKind.NOT_STARTED)
 """The failures that a busy machine can cause. The one that is most surely its fault comes first."""
 _FOREIGN = "Was it built for the grader's system? If it is a script, does its #! line name an interpreter there?"
 
@@ -50,7 +50,7 @@ def judge(files: Sequence[tuple[str, bytes]], exercise: str, seed: int) -> Level
     """
     with confined_copy(files) as copy:
         verdict = _attempt(copy.runner(), exercise, seed)
-        if verdict.failure_kind in _BAD_LUCK:  # give it a second chance
+        if verdict.failure_kind in BAD_LUCK:  # give it a second chance
             verdict = _attempt(copy.runner(), exercise, seed)
     if verdict.failure_kind is FailureKind.KILLED:  # a confined program cannot send a signal, so it is not to blame
         raise MachineFault("something else ended a program. If this machine is short of memory, use fewer workers")
@@ -65,7 +65,7 @@ def _bad_luck_in(attempt: Attempt) -> FailureKind | None:
     """Return a failure that the machine may have caused, in the run that goes wrong or in any scenario; or None."""
     runs = [attempt.counterexample, *(scenario.counterexample for scenario in attempt.scenarios)]
     failures = {run.violation.failure_kind for run in runs if run is not None}
-    return next((kind for kind in _BAD_LUCK if kind in failures), attempt.failure_kind)
+    return next((kind for kind in BAD_LUCK if kind in failures), attempt.failure_kind)
 
 
 def _attempt(runner: input_history.Runner, exercise: str, seed: int) -> LevelVerdict:

@@ -1,9 +1,9 @@
 """Check an answer and turn the verdict into a mark. The check runs here, the answer in a process of its own."""
 
 import re
-from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
-from typing import Any, cast
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+from typing import Any, TypeVar, cast
 
 from raft_lab import HandlerError
 from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
@@ -17,14 +17,12 @@ from raft_lab.course.proxies.asking import NO_ANSWER, AnswerFailure, Ended
 from raft_lab.course.proxies.protocol import Description, Request, StepInput, read_failure_kind
 from raft_lab.course.proxies.proxy import verdict_on
 from raft_lab.raft import Outcome
-from raft_lab.tools.grading.marks.drafts import is_the_draft, names_to_assign
+from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.results import MAX_CODE_CHARS, UNTESTED, Doubt, Mark
+from raft_lab.tools.grading.sandbox.excerpt import Excerpt
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES, REPEATS
-from raft_lab.tools.grading.sandbox.obstacles import OUT_OF_WORK, UNDEFINED
 from raft_lab.tools.grading.sandbox.sandbox import Sandbox
-from raft_lab.tools.grading.submissions.forms import Cell
-from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.programs.processes.machine import MachineFault, refuse_shortage
 
 REPEATED_STEPS = 500  # about how many steps are repeated in a new process, in which sets have another order
@@ -38,160 +36,141 @@ NOT_THE_SAME_VALUE = (
     "arguments: no random numbers, clock or globals, and not the order of a set (use sorted(…), min(…) or max(…))."
 )
 _OR_THE_ANSWER = "If this always happens at the same answer, move that file away and grade it by hand"
-_WHILE_LOOP = re.compile(r"^[ \t]*while\b", re.MULTILINE)
 _ADDRESS = re.compile(" at 0x[0-9a-f]+")  # an object's address in memory, which differs each time
 
+_Result = TypeVar("_Result")
 
-@dataclass
-class AnswerChecker:
-    """Marks the answers to one exercise in the cells of one notebook, or one answer that a check has recorded.
 
-    Only the answer's process parses the notebook. So the checker learns how many answers there are, and what their code
-    is, from the description that this process sends after it has loaded one.
+def find_answers(job: FindAnswers, grading: Grading) -> Searched:
+    """Search a notebook in a sandbox, since parsing a student's code is part of the risk."""
 
-    Attributes:
-        task: the exercise.
-        notebook: the file with the answers.
-        seed: chooses the random cases.
-        silence_s: how long to wait for each reply.
-        known: the marks of the student's answers so far, by their digests. These are not checked again.
-        recorded: the program to mark instead of the cells, or ''.
-        course: the course that has the exercise.
-        answer_count: how many answers the notebook has, according to the last description.
-        digest: a hash of the answer that is being marked. Copies of an answer have the same one.
-        fingerprint: the code in the last description, without its names and layout.
-        source: the same code as the student wrote it.
-    """
+    def search() -> Searched:
+        with Sandbox(JUDGES, grading.silence_s) as sandbox:
+            _import_checks(sandbox, job.exercises[0], grading.course)
+            return Searched(sandbox.ask(Request.FIND, job.cells, job.exercises, job.count))
 
-    task: Task
-    notebook: Notebook
-    seed: int
-    silence_s: float
-    known: Mapping[str, Mark] = field(default_factory=dict)
-    recorded: str = ""
-    course: Course = OURS
-    answer_count: int = field(default=1, init=False)
-    digest: str = field(default="", init=False)
-    fingerprint: str = field(default="", init=False)
-    source: str = field(default="", init=False)
+    try:
+        return _with_second_chance(search)
+    except (Ended, HandlerError) as error:
+        return Searched({}, trouble=f"The grader could not read the notebook's code. {error}")
+    except (MemoryError, OSError) as error:
+        refuse_shortage(error)
+        raise
 
-    def digest_and_mark(self, number: int) -> tuple[str, Mark]:
-        """Return an answer's digest, and its mark with its file and code. Answers are numbered from 0."""
-        self.digest = f"{self.notebook.name} {number}"  # unless the answer's process sends a better one
-        mark = _without_addresses(self._mark_with_second_chance(number))
-        return self.digest, replace(mark, notebook=self.notebook.name, code=self.fingerprint, source=self.source)
 
-    def _mark_with_second_chance(self, number: int) -> Mark:
-        """Try again if the answer's process was killed or silent, since the machine may have been busy or asleep."""
-        try:
-            return self.mark(number)
-        except Ended as ended:
-            if ended.kind not in (FailureKind.KILLED, FailureKind.TIMED_OUT):
-                return self.refused(str(ended))
-        try:
-            return self.mark(number)
-        except Ended as ended:
-            if ended.kind is FailureKind.KILLED:
-                raise MachineFault(f"{ended}. {_OR_THE_ANSWER}") from None
-            return self.refused(str(ended), is_endless=ended.kind is FailureKind.TIMED_OUT)
+def check_answer(job: CheckAnswer, grading: Grading) -> Checked:
+    """Check an answer. Raise a `MachineFault` if this machine cannot do that."""
+    checker = _Checker(job, grading)
+    try:
+        return _with_second_chance(checker.check)
+    except Ended as ended:
+        has_timed_out = ended.kind is FailureKind.TIMED_OUT
+        if checker.is_bare and not has_timed_out:  # its process ends at the first error
+            return Checked(mark=None)
+        return Checked(refused(checker.task, str(ended), is_endless=has_timed_out), is_repeatable=False)
 
-    def mark(self, number: int) -> Mark:
-        """Check one answer in a new sandbox.
+
+def refused(task: Task, reason: str, is_endless: bool = False) -> Mark:
+    """Return a mark without points that gives the reason, and asks the instructor to look at the answer."""
+    mark = _without_addresses(Mark(task.name, 0.0, task.points, passed=False, summary=reason))
+    return replace(mark, property=ENDLESS if is_endless else "", shown=UNTESTED, doubt=Doubt.UNTESTED)
+
+
+def _with_second_chance(attempt: Callable[[], _Result]) -> _Result:
+    """Try again if the sandbox's process was killed or silent, since the machine may have been busy or asleep."""
+    try:
+        return attempt()
+    except Ended as ended:
+        if ended.kind not in (FailureKind.KILLED, FailureKind.TIMED_OUT):
+            raise
+    try:
+        return attempt()
+    except Ended as ended:
+        if ended.kind is FailureKind.KILLED:
+            raise MachineFault(f"{ended}. {_OR_THE_ANSWER}") from None
+        raise
+
+
+def _import_checks(sandbox: Sandbox, task: str, course: Course) -> None:
+    if handout := course.handouts.get(course.tasks[task].lesson):  # the answer's process must never see a solution
+        sandbox.ask(Request.IMPORT_CHECKS, handout.module, handout.checks)
+
+
+class _Checker:
+    """Checks one answer. It does not know whose answer that is."""
+
+    def __init__(self, job: CheckAnswer, grading: Grading) -> None:
+        self.task = grading.course.tasks[job.exercise]
+        self.code = job.code
+        self.is_bare = isinstance(job.code, Excerpt) and job.code.is_bare
+        self.grading = grading
+
+    def check(self) -> Checked:
+        """Check the answer in a new sandbox.
 
         Raises:
             Ended: the answer's process is gone.
             MachineFault: this machine cannot check the answer.
         """
-        with Sandbox(JUDGES, self.silence_s) as sandbox:
+        with Sandbox(JUDGES, self.grading.silence_s) as sandbox:
             try:
-                return self._mark_in(sandbox, number)
+                return self._check_in(sandbox)
             except HandlerError as error:
-                return self.refused(str(error), is_endless=error.kind in TOO_MUCH_WORK)
+                mark = refused(self.task, str(error), is_endless=error.kind in TOO_MUCH_WORK)
             except (Ended, MachineFault):
                 raise
             except Exception as error:  # an error in the check must not affect other marks
                 refuse_shortage(error)
                 culprit = "raft_lab" if self.task.is_ours else "the instructor's task"
-                return self.refused(f"The check itself failed, which is a bug in {culprit}: {error!r}"[:300])
+                mark = refused(self.task, f"The check itself failed, which is a bug in {culprit}: {error!r}"[:300])
+        return Checked(mark=None) if self.is_bare else Checked(mark, is_repeatable=False)
 
-    def _mark_in(self, sandbox: Sandbox, number: int) -> Mark:
-        reply = self._load(sandbox, number, describe=True)
+    def _check_in(self, sandbox: Sandbox) -> Checked:
+        reply = self._load(sandbox, describe=True)
         if not isinstance(reply, dict):
-            return self.refused(NO_ANSWER)
+            raise HandlerError(NO_ANSWER)
         description = cast(Description, reply)
-        self._remember(description)
-        if self.digest in self.known:
-            return self.known[self.digest]
-        verdict = verdict_on(self.task, description, sandbox, self.seed)
-        mark = mark_of(self.task, verdict)
+        if self.is_bare and any(description.get(error) for error in ("failed", "refused", "impure")):
+            return Checked(mark=None)
+        verdict = verdict_on(self.task, description, sandbox, self.grading.seed)
+        mark = _without_addresses(mark_of(self.task, verdict))
         if sandbox.trouble:
             raise Ended(*sandbox.trouble)
-        if difference := self._differs_elsewhere(sandbox, number):
-            return self.refused(difference)
+        if difference := self._differs_elsewhere(sandbox):
+            return Checked(refused(self.task, difference), is_repeatable=False)
+        mark = replace(mark, code=str(description.get("fingerprint", ""))[:MAX_CODE_CHARS])
+        if mark.passed:
+            return Checked(mark)
         failures = _failures_in(verdict)
-        if not mark.passed and not failures.isdisjoint(
-            TOO_MUCH_WORK
-        ):  # so that tables list all endless answers together
+        if not failures.isdisjoint(TOO_MUCH_WORK):  # so that tables list all endless answers together
             mark = replace(mark, property=ENDLESS)
-        started = description.get("started") is not False  # the key is there only if no answer was found
-        if started and not mark.passed and not mark.points:
-            remark = self._doubt_about(mark, failures, description, sandbox)
-            mark = replace(mark, shown=remark, doubt=Doubt.UNTESTED if remark else None)
-        return replace(mark, started=started, note=str(description.get("note", ""))[:200])
-
-    def _doubt_about(self, mark: Mark, failures: set[FailureKind], description: Description, sandbox: Sandbox) -> str:
-        """Return why an instructor should look at an answer without points, or '' if it is known to be wrong."""
-        if cause := description.get("left_out") or self._obstacle(failures, sandbox):
-            return f"{UNTESTED} {str(cause)[:300]}".encode(errors="replace").decode()
         is_replayed_puzzle = isinstance(self.task.exercise, RunExercise) and description.get("kind") == "value"
         # The check of purity tries cases, too.
         is_endless = description.get("impure") and read_failure_kind(description.get("failure_kind"))
-        if mark.layer or is_endless or is_replayed_puzzle or is_the_draft(self.task.name, self.source, self.course):
-            return ""
-        return UNTESTED
+        return Checked(
+            mark,
+            shows_a_mistake=bool(mark.layer or is_endless or is_replayed_puzzle),
+            reached_step_limit=FailureKind.STEP_LIMIT in failures,
+            obstacle="" if mark.points else str(sandbox.ask(Request.OBSTACLE) or "")[:300],
+        )
 
-    def _obstacle(self, failures: set[FailureKind], sandbox: Sandbox) -> str:
-        """Return why a right answer could have failed as this one did, or ''."""
-        if FailureKind.STEP_LIMIT in failures and not _WHILE_LOOP.search(self.source):
-            return OUT_OF_WORK  # a `for` loop usually ends, so the answer may just be slow
-        obstacle = str(sandbox.ask(Request.OBSTACLE) or "")
-        own_mistakes = map(UNDEFINED.format, names_to_assign(self.task.name, self.course))
-        return "" if obstacle in own_mistakes else obstacle
+    def _load(self, sandbox: Sandbox, describe: bool) -> Any:
+        _import_checks(sandbox, self.task.name, self.grading.course)
+        request = Request.LOAD if isinstance(self.code, Excerpt) else Request.LOAD_RECORDED
+        return sandbox.ask(request, self.code, self.task.name, describe)
 
-    def _load(self, sandbox: Sandbox, number: int, describe: bool) -> Any:
-        if handout := self.course.handouts.get(self.task.lesson):  # the answer's process must never see a solution
-            sandbox.ask(Request.IMPORT_CHECKS, handout.module, handout.checks)
-        if self.recorded:
-            return sandbox.ask(Request.LOAD_RECORDED, self.recorded, self.task.name, describe)
-        without_output = [Cell(cell.names, cell.source) for cell in self.notebook.cells]
-        return sandbox.ask(Request.LOAD, without_output, self.task.name, number, describe)
-
-    def _remember(self, description: Description) -> None:
-        """Keep what a description says about the code. A student's code can forge it, so limit each part."""
-        count = description.get("answers")
-        self.answer_count = count if isinstance(count, int) else 1
-        self.fingerprint = str(description.get("fingerprint", ""))[:MAX_CODE_CHARS]
-        source = str(description.get("source", ""))[:MAX_CODE_CHARS]
-        self.source = source.encode(errors="replace").decode()  # half of a surrogate pair could not be saved
-        self.digest = str(description.get("digest", self.digest))[:100]
-
-    def refused(self, reason: str, is_endless: bool = False) -> Mark:
-        """Return a mark without points that gives the reason, and asks the instructor to look at the answer."""
-        mark = Mark(self.task.name, 0.0, self.task.points, passed=False, summary=reason)
-        return replace(mark, property=ENDLESS if is_endless else "", shown=UNTESTED, doubt=Doubt.UNTESTED)
-
-    def _differs_elsewhere(self, first: Sandbox, number: int) -> str:
+    def _differs_elsewhere(self, first: Sandbox) -> str:
         """Repeat a sample in a process whose sets have another order. Return what to say if results differ, or ''."""
         if self.task.is_capstone:  # a page may make any safe choice, so the order of its sets does not matter
             return ""
         if first.repeats:  # the answer is a function, and these are its calls
-            with Sandbox(REPEATS, self.silence_s) as second:
-                self._load(second, number, describe=False)
+            with Sandbox(REPEATS, self.grading.silence_s) as second:
+                self._load(second, describe=False)
                 gives_the_same = all(repeat(second) for repeat in first.repeats)
             return "" if gives_the_same else NOT_THE_SAME_VALUE
         if steps := _sample_of(first.known):  # it is a class of servers
-            with Sandbox(REPEATS, self.silence_s) as second:
-                self._load(second, number, describe=False)
+            with Sandbox(REPEATS, self.grading.silence_s) as second:
+                self._load(second, describe=False)
                 does_the_same = second.does(steps, to_the_end=True, are_alike=_are_alike)
             return "" if does_the_same else NOT_THE_SAME
         return ""  # there is nothing to repeat, as for a plain value

@@ -2,22 +2,35 @@
 
 A student may have several answers: in several files, in several cells of a notebook, and in the records that checks
 have left in its output. This module decides which of them are graded, and the best one counts.
+
+The functions that need a sandbox yield a job, and are resumed with its outcome. So `sharing.py` can do equal jobs once.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from itertools import islice
 from operator import attrgetter
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.nbgrader_cells import plays
-from raft_lab.tools.grading.levels.programs import judge
-from raft_lab.tools.grading.marks.checking import AnswerChecker, mark_of
+from raft_lab.tools.grading.levels.programs import BAD_LUCK, judge
+from raft_lab.tools.grading.marks.answers import answers_in, mark_of_answer, mark_of_record, mark_without_answer
+from raft_lab.tools.grading.marks.checking import check_answer, find_answers, mark_of
 from raft_lab.tools.grading.marks.choices import answer_in, mark_of_choice
 from raft_lab.tools.grading.marks.drafts import begun, has_only_the_lab
+from raft_lab.tools.grading.marks.jobs import (
+    CheckAnswer,
+    Checked,
+    FindAnswers,
+    Grading,
+    Job,
+    JobOutcome,
+    JudgeProgram,
+    Work,
+)
 from raft_lab.tools.grading.marks.shown import compared_with_output, records_of, shows_a_result
 from raft_lab.tools.grading.marks.skipped_answers import with_skipped_answer
 from raft_lab.tools.grading.register import OURS, Course
@@ -28,7 +41,6 @@ from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.programs.processes.machine import MachineFault
 
 MAX_ANSWERS = 10  # the most different answers of one student to one exercise that are graded, latest first
-MAX_ANSWERS_LOADED = 200  # the most answers that are loaded to find these, since many may be equal
 
 STILL_THE_DRAFT = "Not started: the answer's cell still contains the draft."
 NOT_SOLVED = "Not started: the notebook does not contain a solution of the puzzle."
@@ -40,20 +52,12 @@ FROM_THE_LAB = "The puzzle was solved in its lab, and saved with the notebook."
 _START_AGAIN = "Finished results are kept, and the same command continues from there"
 
 
-class _Grading(NamedTuple):
-    """The settings of `grade_answer`."""
-
-    course: Course
-    seed: int
-    silence_s: float
-
-
 class _Marks(NamedTuple):
     """The marks of one student's different answers to an exercise.
 
     Attributes:
         marks: in the order in which the answers were graded. Only the last one can have passed.
-        has_more: whether further answers were left out, because of `MAX_ANSWERS` or `MAX_ANSWERS_LOADED`.
+        has_more: whether further answers were left out, because of `MAX_ANSWERS`.
     """
 
     marks: list[Mark]
@@ -65,7 +69,6 @@ class _Marks(NamedTuple):
         return max(self.marks, key=lambda mark: (mark.points, len(mark.passed_scenarios())))
 
 
-@seldom_collecting()
 def grade_answer(
     submission: Submission, exercise: str, seed: int = 0, silence_s: float = SILENCE_S, course: Course = OURS
 ) -> Mark:
@@ -81,11 +84,47 @@ def grade_answer(
     Raises:
         MachineFault: this machine has a fault, such as a full disk, which must not become a grade.
     """
-    mark = _best_mark(submission, exercise, _Grading(course, seed, silence_s))
-    return with_skipped_answer(mark, submission, course)
+    grading = Grading(course, (exercise,), seed, silence_s)
+    work = work_for_mark(submission, exercise, grading)
+    outcome = None
+    while True:
+        try:
+            job = work.send(outcome)
+        except StopIteration as finished:
+            return cast(Mark, finished.value)
+        outcome = run_job(job, grading, f"{exercise} of {submission.student}")
 
 
-def _best_mark(submission: Submission, exercise: str, grading: _Grading) -> Mark:
+def work_for_mark(submission: Submission, exercise: str, grading: Grading) -> Work[Mark]:
+    """Compute the same mark as `grade_answer`, but leave the jobs to the caller."""
+    mark = yield from _best_mark(submission, exercise, grading)
+    return with_skipped_answer(mark, submission, grading.course)
+
+
+@seldom_collecting()
+def run_job(job: Job, grading: Grading, name: str) -> JobOutcome:
+    """Do a job. The `name` of the answer that needs it appears only in a `MachineFault`."""
+    try:
+        match job:
+            case FindAnswers():
+                return find_answers(job, grading)
+            case CheckAnswer():
+                return check_answer(job, grading)
+            case JudgeProgram():
+                return _judge_program(job, grading)
+    except MachineFault as fault:
+        raise MachineFault(f"{fault}. Grading stopped at {name}. {_START_AGAIN}") from None
+
+
+def _judge_program(job: JudgeProgram, grading: Grading) -> Checked:
+    verdict = judge(job.files, job.exercise, grading.seed)
+    mark = mark_of(job.exercise, verdict, grading.course)
+    mark = replace(mark, scenarios=verdict.scenarios, story=verdict.story, run=verdict.recording)
+    has_proof = verdict.passed or verdict.counterexample is not None  # a program that uses chance may have neither
+    return Checked(mark, is_repeatable=has_proof and verdict.failure_kind not in BAD_LUCK)
+
+
+def _best_mark(submission: Submission, exercise: str, grading: Grading) -> Work[Mark]:
     """Return the mark of the answer that counts, or one that says why there is none."""
     course = grading.course
     task = course.tasks.get(exercise)  # None for a level, to which the answer is a program
@@ -103,12 +142,10 @@ def _best_mark(submission: Submission, exercise: str, grading: _Grading) -> Mark
     if task and isinstance(task.exercise, Choice):  # the best of several answers must not count here
         return mark_of_choice(task, task.exercise, counting)
     note = _note_on_several_files(started, counting)
-    try:
-        if task:
-            return _grade_notebooks(task, counting, note, grading)
-        return _grade_programs(exercise, counting, note, grading)
-    except MachineFault as fault:
-        raise MachineFault(f"{fault}. Grading stopped at {exercise} of {submission.student}. {_START_AGAIN}") from None
+    if task:
+        return (yield from _grade_notebooks(task, counting, note, grading))
+    graded = yield from _marks_of_programs(exercise, counting)
+    return _with_note(graded.best, graded, note)
 
 
 def _notebooks_for(task: Task, submission: Submission, course: Course) -> list[Notebook]:
@@ -153,12 +190,12 @@ def _most_likely_file(files: Sequence[Notebook], task: Task | None) -> Notebook:
     return files[0]
 
 
-def _grade_notebooks(task: Task, notebooks: Sequence[Notebook], files_note: str, grading: _Grading) -> Mark:
+def _grade_notebooks(task: Task, notebooks: Sequence[Notebook], files_note: str, grading: Grading) -> Work[Mark]:
     """Return the best mark of the answers in the cells and, unless one of these passes, in the records."""
-    in_cells = _marks_of_cells(task, notebooks, grading)
+    in_cells = yield from _marks_of_cells(task, notebooks, grading)
     best = _with_doubt_about_others(in_cells.best, in_cells.marks)
     if not best.passed:
-        recorded = _marks_of_records(task, notebooks, grading)
+        recorded = yield from _marks_of_records(task, notebooks, grading)
         best = max([best, *recorded], key=attrgetter("points"))
     return compared_with_output(_with_note(best, in_cells, files_note), task, notebooks, grading.course)
 
@@ -172,54 +209,37 @@ def _with_doubt_about_others(best: Mark, marks: Sequence[Mark]) -> Mark:
     return replace(best, shown=remark, doubt=doubtful.doubt, started=True)
 
 
-def _grade_programs(level: str, programs: Sequence[Notebook], files_note: str, grading: _Grading) -> Mark:
-    """Return the best mark of these programs."""
-    graded = _marks_of_programs(level, programs, grading)
-    return _with_note(graded.best, graded, files_note)
-
-
-def _marks_of_cells(task: Task, notebooks: Sequence[Notebook], grading: _Grading) -> _Marks:
+def _marks_of_cells(task: Task, notebooks: Sequence[Notebook], grading: Grading) -> Work[_Marks]:
     """Mark the different answers in the cells of these notebooks, until one passes."""
-    by_digest: dict[str, Mark] = {}
-    course, seed, silence_s = grading
-    checkers = [
-        AnswerChecker(task, notebook, seed, silence_s, known=by_digest, course=course) for notebook in notebooks
-    ]
-    for loaded, (checker, number) in enumerate(_numbered_answers(checkers)):
-        if len(by_digest) == MAX_ANSWERS or loaded == MAX_ANSWERS_LOADED:
-            return _Marks(list(by_digest.values()), has_more=True)
-        digest, mark = checker.digest_and_mark(number)
-        if digest in by_digest:  # a copy of an earlier answer
-            continue
-        by_digest[digest] = mark
-        if mark.passed:
-            break
-    return _Marks(list(by_digest.values()))
+    marks: list[Mark] = []
+    digests: set[str] = set()
+    for notebook in notebooks:
+        found = yield from answers_in(notebook, task, MAX_ANSWERS + 1, grading)  # one more reveals `has_more`
+        if "missing" in found:
+            if len(marks) == MAX_ANSWERS:
+                return _Marks(marks, has_more=True)
+            marks.append(mark_without_answer(task, found, notebook))
+        new_answers = [answer for answer in found.get("answers", ()) if answer["digest"] not in digests]
+        for answer in new_answers:
+            if len(marks) == MAX_ANSWERS:
+                return _Marks(marks, has_more=True)
+            digests.add(answer["digest"])
+            mark = yield from mark_of_answer(task, answer, found, notebook, grading.course)
+            marks.append(mark)
+            if mark.passed:
+                return _Marks(marks)
+    return _Marks(marks)
 
 
-def _numbered_answers(checkers: Sequence[AnswerChecker]) -> Iterator[tuple[AnswerChecker, int]]:
-    """Yield each notebook's checker with the number of each of its answers."""
-    for checker in checkers:
-        number = 0
-        while number < checker.answer_count:  # the count is known only after the first answer has been marked
-            yield checker, number
-            number += 1
-
-
-def _marks_of_programs(level: str, programs: Sequence[Notebook], grading: _Grading) -> _Marks:
+def _marks_of_programs(level: str, programs: Sequence[Notebook]) -> Work[_Marks]:
     """Mark these programs, until one passes."""
     marks: list[Mark] = []
     for program in _without_copies(programs):
         if len(marks) == MAX_ANSWERS:
             return _Marks(marks, has_more=True)
-        verdict = judge(program.files, level, grading.seed)
-        mark = mark_of(level, verdict, grading.course)
-        marks.append(
-            replace(
-                mark, notebook=program.name, scenarios=verdict.scenarios, story=verdict.story, run=verdict.recording
-            )
-        )
-        if verdict.passed:
+        checked = yield JudgeProgram(level, program.files)
+        marks.append(replace(checked.mark, notebook=program.name))
+        if checked.mark.passed:
             break
     return _Marks(marks)
 
@@ -232,22 +252,21 @@ def _without_copies(programs: Sequence[Notebook]) -> list[Notebook]:
     return list(first.values())
 
 
-def _marks_of_records(task: Task, notebooks: Sequence[Notebook], grading: _Grading) -> Iterator[Mark]:
+def _marks_of_records(task: Task, notebooks: Sequence[Notebook], grading: Grading) -> Work[list[Mark]]:
     """Mark the different answers that checks have recorded in these notebooks, until one passes."""
     programs: dict[str, Notebook] = {}
     for notebook in notebooks:
         for record in records_of(task, notebook):
             if record.program:
                 programs.setdefault(record.program, notebook)
+    marks = []
     for program, notebook in islice(programs.items(), MAX_ANSWERS):
-        checker = AnswerChecker(
-            task, notebook, grading.seed, grading.silence_s, recorded=program, course=grading.course
-        )
-        _, mark = checker.digest_and_mark(0)  # a record has one answer, whatever its process claims
+        mark = yield from mark_of_record(task, program, notebook, grading.course)
         has_the_lab = any(plays(task, cell.source) for cell in notebook.cells)
-        yield replace(mark, note=FROM_THE_LAB if has_the_lab else FROM_THE_RECORD)
+        marks.append(replace(mark, note=FROM_THE_LAB if has_the_lab else FROM_THE_RECORD))
         if mark.passed:
-            return
+            break
+    return marks
 
 
 def _note_on_several_files(started: Sequence[Notebook], counting: Sequence[Notebook]) -> str:

@@ -10,12 +10,15 @@ In the grader:
 
 On both sides:
 
+    excerpt.py           the part of a notebook that an answer's process gets
     limits.py            how much an answer may use, and what is protected from it
 
 In the answer's process:
 
     worker.py            the fork server's program
     answer_process.py    loads the answer, and serves the grader's requests
+    parsing.py           parses a notebook's cells
+    locating.py          tells the grader where the answers are, from a process that runs none of them
     definitions.py       finds the answer in a notebook's cells
     slicing.py           chooses the statements on which the answer depends
     running.py           runs these statements, as a notebook would

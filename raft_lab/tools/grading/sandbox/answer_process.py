@@ -6,6 +6,7 @@ import dataclasses
 import functools
 import io
 import logging
+import os
 import pickle
 import random
 import sys
@@ -26,16 +27,18 @@ from raft_lab.course.records.program import run_program
 from raft_lab.raft.guard.work_limit import work_done
 from raft_lab.tools.grading.own.modules import run_as_module
 from raft_lab.tools.grading.sandbox.definitions import NoAnswer, find
+from raft_lab.tools.grading.sandbox.excerpt import Excerpt, Found
 from raft_lab.tools.grading.sandbox.fingerprint import fingerprint
 from raft_lab.tools.grading.sandbox.limits import Protection
+from raft_lab.tools.grading.sandbox.locating import located
 from raft_lab.tools.grading.sandbox.obstacles import OUT_OF_WORK, obstacle_behind, silent_obstacle
-from raft_lab.tools.grading.sandbox.running import run_answer
+from raft_lab.tools.grading.sandbox.running import run_answer, statements_of
 from raft_lab.tools.grading.sandbox.slicing import Statement
 from raft_lab.tools.grading.submissions.forms import Cell
 
 
 class AnswerProcess(Answerer):
-    """Replies to the grader's requests, which arrive on `line`. The first one says which answer to load."""
+    """Replies to the grader's requests, which arrive on `line`. It either finds answers, or runs one."""
 
     def __init__(self, line: socket, protections: list[Protection]) -> None:
         super().__init__(answer=None)
@@ -43,11 +46,13 @@ class AnswerProcess(Answerer):
         self.protections = protections
         self.tasks = dict(GRADED)
         self.statements: Sequence[Statement] = ()  # those of the notebook on which the answer depends
+        self.is_bare = False  # see `Excerpt`
         self.obstacle: str | None = None  # None until the answer fails for the first time
         self.handlers = {request: functools.partial(self._watched, do) for request, do in self.handlers.items()}
         self.handlers |= {
             Request.IMPORT_CHECKS: self.do_import_checks,
             Request.PROTECTIONS: self.do_protections,
+            Request.FIND: self.do_find,
             Request.LOAD: self.do_load,
             Request.LOAD_RECORDED: self.do_load_recorded,
             Request.OBSTACLE: self.do_obstacle,
@@ -77,6 +82,8 @@ class AnswerProcess(Answerer):
         try:
             return function(*arguments)
         except HandlerError as error:
+            if self.is_bare:  # the message would name a line that the student never wrote
+                os._exit(0)  # the grader then runs the answer as it was written
             if self.obstacle is None:
                 self.obstacle = OUT_OF_WORK if work_done() > self.work_allowed else obstacle_behind(error)
             raise
@@ -86,37 +93,42 @@ class AnswerProcess(Answerer):
         module = sys.modules[name] = run_as_module(name, code)
         self.tasks |= {task.name: task for task in module.__lesson__.tasks}
 
-    def do_load(self, cells: Sequence[Cell], task: str, number: int, describe: bool) -> Description:
-        """Find the answers in a notebook, and run the definition of one of them.
+    def do_find(self, cells: Sequence[Cell], tasks: Sequence[str], count: int) -> dict[str, Found]:
+        """Return up to `count` different answers to each of these tasks, without running anything."""
+        predefined = self._predefined()
+        found = {}
+        for name in tasks:
+            task = self.tasks[name]
+            try:
+                found[name] = located(find(cells, task, predefined, self.tasks), task, count)
+            except NoAnswer as error:
+                found[name] = Found(missing=error.reason, started=error.started)
+        return found
+
+    def do_load(self, excerpt: Excerpt, task: str, describe: bool) -> Description:
+        """Run the definition of an answer.
 
         Args:
-            cells: the notebook's code cells.
+            excerpt: the answer's code.
             task: the name of the exercise.
-            number: which of the notebook's answers to load, counted from 0.
             describe: whether the grader needs to make a proxy. It does not if it only repeats some steps.
         """
         _prepare_process(self.tasks[task], self.tasks.values())
-        predefined = _predefined_names() | {own.called: own.exercise for own in self.tasks.values() if not own.is_ours}
-        try:
-            notebook = find(cells, self.tasks[task], predefined, self.tasks)
-        except NoAnswer as error:
-            return Description(missing=error.reason, started=error.started)
-        about_code = Description(answers=len(notebook.answers), note=notebook.note, left_out=notebook.left_out)
-        with contextlib.suppress(Exception):  # such as a RecursionError: it must never cost points
-            answer = notebook.answers[number]
-            self.statements = answer.depends
-            about_code["digest"] = answer.digest()
-            about_code["fingerprint"] = fingerprint(statement.node for statement in answer.depends)
-            about_code["source"] = notebook.source_of(answer)
+        self.is_bare = excerpt.is_bare
+        self.statements = statements_of(excerpt)
+        predefined = self._predefined()
         if self.tasks[task].is_capstone:  # if a page lacks a name such as Entry, it must not get the engine's
             predefined = {name: predefined[name] for name in (self.tasks[task].called, "display")}
-        return about_code | self._load(lambda: run_answer(notebook, number, predefined), task, describe)
+        return self._load(lambda: run_answer(excerpt, self.statements, predefined), task, describe)
+
+    def _predefined(self) -> dict[str, Any]:
+        return _predefined_names() | {own.called: own.exercise for own in self.tasks.values() if not own.is_ours}
 
     def do_load_recorded(self, program: str, task: str, describe: bool) -> Description:
         """Run a program that a check has recorded. The other arguments are those of `do_load`."""
         _prepare_process(self.tasks[task], self.tasks.values())
-        about_code = Description(source=program)
-        with contextlib.suppress(Exception):  # as above
+        about_code = Description()
+        with contextlib.suppress(Exception):  # such as a RecursionError: it must never cost points
             *definitions, answer = ast.parse(program).body  # the last line only names the answer
             if isinstance(answer, ast.Expr) and isinstance(answer.value, ast.Constant):  # or it is a puzzle's line
                 definitions = ast.parse(f"{self.tasks[task].defines} = {answer.value.value!r}").body

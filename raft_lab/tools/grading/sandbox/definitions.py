@@ -1,6 +1,6 @@
 """Find the answers to an exercise in the cells of a notebook, and the statements on which each depends.
 
-This happens in the process in which the answer will run, since parsing students' code is part of the risk.
+This happens in a sandbox, since parsing students' code is part of the risk.
 """
 
 import __future__
@@ -12,14 +12,13 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from IPython.core.inputtransformer2 import TransformerManager
-
 from raft_lab.base.values import Value
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.register import cells_of_others
-from raft_lab.tools.grading.sandbox.slicing import Slicer, Statement
-from raft_lab.tools.grading.submissions.forms import CONFLICT, Cell
+from raft_lab.tools.grading.sandbox.parsing import parsed
+from raft_lab.tools.grading.sandbox.slicing import Statement
+from raft_lab.tools.grading.submissions.forms import Cell
 
 _HELPERS = (ast.FunctionDef, ast.ClassDef, ast.Import, ast.ImportFrom)
 _IN_ANOTHER_CELL = "The answer's own cell is missing. Another cell that defines the same name was graded."
@@ -54,8 +53,8 @@ class AnswerInCells(Value):
 
     def digest(self) -> str:
         """Return a hash of the answer's code, without its comments and layout."""
-        nodes = [self.value, *(statement.node for statement in self.depends)]
-        return hashlib.sha256("\n".join(map(ast.unparse, nodes)).encode()).hexdigest()
+        parts = [ast.unparse(self.value), *(statement.code for statement in self.depends)]
+        return hashlib.sha256(ascii(parts).encode()).hexdigest()
 
 
 class NotebookAnswers(Value):
@@ -136,14 +135,7 @@ class _Search:
         reserved_names = own_names | cells_of_others(task, namesakes)
         self.own_cells = [number for number, cell in enumerate(cells) if own_names.intersection(cell.names)]
         self.other_cells = [number for number, cell in enumerate(cells) if reserved_names.isdisjoint(cell.names)]
-        self.syntax_errors: dict[int, str] = {}
-        self.slicer = Slicer(predefined)
-        for number, cell in enumerate(cells):
-            try:
-                nodes = _parse_cell(cell.source, file_name_of(number)).body
-                self.slicer.add(number, [node for node in nodes if not (task.is_capstone and _is_demo(node))])
-            except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
-                self.syntax_errors[number] = _explain_syntax_error(error, cell.source)
+        self.slicer, self.syntax_errors = parsed(tuple(cells), frozenset(predefined), task.is_capstone)
 
     def checked_in(self, cells: Collection[int]) -> Iterator[AnswerInCells]:
         """Yield what these cells give to the exercise's check."""
@@ -251,11 +243,6 @@ class _Search:
         return self.slicer.needed(ast.Tuple([value, *others], ast.Load()), end)
 
 
-def _is_demo(node: ast.stmt) -> bool:
-    """Return whether this is the block with which a file tries out its class. It may run for minutes."""
-    return isinstance(node, ast.If) and ast.unparse(node.test) == "__name__ == '__main__'"
-
-
 def _checked_values(statement: ast.stmt, check_names: Collection[str]) -> Iterator[ast.expr]:
     """Yield the answer in each call of a check, such as `Mine` in `REQUEST_VOTE.check(Mine, seed=1)`."""
     for node in ast.walk(statement):
@@ -291,36 +278,3 @@ def _compiler_flags(statements: Iterable[Statement]) -> int:
         if is_from_future and "annotations" in statement.binds:
             return __future__.annotations.compiler_flag
     return 0
-
-
-def _parse_cell(source: str, file_name: str) -> ast.Module:
-    """Parse a cell as IPython does, with %magics, !commands and ?help. Line numbers stay the same."""
-    try:
-        return ast.parse(source, file_name)
-    except SyntaxError:
-        return ast.parse(_as_plain_python(source), file_name)
-
-
-def _as_plain_python(source: str) -> str:
-    # IPython would turn the code after %%time, %%capture or %time into a string, in which we could not find anything.
-    code = re.sub(r"(?m)^%%(?!script).*", "#", source)
-    code = re.sub(r"(?m)^( *)%time +", r"\1", code)
-    leading_space = source.removesuffix(source.lstrip())
-    blank_lines = "\n" * leading_space.count("\n")  # IPython removes these
-    ipython = TransformerManager()  # type: ignore[no-untyped-call]
-    return blank_lines + ipython.transform_cell(code)
-
-
-def _explain_syntax_error(error: Exception, source: str) -> str:
-    """Say why a cell cannot be parsed. Other errors than a `SyntaxError` usually mean that it is nested too deeply."""
-    reason = error.msg if isinstance(error, SyntaxError) else "too deep"
-    if CONFLICT.search(source):
-        reason = "it has marks of a merge conflict"
-    if isinstance(error, SyntaxError):
-        return f"{reason} (line {error.lineno})"
-    return reason
-
-
-def file_name_of(cell: int) -> str:
-    """Return the name under which a cell appears in error messages."""
-    return f"<cell {cell + 1}>"

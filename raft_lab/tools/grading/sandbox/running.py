@@ -4,25 +4,37 @@ import ast
 import linecache
 import sys
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from types import ModuleType
 from typing import Any
 
-from raft_lab.tools.grading.sandbox.definitions import NotebookAnswers, file_name_of
-from raft_lab.tools.grading.sandbox.slicing import UNKNOWN_NAMES, Statement
+from raft_lab.tools.grading.sandbox.excerpt import Excerpt
+from raft_lab.tools.grading.sandbox.parsing import file_name_of, parse_cell
+from raft_lab.tools.grading.sandbox.slicing import UNKNOWN_NAMES, Slicer, Statement
 
 _UNDEFINED = object()
 
 
-def run_answer(notebook: NotebookAnswers, number: int, predefined: Mapping[str, Any]) -> Any:
-    """Run what one of a notebook's answers depends on, and return the answer. The `predefined` names need no import."""
-    answer = notebook.answers[number]
+def statements_of(excerpt: Excerpt) -> list[Statement]:
+    """Return the statements on which an answer depends, in order."""
+    cells = [parse_cell(source, file_name_of(number)).body for number, source in enumerate(excerpt.cells)]
+    slicer = Slicer(ours=())
+    statements = []
+    for cell, number, is_guess in excerpt.statements:
+        slicer.add(cell, [cells[cell][number]])
+        statements.append(replace(slicer.statements[-1], number=number, is_guess=is_guess))
+    return statements
+
+
+def run_answer(excerpt: Excerpt, statements: Sequence[Statement], predefined: Mapping[str, Any]) -> Any:
+    """Run an excerpt's statements, and return the answer. The `predefined` names need no import."""
     module = sys.modules["__main__"] = ModuleType("__main__")  # as in a notebook
     namespace = vars(module)
     namespace |= predefined
-    for cell_number, cell in enumerate(notebook.cells):
-        _remember_for_tracebacks(file_name_of(cell_number), cell.source)
-    _Kernel(namespace, notebook.compiler_flags).run(answer.depends)
-    expression = compile(ast.Expression(answer.value), file_name_of(answer.cell), "eval")
+    for number, source in enumerate(excerpt.cells):
+        _remember_for_tracebacks(file_name_of(number), source)
+    _Kernel(namespace, excerpt.compiler_flags).run(statements)
+    expression = compile(excerpt.value, file_name_of(excerpt.cell), "eval")
     return eval(expression, namespace)  # noqa: S307  this is what the process is for
 
 

@@ -9,7 +9,7 @@ import ast
 import builtins
 import symtable
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from functools import cached_property
 from typing import NamedTuple
@@ -30,7 +30,9 @@ class Statement(Value):
     Attributes:
         place: its number in the notebook.
         cell: the number of its cell.
+        number: its number in that cell.
         node: its syntax tree.
+        code: its code without comments and layout.
         binds: the names that it defines. They include `UNKNOWN_NAMES` if it may define others.
         needs: the names that it uses, now or when its functions are called.
         changes: the names whose values it, or one of its functions, may change.
@@ -40,7 +42,9 @@ class Statement(Value):
 
     place: int
     cell: int
+    number: int
     node: ast.stmt
+    code: str
     binds: frozenset[str]
     needs: frozenset[str]
     changes: frozenset[str]
@@ -75,15 +79,16 @@ class Slicer:
 
     # Reading the cells
 
-    def add(self, cell: int, nodes: Iterable[ast.stmt]) -> None:
+    def add(self, cell: int, nodes: Sequence[ast.stmt]) -> None:
         """Read the statements of the next cell."""
-        with_names = [(node, _global_names(node)) for node in nodes]  # if one of them is not valid, none is added
-        for node, names in with_names:
-            statement = self._statement(cell, node, names)
+        codes = [ast.unparse(node) for node in nodes]
+        names = list(map(_global_names, nodes, codes))  # if one of them is not valid, none is added
+        for number, node in enumerate(nodes):
+            statement = self._statement(cell, number, node, codes[number], names[number])
             self.statements.append(statement)
             self._note_what_names_mean(statement)
 
-    def _statement(self, cell: int, node: ast.stmt, names: "_GlobalNames") -> Statement:
+    def _statement(self, cell: int, number: int, node: ast.stmt, code: str, names: "_GlobalNames") -> Statement:
         effects = _Effects(node, self._ours, self._modules)
         changes = effects.changes & (names.needs | names.binds)  # without local variables
         changes |= names.assigned_by_functions
@@ -95,7 +100,9 @@ class Slicer:
         return Statement(
             place=len(self.statements),
             cell=cell,
+            number=number,
             node=node,
+            code=code,
             binds=frozenset(binds),
             needs=frozenset(names.needs),
             changes=frozenset(changes),
@@ -129,7 +136,7 @@ class Slicer:
         chosen: dict[int, Statement] = {}
         covered_from: dict[str, int] = {}  # for each name, the place from which its statements are already chosen
         # The names whose statements are still to be found, each with the place at which it is used
-        waiting = [(name, end) for name in sorted(_global_names(ast.Expr(expression)).needs)]
+        waiting = [(name, end) for name in sorted(_global_names(expression, ast.unparse(expression)).needs)]
         while waiting:
             name, used_at = waiting.pop()
             start = self._last_replacement(name, before=min(used_at, end))  # a chosen statement may be below `end`
@@ -209,8 +216,8 @@ class _GlobalNames(NamedTuple):
     assigned_by_functions: set[str]
 
 
-def _global_names(node: ast.AST) -> _GlobalNames:
-    top_level = symtable.symtable(ast.unparse(node), "<cell>", "exec")
+def _global_names(node: ast.AST, code: str) -> _GlobalNames:
+    top_level = symtable.symtable(code, "<cell>", "exec")
     binds = {symbol.get_name() for symbol in top_level.get_symbols() if symbol.is_assigned() or symbol.is_imported()}
     if isinstance(node, ast.ImportFrom) and any(alias.name == "*" for alias in node.names):
         binds.add(UNKNOWN_NAMES)

@@ -1,0 +1,85 @@
+"""Mark one answer of one student: ask for its check, which others may share, and add what is the student's own."""
+
+import re
+from dataclasses import replace
+
+from raft_lab.course.exercises.choice import Choice
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.tools.grading.marks.checking import refused
+from raft_lab.tools.grading.marks.drafts import is_the_draft, names_to_assign
+from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched, Work
+from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.results import MAX_CODE_CHARS, UNTESTED, Doubt, Mark
+from raft_lab.tools.grading.sandbox.excerpt import Found, Located, as_written, bare
+from raft_lab.tools.grading.sandbox.obstacles import OUT_OF_WORK, UNDEFINED
+from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+
+_WHILE_LOOP = re.compile(r"^[ \t]*while\b", re.MULTILINE)
+
+
+def answers_in(notebook: Notebook, task: Task, count: int, grading: Grading) -> Work[Found]:
+    """Find up to `count` different answers. All tasks of a lesson ask for the same job, so it is done only once."""
+    without_output = tuple(Cell(cell.names, cell.source) for cell in notebook.cells)
+    of_the_lesson = tuple(
+        other.name
+        for other in grading.course.tasks_of(task.lesson)
+        if other.name in grading.exercises and not isinstance(other.exercise, Choice)
+    )
+    searched: Searched = yield FindAnswers(of_the_lesson, without_output, count)
+    if searched.trouble and len(of_the_lesson) > 1:  # the answer to another task may be to blame
+        searched = yield FindAnswers((task.name,), without_output, count)
+    return Found(missing=searched.trouble, started=True) if searched.trouble else searched.found[task.name]
+
+
+def mark_without_answer(task: Task, found: Found, notebook: Notebook) -> Mark:
+    """Return the mark that says why no answer was found."""
+    mark = replace(refused(task, found["missing"][:1000]), notebook=notebook.name)
+    return mark if found["started"] else replace(mark, started=False, shown="", doubt=None)
+
+
+def mark_of_answer(task: Task, answer: Located, found: Found, notebook: Notebook, course: Course) -> Work[Mark]:
+    """Mark an answer in a notebook's cells.
+
+    It runs without its comments and layout, so that answers which differ only in these share a check. If it raises an
+    error, it runs again as it was written, because the message must quote the student's own line.
+    """
+    checked = Checked(mark=None)
+    if excerpt := bare(answer):
+        checked = yield CheckAnswer(task.name, excerpt)
+    if checked.mark is None:
+        checked = yield CheckAnswer(task.name, as_written(answer, [cell.source for cell in notebook.cells]))
+    mark = _own_mark(checked, answer["source"], found["left_out"], course)
+    return replace(mark, notebook=notebook.name, code=answer["fingerprint"], note=found["note"])
+
+
+def mark_of_record(task: Task, program: str, notebook: Notebook, course: Course) -> Work[Mark]:
+    """Mark a program that a check has recorded in a notebook."""
+    checked = yield CheckAnswer(task.name, program)
+    return replace(_own_mark(checked, program, "", course), notebook=notebook.name)
+
+
+def _own_mark(checked: Checked, source: str, left_out: str, course: Course) -> Mark:
+    """Add the student's code. Ask the instructor to look at an answer without points that is not known to be wrong."""
+    assert checked.mark is not None  # only a bare excerpt can lack a mark
+    mark = replace(checked.mark, source=_savable(source[:MAX_CODE_CHARS]))
+    if mark.passed or mark.points or mark.doubt:
+        return mark
+    if cause := left_out or _obstacle(checked, mark, course):
+        return replace(mark, shown=_savable(f"{UNTESTED} {cause[:300]}"), doubt=Doubt.UNTESTED)
+    if checked.shows_a_mistake or is_the_draft(mark.exercise, mark.source, course):
+        return mark
+    return replace(mark, shown=UNTESTED, doubt=Doubt.UNTESTED)
+
+
+def _obstacle(checked: Checked, mark: Mark, course: Course) -> str:
+    """Return why a right answer could have failed as this one did, or ''."""
+    if checked.reached_step_limit and not _WHILE_LOOP.search(mark.source):
+        return OUT_OF_WORK  # a `for` loop usually ends, so the answer may just be slow
+    own_mistakes = map(UNDEFINED.format, names_to_assign(mark.exercise, course))
+    return "" if checked.obstacle in own_mistakes else checked.obstacle
+
+
+def _savable(text: str) -> str:
+    """Replace each half of a surrogate pair, which could not be saved."""
+    return text.encode(errors="replace").decode()
