@@ -42,7 +42,7 @@ def test_results_of_the_zip_file_are_reused_for_its_folder(tmp_path: Path, monke
 
     with zipfile.ZipFile(path) as archive:
         archive.extractall("unpacked")
-    monkeypatch.setattr(grading, "grade_answer", lambda *_: pytest.fail("an answer was graded again"))
+    monkeypatch.setattr(grading, "work_for_mark", lambda *_: pytest.fail("an answer was graded again"))
     assert main(["grade", "unpacked", *options]) == 0
     assert Path("grades.csv").read_text(encoding="utf-8") == table
 

@@ -99,8 +99,8 @@ def test_a_change_of_the_code_changes_the_key_of_saved_results(module, monkeypat
     read = Path.read_bytes
     monkeypatch.setattr(result_keys, "grader_version", result_keys.grader_version.__wrapped__)  # without its cache
     submission = Submission("ada", ())
-    before = result_keys.key_of(submission, ["tally"], seed=0)
+    before = result_keys.hand_in_key(submission, seed=0)
 
     monkeypatch.setattr(Path, "read_bytes", lambda path: b"other code" if path == changed else read(path))
 
-    assert result_keys.key_of(submission, ["tally"], seed=0) != before
+    assert result_keys.hand_in_key(submission, seed=0) != before

@@ -235,7 +235,7 @@ def test_changed_tasks_are_graded_again_and_unchanged_ones_are_not(term, tmp_pat
     assert points(EXAMPLE) == [1, 0, 0, 1]
     changed = EXAMPLE.replace('right="One"', 'right="Two"')
     assert points(changed) == [0, 1, 0, 0]
-    monkeypatch.setattr(grader, "grade_answer", lambda *_, **__: pytest.fail("an answer was graded again"))
+    monkeypatch.setattr(grader, "work_for_mark", lambda *_, **__: pytest.fail("an answer was graded again"))
     assert points(changed) == [0, 1, 0, 0]
 
 

@@ -30,8 +30,10 @@ from raft_lab.raft.state import Disk
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.saved import outcomes
 from raft_lab.tools.grading.assign import split
-from raft_lab.tools.grading.marks.checking import NOT_THE_SAME, AnswerChecker, mark_of
+from raft_lab.tools.grading.marks.checking import NOT_THE_SAME, _Checker, mark_of
+from raft_lab.tools.grading.marks.jobs import CheckAnswer, Grading
 from raft_lab.tools.grading.marks.marking import MAX_ANSWERS, THE_BEST, TOO_MANY, grade_answer
+from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.results import UNTESTED
 from raft_lab.tools.grading.sandbox import confinement, fork_server, seccomp, worker
 from raft_lab.tools.grading.sandbox.fork_server import ForkServer
@@ -337,27 +339,15 @@ def test_where_the_own_cell_is_right_tries_elsewhere_cost_nothing():
     assert earned.note == ""
 
 
-def test_an_answer_is_not_graded_without_an_end_because_it_stands_there_very_often(monkeypatch):
-    marks = []
-    monkeypatch.setattr(AnswerChecker, "mark", lambda self, _: marks.append(1) or mark_without_points(self))
-    graded([(WHERE, WRONG_VOTE)] * 40)
-    assert len(marks) == MAX_ANSWERS
-
-
 @pytest.mark.parametrize(("count", "said"), [(MAX_ANSWERS, (THE_BEST, UNTESTED)), (MAX_ANSWERS + 1, ("", TOO_MANY))])
 def test_the_report_speaks_of_too_many_answers_only_if_one_was_not_graded(count, said):
     mark = graded([(WHERE, f"Mine = {number}") for number in range(count)])
     assert (mark.note, mark.shown) == said
 
 
-def test_the_report_speaks_of_too_many_answers_if_copies_hide_the_others(monkeypatch):
-    monkeypatch.setattr("raft_lab.tools.grading.marks.marking.MAX_ANSWERS_LOADED", 2)
-    assert graded([(WHERE, "Mine = 1")] * 3).shown == TOO_MANY
-
-
-def mark_without_points(checker):
-    checker.answer_count = 10**9  # what an answer's process may say, whatever is true
-    return checker.refused("It is wrong.")
+def test_copies_of_an_answer_do_not_hide_another_one():
+    mark = graded([(WHERE, "Mine = 2")] + [(WHERE, "Mine = 1")] * 250)
+    assert (mark.note, mark.shown) == (THE_BEST, UNTESTED)
 
 
 def test_an_answer_in_another_cell_is_found():
@@ -583,7 +573,7 @@ def test_a_sandbox_that_is_closed_remembers_nothing():
     """Classes are remembered here and there, by what they are asked; what is behind them must not be."""
     graded = GRADED["up-to-date"]
     cell = answer_cells.solved(graded)
-    request = (Request.LOAD, [Cell((graded.cell,), cell)], "up-to-date", 0, True)
+    request = (Request.LOAD_RECORDED, f"from raft_lab.course import UP_TO_DATE\n{cell}\nMine", "up-to-date", True)
     with Sandbox() as box:
         answer = for_class(box.ask(*request), graded.exercise.base, box)
         answer.step(small_situations("RequestVote")[0].state, small_situations("RequestVote")[0].event)
@@ -592,15 +582,15 @@ def test_a_sandbox_that_is_closed_remembers_nothing():
 
 
 def test_what_was_not_done_since_all_took_too_long_is_not_compared_with_what_another_process_does():
-    graded, handed_in = GRADED["request-vote"], submission("request-vote", RIGHT["request-vote"])
-    checker = AnswerChecker(graded, handed_in.notebooks[0], 0, 20.0)
+    program = "\n".join([SETUP["request-vote"], RIGHT["request-vote"], "Mine"])
+    checker = _Checker(CheckAnswer("request-vote", program), Grading(OURS, ("request-vote",), 0, 20.0))
     situation = small_situations("RequestVote")[0]
     asked = StepInput(((), ()), situation.state, situation.event, 0)
     with Sandbox() as box:
         box.known[asked] = AnswerFailure("it did too much", FailureKind.TOTAL_LIMIT)
-        assert not checker._differs_elsewhere(box, 0)
+        assert not checker._differs_elsewhere(box)
         box.known[asked] = AnswerFailure("it failed")
-        assert checker._differs_elsewhere(box, 0) == NOT_THE_SAME
+        assert checker._differs_elsewhere(box) == NOT_THE_SAME
 
 
 @pytest.mark.parametrize(

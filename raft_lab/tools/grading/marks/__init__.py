@@ -4,7 +4,11 @@ The files:
 
     marking.py          which of a student's answers to an exercise counts
     drafts.py           whether the student has started the exercise
-    checking.py         the mark of one answer, which runs in sandbox/
+    answers.py          the mark of one answer, with what is the student's own
+    jobs.py             the pieces of work that need a sandbox
+    checking.py         does these jobs for notebooks, with sandbox/
+    sharing.py          does equal jobs of different students once
+    saved.py            keeps marks between runs
     choices.py          the mark of a multiple-choice question
     unknown_tasks.py    tasks in a submission that the course does not have
     uncounted.py        a capstone that was started, but is not graded

@@ -191,7 +191,7 @@ def _are_alike(first: Outcome | AnswerFailure | None, second: Outcome | AnswerFa
     """Compare two outcomes as a notebook's check does. Messages may leave in any order, such as that of a set."""
     if isinstance(first, AnswerFailure) or isinstance(second, AnswerFailure):
         return first == second
-    return as_bag(first) == as_bag(second)
+    return first == second or as_bag(first) == as_bag(second)
 
 
 def _failures_in(verdict: Verdict) -> set[FailureKind]:

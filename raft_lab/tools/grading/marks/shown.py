@@ -51,7 +51,7 @@ def shows_a_result(task: Task, notebook: Notebook, course: Course) -> bool:
 def results_shown(task: Task, notebook: Notebook, course: Course) -> Iterator[Shown]:
     """Yield every result that a notebook shows for a task, however the cell has called the check."""
     for cell in notebook.cells:
-        if _is_about_a_twin(task, cell, course):
+        if not (cell.shown or cell.records) or _is_about_a_twin(task, cell, course):
             continue
         is_about_task = _is_only_about(task, cell)
         for line in cell.shown.splitlines():

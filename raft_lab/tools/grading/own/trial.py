@@ -21,7 +21,6 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.homework import Declaration
 from raft_lab.course.lessons.answer_cells import solved
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.tools.grading.marks.checking import AnswerChecker
 from raft_lab.tools.grading.marks.drafts import handed_out
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.own.declared import blaming
@@ -153,7 +152,7 @@ def _unnoticed_changes(task: Task, course: Course, seed: int) -> str:
 def _mark_of(mutant: Mutant, task: Task, course: Course, seed: int) -> Mark:
     """Check a mutant in the sandbox, because a changed loop may never end, or fill the memory."""
     notebook = Notebook(f"{task.lesson}.ipynb", (Cell((task.cell,), mutant.cell),))
-    return AnswerChecker(task, notebook, seed, _PATIENCE_S, course=course).mark(0)
+    return grade_answer(Submission("a changed solution", (notebook,)), task.name, seed, _PATIENCE_S, course)
 
 
 def _verdict_on(answer: Any, task: Task, seed: int) -> Verdict:
