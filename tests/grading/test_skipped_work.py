@@ -97,7 +97,8 @@ def test_one_student_is_not_given_the_answers_of_the_whole_class(path):
         file = Path("class", path.format(student))
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(OTHER, encoding="utf-8")
-    with pytest.raises(RaftLabError, match="seems to contain the work of several students"):
-        submission_of("class", "ben")
+    assert len(submission_of("class", "ben").notebooks) == 1
+    with pytest.raises(RaftLabError, match="Did you mean ben"):
+        submission_of("class", "bne")
     assert len(submission_of("class", "me").notebooks) == 2
     assert len(submission_of(Path("class").rename("ben"), "ben").notebooks) == 2  # it is Ben's own folder

@@ -13,9 +13,10 @@ import json
 import re
 import shutil
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
+from unicodedata import normalize
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
@@ -63,6 +64,17 @@ class Download(Value):
             return self.path.name
         return f"{self.kept_at.parent.name}/{self.kept_at.name}"
 
+    @contextmanager
+    def naming_errors(self) -> Iterator[None]:
+        """Make errors name the path that the instructor gave, or say how to remove a copy that cannot be used."""
+        try:
+            yield
+        except RaftLabError as error:
+            message = str(error).replace(str(self.path), str(self.new_from or self.path))
+            if self.kept_at and not self.new_from:
+                message = f"{message.removesuffix('.')}. First move {self.kept_at} out of the assignment's folder."
+            raise RaftLabError(message) from None
+
 
 def all_downloads(
     folder: Path,
@@ -97,7 +109,7 @@ def all_downloads(
             owner = _owner(path, student, roster)
             content = fingerprint(path)
             candidates = [kept for kept in downloads if kept.student == owner and _can_have_notes(kept)]
-            download = next((kept for kept in candidates if fingerprint(kept.path) == content), None)
+            download = next((kept for kept in candidates if _has_content(kept, content)), None)
             if download is None:
                 download = _copied(path, _place_for(path, content, owner, folder), owner, transaction)
         others = [other for other in downloads if other is not download]
@@ -122,6 +134,11 @@ def _kept_in(downloads: Path, roster: Roster | None) -> Iterator[Download]:
 
 def _can_have_notes(download: Download) -> bool:
     return download.kept_at is not None and download.kept_at.parent.name != DOWNLOADS
+
+
+def _has_content(kept: Download, content: str) -> bool:
+    with kept.naming_errors():
+        return fingerprint(kept.path) == content
 
 
 def _is_copy(path: Path, kept: Download) -> bool:
@@ -169,7 +186,7 @@ def _place_for(path: Path, content: str, owner: str, folder: Path) -> Path:
     own_folder = f"{words}-{_short_hash(ascii((content, owner)).encode())}"
     if name.lower() == _NOTES:
         name = f"_{name}"
-    return folder / DOWNLOADS / own_folder / NOT_IN_NAMES_ON_WINDOWS.sub("_", name)
+    return folder / DOWNLOADS / own_folder / NOT_IN_NAMES_ON_WINDOWS.sub("_", normalize("NFC", name))
 
 
 def _short_hash(data: bytes) -> str:

@@ -5,6 +5,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from itertools import product
 from pathlib import Path
 from typing import NamedTuple
 
@@ -20,6 +21,7 @@ from raft_lab.tools.grading.submissions.cache import CachedReader
 from raft_lab.tools.grading.submissions.folders import File, Folders
 from raft_lab.tools.grading.submissions.inventory import fingerprint
 from raft_lab.tools.grading.submissions.left_out import LeftOut, Reason, never_listed
+from raft_lab.tools.grading.submissions.listing import is_single_file
 from raft_lab.tools.grading.submissions.one_student import files_of, names_of_work
 from raft_lab.tools.grading.submissions.submission import Submission, refuse_packed_class
 
@@ -90,14 +92,11 @@ def hand_ins(
     remarks: list[str] = []
     cache_files = set()
     for download in sorted(downloads, key=lambda download: download.name):
-        try:
+        with download.naming_errors():
             contents = _read(download, course, programs, roster, cache)
-        except RaftLabError as error:  # the instructor does not know the path of a staged copy
-            raise RaftLabError(
-                str(error).replace(str(download.path), str(download.new_from or download.path))
-            ) from None
         if download.new_from:
             _refuse_other_homework(download.new_from, contents.submissions, course, exercises, programs)
+            _refuse_other_class(download.new_from, contents.submissions, roster)
         names = [submission.student for submission in contents.submissions]
         worksheets = [Roster(path).among(names) for path in download.worksheets]
         for submission in contents.submissions:
@@ -105,10 +104,8 @@ def hand_ins(
         skipped += contents.skipped
         remarks += contents.remarks
         cache_files.add(contents.cache_file)
-    if cache and not any(download.student and not download.kept_at for download in downloads):
-        with suppress(OSError):
-            for unused in set(cache.glob("*.json.gz")) - cache_files:
-                unused.unlink()
+    if cache and any(not download.student for download in downloads):
+        _remove_all_but(cache_files, cache)
 
     names = sorted({arrival.submission.student for arrival in everything})
     roster = roster.among(names) if roster else None
@@ -117,6 +114,7 @@ def hand_ins(
         skipped = [file._replace(student=roster.listed_as(file.student)) if file.student else file for file in skipped]
         remarks += _about_names(names, roster)
         remarks += _about_worksheets(by_student, roster)
+    remarks += _about_double_owners(downloads)
     remarks += _about_skipped(skipped)
     submissions = {student: [arrival.submission for arrival in own] for student, own in by_student.items()}
     return HandIns(submissions, roster, list(dict.fromkeys(remarks)), skipped)
@@ -151,6 +149,12 @@ def _read(
     return _Contents(submissions, skipped, remarks, cache_file)
 
 
+def _remove_all_but(in_use: Collection[Path | None], cache: Path) -> None:
+    with suppress(OSError):
+        for unused in set(cache.glob("*.json.gz")).difference(in_use):
+            unused.unlink()
+
+
 def _with_dated_complaints(submission: Submission, files: Sequence[File]) -> Submission:
     """Give entries such as "the submission has no raft.py" a time, so that they do not become hand-ins of their own."""
     if not files or not all(file.time for file in files):
@@ -165,6 +169,16 @@ def _by_student(everything: Sequence[Arrival], roster: Roster | None) -> dict[st
         name = arrival.submission.student
         by_student[roster.listed_as(name) if roster else name].append(arrival)
     return {student: reconciled(by_student[student]) for student in sorted(by_student)}
+
+
+def _refuse_other_class(path: Path, submissions: Sequence[Submission], roster: Roster | None) -> None:
+    """Check that a download has a student of this class. Otherwise its files' names would stay in the table as rows."""
+    names = [submission.student for submission in submissions]
+    if roster and not any(roster.students_called(name) or roster.owners(name) for name in names):
+        raise RaftLabError(
+            f"No name in {path} is on the class list: {listed(names, _MAX_NAMED)}. If it is one student's work, add "
+            "--student NAME. If you have a newer class list, add --roster CLASS.csv."
+        )
 
 
 def _refuse_other_homework(
@@ -230,6 +244,14 @@ def _about_worksheets(by_student: Mapping[str, Sequence[Arrival]], roster: Roste
             f"If they did so in Moodle, export the grading worksheet now, and grade {shlex.quote(str(path))} "
             "with --roster and that file."
         )
+
+
+def _about_double_owners(downloads: Sequence[Download]) -> Iterator[str]:
+    """Yield a remark if a file is given again for another student, perhaps to repair a wrong --student."""
+    single_files = [download for download in downloads if is_single_file(download.path)]
+    for new, kept in product(single_files, repeat=2):
+        if new.new_from and new.student != kept.student and fingerprint(new.path) == fingerprint(kept.path):
+            yield f"The same file also counts for {kept.student}. If that is wrong, delete {kept.kept_at}."
 
 
 def _about_skipped(skipped: Sequence[Skipped]) -> Iterator[str]:

@@ -5,6 +5,7 @@ The files:
     tables.py       CSV files, as spreadsheets write them
     class_list.py   the students on the class list
     roster.py       which submission belongs to which of these students
+    finding.py      which student an instructor means
     dates.py        dates and times in all their forms
     deadlines.py    which files came in time
     corrections.py  points that the instructor has changed

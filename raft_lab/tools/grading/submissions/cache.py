@@ -18,7 +18,7 @@ from raft_lab.base.files import write_whole
 from raft_lab.course.exercises.record import Record
 from raft_lab.tools.grading.submissions.downloads import Zipped
 from raft_lab.tools.grading.submissions.folders import File
-from raft_lab.tools.grading.submissions.forms import Cell
+from raft_lab.tools.grading.submissions.forms import READ, Cell
 from raft_lab.tools.grading.submissions.left_out import LeftOut, Reason, not_read
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission, read_submission
@@ -56,11 +56,14 @@ class CachedReader:
         places = [file.path.name if isinstance(file.path, Zipped) else str(file.path) for file in files]
         names_and_times = [(file.name, file.time) for file in files]
         key = hashlib.sha256(ascii((student, places, names_and_times)).encode()).hexdigest()
-        if key not in self._known:
-            submission = read_submission(student, files, self._programs)
-            self._known[key] = Read(submission, not_read(files, submission, bool(self._programs)))
+        if key in self._known:
+            return self._known[key]
+        submission = read_submission(student, files, self._programs)
+        read = Read(submission, not_read(files, submission, bool(self._programs)))
+        if not any(map(_may_be_a_passing_fault, submission.notebooks)):
+            self._known[key] = read
             self._has_changed = True
-        return self._known[key]
+        return read
 
     def save(self) -> None:
         """Write the cache, if that is necessary and possible."""
@@ -68,6 +71,11 @@ class CachedReader:
             with suppress(OSError, RaftLabError):
                 self._file.parent.mkdir(parents=True, exist_ok=True)
                 write_whole(self._file, gzip.compress(json.dumps(_encoded(self._known)).encode(), compresslevel=1))
+
+
+def _may_be_a_passing_fault(file: Notebook) -> bool:
+    """Return whether a file may be readable next time, for example with more memory. A PDF never is."""
+    return file.is_unreadable and READ.search(file.name) is not None
 
 
 def _fields_of(value: Cell | Record | Notebook) -> dict[str, Any]:

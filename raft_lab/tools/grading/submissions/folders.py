@@ -140,8 +140,6 @@ class Folders:
         names = sorted(self.students)
         first_to_last = names[0] if len(names) == 1 else f"{names[0]} to {names[-1]}"
         yield f"Students found: {len(names)} ({first_to_last})."
-        if self.others:
-            yield f"Skipped, because they are not homework or do not name a student: {', '.join(self.others)}."
         yield from self.doubts()
 
     def doubts(self) -> Iterator[str]:

@@ -49,9 +49,13 @@ def inventory(root: Path) -> Iterator[Item]:
 
 def _in_folder(folder: Path, parents: Parts) -> Iterator[Item]:
     """Yield what is in a folder. As in `listing.py`, links are followed only at the top."""
-    paths = []
-    with suppress(PermissionError):  # the student's folder is then reported as empty
+    try:
         paths = sorted(folder.iterdir())
+    except PermissionError:
+        if not parents:
+            raise
+        yield Item(parents, folder)  # like a file that cannot be read, so it is never copied as an empty folder
+        return
     for path in paths:
         parts = (*parents, path.name.encode(errors="backslashreplace").decode())
         if _is_hidden(path.name):

@@ -65,7 +65,7 @@ def files_of(
             return Chosen([file for name in own for file in by_name[name]], is_from_a_class=True)
         if not (is_called_own and root.is_dir()):  # a student's own folder may have such names by chance
             raise _not_among(student, by_name, root)
-    elif others and own:
+    elif others and (own or (len(others) > 1 and similar_students(student, None, others))):
         raise RaftLabError(
             f"{root} seems to contain the work of several students. Give the path of {student}'s own folder or file "
             f"instead. If all of it is one student's work, rename it to {student}"
