@@ -1,51 +1,78 @@
-"""`raft-lab assign`: create the notebooks for students, and those for nbgrader; or a quiz; or a sheet to print."""
+"""The arguments of `raft-lab assign`. The command itself is in `assigning.py`, which is slow to import."""
 
 import argparse
 from pathlib import Path
 
-from raft_lab.base.errors import RaftLabError
-from raft_lab.base.lessons_folder import original_lessons
-from raft_lab.base.terminal import own_command
-from raft_lab.base.words import counted, inflected
-from raft_lab.cli.argument_types import Commands, add_tasks_option, lesson_numbers, whole_number
-from raft_lab.cli.output import refuse_to_overwrite, say
+from raft_lab.cli.argument_types import DEFAULT_LEVELS, Commands, add_tasks_option, lesson_numbers, whole_number
+
+
+class _ChosenSeed(argparse.Action):
+    """Stores --seed, and records that it was given: 0 asks for the public seed."""
+
+    def __call__(self, parser: object, options: argparse.Namespace, seed: object, flag: str | None = None) -> None:
+        options.seed = seed
+        options.has_seed = True
 
 
 def add_command(commands: Commands) -> None:
     """Declare the command and its arguments."""
     parser = commands.add_parser(
         "assign",
-        help="create assignments: notebooks for students, and source notebooks for nbgrader",
+        help="create an assignment: a folder with its settings, and with the files for students",
         epilog=(
-            "The source notebooks contain the solutions. Give students only OUT/students or the notebooks that "
-            "nbgrader generates, and keep the rest of OUT to yourself."
+            "The settings are saved in OUT/assignment.toml, where you can edit them. Give students only OUT/students "
+            "or the notebooks that nbgrader generates. The rest of OUT has the solutions and your secret seed."
         ),
     )
-    parser.set_defaults(run=run)
+    parser.set_defaults(run=run, has_seed=False)
     parser.add_argument(
         "out",
         type=Path,
         metavar="OUT",
-        help=(
-            "the folder to write to, which may contain earlier assignments: no file is overwritten; with "
-            "nbgrader, its course directory"
-        ),
+        help="the assignment's folder, such as hw1/; with nbgrader, its course directory. No notebook is overwritten",
     )
     parser.add_argument(
         "--lessons", type=lesson_numbers, default=[], metavar="01,04", help="the lessons to include (default: all)"
+    )
+    parser.add_argument(
+        "--exercises", metavar="A,B", help="the tasks that count, by name (default: all of the lessons)"
+    )
+    parser.add_argument(
+        "--deadline", metavar="2026-10-05T23:59", help="when it is due; in local time, unless it ends in a zone: -05:00"
+    )
+    parser.add_argument("--roster", type=Path, metavar="CLASS.csv", help="a class list from Canvas, Moodle or your own")
+    parser.add_argument(
+        "--title", metavar="TEXT", help="its name in reports and in Canvas (default: Homework 1 for hw1/)"
+    )
+    parser.add_argument("--latest", action="store_true", help="count each student's latest answers, not the best ones")
+    parser.add_argument(
+        "--group-work", action="store_true", help="everyone in a group on the class list gets the group's best answers"
     )
     add_tasks_option(parser)
     parser.add_argument(
         "--seed",
         type=int,
         default=0,
+        action=_ChosenSeed,
         metavar="N",
-        help="the seed for graded checks, or for --sheet; students do not see it",
+        help="the secret seed for graded checks (default: a random one), or for --sheet",
+    )
+    parser.add_argument(
+        "--program",
+        action="append",
+        default=[],
+        metavar="NAME",
+        help="instead of lessons, assign a program: the file to run; if you name several, the first that is there",
+    )
+    parser.add_argument(
+        "--levels", metavar="1,2,3", help=f"the levels at which programs are graded (default: {DEFAULT_LEVELS})"
+    )
+    parser.add_argument(
+        "--partial-credit", action="store_true", help="a program that fails a level earns up to half of its points"
     )
     parser.add_argument(
         "--quiz", action="store_true", help="instead of lessons, make a quiz in which each student has other puzzles"
     )
-    parser.add_argument("--roster", type=Path, metavar="CLASS.csv", help="the class list for --quiz")
     parser.add_argument(
         "--sheet",
         type=whole_number(1, 100),
@@ -58,80 +85,8 @@ def add_command(commands: Commands) -> None:
 
 
 def run(options: argparse.Namespace) -> int:
-    """Write the notebooks, and say how to grade them later."""
-    from raft_lab.tools.grading.assign import assign, without_exercises
+    """Create the assignment."""
+    from raft_lab.cli import assigning
 
-    if options.sheet:
-        return _assign_sheet(options)
-    if options.quiz or options.roster:
-        return _assign_quiz(options)
-    files = assign(original_lessons(), options.out, options.lessons, options.seed, tasks=options.tasks, say=say)
-    count = sum(file.is_relative_to(options.out / "source") for file in files if file.suffix == ".ipynb")
-    lessons = inflected(count, "lesson")
-    for_students = options.out / "students"
-    ungraded = without_exercises(original_lessons(), options.lessons)
-    graded = [lesson for lesson in options.lessons if lesson not in ungraded]
-    if ungraded:
-        say(f"Students get {', '.join(ungraded.values())} in {for_students}, with nothing to hand in.")
-        if not graded:
-            return 0
-    say(f"{count} {lessons} with exercises: students' copies in {for_students}, nbgrader's in {options.out}.")
-    if not options.lessons:
-        say("Students get the capstone, too. It counts only if you assign and grade it with --lessons 14.")
-    say(f"To grade the submissions: {_grade_command(options, graded)}")
+    assigning.run(options)
     return 0
-
-
-def _assign_sheet(options: argparse.Namespace) -> int:
-    from raft_lab.tools.grading.quiz.printed import write_sheet
-
-    if options.lessons or options.tasks or options.quiz or options.roster:
-        raise RaftLabError("--sheet makes its own questions: leave out --lessons, --tasks, --quiz and --roster")
-    files = write_sheet(options.out, options.sheet, options.seed)
-    say(f"The sheet with {counted(options.sheet, 'question')} is {files.sheet}. Open it in a browser, and print it.")
-    say(f"Its key is {files.key}. Keep it private.")
-    say("Anyone who guesses the seed can make the key. For an exam, use a long random number as --seed.")
-    return 0
-
-
-def _assign_quiz(options: argparse.Namespace) -> int:
-    from raft_lab.tools.grading.classroom.class_list import ClassList
-    from raft_lab.tools.grading.quiz.handing_out import KEY, assign_quiz, sheets_of_others
-    from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
-    from raft_lab.tools.grading.quiz.secret import FILE_NAME
-
-    if not (options.quiz and options.roster):
-        raise RaftLabError("a quiz needs both --quiz and --roster CLASS.csv")
-    if options.lessons or options.tasks or options.seed:
-        raise RaftLabError("--quiz makes its own puzzles and its own secret: leave out --lessons, --tasks and --seed")
-    out = options.out
-    for written in (HANDOUT, KEY):
-        refuse_to_overwrite(options.roster, out / written)
-    try:
-        sheets = assign_quiz(ClassList(options.roster), out, progress=True)
-    except KeyboardInterrupt:
-        raise KeyboardInterrupt("; finished sheets are kept, and the same command continues from there") from None
-
-    new = sum(sheet.is_new for sheet in sheets)
-    say(f"Sheets in {out / SHEETS}: {len(sheets)}, of which {new} {inflected(new, 'is', 'are')} new.")
-    if others := sheets_of_others(sheets, out):
-        say(
-            f"These sheets belong to nobody on this class list, so {HANDOUT} and {KEY} leave them out: "
-            f"{', '.join(file.name for file in others)}. If that is wrong, run the command again with the whole class."
-        )
-    say(f"Give each student only their own sheet. {out / HANDOUT} says who gets which.")
-    say(f"Keep {out / KEY} and {out / FILE_NAME} private. Without the secret, you cannot grade the quiz.")
-    words = ["--quiz", out, "--roster", options.roster, "--out", "grades.csv", "--reports", "reports/"]
-    say(f"To grade the submissions: {own_command('grade', 'SUBMISSIONS', *words)}")
-    return 0
-
-
-def _grade_command(options: argparse.Namespace, lessons: list[str]) -> str:
-    words = ["grade", "SUBMISSIONS", "--out", "grades.csv", "--reports", "reports/"]
-    if options.tasks:
-        words += ["--tasks", str(options.tasks)]
-    if lessons:
-        words += ["--lessons", ",".join(lessons)]
-    if options.seed:
-        words += ["--seed", str(options.seed)]
-    return own_command(*words)

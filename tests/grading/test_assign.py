@@ -10,9 +10,11 @@ import pytest
 
 from dead_links import dead_links
 from raft_lab.base.lessons_folder import original_lessons
+from raft_lab.base.terminal import own_command
 from raft_lab.cli.dispatch import main
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assign import assign
+from raft_lab.tools.grading.assignment.settings_file import has_settings, read_settings
 
 
 def files(folder):
@@ -29,13 +31,13 @@ def test_assign_writes_the_lessons_that_were_named_and_says_how_to_grade_them(tm
     ]
     assert (tmp_path / "course" / "students" / "glossary.md").is_file()
     said = capsys.readouterr().out
-    assert "2 lessons with exercises: students' copies in" in said
-    assert said.endswith('--reports reports/ --lessons "01,06" --seed 20260901\n')
+    assert "Course has lessons 01 and 06: 5 tasks, 21 points." in said
+    assert said.endswith(own_command("grade", tmp_path / "course", "DOWNLOAD.zip") + "\n")
 
 
 def test_with_all_lessons_students_get_those_without_exercises_too_and_no_link_leads_nowhere(tmp_path, capsys):
     assert main(["assign", str(tmp_path)]) == 0
-    assert "9 lessons with exercises: students' copies in" in capsys.readouterr().out
+    assert "has lessons 01, 02, 03, 04, 05, 06, 07, 08 and 11:" in capsys.readouterr().out
     students = tmp_path / "students"
     links = {link for path in students.glob("*.ipynb") for link in re.findall(r"\]\(([^):]+)\)", path.read_text())}
     assert {"00-start-here.ipynb", "09-sounds-right.ipynb"} < {path.name for path in students.iterdir()}
@@ -61,7 +63,8 @@ def test_a_lesson_without_exercises_is_handed_out_but_not_graded(tmp_path, capsy
     assert main(["assign", str(tmp_path), "--lessons", wanted]) == 0
     assert sorted(path.name[:2] for path in tmp_path.glob("students/*.ipynb")) == wanted.split(",")
     assert [path.name[:2] for path in tmp_path.glob("source/*")] == graded
-    assert capsys.readouterr().out.partition("--lessons")[2].split() == graded
+    assert "with nothing to hand in" in capsys.readouterr().out
+    assert (list(read_settings(tmp_path).lessons) if has_settings(tmp_path) else []) == graded
 
 
 @pytest.mark.parametrize("wanted", ["99", "01,banana", "00,99"])
@@ -91,11 +94,13 @@ def contents(folder):
     return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
 
 
-def test_two_homeworks_one_after_the_other_give_the_same_folder_as_both_at_once(tmp_path, capsys):
+def test_two_homeworks_one_after_the_other_give_the_same_notebooks_as_both_at_once(tmp_path, capsys):
     for lesson in ("01", "02", "01"):
         assert main(["assign", str(tmp_path / "term"), "--lessons", lesson, "--seed", "7"]) == 0
     assert "kept" not in capsys.readouterr().out
     assert main(["assign", str(tmp_path / "both"), "--lessons", "01,02", "--seed", "7"]) == 0
+    for folder in ("term", "both"):
+        (tmp_path / folder / "assignment.toml").unlink()  # it describes a folder's first assignment
     assert contents(tmp_path / "term") == contents(tmp_path / "both")
 
 

@@ -34,6 +34,7 @@ from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.students_pages import pages_for_students
 
 _HIDDEN_SEED = re.compile(r'# BEGIN HIDDEN TESTS\\n[\s",]*seed = (\d+)')  # as it is written below, in JSON
+PAGE_ON_PROGRAMS = "manual/write-your-own-raft.md"
 CONFIG = """\
 # Made by `raft-lab assign`. See https://nbgrader.readthedocs.io
 c = get_config()
@@ -104,6 +105,27 @@ def assign(
     return list(texts)
 
 
+def assign_program(lessons: Path, out: Path) -> None:
+    """Write what students need for a Raft of their own: the manual with `PAGE_ON_PROGRAMS`, and the skeletons."""
+    for name, content in pages_for_students(lessons, [], [PAGE_ON_PROGRAMS], about_teaching=False).items():
+        _write_if_missing(out / "students" / name, content)
+
+
+def seed_in_sources(out: Path, names: Collection[str], course: Course) -> int | None:
+    """Return the seed of the first of these lessons that has a source for nbgrader in `out`, or None."""
+    for name in names:
+        source = _source_of(name, out)
+        needs_seed = any(not isinstance(task.exercise, Choice) for task in course.tasks_of(name))
+        if needs_seed and source.is_file():
+            hidden = _HIDDEN_SEED.search(_present_text(source))
+            return int(hidden[1]) if hidden else 0
+    return None
+
+
+def _source_of(lesson: str, out: Path) -> Path:
+    return out / "source" / lesson / f"{lesson}.ipynb"
+
+
 def without_exercises(lessons: Path, wanted: Collection[str]) -> dict[str, str]:
     """Return the names of the wanted lessons that have nothing to grade, by what `wanted` calls them."""
     found = {}
@@ -143,9 +165,8 @@ def _texts_by_path(
     documents = [lessons / f"{name}.ipynb" for name in ours] if wanted else sorted(lessons.glob("*.*"))
     texts = {out / "students" / name: text for name, text in _for_students(lessons, documents, page, course).items()}
     for name in names:
-        source = out / "source" / name / f"{name}.ipynb"
-        if any(not isinstance(task.exercise, Choice) for task in course.tasks_of(name)):  # questions need no seed
-            _refuse_another_seed(source, seed)
+        source = _source_of(name, out)
+        _refuse_another_seed(source, seed_in_sources(out, [name], course), seed)
         if handout := course.handouts.get(name):
             notebook = json.loads(handout.notebook)
             texts[out / "students" / source.name] = _text(with_nbgrader_cells(notebook, name, course.tasks))
@@ -195,13 +216,9 @@ def _present_text(path: Path) -> str:
     return decode_text(path.read_bytes(), if_invalid="replace")
 
 
-def _refuse_another_seed(source: Path, seed: int) -> None:
+def _refuse_another_seed(source: Path, earlier: int | None, seed: int) -> None:
     """Check that an instructor's copy from an earlier call has this seed, so that both graders use the same one."""
-    if not source.exists():
-        return
-    hidden = _HIDDEN_SEED.search(_present_text(source))
-    earlier = int(hidden[1]) if hidden else 0
-    if earlier != seed:
+    if earlier not in (None, seed):
         raise RaftLabError(
             f"{source} was made with the seed {earlier}, not {seed}. To keep it, use --seed {earlier}. "
             "To change the seed, move that file away first"

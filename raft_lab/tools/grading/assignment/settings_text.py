@@ -38,7 +38,7 @@ _EXAMPLE_OF_DEADLINE = datetime(2026, 10, 5, 23, 59)
 _EXAMPLE_OF_LATE = Late(grace_minutes=15, percent_per_day=10, last_day=3, if_time_unknown=1)
 
 
-def text_of(settings: Settings, usual_points: Mapping[str, float] | None = None, student: str = "cleo@uni.edu") -> str:
+def text_of(settings: Settings, usual_points: Mapping[str, float] | None = None, student: str = "") -> str:
     """Return the text of a new file. For most of what is not set, it has an example as a comment.
 
     Args:
@@ -52,7 +52,7 @@ def text_of(settings: Settings, usual_points: Mapping[str, float] | None = None,
         _top_level(settings, deadline),
         _table("[points]", settings.points, example=usual_points or {}),
         _table("[late]", _filled(settings.late) if settings.late else {}, example=_filled(_EXAMPLE_OF_LATE)),
-        _table("[extensions]", settings.extensions, example={student: deadline + timedelta(days=3)}),
+        _table("[extensions]", settings.extensions, example={student or "cleo@uni.edu": deadline + timedelta(days=3)}),
         _ABOUT_CORRECTIONS,
         *map(_correction, settings.corrections),
     ]
@@ -103,6 +103,11 @@ def with_correction(text: str, correction: Correction, replaces: Collection[Corr
     return tomlkit.dumps(document)
 
 
+def statement(key: str, value: object) -> str:
+    """Return the line that gives a key this value."""
+    return tomlkit.dumps({key: _for_toml(value)}).rstrip()
+
+
 def _top_level(settings: Settings, deadline: datetime) -> str:
     required = ["title", "version"]
     examples: dict[str, object] = {"deadline": deadline, "class_list": CLASS_LIST, "counts": "latest"}
@@ -136,7 +141,7 @@ def _filled(table: Late | Correction) -> dict[str, object]:
 
 
 def _line(key: str, value: object) -> str:
-    return _explained(tomlkit.dumps({key: _for_toml(value)}).rstrip(), key)
+    return _explained(statement(key, value), key)
 
 
 def _explained(line: str, key: str) -> str:

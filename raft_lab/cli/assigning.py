@@ -1,0 +1,229 @@
+"""`raft-lab assign`: hand out notebooks, a quiz or a program, and save the settings. `assign.py` has the arguments."""
+
+import argparse
+import os
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import file_named
+from raft_lab.base.lessons_folder import original_lessons
+from raft_lab.base.terminal import own_command
+from raft_lab.base.words import counted, inflected, names
+from raft_lab.cli.argument_types import comma_separated
+from raft_lab.cli.output import refuse_to_overwrite, say
+from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_program, seed_in_sources, without_exercises
+from raft_lab.tools.grading.assignment.creating import Plan, lessons_of, plan_for
+from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, level_numbers
+from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
+from raft_lab.tools.grading.own.loading import course_of
+from raft_lab.tools.grading.quiz.handing_out import KEY, assign_quiz, sheets_of_others
+from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
+from raft_lab.tools.grading.quiz.printed import write_sheet
+from raft_lab.tools.grading.quiz.secret import FILE_NAME
+from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, about_the_column
+
+# Names of options
+_FOR_CODE = ("exercises", "program", "levels", "partial_credit", "group_work")
+_FOR_GRADING = (*_FOR_CODE, "quiz", "roster", "deadline", "title", "latest")
+
+
+def run(options: argparse.Namespace) -> None:
+    """Write the students' files and then the settings, and say what to do next."""
+    for name in ("out", "roster", "tasks"):  # on Windows, no shell replaces a ~
+        if path := getattr(options, name):
+            setattr(options, name, file_named(path))
+    if options.sheet:
+        _assign_sheet(options)
+        return
+    _check_options(options)
+    ungraded = without_exercises(original_lessons(), options.lessons)
+    graded = [lesson for lesson in options.lessons if lesson not in ungraded]
+    if ungraded and not (graded or options.exercises):
+        _refuse(options, _FOR_GRADING, "these lessons have nothing to grade")
+        assign(original_lessons(), options.out, options.lessons, tasks=options.tasks, say=say)
+    else:
+        plan = plan_for(options.out, _settings_in(options, graded), options.roster, options.tasks)
+        if plan.unsaved:
+            _add_notebooks(plan, options, graded)
+        else:
+            _carry_out(plan, options)
+    if ungraded:
+        say(f"Students get {', '.join(ungraded.values())} in {options.out / 'students'}, with nothing to hand in.")
+
+
+# --- Options ---
+
+
+def _check_options(options: argparse.Namespace) -> None:
+    if options.seed < 0:
+        raise RaftLabError("the seed must not be negative")
+    if options.program:
+        _refuse(options, ("lessons", "exercises"), "--program is graded by --levels")
+    if options.quiz:
+        if not options.roster:
+            raise RaftLabError("a quiz needs both --quiz and --roster CLASS.csv")
+        _refuse(options, ("lessons", "tasks", "seed", *_FOR_CODE), "--quiz makes its own puzzles and its own secret")
+        for written in (HANDOUT, KEY):
+            refuse_to_overwrite(options.roster, options.out / written)
+
+
+def _refuse(options: argparse.Namespace, forbidden: tuple[str, ...], why: str) -> None:
+    if flags := [f"--{name.replace('_', '-')}" for name in forbidden if getattr(options, name)]:
+        raise RaftLabError(f"{why}: leave out {names(flags)}")
+
+
+def _settings_in(options: argparse.Namespace, lessons: list[str]) -> dict[str, Any]:
+    """Return the fields of `Settings` that the options name. Of the lessons, only those with tasks are given."""
+    fields = {
+        "lessons": tuple(lessons),
+        "exercises": tuple(comma_separated(options.exercises or "")),
+        "program": tuple(options.program),
+        "levels": level_numbers(options.levels),
+        "partial_credit": options.partial_credit,
+        "quiz": options.quiz,
+        "title": " ".join((options.title or "").split()),
+        "deadline": read_deadline(options.deadline) if options.deadline else None,
+        "counts": "latest" if options.latest else None,
+        "group_work": options.group_work,
+    }
+    given = {key: value for key, value in fields.items() if value}
+    if not (given or options.roster):  # such a command means all lessons, even in a folder that has only some
+        given["lessons"] = ()
+    if options.has_seed:
+        given["seed"] = options.seed
+    return given
+
+
+# --- Handing out ---
+
+
+def _carry_out(plan: Plan, options: argparse.Namespace) -> None:
+    """Save the settings last. So a folder that has them is complete, and a mistake in a task leaves none behind."""
+    if plan.settings.quiz:
+        about_files = _hand_out_quiz(plan)
+    elif plan.settings.program:
+        about_files = _hand_out_program(plan)
+    else:
+        about_files = _hand_out_notebooks(plan, options)
+    plan.save()
+    say("\n".join([*plan.remarks, *_overview(plan), *about_files, *_next_steps(plan)]))
+
+
+def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
+    settings, course = plan.settings, plan.course
+    lessons = lessons_of(settings, course)
+    wanted = [*options.lessons, *settings.lessons, *lessons] if settings.lessons or settings.exercises else []
+    seed = _seed_for_nbgrader(plan, options, lessons)
+    assign(original_lessons(), plan.folder, wanted, seed, tasks=plan.tasks, say=say)
+
+    lines = [_what_to_give(plan)]
+    if not wanted:
+        lines.append("Students get the capstone, too. It counts only if you assign it with --lessons 14.")
+    counting = settings.max_points(course)
+    if others := [task.name for lesson in lessons for task in course.tasks_of(lesson) if task.name not in counting]:
+        lines.append(f"Tell students that these tasks in their notebooks do not count: {', '.join(others)}.")
+    if seed != settings.seed:
+        lines.append(f"nbgrader's notebooks in {plan.folder / 'source'} keep their earlier seed.")
+    return lines
+
+
+def _add_notebooks(plan: Plan, options: argparse.Namespace, graded: list[str]) -> None:
+    """Add notebooks to the folder of another assignment, as a course directory of nbgrader needs it."""
+    seed = _seed_for_nbgrader(plan, options, course_of(plan.tasks).chosen(graded))
+    assign(original_lessons(), plan.folder, options.lessons, seed, tasks=plan.tasks, say=say)
+    say(f"The students' copies are in {plan.folder / 'students'}, and nbgrader's in {plan.folder / 'source'}.")
+    say(
+        f"{plan.folder / SETTINGS_FILE} was not changed, and differs from this command in: {', '.join(plan.unsaved)}. "
+        "To change that assignment, edit the file. For another assignment, name a new folder."
+    )
+    words = ["--out", "grades.csv", "--reports", "reports/"]
+    for flag, value in (("--tasks", plan.tasks), ("--lessons", ",".join(graded)), ("--seed", seed)):
+        if value:
+            words += [flag, str(value)]
+    say(f"To grade these notebooks without that file: {own_command('grade', 'SUBMISSIONS', *words)}")
+
+
+def _seed_for_nbgrader(plan: Plan, options: argparse.Namespace, lessons: list[str]) -> int:
+    """Return the seed that the options name, or else the one that these lessons have already, or else the folder's."""
+    earlier = None if options.has_seed else seed_in_sources(plan.folder, lessons, plan.course)
+    return plan.settings.seed if earlier is None else earlier
+
+
+def _hand_out_program(plan: Plan) -> list[str]:
+    assign_program(original_lessons(), plan.folder)
+    file = " or ".join(plan.settings.program)
+    return [_what_to_give(plan), f"Tell students to start with {PAGE_ON_PROGRAMS}, and to hand in {file}."]
+
+
+def _hand_out_quiz(plan: Plan) -> list[str]:
+    out = plan.folder
+    assert plan.class_list is not None
+    try:
+        sheets = assign_quiz(plan.class_list, out, progress=True)
+    except KeyboardInterrupt:
+        raise KeyboardInterrupt("; finished sheets are kept, and the same command continues from there") from None
+
+    new = sum(sheet.is_new for sheet in sheets)
+    lines = [f"Sheets in {out / SHEETS}: {len(sheets)}, of which {new} {inflected(new, 'is', 'are')} new."]
+    if others := sheets_of_others(sheets, out):
+        lines.append(
+            f"These sheets belong to nobody on this class list, so {HANDOUT} and {KEY} leave them out: "
+            f"{', '.join(file.name for file in others)}. If that is wrong, run the command again with the whole class."
+        )
+    lines.append(f"Give each student only their own sheet. {out / HANDOUT} says who gets which.")
+    lines.append(f"Keep {out / KEY} and {out / FILE_NAME} private. Without the secret, you cannot grade the quiz.")
+    return lines
+
+
+def _assign_sheet(options: argparse.Namespace) -> None:
+    _refuse(options, ("lessons", "tasks", *_FOR_GRADING), "--sheet makes its own questions")
+    files = write_sheet(options.out, options.sheet, options.seed)
+    say(f"The sheet with {counted(options.sheet, 'question')} is {files.sheet}. Open it in a browser, and print it.")
+    say(f"Its key is {files.key}. Keep it private.")
+    say("Anyone who guesses the seed can make the key. For an exam, use a long random number as --seed.")
+
+
+# --- What the instructor reads ---
+
+
+def _overview(plan: Plan) -> Iterator[str]:
+    settings, course = plan.settings, plan.course
+    points = settings.max_points(course)
+    if settings.quiz:
+        content = f"is a quiz: {counted(len(points), 'puzzle')}"
+    elif settings.program:
+        content = f"is a program: {counted(len(points), 'level')}"
+    else:
+        lessons = [course.short_name(lesson) for lesson in lessons_of(settings, course)]
+        content = f"has {inflected(len(lessons), 'lesson')} {names(lessons)}: {counted(len(points), 'task')}"
+    total = sum(points.values())
+    students = f", {counted(len(plan.class_list.people), 'student')}" if plan.class_list else ""
+    yield f"{settings.title} {content}, {total:g} {inflected(total, 'point')}{students}."
+    yield f"It is due on {in_words(settings.deadline)}." if settings.deadline else "It has no deadline."
+    if plan.class_list:
+        try:
+            yield from about_the_column(plan.class_list, settings.title, total)
+        except NoGradebook as why:
+            yield f"Before you grade: {why}"
+
+
+def _what_to_give(plan: Plan) -> str:
+    sentence = f"Give students the folder {plan.folder / 'students'}{os.sep}."
+    if plan.settings.seed:
+        return f"{sentence} Keep the rest private: it has your secret seed."
+    return f"{sentence} Keep the rest private. The seed 0 is public: students' own checks try the same cases."
+
+
+def _next_steps(plan: Plan) -> Iterator[str]:
+    if plan.tasks:
+        yield _about_own_tasks(plan.tasks, plan.folder / plan.settings.own_tasks)
+    yield f"To set a late penalty or other points, edit {plan.folder / SETTINGS_FILE}."
+    yield f"To grade the submissions: {own_command('grade', plan.folder, 'DOWNLOAD.zip')}"
+
+
+def _about_own_tasks(original: Path, used: Path) -> str:
+    if used.samefile(original):
+        return f"Grading reads your tasks from {original}, so leave that file where it is."
+    return f"Grading uses {used}, a copy of {original}. From now on, edit the copy."

@@ -1,0 +1,179 @@
+"""Decide which settings and copies `raft-lab assign` writes into a folder, and write them.
+
+A folder has one assignment. Running the command again can fill in a forgotten setting, but it replaces none.
+Yet nbgrader keeps a whole term in one folder. So other lessons, tasks or seeds still get their notebooks there, and the
+instructor learns that the settings do not cover them.
+"""
+
+import itertools
+import re
+import secrets
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import refuse_unwritable
+from raft_lab.tools.grading.assign import seed_in_sources
+from raft_lab.tools.grading.assignment.own_copy import copied_tasks
+from raft_lab.tools.grading.assignment.settings import CLASS_LIST, SETTINGS_FILE, Settings
+from raft_lab.tools.grading.assignment.settings_file import has_settings, read_text, settings_in
+from raft_lab.tools.grading.assignment.settings_text import statement, text_of, with_setting
+from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.classroom.class_list import ClassList
+from raft_lab.tools.grading.classroom.dates import zoned
+from raft_lab.tools.grading.own.loading import course_of
+from raft_lab.tools.grading.register import Course
+
+_SEED_DIGITS = 12
+_OF_HANDOUTS = {"lessons", "own_tasks", "seed"}  # these may differ between the notebooks of one folder
+_CAN_BE_FILLED_IN = ("deadline", "class_list", "counts", "group_work")
+
+
+@dataclass
+class Plan:
+    """What one call of `assign` will do. Making a plan writes nothing.
+
+    Attributes:
+        folder: the assignment's folder.
+        settings: what is assigned.
+        course: has its tasks.
+        tasks: where the instructor's file of tasks can be read now.
+        class_list: the students, if they are known.
+        earlier_text: the folder's settings before this call, or ''.
+        files: the contents to write, by path.
+        unsaved: the keys in which `settings` differ from the folder's. If there are any, the folder keeps its own.
+        remarks: sentences about changes to an existing assignment.
+    """
+
+    folder: Path
+    settings: Settings
+    course: Course
+    tasks: Path | None
+    class_list: ClassList | None
+    earlier_text: str
+    files: dict[Path, str | bytes] = field(default_factory=dict)
+    unsaved: list[str] = field(default_factory=list)
+    remarks: list[str] = field(default_factory=list)
+
+    def save(self) -> None:
+        """Write the settings and the copies together."""
+        file = self.folder / SETTINGS_FILE
+        with Transaction(self.folder / ".saved") as transaction:
+            transaction.watch(file)
+            if _text_in(self.folder) != self.earlier_text:
+                raise RaftLabError(f"{file} was changed while this command ran, so run it again")
+            for path, content in self.files.items():
+                transaction.write(path, content)
+            transaction.commit()
+            self.remarks += transaction.remarks
+
+
+def plan_for(folder: Path, options: Mapping[str, Any], roster: Path | None, tasks: Path | None) -> Plan:
+    """Check what an instructor asks for, and compare it with the settings that the folder may have.
+
+    Args:
+        folder: the assignment's folder, which need not exist.
+        options: the fields of `Settings` that the command's options name. A deadline may lack its time zone.
+        roster: the class list to copy.
+        tasks: the file of tasks to copy.
+
+    Raises:
+        RaftLabError: the options have a mistake, or contradict the folder's settings.
+    """
+    refuse_unwritable(folder, folder=True)
+    text = _text_in(folder)
+    earlier = settings_in(text, folder / SETTINGS_FILE) if text else Settings(title=title_from(folder))
+    given = dict(options)
+    if "deadline" in given:
+        given["deadline"] = zoned(given["deadline"], earlier.deadline.tzinfo if earlier.deadline else None)
+    settings = replace(earlier, **given)
+    course = course_of(tasks) if tasks else settings.course(folder)
+    class_list = ClassList(roster or folder / earlier.class_list) if roster or earlier.class_list else None
+    if settings.group_work and not (class_list and class_list.groups):
+        raise RaftLabError("--group-work needs --roster CLASS.csv with a column Group")
+
+    copies: dict[Path, bytes] = {}
+    if tasks:
+        given["own_tasks"], copies = copied_tasks(tasks, folder)
+    elif earlier.own_tasks:
+        tasks = folder / earlier.own_tasks
+    if roster:
+        given["class_list"] = _place_for_class_list(roster, folder, earlier)
+        copies[folder / given["class_list"]] = roster.read_bytes()
+
+    plan = Plan(folder, replace(earlier, **given), course, tasks, class_list, text, files={**copies})
+    if text:
+        _add_to_earlier(plan, earlier, given)
+    else:
+        _add_new_settings(plan, has_seed="seed" in given)
+    return plan
+
+
+def title_from(folder: Path) -> str:
+    """Return a title that fits a folder's name: Homework 1 for hw1, and Quiz 2 for quiz-2."""
+    words = re.sub(r"[\s_-]+|(?<=[a-zA-Z])(?=\d)", " ", folder.resolve().name).strip()
+    title = re.sub(r"(?i)^hw\b", "Homework", words) or "Homework"
+    return title[0].upper() + title[1:]
+
+
+def lessons_of(settings: Settings, course: Course) -> list[str]:
+    """Return the names of the lessons that have the assignment's tasks."""
+    tasks = (course.tasks[name] for name in settings.assigned(course) if name in course.tasks)
+    return list(dict.fromkeys(task.lesson for task in tasks))
+
+
+def _text_in(folder: Path) -> str:
+    return read_text(folder) if has_settings(folder) else ""
+
+
+def _place_for_class_list(roster: Path, folder: Path, earlier: Settings) -> str:
+    """Return the name for the copy of a class list. A quiz takes a newer list, since new students need sheets."""
+
+    def is_free(name: str) -> bool:
+        return not (folder / name).exists() or (folder / name).read_bytes() == roster.read_bytes()
+
+    if not earlier.class_list:
+        names = itertools.chain([CLASS_LIST], (f"class-{number}.csv" for number in itertools.count(2)))
+        return next(filter(is_free, names))
+    if not (earlier.quiz or is_free(earlier.class_list)):
+        raise RaftLabError(
+            f"{folder} has another class list. To replace it, add --roster when you grade. Nothing was changed."
+        )
+    return earlier.class_list
+
+
+def _add_new_settings(plan: Plan, has_seed: bool) -> None:
+    if not (has_seed or plan.settings.quiz):
+        # If nbgrader's notebooks are there already, both graders must use their seed.
+        seed = seed_in_sources(plan.folder, lessons_of(plan.settings, plan.course), plan.course)
+        if seed is None:
+            seed = secrets.SystemRandom().randrange(10 ** (_SEED_DIGITS - 1), 10**_SEED_DIGITS)
+        plan.settings = replace(plan.settings, seed=seed)
+    student = next(iter(plan.class_list.people)) if plan.class_list else ""
+    plan.files[plan.folder / SETTINGS_FILE] = text_of(plan.settings, plan.settings.max_points(plan.course), student)
+
+
+def _add_to_earlier(plan: Plan, earlier: Settings, given: Mapping[str, Any]) -> None:
+    file = plan.folder / SETTINGS_FILE
+    differing = [key for key, value in given.items() if value != getattr(earlier, key)]
+    if differing and _OF_HANDOUTS.issuperset(given):
+        plan.unsaved = differing
+        return
+    text = plan.earlier_text
+    for key in differing:
+        line = statement(key, given[key])
+        if key not in _CAN_BE_FILLED_IN or getattr(earlier, key) != getattr(Settings(), key):
+            raise RaftLabError(
+                f"{file} has other settings. To change this assignment, write {line} there. "
+                "For another assignment, name a new folder. Nothing was changed."
+            )
+        text = with_setting(text, key, given[key])
+        plan.remarks.append(f"{file} now has {line}.")
+    for name in filter(None, (earlier.class_list, earlier.own_tasks)):
+        copy = plan.folder / name
+        if copy in plan.files and plan.files[copy] != copy.read_bytes():
+            plan.remarks.append(f"{copy} was replaced with the file that you named.")
+    if differing:
+        plan.files[file] = text

@@ -1,0 +1,94 @@
+"""Copy an instructor's tasks into the assignment, and notice if the instructor later edits the original instead."""
+
+import hashlib
+import json
+import os
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import read_whole
+from raft_lab.tools.grading.own.declared import declared_in
+from raft_lab.tools.grading.own.loading import read_tasks
+
+COPY = "tasks.py"
+FORMAT = "raft_lab originals"
+VERSION = 1
+
+_RECORD = ".saved/originals.json"
+
+
+def copied_tasks(tasks: Path, folder: Path) -> tuple[str, dict[Path, bytes]]:
+    """Return the setting `own_tasks` for a file of tasks, and the files to write into the assignment's `folder`.
+
+    The setting names the original if that is in the folder already, if a copy would replace a file that the
+    instructor has written, or if the tasks need more than the notebooks beside them.
+    """
+    original = _relative(tasks, folder)
+    if tasks.resolve().is_relative_to(folder.resolve()):
+        return original, {}
+    lessons = declared_in(str(tasks), read_whole(tasks)).lessons
+    sources = {COPY: tasks} | {str(own.notebook): tasks.parent / own.notebook for own in lessons if own.notebook}
+    contents = {name: source.read_bytes() for name, source in sources.items()}
+    if not all(_has_room(folder, name, source) for name, source in sources.items()) or not _work_alone(contents):
+        return original, {}
+    originals = {name: [_relative(source, folder), _digest(source)] for name, source in sources.items()}
+    contents[_RECORD] = json.dumps({"format": FORMAT, "version": VERSION, "originals": originals}).encode()
+    return COPY, {folder / name: content for name, content in contents.items()}
+
+
+def edited_originals(folder: Path) -> Iterator[str]:
+    """Yield a remark for each file that was edited after `assign` had copied it into the assignment's folder."""
+    for name, (path, digest) in _originals(folder).items():
+        original, copy = (folder / path).resolve(), folder / name
+        if original.is_file() and copy.is_file() and _digest(original) not in (digest, _digest(copy)):
+            yield f"You have edited {original}, but grading uses its copy {copy}. If the edit should count, copy it."
+
+
+def _has_room(folder: Path, name: str, source: Path) -> bool:
+    """Return whether a copy can have this name in the private part of the folder, without replacing anyone's work."""
+    parts = Path(name).parts
+    if Path(name).anchor or ".." in parts or parts[0].lower() in ("students", "source", "downloads"):
+        return False
+    copy = folder / name
+    if not copy.exists() or _digest(copy) == _digest(source):
+        return True
+    # We may replace our own copy of the same file, unless the copy was edited.
+    return _originals(folder).get(name) == (_relative(source, folder), _digest(copy))
+
+
+def _work_alone(contents: dict[str, bytes]) -> bool:
+    """Return whether the tasks can be read from these files alone. Their code may open others."""
+    with tempfile.TemporaryDirectory() as elsewhere:
+        for name, content in contents.items():
+            file = Path(elsewhere, name)
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_bytes(content)
+        try:
+            read_tasks(Path(elsewhere, COPY))
+        except RaftLabError:
+            return False
+    return True
+
+
+def _originals(folder: Path) -> dict[str, tuple[str, str]]:
+    """Return where each copy came from, and its digest at that time. No grade depends on this, so it may be lost."""
+    try:
+        record = json.loads((folder / _RECORD).read_bytes())
+        if (record["format"], record["version"]) != (FORMAT, VERSION):
+            return {}
+        return {name: (str(path), digest) for name, (path, digest) in record["originals"].items()}
+    except (OSError, ValueError, KeyError, TypeError, AttributeError):
+        return {}
+
+
+def _relative(file: Path, folder: Path) -> str:
+    try:
+        return Path(os.path.relpath(file.resolve(), folder.resolve())).as_posix()
+    except ValueError:  # on Windows, they can be on different drives
+        return file.resolve().as_posix()
+
+
+def _digest(file: Path) -> str:
+    return hashlib.sha256(file.read_bytes().replace(b"\r\n", b"\n")).hexdigest()  # Git may change line ends
