@@ -254,6 +254,13 @@ def test_a_misspelled_student_gets_no_classmates_work(layout):
     assert submission_of("in", "me", programs).notebooks
 
 
+@pytest.mark.parametrize("name", ["raft.py", "ben_raft.py", "bo_raft.py", "ottben_11_99_raft.py"])
+def test_a_mailed_program_may_begin_with_any_name_of_its_student(name):
+    write({name: "1"})
+    [hand_in] = add(name, student="11", programs=["raft.py"]).by_student["Ben Ott"]
+    assert hand_in.notebooks[0].files[0] == ("raft.py", b"1")
+
+
 def test_a_students_own_files_may_have_any_names():
     write({"in/election.ipynb": FIRST, "in/helpers.py": "x = 1"})
     assert len(submission_of("in", "ben").notebooks) == 2

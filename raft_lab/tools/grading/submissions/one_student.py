@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
+from itertools import product
 from pathlib import Path
 from typing import NamedTuple
 
@@ -14,7 +15,7 @@ from raft_lab.tools.grading.submissions.forms import stem_of
 from raft_lab.tools.grading.submissions.listing import is_single_file, visible
 from raft_lab.tools.grading.submissions.names import is_person, students_named_in, time_of
 from raft_lab.tools.grading.submissions.notebooks import read_notebooks
-from raft_lab.tools.grading.submissions.program_files import read_programs
+from raft_lab.tools.grading.submissions.program_files import original_path, read_programs
 
 ME = "me"  # an autograder's name for its one student, whose files may have any names
 
@@ -42,6 +43,20 @@ def files_of(
     Raises:
         RaftLabError: `root` cannot be read, or has the work of several students, and it is unclear which is meant.
     """
+    files, is_from_a_class = _choose(student, root, roster, programs, lessons)
+    meant = students_meant(student, roster, [student])
+    for file, program in product(files, programs):
+        # The program may be called ben_raft.py, although `student` is Ben's full name or ID.
+        prefix = file.name.removesuffix(f"_{program}")
+        if prefix != file.name and students_meant(prefix, roster, [student]) == meant:
+            files = [own._replace(name=str(original_path(own.name, prefix))) for own in files]
+            break
+    return Chosen(files, is_from_a_class)
+
+
+def _choose(
+    student: str, root: Path, roster: Roster | None, programs: Sequence[str], lessons: Collection[str]
+) -> Chosen:
     paths = [((root.name,), root)] if is_single_file(root) else list(visible(root))
     everything = [
         File("/".join(parts), path, "" if student == ME else time_of([stem_of(name) for name in parts]))
