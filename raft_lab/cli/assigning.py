@@ -38,7 +38,7 @@ def run(options: argparse.Namespace) -> None:
         _assign_sheet(options)
         return
     _check_options(options)
-    ungraded = without_exercises(original_lessons(), options.lessons)
+    ungraded = _lessons_without_tasks(options)
     graded = [lesson for lesson in options.lessons if lesson not in ungraded]
     if ungraded and not (graded or options.exercises):
         _refuse(options, _FOR_GRADING, "these lessons have nothing to grade")
@@ -72,6 +72,13 @@ def _check_options(options: argparse.Namespace) -> None:
 def _refuse(options: argparse.Namespace, forbidden: tuple[str, ...], why: str) -> None:
     if flags := [f"--{name.replace('_', '-')}" for name in forbidden if getattr(options, name)]:
         raise RaftLabError(f"{why}: leave out {names(flags)}")
+
+
+def _lessons_without_tasks(options: argparse.Namespace) -> dict[str, str]:
+    """Return the names of the chosen lessons that have nothing to grade, by what --lessons calls them."""
+    course = course_of(options.tasks)
+    own = {name: name for name in options.lessons if name in course.handouts and not course.tasks_of(name)}
+    return without_exercises(original_lessons(), options.lessons) | own
 
 
 def _settings_in(options: argparse.Namespace, lessons: list[str]) -> dict[str, Any]:
