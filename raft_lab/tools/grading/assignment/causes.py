@@ -33,19 +33,19 @@ def causes_of(task: str, old: Row, new: Row, in_both_tables: Collection[str]) ->
         in_both_tables: the hashes of the hand-ins that both tables have, for any student.
     """
     before, now = old.cells.get(task), new.cells.get(task)
+    if new.tasks and task not in new.tasks:
+        return [f"{task} no longer counts"]
+    if old.tasks and task not in old.tasks:
+        return [f"{task} now counts"]
     if now and now.is_corrected:
         return ["a correction"]
-    if now is None and new.hand_ins:
-        return [f"{task} no longer counts"]
     if old.cells and old.rules is None:
         return [UNKNOWN]
-    if before is None and old.hand_ins:
-        return [f"{task} now counts"]
 
     causes = [_CORRECTION_REMOVED] if before and before.is_corrected else []
     about_files = list(_about_files(old, new, in_both_tables))
     if not (before and now and old.hand_ins):
-        return causes + about_files
+        return causes + about_files or [UNKNOWN]
     if before.max_points != now.max_points and now.points:
         causes.append(f"{task} is now worth {_points(now.max_points)}")
     if (before.account.share, before.account.percent_off) != (now.account.share, now.account.percent_off):
@@ -81,7 +81,9 @@ def _about_deadline(before: Cell, now: Cell) -> str:
         return f"an extension until {_day(now.account.due)}"
     if not now.account.due:
         return "the deadline was removed"
-    return "the extension no longer applies" if before.account.has_extension else "another deadline"
+    if before.account.has_extension and now.account.due < before.account.due:
+        return "the extension was removed"
+    return "another deadline"
 
 
 def penalty_of(cells: Collection[Cell]) -> str:

@@ -44,12 +44,14 @@ class Row(NamedTuple):
         rules: a hash of each setting that the row was graded with, or None if only the points are known.
         hand_ins: the hash and the reported time of each of the student's hand-ins.
         was_late: whether one of them was late.
+        tasks: the tasks that count, if they are known.
     """
 
     cells: dict[str, Cell]
     rules: dict[str, str] | None = None
     hand_ins: tuple[tuple[str, str], ...] = ()
     was_late: bool = False
+    tasks: tuple[str, ...] = ()
 
     @property
     def total(self) -> float | None:
@@ -87,7 +89,8 @@ def rows_of(results: ScoredResults, settings: Settings) -> dict[str, Row]:
             for mark in result.marks
             if result.has_submission or mark.corrected
         }
-        rows[result.student] = Row(cells, rules, result.hand_ins, result.was_late)
+        tasks = tuple(mark.exercise for mark in result.marks)
+        rows[result.student] = Row(cells, rules, result.hand_ins, result.was_late, tasks)
     return rows
 
 
@@ -101,12 +104,18 @@ def last_table(saved: Path, log: Path, table: Path | None) -> Table:
     """
     logged = _added_up(read_log(log))
     remembered = _read_saved(saved / SAVED_TABLE)
-    # The runs differ if Git or a backup has brought another changes.csv.
-    if remembered and logged.run in (0, remembered.run):
+    # They differ if Git or a backup has brought another changes.csv.
+    if remembered and (not logged.run or _outline(logged) == _outline(remembered)):
         return remembered
     if logged.run:
         return logged
     return Table({line["student"]: _row_in_grades(line) for line in read_grades(table)})
+
+
+def _outline(table: Table) -> tuple[int, list[list[str]]]:
+    """Return a table's run and points without the names, which a spreadsheet may have changed, as from 007 to 7."""
+    rows = (sorted(f"{task} {cell.points:g}" for task, cell in row.cells.items()) for row in table.rows.values())
+    return table.run, sorted(filter(None, rows))
 
 
 def read_log(log: Path) -> list[Line]:
@@ -163,14 +172,14 @@ def _read_saved(file: Path) -> Table | None:
     with suppress(FileNotFoundError, ValueError, KeyError, TypeError, AttributeError):
         content = json.loads(file.read_bytes())
         if (content["format"], content["version"]) == (FORMAT, VERSION):
-            return Table({student: _saved_row(fields) for student, fields in content["rows"].items()}, content["run"])
+            return Table({student: _saved_row(values) for student, values in content["rows"].items()}, content["run"])
     return None
 
 
-def _saved_row(fields: list[Any]) -> Row:
-    saved_cells, rules, hand_ins, was_late = fields
+def _saved_row(values: list[Any]) -> Row:
+    saved_cells, rules, hand_ins, was_late, tasks = values
     cells = {
         task: Cell(points, max_points, is_corrected, Account(**account))
         for task, (points, max_points, is_corrected, account) in saved_cells.items()
     }
-    return Row(cells, rules, tuple(map(tuple, hand_ins)), was_late)
+    return Row(cells, rules, tuple(map(tuple, hand_ins)), was_late, tuple(tasks))
