@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from pathlib import Path
 
 import pytest
 
 from grading.handed_in import cell, notebook
+from grading.scored_files import due_at, scored_folder
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.cli.grade_summary import summary
-from raft_lab.tools.grading.classroom.deadlines import extensions, in_time, local_time, missing_from_download, unchecked
+from raft_lab.tools.grading.assignment.remarks import remarks_before_grading
+from raft_lab.tools.grading.classroom.dates import read_deadline
+from raft_lab.tools.grading.classroom.deadlines import as_text, missing_from_download, read_time
 from raft_lab.tools.grading.classroom.roster import Roster
-from raft_lab.tools.grading.marks.marking import IN_FILES, THE_LATEST, grade_answer
-from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.marks.marking import IN_FILES, THE_LATEST
+from raft_lab.tools.grading.register import OURS
+from raft_lab.tools.grading.scores import ScoredResult
 from raft_lab.tools.grading.submissions.submission import Submission, submissions
 
 DUE = "2026-10-05 23:59"
@@ -30,6 +35,17 @@ def handed_in(folder: Path, *names: str) -> Submission:
     return submission
 
 
+def class_list(folder: Path, text: str) -> Path:
+    (folder / "class.csv").write_text(text, encoding="utf-8")
+    return folder / "class.csv"
+
+
+def result_for(folder: Path, name: str, due: str = DUE, listed: str = "") -> ScoredResult:
+    """Return the first student's result for a file with this name. `listed` is the text of a class list."""
+    handed_in(folder / "work", name)
+    return scored_folder(folder / "work", due_at(due), class_list(folder, listed) if listed else None).results[0]
+
+
 @pytest.mark.parametrize(
     ("text", "read"),
     [
@@ -38,11 +54,11 @@ def handed_in(folder: Path, *names: str) -> Submission:
         ("5 Oct 2026 23:59", DUE),
         ("05.10.2026 23:59", DUE),
         ("Oct 5, 2026 11:59 PM", DUE),
-        ("2026-10-05T23:59+02:00", local_time("2026-10-05T21:59Z")),
+        ("2026-10-05T23:59+02:00", "2026-10-05 21:59"),
         ("2026-10-05-09-30-15", "2026-10-05 09:30"),  # Blackboard
         ("Oct 5, 2026 100 AM", "2026-10-05 01:00"),  # Brightspace
         ("Monday, 5 October 2026, 9:30 AM", "2026-10-05 09:30"),  # Moodle
-        ("2026-10-05 21:59:44.558420000 Z", local_time("2026-10-05T21:59Z")),  # Gradescope
+        ("2026-10-05 21:59:44.558420000 Z", "2026-10-05 21:59"),  # Gradescope
         ("Tuesday, October 6, 2026, 9:30 AM", "2026-10-06 09:30"),  # Moodle in the United States
         ("Tuesday, 6 October 2026, 21:30", "2026-10-06 21:30"),
         ("Tuesday, October 6, 2026, 12:05\u202fAM", "2026-10-06 00:05"),
@@ -58,7 +74,7 @@ def handed_in(folder: Path, *names: str) -> Submission:
         ("2026-10-05T23:59-05", ""),  # a time zone, or seconds
         ("2026-10-05+02:00", ""),
         ("2026-10-05-05:00", ""),
-        ("2026-10-05T23:59-05:00", local_time("2026-10-06T04:59Z")),
+        ("2026-10-05T23:59-05:00", "2026-10-06 04:59"),
         ("25/10/26", ""),  # in 2025 or in 2026
         ("31 September 2026", ""),
         ("5 Oct 2026 13:00 AM", ""),
@@ -67,10 +83,13 @@ def handed_in(folder: Path, *names: str) -> Submission:
     ],
 )
 def test_times_are_read_as_platforms_and_instructors_write_them(text: str, read: str) -> None:
-    assert local_time(text) == read
-    if not read:
+    when = read_time(text)
+    if read:
+        assert (as_text(when) if isinstance(when, datetime) else f"{when} 23:59") == read
+    else:
+        assert when is None
         with pytest.raises(RaftLabError, match="is not clear: write it like 2026-10-05T23:59"):
-            local_time(text, deadline=True)
+            read_deadline(text)
 
 
 @pytest.mark.parametrize(
@@ -96,26 +115,18 @@ def test_times_are_read_as_platforms_and_instructors_write_them(text: str, read:
 def test_only_a_deadline_takes_points_and_every_late_file_is_named(
     tmp_path: Path, name: str, due: str, remark: str
 ) -> None:
-    submission = in_time(handed_in(tmp_path, name), due, None)
-    assert submission.remarks == ((f"{remark}: {Path(name).name}.",) if remark else ())
-    assert len(submission.counting([*submission.notebooks])) == ("not counted" not in remark)
-
-
-def test_of_two_versions_the_one_on_time_counts(tmp_path: Path) -> None:
-    first, second, late = (BLACKBOARD.format(f"{day}-12-00-00") for day in ("04", "05", "06"))
-    submission = in_time(handed_in(tmp_path, first, second, late), DUE, None)
-    assert [one.name for one in submission.counting([*submission.notebooks])] == [first, second]
-    latest = in_time(submission, DUE, None, latest=True)
-    assert [one.name for one in latest.counting([*latest.notebooks])] == [second]
+    result = result_for(tmp_path, name, due)
+    assert result.remarks == ((f"{remark}: {Path(name).name}.",) if remark else ())
+    assert result.has_uncounted_files == ("not counted" in remark)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("latest", "points", "note"), [(False, 3, IN_FILES), (True, 0, THE_LATEST)])
-def test_the_report_says_which_version_counts(tmp_path: Path, latest: bool, points: int, note: str) -> None:
+@pytest.mark.parametrize(("counts", "points", "note"), [("best", 3, IN_FILES), ("latest", 0, THE_LATEST)])
+def test_the_report_says_which_version_counts(tmp_path: Path, counts: str, points: int, note: str) -> None:
     for day, allowed in (("04", "seen is None or token >= seen"), ("05", "False")):
         code = f"def may_write(seen, token):\n    ok = {allowed}\n    return ok, token if ok else seen"
         (tmp_path / BLACKBOARD.format(f"{day}-12-00-00")).write_text(notebook([cell("a", code)]))
-    mark = grade_answer(in_time(submissions(tmp_path)[0], DUE, None, latest), "may-write")
+    (mark,) = scored_folder(tmp_path, due_at(DUE, "may-write", counts)).results[0].marks
     assert mark.points == points
     assert mark.note.endswith(note)
 
@@ -131,29 +142,27 @@ def test_a_damaged_version_is_reported_although_an_earlier_one_has_the_same_name
 
 
 def test_the_class_list_has_extensions_and_moodles_times(tmp_path: Path) -> None:
-    (tmp_path / "class.csv").write_text(
+    worksheet = (
         "Full name,Identifier,Deadline,Last modified (submission)\n"
         'Ada Lee,Participant 7,2026-10-07,"Tuesday, 6 October 2026, 9:30 AM"\n'
         'Bo Li,Participant 8,,"Tuesday, 6 October 2026, 9:30 AM"\n'
     )
-    roster = Roster(tmp_path / "class.csv")
-    for name in ("Ada Lee_7", "Bo Li_8"):
-        handed_in(tmp_path / name, f"{name}_assignsubmission_file_/a.ipynb")
-    ada, bo = (in_time(submissions(tmp_path / name)[0], DUE, roster) for name in ("Ada Lee_7", "Bo Li_8"))
-    assert (len(ada.counting([*ada.notebooks])), ada.remarks) == (1, ())
+    ada = result_for(tmp_path / "ada", "Ada Lee_7_assignsubmission_file_/a.ipynb", listed=worksheet)
+    assert (ada.was_late, ada.remarks) == (False, ("The deadline was extended to 2026-10-07 23:59.",))
+    handed_in(tmp_path / "bo", "Bo Li_8_assignsubmission_file_/a.ipynb")
+    _, bo = scored_folder(tmp_path / "bo", due_at(DUE), class_list(tmp_path, worksheet)).results
     assert bo.remarks == ("Handed in late (2026-10-06 09:30) and not counted: a.ipynb.",)
 
 
 def test_a_group_has_the_latest_extension_of_its_members(tmp_path: Path) -> None:
-    (tmp_path / "class.csv").write_text("Name,Group,Deadline\nAda Lee,7,9 Oct 2026\nBo Li,7,12 Oct 2026\n")
-    submission = handed_in(tmp_path / "work", "HW_group7_attempt_2026-10-11-09-00-00_a.ipynb")
-    assert in_time(submission, DUE, Roster(tmp_path / "class.csv")).remarks == ()
+    listed = "Name,Group,Deadline\nAda Lee,7,9 Oct 2026\nBo Li,7,12 Oct 2026\n"
+    ada = result_for(tmp_path, "HW_group7_attempt_2026-10-11-09-00-00_a.ipynb", listed=listed)
+    assert (ada.has_submission, ada.was_late) == (True, False)
 
 
 def test_an_extension_that_can_mean_two_days_stops_the_command(tmp_path: Path) -> None:
-    (tmp_path / "class.csv").write_text("Name,Deadline\nAda Lee,10/7/2026\n")
     with pytest.raises(RaftLabError, match="on the class list, for Ada Lee, the deadline '10/7/2026' is not clear"):
-        in_time(handed_in(tmp_path / "work", "Ada Lee/a.ipynb"), DUE, Roster(tmp_path / "class.csv"))
+        result_for(tmp_path, "Ada Lee/a.ipynb", listed="Name,Deadline\nAda Lee,10/7/2026\n")
 
 
 def test_the_command_names_the_students_whose_time_is_not_known(
@@ -182,7 +191,7 @@ def test_the_command_names_the_students_whose_time_is_not_known(
 
 
 def test_the_instructor_is_told_that_canvas_decides_what_is_late(tmp_path: Path) -> None:
-    (remark,) = unchecked([handed_in(tmp_path, CANVAS)], DUE, None)
+    (remark,) = remarks_before_grading([handed_in(tmp_path, CANVAS)], due_at(DUE), None, OURS)
     assert remark.endswith("check that Canvas has the same due date.")
 
 
@@ -195,11 +204,6 @@ OWN_NAMES = [
 ]
 
 
-def class_list(folder: Path, text: str) -> Roster:
-    (folder / "class.csv").write_text(text, encoding="utf-8")
-    return Roster(folder / "class.csv")
-
-
 @pytest.mark.parametrize("own_name", [*OWN_NAMES, "bob_LATE_12_34_k", "HW_bob_attempt_2026-10-01-09-30-00_k"])
 @pytest.mark.parametrize(("day", "too_late"), [(4, False), (7, True)])
 def test_moodles_worksheet_decides_however_the_student_named_the_file(
@@ -208,18 +212,19 @@ def test_moodles_worksheet_decides_however_the_student_named_the_file(
     worksheet = f"Identifier,Full name,Last modified (submission)\nParticipant 13,Bob Stone,{day} October 2026 09:30\n"
     submission = handed_in(tmp_path / "work", f"Bob Stone_13_assignsubmission_file/{own_name}.ipynb")
     assert submission.notebooks[0].handed_in == ""
-    assert in_time(submission, DUE, class_list(tmp_path, worksheet)).notebooks[0].too_late == too_late
+    (bob,) = scored_folder(tmp_path / "work", due_at(DUE), class_list(tmp_path, worksheet)).results
+    assert bob.has_uncounted_files == too_late
 
 
 @pytest.mark.parametrize("own_name", OWN_NAMES)
 def test_a_students_own_name_for_a_file_tells_no_time(tmp_path: Path, own_name: str) -> None:
-    submission = in_time(handed_in(tmp_path, f"bob/{own_name}.ipynb"), DUE, None)
-    assert submission.remarks == (f"Counted, although the time is not known: {own_name}.ipynb.",)
+    result = result_for(tmp_path, f"bob/{own_name}.ipynb")
+    assert result.remarks == (f"Counted, although the time is not known: {own_name}.ipynb.",)
 
 
 @pytest.mark.parametrize("name", [LATE, BLACKBOARD.format("06-09-10-00")])
 def test_a_late_file_stays_late_if_it_is_sorted_into_a_folder(tmp_path: Path, name: str) -> None:
-    assert in_time(handed_in(tmp_path, f"ada/{name}"), DUE, None).notebooks[0].too_late
+    assert result_for(tmp_path, f"ada/{name}").has_uncounted_files
 
 
 @pytest.mark.parametrize(
@@ -235,16 +240,16 @@ def test_a_late_file_stays_late_if_it_is_sorted_into_a_folder(tmp_path: Path, na
 def test_only_a_later_date_is_an_extension_and_a_second_row_keeps_it(
     tmp_path: Path, listed: list[str], name: str, too_late: bool
 ) -> None:
-    roster = class_list(tmp_path, "Name,Username,Deadline\n" + "".join(f"Ada Lee,ada,{day}\n" for day in listed))
-    assert in_time(handed_in(tmp_path / "work", name), DUE, roster).notebooks[0].too_late == too_late
+    text = "Name,Username,Deadline\n" + "".join(f"Ada Lee,ada,{day}\n" for day in listed)
+    assert result_for(tmp_path, name, listed=text).has_uncounted_files == too_late
 
 
 def test_the_instructor_is_told_which_dates_on_the_list_have_an_effect(tmp_path: Path) -> None:
-    roster = class_list(tmp_path, "Name,Deadline,Extension\nAda Lee,2026-10-09,\nBo Li,2026-09-20,\nCy Wu,-,2 days\n")
-    assert [*extensions("", roster)] == [
-        "The column Deadline of the class list has no effect without --deadline, so all late work counts."
+    file = class_list(tmp_path, "Name,Deadline,Extension\nAda Lee,2026-10-09,\nBo Li,2026-09-20,\nCy Wu,-,2 days\n")
+    assert remarks_before_grading([], due_at(""), Roster(file), OURS) == [
+        "The column Deadline of the class list has no effect without a deadline, so all late work counts."
     ]
-    assert [*extensions(DUE, roster)] == [
+    assert remarks_before_grading([], due_at(DUE), Roster(file), OURS) == [
         "The column Extension of the class list has no effect. If it has extensions, rename it to Deadline.",
         "These students have an extension: Ada Lee (2026-10-09 23:59).",
         "These dates on the class list are before the deadline, so they have no effect: Bo Li (2026-09-20 23:59).",
@@ -252,11 +257,10 @@ def test_the_instructor_is_told_which_dates_on_the_list_have_an_effect(tmp_path:
 
 
 def test_the_summary_names_late_versions_and_files_that_are_missing_from_the_download(tmp_path: Path) -> None:
-    roster = class_list(tmp_path, "Name,Last modified (submission)\nAda,-\nBo,5 October 2026 09:30\nCy,-\n")
-    ada = handed_in(tmp_path / "work", BLACKBOARD.format("04-09-30-00"), BLACKBOARD.format("07-09-30-00"))
-    marks = (Mark("may-write", 0, 3, False, "It is wrong."),)
-    results = roster.applied(Results((Result("ada", "key", marks, remarks=in_time(ada, DUE, roster).remarks),)))
-    assert summary(results, lost=missing_from_download(results, roster)).splitlines()[1:4] == [
+    file = class_list(tmp_path, "Name,Last modified (submission)\nAda,-\nBo,5 October 2026 09:30\nCy,-\n")
+    handed_in(tmp_path / "work", BLACKBOARD.format("04-09-30-00"), BLACKBOARD.format("07-09-30-00"))
+    results = scored_folder(tmp_path / "work", due_at(DUE), file)
+    assert summary(results, lost=missing_from_download(results, Roster(file))).splitlines()[1:4] == [
         "These students have late files that were not graded, and may be better: Ada.",
         "Moodle's worksheet has a time for these students, but no file matches them: Bo. "
         "Look at their submissions in Moodle.",

@@ -7,9 +7,9 @@ from dataclasses import replace
 import pytest
 
 from grading.handed_in import VOTE, cell, notebook, submission
+from grading.scored_files import due_at, scored_hand_ins
 from raft_lab.course.lessons.answer_cells import between
 from raft_lab.course.lessons.graded import GRADED
-from raft_lab.tools.grading.classroom.deadlines import in_time
 from raft_lab.tools.grading.marks.drafts import handed_out, is_the_draft
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.results import SKIPPED, UNTESTED, Result, Results
@@ -129,8 +129,10 @@ def test_a_skipped_file_without_an_answer_is_not_named(tmp_path, name):
 
 def test_a_skipped_file_that_came_too_late_is_not_named(tmp_path):
     ada = ada_with(tmp_path, "answers.txt", RIGHT)
-    late = replace(ada, skipped=(replace(ada.skipped[0], handed_in="2026-10-06 08:00"),))
-    assert not grade_answer(in_time(late, "2026-10-05 23:59", None), TASK.name).needs_a_look()
+    late = replace(ada, notebooks=(), skipped=(replace(ada.skipped[0], handed_in="2026-10-06 08:00"),))
+    work = [replace(ada, skipped=()), late]
+    assert not scored_hand_ins(work, due_at("2026-10-05 23:59", TASK.name)).to_check()
+    assert scored_hand_ins(work, due_at("2026-10-06 23:59", TASK.name)).to_check()
 
 
 # --- A class ---

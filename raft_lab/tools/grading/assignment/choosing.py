@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.words import counted, inflected
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.tools.grading.assignment.lateness import Arrival
+from raft_lab.tools.grading.assignment.lateness import Lateness
 from raft_lab.tools.grading.classroom.deadlines import upload_of
 from raft_lab.tools.grading.marks.choices import answer_in, mark_of_choice
 from raft_lab.tools.grading.marks.marking import IN_FILES, THE_LATEST
@@ -29,22 +29,22 @@ class Dated(NamedTuple):
         files: the hand-in.
         digest: a hash of these files.
         sender: the student or group that handed them in, as named in the table.
-        arrival: when they came, and how they count.
+        lateness: when they came, and how they count.
         result: their marks, before any weight or penalty.
     """
 
     files: Submission
     digest: str
     sender: str
-    arrival: Arrival
+    lateness: Lateness
     result: Result
 
     def is_after(self, other: "Dated") -> bool:
         """Return whether this hand-in is known to have come after the other one."""
-        if self.arrival.time and other.arrival.time:
-            return self.arrival.time > other.arrival.time
-        if self.arrival.is_late != other.arrival.is_late:
-            return self.arrival.is_late and not other.arrival.is_unknown
+        if self.lateness.time and other.lateness.time:
+            return self.lateness.time > other.lateness.time
+        if self.lateness.is_late != other.lateness.is_late:
+            return self.lateness.is_late and not other.lateness.is_unknown
         return upload_of(self.files) > upload_of(other.files) > 0
 
 
@@ -58,12 +58,12 @@ class _Attempt(NamedTuple):
     @property
     def is_counted_answer(self) -> bool:
         """Whether it has an answer that did not come too late."""
-        return self.has_answer and self.hand_in.arrival.counts
+        return self.has_answer and self.hand_in.lateness.counts
 
     @property
     def points(self) -> float:
         """The points after the penalty, but before the weight."""
-        return self.mark.points * (100 - self.hand_in.arrival.percent_off) / 100
+        return self.mark.points * (100 - self.hand_in.lateness.percent_off) / 100
 
     def changed(self, **fields: Any) -> "_Attempt":
         """Return the attempt with other values in these fields of its mark."""
@@ -111,7 +111,7 @@ def _has_answer(hand_in: Submission, mark: Mark, task: Task | None) -> bool:
 def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attempt:
     """Return the attempt that counts, among those of one sender."""
     answers = [one for one in attempts if one.is_counted_answer]
-    without_answer = [one for one in attempts if not one.has_answer and one.hand_in.arrival.counts]
+    without_answer = [one for one in attempts if not one.has_answer and one.hand_in.lateness.counts]
     if not answers:
         return _with_doubt_about(without_answer, _best([_unless_too_late(one) for one in attempts]))
     if task and isinstance(task.exercise, Choice):
@@ -119,21 +119,21 @@ def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attem
 
     candidates = answers
     if latest:  # a late answer replaces an earlier one only if it earns more
-        candidates = _latest([one for one in answers if not one.hand_in.arrival.days_late])
-        candidates += [one for one in answers if one.hand_in.arrival.days_late]
+        candidates = _latest([one for one in answers if not one.hand_in.lateness.days_late])
+        candidates += [one for one in answers if one.hand_in.lateness.days_late]
     best = _best(candidates)
-    if len(candidates) < len(answers) and not best.hand_in.arrival.days_late:
+    if len(candidates) < len(answers) and not best.hand_in.lateness.days_late:
         best = _with_note(best, THE_LATEST)
     elif len(candidates) > 1:
-        has_penalty = any(one.hand_in.arrival.percent_off for one in candidates)
+        has_penalty = any(one.hand_in.lateness.percent_off for one in candidates)
         best = _with_note(best, BEST_AFTER_PENALTY if has_penalty else IN_FILES)
     return _with_doubt_about(candidates + without_answer, best)
 
 
 def _answer_to_question(answers: list[_Attempt], task: Task, choice: Choice, latest: bool) -> _Attempt:
     """Count only the answers that are least late, which must agree. Otherwise, trying every option would pay."""
-    fewest_days = min(one.hand_in.arrival.days_late for one in answers)
-    least_late = [one for one in answers if one.hand_in.arrival.days_late == fewest_days]
+    fewest_days = min(one.hand_in.lateness.days_late for one in answers)
+    least_late = [one for one in answers if one.hand_in.lateness.days_late == fewest_days]
     counting = _latest(least_late) if latest else least_late
     answer = counting[-1]
     if len(counting) > 1:
@@ -151,9 +151,9 @@ def _best(attempts: list[_Attempt]) -> _Attempt:
     """Return the attempt with the most points. Of equal ones, return the last of those that tell the most."""
 
     def rank(attempt: _Attempt) -> tuple[float, ...]:
-        mark, arrival = attempt.mark, attempt.hand_in.arrival
+        mark, lateness = attempt.mark, attempt.hand_in.lateness
         progress = (len(mark.passed_scenarios()), attempt.has_answer, bool(mark.notebook), mark.started)
-        return attempt.points, *progress, arrival.counts, -arrival.days_late, bool(mark.shown)
+        return attempt.points, *progress, lateness.counts, -lateness.days_late, bool(mark.shown)
 
     return max(reversed(attempts), key=rank)
 
@@ -161,7 +161,7 @@ def _best(attempts: list[_Attempt]) -> _Attempt:
 def _unless_too_late(attempt: _Attempt) -> _Attempt:
     """If an attempt came too late, remove its points and its verdict, and do not ask anyone to look at it."""
     mark = attempt.mark
-    if attempt.hand_in.arrival.counts or not (attempt.has_answer or mark.shown):
+    if attempt.hand_in.lateness.counts or not (attempt.has_answer or mark.shown):
         return attempt
     return attempt._replace(mark=Mark(mark.exercise, 0.0, mark.max_points, False, TOO_LATE, notebook=mark.notebook))
 
@@ -192,7 +192,7 @@ def _hash_of(attempt: _Attempt) -> str:
 
 def _scored(attempt: _Attempt, weight: float, all_answers: str) -> ScoredMark:
     """Apply the weight and the penalty, and explain both to the student."""
-    mark, arrival = attempt.mark, attempt.hand_in.arrival
+    mark, lateness = attempt.mark, attempt.hand_in.lateness
     share = mark.points / mark.max_points if mark.max_points else float(mark.passed)
     earned = mark.points
     if weight != mark.max_points:
@@ -200,22 +200,22 @@ def _scored(attempt: _Attempt, weight: float, all_answers: str) -> ScoredMark:
         worth = f"In this assignment, the exercise is worth {_in_words(weight)} instead of {mark.max_points:g}."
         mark = replace(mark, max_points=weight, note=f"{mark.note} {worth}".strip())
     points = earned
-    if earned and arrival.percent_off:
-        points = _rounded(earned * (100 - arrival.percent_off) / 100)
+    if earned and lateness.percent_off:
+        points = _rounded(earned * (100 - lateness.percent_off) / 100)
         penalty = (
-            f"The answer earns {_in_words(earned)}. It counts as {counted(arrival.days_late, 'day')} late, "
-            f"which costs {arrival.percent_off:g}% and leaves {points:g}."
+            f"The answer earns {_in_words(earned)}. It counts as {counted(lateness.days_late, 'day')} late, "
+            f"which costs {lateness.percent_off:g}% and leaves {points:g}."
         )
         mark = replace(mark, credit=f"{mark.credit} {penalty}".strip())
     account = Account(
         answer=attempt.hand_in.digest,
         all_answers=all_answers,
         share=share,
-        handed_in=arrival.time,
-        due=arrival.due,
-        has_extension=arrival.has_extension,
-        days_late=arrival.days_late,
-        percent_off=arrival.percent_off,
+        handed_in=lateness.time,
+        due=lateness.due,
+        has_extension=lateness.has_extension,
+        days_late=lateness.days_late,
+        percent_off=lateness.percent_off,
         before_penalty=earned,
         before_correction=points,
     )

@@ -21,7 +21,7 @@ from raft_lab.tools.grading.submissions.submission import Submission
 _SUMMER_TIME = timedelta(hours=1)
 
 
-class Arrival(NamedTuple):
+class Lateness(NamedTuple):
     """When a hand-in came, and how it counts.
 
     Attributes:
@@ -105,27 +105,27 @@ class Deadlines:
             self.unmatched.append(str(error))
             return None
 
-    def arrival(self, hand_in: Submission) -> Arrival:
+    def lateness(self, hand_in: Submission) -> Lateness:
         """Return how a hand-in counts."""
         extension = self._extension_for(hand_in.student)
         due = extension or self._settings.deadline
-        arrival = Arrival(due=as_text(due) if due else "", has_extension=bool(extension))
+        lateness = Lateness(due=as_text(due) if due else "", has_extension=bool(extension))
         reported = reported_time(hand_in)
         if reported == LATE and not extension:  # Canvas's mark is about the deadline of the class
-            return self._late_by(days_if_marked_late(self._settings.late or Late()), arrival)
+            return self._late_by(days_if_marked_late(self._settings.late or Late()), lateness)
         when = read_time(reported, due.tzinfo if due else UTC)
         if when is None:
-            return arrival._replace(is_unknown=reported != ON_TIME)
+            return lateness._replace(is_unknown=reported != ON_TIME)
 
         if isinstance(when, datetime):
             earliest = latest = when
         else:  # only the day is known, so the penalty is that of its first minute
             earliest, latest = datetime.combine(when, time(0, 0)), datetime.combine(when, time(23, 59))
-        dated = arrival._replace(time=as_text(latest))
+        dated = lateness._replace(time=as_text(latest))
         if due is None or self._is_within_grace(latest, due):
             return dated
         days = math.ceil((earliest - due.replace(tzinfo=None)) / timedelta(days=1))
-        return self._late_by(days, dated) if days > 0 else arrival._replace(is_unknown=True)
+        return self._late_by(days, dated) if days > 0 else lateness._replace(is_unknown=True)
 
     def _extension_for(self, filed_as: str) -> datetime | None:
         """Return the extension for the files with this name. A group has the latest one of its members."""
@@ -138,13 +138,13 @@ class Deadlines:
         minutes_late = (when - due.replace(tzinfo=None)) / timedelta(minutes=1)
         return minutes_late <= (self._settings.late or Late()).grace_minutes
 
-    def _late_by(self, days: int, arrival: Arrival) -> Arrival:
+    def _late_by(self, days: int, lateness: Lateness) -> Lateness:
         late = self._settings.late
         if self._settings.deadline is None:
-            return arrival._replace(is_late=True)
+            return lateness._replace(is_late=True)
         if late is None or (late.last_day is not None and days > late.last_day):
-            return arrival._replace(is_late=True, counts=False)
-        return arrival._replace(is_late=True, days_late=days, percent_off=min(100, days * late.percent_per_day))
+            return lateness._replace(is_late=True, counts=False)
+        return lateness._replace(is_late=True, days_late=days, percent_off=min(100, days * late.percent_per_day))
 
 
 def _on_the_clock_of(deadline: datetime, extension: datetime) -> datetime:

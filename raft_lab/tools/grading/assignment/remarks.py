@@ -60,7 +60,7 @@ def _with_dates(dates: Mapping[str, datetime]) -> str:
 
 
 def _about_unknown_times(hand_ins: Sequence[Submission], deadlines: Deadlines, roster: Roster | None) -> Iterator[str]:
-    unknown = [hand_in for hand_in in hand_ins if files_with_work(hand_in) and deadlines.arrival(hand_in).is_unknown]
+    unknown = [hand_in for hand_in in hand_ins if files_with_work(hand_in) and deadlines.lateness(hand_in).is_unknown]
     students = dict.fromkeys(roster.listed_as(one.student) if roster else one.student for one in unknown)
     if students:
         names = listed(list(students), _MAX_NAMES)

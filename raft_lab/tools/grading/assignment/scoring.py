@@ -47,7 +47,7 @@ def scored(
             hand_in,
             digest=hand_in.digest(),
             sender=roster.listed_as(hand_in.student) if roster else hand_in.student,
-            arrival=deadlines.arrival(hand_in),
+            lateness=deadlines.lateness(hand_in),
             result=with_partial_credit(result) if settings.partial_credit else result,
         )
         for hand_in, result in zip(hand_ins, marked, strict=True)
@@ -95,15 +95,15 @@ def _result_of(
         unread=tuple(dict.fromkeys(unread)),
         remarks=tuple(dict.fromkeys(_remarks_for(student, hand_ins, times_matter=latest or bool(settings.deadline)))),
         graded_with=__version__,
-        was_late=any(one.arrival.is_late for one in hand_ins),
-        has_uncounted_files=not all(one.arrival.counts for one in hand_ins),
+        was_late=any(one.lateness.is_late for one in hand_ins),
+        has_uncounted_files=not all(one.lateness.counts for one in hand_ins),
         hand_ins=tuple((one.digest, reported_time(one.files)) for one in hand_ins),
     )
 
 
 def _was_replaced(hand_in: Dated, hand_ins: list[Dated]) -> bool:
     """Return whether later files that count have every task that this hand-in lacks. Then its damage is repaired."""
-    later = [one for one in hand_ins if one.arrival.counts and one.is_after(hand_in)]
+    later = [one for one in hand_ins if one.lateness.counts and one.is_after(hand_in)]
     in_later = {mark.exercise for one in later for mark in one.result.marks if mark.notebook}
     return bool(in_later) and all(mark.passed or mark.exercise in in_later for mark in hand_in.result.marks)
 
@@ -112,18 +112,20 @@ def _remarks_for(student: str, hand_ins: list[Dated], times_matter: bool) -> Ite
     """Yield sentences about extensions, late files, unknown tasks, and who of a group has handed in."""
     files_by_remark: defaultdict[str, list[str]] = defaultdict(list)
     for one in hand_ins:
-        arrival = one.arrival
-        if arrival.has_extension:
-            yield f"The deadline was extended to {arrival.due}."
-        elif arrival.days_late:
-            yield f"The deadline was {arrival.due}."
-        if arrival.is_late:
-            files_by_remark[arrival.late_remark()] += [file.name for file in one.files.notebooks]
-        elif arrival.is_unknown and times_matter:
+        lateness = one.lateness
+        if lateness.has_extension:
+            yield f"The deadline was extended to {lateness.due}."
+        elif lateness.days_late:
+            yield f"The deadline was {lateness.due}."
+        if lateness.is_late:
+            files_by_remark[lateness.late_remark()] += [file.name for file in one.files.notebooks]
+        elif lateness.is_unknown and times_matter:
             files_by_remark[_UNKNOWN] += files_with_work(one.files)
     for remark, names in files_by_remark.items():
         if names:
             yield f"{remark}: {', '.join(dict.fromkeys(names))}."
+    if any(one.lateness.percent_off for one in hand_ins) and not all(one.lateness.is_late for one in hand_ins):
+        yield "The penalty does not lower points that were earned on time."
     for one in hand_ins:
         yield from one.result.remarks
         if one.sender != student:
