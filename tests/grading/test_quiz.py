@@ -94,7 +94,8 @@ def test_a_sheet_states_the_moves_and_has_neither_a_solution_nor_the_secret(quiz
 def test_a_sheet_is_a_valid_notebook_whatever_the_name(quiz):
     notebook = json.loads(sheet("<b>$x$ *Ada*", codes_in(quiz.ada.file.read_text(encoding="utf-8"))))
     nbformat.validate(notebook)
-    assert not set("<>$*") & set(notebook["cells"][0]["source"][0])
+    heading = notebook["cells"][0]["source"][0]
+    assert heading == "# Raft quiz for &#60;b&#62;<span>&#36;</span>x<span>&#36;</span> &#42;Ada&#42;\n"
 
 
 def test_the_instructor_gets_a_list_and_a_key(quiz):
