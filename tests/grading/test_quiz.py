@@ -202,7 +202,7 @@ def test_a_sheet_that_the_instructor_has_played_is_not_handed_out(quiz, tmp_path
     ("command", "said"),
     [
         ("assign out --quiz", "needs both --quiz and --roster"),
-        ("assign out --quiz --roster class.csv --seed 7", "leave out --lessons, --tasks and --seed"),
+        ("assign out --quiz --roster class.csv --seed 7", "leave out --seed"),
         ("grade in --out g.csv --quiz out", "--quiz needs --roster"),
         ("grade in --out g.csv --quiz out --roster class.csv --group-work", "--group-work does not apply"),
         ("grade in --out g.csv --quiz out --roster class.csv", "there is no file out"),
