@@ -8,7 +8,19 @@ from pathlib import Path
 
 from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
-from raft_lab.cli import assign, check_history, export, fuzz, grade_arguments, lease, lessons, replay, serve, site
+from raft_lab.cli import (
+    assign,
+    check_history,
+    correct,
+    export,
+    fuzz,
+    grade_arguments,
+    lease,
+    lessons,
+    replay,
+    serve,
+    site,
+)
 from raft_lab.cli.output import INTERRUPTED, complain, flush, spell_out_missing_symbols
 
 _USE_UTF_8 = "Set the environment variable PYTHONUTF8=1, and run the command again"
@@ -23,7 +35,7 @@ def build_parser() -> argparse.ArgumentParser:
     )
     parser.add_argument("--version", action="version", version=f"raft-lab {__version__}")
     commands = parser.add_subparsers(dest="command", required=True)
-    for module in (lessons, fuzz, check_history, export, replay, lease, site, assign, grade_arguments, serve):
+    for module in (lessons, fuzz, check_history, export, replay, lease, site, assign, grade_arguments, correct, serve):
         module.add_command(commands)
     return parser
 
@@ -33,9 +45,13 @@ def _parse(words: list[str]) -> argparse.Namespace:
     end_of_ours = words.index("--") if "--" in words else len(words)
     parser = build_parser()
     try:
-        options = parser.parse_args(words[:end_of_ours])
+        options, unknown = parser.parse_known_args(words[:end_of_ours])
     except BrokenPipeError:  # the reader of the help has left. Unlike later versions, Python 3.11.2 passes that on
         parser.exit(0 if {"-h", "--help", "--version"} & set(words) else 2)
+    if options.command == "grade" and not any(word.startswith("-") for word in unknown):
+        options.downloads = [*options.downloads, *map(Path, unknown)]  # argparse overlooks paths after an option
+    elif unknown:
+        parser.error(f"unrecognized arguments: {' '.join(unknown)}")
     options.for_jupyterlab = words[end_of_ours + 1 :]
     if options.for_jupyterlab and options.command != "lessons":
         parser.error(f"raft-lab {options.command} accepts no arguments after --")

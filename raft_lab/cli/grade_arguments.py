@@ -6,8 +6,10 @@ from pathlib import Path
 from raft_lab.cli.argument_types import DEFAULT_LEVELS, Commands, add_tasks_option, lesson_numbers
 
 _DESCRIPTION = """\
-Grade students' submissions. SUBMISSIONS is a folder with a folder or a notebook for each student, or the zip file that
-a learning platform delivers. This needs Linux or macOS; on Windows, use WSL.
+Grade an assignment. FOLDER is the folder that `raft-lab assign` has made, and DOWNLOAD is the zip file from your
+learning platform, or a folder with the students' work. The assignment keeps its settings, a copy of each download, and
+all results. Run the command again after a new download, or after you have edited assignment.toml. It lists each grade
+that changes, and why.
 
 Each answer runs in its own process, one step at a time. The checks run outside that process, so nothing in a notebook
 can reach them. No other cell of a notebook is run. On Linux, the kernel blocks the process from files, the network and
@@ -15,27 +17,31 @@ other processes, and stops it if it uses too much memory or time. On macOS, some
 command says so. Even so, do not grade as root on a machine that matters: one bug in the kernel is enough to escape from
 any sandbox.
 
-With --program, it grades students' own Rafts instead of notebooks. These may also use threads, read their own files,
-and write in their working directories.
+Programs may also use threads, read their own files, and write in their working directories. Notebooks and programs
+need Linux or macOS; on Windows, use WSL. For a quiz, no code runs, so it also works on Windows.
 
-With --quiz, it replays the moves on the sheets of a quiz. No code runs, so this also works on Windows.
+You can stop the command at any time. If you start it again, it runs only the answers that it has not yet graded."""
 
-Results are saved immediately. You can stop the command at any time. If you start it again, it continues from there and
-grades only new submissions. A grade depends only on the answer, the seed, your tasks and the version of raft_lab."""
+_WITHOUT_FOLDER = """\
+Give the submissions as the only path, and name at least one output. You must repeat these options each time. The
+command stops before it drops a correction, a seed, a deadline or a row of its last run."""
 
 _EXAMPLES = """\
 examples:
-  raft-lab grade submissions/ --out grades.csv
-  raft-lab grade submissions.zip --out grades.csv
-  raft-lab grade submissions/ --out grades.csv --reports reports/ --seed 20260901
-  raft-lab grade submissions/ --out grades.csv --exercises request-vote,append-entries --workers 8
-  raft-lab grade submissions/ --out grades.csv --roster class.csv --gradebook "Homework 1.csv"
-  raft-lab grade submissions/ --out grades.csv --deadline 2026-10-05T23:59
-  raft-lab grade submissions/ --out grades.csv --tasks my_tasks.py --lessons homework-1
-  raft-lab grade submissions/ --out grades.csv --quiz quiz-1/ --roster class.csv
-  raft-lab grade submissions/ --out grades.csv --dask tcp://scheduler:8786
-  raft-lab grade submissions/ --out grades.csv --program raft.py --program my-raft --levels 1,2,3
-  raft-lab grade /autograder/submission --student me --lessons 01 --seed 20260901 --gradescope /autograder/results"""
+  raft-lab grade hw1/ submissions.zip
+  raft-lab grade hw1/
+  raft-lab grade hw1/ submissions.zip --roster worksheet.csv
+  raft-lab grade hw1/ from-email.ipynb --student ben --handed-in 2026-10-06T09:30
+  raft-lab grade hw1/ submissions.zip --dask tcp://scheduler:8786
+  raft-lab grade hw1/ /autograder/submission --student me --gradescope /autograder/results"""
+
+
+class _Default(int):
+    """A number that the user has not typed."""
+
+
+NO_SEED = _Default(0)
+"""The public seed. Unlike `--seed 0`, it does not contradict an assignment's seed."""
 
 
 def add_command(commands: Commands) -> None:
@@ -43,26 +49,47 @@ def add_command(commands: Commands) -> None:
     parser = commands.add_parser(
         "grade",
         help="grade students' submissions",
+        usage="%(prog)s FOLDER [DOWNLOAD ...] [options]",
         description=_DESCRIPTION,
         epilog=_EXAMPLES,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     parser.set_defaults(run=run)
-    parser.add_argument("folder", type=Path, metavar="SUBMISSIONS", help="a folder or a zip file")
-    parser.add_argument("--out", type=Path, metavar="GRADES.csv", help="write the points, one line per student")
+    parser.add_argument("folder", type=Path, metavar="FOLDER", help="the assignment's folder")
     parser.add_argument(
-        "--reports", type=Path, metavar="FOLDER", help="write a web page for each student, and one for the class"
+        "downloads",
+        nargs="*",
+        default=(),
+        type=Path,
+        metavar="DOWNLOAD",
+        help="a zip file, folder or file with new work",
     )
-    parser.add_argument("--failures", type=Path, metavar="TABLE.csv", help="write a table of who broke which rule")
     parser.add_argument(
-        "--gradescope", type=Path, metavar="FOLDER", help="write Gradescope's results.json for each student"
+        "--student", metavar="NAME", help="show this student's grade; take only this student's work from the download"
+    )
+    parser.add_argument(
+        "--handed-in", metavar="2026-10-06T09:30", help="when the download's files came, in the deadline's time zone"
     )
     parser.add_argument(
         "--roster",
         type=Path,
         metavar="CLASS.csv",
-        help="a class list from Canvas, Moodle or your own; everyone on it gets a row",
+        help="a newer class list; for Moodle, the grading worksheet that you exported with the download",
     )
+    parser.add_argument(
+        "--gradescope", type=Path, metavar="FOLDER", help="write Gradescope's results.json for each student"
+    )
+    parser.add_argument("--workers", type=int, metavar="N", help="number of processes (default: one per core)")
+    parser.add_argument("--dask", metavar="ADDRESS", help="grade on the Dask cluster at this address")
+    _add_settings_and_outputs(parser.add_argument_group("without an assignment's folder", _WITHOUT_FOLDER))
+
+
+def _add_settings_and_outputs(parser: argparse._ArgumentGroup) -> None:
+    parser.add_argument("--out", type=Path, metavar="GRADES.csv", help="write the points, one line per student")
+    parser.add_argument(
+        "--reports", type=Path, metavar="FOLDER", help="write a web page for each student, and one for the class"
+    )
+    parser.add_argument("--failures", type=Path, metavar="TABLE.csv", help="write a table of who broke which rule")
     parser.add_argument(
         "--gradebook",
         type=Path,
@@ -130,17 +157,9 @@ def add_command(commands: Commands) -> None:
         action="store_true",
         help="a program that fails a level earns up to half of its points, for the named scenarios that it passes",
     )
-    parser.add_argument("--seed", type=int, default=0, metavar="N", help="the seed for random cases; keep it secret")
     parser.add_argument(
-        "--student",
-        metavar="NAME",
-        help=(
-            "grade only this student; SUBMISSIONS is the student's own folder, zip file or notebook, or a "
-            "platform's download"
-        ),
+        "--seed", type=int, default=NO_SEED, metavar="N", help="the seed for random cases; keep it secret"
     )
-    parser.add_argument("--workers", type=int, metavar="N", help="number of processes (default: one per core)")
-    parser.add_argument("--dask", metavar="ADDRESS", help="grade on the Dask cluster at this address")
 
 
 def run(options: argparse.Namespace) -> int:

@@ -1,14 +1,14 @@
-"""The summary that `raft-lab grade` prints at the end."""
+"""The summary that `raft-lab grade` prints at the end if it has no assignment's folder."""
 
 from collections.abc import Collection, Iterator
 
 from raft_lab.base.words import inflected
-from raft_lab.tools.grading.classroom.deadlines import has_uncounted_files
 from raft_lab.tools.grading.reporting.similar import BY_CHANCE, equal_to_published
 from raft_lab.tools.grading.results import TOO_LATE, Mark, Results
+from raft_lab.tools.grading.scores import ScoredResults
 
 
-def summary(results: Results, unmatched: bool = False, lost: Collection[str] = ()) -> str:
+def summary(results: ScoredResults, unmatched: bool = False, lost: Collection[str] = ()) -> str:
     """Say which students need the instructor's attention, and how many passed each exercise.
 
     Args:
@@ -22,14 +22,14 @@ def summary(results: Results, unmatched: bool = False, lost: Collection[str] = (
         f"{count} {inflected(count, 'submission')}.",
         *_about_uncounted_work(results),
         *_about_missing_work(results, unmatched, lost),
-        *_about_empty_sheets(results),
+        *about_empty_sheets(results),
         *results.to_check(),
         *_about_exercises(results),
     ]
     return "\n".join(lines)
 
 
-def _about_uncounted_work(results: Results) -> Iterator[str]:
+def _about_uncounted_work(results: ScoredResults) -> Iterator[str]:
     unreadable = []
     too_late = []
     partly_late = []
@@ -38,7 +38,7 @@ def _about_uncounted_work(results: Results) -> Iterator[str]:
             unreadable.append(result.student)
         if any(mark.summary == TOO_LATE for mark in result.marks):
             too_late.append(result.student)
-        elif has_uncounted_files(result.remarks):
+        elif result.has_uncounted_files:
             partly_late.append(result.student)
     if unreadable and results.are_for_programs:
         yield (
@@ -67,7 +67,7 @@ def _about_missing_work(results: Results, unmatched: bool, lost: Collection[str]
         yield f"These students handed in nothing: {absent}."
 
 
-def _about_empty_sheets(results: Results) -> Iterator[str]:
+def about_empty_sheets(results: Results) -> Iterator[str]:
     """Name the students whose quiz has no moves at all. They may well have played, and lost their moves."""
     handed_in = [result for result in results.results if result.has_submission]
     empty = [result.student for result in handed_in if not any(mark.started or mark.corrected for mark in result.marks)]
@@ -85,7 +85,7 @@ def _about_exercises(all_results: Results) -> Iterator[str]:
     # For some exercises, students' answers are equal to the published solution.
     like_published = {equal.task: equal for equal in equal_to_published(results)}
     for exercise in results.exercises:
-        marks = list(_marks_that_count(results, exercise))
+        marks = list(marks_that_count(results, exercise))
         passed = sum(mark.passed for mark in marks)
         not_started = sum(not mark.started for mark in marks)
         line = f"  {exercise}: {passed} of {len(marks)} passed"
@@ -109,7 +109,7 @@ def _lessons_option(results: Results) -> str:
     return f"--lessons {','.join(lessons)}"
 
 
-def _marks_that_count(results: Results, exercise: str) -> Iterator[Mark]:
+def marks_that_count(results: Results, exercise: str) -> Iterator[Mark]:
     """Yield the marks of the students who handed in work, and those that the instructor has corrected."""
     for result in results.results:
         for mark in result.marks:

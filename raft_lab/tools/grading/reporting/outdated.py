@@ -7,7 +7,6 @@ an interrupted run.
 
 import hashlib
 from collections.abc import Collection, Iterator
-from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 from unicodedata import normalize
@@ -27,13 +26,21 @@ class Outdated(NamedTuple):
 
     Attributes:
         folder: the folder.
-        removed: the pages that were removed.
-        kept: the files that are still there.
+        removed: the pages to remove.
+        kept: the files that stay.
     """
 
     folder: Path
     removed: list[str]
     kept: list[str]
+
+    def paths_to_remove(self) -> Iterator[Path]:
+        """Yield each page to remove, followed by its subfolder, which should go if it is then empty."""
+        for name in self.removed:
+            page = self.folder / name
+            yield page
+            if page.parent != self.folder:
+                yield page.parent
 
     def remarks(self) -> Iterator[str]:
         """Yield what the instructor must know about these files."""
@@ -49,31 +56,36 @@ def write_page(folder: Path, name: str, html: str) -> Path:
     """Write a page with its seal, and return its path. Its `name` may begin with a subfolder."""
     file = folder / name
     file.parent.mkdir(parents=True, exist_ok=True)
+    return write_whole(file, sealed(name, html))
+
+
+def sealed(name: str, html: str) -> bytes:
+    """Return the content of the file for the page with this name."""
     content = html.encode(errors="backslashreplace")
-    return write_whole(file, content + _seal(name, content))
+    return content + _seal(name, content)
 
 
-def tidy(folder: Path, pattern: str, current: Collection[str], remove: bool) -> Outdated:
-    """Deal with the students' files of earlier runs. Call this once all files of this run are written.
+def find_outdated(folder: Path, pattern: str, current: Collection[str], remove: bool) -> Outdated:
+    """Return the students' files of earlier runs that this run does not replace.
 
     Args:
         folder: where the files are.
         pattern: a glob pattern for their paths in it.
-        current: the paths that this run has written.
+        current: the paths that this run writes.
         remove: whether to remove the pages whose seal is intact. All others are only named.
     """
     # Names cannot be compared: on macOS, ben.html and Ben.html are the same file.
-    just_written = {_identity(folder / name) for name in current}
+    replaced = {_identity(folder / name) for name in current if (folder / name).exists()}
     outdated = Outdated(folder, removed=[], kept=[])
     for file in sorted(folder.glob(pattern)):
         try:
-            if _identity(file) in just_written:
+            if _identity(file) in replaced:
                 continue
             data = read_bytes(file)
         except (Unreadable, OSError):  # a folder, a broken link, or another kind of file
             continue
         name = file.relative_to(folder).as_posix()
-        if remove and _is_sealed(name, data) and _try_to_remove(file, folder):
+        if remove and _is_sealed(name, data) and not _is_behind_a_link(file, folder):
             outdated.removed.append(name)
         elif _shows_points(data):
             outdated.kept.append(name)
@@ -99,16 +111,6 @@ def _shows_points(data: bytes) -> bool:
     return any(all(sign in data for sign in signs) for signs in (_SIGNS_OF_A_PAGE, _SIGNS_OF_A_RESULT))
 
 
-def _try_to_remove(page: Path, folder: Path) -> bool:
-    """Remove a page, and its subfolder if that is then empty. Return whether the page is gone."""
-    is_in_a_subfolder = page.parent != folder
-    if page.is_symlink() or (is_in_a_subfolder and page.parent.is_symlink()):  # we make no links
-        return False
-    try:
-        page.unlink()
-    except OSError:
-        return False
-    if is_in_a_subfolder:
-        with suppress(OSError):  # it has other files
-            page.parent.rmdir()
-    return True
+def _is_behind_a_link(page: Path, folder: Path) -> bool:
+    """We make no links, so such a page is not ours to remove."""
+    return page.is_symlink() or (page.parent != folder and page.parent.is_symlink())

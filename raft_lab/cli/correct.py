@@ -1,0 +1,61 @@
+"""`raft-lab correct`: give one student other points for one task."""
+
+import argparse
+from pathlib import Path
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import printable
+from raft_lab.cli.argument_types import Commands
+
+_DESCRIPTION = """\
+Give one student other points for one task, and update the tables and pages. These points are final: no late penalty
+changes them. They replace an earlier correction for the same student and task.
+
+The correction is saved in the folder's assignment.toml, so it still applies when you grade again. To take it back,
+delete its lines there, and run `raft-lab grade FOLDER`."""
+
+_EXAMPLE = """\
+example:
+  raft-lab correct hw1/ ben up-to-date 1 "Explained the mistake in office hours"
+"""
+
+
+def add_command(commands: Commands) -> None:
+    """Declare the command and its arguments."""
+    parser = commands.add_parser(
+        "correct",
+        help="change one student's points for one task",
+        description=_DESCRIPTION,
+        epilog=_EXAMPLE,
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
+    parser.set_defaults(run=run)
+    parser.add_argument("folder", type=Path, metavar="FOLDER", help="the assignment's folder")
+    parser.add_argument("student", metavar="STUDENT", help="a name, a first name, an ID or an email address")
+    parser.add_argument("task", metavar="TASK", help="the task's name, as in grades.csv")
+    parser.add_argument("points", metavar="POINTS", help="the new points for this task")
+    parser.add_argument("reason", nargs="*", default=(), metavar="REASON", help="what the student reads on their page")
+
+
+def run(options: argparse.Namespace) -> int:
+    """Save the correction, update the results, and say what has changed."""
+    from raft_lab.cli.grade import no_assignment, opened
+    from raft_lab.cli.grade_news import about_correction
+    from raft_lab.tools.grading.assignment.settings import Correction
+    from raft_lab.tools.grading.assignment.settings_file import has_settings
+    from raft_lab.tools.grading.classroom.tables import number
+
+    if not has_settings(options.folder):
+        raise RaftLabError(no_assignment(options.folder))
+    with opened(options.folder) as (assignment, lines):
+        order = "The order is FOLDER STUDENT TASK POINTS REASON, and a name with spaces needs quotes."
+        points = number(options.points)
+        if points is None:
+            raise RaftLabError(f"Give the new points as a number such as 2 or 1.5, not {options.points!r}. {order}")
+        tasks = assignment.course.points
+        if options.student in tasks and options.task not in tasks:
+            raise RaftLabError(f"{options.student} is a task. {order}")
+        reason = printable(" ".join(" ".join(options.reason).split()))
+        update, student = assignment.correct(Correction(options.student, options.task, points, reason))
+        lines += about_correction(update, student, options.task)
+    return 0

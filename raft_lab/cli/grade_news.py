@@ -1,0 +1,285 @@
+"""What `grade` and `correct` print about an assignment's folder. Even for 300 students, it should fit on a screen."""
+
+import textwrap
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
+
+from raft_lab.base.terminal import own_command
+from raft_lab.base.words import counted, inflected
+from raft_lab.cli.grade_summary import about_empty_sheets, marks_that_count
+from raft_lab.tools.grading.assignment.changes import StudentChange
+from raft_lab.tools.grading.assignment.folder import REMARKS, REPORTS, Update
+from raft_lab.tools.grading.assignment.outputs import CLASS_PAGE
+from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE
+from raft_lab.tools.grading.assignment.updating import CHANGES, SKIPPED
+from raft_lab.tools.grading.classroom.class_list import Platform
+from raft_lab.tools.grading.classroom.deadlines import missing_from_download
+from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.reporting.reports import page_name
+from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result
+
+_MAX_CHANGES = 20
+_MAX_LOOKS = 10
+_MAX_NAMES = 10
+_MAX_REASON_CHARS = 120
+
+
+def about_class(update: Update) -> list[str]:
+    """Return an overview after the first download. Later, return what has changed."""
+    changes = update.changes
+    has_new_files = any(_submissions(update)[:-1])
+    if not (changes.students or has_new_files or update.has_new_tables or update.news or update.marked.answers):
+        return ["Nothing has changed."]
+    if changes.is_first:
+        return _paragraphs(
+            [_who_handed_in(update), *_work_done(update)],
+            _tasks(update),
+            _needing_a_look(update, update.results.results),
+            _remarks(update),
+            _next_steps(update),
+        )
+    return _paragraphs(
+        [_what_arrived(update), *_work_done(update)],
+        [*changed_grades(changes.students, update.facts.home / CHANGES), *_still_open(update)],
+        _remarks(update),
+        _next_steps(update) if update.has_new_tables else [],
+    )
+
+
+def about_student(update: Update, student: str) -> list[str]:
+    """Return one student's grade, and anything else that has changed."""
+    result = _result_of(update, student)
+    change = next((change for change in update.changes.students if change.student == student), None)
+    score = f"{result.points:g} of {result.max_points:g} points"
+    if change:
+        grade = f"{student} now has {score} ({_points(change.old)} before): {change.cause}."
+    elif result.has_submission or result.points:
+        grade = f"{student} has {score}, as before."
+    else:
+        grade = f"{student} has handed in nothing."
+    return [
+        f"{grade} The page is {update.facts.home / REPORTS / page_name(student)}.",
+        *result.remarks,
+        *_needing_a_look(update, [result]),
+        *_side_effects(update, [other for other in update.changes.students if other is not change]),
+    ]
+
+
+def about_correction(update: Update, student: str, task: str) -> list[str]:
+    """Return the effect of a correction, and anything else that has changed."""
+    result = _result_of(update, student)
+    points = next(mark.points for mark in result.marks if mark.exercise == task)
+    row = update.before.rows.get(student)
+    old_points = _points(row.cells[task].points if row and task in row.cells else None)
+    old_total = _points(row.total if row else None)
+    others = [
+        change
+        for change in update.changes.students
+        if change.student != student or any(one.task != task for one in change.tasks)
+    ]
+    effect = f"{student}: {task} {old_points} -> {points:g}, in total {old_total} -> {result.points:g}."
+    return [f"{effect} The table and the student's page are up to date.", *_side_effects(update, others)]
+
+
+def changed_grades(changes: Sequence[StudentChange], log: Path) -> Iterator[str]:
+    """Yield a line for each changed grade. If there are many, begin with the greatest losses, and refer to the log."""
+    if not changes:
+        yield "No grade has changed."
+        return
+    yield f"{counted(len(changes), 'grade has', 'grades have')} changed:"
+    if len(changes) > _MAX_CHANGES:
+        changes = sorted(changes, key=lambda change: (change.new or 0) - (change.old or 0))
+    yield from _aligned(
+        (change.student, f"{_points(change.old):>4} -> {_points(change.new)}", change.cause)
+        for change in changes[:_MAX_CHANGES]
+    )
+    if len(changes) > _MAX_CHANGES:
+        yield f"  and {len(changes) - _MAX_CHANGES} more, which are in {log}"
+
+
+def _side_effects(update: Update, others: Sequence[StudentChange]) -> Iterator[str]:
+    if others:
+        yield from changed_grades(others, update.facts.home / CHANGES)
+    yield from update.news
+    yield from update.results.remarks
+    if update.changes.students:
+        yield from _about_import(update)
+
+
+def _result_of(update: Update, student: str) -> Result:
+    return next(result for result in update.results.handed_in().results if result.student == student)
+
+
+# --- The submissions ---
+
+
+def _who_handed_in(update: Update) -> str:
+    roster = update.facts.roster
+    results = [result for result in update.results.results if result.has_submission]
+    if roster:
+        results = [result for result in results if result.student in roster.rows]
+        students = f"{len(results)} of {counted(len(roster.rows), 'student')}"
+    else:
+        students = counted(len(results), "student")
+    line = f"{update.results.title}: {students} handed in."
+    if late := sum(result.was_late for result in results):
+        line += f" {counted(late, 'was', 'were')} late."
+    return line
+
+
+def _submissions(update: Update) -> tuple[int, int, int, int]:
+    """Count the submissions that are new, changed, gone and the same. Without `.saved`, the last are not known."""
+    before = {student: row.hand_ins for student, row in update.before.rows.items() if row.hand_ins}
+    if any(row.rules is None for row in update.before.rows.values()):
+        return 0, 0, 0, 0
+    now = {result.student: result.hand_ins for result in update.results.results if result.has_submission}
+    in_both = before.keys() & now.keys()
+    same = sum(before[student] == now[student] for student in in_both)
+    return len(now) - len(in_both), len(in_both) - same, len(before) - len(in_both), same
+
+
+def _what_arrived(update: Update) -> str:
+    verbs = [
+        ("is new", "are new"),
+        ("has changed", "have changed"),
+        ("is gone", "are gone"),
+        ("is the same", "are the same"),
+    ]
+    parts: list[str] = []
+    for count, forms in zip(_submissions(update), verbs, strict=True):
+        if count:
+            subject = str(count) if parts else counted(count, "submission")
+            parts.append(f"{subject} {inflected(count, *forms)}")
+    if not parts:
+        return _who_handed_in(update)
+    *first, last = parts
+    text = f"{', '.join(first)}, and {last}" if first else last
+    return f"{update.results.title}: {text}."
+
+
+def _work_done(update: Update) -> Iterator[str]:
+    answers, different = update.marked.answers, update.marked.different
+    if answers and update.changes.is_first:
+        yield f"Graded {counted(answers, 'answer')}, of which {counted(different, 'was', 'were')} different."
+
+
+def _tasks(update: Update) -> Iterator[str]:
+    results = update.results.handed_in()
+    width = len(str(len(results.results)))
+    rows = []
+    for task in results.exercises:
+        marks = list(marks_that_count(results, task))
+        too_late = sum(mark.summary == TOO_LATE and not mark.passed for mark in marks)
+        passed = sum(mark.passed for mark in marks)
+        not_started = sum(not mark.started for mark in marks)
+        wrong = len(marks) - passed - not_started - too_late
+        counts = [f"{passed:{width}} passed", f"{wrong:{width}} wrong", f"{not_started:{width}} not started"]
+        rows.append((task, *counts, f"{too_late:{width}} too late" if too_late else ""))
+    yield from _aligned(rows)
+    if results is not update.results:
+        yield f"Nobody handed in the other lessons. The gradebook counts them only if {SETTINGS_FILE} names them."
+
+
+# --- What is left to do ---
+
+
+def _looks(results: Iterable[Result]) -> Iterator[tuple[str, str, str, str]]:
+    """Yield the student, the task, the points and the reason for each grade that may be too low."""
+    for result in results:
+        if result.unread and not all(mark.passed or mark.corrected for mark in result.marks):
+            yield result.student, "all tasks", f"{result.points:g} of {result.max_points:g}", result.unread[0]
+        for mark in filter(Mark.needs_a_look, result.marks):
+            reason = mark.summary if mark.doubt is Doubt.UNTESTED else mark.shown
+            yield result.student, mark.exercise, f"{mark.points:g} of {mark.max_points:g}", reason
+
+
+def _count_of_looks(update: Update, count: int) -> str:
+    return f"{counted(count, 'grade needs', 'grades need')} a look ({update.facts.home / REPORTS / CLASS_PAGE}#look)"
+
+
+def _needing_a_look(update: Update, results: Iterable[Result]) -> Iterator[str]:
+    looks = list(_looks(results))
+    if looks:
+        yield f"{_count_of_looks(update, len(looks))}:"
+    yield from _aligned(
+        (*cells, textwrap.shorten(reason, _MAX_REASON_CHARS, placeholder="…")) for *cells, reason in looks[:_MAX_LOOKS]
+    )
+    if len(looks) > _MAX_LOOKS:
+        yield f"  and {len(looks) - _MAX_LOOKS} more"
+
+
+def _still_open(update: Update) -> Iterator[str]:
+    results = update.results.results
+    sentences = []
+    if corrections := sum(bool(mark.corrected) for result in results for mark in result.marks):
+        sentences.append(f"{counted(corrections, 'correction still applies', 'corrections still apply')}.")
+    if looks := list(_looks(results)):
+        sentences.append(f"{_count_of_looks(update, len(looks))}.")
+    if sentences:
+        yield " ".join(sentences)
+
+
+def _remarks(update: Update) -> Iterator[str]:
+    """Yield what is new, and what keeps work from counting. Only count the remarks that were printed before."""
+    folder, roster, results = update.facts.home, update.facts.roster, update.results
+    yield from update.news
+    if skipped := update.facts.handed_in.skipped:
+        yield f"{counted(len(skipped), 'skipped file is', 'skipped files are')} listed in {folder / SKIPPED}."
+    yield from results.remarks
+    if too_late := [result.student for result in results.results if result.has_uncounted_files]:
+        yield (
+            f"These students have files that came too late to count: {listed(too_late, _MAX_NAMES)}. "
+            f"To count them, edit [late] or [extensions] in {folder / SETTINGS_FILE}."
+        )
+    if unmatched := [result.student for result in results.results if roster and result.student not in roster.rows]:
+        command = own_command("grade", folder, "FILE", "--student", "NAME")
+        yield (
+            f"These names match no student on the class list, or several: {listed(unmatched, _MAX_NAMES)}. Give a "
+            f"newer list with --roster, or say whose work it is: {command}"
+        )
+    if lost := missing_from_download(results, roster):
+        yield f"Moodle's worksheet has a time for these students, but no file matches them: {listed(lost, _MAX_NAMES)}."
+    yield from about_empty_sheets(results)
+    if count := len(update.old_remarks):
+        yield f"{counted(count, 'earlier remark still applies', 'earlier remarks still apply')} ({folder / REMARKS})."
+
+
+def _next_steps(update: Update) -> Iterator[str]:
+    outputs = update.outputs
+    yield " ".join([*_about_import(update), f"All points are in {outputs.table}."])
+    yield from update.about_gradebook
+    if outputs.feedback_zip:
+        yield f"To return the students' pages, upload {outputs.feedback_zip} to Moodle as feedback files."
+    elif update.changes.is_first:
+        yield f"The students' pages are in {outputs.reports}."
+
+
+def _about_import(update: Update) -> Iterator[str]:
+    roster, file = update.facts.roster, update.outputs.gradebook
+    if not (roster and file):
+        return
+    yield f"Import {file} into {roster.platform or 'your gradebook'}."
+    if roster.platform is Platform.MOODLE and not update.changes.is_first:
+        yield (
+            "If you have uploaded grades since you exported the worksheet, first grade with --roster and a new one. "
+            "Otherwise, Moodle skips the changes."
+        )
+
+
+# --- Layout ---
+
+
+def _points(points: float | None) -> str:
+    return "none" if points is None else f"{points:g}"
+
+
+def _aligned(rows: Iterable[Sequence[str]]) -> Iterator[str]:
+    table = list(rows)
+    widths = [max(map(len, column)) for column in zip(*table, strict=True)]
+    for row in table:
+        yield "  " + "   ".join(map(str.ljust, row, widths)).rstrip()
+
+
+def _paragraphs(*paragraphs: Iterable[str]) -> list[str]:
+    texts = ("\n".join(lines) for lines in paragraphs)
+    return "\n\n".join(filter(None, texts)).split("\n")

@@ -1,0 +1,256 @@
+"""Bring an assignment's folder up to date, after a new download, a new class list, an edit or a correction.
+
+Every command computes the whole table from all facts. So the table never depends on the order of the commands.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import NamedTuple
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.terminal import own_command
+from raft_lab.tools.grading.assignment.changes import Changes, record_changes
+from raft_lab.tools.grading.assignment.correcting import corrections_by_mark
+from raft_lab.tools.grading.assignment.downloads import all_downloads
+from raft_lab.tools.grading.assignment.hand_ins import hand_ins
+from raft_lab.tools.grading.assignment.last_table import Table, last_table
+from raft_lab.tools.grading.assignment.outputs import BYTE_ORDER_MARK, Outputs, stage
+from raft_lab.tools.grading.assignment.own_copy import edited_originals
+from raft_lab.tools.grading.assignment.settings import CLASS_LIST, SETTINGS_FILE, Correction
+from raft_lab.tools.grading.assignment.settings_file import earlier_settings_in, read_text, settings_in
+from raft_lab.tools.grading.assignment.settings_text import with_correction, with_setting
+from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.assignment.updating import (
+    CHANGES,
+    SAVED,
+    SKIPPED,
+    Facts,
+    Machines,
+    marks_for,
+    name_in_table,
+    remarks_on,
+)
+from raft_lab.tools.grading.classroom.class_list import Platform
+from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.grader import Marked
+from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.own.pitfalls import advice_on
+from raft_lab.tools.grading.reporting import gradebook
+from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, column_for
+from raft_lab.tools.grading.scores import ScoredResults
+
+GRADES = "grades.csv"
+GRADEBOOK = "gradebook.csv"
+MISTAKES = "mistakes.csv"
+REPORTS = "reports"
+FEEDBACK = "feedback.zip"
+REMARKS = "remarks.txt"
+
+_MAX_NAMES = 10  # in a remark about the class list
+
+
+class Update(NamedTuple):
+    """What one command does to an assignment.
+
+    Attributes:
+        facts: what the grades follow from.
+        marked: how many answers had to run.
+        results: the new grades.
+        before: the last table.
+        changes: how the grades differ from it.
+        outputs: where they are.
+        has_new_tables: whether any table gets another text. That can happen without a change of points.
+        news: remarks that the last command did not make.
+        old_remarks: remarks that it did make, and that still apply.
+        about_gradebook: what to know before importing the gradebook, or why there is none.
+    """
+
+    facts: Facts
+    marked: Marked
+    results: ScoredResults
+    before: Table
+    changes: Changes
+    outputs: Outputs
+    has_new_tables: bool
+    news: list[str]
+    old_remarks: list[str]
+    about_gradebook: list[str]
+
+
+class Assignment:
+    """An assignment's folder during one command. Its methods stage their changes, and the caller commits them.
+
+    Attributes:
+        folder: the folder.
+        settings: what its assignment.toml says, including the staged changes.
+        course: its tasks.
+    """
+
+    def __init__(self, folder: Path, transaction: Transaction) -> None:
+        self.folder = folder
+        self._transaction = transaction
+        self._news = list(edited_originals(folder))
+        self._new_class_list: Path | None = None
+        transaction.watch(folder / SETTINGS_FILE)
+        self._text = read_text(folder)
+        self.settings = settings_in(self._text, folder / SETTINGS_FILE)
+        self.course = self.settings.course(folder)
+        self._roster = None
+        if self.settings.class_list:
+            transaction.watch(folder / self.settings.class_list)
+            self._roster = Roster(folder / self.settings.class_list)
+
+    def replace_class_list(self, file: Path) -> None:
+        """Use a newer class list from now on."""
+        roster = Roster(file)
+        if self._roster:
+            self._news += _differences(self._roster, roster, file, self.folder / self.settings.class_list)
+        else:
+            self._news.append(f"The class list is now in {self.folder / CLASS_LIST}.")
+        self._transaction.write(self.folder / CLASS_LIST, file.read_bytes())
+        if self.settings.class_list != CLASS_LIST:  # other assignments may share that file, so it stays as it is
+            self._edit_settings(with_setting(self._text, "class_list", CLASS_LIST))
+        self._roster = roster
+        self._new_class_list = file
+
+    def facts(self, new_downloads: Sequence[Path] = (), student: str = "", handed_in: str = "") -> Facts:
+        """Keep copies of the new downloads, and read all downloads. `all_downloads` explains the arguments."""
+        folder, settings, roster = self.folder, self.settings, self._roster
+        if settings.group_work and not (roster and roster.groups):
+            raise RaftLabError(f"{folder / SETTINGS_FILE} has group_work, so the class list needs a column Group.")
+        if student and not roster:  # the student may be new, so only a likely misspelling stops the command
+            known = last_table(folder / SAVED, folder / CHANGES, folder / GRADES).rows
+            student = name_in_table(student, None, known, new_downloads)
+        downloads = all_downloads(
+            folder, new_downloads, self._transaction, roster, student, handed_in, self._new_class_list
+        )
+        if not downloads and not (self._new_class_list or (folder / GRADES).exists()):
+            command = own_command("grade", folder, "submissions.zip")
+            raise RaftLabError(f"{folder} has no submissions yet. Name their zip file or folder, as in: {command}")
+        tasks = settings.assigned(self.course)
+        work = hand_ins(downloads, self.course, tasks, settings.program, roster, cache=folder / SAVED / "read")
+        return Facts(settings, self.course, work, folder)
+
+    def grade(self, facts: Facts, machines: Machines, student: str = "", gradescope: Path | None = None) -> Update:
+        """Stage the grades that follow from the facts. With `student`, Gradescope gets only that student's result."""
+        remarks = remarks_on(facts)
+        return self._update(facts, self._marks(facts, machines), remarks, student, gradescope)
+
+    def correct(self, correction: Correction) -> tuple[Update, str]:
+        """Stage a correction, and the grades that follow. Also return the student's name in the table."""
+        task = correction.task
+        weights = self.settings.max_points(self.course)
+        if task not in weights:
+            raise RaftLabError(f"No task {task!r} counts in this assignment; {advice_on(task, weights, 'tasks')}")
+        facts = self.facts()
+        roster, students = facts.roster, facts.students()
+        student = find_student(correction.student, roster, students)
+        replaced = [
+            earlier
+            for earlier in self.settings.corrections
+            if earlier.task == task and students_meant(earlier.student, roster, students) == [student]
+        ]
+        only_this = replace(self.settings, corrections=(correction,))
+        corrections_by_mark(only_this, roster, students, self.course)  # this refuses impossible points
+
+        marked = self._marks(facts, Machines())
+        results = facts._replace(settings=only_this).scored(marked.results).results
+        mark = next(mark for one in results if one.student == student for mark in one.marks if mark.exercise == task)
+        lasting = replace(correction, student=lasting_name(student, roster), answers=mark.account.all_answers)
+        self._edit_settings(with_correction(self._text, lasting, replaced))
+        if replaced:
+            self._news.append("This replaces your earlier correction.")
+        facts = facts._replace(settings=self.settings)
+        return self._update(facts, marked, remarks_on(facts)), student
+
+    def _edit_settings(self, text: str) -> None:
+        self._text = text
+        self.settings = earlier_settings_in(text, self.folder / SETTINGS_FILE)
+        self._transaction.write(self.folder / SETTINGS_FILE, text)
+
+    def _marks(self, facts: Facts, machines: Machines) -> Marked:
+        marked, remarks = marks_for(facts, self.folder / SAVED, machines)
+        self._news += remarks
+        return marked
+
+    def _update(
+        self, facts: Facts, marked: Marked, remarks: list[str], student: str = "", gradescope: Path | None = None
+    ) -> Update:
+        folder, transaction, roster = self.folder, self._transaction, facts.roster
+        outputs, about_gradebook = self._outputs(gradescope)
+        results = facts.scored(marked.results)
+        if roster and outputs.gradebook:
+            results = gradebook.with_excuses(roster, results, outputs.title)
+            about_gradebook = gradebook.remarks(roster, results.handed_in(), outputs.title)
+        if not self.settings.seed and not self.settings.quiz:
+            remarks = [*remarks, f"The seed in {SETTINGS_FILE} is 0, so students could try the very same cases."]
+
+        saved, log = folder / SAVED, folder / CHANGES
+        before = last_table(saved, log, outputs.table)
+        changes = record_changes(transaction, results, self.settings, saved=saved, log=log, table=outputs.table)
+        has_new_tables = any(_text_in(file) != text for file, text in outputs.tables(results, roster).items())
+        about_pages = stage(transaction, outputs, results, roster, student)
+        for file in {folder / GRADEBOOK, folder / FEEDBACK} - {outputs.gradebook, outputs.feedback_zip}:
+            has_new_tables |= file.exists()
+            self._write_or_remove(file, "")  # it would have outdated points
+        self._write_or_remove(folder / SKIPPED, facts.handed_in.skipped_table() if facts.handed_in.skipped else "")
+
+        said = _text_in(folder / REMARKS)
+        self._write_or_remove(folder / REMARKS, "".join(f"{remark}\n" for remark in remarks))
+        old = [remark for remark in remarks if f"{remark}\n" in said]
+        new = [remark for remark in remarks if remark not in old]
+        news = [*self._news, *changes.remarks, *new, *about_pages]
+        return Update(facts, marked, results, before, changes, outputs, has_new_tables, news, old, about_gradebook)
+
+    def _outputs(self, gradescope: Path | None) -> tuple[Outputs, list[str]]:
+        """Return the outputs that the class list allows. If it allows no gradebook, also return the reason."""
+        folder, roster = self.folder, self._roster
+        outputs = Outputs(folder / GRADES, folder / REPORTS, folder / MISTAKES, gradescope, title=self.settings.title)
+        if not roster:
+            return outputs, []
+        if roster.platform is Platform.MOODLE:
+            outputs = outputs._replace(feedback_zip=folder / FEEDBACK)
+        try:
+            column_for(roster, outputs.title)
+        except NoGradebook as why:
+            return outputs, [f"There is no {GRADEBOOK}: {why}"]
+        return outputs._replace(gradebook=folder / GRADEBOOK), []
+
+    def _write_or_remove(self, file: Path, text: str) -> None:
+        if text:
+            self._transaction.write(file, BYTE_ORDER_MARK + text)
+        elif file.exists():
+            self._transaction.remove(file)
+
+
+def _text_in(file: Path) -> str:
+    return file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
+
+
+def _differences(old: Roster, new: Roster, given: Path, kept: Path) -> Iterator[str]:
+    """Yield what a newer class list changes. Refuse one that seems to be for another class or section."""
+    gone, added = _missing_from(new, old), _missing_from(old, new)
+    if len(gone) >= len(old.rows) / 2:
+        raise RaftLabError(
+            f"{given} lacks {len(gone)} of the {len(old.rows)} students, such as {gone[0]}. "
+            f"If it really is the whole class, copy it to {kept}."
+        )
+    if added:
+        yield f"The new class list adds {listed(added, _MAX_NAMES)}."
+    if gone:
+        yield f"The new class list lacks {listed(gone, _MAX_NAMES)}. Any work that was handed in stays in the table."
+    if "deadline" in old.titles and "deadline" not in new.titles:
+        raise RaftLabError(
+            f"{given} lacks the column Deadline, so students would lose their extensions. "
+            f"Move these to [extensions] in {SETTINGS_FILE}, and delete that column in {kept}."
+        )
+    if not gone and not added and old.rows != new.rows:
+        yield "The new class list has the same students."
+
+
+def _missing_from(roster: Roster, other: Roster) -> list[str]:
+    """Return the students on the `other` list whom this one knows neither by name nor by ID."""
+    other_names = [student for student in other.rows if student not in roster.rows]
+    return [student for student in other_names if not roster.students_called(lasting_name(student, other))]

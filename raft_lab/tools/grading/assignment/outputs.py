@@ -1,0 +1,159 @@
+"""Stage the tables and pages that show the grades. A transaction then publishes them together."""
+
+import hashlib
+import io
+import zipfile
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import NamedTuple
+from urllib.parse import quote
+
+from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.reporting import gradebook
+from raft_lab.tools.grading.reporting.outdated import find_outdated, sealed
+from raft_lab.tools.grading.reporting.reports import class_page, page_name, student_page
+from raft_lab.tools.grading.results import Results
+from raft_lab.tools.grading.submissions.names import file_name
+
+BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read accents
+CLASS_PAGE = "index.html"
+
+_FEEDBACK_PAGE = "report.html"
+_GRADESCOPE_FILE = "results.json"
+
+
+class Outputs(NamedTuple):
+    """Where the grades are written. None means that this output is not wanted.
+
+    Attributes:
+        table: the points of each student.
+        reports: a folder with a page for each student, and one for the class.
+        mistakes: the table of who made which mistake.
+        gradescope: a folder for Gradescope's results.
+        gradebook: the table that Canvas or Moodle imports.
+        feedback: a folder with the students' pages under the names that Moodle expects.
+        feedback_zip: the same as a zip file.
+        title: chooses the column in the gradebook.
+        is_for_excel: whether the table begins with a byte order mark, which instructors' older scripts cannot read.
+    """
+
+    table: Path | None = None
+    reports: Path | None = None
+    mistakes: Path | None = None
+    gradescope: Path | None = None
+    gradebook: Path | None = None
+    feedback: Path | None = None
+    feedback_zip: Path | None = None
+    title: str = ""
+    is_for_excel: bool = True
+
+    @property
+    def main(self) -> Path | None:
+        """The most important of the wanted files and folders."""
+        return self.table or self.reports or self.mistakes or self.gradescope or self.gradebook or self.feedback
+
+    def tables(self, results: Results, roster: Roster | None) -> dict[Path, str]:
+        """Return the text of each wanted table."""
+        texts = {}
+        if self.table:
+            texts[self.table] = BYTE_ORDER_MARK + results.csv() if self.is_for_excel else results.csv()
+        if self.mistakes:
+            texts[self.mistakes] = results.table()
+        if self.gradebook and roster:
+            texts[self.gradebook] = gradebook.as_table(roster, results.handed_in(), self.title)
+        return texts
+
+
+def stage(
+    transaction: Transaction,
+    outputs: Outputs,
+    results: Results,
+    roster: Roster | None,
+    student: str = "",
+    is_whole_class: bool = True,
+) -> list[str]:
+    """Stage all wanted outputs, and return remarks about files from earlier runs.
+
+    Args:
+        transaction: will publish the files.
+        outputs: where they go.
+        results: the grades.
+        roster: the class list.
+        student: if only one student was asked for, the name in the table. Gradescope then gets only that result.
+        is_whole_class: whether the results are complete. Otherwise, other students' pages may still be right.
+    """
+    for file, text in outputs.tables(results, roster).items():
+        transaction.write(file, text)
+    remarks = []
+    pages = {}
+    if outputs.reports or outputs.feedback or outputs.feedback_zip:
+        pages = {result.student: student_page(result, results.course) for result in results.handed_in().results}
+    if outputs.reports:
+        remarks += _stage_reports(transaction, outputs.reports, results, pages, is_whole_class)
+    if outputs.gradescope:
+        remarks += _stage_gradescope(transaction, outputs.gradescope, results, student)
+    if outputs.feedback and roster:
+        feedback = dict(_feedback(results, roster, pages))
+        for name, html in feedback.items():
+            transaction.write(outputs.feedback / name, sealed(name, html))
+        outdated = find_outdated(outputs.feedback, f"*/{_FEEDBACK_PAGE}", feedback, remove=is_whole_class)
+        for path in outdated.paths_to_remove():
+            transaction.remove(path)
+        remarks += outdated.remarks()
+    if outputs.feedback_zip and roster:
+        _stage_zip(transaction, outputs.feedback_zip, dict(_feedback(results, roster, pages)))
+    return remarks
+
+
+def _stage_reports(
+    transaction: Transaction, folder: Path, results: Results, pages: Mapping[str, str], is_whole_class: bool
+) -> list[str]:
+    names = {student: page_name(student) for student in pages}
+    for student, name in names.items():
+        transaction.write(folder / name, sealed(name, pages[student]))
+    outdated = find_outdated(folder, "*.html", [CLASS_PAGE, *names.values()], remove=is_whole_class)
+    for path in outdated.paths_to_remove():
+        transaction.remove(path)
+    if not is_whole_class and outdated.kept and (folder / CLASS_PAGE).exists():
+        return [*outdated.remarks(), f"{folder / CLASS_PAGE} was not updated, because it would lose these students."]
+    links = {student: quote(name) for student, name in names.items()}
+    transaction.write(folder / CLASS_PAGE, class_page(results, links))
+    return list(outdated.remarks())
+
+
+def _stage_gradescope(transaction: Transaction, folder: Path, results: Results, student: str) -> list[str]:
+    files = {f"{file_name(result.student)}/{_GRADESCOPE_FILE}": result for result in results.results}
+    if student:  # Gradescope's autograder reads the file in the folder itself
+        name, result = next((name, result) for name, result in files.items() if result.student == student)
+        files = {_GRADESCOPE_FILE: result}
+        if (folder / name).exists():
+            files[name] = result
+    for name, result in files.items():
+        transaction.write(folder / name, result.gradescope(results.course))
+    if student:
+        return []
+    return list(find_outdated(folder, f"*/{_GRADESCOPE_FILE}", files, remove=False).remarks())
+
+
+def _feedback(results: Results, roster: Roster, pages: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield the path that Moodle expects, and the page, for each listed student who has work or a correction."""
+    for result in results.results:
+        has_correction = any(mark.corrected for mark in result.marks)
+        if result.student in roster.rows and (result.has_submission or has_correction):
+            yield f"{roster.moodle_folder(result.student)}/{_FEEDBACK_PAGE}", pages[result.student]
+
+
+def _stage_zip(transaction: Transaction, file: Path, pages: Mapping[str, str]) -> None:
+    """Packing takes seconds. So the file ends with a hash of its pages, which shows whether it is up to date."""
+    contents = {name: html.encode(errors="backslashreplace") for name, html in pages.items()}
+    digests = [(name, hashlib.sha256(data).hexdigest()) for name, data in contents.items()]
+    comment = hashlib.sha256(ascii(digests).encode()).hexdigest().encode()
+    if file.is_file() and file.read_bytes().endswith(comment):
+        return
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w") as archive:
+        archive.comment = comment
+        for name, data in contents.items():
+            archive.writestr(zipfile.ZipInfo(name), data, zipfile.ZIP_DEFLATED, compresslevel=1)
+    transaction.write(file, packed.getvalue())

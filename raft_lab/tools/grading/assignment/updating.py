@@ -1,0 +1,164 @@
+"""Turn the facts of an assignment into grades. `folder.py` and `without_folder.py` both take these steps.
+
+Grading can take hours. So `remarks_on` first checks all that can be checked, and only then does `marks_for` run the
+answers that have no saved mark. The rest is arithmetic.
+"""
+
+import os
+from collections.abc import Collection, Iterator, Sequence
+from concurrent.futures import Executor
+from contextlib import contextmanager
+from pathlib import Path
+from typing import NamedTuple
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.tools.grading.assignment.hand_ins import HandIns
+from raft_lab.tools.grading.assignment.remarks import remarks_before_grading
+from raft_lab.tools.grading.assignment.scoring import owners_of, scored, students_in_table
+from raft_lab.tools.grading.assignment.settings import Settings
+from raft_lab.tools.grading.classroom.finding import find_student, similar_students, students_meant
+from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.grader import Marked, mark_all
+from raft_lab.tools.grading.marks.uncounted import remarks_on_capstone
+from raft_lab.tools.grading.marks.unknown_tasks import unknown_tasks_of_class
+from raft_lab.tools.grading.own.trial import try_before_grading
+from raft_lab.tools.grading.quiz.marking import mark_quiz
+from raft_lab.tools.grading.quiz.owners import Owners
+from raft_lab.tools.grading.quiz.secret import read_secret
+from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.results import Result
+from raft_lab.tools.grading.sandbox.fork_server import NOT_HERE
+from raft_lab.tools.grading.scores import ScoredResults
+from raft_lab.tools.grading.submissions.names import plain
+from raft_lab.tools.grading.submissions.submission import Submission
+from raft_lab.tools.grading.workers import start_workers
+
+SAVED = ".saved"
+CHANGES = "changes.csv"
+SKIPPED = "skipped.csv"
+
+
+class Facts(NamedTuple):
+    """All that the grades depend on.
+
+    Attributes:
+        settings: what the instructor has decided.
+        course: the tasks.
+        handed_in: the students' files, and the class list.
+        home: the folder that the paths in the settings are relative to. For a quiz, this is where its secret is.
+    """
+
+    settings: Settings
+    course: Course
+    handed_in: HandIns
+    home: Path
+
+    @property
+    def roster(self) -> Roster | None:
+        """The class list, if there is one."""
+        return self.handed_in.roster
+
+    @property
+    def hand_ins(self) -> list[Submission]:
+        """The hand-ins of all students."""
+        return [hand_in for own in self.handed_in.by_student.values() for hand_in in own]
+
+    def owners(self) -> dict[str, list[str]]:
+        """Return who gets the points for each name on the hand-ins."""
+        return owners_of(self.hand_ins, self.roster, self.settings.group_work)
+
+    def students(self) -> list[str]:
+        """Return the names in the table."""
+        return students_in_table(self.owners(), self.roster)
+
+    def scored(self, marked: Sequence[Result]) -> ScoredResults:
+        """Return the grades that follow from the result of each hand-in."""
+        return scored(self.hand_ins, marked, self.settings, self.roster, self.course)
+
+
+class Machines(NamedTuple):
+    """Where answers run. No grade depends on this.
+
+    Attributes:
+        workers: the number of processes, or None for one on each core.
+        dask: the address of a Dask cluster that runs them instead.
+        shows_progress: whether to show a progress bar.
+    """
+
+    workers: int | None = None
+    dask: str | None = None
+    shows_progress: bool = True
+
+
+def name_in_table(asked: str, roster: Roster | None, known: Collection[str], paths: Sequence[Path]) -> str:
+    """Return the row for the work in `paths`: that of a `known` or listed student, or else a new one.
+
+    Raises:
+        RaftLabError: the name fits several students, or seems to be misspelled.
+    """
+    is_in_a_path = any(plain(asked) in plain(path.absolute().name) for path in paths)
+    similar = similar_students(asked, roster, known) if known and paths and not is_in_a_path else []
+    if students_meant(asked, roster, known):
+        return find_student(asked, roster, known)
+    if similar:
+        raise RaftLabError(
+            f'No student is called "{asked}". Did you mean {" or ".join(similar)}? '
+            "If this is a new student, put the name into that of the file or folder."
+        )
+    return asked
+
+
+def remarks_on(facts: Facts) -> list[str]:
+    """Return what the instructor should know about the files, their times and their tasks.
+
+    Raises:
+        RaftLabError: an extension or a correction does not fit the class.
+    """
+    settings, course, hand_ins = facts.settings, facts.course, facts.hand_ins
+    return [
+        *facts.handed_in.remarks,
+        *remarks_before_grading(hand_ins, settings, facts.roster, course),
+        *unknown_tasks_of_class(hand_ins, course),
+        *remarks_on_capstone(hand_ins, settings.assigned(course), course),
+    ]
+
+
+def marks_for(facts: Facts, saved: Path | None, machines: Machines) -> tuple[Marked, list[str]]:
+    """Return the marks of all hand-ins, and remarks on how they were made. New marks are added to those in `saved`."""
+    settings = facts.settings
+    if settings.quiz:
+        return _marks_for_quiz(facts, machines)
+    exercises = list(settings.max_points(facts.course))
+    remarks = []
+
+    @contextmanager
+    def start() -> Iterator[Executor | None]:
+        if os.name != "posix" and not machines.dask:
+            raise RaftLabError(NOT_HERE)
+        if settings.own_tasks:
+            try_before_grading(facts.home / settings.own_tasks, exercises, settings.seed)
+        with start_workers(machines.workers, machines.dask, for_programs=bool(settings.program)) as workers:
+            yield workers.pool
+            if missing := ", ".join(workers.missing_limits()):
+                where = "the cluster's workers" if machines.dask else "this machine"
+                remarks.append(
+                    f"On {where}, students' code runs without limits on: {missing}. Use Linux 6.2+ if you can."
+                )
+
+    try:
+        marked = mark_all(
+            facts.hand_ins, exercises, facts.course, settings.seed, saved, start, progress=machines.shows_progress
+        )
+    except KeyboardInterrupt:
+        advice = f"; finished results are in {saved}, and the same command continues from there" if saved else ""
+        raise KeyboardInterrupt(advice) from None  # the command prints this after the word "interrupted"
+    return marked, remarks
+
+
+def _marks_for_quiz(facts: Facts, machines: Machines) -> tuple[Marked, list[str]]:
+    """Replay all moves. That takes seconds, so it needs neither workers nor saved marks."""
+    assert facts.roster is not None
+    folder = facts.home if facts.home.is_dir() else facts.home.parent
+    owners = Owners(facts.roster, read_secret(facts.home), folder)
+    results = mark_quiz(facts.hand_ins, owners, facts.roster, machines.shows_progress)
+    return Marked(results, answers=0, different=0), list(owners.remarks())
