@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from grading.scored_files import on_the_list
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading.classroom.roster import Roster
@@ -85,7 +86,7 @@ def test_everyone_on_the_list_gets_a_row_and_the_others_are_named(tmp_path: Path
         graded("leekim_1237", 4, 0),
         graded("turingalan_1235", 4, 4),
     ]
-    results = roster(tmp_path, CANVAS).applied(Results(tuple(handed_in)))
+    results = on_the_list(roster(tmp_path, CANVAS), Results(tuple(handed_in)))
     assert [(result.student, result.points) for result in results.results] == [
         ("Alan Turing", 8),
         ("Ada Núñez", 0),
@@ -101,7 +102,7 @@ def test_two_students_of_one_name_are_told_apart_by_their_numbers(tmp_path: Path
     assert people.students_called("leekim_13") == ["Lee Kim"]
     assert people.students_called("11") == ["Kim Lee (11)"]
     assert people.students_called("leekim") == ["Kim Lee (11)", "Kim Lee (12)", "Lee Kim"]
-    assert people.applied(Results((graded("Kim Lee_99", 4),))).results[-1].student == "Kim Lee_99"
+    assert on_the_list(people, Results((graded("Kim Lee_99", 4),))).results[-1].student == "Kim Lee_99"
 
 
 @pytest.mark.parametrize("columns", ["Name,Email\nAda Lee,ada@uni.edu\nBo Li,bo@uni.edu\n", "Name\nAda Lee\nBo Li\n"])
@@ -127,7 +128,7 @@ def test_a_groups_work_counts_for_its_members_and_in_group_work_so_does_theirs(
     tmp_path: Path, group_work: bool, points: list[int]
 ) -> None:
     handed_in = Results((graded("group7_1235", 4, 0), graded("turingalan_1235", 0, 4)))
-    results = roster(tmp_path, GROUPS).applied(handed_in, group_work)
+    results = on_the_list(roster(tmp_path, GROUPS), handed_in, group_work)
     assert [result.points for result in results.results] == points
     assert "This includes the work that group7_1235 handed in." in results.results[1].remarks
 
@@ -135,12 +136,12 @@ def test_a_groups_work_counts_for_its_members_and_in_group_work_so_does_theirs(
 @pytest.mark.parametrize("name", ["group7_99", "Group 7_1235", "GROUP 7"])
 def test_a_number_names_a_group_in_a_column_for_groups(tmp_path: Path, name: str) -> None:
     people = roster(tmp_path, "Name,ID,Group\nAda Lee,11,7\nBo Li,12,8\n")
-    assert [result.points for result in people.applied(Results((graded(name, 4),))).results] == [4, 0]
+    assert [result.points for result in on_the_list(people, Results((graded(name, 4),))).results] == [4, 0]
 
 
 def test_a_tutorial_group_shares_nothing(tmp_path: Path) -> None:
     people = roster(tmp_path, "Name,Group\nAda Lee,7\nBo Li,7\n")
-    assert [result.points for result in people.applied(Results((graded("Ada Lee", 4),))).results] == [4, 0]
+    assert [result.points for result in on_the_list(people, Results((graded("Ada Lee", 4),))).results] == [4, 0]
 
 
 def test_students_who_cannot_be_told_apart_are_named(tmp_path: Path) -> None:
@@ -157,7 +158,7 @@ def test_a_submission_that_could_not_be_read_gets_no_points_in_the_gradebook(tmp
     people = roster(tmp_path, CANVAS)
     why = "homework.pdf could not be read: it is a PDF."
     marks = tuple(replace(mark, summary=why) for mark in graded("turingalan_1235", 0, 0).marks)
-    results = people.applied(Results((Result("turingalan_1235", "key", marks, (why,)),)))
+    results = on_the_list(people, Results((Result("turingalan_1235", "key", marks, (why,)),)))
     assert len(people.gradebook(results, "Homework 1").splitlines()) == 2
 
 
@@ -172,7 +173,7 @@ def test_a_class_list_may_come_from_any_spreadsheet(tmp_path: Path, encoding: st
 
 def test_canvas_gets_its_own_columns_and_one_for_the_homework(tmp_path: Path) -> None:
     people = roster(tmp_path, CANVAS)
-    results = people.applied(Results((graded("turingalan_1235", 4, 1.5), graded("stranger", 4, 4))))
+    results = on_the_list(people, Results((graded("turingalan_1235", 4, 1.5), graded("stranger", 4, 4))))
     assert people.gradebook(results, "Homework 1").splitlines() == [
         "Student,ID,SIS User ID,SIS Login ID,Section,Homework 1",
         "Points Possible,,,,,8",
@@ -182,7 +183,7 @@ def test_canvas_gets_its_own_columns_and_one_for_the_homework(tmp_path: Path) ->
 
 def test_moodles_worksheet_is_filled_in_with_a_share_of_its_maximum(tmp_path: Path) -> None:
     people = roster(tmp_path, WORKSHEET)
-    results = people.applied(Results((graded("Alan Turing_501", 4, 2),)))
+    results = on_the_list(people, Results((graded("Alan Turing_501", 4, 2),)))
     assert people.gradebook(results, "Homework 1").splitlines() == [
         WORKSHEET.splitlines()[0],
         "Participant 501,Alan Turing,at@uni.edu,Submitted,75,100.00,-",
@@ -228,13 +229,13 @@ def test_of_two_namesakes_only_the_one_with_the_listed_id_counts(
 ) -> None:
     people = roster(tmp_path, f"Name,ID\nGrace Lee,{listed}\n")
     names = ["leegrace_40204", "leegrace_50999"]
-    results = people.applied(Results((graded(names[0], 1), graded(names[1], 4))))
+    results = on_the_list(people, Results((graded(names[0], 1), graded(names[1], 4))))
     assert {result.student: result.points for result in results.results} == points
     assert [remark.partition(" counts for nobody")[0] for remark in people.among(names).doubts(names)] == [*points][1:]
 
 
 def test_numbered_versions_are_not_namesakes(tmp_path: Path) -> None:
-    results = roster(tmp_path, "Name\nAda\n").applied(Results((graded("ada_1", 1), graded("ada_2", 4))))
+    results = on_the_list(roster(tmp_path, "Name\nAda\n"), Results((graded("ada_1", 1), graded("ada_2", 4))))
     assert [(result.student, result.points) for result in results.results] == [("Ada", 4)]
 
 
@@ -341,7 +342,7 @@ def reversed_columns(text: str) -> str:
 )
 def test_a_list_that_was_saved_again_gives_the_same_gradebook(tmp_path: Path, text: str) -> None:
     people = roster(tmp_path, text)
-    results = people.applied(Results((graded("turingalan_1235", 4, 1.5),)))
+    results = on_the_list(people, Results((graded("turingalan_1235", 4, 1.5),)))
     assert [result.student for result in results.results] == ["Alan Turing", "Ada Núñez", "Lee Kim"]
     assert people.gradebook(results, "Homework 1").splitlines() == [
         "Student,ID,SIS User ID,SIS Login ID,Section,Homework 1",

@@ -168,6 +168,7 @@ def test_a_right_answer_hides_a_doubt_only_if_that_cannot_change_the_points():
 def test_an_unreadable_file_is_named_until_a_later_one_replaces_it():
     assert not ada(pdf(ON_TIME), answer(DAY_1)).unread
     assert ada(pdf(ON_TIME), answer(DAY_4)).unread
+    assert ada(pdf(EARLY), answer(IN_TIME, 0, started=False)).unread
     assert ada(answer(EARLY, 0), pdf(IN_TIME)).unread
 
 

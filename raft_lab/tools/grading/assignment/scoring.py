@@ -104,8 +104,10 @@ def _result_of(
 def _was_replaced(hand_in: Dated, hand_ins: list[Dated]) -> bool:
     """Return whether later files that count have every task that this hand-in lacks. Then its damage is repaired."""
     later = [one for one in hand_ins if one.lateness.counts and one.is_after(hand_in)]
-    in_later = {mark.exercise for one in later for mark in one.result.marks if mark.notebook}
-    return bool(in_later) and all(mark.passed or mark.exercise in in_later for mark in hand_in.result.marks)
+    found = [mark for one in later for mark in one.result.marks if mark.notebook]
+    lacking = {mark.exercise for mark in hand_in.result.marks if not mark.passed}
+    has_more_than_drafts = any(mark.started for mark in found)
+    return has_more_than_drafts and lacking.issubset(mark.exercise for mark in found)
 
 
 def _remarks_for(student: str, hand_ins: list[Dated], times_matter: bool) -> Iterator[str]:

@@ -4,14 +4,13 @@ import copy
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.tools.grading.classroom.class_list import ClassList, Platform, comparable_id
 from raft_lab.tools.grading.classroom.tables import restored_id
 from raft_lab.tools.grading.reporting import gradebook
-from raft_lab.tools.grading.results import NOTHING_HANDED_IN, Mark, Result, Results
+from raft_lab.tools.grading.results import Results
 from raft_lab.tools.grading.submissions.names import fits_damaged, may_be_called, plain, resembles, student_of
 
 _GROUP_NAME = re.compile(r"(project|lab)?[ _]?(group|team|gruppe)[ _]?(\d+|[a-z])", re.IGNORECASE)
@@ -232,33 +231,6 @@ class Roster(ClassList):
 
     # Results
 
-    def applied(self, results: Results, group_work: bool = False) -> Results:
-        """Return the best result of each student on the list, followed by the results of unknown students.
-
-        Args:
-            results: the results under the names of the submissions.
-            group_work: whether all members of a group get the best result of the group.
-        """
-        roster = self.among(result.student for result in results.results)
-        blank_marks = tuple(map(_not_handed_in, results.results[0].marks))
-        blank = Result("", key="", marks=blank_marks, graded_with=results.results[0].graded_with)
-        best = {student: replace(blank, student=student) for student in self.rows}
-        for result in results.results:
-            owners = roster.owners(result.student, group_work)
-            if not owners:  # the student is not on the list, and keeps the name of the submission
-                owners = [result.student]
-            for student in owners:
-                so_far = best.get(student, replace(blank, student=student))
-                best[student] = _merged(so_far, result, roster._remarks_for(student, result))
-        return Results(tuple(best.values()), results.course)
-
-    def _remarks_for(self, student: str, result: Result) -> tuple[str, ...]:
-        """Return a result's remarks for a student who gets its points. If it is a group's work, say who handed in."""
-        is_own_work = self.students_called(result.student) == [student]
-        if student in self.rows and not is_own_work:
-            return (*result.remarks, f"This includes the work that {result.student} handed in.")
-        return result.remarks
-
     def gradebook(self, results: Results, title: str) -> str:
         """Return the points as CSV that the platform can import; see `gradebook.as_table`."""
         return gradebook.as_table(self, results, title)
@@ -278,18 +250,3 @@ def _filed_as(name: str) -> str:
 def _name_in_files(group: str) -> str:
     """Return the name of a group's files, as `plain` writes it. The group 7 hands in as group7."""
     return f"group{group}" if group.isdigit() else plain(group)
-
-
-def _not_handed_in(like: Mark) -> Mark:
-    return Mark(like.exercise, 0.0, like.max_points, passed=False, summary=NOTHING_HANDED_IN, started=False)
-
-
-def _merged(so_far: Result, other: Result, remarks: tuple[str, ...]) -> Result:
-    """Add another submission to a student's result. For each exercise, the better mark counts.
-
-    Of two marks with equal points, prefer one that was started, and then one with a remark for the instructor.
-    """
-    pairs = zip(other.marks, so_far.marks, strict=True)
-    marks = tuple(max(pair, key=lambda mark: (mark.points, mark.started, bool(mark.shown))) for pair in pairs)
-    unread = so_far.unread + other.unread
-    return Result(so_far.student, so_far.key + other.key, marks, unread, so_far.remarks + remarks, other.graded_with)

@@ -238,6 +238,3 @@ def _best_mark(puzzle: PersonalPuzzle, place: int, answers: list[Answer], tried:
     if unreadable and not best.passed:
         return replace(best, shown=MISTYPED.format(unreadable[0][:200]))
     return best
-
-
-grade_quiz = mark_quiz  # until the command no longer imports this name
