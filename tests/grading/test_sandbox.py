@@ -573,7 +573,7 @@ def test_a_sandbox_that_is_closed_remembers_nothing():
     """Classes are remembered here and there, by what they are asked; what is behind them must not be."""
     graded = GRADED["up-to-date"]
     cell = answer_cells.solved(graded)
-    request = (Request.LOAD_RECORDED, f"from raft_lab.course import UP_TO_DATE\n{cell}\nMine", "up-to-date", True)
+    request = (Request.LOAD_RECORDED, f"{cell}\n{graded.defines}", "up-to-date", True)
     with Sandbox() as box:
         answer = for_class(box.ask(*request), graded.exercise.base, box)
         answer.step(small_situations("RequestVote")[0].state, small_situations("RequestVote")[0].event)
