@@ -28,7 +28,7 @@ from raft_lab.tools.grading.assignment.settings import Settings
 from raft_lab.tools.grading.assignment.transaction import Transaction
 from raft_lab.tools.grading.classroom.tables import as_csv, number
 from raft_lab.tools.grading.long_lists import listed
-from raft_lab.tools.grading.scores import ScoredResults
+from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredResults
 
 _MAX_EDITS_NAMED = 5
 _BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read accents
@@ -96,7 +96,7 @@ def record_changes(
     if only is not None:
         rows = last.rows | {student: row for student, row in rows.items() if student in only}
     students = tuple(_changes_between(last.rows, rows))
-    remarks = list(_about_maximum(last.rows, rows))
+    remarks = [*_about_maximum(last.rows, rows), *_about_hidden_answers(last.rows, rows, settings)]
     if table:
         remarks += _keep_edits(transaction, table, last.rows, rows)
 
@@ -155,6 +155,25 @@ def _about_maximum(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterat
         yield f"The possible points have changed from {before:g} to {now:g}."
 
 
+def _about_hidden_answers(old_rows: dict[str, Row], new_rows: dict[str, Row], settings: Settings) -> Iterator[str]:
+    """Yield a remark if a student's only answer is newer than a correction that the instructor wrote by hand.
+
+    Such a correction does not record the answers, so only the last table can tell. `correcting.py` has all other cases.
+    """
+    by_hand = {(correction.task, correction.points) for correction in settings.corrections if not correction.answers}
+    for student, row in new_rows.items():
+        for task, now in row.cells.items():
+            before = old_rows.get(student, _NO_ROW).cells.get(task)
+            if not (before and before.is_corrected and now.is_corrected and (task, now.points) in by_hand):
+                continue
+            answer, *others = now.account.all_answers.split()
+            if not others and answer not in (NO_ANSWERS, *before.account.all_answers.split()):
+                yield (
+                    f"{student} has handed in a new answer to {task} since your correction. The correction still gives "
+                    f"{now.points:g}; without it, the points would be {now.account.before_correction:g}."
+                )
+
+
 def _opening_lines(last: Table) -> Iterator[Line]:
     """Yield the points that students already have when a new list of changes begins."""
     for student, row in last.rows.items():
@@ -189,8 +208,8 @@ def _keep_edits(transaction: Transaction, table: Path, old_rows: dict[str, Row],
     copy = next(name for name in names if not name.exists())
     transaction.copy(table, copy)
     return [
-        f"{table} was edited: {listed(edits, _MAX_EDITS_NAMED)}. Edits in this file do not count, so the edited "
-        f"version is now {copy}. To change a student's points, make a correction."
+        f"{table} had entries that the last run did not write: {listed(edits, _MAX_EDITS_NAMED)}. They do not count, "
+        f"but {copy} has a copy. To change a student's points, make a correction."
     ]
 
 

@@ -128,7 +128,7 @@ def read_log(log: Path) -> list[Line]:
         return []
     with suppress(RaftLabError):
         lines = _read_lines(log, LOG_COLUMNS)
-        if all(line.keys() >= set(LOG_COLUMNS) and line["run"].isdecimal() for line in lines):
+        if lines and all(line.keys() >= set(LOG_COLUMNS) and line["run"].isdecimal() for line in lines):
             return lines
     raise RaftLabError(f"{log} is not the list of changes that raft-lab wrote. Rename it, and a new list will begin.")
 

@@ -33,6 +33,10 @@ VERSION = 1
 
 _PLANNED = "planned.json"
 _COMMITTED = "committed.json"
+_RECOVERED = (
+    "The last command was interrupted while it saved its files. They are saved now. "
+    "If it changed any points, changes.csv lists them."
+)
 _SIGNALS_THAT_END_US = ("SIGINT", "SIGTERM", "SIGHUP", "SIGBREAK")  # no system has all of them
 
 
@@ -90,7 +94,7 @@ class Transaction:
         with ExitStack() as at_exit:
             at_exit.enter_context(_locked(self._staging.parent))
             if (self._staging / _COMMITTED).exists():
-                self.remarks.append("The last command was interrupted while it saved its changes. They are saved now.")
+                self.remarks.append(_RECOVERED)
                 with _signals_deferred():
                     self._finish(_read_plan(self._staging / _COMMITTED))
             self._discard()
