@@ -4,14 +4,7 @@ import argparse
 from pathlib import Path
 
 from raft_lab.cli.argument_types import DEFAULT_LEVELS, Commands, add_tasks_option, lesson_numbers, whole_number
-
-
-class _ChosenSeed(argparse.Action):
-    """Stores --seed, and records that it was given: 0 asks for the public seed."""
-
-    def __call__(self, parser: object, options: argparse.Namespace, seed: object, flag: str | None = None) -> None:
-        options.seed = seed
-        options.has_seed = True
+from raft_lab.cli.grade_arguments import NO_SEED
 
 
 def add_command(commands: Commands) -> None:
@@ -24,7 +17,7 @@ def add_command(commands: Commands) -> None:
             "or the notebooks that nbgrader generates. The rest of OUT has the solutions and your secret seed."
         ),
     )
-    parser.set_defaults(run=run, has_seed=False)
+    parser.set_defaults(run=run)
     parser.add_argument(
         "out",
         type=Path,
@@ -52,8 +45,7 @@ def add_command(commands: Commands) -> None:
     parser.add_argument(
         "--seed",
         type=int,
-        default=0,
-        action=_ChosenSeed,
+        default=NO_SEED,
         metavar="N",
         help="the secret seed for graded checks (default: a random one), or for --sheet",
     )

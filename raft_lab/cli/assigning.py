@@ -12,6 +12,7 @@ from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, inflected, names
 from raft_lab.cli.argument_types import comma_separated
+from raft_lab.cli.grade_arguments import NO_SEED
 from raft_lab.cli.output import refuse_to_overwrite, say
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_program, seed_in_sources, without_exercises
 from raft_lab.tools.grading.assignment.creating import Plan, lessons_of, plan_for
@@ -98,7 +99,7 @@ def _settings_in(options: argparse.Namespace, lessons: list[str]) -> dict[str, A
     given = {key: value for key, value in fields.items() if value}
     if not (given or options.roster):  # such a command means all lessons, even in a folder that has only some
         given["lessons"] = ()
-    if options.has_seed:
+    if options.seed is not NO_SEED:
         given["seed"] = options.seed
     return given
 
@@ -154,7 +155,7 @@ def _add_notebooks(plan: Plan, options: argparse.Namespace, graded: list[str]) -
 
 def _seed_for_nbgrader(plan: Plan, options: argparse.Namespace, lessons: list[str]) -> int:
     """Return the seed that the options name, or else the one that these lessons have already, or else the folder's."""
-    earlier = None if options.has_seed else seed_in_sources(plan.folder, lessons, plan.course)
+    earlier = seed_in_sources(plan.folder, lessons, plan.course) if options.seed is NO_SEED else None
     return plan.settings.seed if earlier is None else earlier
 
 
@@ -186,7 +187,7 @@ def _hand_out_quiz(plan: Plan) -> list[str]:
 
 def _assign_sheet(options: argparse.Namespace) -> None:
     _refuse(options, ("lessons", "tasks", *_FOR_GRADING), "--sheet makes its own questions")
-    files = write_sheet(options.out, options.sheet, options.seed)
+    files = write_sheet(options.out, options.sheet, int(options.seed))
     say(f"The sheet with {counted(options.sheet, 'question')} is {files.sheet}. Open it in a browser, and print it.")
     say(f"Its key is {files.key}. Keep it private.")
     say("Anyone who guesses the seed can make the key. For an exam, use a long random number as --seed.")

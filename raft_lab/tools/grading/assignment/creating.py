@@ -21,6 +21,7 @@ from raft_lab.tools.grading.assignment.settings import CLASS_LIST, SETTINGS_FILE
 from raft_lab.tools.grading.assignment.settings_file import has_settings, read_text, settings_in
 from raft_lab.tools.grading.assignment.settings_text import statement, text_of, with_setting
 from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.assignment.updating import SAVED
 from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.classroom.dates import zoned
 from raft_lab.tools.grading.own.loading import course_of
@@ -60,7 +61,7 @@ class Plan:
     def save(self) -> None:
         """Write the settings and the copies together."""
         file = self.folder / SETTINGS_FILE
-        with Transaction(self.folder / ".saved") as transaction:
+        with Transaction(self.folder / SAVED) as transaction:
             transaction.watch(file)
             if _text_in(self.folder) != self.earlier_text:
                 raise RaftLabError(f"{file} was changed while this command ran, so run it again")
