@@ -430,10 +430,10 @@ def test_a_correction_applies_again_and_shows_everywhere(homework: Path) -> None
 @pytest.mark.parametrize(
     ("line", "wrong"),
     [
-        ("bob;revisions;1;x", "student 'bob'"),
-        ("Núñez, Ada;cooking;1;x", "task 'cooking'"),
-        ("Núñez, Ada;revisions;7;x", "points '7'"),
-        ("Núñez, Ada;revisions;-1;x", "points '-1'"),
+        ("bob;revisions;1;x", 'Check the student in the correction for revisions. No student is called "bob".'),
+        ("Núñez, Ada;cooking;1;x", "'Núñez, Ada, cooking, 1, x' matches no result; check the task 'cooking'"),
+        ("Núñez, Ada;revisions;7;x", "The correction for Ada Núñez gives 7 points, but revisions is worth 4."),
+        ("Núñez, Ada;revisions;-1;x", "'Núñez, Ada, revisions, -1, x' matches no result; check the points '-1'"),
     ],
 )
 def test_a_correction_that_fits_nothing_is_named(
@@ -442,7 +442,7 @@ def test_a_correction_that_fits_nothing_is_named(
     corrections(line)
     assert grade("--roster", "class.csv", "--corrections", "corrections.csv") == 1
     error = capsys.readouterr().err
-    assert f"the line {line.replace(';', ', ')!r} matches no result; check the {wrong}" in error
+    assert wrong in error
     assert not Path("grades.csv").exists()
 
 

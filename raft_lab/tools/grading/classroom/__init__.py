@@ -7,6 +7,6 @@ The files:
     roster.py       which submission belongs to which of these students
     finding.py      which student an instructor means
     dates.py        dates and times in all their forms
-    deadlines.py    which files came in time
-    corrections.py  points that the instructor has changed
+    deadlines.py    when files came, and the deadlines on the class list
+    corrections.py  the table of --corrections
 """
