@@ -145,19 +145,25 @@ def _refuse_wrong_paths(options: argparse.Namespace) -> None:
             raise RaftLabError(f"Both {first} and {path} have an {SETTINGS_FILE}. Name only one assignment.")
         if has_settings(path) and not has_settings(first):
             others = [other for other in (first, *downloads) if other != path]
-            raise RaftLabError(f"The assignment's folder comes first: {own_command('grade', path, *others)}")
+            raise RaftLabError(f"The assignment's folder comes first: {_command(options, path, *others)}")
     if has_settings(first):
         return
     if first.name == SETTINGS_FILE:
-        raise RaftLabError(f"Name the folder, and not its settings: {own_command('grade', first.parent, *downloads)}")
+        raise RaftLabError(f"Name the folder, and not its settings: {_command(options, first.parent, *downloads)}")
     if downloads or not first.exists():
         raise RaftLabError(no_assignment(first))
     nearby = _assignments_nearby(first)
-    command = own_command("grade", nearby[0] if len(nearby) == 1 else "FOLDER", first)
+    command = _command(options, nearby[0] if len(nearby) == 1 else "FOLDER", first)
     raise RaftLabError(
         f"{first} is not an assignment. Either choose what to write, such as --out grades.csv, "
         f"or begin with the folder that `raft-lab assign` has made: {command}"
     )
+
+
+def _command(options: argparse.Namespace, *paths: Path | str) -> str:
+    """Return the command with other paths. It keeps the options that say whose work this is, and when it came."""
+    flags = {"--student": options.student, "--handed-in": options.handed_in, "--roster": options.roster}
+    return own_command("grade", *paths, *(word for flag, value in flags.items() if value for word in (flag, value)))
 
 
 def no_assignment(folder: Path) -> str:

@@ -1,12 +1,13 @@
 """What `grade` and `correct` print about an assignment's folder. Even for 300 students, it should fit on a screen."""
 
 import textwrap
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, inflected
-from raft_lab.cli.grade_summary import about_empty_sheets, marks_that_count
+from raft_lab.cli.grade_summary import about_empty_sheets
 from raft_lab.tools.grading.assignment.changes import StudentChange
 from raft_lab.tools.grading.assignment.folder import REMARKS, REPORTS, Update
 from raft_lab.tools.grading.assignment.outputs import CLASS_PAGE
@@ -27,8 +28,9 @@ _MAX_REASON_CHARS = 120
 def about_class(update: Update) -> list[str]:
     """Return an overview after the first download. Later, return what has changed."""
     changes = update.changes
-    has_new_files = any(_submissions(update)[:-1])
-    if not (changes.students or has_new_files or update.has_new_tables or update.news or update.marked.answers):
+    new, changed, gone, _ = _submissions(update)
+    has_new_files = bool(new or changed or gone)
+    if not (changes.students or has_new_files or update.has_new_tables or update.news):
         return ["Nothing has changed."]
     if changes.is_first:
         return _paragraphs(
@@ -57,12 +59,12 @@ def about_student(update: Update, student: str) -> list[str]:
         grade = f"{student} has {score}, as before."
     else:
         grade = f"{student} has handed in nothing."
-    return [
-        f"{grade} The page is {update.facts.home / REPORTS / page_name(student)}.",
-        *result.remarks,
-        *_needing_a_look(update, [result]),
-        *_side_effects(update, [other for other in update.changes.students if other is not change]),
-    ]
+    lines = [f"{grade} The page is {update.facts.home / REPORTS / page_name(student)}.", *result.remarks]
+    if any(one.has_uncounted_files for one in update.results.results if one.student == student):
+        lines.append(_how_to_count_late_files(update))
+    lines += _needing_a_look(update, [result])
+    lines += _side_effects(update, [other for other in update.changes.students if other is not change])
+    return lines
 
 
 def about_correction(update: Update, student: str, task: str) -> list[str]:
@@ -128,7 +130,7 @@ def _who_handed_in(update: Update) -> str:
 
 
 def _submissions(update: Update) -> tuple[int, int, int, int]:
-    """Count the submissions that are new, changed, gone and the same. Without `.saved`, the last are not known."""
+    """Count the submissions that are new, changed, gone and the same. If `.saved` was lost, all counts are 0."""
     before = {student: row.hand_ins for student, row in update.before.rows.items() if row.hand_ins}
     if any(row.rules is None for row in update.before.rows.values()):
         return 0, 0, 0, 0
@@ -166,18 +168,28 @@ def _work_done(update: Update) -> Iterator[str]:
 def _tasks(update: Update) -> Iterator[str]:
     results = update.results.handed_in()
     width = len(str(len(results.results)))
-    rows = []
-    for task in results.exercises:
-        marks = list(marks_that_count(results, task))
-        too_late = sum(mark.summary == TOO_LATE and not mark.passed for mark in marks)
-        passed = sum(mark.passed for mark in marks)
-        not_started = sum(not mark.started for mark in marks)
-        wrong = len(marks) - passed - not_started - too_late
-        counts = [f"{passed:{width}} passed", f"{wrong:{width}} wrong", f"{not_started:{width}} not started"]
-        rows.append((task, *counts, f"{too_late:{width}} too late" if too_late else ""))
-    yield from _aligned(rows)
+    counts = Counter(
+        (mark.exercise, _outcome(mark, result))
+        for result in results.results
+        for mark in result.marks
+        if result.has_submission or mark.corrected
+    )
+    outcomes = dict.fromkeys(["passed", "wrong", "not started", *sorted(outcome for _, outcome in counts)])
+    yield from _aligned(
+        (task, *(f"{counts[task, outcome]:{width}} {outcome}" for outcome in outcomes)) for task in results.exercises
+    )
     if results is not update.results:
         yield f"Nobody handed in the other lessons. The gradebook counts them only if {SETTINGS_FILE} names them."
+
+
+def _outcome(mark: Mark, result: Result) -> str:
+    if mark.passed:
+        return "passed"
+    if mark.summary == TOO_LATE:
+        return "too late"
+    if mark.summary in result.unread:
+        return "unreadable"
+    return "wrong" if mark.started else "not started"
 
 
 # --- What is left to do ---
@@ -227,10 +239,8 @@ def _remarks(update: Update) -> Iterator[str]:
         yield f"{counted(len(skipped), 'skipped file is', 'skipped files are')} listed in {folder / SKIPPED}."
     yield from results.remarks
     if too_late := [result.student for result in results.results if result.has_uncounted_files]:
-        yield (
-            f"These students have files that came too late to count: {listed(too_late, _MAX_NAMES)}. "
-            f"To count them, edit [late] or [extensions] in {folder / SETTINGS_FILE}."
-        )
+        yield f"These students have files that came too late to count: {listed(too_late, _MAX_NAMES)}."
+        yield _how_to_count_late_files(update)
     if unmatched := [result.student for result in results.results if roster and result.student not in roster.rows]:
         command = own_command("grade", folder, "FILE", "--student", "NAME")
         yield (
@@ -242,6 +252,10 @@ def _remarks(update: Update) -> Iterator[str]:
     yield from about_empty_sheets(results)
     if count := len(update.old_remarks):
         yield f"{counted(count, 'earlier remark still applies', 'earlier remarks still apply')} ({folder / REMARKS})."
+
+
+def _how_to_count_late_files(update: Update) -> str:
+    return f"To count late files, edit [late] or [extensions] in {update.facts.home / SETTINGS_FILE}."
 
 
 def _next_steps(update: Update) -> Iterator[str]:

@@ -85,7 +85,7 @@ def _about_exercises(all_results: Results) -> Iterator[str]:
     # For some exercises, students' answers are equal to the published solution.
     like_published = {equal.task: equal for equal in equal_to_published(results)}
     for exercise in results.exercises:
-        marks = list(marks_that_count(results, exercise))
+        marks = list(_marks_that_count(results, exercise))
         passed = sum(mark.passed for mark in marks)
         not_started = sum(not mark.started for mark in marks)
         line = f"  {exercise}: {passed} of {len(marks)} passed"
@@ -109,7 +109,7 @@ def _lessons_option(results: Results) -> str:
     return f"--lessons {','.join(lessons)}"
 
 
-def marks_that_count(results: Results, exercise: str) -> Iterator[Mark]:
+def _marks_that_count(results: Results, exercise: str) -> Iterator[Mark]:
     """Yield the marks of the students who handed in work, and those that the instructor has corrected."""
     for result in results.results:
         for mark in result.marks:

@@ -20,7 +20,7 @@ from raft_lab.tools.grading.assignment.updating import CHANGES, SKIPPED, Facts, 
 from raft_lab.tools.grading.assignment.without_folder import Outcome, Request, published
 from raft_lab.tools.grading.classroom.corrections import read_corrections
 from raft_lab.tools.grading.classroom.dates import read_deadline, zoned
-from raft_lab.tools.grading.classroom.deadlines import _is_filled as is_filled, missing_from_download
+from raft_lab.tools.grading.classroom.deadlines import is_filled, missing_from_download
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.quiz.handing_out import KEY
 from raft_lab.tools.grading.quiz.owners import HANDOUT

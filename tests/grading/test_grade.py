@@ -1,6 +1,5 @@
 """A class is graded: wherever it is done, however often, and though it is killed half way, to the same bytes."""
 
-import argparse
 import contextlib
 import csv
 import io
@@ -20,8 +19,10 @@ import pytest
 import needs
 from grading.handed_in import RIGHT, cell, hand_in, notebook
 from raft_lab import RaftLabError
-from raft_lab.cli import grade as grade_command
 from raft_lab.cli.dispatch import main
+from raft_lab.cli.grade_summary import summary
+from raft_lab.tools.grading import workers
+from raft_lab.tools.grading.assignment import updating
 from raft_lab.tools.grading.grader import grade
 from raft_lab.tools.grading.marks.checking import NOT_THE_SAME_VALUE
 from raft_lab.tools.grading.register import OURS
@@ -29,6 +30,7 @@ from raft_lab.tools.grading.reporting.reports import class_page, student_page, w
 from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.sandbox import fork_server
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES
+from raft_lab.tools.grading.scores import ScoredResult, ScoredResults
 from raft_lab.tools.grading.submissions.submission import submission_of
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
@@ -241,7 +243,7 @@ def test_the_command_grades_on_a_dask_cluster_and_says_what_is_unprotected_there
 
     command = ["grade", str(handed_in), "--out", str(tmp_path / "grades.csv"), "--exercises", ",".join(THESE)]
     with distributed.LocalCluster(n_workers=1, threads_per_worker=1, dashboard_address=None) as cluster:
-        monkeypatch.setattr(grade_command, "unprotected", _no_network)  # what a worker says, which is another process
+        monkeypatch.setattr(workers, "unprotected", _no_network)  # what a worker says, which is another process
         assert main([*command, "--dask", cluster.scheduler_address]) == 0
     assert "On the cluster's workers, students' code runs without limits on: network." in capsys.readouterr().out
     assert (tmp_path / "grades.csv").read_text() == graded.csv()
@@ -288,27 +290,32 @@ def test_what_is_done_is_not_done_again_but_what_was_handed_in_anew_is(tmp_path)
 def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):
     folder, out = tmp_path / "submissions", tmp_path / "grades.csv"
     for number in range(8):
-        hand_in(folder, f"s{number}", {"increment": LOSES_COUNTS})
+        hand_in(folder, f"s{number}", {"increment": LOSES_COUNTS.replace("(key):", f"(key, unused={number}):")})
     code = "import sys; from raft_lab.cli import main; sys.exit(main(sys.argv[1:]))"
     command = [sys.executable, "-c", code, "grade", str(folder), "--out", str(out), "--workers", "2"]
     command += ["--exercises", "increment"]
-    kept = tmp_path / "grades.results"
+    kept = tmp_path / "grades.results" / "marks.jsonl"
+
+    def complete_lines() -> list[bytes]:
+        return kept.read_bytes().splitlines()[1:-1] if kept.exists() else []
+
     process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:
         until = time.monotonic() + 240
-        while len(written(kept)) < 2 and process.poll() is None and time.monotonic() < until:
+        while len(complete_lines()) < 2 and process.poll() is None and time.monotonic() < until:
             time.sleep(0.02)
     finally:
         process.send_signal(signal.SIGKILL)
         process.wait()
-    half = written(kept)
-    assert 2 <= len(half) < 8
+    half = complete_lines()
+    assert len(half) >= 2
     assert not out.exists()
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
-    whole = written(kept)
-    assert len(whole) == 8
-    assert {name: whole[name] for name in half} == half
+    whole = complete_lines()
+    assert whole[: len(half)] == half
+    assert set(half).isdisjoint(whole[len(half) :])
+    assert len(written(kept.parent)) == 8
     assert [row["student"] for row in csv.DictReader(out.open())] == [f"s{number}" for number in range(8)]
 
 
@@ -404,7 +411,7 @@ def test_the_summary_leaves_out_lessons_that_nobody_handed_in():
     marks = tuple(
         Mark(name, 0, 5, False, "", notebook="x.ipynb" * (name == "increment")) for name in OURS.default_tasks
     )
-    said = grade_command.summary(Results((Result("ada", "key", marks),)))
+    said = summary(ScoredResults((ScoredResult("ada", "key", marks),)))
     assert said.splitlines()[1:] == [
         "  revisions: 0 of 1 passed",
         "  increment: 0 of 1 passed",
@@ -416,7 +423,7 @@ def test_whoever_stops_it_is_told_how_to_go_on(tmp_path, monkeypatch, capsys):
     def stopped(*_, **__):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(grade_command, "grade", stopped)
+    monkeypatch.setattr(updating, "mark_all", stopped)
     (tmp_path / "class" / "alice").mkdir(parents=True)
     assert main(["grade", str(tmp_path / "class"), "--reports", str(tmp_path / "reports"), "--workers", "1"]) == 130
     kept = tmp_path / "reports.results"
@@ -426,8 +433,7 @@ def test_whoever_stops_it_is_told_how_to_go_on(tmp_path, monkeypatch, capsys):
 
 def test_whoever_stops_it_does_not_wait_for_what_is_being_graded():
     before = set(active_children())
-    options = argparse.Namespace(dask=None, student=None, workers=2)
-    with contextlib.suppress(KeyboardInterrupt), grade_command._executor(options) as (pool, _):
+    with contextlib.suppress(KeyboardInterrupt), workers.start_workers(2) as (pool, _):
         being_graded = pool.submit(time.sleep, 3600)
         while not being_graded.running():
             time.sleep(0.02)

@@ -15,8 +15,9 @@ from pathlib import Path
 import pytest
 
 import needs
-from raft_lab.cli import grade as command
 from raft_lab.cli.dispatch import main
+from raft_lab.tools.grading import workers as grading_workers
+from raft_lab.tools.grading.assignment import updating
 from raft_lab.tools.grading.levels import confined, programs as graded
 from raft_lab.tools.grading.levels.programs import LevelVerdict
 from raft_lab.tools.grading.marks import marking
@@ -114,7 +115,7 @@ def test_a_class_gets_points_and_reasons(monkeypatch):
 def test_the_first_name_that_is_there_is_found(path, monkeypatch):
     hand_in({path: "1", path.replace("raft", "my-raft").replace(".py", ""): "2", "Kraft/my-raft": "3"})
     found = []
-    monkeypatch.setattr(command, "grade", lambda everyone, **_: found.extend(everyone) or sys.exit())
+    monkeypatch.setattr(updating, "mark_all", lambda everyone, *_, **__: found.extend(everyone) or sys.exit())
     with pytest.raises(SystemExit):
         grade()
     assert {one.student[:3].lower(): [n.files[0][1] for n in one.notebooks] for one in found} == {
@@ -176,7 +177,7 @@ def test_a_program_may_open_its_error_stream_by_name():
 
 def test_ctrl_c_leaves_no_temporary_folder_of_a_worker():
     def interrupt_a_worker():
-        with command._local_workers(1, list) as workers:
+        with grading_workers._local_workers(1, list) as workers:
             raise KeyboardInterrupt(workers.pool.submit(tempfile.mkdtemp).result())
 
     with pytest.raises(KeyboardInterrupt) as interrupt:
@@ -185,7 +186,7 @@ def test_ctrl_c_leaves_no_temporary_folder_of_a_worker():
 
 
 def test_missing_protection_is_named(monkeypatch, capsys):
-    monkeypatch.setattr(command, "unprotected_programs", lambda: ["files"])
+    monkeypatch.setattr(grading_workers, "unprotected_programs", lambda: ["files"])
     hand_in({"ada/notes.txt": ""})
     assert grade() == 0
     assert "without limits on: files" in capsys.readouterr().out

@@ -10,11 +10,11 @@ import pytest
 from grading.handed_in import hand_in
 from grading.quizzes import SECRET
 from raft_lab import RaftLabError, __version__
-from raft_lab.cli import grade as command, main
+from raft_lab.cli import main
 from raft_lab.course.lessons import lesson_01
 from raft_lab.grading import grade
 from raft_lab.raft import election
-from raft_lab.tools.grading import grader, result_keys
+from raft_lab.tools.grading import grader, result_keys, workers
 from raft_lab.tools.grading.marks import marking
 from raft_lab.tools.grading.reporting.reports import class_page, student_page
 from raft_lab.tools.grading.results import Result, Results
@@ -88,9 +88,9 @@ def test_the_saved_results_of_another_version_are_graded_again(monkeypatch):
 
 
 def test_a_cluster_with_another_version_is_refused():
-    command._refuse_other_versions([__version__, __version__])
+    workers._refuse_other_versions([__version__, __version__])
     with pytest.raises(RaftLabError, match=r"the cluster's workers have 0\.1\.0\. Install the same version"):
-        command._refuse_other_versions([__version__, "0.1.0"])
+        workers._refuse_other_versions([__version__, "0.1.0"])
 
 
 @pytest.mark.parametrize("module", [election, lesson_01, marking], ids=["engine", "lesson", "grader"])

@@ -8,8 +8,9 @@ import pytest
 
 from grading.quizzes import SECRET
 from raft_lab.cli import main
-from raft_lab.tools.grading.reporting import outdated, reports
-from raft_lab.tools.grading.reporting.outdated import tidy, write_page
+from raft_lab.tools.grading.assignment import outputs as staging
+from raft_lab.tools.grading.reporting import outdated
+from raft_lab.tools.grading.reporting.outdated import find_outdated, write_page
 
 WORKSHEET = "Identifier,Full name,Email address,Status,Grade,Maximum Grade\n"
 WORKSHEET += "Participant 501,Ada,ada@uni.edu,,,9\nParticipant 502,Ben,ben@uni.edu,,,9\n"
@@ -65,17 +66,16 @@ def test_files_that_a_user_wrote_edited_or_copied_stay(capsys):
     assert "points may be outdated: benny.html, copy.html, unsealed.html.\n" in capsys.readouterr().out
 
 
-def test_an_interrupted_run_removes_nothing_and_the_next_one_tidies_up(monkeypatch, capsys):
+def test_an_interrupted_run_changes_nothing_and_the_next_one_tidies_up(monkeypatch):
     def interrupt(*_):
         raise KeyboardInterrupt
 
     grade_and_rename_bens_folder()
     shutil.copytree("in/ada", "in/stranger")
     with monkeypatch.context() as patch:
-        patch.setattr(reports, "class_page", interrupt)
+        patch.setattr(staging, "class_page", interrupt)
         assert grade() != 0
-    assert "some files may still have earlier points" in capsys.readouterr().err
-    assert {"benny.html", "stranger.html"} <= names_in(PAGES)
+    assert names_in(PAGES) == {"index.html", "Ada.html", "Ben.html", "benny.html"}
 
     shutil.rmtree("in/stranger")
     assert grade() == 0
@@ -86,6 +86,7 @@ def test_moodles_feedback_loses_outdated_pages_and_gradescopes_results_are_named
     outputs = ("--feedback", "feedback", "--gradescope", "scope")
     grade_and_rename_bens_folder(*outputs)
     shutil.rmtree("in/ada")
+    shutil.rmtree("pages.results")  # otherwise, the command refuses to drop her grade
     assert grade(*outputs) == 0
     assert names_in(Path("feedback")) == {"Ben_502_assignsubmission_file_"}
     assert "points may be outdated: benny/results.json.\n" in capsys.readouterr().out
@@ -93,7 +94,7 @@ def test_moodles_feedback_loses_outdated_pages_and_gradescopes_results_are_named
 
 def test_grading_one_student_leaves_the_others_pages_alone_and_gives_them_no_points(capsys):
     grade_and_rename_bens_folder()
-    others = {file: file.read_bytes() for file in (PAGES / "Ada.html", PAGES / "benny.html")}
+    others = {file: file.read_bytes() for file in (PAGES / "Ada.html", PAGES / "benny.html", PAGES / "index.html")}
     capsys.readouterr()
 
     assert grade("--student", "ben", "--out", "ben.csv", folder="in/ben") == 0
@@ -109,7 +110,7 @@ def test_grading_one_student_leaves_the_others_pages_alone_and_gives_them_no_poi
 def test_a_current_page_stays_if_the_system_lists_it_under_another_name():
     page = write_page(PAGES, "ben.html", "new points")
     (PAGES / "other.html").hardlink_to(page)  # as on macOS, where Ben.html is the same file as ben.html
-    assert tidy(PAGES, "*.html", ["other.html"], remove=True).removed == []
+    assert find_outdated(PAGES, "*.html", ["other.html"], remove=True).removed == []
 
 
 @on_posix
@@ -117,7 +118,7 @@ def test_nothing_is_removed_through_a_link():
     page = write_page(Path("archive"), "ben/report.html", "old points")
     PAGES.mkdir()
     (PAGES / "ben").symlink_to(page.parent.absolute())
-    assert tidy(PAGES, "*/report.html", [], remove=True).removed == []
+    assert find_outdated(PAGES, "*/report.html", [], remove=True).removed == []
     assert page.exists()
 
 

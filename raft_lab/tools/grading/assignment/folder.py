@@ -5,6 +5,7 @@ Every command computes the whole table from all facts. So the table never depend
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from datetime import UTC
 from pathlib import Path
 from typing import NamedTuple
 
@@ -32,6 +33,7 @@ from raft_lab.tools.grading.assignment.updating import (
     remarks_on,
 )
 from raft_lab.tools.grading.classroom.class_list import Platform
+from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.grader import Marked
@@ -232,7 +234,7 @@ def _text_in(file: Path) -> str:
 def _differences(old: Roster, new: Roster, given: Path, kept: Path) -> Iterator[str]:
     """Yield what a newer class list changes. Refuse one that seems to be for another class or section."""
     gone, added = _missing_from(new, old), _missing_from(old, new)
-    if len(gone) >= len(old.rows) / 2:
+    if len(gone) > len(old.rows) / 2:
         raise RaftLabError(
             f"{given} lacks {len(gone)} of the {len(old.rows)} students, such as {gone[0]}. "
             f"If it really is the whole class, copy it to {kept}."
@@ -241,7 +243,7 @@ def _differences(old: Roster, new: Roster, given: Path, kept: Path) -> Iterator[
         yield f"The new class list adds {listed(added, _MAX_NAMES)}."
     if gone:
         yield f"The new class list lacks {listed(gone, _MAX_NAMES)}. Any work that was handed in stays in the table."
-    if "deadline" in old.titles and "deadline" not in new.titles:
+    if "deadline" not in new.titles and listed_deadlines(old, UTC):
         raise RaftLabError(
             f"{given} lacks the column Deadline, so students would lose their extensions. "
             f"Move these to [extensions] in {SETTINGS_FILE}, and delete that column in {kept}."
@@ -252,5 +254,5 @@ def _differences(old: Roster, new: Roster, given: Path, kept: Path) -> Iterator[
 
 def _missing_from(roster: Roster, other: Roster) -> list[str]:
     """Return the students on the `other` list whom this one knows neither by name nor by ID."""
-    other_names = [student for student in other.rows if student not in roster.rows]
+    other_names = [student for student in other.rows if not roster.students_called(student)]
     return [student for student in other_names if not roster.students_called(lasting_name(student, other))]

@@ -3,7 +3,8 @@
 import hashlib
 import io
 import zipfile
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import quote
@@ -11,7 +12,7 @@ from urllib.parse import quote
 from raft_lab.tools.grading.assignment.transaction import Transaction
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.reporting import gradebook
-from raft_lab.tools.grading.reporting.outdated import find_outdated, sealed
+from raft_lab.tools.grading.reporting.outdated import Outdated, find_outdated, sealed
 from raft_lab.tools.grading.reporting.reports import class_page, page_name, student_page
 from raft_lab.tools.grading.results import Results
 from raft_lab.tools.grading.submissions.names import file_name
@@ -71,7 +72,7 @@ def stage(
     results: Results,
     roster: Roster | None,
     student: str = "",
-    is_whole_class: bool = True,
+    only: Collection[str] = (),
 ) -> list[str]:
     """Stage all wanted outputs, and return remarks about files from earlier runs.
 
@@ -81,44 +82,57 @@ def stage(
         results: the grades.
         roster: the class list.
         student: if only one student was asked for, the name in the table. Gradescope then gets only that result.
-        is_whole_class: whether the results are complete. Otherwise, other students' pages may still be right.
+        only: if just some students were graded, their names. The pages of all others then stay as they are.
     """
     for file, text in outputs.tables(results, roster).items():
         transaction.write(file, text)
     remarks = []
     pages = {}
     if outputs.reports or outputs.feedback or outputs.feedback_zip:
-        pages = {result.student: student_page(result, results.course) for result in results.handed_in().results}
+        graded = [result for result in results.handed_in().results if not only or result.student in only]
+        pages = {result.student: student_page(result, results.course) for result in graded}
     if outputs.reports:
-        remarks += _stage_reports(transaction, outputs.reports, results, pages, is_whole_class)
+        remarks += _stage_reports(transaction, outputs.reports, results, pages, is_whole_class=not only)
     if outputs.gradescope:
         remarks += _stage_gradescope(transaction, outputs.gradescope, results, student)
     if outputs.feedback and roster:
-        feedback = dict(_feedback(results, roster, pages))
-        for name, html in feedback.items():
-            transaction.write(outputs.feedback / name, sealed(name, html))
-        outdated = find_outdated(outputs.feedback, f"*/{_FEEDBACK_PAGE}", feedback, remove=is_whole_class)
-        for path in outdated.paths_to_remove():
-            transaction.remove(path)
-        remarks += outdated.remarks()
+        names = _names_for_moodle(results, roster)
+        remarks += _stage_pages(transaction, outputs.feedback, f"*/{_FEEDBACK_PAGE}", names, pages, not only).remarks()
     if outputs.feedback_zip and roster:
-        _stage_zip(transaction, outputs.feedback_zip, dict(_feedback(results, roster, pages)))
+        names = _names_for_moodle(results, roster)
+        _stage_zip(transaction, outputs.feedback_zip, {name: pages[owner] for owner, name in names.items()})
     return remarks
+
+
+def _stage_pages(
+    transaction: Transaction,
+    folder: Path,
+    pattern: str,
+    names: Mapping[str, str],
+    pages: Mapping[str, str],
+    is_whole_class: bool,
+) -> Outdated:
+    """Stage the students' `pages` under their `names`. For a whole class, remove our others that fit the `pattern`."""
+    for student, name in names.items():
+        if student in pages:
+            transaction.write(folder / name, sealed(name, pages[student]))
+    outdated = find_outdated(folder, pattern, [CLASS_PAGE, *names.values()], remove=is_whole_class)
+    for path in outdated.paths_to_remove():
+        transaction.remove(path)
+    return outdated
 
 
 def _stage_reports(
     transaction: Transaction, folder: Path, results: Results, pages: Mapping[str, str], is_whole_class: bool
 ) -> list[str]:
-    names = {student: page_name(student) for student in pages}
-    for student, name in names.items():
-        transaction.write(folder / name, sealed(name, pages[student]))
-    outdated = find_outdated(folder, "*.html", [CLASS_PAGE, *names.values()], remove=is_whole_class)
-    for path in outdated.paths_to_remove():
-        transaction.remove(path)
+    # A new folder for one student's appeal must not get the points of the class.
+    here = [one for one in results.results if one.student in pages or (folder / page_name(one.student)).exists()]
+    names = {result.student: page_name(result.student) for result in here}
+    outdated = _stage_pages(transaction, folder, "*.html", names, pages, is_whole_class)
     if not is_whole_class and outdated.kept and (folder / CLASS_PAGE).exists():
         return [*outdated.remarks(), f"{folder / CLASS_PAGE} was not updated, because it would lose these students."]
     links = {student: quote(name) for student, name in names.items()}
-    transaction.write(folder / CLASS_PAGE, class_page(results, links))
+    transaction.write(folder / CLASS_PAGE, class_page(replace(results, results=tuple(here)), links))
     return list(outdated.remarks())
 
 
@@ -136,12 +150,13 @@ def _stage_gradescope(transaction: Transaction, folder: Path, results: Results, 
     return list(find_outdated(folder, f"*/{_GRADESCOPE_FILE}", files, remove=False).remarks())
 
 
-def _feedback(results: Results, roster: Roster, pages: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    """Yield the path that Moodle expects, and the page, for each listed student who has work or a correction."""
-    for result in results.results:
-        has_correction = any(mark.corrected for mark in result.marks)
-        if result.student in roster.rows and (result.has_submission or has_correction):
-            yield f"{roster.moodle_folder(result.student)}/{_FEEDBACK_PAGE}", pages[result.student]
+def _names_for_moodle(results: Results, roster: Roster) -> dict[str, str]:
+    """Return where Moodle expects the page of each listed student who has work or a correction."""
+    return {
+        result.student: f"{roster.moodle_folder(result.student)}/{_FEEDBACK_PAGE}"
+        for result in results.results
+        if result.student in roster.rows and (result.has_submission or any(mark.corrected for mark in result.marks))
+    }
 
 
 def _stage_zip(transaction: Transaction, file: Path, pages: Mapping[str, str]) -> None:

@@ -128,7 +128,7 @@ def _staged(
     rows = others | {result.student: result for result in results.results}
     table = replace(results, results=tuple(rows[student] for student in run.work))  # type: ignore[misc]
     student = students[0] if request.student else ""
-    about_pages = stage(transaction, outputs, table, facts.roster, student, is_whole_class=not student or bool(others))
+    about_pages = stage(transaction, outputs, table, facts.roster, student, only=students if student else ())
     _remember(transaction, folder, run, results, facts, request)
     if marks_folder and not facts.settings.quiz:
         for result in _before_corrections(facts, marked):

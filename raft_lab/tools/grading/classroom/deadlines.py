@@ -90,6 +90,3 @@ def _filled_cells(roster: Roster, student: str, column: str) -> list[str]:
 def is_filled(text: str) -> bool:
     """Return whether a text for a date has more than a placeholder."""
     return text.casefold().strip("-–/ ") not in _NO_DEADLINE
-
-
-_is_filled = is_filled

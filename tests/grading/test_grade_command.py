@@ -1,0 +1,269 @@
+"""An instructor grades, corrects a grade, takes late files, and makes slips: with a folder, and with options."""
+
+import contextlib
+import csv
+import io
+import json
+import os
+import shlex
+import shutil
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from grading.handed_in import cell, notebook
+from raft_lab.cli import main
+from raft_lab.cli.grade_news import changed_grades
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.assignment import updating
+from raft_lab.tools.grading.assignment.changes import StudentChange
+from raft_lab.tools.grading.assignment.settings import THIS_VERSION
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
+
+RIGHT, WRONG = "token >= seen", "token > seen"
+CLASS = "Name,Email\nAda,ada@uni.edu\nBen,ben@uni.edu\nCleo,cleo@uni.edu\nNoor,noor@uni.edu\n"
+SETTINGS = f"""\
+title = "Homework 1"
+exercises = ["may-write"]
+version = "{THIS_VERSION}"
+seed = 738104562
+deadline = 2026-10-05T23:59:00-05:00
+class_list = "class.csv"
+
+[late]
+percent_per_day = 10
+"""
+
+
+def write(name: str, text: str) -> None:
+    Path(name).parent.mkdir(parents=True, exist_ok=True)
+    Path(name).write_text(text, encoding="utf-8")
+
+
+def answer(condition: str) -> str:
+    source = (
+        f"def may_write(seen, token):\n    ok = seen is None or {condition}\n    return ok, token if ok else seen\n"
+    )
+    return notebook([cell(GRADED["may-write"].cell, source)])
+
+
+def points(table: str = "hw1/grades.csv") -> dict[str, str]:
+    rows = csv.DictReader(Path(table).read_text(encoding="utf-8-sig").splitlines())
+    return {row["student"]: row["points"] for row in rows}
+
+
+def all_files() -> dict[Path, bytes]:
+    return {file: file.read_bytes() for file in Path().rglob("*") if file.is_file() and ".saved" not in file.parts}
+
+
+OPTIONS = "--exercises may-write --workers 1 --out grades.csv --reports reports"
+ALL_OPTIONS = f"{OPTIONS} --seed 7 --deadline 2026-10-05 --corrections fix.csv"
+
+
+def run(command: str, exit_code: int = 0) -> str:
+    """Return what a command prints: its summary, or its complaint if it should fail."""
+    with contextlib.redirect_stdout(io.StringIO()) as out, contextlib.redirect_stderr(io.StringIO()) as err:
+        status = main(shlex.split(command))
+    assert status == exit_code, err.getvalue()
+    return err.getvalue() if exit_code else out.getvalue()
+
+
+def refusal(command: str) -> str:
+    before = all_files()
+    said = run(command, exit_code=1)
+    assert all_files() == before
+    return said
+
+
+@pytest.fixture(scope="module")
+def graded(tmp_path_factory):
+    """Ada is right, Ben is wrong, and Noor hands in a PDF. They are graded in hw1/, and also with options."""
+    folder = tmp_path_factory.mktemp("graded")
+    with contextlib.chdir(folder):
+        write("hw1/assignment.toml", SETTINGS)
+        write("hw1/class.csv", CLASS)
+        write("hw1/students/README.md", "")
+        write("class/ada/07.ipynb", answer(RIGHT))
+        write("class/ben/07.ipynb", answer(WRONG))
+        write("class/noor/07.pdf", "%PDF-1.4")
+        write("fix.csv", "student,task,points,reason\nben,may-write,2,Explained it\n")
+        write("first.txt", run("grade hw1 class --handed-in 2026-10-05T12:00 --workers 1"))
+        run(f"grade class {ALL_OPTIONS}")
+    return folder
+
+
+@pytest.fixture(autouse=True)
+def _own_copy(graded, tmp_path, monkeypatch):
+    monkeypatch.chdir(shutil.copytree(graded, tmp_path / "moved"))
+
+
+# --- With a folder ---
+
+
+def test_the_first_summary_says_what_to_look_at_and_what_to_import():
+    assert Path("first.txt").read_text(encoding="utf-8").splitlines() == [
+        "Homework 1: 3 of 4 students handed in.",
+        "Graded 3 answers, of which 3 were different.",
+        "",
+        "  may-write   1 passed   1 wrong   0 not started   1 unreadable",
+        "",
+        "1 grade needs a look (hw1/reports/index.html#look):",
+        "  Noor   all tasks   0 of 3   07.pdf could not be read: it is a PDF; hand in the notebook itself (.ipynb).",
+        "",
+        "Import hw1/gradebook.csv into your gradebook. All points are in hw1/grades.csv.",
+        "The students' pages are in hw1/reports.",
+    ]
+
+
+def test_a_correction_runs_no_answer_and_replaces_the_earlier_one(monkeypatch):
+    monkeypatch.delattr(updating, "start_workers")
+    assert run("correct hw1 ben may-write 1 'In class'").startswith("Ben: may-write 0 -> 1, in total 0 -> 1.")
+    assert run("correct hw1 ben@uni.edu may-write 1,5 In office hours").startswith("Ben: may-write 1 -> 1.5,")
+
+    assert "In class" not in Path("hw1/assignment.toml").read_text(encoding="utf-8")
+    assert "In office hours" in Path("hw1/reports/Ben.html").read_text(encoding="utf-8")
+    assert run("grade hw1 --seed 738104562 --deadline 2026-10-05") == "Nothing has changed.\n"
+    assert run("grade hw1 --student ben") == "Ben has 1.5 of 3 points, as before. The page is hw1/reports/Ben.html.\n"
+    assert points() == {"Ada": "3", "Ben": "1.5", "Cleo": "0", "Noor": "0"}
+
+
+def test_a_later_download_lists_its_changes_and_names_a_correction_that_hides_a_new_answer():
+    run("correct hw1 ben may-write 1")
+    for student in ("ben", "cleo"):
+        write(f"later/{student}/07.ipynb", answer(RIGHT))
+
+    said = run("grade hw1 --handed-in 2026-10-07T09:00 later --workers 1")
+
+    assert said.splitlines()[:5] == [
+        "Homework 1: 1 submission is new, 1 has changed, and 2 are the same.",
+        "",
+        "1 grade has changed:",
+        "  Cleo   none -> 2.4   3 points, 2 days late",
+        "1 correction still applies. 1 grade needs a look (hw1/reports/index.html#look).",
+    ]
+    assert "Ben has handed in another answer to may-write since your correction" in said
+
+
+@pytest.mark.parametrize("command", ["grade hw1 --student ben", "correct hw1 ben may-write 1"])
+def test_a_command_about_one_student_lists_what_an_edit_does_to_the_others(command):
+    write("hw1/assignment.toml", f"{SETTINGS}[points]\nmay-write = 6\n")
+    assert "Ada      3 -> 6" in run(command)
+
+
+def test_a_newer_class_list_is_kept_and_moodle_gets_a_zip_of_current_pages():
+    rows = [f"Participant {number},{name},,,100" for number, name in enumerate(["Ada", "Ben", "Noor", "Omar"], 501)]
+    write("new.csv", "\n".join(["Identifier,Full name,Status,Grade,Maximum Grade", *rows]))
+
+    said = run("grade hw1 --roster new.csv")
+    run("correct hw1 ben may-write 1 'In class'")
+
+    assert "The new class list adds Omar.\nThe new class list lacks Cleo." in said
+    assert list(points()) == ["Ada", "Ben", "Noor", "Omar"]
+    with zipfile.ZipFile("hw1/feedback.zip") as feedback:
+        assert b"In class" in feedback.read("Ben_502_assignsubmission_file_/report.html")
+
+
+@pytest.mark.parametrize(
+    ("command", "advice"),
+    [
+        ("grade hw1 --student bne", 'No student is called "bne". Did you mean Ben (ben@uni.edu)? Nothing was changed.'),
+        ("grade hw1 --seed 0", "hw1/assignment.toml has another seed. To change it, edit that file. Nothing was"),
+        ("grade hw1 --deadline 2026-10-06", "does not have this deadline"),
+        ("grade hw1 --lessons 07", "has another choice of tasks"),
+        ("grade hw1 --handed-in 2026-10-06", "name that file"),
+        ("grade hw1 --roster fix.csv", "fix.csv lacks 3 of the 4 students"),
+        ("grade hw1 --out new.csv", "leave out --out"),
+        ("grade hw1 class --corrections fix.csv", "leave out --corrections"),
+        ("grade class hw1 --student ben", " grade hw1 class --student ben\n"),
+        ("grade class", " grade hw1 class\n"),
+        ("grade hw2 class", "Did you mean hw1?"),
+        ("correct hw1 ben may-wirte 1", "did you mean 'may-write'?"),
+        ("correct hw1 ben may-write 4", "Give it points from 0 to 3."),
+        ("correct hw1 may-write ben 1", "The order is FOLDER STUDENT TASK POINTS"),
+    ],
+)
+def test_a_slip_changes_nothing_and_gets_advice(command, advice):
+    assert advice in refusal(command)
+
+
+@pytest.mark.parametrize("paths", ["hw1 class/ada", "class/ada --exercises may-write"])
+def test_gradescope_ignores_settings_in_a_students_upload(paths):
+    write("class/ada/assignment.toml", f"{SETTINGS}[points]\nmay-write = 100\n")
+    write("class/ada/students/notes.txt", "")
+    run(f"grade {paths} --student me --gradescope results")
+    assert json.loads(Path("results/results.json").read_bytes())["score"] == 3
+    assert "me" not in points()
+
+
+def test_a_long_list_of_changes_begins_with_the_greatest_loss():
+    changes = [StudentChange(f"s{old}", old, 100, "another weight", ()) for old in range(101, 401)]
+    heading, first, *_, last = changed_grades(changes, Path("changes.csv"))
+    assert heading == "300 grades have changed:"
+    assert "400 -> 100" in first
+    assert last == "  and 280 more, which are in changes.csv"
+
+
+# --- With options ---
+
+
+@pytest.mark.parametrize("forgotten", ["--seed 7", "--deadline 2026-10-05", "--corrections fix.csv"])
+@pytest.mark.parametrize("whom", ["class", "class/ben --student ben"])
+def test_a_forgotten_option_stops_the_command(whom, forgotten):
+    assert f"Add {forgotten.split()[0]}" in refusal(f"grade {whom} {ALL_OPTIONS.replace(forgotten, '')}")
+
+
+def test_without_the_old_table_options_can_be_dropped_and_the_changes_are_listed():
+    Path("grades.csv").unlink()
+    said = run(f"grade class {OPTIONS}")
+    assert "The seed is the public one" in said
+    assert "ben      2 -> 0" in said
+
+
+def test_a_correction_is_taken_back_in_its_own_file_but_not_by_another_file():
+    write("more.csv", "student,task,points\nada,may-write,1\n")
+    assert "the corrections for ben (may-write)" in refusal(f"grade class {ALL_OPTIONS} --corrections more.csv")
+    Path("more.csv").replace("fix.csv")
+    assert "2 grades have changed" in run(f"grade class {ALL_OPTIONS}")
+
+
+def test_a_table_from_version_1_0_keeps_its_rows_and_corrections():
+    shutil.rmtree("grades.results")
+    write("grades.csv", "student,points,remarks\nben,2,may-write: Corrected from 0 to 2 points: ok\ndan,3,\n")
+    said = refusal(f"grade class {OPTIONS}")
+    assert "the corrections for ben (may-write)" in said
+    assert "the grades of dan" in said
+    assert "One row cannot be updated" in refusal(f"grade class/ben --student ben {ALL_OPTIONS}")
+
+
+def test_a_class_list_may_rename_rows_but_does_not_hide_a_missing_submission():
+    run(f"grade class {ALL_OPTIONS} --roster hw1/class.csv")
+    shutil.rmtree("class/ada")
+    assert "the grades of Ada" in refusal(f"grade class {ALL_OPTIONS} --roster hw1/class.csv")
+
+
+def test_one_student_updates_one_row_and_one_page():
+    write("email.ipynb", answer(RIGHT))
+    write("reports/ada.html", "Well done!")
+    assert "Did you mean noor?" in refusal(f"grade email.ipynb --student nor {ALL_OPTIONS}")
+    assert "differs from theirs in --seed" in refusal(f"grade email.ipynb --student noor {ALL_OPTIONS} --seed 8")
+
+    assert "noor      0 -> 3" in run(f"grade email.ipynb --student Noor {ALL_OPTIONS}")
+
+    assert points("grades.csv") == {"ada": "3", "ben": "2", "noor": "3"}
+    assert "ben.html" in Path("reports/index.html").read_text(encoding="utf-8")
+    assert Path("reports/ada.html").read_text(encoding="utf-8") == "Well done!"
+    assert "Add --corrections fix.csv" in refusal(f"grade class {OPTIONS}")
+
+
+def test_a_folder_for_one_student_gets_no_classmate():
+    run(f"grade class/ben --student ben {ALL_OPTIONS} --reports appeal")
+    assert sorted(file.name for file in Path("appeal").iterdir()) == ["ben.html", "index.html"]
+    assert "noor" not in Path("appeal/index.html").read_text(encoding="utf-8")
+
+
+def test_the_seed_is_saved_but_never_among_the_students_pages():
+    assert "seed = 7" in Path("grades.results/last-settings.toml").read_text(encoding="utf-8")
+    run(f"grade class {OPTIONS} --seed 738104562 --keep hw1/.saved --out pages/grades.csv --reports pages")
+    assert not [file for file in Path("pages").rglob("*") if file.is_file() and b"738104562" in file.read_bytes()]
