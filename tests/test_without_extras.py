@@ -14,6 +14,7 @@ import pytest
 from packaging.requirements import Requirement
 
 from compatibility.public_names import commands
+from raft_lab import __version__
 
 ROOT = Path(__file__).parents[1]
 SAVED = ROOT / "tests" / "compatibility" / "saved"
@@ -68,18 +69,26 @@ REFUSE = {
     "serve etcd": (["--port", 0], '"grpcio>='),
     "serve kubernetes": ([], '"aiohttp>='),
     "site": (["site"], '"jupyterlite-core' if sys.version_info >= (3, 12) else "needs Python 3.12"),
-    "grade": ([*GRADE, "--dask", "127.0.0.1:1"], '"distributed>='),
+    "grade": ([*GRADE, "--keep", "unmarked", "--dask", "127.0.0.1:1"], '"distributed>='),
 }
 
 
 def test_every_command_is_tried() -> None:
-    assert {name.removeprefix("raft-lab ") for name in commands() if " -" not in name} == {*WORK, *REFUSE}
+    assert {name.removeprefix("raft-lab ") for name in commands() if " -" not in name} == {*WORK, *REFUSE, "correct"}
 
 
 @pytest.mark.parametrize("command", WORK)
 def test_a_command_that_needs_no_extra_works(python: Python, command: str) -> None:
     done = python("-m", "raft_lab", command, *WORK[command])
     assert done.returncode == 0, done.stderr
+
+
+def test_a_correction_needs_no_extra(python: Python) -> None:
+    settings = f'title = "A"\nexercises = ["has-quorum"]\nseed = 1\nversion = "{__version__}"\n'
+    python("-c", f"import os; os.mkdir('hw1'); open('hw1/assignment.toml', 'w').write({settings!r})")
+    for words in (["grade", "hw1", "class", "--workers", 1], ["correct", "hw1", "alice", "has-quorum", 1]):
+        done = python("-m", "raft_lab", *words)
+        assert done.returncode == 0, done.stderr
 
 
 @pytest.mark.parametrize("command", REFUSE)

@@ -28,7 +28,7 @@ def comma_separated(text: str) -> list[str]:
     return [word.strip() for word in text.split(",") if word.strip()]
 
 
-def add_tasks_option(parser: argparse.ArgumentParser) -> None:
+def add_tasks_option(parser: argparse._ActionsContainer) -> None:
     """Declare --tasks, which `assign` and `grade` share."""
     parser.add_argument(
         "--tasks",

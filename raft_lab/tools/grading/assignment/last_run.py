@@ -71,7 +71,7 @@ class Run(NamedTuple):
 def run_of(facts: Facts, corrections_file: Path | None) -> Run:
     """Return what to remember of this command."""
     settings, students, owners = facts.settings, facts.students(), facts.owners()
-    files = defaultdict(list)
+    files: defaultdict[str, list[str]] = defaultdict(list)
     for hand_in in facts.hand_ins:
         digests = [_digest(([cell.source for cell in file.cells], file.files)) for file in hand_in.notebooks]
         for student in owners[hand_in.student]:

@@ -4,6 +4,7 @@ There is no assignment's folder, so nothing keeps the downloads. What the next c
 important output: for grades.csv, it is in grades.results/.
 """
 
+import os
 import sys
 import tempfile
 from collections.abc import Iterator
@@ -63,6 +64,8 @@ class Request(NamedTuple):
         output = self.outputs.main
         assert output is not None
         folder = output.with_suffix(".results") if output.name else output / "grades.results"
+        if self.keep and folder.parent.exists() and not os.access(folder.parent, os.W_OK):
+            return self.keep
         if self.student and not self.outputs.table and not folder.exists():
             return None
         return folder
@@ -126,6 +129,7 @@ def _staged(
     )
 
     rows = others | {result.student: result for result in results.results}
+    # The saved rows lack the accounts of their points, which no table or page needs.
     table = replace(results, results=tuple(rows[student] for student in run.work))  # type: ignore[misc]
     student = students[0] if request.student else ""
     about_pages = stage(transaction, outputs, table, facts.roster, student, only=students if student else ())

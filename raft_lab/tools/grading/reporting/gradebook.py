@@ -7,6 +7,7 @@ from raft_lab.tools.grading.classroom.tables import as_csv, number
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.gradebook_column import TITLE_IN_SETTINGS, Column, about_the_column, column_for
 from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.scores import ScoredResults
 
 _EXCUSED = "Excused in Canvas, so these points do not go to the gradebook."
 _MAX_NAMES = 10  # in a remark that may apply to the whole class
@@ -59,7 +60,7 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
     return lines
 
 
-def with_excuses(class_list: ClassList, results: Results, title: str) -> Results:
+def with_excuses(class_list: ClassList, results: ScoredResults, title: str) -> ScoredResults:
     """Return the results with a remark for each student who is excused from the assignment with this title."""
     excused = _excused(class_list, column_for(class_list, title))
     remarked = (
