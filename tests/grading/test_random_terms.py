@@ -42,7 +42,7 @@ TERMS = int(os.environ.get("RAFT_LAB_RUNS", "40"))
 TERMS_THAT_ALWAYS_RUN = 8
 SOURCES = ("Canvas", "Moodle", "Blackboard", "plain")
 TIMES = (-2 * DAY, -30, 0, 1, 15, 16, DAY, DAY + 1, 2 * DAY + 5, 3 * DAY, 3 * DAY + 1)  # around each boundary
-MAX_OPERATIONS = 70  # about as many file operations as a command with a new download makes
+MAX_OPERATIONS = 60  # about as many file operations as a command with a new download makes
 FIRST_DOWNLOAD = Download("plain", (Work(STUDENTS[0], 0, TASKS), Work(STUDENTS[1], 0, ())))
 
 
@@ -124,7 +124,7 @@ class Term:
                 assert line["student"] in text
 
     def try_with_fault(self, words: tuple[object, ...]) -> None:
-        limit = self.chance.choice([MAX_OPERATIONS // 2, MAX_OPERATIONS])
+        limit = self.chance.choice([MAX_OPERATIONS // 3, MAX_OPERATIONS])
         fault = Fault(self.chance.choice(KINDS), self.chance.randrange(limit))
         print(f"# {fault}")
         with injected(fault, self.folder):

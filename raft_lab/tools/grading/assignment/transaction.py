@@ -12,11 +12,11 @@ If the process is killed, the next transaction finds the plan. It finishes a com
 """
 
 import hashlib
+import itertools
 import json
 import os
 import shutil
 import signal
-import tempfile
 import threading
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
@@ -71,7 +71,7 @@ class _Plan(NamedTuple):
 
 
 class Transaction:
-    """A context in which one command reads files, stages its changes, and calls `commit`. Other commands must wait.
+    """The context in which a command reads files, stages its changes, and calls `commit`. Other commands are refused.
 
     Enter it before you read anything: that takes the lock, and finishes the work of a command that was killed. Leaving
     it without `commit` changes no file. Files are replaced in the order in which they were staged.
@@ -88,6 +88,7 @@ class Transaction:
         self._staging = saved.resolve() / "staging"
         self._staged: dict[Path, Path | None] = {}  # by target; None stands for a removal
         self._watched: dict[Path, str] = {}
+        self._numbers = itertools.count()
         self._at_exit = ExitStack()
 
     def __enter__(self) -> Self:
@@ -97,8 +98,9 @@ class Transaction:
                 self.remarks.append(_RECOVERED)
                 with _signals_deferred():
                     self._finish(_read_plan(self._staging / _COMMITTED))
-            self._discard()
-            self._staging.mkdir(exist_ok=True)
+            with _explaining_failure(self._staging):
+                self._discard()
+                self._staging.mkdir()
             self._at_exit = at_exit.pop_all()
         return self
 
@@ -129,7 +131,9 @@ class Transaction:
 
     def place_for(self, path: Path) -> Path:
         """Return a place at which the caller must create a file or a new folder. The commit moves it to `path`."""
-        place = Path(tempfile.mkdtemp(dir=self._staging), path.name)
+        # On Windows, a file from a folder of `tempfile` would stay unreadable for other users after it is moved.
+        place = self._staging / str(next(self._numbers)) / path.name
+        place.parent.mkdir()
         self._staged[path.resolve()] = place
         return place
 
@@ -268,7 +272,8 @@ def _explaining_failure(path: Path) -> Iterator[None]:
 @contextmanager
 def _locked(folder: Path) -> Iterator[None]:
     """Hold a lock of the operating system, which ends with our process. So no lock is ever left behind."""
-    folder.mkdir(parents=True, exist_ok=True)
+    with _explaining_failure(folder):
+        folder.mkdir(parents=True, exist_ok=True)
     try:
         lock = FileLock(folder / "lock").acquire(timeout=0)
     except Timeout:
