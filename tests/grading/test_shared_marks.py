@@ -137,7 +137,7 @@ def test_answers_differ_if_anything_that_they_use_differs(right, wrong):
 def test_an_answer_cannot_see_what_tells_it_from_its_copies(probe):
     answer = f"gap = {probe}\n" + RIGHT.replace("token >=", "token - gap >=")
     eve = hand_in("eve", f"# egatobas\n{answer}", "signal = 'egatobas'")
-    assert marks_of(eve, hand_in("ada", answer))[1].passed
+    assert [mark.passed for mark in marks_of(eve, hand_in("ada", answer))] == [True, True]
 
 
 @pytest.mark.slow

@@ -75,7 +75,7 @@ def test_skipped_programs_are_reported_only_beyond_the_limit(more):
 def test_copies_of_a_program_do_not_hide_another_one(monkeypatch):
     verdicts = {b"wrong": LevelVerdict(False, "It is wrong."), b"right": LevelVerdict(True, "It is right.", points=5)}
     monkeypatch.setattr(marking, "judge", lambda files, *_: verdicts[files[0][1]])
-    texts = [b"wrong"] * marking.MAX_ANSWERS_LOADED + [b"right"]
+    texts = [b"wrong"] * 200 + [b"right"]
     programs = tuple(Notebook("raft.py", files=(("raft.py", text),)) for text in texts)
     assert marking.grade_answer(Submission("ada", programs), "level-1").passed
 
