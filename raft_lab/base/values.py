@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
 from typing import Any, ClassVar, Generic, NoReturn, TypeVar, dataclass_transform
 
 from raft_lab.base.errors import HandlerError
@@ -43,7 +43,26 @@ class _Frozen(type):
             return cls
         if repr is None:
             repr = cls.shows_all_fields  # noqa: A001  the name is that of the option of `dataclass`
-        return dataclass(frozen=True, slots=True, repr=repr)(cls)
+        cls = dataclass(frozen=True, slots=True, repr=repr)(cls)
+        if cls.__module__.startswith("raft_lab."):  # in other classes, new methods would count as a student's code
+            _pickle_quickly(cls)
+        return cls
+
+
+def _pickle_quickly(cls: Any) -> None:
+    """Keep the pickles of a dataclass as they are, but list its fields only once. The grader sends millions."""
+    names = [declared.name for declared in fields(cls)]
+    set_field = object.__setattr__
+
+    def get_state(value: object) -> list[Any]:
+        return [getattr(value, name) for name in names]
+
+    def set_state(value: object, state: list[Any]) -> None:
+        for name, item in zip(names, state):  # noqa: B905  a keyword would make this much slower
+            set_field(value, name, item)
+
+    cls.__getstate__ = get_state
+    cls.__setstate__ = set_state
 
 
 class Value(metaclass=_Frozen):

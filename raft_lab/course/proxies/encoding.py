@@ -212,9 +212,12 @@ def _reader(kind: Any) -> Callable[[str], Any]:
 
 
 # --- Text ---
+_ENCODER = json.JSONEncoder(separators=(",", ":"), sort_keys=True)  # `json.dumps` would make one for each value
+
+
 def dumps(data: Any) -> str:
     """Return `data` as JSON."""
-    return json.dumps(data, separators=(",", ":"), sort_keys=True)
+    return _ENCODER.encode(data)
 
 
 def loads(text: str | bytes) -> Any:

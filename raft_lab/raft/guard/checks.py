@@ -1,6 +1,7 @@
 """Check what a student's class declares, and what its handlers leave behind after a step."""
 
 import difflib
+import functools
 import re
 import tomllib
 from dataclasses import fields
@@ -99,20 +100,25 @@ def _check_fields(server: Core) -> None:
             raise HandlerError(f"{class_name} set self.{field} to a number that does not fit into 64 bits")
 
 
+@functools.lru_cache(maxsize=128)
+def _fields_of(kind: Any) -> tuple[tuple[str, _Expected | None], ...]:
+    """Return the name of each field in a kind of message, and its type if that is checked."""
+    return tuple((field.name, _MESSAGE_FIELD_TYPES.get(field.type)) for field in fields(kind))
+
+
 def _check_message(server: Core, message: Any) -> None:
     class_name = type(server).__name__
     if not isinstance(message, MESSAGE_TYPES):
         raise HandlerError(f"{class_name} sent {message!r}, which is not a message such as RequestVoteReply(…)")
     if message.src != server.id or message.dst == server.id:
         raise HandlerError(mistake("sent for another", type(server), server=server.id, message=message))
-    for field in fields(message):
-        value = getattr(message, field.name)
+    for name, expected in _fields_of(type(message)):
+        value = getattr(message, name)
         if isinstance(value, int) and abs(value) >= _BEYOND_64_BITS:
-            raise HandlerError(f"{class_name} sent a {field.name} that does not fit into 64 bits")
-        expected = _MESSAGE_FIELD_TYPES.get(field.type)
+            raise HandlerError(f"{class_name} sent a {name} that does not fit into 64 bits")
         kind = int if value is NEVER else type(value)
         if expected is not None and kind is not expected.kind:
             raise HandlerError(
-                f"{class_name} sent {field.name}={value!r} in its {type(message).__name__}; it must be {expected.name}"
+                f"{class_name} sent {name}={value!r} in its {type(message).__name__}; it must be {expected.name}"
             )
     freeze(message)  # raises if a part of it is not a value

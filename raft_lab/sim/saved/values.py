@@ -23,6 +23,7 @@ from raft_lab.sim.saved.class_table import load_class
 LATER = {"later": True}
 """Metadata for a field that is added to a saved dataclass. Files leave it out while it is empty, as older files do."""
 
+_SCALARS = frozenset({type(None), bool, int, float, str})
 _REGISTERED: dict[str, type] = {}  # classes of other folders, by name, for commands, replies and state machines
 _PLAIN: dict[type, Callable[[Any], Any]] = {}  # for a class of `register_as`, what converts it to its plain class
 _FROM_PLAIN: dict[type, Callable[[Any], Any]] = {}  # for such a plain class, what converts it back
@@ -73,8 +74,7 @@ def fingerprint(value: object) -> str:
     return hashlib.sha256(_canonical_text(encode(value)).encode()).hexdigest()
 
 
-def _canonical_text(data: object) -> str:
-    return json.dumps(data, sort_keys=True)
+_canonical_text = json.JSONEncoder(sort_keys=True).encode  # `json.dumps` would make an encoder for each value
 
 
 class _SavedField(NamedTuple):
@@ -123,6 +123,8 @@ def encode(value: Any) -> Any:
 
 def encode_any(value: Any) -> Any:
     """Encode a value whose type is unknown when it is decoded, so that collections name their own type."""
+    if type(value) in _SCALARS:
+        return value
     if isinstance(value, FrozenMap):
         pairs = [[encode_any(key), encode_any(item)] for key, item in value.items()]
         return {"map": sorted(pairs, key=json.dumps)}
@@ -152,7 +154,10 @@ def _encode_dataclass(value: Any) -> dict[str, Any]:
         item = getattr(value, name)
         if is_later and not item:
             continue
-        data[name] = encode_any(item) if hint is Any else encode(item)
+        if type(item) in _SCALARS:  # most fields are, and this saves two calls for each
+            data[name] = item
+        else:
+            data[name] = encode_any(item) if hint is Any else encode(item)
     return data
 
 

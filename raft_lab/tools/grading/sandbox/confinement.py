@@ -121,7 +121,15 @@ def _close_all_but(keep: int) -> None:
     for standard_stream in (0, 1, 2):
         os.dup2(null_device, standard_stream)
     os.closerange(3, keep)
-    os.closerange(keep + 1, _MAX_DESCRIPTORS)
+    os.closerange(keep + 1, _highest_descriptor() + 1)
+
+
+def _highest_descriptor() -> int:
+    """Return a number that no open descriptor exceeds. Some builds of Python make a system call for each number."""
+    try:
+        return max(map(int, os.listdir("/proc/self/fd")))  # noqa: PTH208  only the names matter
+    except (OSError, ValueError):
+        return _MAX_DESCRIPTORS
 
 
 def _address_space_bytes() -> int:
