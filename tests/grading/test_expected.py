@@ -26,7 +26,8 @@ WITH_A_FIELD = RIGHT["request-vote"].replace("    def on", '    volatile = {"ask
 
 @pytest.fixture
 def asked(monkeypatch):
-    """Every request that is made of an answer's process."""
+    """Every request that is made of an answer's process. Each answer gets a whole check."""
+    monkeypatch.setattr("raft_lab.tools.grading.marks.checking.precedents_for", lambda _: [])
     requests = []
     ask = Sandbox.ask
 

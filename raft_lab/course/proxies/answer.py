@@ -11,6 +11,7 @@ from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.own_methods import is_plain, own_methods
+from raft_lab.course.exercises.topics import topics_attempted
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.protocol import (
@@ -184,6 +185,7 @@ def _describe_value(answer: Any) -> Description:
 
 
 def _describe_class(answer: type, exercise: Any) -> Description:
+    """Say only what a check needs to know, so that answers that behave alike have the same description."""
     base = getattr(exercise, "base", Server)
     if not issubclass(answer, base) or not issubclass(answer, Server):
         return Description(kind="class", name=answer.__name__, is_subclass=False)
@@ -202,9 +204,9 @@ def _describe_class(answer: type, exercise: Any) -> Description:
         kind="class",
         name=answer.__name__,
         is_subclass=True,
-        own_methods=own_methods(answer),
+        own_methods=[name for name in own_methods(answer) if hasattr(base, name)],
         is_plain=is_plain(answer, base),
-        names_used=sorted(student_code(answer).names),
+        names_used=sorted(name for name in student_code(answer).names if topics_attempted([name])),
         impure=impure,
         failure_kind=failure_kind,
         durable=durable,

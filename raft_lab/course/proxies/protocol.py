@@ -16,6 +16,7 @@ from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
 from raft_lab.raft import Event, Server, State, switched
 
 REPLY_LENGTH = struct.Struct(">I")  # the number of bytes in the reply that follows
+NEW_PICKLER = None  # sent in place of a request, without a reply: later requests do not refer to earlier ones
 BATCH = 50  # the number of steps that are sent in one request, if they are known beforehand
 
 Rules = tuple[tuple[str, ...], tuple[str, ...]]  # the rules that are off, and the optional ones that are on
@@ -102,8 +103,8 @@ class Description(TypedDict, total=False):
         name: the name of the class or function.
         value: the answer itself if it is a plain value, as `encoding.pack` writes it.
         is_subclass: whether the class is derived from the exercise's base. Only then are the keys below present.
-        own_methods: the methods that the student has written.
-        names_used: the names that the student's code uses.
+        own_methods: the methods of the base that the student has overridden.
+        names_used: the names in the student's code that show a topic; see `topics_attempted`.
         is_plain: whether each step that calls none of these methods is the same as Raft's.
         impure: why the class's steps depend on more than the state and the event, or ''.
         failure_kind: the kind of the error in `failed` or `impure`.

@@ -158,7 +158,7 @@ def verdict_on(task: Task, description: Description, sandbox: Asker, seed: int) 
     kind = read_failure_kind(description.get("failure_kind"))
     if error := description.get("failed"):
         return Verdict(False, f"The answer's code could not be run: {str(error)[:1000]}", failure_kind=kind)
-    if reason := description.get("missing") or description.get("refused"):
+    if reason := description.get("refused"):
         return Verdict(False, str(reason)[:1000])
     if reason := description.get("impure"):
         return Verdict(False, str(reason)[:1000], failure_kind=kind)

@@ -7,6 +7,7 @@ The files:
     answers.py          the mark of one answer, with what is the student's own
     jobs.py             the pieces of work that need a sandbox
     checking.py         does these jobs for notebooks, with sandbox/
+    precedents.py       shortens the check of an answer that behaves exactly like an earlier one
     sharing.py          does equal jobs of different students once
     saved.py            keeps marks between runs
     choices.py          the mark of a multiple-choice question

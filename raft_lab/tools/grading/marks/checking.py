@@ -1,7 +1,9 @@
 """Check an answer and turn the verdict into a mark. The check runs here, the answer in a process of its own."""
 
+import json
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from typing import Any, TypeVar, cast
 
@@ -10,6 +12,7 @@ from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.purity import as_bag
 from raft_lab.course.capstone.verdict import CapstoneVerdict
+from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
@@ -18,11 +21,12 @@ from raft_lab.course.proxies.protocol import Description, Request, StepInput, re
 from raft_lab.course.proxies.proxy import verdict_on
 from raft_lab.raft import Outcome
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched
+from raft_lab.tools.grading.marks.precedents import Beginning, Precedent, followed_by, precedents_for, remember
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.results import MAX_CODE_CHARS, UNTESTED, Doubt, Mark
 from raft_lab.tools.grading.sandbox.excerpt import Excerpt
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES, REPEATS
-from raft_lab.tools.grading.sandbox.sandbox import Sandbox
+from raft_lab.tools.grading.sandbox.sandbox import Exchange, Sandbox
 from raft_lab.tools.programs.processes.machine import MachineFault, refuse_shortage
 
 REPEATED_STEPS = 500  # about how many steps are repeated in a new process, in which sets have another order
@@ -105,8 +109,8 @@ class _Checker:
         self.is_bare = isinstance(job.code, Excerpt) and job.code.is_bare
         self.grading = grading
 
-    def check(self) -> Checked:
-        """Check the answer in a new sandbox.
+    def check(self, use_precedents: bool = True) -> Checked:
+        """Check the answer in a new sandbox. `precedents.py` explains how earlier checks can shorten this.
 
         Raises:
             Ended: the answer's process is gone.
@@ -114,7 +118,7 @@ class _Checker:
         """
         with Sandbox(JUDGES, self.grading.silence_s) as sandbox:
             try:
-                return self._check_in(sandbox)
+                return self._check_in(sandbox, use_precedents)
             except HandlerError as error:
                 mark = refused(self.task, str(error), is_endless=error.kind in TOO_MUCH_WORK)
             except (Ended, MachineFault):
@@ -125,20 +129,44 @@ class _Checker:
                 mark = refused(self.task, f"The check itself failed, which is a bug in {culprit}: {error!r}"[:300])
         return Checked(mark=None) if self.is_bare else Checked(mark, is_repeatable=False)
 
-    def _check_in(self, sandbox: Sandbox) -> Checked:
+    def _check_in(self, sandbox: Sandbox, use_precedents: bool) -> Checked:
         reply = self._load(sandbox, describe=True)
         if not isinstance(reply, dict):
             raise HandlerError(NO_ANSWER)
         description = cast(Description, reply)
         if self.is_bare and any(description.get(error) for error in ("failed", "refused", "impure")):
             return Checked(mark=None)
+        fingerprint = str(description.pop("fingerprint", ""))[:MAX_CODE_CHARS]
+        beginning = Beginning(self.task, self.grading.seed, is_brief(), json.dumps(description))
+        if use_precedents and (candidates := precedents_for(beginning)):
+            precedent = followed_by(sandbox, candidates)
+            sandbox.close()
+            if precedent is None or not self._repeats(precedent.repetition):
+                return self.check(use_precedents=False)
+        else:
+            precedent = self._whole_check(sandbox, description, beginning)
+        checked = precedent.checked
+        if checked.mark is None or not checked.is_repeatable:
+            return checked
+        remember(precedent)
+        return replace(checked, mark=replace(checked.mark, code=fingerprint))
+
+    def _whole_check(self, sandbox: Sandbox, description: Description, beginning: Beginning) -> Precedent:
+        """Check an answer that has been loaded. The result must depend only on `beginning` and on the replies."""
+        sandbox.start_transcript()
         verdict = verdict_on(self.task, description, sandbox, self.grading.seed)
         mark = _without_addresses(mark_of(self.task, verdict))
         if sandbox.trouble:
             raise Ended(*sandbox.trouble)
-        if difference := self._differs_elsewhere(sandbox):
-            return Checked(refused(self.task, difference), is_repeatable=False)
-        mark = replace(mark, code=str(description.get("fingerprint", ""))[:MAX_CODE_CHARS])
+        difference, repetition = self._differs_elsewhere(sandbox)
+        if difference:
+            checked = Checked(refused(self.task, difference), is_repeatable=False)
+        else:
+            checked = self._with_causes(mark, verdict, description, sandbox)
+        return Precedent(beginning, sandbox.transcript, repetition, checked)
+
+    def _with_causes(self, mark: Mark, verdict: Verdict, description: Description, sandbox: Sandbox) -> Checked:
+        """Return a mark together with what is known about the causes of its failure."""
         if mark.passed:
             return Checked(mark)
         failures = _failures_in(verdict)
@@ -159,21 +187,34 @@ class _Checker:
         request = Request.LOAD if isinstance(self.code, Excerpt) else Request.LOAD_RECORDED
         return sandbox.ask(request, self.code, self.task.name, describe)
 
-    def _differs_elsewhere(self, first: Sandbox) -> str:
-        """Repeat a sample in a process whose sets have another order. Return what to say if results differ, or ''."""
+    @contextmanager
+    def _second_process(self) -> Iterator[Sandbox]:
+        """Load the answer in a process whose sets have another order."""
+        with Sandbox(REPEATS, self.grading.silence_s) as second:
+            self._load(second, describe=False)
+            yield second
+
+    def _differs_elsewhere(self, first: Sandbox) -> tuple[str, Sequence[Exchange]]:
+        """Repeat a sample in a second process. Return what to say if results differ, or '', and the transcript."""
         if self.task.is_capstone:  # a page may make any safe choice, so the order of its sets does not matter
-            return ""
-        if first.repeats:  # the answer is a function, and these are its calls
-            with Sandbox(REPEATS, self.grading.silence_s) as second:
-                self._load(second, describe=False)
-                gives_the_same = all(repeat(second) for repeat in first.repeats)
-            return "" if gives_the_same else NOT_THE_SAME_VALUE
-        if steps := _sample_of(first.known):  # it is a class of servers
-            with Sandbox(REPEATS, self.grading.silence_s) as second:
-                self._load(second, describe=False)
-                does_the_same = second.does(steps, to_the_end=True, are_alike=_are_alike)
-            return "" if does_the_same else NOT_THE_SAME
-        return ""  # there is nothing to repeat, as for a plain value
+            return "", ()
+        steps = _sample_of(first.known)
+        if not (first.repeats or steps):  # there is nothing to repeat, as for a plain value
+            return "", ()
+        with self._second_process() as second:
+            second.start_transcript()
+            if first.repeats:  # the answer is a function, and these are its calls
+                difference = "" if all(repeat(second) for repeat in first.repeats) else NOT_THE_SAME_VALUE
+            else:  # it is a class of servers
+                difference = "" if second.does(steps, to_the_end=True, are_alike=_are_alike) else NOT_THE_SAME
+        return difference, second.transcript
+
+    def _repeats(self, repetition: Sequence[Exchange]) -> bool:
+        """Return whether the answer agrees with a precedent in a second process, too."""
+        if not repetition:
+            return True
+        with self._second_process() as second:
+            return all(second.ask_again(exchange.request) == exchange for exchange in repetition)
 
 
 def _sample_of(steps: Mapping[StepInput, Outcome | AnswerFailure]) -> dict[StepInput, Outcome | AnswerFailure]:

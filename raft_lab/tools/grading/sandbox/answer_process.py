@@ -22,7 +22,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies.answer import Answerer, error_message
-from raft_lab.course.proxies.protocol import REPLY_LENGTH, Description, Request
+from raft_lab.course.proxies.protocol import NEW_PICKLER, REPLY_LENGTH, Description, Request
 from raft_lab.course.records.program import run_program
 from raft_lab.raft.guard.work_limit import work_done
 from raft_lab.tools.grading.own.modules import run_as_module
@@ -60,10 +60,12 @@ class AnswerProcess(Answerer):
 
     def serve(self) -> None:
         """Reply to requests until the grader hangs up."""
-        requests = pickle.Unpickler(self.line.makefile("rb"))  # noqa: S301  the grader wrote them
+        incoming = self.line.makefile("rb")
         while True:
-            reply = self.reply(*requests.load()).encode()
-            self.line.sendall(REPLY_LENGTH.pack(len(reply)) + reply)
+            requests = pickle.Unpickler(incoming)  # noqa: S301  the grader wrote them
+            for request in iter(requests.load, NEW_PICKLER):
+                reply = self.reply(*request).encode()
+                self.line.sendall(REPLY_LENGTH.pack(len(reply)) + reply)
 
     def do_protections(self) -> list[Protection]:
         """Return the protections that are in force in this process."""

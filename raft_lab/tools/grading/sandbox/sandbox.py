@@ -3,16 +3,17 @@
 `course/proxies/` says what the grader asks that process, and how it replies. If it is gone, `Ended` says why.
 """
 
+import hashlib
 import pickle
 import time
 from contextlib import AbstractContextManager
 from types import SimpleNamespace
-from typing import Any
+from typing import Any, NamedTuple
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import NO_ANSWER, SAMPLED as SAMPLED, AnswerFailure, Asker, Ended, Here as Here
-from raft_lab.course.proxies.protocol import REPLY_LENGTH, Request
+from raft_lab.course.proxies.protocol import NEW_PICKLER, REPLY_LENGTH, Request
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES, give_back, take
 from raft_lab.tools.grading.sandbox.limits import PROCESSOR_S, missing_protections
 
@@ -22,6 +23,13 @@ LARGEST = 16 << 20  # the most bytes in one reply
 LOST = "something else ended the process in which an answer ran. If this machine is short of memory, use fewer workers"
 ENDED_ITSELF = "It ended its own process or its connection to the grader, for example with os._exit."
 _HUNG_UP = ""  # in place of a reason to give up: the process has closed the connection, and how it ended tells why
+
+
+class Exchange(NamedTuple):
+    """A request as it was sent, and the SHA-256 hash of its reply."""
+
+    request: bytes
+    reply_hash: bytes
 
 
 class Sandbox(Asker, AbstractContextManager["Sandbox"]):
@@ -35,6 +43,7 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         trouble: why the process is gone, or None.
         server: the fork server whose child the process is.
         line: the connection to the process.
+        transcript: what was asked and replied since `start_transcript`.
     """
 
     def __init__(self, hash_seed: int = JUDGES, silence_s: float = SILENCE_S) -> None:
@@ -43,8 +52,9 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         self.trouble: AnswerFailure | None = None
         self.server = take(hash_seed)
         self.line = self.server.begin()
-        line_as_file = SimpleNamespace(write=self.line.sendall)
-        self._requests = pickle.Pickler(line_as_file, protocol=5)
+        self.transcript: list[Exchange] = []
+        self._unsent = bytearray()
+        self._requests = pickle.Pickler(SimpleNamespace(write=self._unsent.extend), protocol=5)
         self._received = bytearray()
 
     def __exit__(self, *_: object) -> None:
@@ -65,24 +75,47 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
         give_back(self.server)
         return how
 
+    def start_transcript(self) -> None:
+        """Begin a transcript whose requests do not refer to earlier ones, so that another process can read them."""
+        self._requests.dump(NEW_PICKLER)  # this is sent as a part of the next request
+        self._requests.clear_memo()
+        self.transcript = []
+
+    def ask_again(self, request: bytes) -> Exchange:
+        """Send the next request of another sandbox's transcript. After that, `ask` cannot be used."""
+        self._reply_to(request)
+        return self.transcript[-1]
+
     def exchange(self, request: tuple[Any, ...]) -> Any:
+        try:
+            self._requests.dump(request)
+            pickled = bytes(self._unsent)
+            self._unsent.clear()
+            return encoding.loads(self._reply_to(pickled))
+        except (ValueError, RecursionError) as error:
+            raise self._no_answer(str(error)) from None
+
+    def _reply_to(self, request: bytes) -> bytes:
         if self.trouble:
             raise Ended(*self.trouble)
         deadline = time.monotonic() + self.silence_s
         try:
             self.line.settimeout(self.silence_s)
-            self._requests.dump(request)
+            self.line.sendall(request)
             [size] = REPLY_LENGTH.unpack(self._receive(REPLY_LENGTH.size, deadline))
             if size > LARGEST:
-                raise encoding.Garbage("more than an answer can be")
-            return encoding.loads(self._receive(size, deadline))
+                raise self._no_answer("more than an answer can be")
+            reply = self._receive(size, deadline)
         except TimeoutError:
             why = f"It takes too long: it did not reply for {self.silence_s:g} s."
             raise self.give_up(why, FailureKind.TIMED_OUT) from None
         except (EOFError, OSError):
             raise self.give_up(_HUNG_UP) from None
-        except (encoding.Garbage, ValueError, RecursionError) as error:
-            raise self.give_up(f"{NO_ANSWER.removesuffix('.')}: {error}"[:300]) from None
+        self.transcript.append(Exchange(request, hashlib.sha256(reply).digest()))
+        return reply
+
+    def _no_answer(self, why: str) -> Ended:
+        return self.give_up(f"{NO_ANSWER.removesuffix('.')}: {why}"[:300])
 
     def give_up(self, why: str, kind: FailureKind | None = None) -> Ended:
         """End the process, and return the error to raise. `why` is a sentence for the student, or `_HUNG_UP`."""

@@ -1,0 +1,90 @@
+"""Spare the grader its own half of a check if an answer behaves exactly like an earlier one.
+
+A check knows an answer only by its description and its replies. It chooses each request from the task, the seed and the
+replies so far. So if a new answer gets an earlier check's requests, and gives the very same replies, its own check
+would ask the same and decide the same. Most right answers to a task are alike in this way, and so are common mistakes.
+
+The new answer still runs in every case. An earlier answer cannot influence its mark: at the first reply that differs,
+the grader starts again with a whole check. Precedents stay in the memory of one worker, and are never saved.
+"""
+
+import threading
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from typing import NamedTuple
+
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.tools.grading.marks.jobs import Checked
+from raft_lab.tools.grading.sandbox.sandbox import Exchange, Sandbox
+
+MAX_BYTES = 100 << 20  # for all precedents of a process
+_BYTES_BESIDE_A_REQUEST = 200  # for the hash of its reply, and Python's objects
+
+
+class Beginning(NamedTuple):
+    """All that a check knows before its first request. The answer's description is written as JSON."""
+
+    task: Task
+    seed: int
+    is_brief: bool
+    description: str
+
+
+@dataclass(frozen=True, eq=False)
+class Precedent:
+    """A finished check.
+
+    Attributes:
+        beginning: what the check knew at first.
+        transcript: what it asked the answer's first process.
+        repetition: what it asked a second process, whose sets have another order. This can be empty.
+        checked: its result.
+    """
+
+    beginning: Beginning
+    transcript: Sequence[Exchange]
+    repetition: Sequence[Exchange]
+    checked: Checked
+
+    @cached_property
+    def size_bytes(self) -> int:
+        """About how much memory this takes."""
+        exchanges = (*self.transcript, *self.repetition)
+        in_requests = sum(len(exchange.request) + _BYTES_BESIDE_A_REQUEST for exchange in exchanges)
+        return in_requests + len(self.beginning.description) + len(repr(self.checked))
+
+
+_precedents: list[Precedent] = []  # the one that was last made or followed comes first
+_lock = threading.Lock()  # a Dask worker may have several threads
+
+
+def precedents_for(beginning: Beginning) -> list[Precedent]:
+    """Return the finished checks that began in this way."""
+    with _lock:
+        return [precedent for precedent in _precedents if precedent.beginning == beginning]
+
+
+def remember(precedent: Precedent) -> None:
+    """Keep a precedent that is new or was just followed. To make room, forget those that were unused for longest."""
+    with _lock:
+        _precedents[:] = [precedent, *(other for other in _precedents if other is not precedent)]
+        while sum(kept.size_bytes for kept in _precedents) > MAX_BYTES:
+            _precedents.pop()
+
+
+def followed_by(sandbox: Sandbox, candidates: Sequence[Precedent]) -> Precedent | None:
+    """Return the precedent with whose whole transcript an answer agrees, or None.
+
+    Args:
+        sandbox: a process that has loaded the answer, and has done nothing else. It is of no further use afterwards.
+        candidates: precedents with the answer's beginning.
+    """
+    done = 0
+    while candidates:
+        if done == len(candidates[0].transcript):
+            return candidates[0]
+        exchange = sandbox.ask_again(candidates[0].transcript[done].request)
+        candidates = [candidate for candidate in candidates if exchange in candidate.transcript[done : done + 1]]
+        done += 1
+    return None
