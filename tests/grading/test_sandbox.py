@@ -588,9 +588,9 @@ def test_what_was_not_done_since_all_took_too_long_is_not_compared_with_what_ano
     asked = StepInput(((), ()), situation.state, situation.event, 0)
     with Sandbox() as box:
         box.known[asked] = AnswerFailure("it did too much", FailureKind.TOTAL_LIMIT)
-        assert not checker._differs_elsewhere(box)
+        assert not checker._differs_elsewhere(box)[0]
         box.known[asked] = AnswerFailure("it failed")
-        assert checker._differs_elsewhere(box) == NOT_THE_SAME
+        assert checker._differs_elsewhere(box)[0] == NOT_THE_SAME
 
 
 @pytest.mark.parametrize(
