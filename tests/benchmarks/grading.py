@@ -1,130 +1,101 @@
-"""Grading: the whole set for one right submission, a mixed class, and the same submission again and again.
+"""Grade a made-up class with an instructor's commands, and compare each grade with its answer's label.
 
-    python -m benchmarks.grading whole             # seconds of processor time, on one core
-    python -m benchmarks.grading class 12          # submissions a minute and core
-    python -m benchmarks.grading class 300 FOLDER  # by `raft-lab grade` on two workers; goes on if it was killed
-    python -m benchmarks.grading same 50           # are the bytes equal, on 1 and 2 workers and on Dask?
+    python -m benchmarks.grading 300                       # assign, grade, grade again, and correct one grade
+    python -m benchmarks.grading 20 --other ../../before   # also grade the same download with another checkout
 
-Times are of the processor, grader and answers together, so that a machine that has other things to do tells the same.
+`made_up_class.py` describes the class. The processor time includes all workers and sandboxes, which needs Linux.
 """
 
-from __future__ import annotations
-
-import json
+import argparse
+import contextlib
+import csv
+import ctypes
 import os
+import subprocess
 import sys
 import tempfile
 import time
-from concurrent.futures import ProcessPoolExecutor
-from multiprocessing import get_context
 from pathlib import Path
 
-from course import answer_cells
+from benchmarks.made_up_class import Class, made_up_class, write_download
 from course.answer_cells import SHORT_TASKS
-from course.right import RIGHT
-from course.wrong import WRONG
-from raft_lab.cli import dispatch as cli
-from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
-from raft_lab.tools.grading.grader import grade
-from raft_lab.tools.grading.sandbox.fork_server import close_fork_servers
 
-SOLUTIONS = {name: graded.solution for name, graded in SHORT_TASKS.items()}
-
-
-def hand_in(folder: Path, student: str, written: dict[str, str]) -> None:
-    """A student's copies of the lessons, with what was written in place of the drafts."""
-    (folder / student).mkdir(parents=True)
-    for lesson in dict.fromkeys(graded.lesson for graded in SHORT_TASKS.values()):
-        plain = json.loads((answer_cells.LESSONS / f"{lesson}.ipynb").read_text(encoding="utf-8"))
-        notebook = with_nbgrader_cells(plain, lesson)  # only these have cells for the answers to puzzles
-        for graded in SHORT_TASKS.values():
-            if graded.lesson == lesson and graded.name in written:
-                cell = next(cell for cell in notebook["cells"] if cell["id"] == graded.cell)
-                cell["source"] = answer_cells.filled_in(graded, written[graded.name])
-        (folder / student / f"{lesson}.ipynb").write_text(json.dumps(notebook), encoding="utf-8")
-
-
-def mixed(number: int) -> dict[str, str]:
-    """What student `number` wrote: about a third is the solution, a third another right answer, a third is wrong."""
-    written = {}
-    for place, name in enumerate(SHORT_TASKS):
-        bank = ({"": SOLUTIONS[name]}, RIGHT.get(name) or {"": SOLUTIONS[name]}, WRONG[name])[(number + place) % 3]
-        written[name] = list(bank.values())[(number // 3) % len(bank)]
-    return written
+HERE = Path(__file__).parents[2]
+MAIN = "import sys; from raft_lab.cli import main; sys.exit(main())"
+SETTINGS = ("--exercises", ",".join(SHORT_TASKS), "--seed", "20261005")
+PR_SET_CHILD_SUBREAPER = 36  # see prctl(2)
 
 
 def processor_s() -> float:
-    """Seconds of processor time of this process and of all that it has waited for."""
-    close_fork_servers()
+    """Wait for all processes that the commands have left behind, and return the processor time of all so far."""
+    with contextlib.suppress(ChildProcessError):
+        while True:
+            os.wait()
     times = os.times()
-    return times.user + times.system + times.children_user + times.children_system
+    return times.children_user + times.children_system
+
+
+def timed(title: str, *arguments: str, checkout: Path = HERE) -> float:
+    """Run `raft-lab` in a new process, print how long it took, and return its processor time."""
+    used_before, start = processor_s(), time.perf_counter()
+    subprocess.run([sys.executable, "-c", MAIN, *arguments], env=os.environ | {"PYTHONPATH": str(checkout)}, check=True)
+    elapsed = time.perf_counter() - start
+    used = processor_s() - used_before
+    print(f"== {title}: {elapsed:.1f} s, and {used:.1f} s of processor time\n", flush=True)
+    return used
+
+
+def agrees_with_labels(table: Path, students: Class) -> bool:
+    """Return whether exactly the right answers have full points, and print each exception."""
+    rows = csv.DictReader(table.read_text(encoding="utf-8-sig").splitlines())
+    exceptions = 0
+    for row, (student, answers) in zip(rows, students.items(), strict=True):
+        assert row["student"].startswith(student)
+        for task, answer in answers.items():
+            if (float(row[task]) == SHORT_TASKS[task].points) != answer.is_right:
+                print(f"{student} has {row[task]} points for {task}: {answer.title}")
+                exceptions += 1
+    print(f"== {exceptions} of {len(students) * len(SHORT_TASKS)} grades contradict their labels\n", flush=True)
+    return not exceptions
+
+
+def measure(size: int, workers: int, other: Path | None) -> bool:
+    """Run all commands in the working folder. Return whether this checkout's grades are as expected."""
+    students = made_up_class(size)
+    write_download(students, Path("submissions.zip"))
+    table = Path("homework", "grades.csv")
+    timed("assign", "assign", "homework", *SETTINGS)
+    ours = timed("grade", "grade", "homework", "submissions.zip", f"--workers={workers}")
+    is_as_expected = agrees_with_labels(table, students)
+    first_table = table.read_bytes()
+    timed("grade again", "grade", "homework")
+    assert table.read_bytes() == first_table
+    timed("correct", "correct", "homework", next(iter(students)), "tally", "0.5", "Explained in office hours")
+    assert table.read_bytes() != first_table
+    if other:
+        options = ("--out=other.csv", "--reports=other-reports", f"--workers={workers}", *SETTINGS)
+        theirs = timed("the other checkout", "grade", "submissions.zip", *options, checkout=other)
+        agrees_with_labels(Path("other.csv"), students)
+        print(f"== This checkout needs {ours / theirs:.0%} of the other's processor time")
+    return is_as_expected
 
 
 def main() -> None:
-    """Run what is asked for."""
-    what, count = sys.argv[1], int(sys.argv[2]) if len(sys.argv) > 2 else 1
-    if len(sys.argv) > 3:
-        by_the_command(Path(sys.argv[3]), count)
-        return
-    with tempfile.TemporaryDirectory() as name:
-        folder = Path(name) / "in"
-        if what == "same":
-            same(folder, count)
-            return
-        for number in range(count):
-            hand_in(folder, f"s{number:03}", SOLUTIONS if what == "whole" else mixed(number))
-        begun, wall = processor_s(), time.perf_counter()
-        results = grade(folder, progress=sys.stderr.isatty())
-        spent, took = processor_s() - begun, time.perf_counter() - wall
-    points = sum(result.points for result in results.results) / sum(result.max_points for result in results.results)
-    marks = [mark for result in results.results for mark in result.marks]
-    print(f"{count} submissions of {len(SHORT_TASKS)} exercises: {spent:.1f} s of processor time, {took:.1f} s in all")
-    print(f"{60 * count / spent:.2f} submissions a minute and core; {points:.0%} of the points; "
-          f"{sum(mark.passed for mark in marks)} of {len(marks)} answers passed")  # fmt: skip
-
-
-def by_the_command(folder: Path, count: int) -> None:
-    """A class as an instructor grades it: what is done is on disk, and is not done again when this is started again."""
-    handed_in, kept = folder / "submissions", folder / "grades.results"
-    for number in range(count):
-        if not (handed_in / f"s{number:03}").is_dir():
-            hand_in(handed_in, f"s{number:03}", mixed(number))
-    before = len(list(kept.glob("*.json")))
-    begun, wall = processor_s(), time.perf_counter()
-    command = ["grade", str(handed_in), "--out", str(folder / "grades.csv"), "--workers", "2"]
-    failed = cli.main([*command, "--reports", str(folder / "reports"), "--failures", str(folder / "failures.csv")])
-    spent, took = processor_s() - begun, time.perf_counter() - wall
-    done = len(list(kept.glob("*.json"))) - before
-    print(f"{done} submissions in this run, {before} were done: {spent:.0f} s of processor time, {took:.0f} s in all")
-    print(f"{60 * done / spent:.2f} submissions a minute and core; the command ended with {failed}")
-
-
-def same(folder: Path, count: int) -> None:
-    """Grade the same answers again and again, here, on two processes and on a Dask cluster."""
-    from distributed import Client, LocalCluster
-
-    exercises = ("has-quorum", "revisions", "figure-8")
-    wrong = {name: next(iter(WRONG[name].values())) for name in exercises}
-    for number in range(count):
-        hand_in(folder, f"s{number:03}", wrong if number % 2 else {name: SOLUTIONS[name] for name in exercises})
-    seen = set()
-
-    def note(results) -> None:
-        for number, result in enumerate(results.results):
-            content = json.loads(result.text())
-            del content["student"], content["key"]
-            seen.add((number % 2, json.dumps(content, sort_keys=True)))
-
-    note(grade(folder, exercises=exercises, progress=False))
-    with ProcessPoolExecutor(2, get_context("spawn")) as pool:
-        note(grade(folder, exercises=exercises, executor=pool, progress=False))
-    with (
-        LocalCluster(n_workers=2, threads_per_worker=1, dashboard_address=None) as cluster,
-        Client(cluster) as client,
-        client.get_executor() as executor,
-    ):
-        note(grade(folder, exercises=exercises, executor=executor, progress=False))
-    print(f"{3 * count} gradings of 2 submissions came to {len(seen)} different results")
+    """Print the commands' output and their times."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("students", type=int)
+    parser.add_argument("--workers", type=int, default=2)
+    parser.add_argument("--other", type=Path, metavar="CHECKOUT")
+    parser.add_argument("--keep", type=Path, metavar="FOLDER", help="leave all files in this new folder")
+    options = parser.parse_args()
+    other = options.other and options.other.resolve()
+    if options.keep:
+        options.keep.mkdir(parents=True)
+    # A fork server may outlive its worker. Adopt it, or the time of its sandboxes would be missing.
+    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
+    with tempfile.TemporaryDirectory() as temporary, contextlib.chdir(options.keep or temporary):
+        is_as_expected = measure(options.students, options.workers, other)
+    sys.exit(0 if is_as_expected else 1)
 
 
 if __name__ == "__main__":

@@ -1,15 +1,16 @@
 """The page of measurements counts today's answers, and its made-up class hands in every task."""
 
-import json
+import ast
 from pathlib import Path
 
-from benchmarks.grading import hand_in, mixed
+from benchmarks.made_up_class import made_up_class, write_download
 from course import answer_cells
 from course.blind import blind_answers
 from course.careful import CAREFUL
 from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
+from raft_lab.tools.grading.submissions.submission import submissions
 
 
 def test_the_page_counts_our_collections_of_answers() -> None:
@@ -27,9 +28,17 @@ def test_the_page_counts_our_collections_of_answers() -> None:
     assert f"| {wrong + wrong_too} wrong answers" in page
 
 
+def test_half_of_the_made_up_answers_have_different_syntax_trees() -> None:
+    students = made_up_class(12)
+    for task in answer_cells.SHORT_TASKS:
+        cells = {answers[task].cell for answers in students.values()}
+        assert len(cells) == 12
+        assert len({ast.dump(ast.parse(cell)) for cell in cells}) == 6
+
+
 def test_a_student_of_the_benchmark_answers_every_task(tmp_path: Path) -> None:
-    written = mixed(0)
-    hand_in(tmp_path, "ada", written)
-    for name, task in answer_cells.SHORT_TASKS.items():
-        notebook = json.loads((tmp_path / "ada" / f"{task.lesson}.ipynb").read_text(encoding="utf-8"))
-        assert answer_cells.filled_in(task, written[name]) in [cell["source"] for cell in notebook["cells"]]
+    students = made_up_class(2)
+    write_download(students, tmp_path / "submissions.zip")
+    for answers, submission in zip(students.values(), submissions(tmp_path / "submissions.zip"), strict=True):
+        handed_in = {cell.source for notebook in submission.notebooks for cell in notebook.cells}
+        assert {answers[task].cell for task in answer_cells.SHORT_TASKS} <= handed_in
