@@ -28,17 +28,19 @@ class Killed(BaseException):
 
 @dataclass
 class Fault:
-    """What goes wrong, and after how many operations that change files."""
+    """What goes wrong, and after how many operations that change files. Some faults count only one operation."""
 
     kind: str
     operations_left: int
+    counts_only: str | None = None
 
     @property
     def has_happened(self) -> bool:
         return self.operations_left < 0
 
     def before(self, operation: str) -> None:
-        self.operations_left -= 1
+        if self.counts_only in (None, operation) or self.has_happened:
+            self.operations_left -= 1
         if self.kind == CTRL_C and self.operations_left == -1:
             signal.raise_signal(signal.SIGINT)
         if self.kind == KILL and self.has_happened:

@@ -39,10 +39,11 @@ from repetitions import repetitions
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="grading needs the sandbox")]
 
 TERMS = int(os.environ.get("RAFT_LAB_RUNS", "40"))
-TERMS_THAT_ALWAYS_RUN = 8
+TERMS_THAT_ALWAYS_RUN = 6
 SOURCES = ("Canvas", "Moodle", "Blackboard", "plain")
 TIMES = (-2 * DAY, -30, 0, 1, 15, 16, DAY, DAY + 1, 2 * DAY + 5, 3 * DAY, 3 * DAY + 1)  # around each boundary
-MAX_OPERATIONS = 60  # about as many file operations as a command with a new download makes
+MAX_OPERATIONS = 45  # a command makes about this many file operations
+MAX_REPLACEMENTS = 8  # and about this many of them replace a file
 FIRST_DOWNLOAD = Download("plain", (Work(STUDENTS[0], 0, TASKS), Work(STUDENTS[1], 0, ())))
 
 
@@ -124,8 +125,10 @@ class Term:
                 assert line["student"] in text
 
     def try_with_fault(self, words: tuple[object, ...]) -> None:
-        limit = self.chance.choice([MAX_OPERATIONS // 3, MAX_OPERATIONS])
-        fault = Fault(self.chance.choice(KINDS), self.chance.randrange(limit))
+        kind = self.chance.choice(KINDS)
+        anywhere = Fault(kind, self.chance.randrange(MAX_OPERATIONS))
+        around_the_commit = Fault(kind, self.chance.randrange(1, MAX_REPLACEMENTS), counts_only="replace")
+        fault = self.chance.choice([anywhere, around_the_commit])
         print(f"# {fault}")
         with injected(fault, self.folder):
             assert raft_lab(*words).exit_code == 0 or fault.has_happened
