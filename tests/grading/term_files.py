@@ -127,6 +127,8 @@ def write_settings(folder: Path, facts: Facts, with_corrections: bool = False) -
         "late": facts.penalty._asdict() if facts.penalty else None,
         "extensions": {f"{login_of(student)}@uni.edu": _time(due) for student, due in facts.extensions.items()},
     }
+    # Corrections stay last, as in a new file. Otherwise, repeating `correct` would reorder the tables.
+    settings["corrections"] = settings.pop("corrections", None)
     if with_corrections:
         settings["corrections"] = [
             {"student": student, "task": task, "points": points, "reason": "Explained"}
