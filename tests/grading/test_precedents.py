@@ -1,6 +1,7 @@
 """An answer that behaves exactly like an earlier one needs no whole check. Any other answer gets one."""
 
 import os
+import pickle
 from dataclasses import replace
 
 import pytest
@@ -9,6 +10,7 @@ from course.answer_cells import SHORT_TASKS, cells, filled_in
 from course.right import RIGHT
 from course.wrong import WRONG
 from raft_lab.course.exercises.check_modes import briefly
+from raft_lab.course.proxies.protocol import NEW_PICKLER
 from raft_lab.tools.grading.marks import checking, precedents
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.register import OURS
@@ -92,6 +94,15 @@ def test_an_answer_that_differs_only_in_the_second_process_is_refused():
 def test_a_right_answer_passes_after_a_wrong_one_that_began_alike():
     assert not mark("return entries[0]").passed
     assert mark(SOLUTION).passed
+
+
+def test_a_precedent_is_found_behind_one_whose_requests_have_other_bytes(whole_checks):
+    wrong = mark("return entries[0]")
+    mark(SOLUTION)
+    transcript = precedents._precedents[0].transcript
+    transcript[0] = transcript[0]._replace(request=pickle.dumps(NEW_PICKLER) + transcript[0].request)
+    assert mark("return entries[0]") == wrong
+    assert len(whole_checks) == 2
 
 
 def test_a_precedent_counts_only_for_the_same_check(whole_checks):

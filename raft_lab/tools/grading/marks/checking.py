@@ -21,7 +21,7 @@ from raft_lab.course.proxies.protocol import Description, Request, StepInput, re
 from raft_lab.course.proxies.proxy import verdict_on
 from raft_lab.raft import Outcome
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched
-from raft_lab.tools.grading.marks.precedents import Beginning, Precedent, followed_by, precedents_for, remember
+from raft_lab.tools.grading.marks.precedents import Beginning, Precedent, follow, precedents_for, remember
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.results import MAX_CODE_CHARS, UNTESTED, Doubt, Mark
 from raft_lab.tools.grading.sandbox.excerpt import Excerpt
@@ -109,8 +109,11 @@ class _Checker:
         self.is_bare = isinstance(job.code, Excerpt) and job.code.is_bare
         self.grading = grading
 
-    def check(self, use_precedents: bool = True) -> Checked:
-        """Check the answer in a new sandbox. `precedents.py` explains how earlier checks can shorten this.
+    def check(self, candidates: Sequence[Precedent] | None = None) -> Checked:
+        """Check the answer in a new sandbox.
+
+        Args:
+            candidates: the precedents that earlier attempts have left to try; None in the first attempt.
 
         Raises:
             Ended: the answer's process is gone.
@@ -118,7 +121,7 @@ class _Checker:
         """
         with Sandbox(JUDGES, self.grading.silence_s) as sandbox:
             try:
-                return self._check_in(sandbox, use_precedents)
+                return self._check_in(sandbox, candidates)
             except HandlerError as error:
                 mark = refused(self.task, str(error), is_endless=error.kind in TOO_MUCH_WORK)
             except (Ended, MachineFault):
@@ -129,7 +132,7 @@ class _Checker:
                 mark = refused(self.task, f"The check itself failed, which is a bug in {culprit}: {error!r}"[:300])
         return Checked(mark=None) if self.is_bare else Checked(mark, is_repeatable=False)
 
-    def _check_in(self, sandbox: Sandbox, use_precedents: bool) -> Checked:
+    def _check_in(self, sandbox: Sandbox, candidates: Sequence[Precedent] | None) -> Checked:
         reply = self._load(sandbox, describe=True)
         if not isinstance(reply, dict):
             raise HandlerError(NO_ANSWER)
@@ -138,11 +141,13 @@ class _Checker:
             return Checked(mark=None)
         fingerprint = str(description.pop("fingerprint", ""))[:MAX_CODE_CHARS]
         beginning = Beginning(self.task, self.grading.seed, is_brief(), json.dumps(description))
-        if use_precedents and (candidates := precedents_for(beginning)):
-            precedent = followed_by(sandbox, candidates)
+        if candidates is None:
+            candidates = precedents_for(beginning)
+        if fitting := [candidate for candidate in candidates if candidate.beginning == beginning]:
+            precedent, undecided = follow(sandbox, fitting)
             sandbox.close()
             if precedent is None or not self._repeats(precedent.repetition):
-                return self.check(use_precedents=False)
+                return self.check(undecided)
         else:
             precedent = self._whole_check(sandbox, description, beginning)
         checked = precedent.checked

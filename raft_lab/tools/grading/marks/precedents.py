@@ -18,7 +18,7 @@ from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.marks.jobs import Checked
 from raft_lab.tools.grading.sandbox.sandbox import Exchange, Sandbox
 
-MAX_BYTES = 100 << 20  # for all precedents of a process
+MAX_BYTES = 200 << 20  # for all precedents of a process
 _BYTES_BESIDE_A_REQUEST = 200  # for the hash of its reply, and Python's objects
 
 
@@ -47,6 +47,10 @@ class Precedent:
     repetition: Sequence[Exchange]
     checked: Checked
 
+    def reply_hash(self, position: int) -> bytes | None:
+        """Return the hash of a reply in the transcript, or None if the check had ended by then."""
+        return self.transcript[position].reply_hash if position < len(self.transcript) else None
+
     @cached_property
     def size_bytes(self) -> int:
         """About how much memory this takes."""
@@ -60,9 +64,10 @@ _lock = threading.Lock()  # a Dask worker may have several threads
 
 
 def precedents_for(beginning: Beginning) -> list[Precedent]:
-    """Return the finished checks that began in this way."""
+    """Return the finished checks that began in this way. Passed ones come first, because most answers are right."""
     with _lock:
-        return [precedent for precedent in _precedents if precedent.beginning == beginning]
+        found = [precedent for precedent in _precedents if precedent.beginning == beginning]
+    return sorted(found, key=lambda precedent: not (precedent.checked.mark and precedent.checked.mark.passed))
 
 
 def remember(precedent: Precedent) -> None:
@@ -73,18 +78,26 @@ def remember(precedent: Precedent) -> None:
             _precedents.pop()
 
 
-def followed_by(sandbox: Sandbox, candidates: Sequence[Precedent]) -> Precedent | None:
-    """Return the precedent with whose whole transcript an answer agrees, or None.
+def follow(sandbox: Sandbox, candidates: Sequence[Precedent]) -> tuple[Precedent | None, Sequence[Precedent]]:
+    """Send an answer the requests of precedents, for as long as it replies as in one of them.
+
+    Equal requests can have different bytes, because a pickle also says which of its parts are the same object. A
+    process cannot switch between two such transcripts, so it may leave some candidates undecided.
 
     Args:
         sandbox: a process that has loaded the answer, and has done nothing else. It is of no further use afterwards.
         candidates: precedents with the answer's beginning.
+
+    Returns:
+        The precedent that the answer has followed to its end, or None; and the candidates to try in a new process.
     """
+    in_step = candidates  # those with the same bytes so far
     done = 0
-    while candidates:
-        if done == len(candidates[0].transcript):
-            return candidates[0]
-        exchange = sandbox.ask_again(candidates[0].transcript[done].request)
-        candidates = [candidate for candidate in candidates if exchange in candidate.transcript[done : done + 1]]
+    while in_step:
+        if done == len(in_step[0].transcript):
+            return in_step[0], []
+        exchange = sandbox.ask_again(in_step[0].transcript[done].request)
+        candidates = [one for one in candidates if one.reply_hash(done) == exchange.reply_hash]
+        in_step = [one for one in in_step if exchange in one.transcript[done : done + 1]]
         done += 1
-    return None
+    return None, candidates
