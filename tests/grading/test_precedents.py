@@ -24,6 +24,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="a
 
 SOLUTION = "return max(entries, key=lambda entry: entry.term)"
 ALIKE = "return min(entries, key=lambda entry: -entry.term)"
+LAST_ENTRY = "return entries[-1]"
 
 
 @pytest.fixture(autouse=True)
@@ -92,16 +93,16 @@ def test_an_answer_that_differs_only_in_the_second_process_is_refused():
 
 
 def test_a_right_answer_passes_after_a_wrong_one_that_began_alike():
-    assert not mark("return entries[0]").passed
+    assert not mark(LAST_ENTRY).passed
     assert mark(SOLUTION).passed
 
 
 def test_a_precedent_is_found_behind_one_whose_requests_have_other_bytes(whole_checks):
-    wrong = mark("return entries[0]")
+    wrong = mark(LAST_ENTRY)
     mark(SOLUTION)
     transcript = precedents._precedents[0].transcript
     transcript[0] = transcript[0]._replace(request=pickle.dumps(NEW_PICKLER) + transcript[0].request)
-    assert mark("return entries[0]") == wrong
+    assert mark(LAST_ENTRY) == wrong
     assert len(whole_checks) == 2
 
 
