@@ -65,7 +65,9 @@ def add_command(commands: Commands) -> None:
         help="a zip file, folder or file with new work",
     )
     parser.add_argument(
-        "--student", metavar="NAME", help="show this student's grade; take only this student's work from the download"
+        "--student",
+        metavar="NAME",
+        help="show this student's grade, and retry answers that timed out; take only their work from the download",
     )
     parser.add_argument(
         "--handed-in", metavar="2026-10-06T09:30", help="when the download's files came, in the deadline's time zone"

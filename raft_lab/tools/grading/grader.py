@@ -99,11 +99,13 @@ class Marked(NamedTuple):
         results: one for each hand-in, in the same order.
         answers: how many started answers were marked now, because they had no saved mark.
         different: how many different ones were among them.
+        uncertain: the names on the hand-ins with a mark that chance or a busy machine may have lowered.
     """
 
     results: list[Result]
     answers: int
     different: int
+    uncertain: frozenset[str] = frozenset()
 
 
 def mark_all(
@@ -116,6 +118,7 @@ def mark_all(
     *,
     progress: bool = False,
     silence_s: float = SILENCE_S,
+    check_again: Collection[str] = (),
 ) -> Marked:
     """Mark each exercise in each hand-in. A student may have several hand-ins.
 
@@ -128,12 +131,14 @@ def mark_all(
         start: provides the executor, or None for this process. It is called only if a mark is missing.
         progress: whether to show a progress bar.
         silence_s: how many seconds to wait for a reply from an answer that may never end.
+        check_again: the names on the hand-ins whose uncertain marks are made again; see `Marked`.
 
     Raises:
         RaftLabError: this machine has a fault, such as a full disk. The marks so far stay saved.
     """
     with seldom_collecting():
         collector = _Collector(hand_ins, Grading(course, tuple(exercises), seed, silence_s), SavedMarks(folder))
+    collector.forget_uncertain_marks_of(check_again)
     return collector.mark_the_rest(start, progress)
 
 
@@ -149,7 +154,20 @@ class _Collector:
             {name: mark for name in grading.exercises if (mark := saved.mark(result_key(key, [name])))}
             for key in self._keys
         ]
+        self._uncertain = {
+            (number, name)
+            for number, key in enumerate(self._keys)
+            for name in self._marks[number]
+            if saved.is_uncertain(result_key(key, [name]))
+        }
         self._result_files: list[Path] = []
+
+    def forget_uncertain_marks_of(self, students: Collection[str]) -> None:
+        """Have these students' answers checked again wherever chance or a busy machine may have cost them points."""
+        for number, name in list(self._uncertain):
+            if self._hand_ins[number].student in students:
+                self._uncertain.remove((number, name))
+                del self._marks[number][name]
 
     def keep_results_in(self, folder: Path) -> None:
         """Use the results in a folder that are still valid, and save each other result there once it is complete."""
@@ -169,7 +187,7 @@ class _Collector:
 
         unmarked = list(self._unmarked())
         if not unmarked:
-            return Marked(self._results(), answers=0, different=0)
+            return self._marked(answers=0, different=0)
         started = []
         interval_s = 0.1 if sys.stderr.isatty() else 60.0  # in a log, each update is a line
         with (
@@ -179,10 +197,14 @@ class _Collector:
         ):
             for answer, mark in marks:
                 bar.update()
-                self._add(answer.hand_in, mark)
+                self._add(answer.hand_in, mark, is_uncertain=not (mark.passed or answer.is_repeatable))
                 if mark.started:  # questions have no checks, so their summaries tell them apart
                     started.append((mark.exercise, tuple(answer.checks) or mark.summary))
-        return Marked(self._results(), answers=len(started), different=len(set(started)))
+        return self._marked(answers=len(started), different=len(set(started)))
+
+    def _marked(self, answers: int, different: int) -> Marked:
+        uncertain = frozenset(self._hand_ins[number].student for number, _ in self._uncertain)
+        return Marked(self._results(), answers, different, uncertain)
 
     def _unmarked(self) -> Iterator[Unmarked]:
         for number, hand_in in enumerate(self._hand_ins):
@@ -190,9 +212,11 @@ class _Collector:
                 if name not in self._marks[number]:
                     yield Unmarked(number, f"{name} of {hand_in.student}", work_for_mark(hand_in, name, self._grading))
 
-    def _add(self, number: int, mark: Mark) -> None:
+    def _add(self, number: int, mark: Mark, is_uncertain: bool) -> None:
         self._marks[number][mark.exercise] = mark
-        self._saved.add_mark(result_key(self._keys[number], [mark.exercise]), mark)
+        self._saved.add_mark(result_key(self._keys[number], [mark.exercise]), mark, is_uncertain)
+        if is_uncertain:
+            self._uncertain.add((number, mark.exercise))
         if self._result_files and len(self._marks[number]) == len(self._grading.exercises):
             self._result(number).save(self._result_files[number])
 

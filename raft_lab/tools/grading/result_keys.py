@@ -2,6 +2,7 @@
 
 import functools
 import hashlib
+import sys
 from collections.abc import Collection
 from dataclasses import astuple
 
@@ -39,8 +40,11 @@ def hash_of(*parts: object) -> str:
 
 @functools.cache
 def grader_version() -> str:
-    """Return a text that differs between versions of this package: a hash of its code and tables."""
-    total = hashlib.sha256()
+    """Return a text that differs between versions of this package: a hash of its code and tables.
+
+    It also differs between minor versions of Python, because a newer one can run answers that an older one refuses.
+    """
+    total = hashlib.sha256(repr(sys.version_info[:2]).encode())
     for path in sorted((*PACKAGE.rglob("*.py"), *PACKAGE.rglob("*.toml"))):
         total.update(path.relative_to(PACKAGE).as_posix().encode() + b"\0" + path.read_bytes())
     return total.hexdigest()[:16]

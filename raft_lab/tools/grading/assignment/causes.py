@@ -15,7 +15,7 @@ UNKNOWN = "the cause is not known"
 _CORRECTION_REMOVED = "a correction was removed"
 _RULES_FOR_MARKS = {
     "seed": "another seed",
-    "version": "another version of raft_lab",
+    "version": "another version of raft_lab or Python",
     "own_tasks": "your tasks have changed",
     "program": "another name for the program",
     "partial_credit": "the rule for partial credit has changed",
@@ -50,6 +50,8 @@ def causes_of(task: str, old: Row, new: Row, in_both_tables: Collection[str]) ->
         causes.append(f"{task} is now worth {_points(now.max_points)}")
     if (before.account.share, before.account.percent_off) != (now.account.share, now.account.percent_off):
         causes += [*about_files, *_about_rules(old, new, before, now)]
+    if not causes and old.rules == new.rules and before.account.share != now.account.share:
+        return ["the answer was checked again"]
     return causes or [UNKNOWN]
 
 

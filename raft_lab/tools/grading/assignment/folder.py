@@ -31,6 +31,7 @@ from raft_lab.tools.grading.assignment.updating import (
     marks_for,
     name_in_table,
     remarks_on,
+    remarks_on_uncertain_marks,
 )
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
@@ -136,9 +137,12 @@ class Assignment:
         return Facts(settings, self.course, work, folder)
 
     def grade(self, facts: Facts, machines: Machines, student: str = "", gradescope: Path | None = None) -> Update:
-        """Stage the grades that follow from the facts. With `student`, Gradescope gets only that student's result."""
+        """Stage the grades that follow from the facts.
+
+        With `student`, that student's uncertain marks are made again, and Gradescope gets only that student's result.
+        """
         remarks = remarks_on(facts)
-        return self._update(facts, self._marks(facts, machines), remarks, student, gradescope)
+        return self._update(facts, self._marks(facts, machines, student), remarks, student, gradescope)
 
     def correct(self, correction: Correction) -> tuple[Update, str]:
         """Stage a correction, and the grades that follow. Also return the student's name in the table."""
@@ -172,8 +176,8 @@ class Assignment:
         self.settings = earlier_settings_in(text, self.folder / SETTINGS_FILE)
         self._transaction.write(self.folder / SETTINGS_FILE, text)
 
-    def _marks(self, facts: Facts, machines: Machines) -> Marked:
-        marked, remarks = marks_for(facts, self.folder / SAVED, machines)
+    def _marks(self, facts: Facts, machines: Machines, student: str = "") -> Marked:
+        marked, remarks = marks_for(facts, self.folder / SAVED, machines, [student] if student else [])
         self._news += remarks
         return marked
 
@@ -186,6 +190,7 @@ class Assignment:
         if roster and outputs.gradebook:
             results = gradebook.with_excuses(roster, results, outputs.title)
             about_gradebook = gradebook.remarks(roster, results.handed_in(), outputs.title)
+        remarks = [*remarks, *remarks_on_uncertain_marks(facts, marked)]
         if not self.settings.seed and not self.settings.quiz:
             remarks = [*remarks, f"The seed in {SETTINGS_FILE} is 0, so students could try the very same cases."]
 

@@ -87,7 +87,7 @@ def run_of(facts: Facts, corrections_file: Path | None) -> Run:
         "--latest": settings.counts,
         "--group-work": settings.group_work,
         "--partial-credit": settings.partial_credit,
-        "the version of raft_lab": grader_version(),
+        "the version of raft_lab or Python": grader_version(),
     }
     return Run(
         work={student: _digest(sorted(files[student])) if student in files else "" for student in students},

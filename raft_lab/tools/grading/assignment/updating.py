@@ -123,8 +123,13 @@ def remarks_on(facts: Facts) -> list[str]:
     ]
 
 
-def marks_for(facts: Facts, saved: Path | None, machines: Machines) -> tuple[Marked, list[str]]:
-    """Return the marks of all hand-ins, and remarks on how they were made. New marks are added to those in `saved`."""
+def marks_for(
+    facts: Facts, saved: Path | None, machines: Machines, students: Collection[str] = ()
+) -> tuple[Marked, list[str]]:
+    """Return the marks of all hand-ins, and remarks on how they were made. New marks are added to those in `saved`.
+
+    For the `students` in the table whom the instructor has asked about, uncertain marks are made again.
+    """
     settings = facts.settings
     if settings.quiz:
         return _marks_for_quiz(facts, machines)
@@ -145,14 +150,32 @@ def marks_for(facts: Facts, saved: Path | None, machines: Machines) -> tuple[Mar
                     f"On {where}, students' code runs without limits on: {missing}. Use Linux 6.2+ if you can."
                 )
 
+    check_again = [name for name, owners in facts.owners().items() if any(owner in students for owner in owners)]
     try:
         marked = mark_all(
-            facts.hand_ins, exercises, facts.course, settings.seed, saved, start, progress=machines.shows_progress
+            facts.hand_ins,
+            exercises,
+            facts.course,
+            settings.seed,
+            saved,
+            start,
+            progress=machines.shows_progress,
+            check_again=check_again,
         )
     except KeyboardInterrupt:
         advice = f"; finished results are in {saved}, and the same command continues from there" if saved else ""
         raise KeyboardInterrupt(advice) from None  # the command prints this after the word "interrupted"
     return marked, remarks
+
+
+def remarks_on_uncertain_marks(facts: Facts, marked: Marked) -> Iterator[str]:
+    """Say whose marks may be the computer's fault, and how to have them checked again."""
+    owners = facts.owners()
+    if students := sorted({owners[name][0] for name in marked.uncertain}):
+        yield (
+            f"These students have an answer that timed out, crashed or was not repeatable: {', '.join(students)}. "
+            "If the computer was busy or asleep, grade with --student NAME, which checks such answers again."
+        )
 
 
 def _marks_for_quiz(facts: Facts, machines: Machines) -> tuple[Marked, list[str]]:

@@ -29,6 +29,7 @@ from raft_lab.tools.grading.assignment.updating import (
     marks_for,
     name_in_table,
     remarks_on,
+    remarks_on_uncertain_marks,
 )
 from raft_lab.tools.grading.classroom.deadlines import as_text
 from raft_lab.tools.grading.classroom.finding import students_meant
@@ -118,7 +119,8 @@ def _staged(
     if not request.student:  # now, so that the instructor can still stop the command
         sys.stderr.writelines(f"{printable(remark)}\n" for remark in remarks)
 
-    marked, about_marking = marks_for(facts, marks_folder, machines)
+    marked, about_marking = marks_for(facts, marks_folder, machines, students if request.student else ())
+    about_marking += remarks_on_uncertain_marks(facts, marked)
     results = facts.scored(marked.results)
     results = replace(results, results=tuple(result for result in results.results if result.student in students))
     if facts.roster and outputs.gradebook:

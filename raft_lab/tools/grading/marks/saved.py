@@ -35,9 +35,13 @@ class SavedMarks:
     def mark(self, key: str) -> Mark | None:
         """Return a saved mark, or None."""
         try:
-            return self._unpacked(self._values[key])
+            return self._unpacked(self._values[key]["mark"])
         except _DAMAGE:
             return None
+
+    def is_uncertain(self, key: str) -> bool:
+        """Return whether chance or a busy machine may have lowered the mark that `mark` returns for this key."""
+        return bool(self._values[key].get("is_uncertain"))
 
     def check(self, key: str) -> Checked | None:
         """Return the saved outcome of a check, or None."""
@@ -47,9 +51,9 @@ class SavedMarks:
         except _DAMAGE:
             return None
 
-    def add_mark(self, key: str, mark: Mark) -> None:
-        """Save a mark."""
-        self._append(key, self._packed(mark))
+    def add_mark(self, key: str, mark: Mark, is_uncertain: bool = False) -> None:
+        """Save a mark. It replaces an earlier one with the same key."""
+        self._append(key, {"mark": self._packed(mark), "is_uncertain": is_uncertain})
 
     def add_check(self, key: str, checked: Checked) -> None:
         """Save the outcome of a check."""

@@ -28,12 +28,14 @@ class Unmarked:
         name: what messages call it, such as "tally of ada".
         work: computes the mark.
         checks: the checks that it has asked for so far.
+        is_repeatable: whether the outcomes of all its jobs so far were repeatable.
     """
 
     hand_in: int
     name: str
     work: Work[Mark]
     checks: list[Job] = field(default_factory=list)
+    is_repeatable: bool = True
 
 
 class SharedJobs:
@@ -100,6 +102,7 @@ class SharedJobs:
 
     def _finish(self, job: Job, outcome: JobOutcome) -> None:
         first, *others = self._waiting.pop(job)
+        first.is_repeatable &= outcome.is_repeatable
         self._ready.append((first, outcome))
         if outcome.is_repeatable:
             self._outcomes[job] = outcome

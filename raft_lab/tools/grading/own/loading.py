@@ -108,7 +108,9 @@ def _course_from(files: _Files, declared: Declared) -> OwnCourse:
             tasks[name] = replace(tasks[name], other_points=points)
         else:
             level_points[name] = points
-    version = hashlib.sha256(repr((files.code, files.notebooks)).encode()).hexdigest()
+    # The code may read other files, such as a list of the right answers. So its text alone does not tell what changed.
+    solutions = [(task.solution, task.explanation) for task in tasks.values() if task.lesson in handouts]
+    version = hashlib.sha256(repr((files.code, handouts, solutions, declared.points)).encode()).hexdigest()
     course = Course(tasks, level_points, handouts, version, recipe=functools.partial(_made_again, files))
     declarations = {task.name: task for homework in declared.lessons for task in homework.declarations}
     return OwnCourse(course, files.path, declarations, checks)
