@@ -85,7 +85,7 @@ def _grade_assignment(options: argparse.Namespace) -> None:
             refuse_unwritable(options.gradescope, folder=True)
         if options.roster:
             assignment.replace_class_list(options.roster)
-        facts = assignment.facts(options.downloads, options.student or "", _handed_in(options, assignment.settings))
+        facts = assignment.facts(options.downloads, options.student or "", _handed_in(options))
         student = "" if options.student is None else find_student(options.student, facts.roster, facts.students())
         update = assignment.grade(facts, Machines(options.workers, options.dask), student, options.gradescope)
         lines += about_student(update, student) if student else about_class(update)
@@ -112,14 +112,14 @@ def _grade_for_gradescope(options: argparse.Namespace) -> None:
     grade_with_options.grade(options.downloads[0], anonymous, course, options.folder, options)
 
 
-def _handed_in(options: argparse.Namespace, settings: Settings) -> str:
-    """Return the value of --handed-in with a time zone, or ''."""
+def _handed_in(options: argparse.Namespace) -> str:
+    """Return the value of --handed-in, or ''. It gets no time zone, since clocks may change after the deadline."""
     if options.handed_in is None:
         return ""
     if not options.downloads:
         raise RaftLabError("--handed-in says when a file came, so name that file after the assignment's folder.")
     try:
-        return _time_in(options.handed_in, settings).isoformat()
+        return read_deadline(options.handed_in).isoformat()
     except RaftLabError:
         raise RaftLabError(f"The time {options.handed_in!r} is not clear. Write it like 2026-10-06T09:30.") from None
 

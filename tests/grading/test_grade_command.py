@@ -102,6 +102,13 @@ def _own_copy(graded, tmp_path, monkeypatch):
 # --- With a folder ---
 
 
+def test_a_time_without_a_zone_is_read_on_the_clock_of_the_extension():
+    write("hw1/assignment.toml", f"{SETTINGS}[extensions]\ncleo = 2027-03-16T23:59:00-04:00\n")
+    write("mail.ipynb", answer(RIGHT))
+    run("grade hw1 mail.ipynb --student cleo --handed-in 2027-03-16T23:30 --workers 1")
+    assert points()["Cleo"] == points()["Ada"]
+
+
 def test_the_first_summary_says_what_to_look_at_and_what_to_import():
     assert Path("first.txt").read_text(encoding="utf-8").splitlines() == [
         "Homework 1: 3 of 4 students handed in.",

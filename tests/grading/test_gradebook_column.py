@@ -99,3 +99,8 @@ def test_a_scale_in_moodle_is_refused(tmp_path: Path) -> None:
     text = WORKSHEET.replace("Maximum grade", "Scale").replace("100.00", '"Fail\nPass"')
     with pytest.raises(NoGradebook, match=r"a scale \(Fail, Pass\)"):
         gradebook.as_table(listed(tmp_path, text), RESULTS, "HW 1")
+
+
+def test_the_instructor_learns_how_to_make_moodle_accept_a_second_upload(tmp_path: Path) -> None:
+    worksheet = "Identifier,Full name,Grade,Maximum grade,Last modified (grade)\nParticipant 11,Ada,,100.00,-\n"
+    assert "Allow updating records" in about_the_column(listed(tmp_path, worksheet), "HW 1", 4)[-1]

@@ -16,6 +16,7 @@ from raft_lab.course.exercises.record import Record
 from raft_lab.tools.grading.assignment.downloads import Download, all_downloads
 from raft_lab.tools.grading.assignment.hand_ins import HandIns, hand_ins
 from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.classroom.deadlines import upload_of
 from raft_lab.tools.grading.classroom.finding import find_student
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.register import OURS
@@ -132,6 +133,18 @@ def test_a_worksheet_dates_only_the_download_that_it_came_with():
     repaired = add("new.zip", worksheet=worksheet(FRIDAY))
     assert sorted(answers(repaired)) == [("first", MONDAY), ("second", FRIDAY)]
     assert repaired.remarks == []
+
+
+def test_a_worksheet_tells_of_a_resubmission_that_was_not_downloaded():
+    write({"old.zip": zipped({IN_MOODLE: FIRST})})
+    add("old.zip", worksheet=worksheet(MONDAY))
+    shutil.copy(worksheet(FRIDAY), "class.csv")
+    assert "have changed their submissions since your download: Ben Ott" in add().remarks[0]
+
+
+def test_programs_keep_the_order_of_their_uploads_to_canvas():
+    write({"b.zip": zipped({"ottben_11_99_raft.py": "1"}), "a.zip": zipped({"ottben_11_100_raft-1.py": "2"})})
+    assert list(map(upload_of, add("a.zip", "b.zip", programs=["raft.py"]).by_student["Ben Ott"])) == [99, 100]
 
 
 def test_a_newer_worksheet_does_not_take_away_an_earlier_time():

@@ -111,3 +111,16 @@ def test_what_was_typed_into_the_table_is_named_and_kept(tmp_path: Path, line: s
     [remark] = publish(tmp_path, result(2.5)).remarks
     assert f"did not write: ada ({named})." in remark
     assert (tmp_path / "grades-edited-1.csv").read_bytes() == typed
+
+
+@pytest.mark.parametrize("weight", [3, 8])
+def test_a_correction_is_named_when_its_task_gets_another_weight(tmp_path: Path, weight: int) -> None:
+    publish(tmp_path, result(3, corrected="Corrected"))
+    remarks = publish(tmp_path, result(3, corrected="Corrected", weight=weight)).remarks
+    assert f"for ada gave 3 of 4, and now gives 3 of {weight}." in remarks[-1]
+
+
+def test_a_grade_that_an_import_cannot_take_back_is_named(tmp_path: Path) -> None:
+    publish(tmp_path, result(4))
+    absent = ScoredResult("ada", "", (ScoredMark("tally", 0, 4, False, "", started=False),))
+    assert publish(tmp_path, absent).remarks[0].startswith("These students no longer have a grade: ada.")

@@ -135,6 +135,20 @@ def test_days_count_from_a_students_own_deadline(roster, extension, when, points
     assert ada(answer(when), roster=roster, extensions={"ada@uni.edu": at(extension)}).points == points
 
 
+@pytest.mark.parametrize(("when", "is_named"), [("23:30-06:00", True), ("22:30-06:00", False), ("23:30", False)])
+def test_a_penalty_that_may_come_from_a_clock_change_is_named(when, is_named):
+    settings = replace(SETTINGS, extensions={"ada": at("2026-11-08T23:59-05:00")})
+    remarks = remarks_before_grading([answer(f"2026-11-08T{when}")[0]], settings, None, OURS)
+    assert ("that hour decides how late they are: Ada." in remarks[-1]) == is_named
+
+
+@pytest.mark.parametrize(("when", "is_named"), [(DAY_1, True), (IN_TIME, False)])
+def test_an_extension_that_does_not_cover_a_partners_files_is_named(roster, when, is_named):
+    settings = replace(SETTINGS, group_work=True, extensions={"ben": at("2026-10-08T23:59-05:00")})
+    remarks = remarks_before_grading([answer(when)[0]], settings, roster, OURS)
+    assert ("The extension for Ben does not cover the late files that Ada" in remarks[-1]) == is_named
+
+
 # --- Several hand-ins ---
 
 
@@ -175,7 +189,9 @@ def test_an_unreadable_file_is_named_until_a_later_one_replaces_it():
 @pytest.mark.parametrize(
     ("letters", "counts", "points", "needs_a_look"),
     [
-        ({EARLY: "A", IN_TIME: "B"}, "best", 0, True),
+        ({EARLY: "A", IN_TIME: "B"}, "best", 2, False),  # as if only the last file had been downloaded
+        ({EARLY: "B", IN_TIME: "A"}, "best", 0, False),
+        ({"": "A", IN_TIME: "B"}, "best", 0, True),
         ({EARLY: "B", IN_TIME: "b"}, "best", 2, False),
         ({EARLY: "A", IN_TIME: "B"}, "latest", 2, False),
         ({IN_TIME: "A", DAY_1: "B"}, "best", 0, False),
@@ -213,7 +229,6 @@ def test_points_are_weighted_and_rounded_to_hundredths(weight, points):
 def test_a_correction_gives_final_points():
     results = grades(answer(DAY_1, 1), points={TASK: 10}, corrections=(Correction("ada", TASK, 5),))
     assert results.results[0].points == 5
-    assert "gives 5 of 10. The task's higher weight does not raise it." in results.remarks[0]
 
 
 @pytest.mark.parametrize("before", [answer(EARLY, 0), pdf(EARLY)])

@@ -11,8 +11,9 @@ from typing import NamedTuple
 
 from raft_lab.tools.grading.assignment.downloads import MOODLES_TIME, Download
 from raft_lab.tools.grading.classroom.dates import read_date
+from raft_lab.tools.grading.classroom.deadlines import upload_of
 from raft_lab.tools.grading.classroom.roster import Roster
-from raft_lab.tools.grading.submissions.names import LATE, ON_TIME, upload_number
+from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
@@ -66,6 +67,12 @@ def _sortable(time: str) -> str:
     return str(read_date(time) or "")
 
 
+def has_newer_work(worksheet: Roster, student: str, own: Sequence[Arrival]) -> bool:
+    """Return whether Moodle's worksheet shows a change after all of a student's files that worksheets have dated."""
+    known = [_sortable(arrival.time) for arrival in own if arrival.is_from_worksheet]
+    return bool(known) and _sortable(_time_on(worksheet, student)) > max(known)
+
+
 def reconciled(own: Sequence[Arrival]) -> list[Arrival]:
     """Return one student's different hand-ins, in an order that does not depend on that of the downloads."""
     if len(own) == 1:
@@ -110,5 +117,4 @@ def _works(arrival: Arrival) -> frozenset[Hashable]:
 
 
 def _order(arrival: Arrival) -> tuple[bool, int, str, str]:
-    last_upload = max((upload_number(file.name) for file in arrival.submission.notebooks), default=0)
-    return arrival.time == LATE, last_upload, arrival.time, arrival.submission.digest()
+    return arrival.time == LATE, upload_of(arrival.submission), arrival.time, arrival.submission.digest()

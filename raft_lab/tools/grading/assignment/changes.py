@@ -96,7 +96,12 @@ def record_changes(
     if only is not None:
         rows = last.rows | {student: row for student, row in rows.items() if student in only}
     students = tuple(_changes_between(last.rows, rows))
-    remarks = [*_about_maximum(last.rows, rows), *_about_hidden_answers(last.rows, rows, settings)]
+    remarks = [
+        *_about_maximum(last.rows, rows),
+        *_about_reweighted_corrections(last.rows, rows),
+        *_about_hidden_answers(last.rows, rows, settings),
+        *_about_withdrawn_grades(students, rows),
+    ]
     if table:
         remarks += _keep_edits(transaction, table, last.rows, rows)
 
@@ -153,6 +158,29 @@ def _about_maximum(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterat
     )
     if before and now and _as_cell(before) != _as_cell(now):
         yield f"The possible points have changed from {before:g} to {now:g}."
+
+
+def _about_reweighted_corrections(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[str]:
+    """Yield a remark for each correction whose task has a new weight. Its points stay, so their share changes."""
+    for student, row in new_rows.items():
+        for task, now in row.cells.items():
+            before = old_rows.get(student, _NO_ROW).cells.get(task)
+            if not (before and before.is_corrected and now.is_corrected):
+                continue
+            if before.points == now.points > 0 and before.max_points != now.max_points:
+                yield (
+                    f"The correction of {task} for {student} gave {before.points:g} of {before.max_points:g}, and now "
+                    f"gives {now.points:g} of {now.max_points:g}. If it should follow the new weight, correct it again."
+                )
+
+
+def _about_withdrawn_grades(changes: Collection[StudentChange], rows: dict[str, Row]) -> Iterator[str]:
+    """Yield a remark if students stay in the table without a grade. The gradebook has no lines for them."""
+    if students := [change.student for change in changes if change.new is None and change.student in rows]:
+        yield (
+            f"These students no longer have a grade: {', '.join(students)}. "
+            "If you have imported their points into your platform, remove them there. A new import will not."
+        )
 
 
 def _about_hidden_answers(old_rows: dict[str, Row], new_rows: dict[str, Row], settings: Settings) -> Iterator[str]:

@@ -115,7 +115,7 @@ def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attem
     if not answers:
         return _with_doubt_about(without_answer, _best([_unless_too_late(one) for one in attempts]))
     if task and isinstance(task.exercise, Choice):
-        return _with_doubt_about(without_answer, _answer_to_question(answers, task, task.exercise, latest))
+        return _with_doubt_about(without_answer, _answer_to_question(answers, task, task.exercise))
 
     candidates = answers
     if latest:  # a late answer replaces an earlier one only if it earns more
@@ -130,15 +130,20 @@ def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attem
     return _with_doubt_about(candidates + without_answer, best)
 
 
-def _answer_to_question(answers: list[_Attempt], task: Task, choice: Choice, latest: bool) -> _Attempt:
-    """Count only the answers that are least late, which must agree. Otherwise, trying every option would pay."""
+def _answer_to_question(answers: list[_Attempt], task: Task, choice: Choice) -> _Attempt:
+    """Count the last of the answers that are least late. If the best one counted, trying every option would pay.
+
+    If their order is not known, they must agree.
+    """
     fewest_days = min(one.hand_in.lateness.days_late for one in answers)
     least_late = [one for one in answers if one.hand_in.lateness.days_late == fewest_days]
-    counting = _latest(least_late) if latest else least_late
+    counting = _latest(least_late)
     answer = counting[-1]
     if len(counting) > 1:
         files = [file for one in reversed(counting) for file in one.hand_in.files.notebooks if answer_in(task, file)]
         answer = answer._replace(mark=mark_of_choice(task, choice, files))
+    if len(counting) < len(least_late) and not fewest_days:
+        answer = _with_note(answer, THE_LATEST)
     return _with_note(answer, NO_SECOND_TRY) if len(least_late) < len(answers) else answer
 
 

@@ -28,7 +28,8 @@ def corrections_by_mark(
         try:
             student = find_student(correction.student, roster, students)
         except RaftLabError as error:
-            raise RaftLabError(f"Check the student in the correction for {task}. {error}") from None
+            advice = "If the student has left the class, delete the correction."
+            raise RaftLabError(f"Check the student in the correction for {task}. {error} {advice}") from None
         if not 0 <= correction.points <= weights[task]:
             raise RaftLabError(
                 f"The correction for {student} gives {correction.points:g} points, "
@@ -49,7 +50,7 @@ def corrected(results: ScoredResults, settings: Settings, roster: Roster | None)
         for place, mark in enumerate(result.marks):
             if corrections := by_mark.get((result.student, mark.exercise)):
                 marks[place] = _with_points_of(corrections[-1], mark)
-                remarks += _doubts(corrections, result.student, mark, results.course)
+                remarks += _doubts(corrections, result.student, mark)
         changed.append(replace(result, marks=tuple(marks)))
     return replace(results, results=tuple(changed), remarks=tuple(remarks))
 
@@ -65,7 +66,7 @@ def _with_points_of(correction: Correction, mark: ScoredMark) -> ScoredMark:
     )
 
 
-def _doubts(corrections: list[Correction], student: str, mark: ScoredMark, course: Course) -> Iterator[str]:
+def _doubts(corrections: list[Correction], student: str, mark: ScoredMark) -> Iterator[str]:
     """Yield the reasons why the last of a mark's corrections may no longer be what the instructor wants."""
     correction = corrections[-1]
     task = mark.exercise
@@ -79,6 +80,3 @@ def _doubts(corrections: list[Correction], student: str, mark: ScoredMark, cours
         yield f"{student} has handed in another answer to {task} since your correction. {effect}"
     elif not correction.answers and len(answers) > 1:
         yield f"{student} has handed in several answers to {task}, perhaps after your correction. {effect}"
-
-    if correction.points == course.points[task] < mark.max_points:
-        yield f"The correction of {task} for {student} gives {score}. The task's higher weight does not raise it."

@@ -95,7 +95,7 @@ def all_downloads(
         transaction: stages the copies.
         roster: the class list.
         student: whose work the new downloads are.
-        handed_in: when they came, with a time zone.
+        handed_in: when they came.
         worksheet: the class list that came with them.
 
     Raises:

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.assignment.arrivals import Arrival, arrivals, in_conflict, reconciled
+from raft_lab.tools.grading.assignment.arrivals import Arrival, arrivals, has_newer_work, in_conflict, reconciled
 from raft_lab.tools.grading.assignment.downloads import MOODLES_TIME, Download
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import as_csv
@@ -243,6 +243,12 @@ def _about_worksheets(by_student: Mapping[str, Sequence[Arrival]], roster: Roste
             f"No worksheet from Moodle tells when these students handed in: {listed(students, _MAX_NAMED)}. "
             f"If they did so in Moodle, export the grading worksheet now, and grade {shlex.quote(str(path))} "
             "with --roster and that file."
+        )
+    changed = [student for student, own in by_student.items() if has_newer_work(roster, student, own)]
+    if changed and not undated:
+        yield (
+            "Moodle's worksheet shows that these students have changed their submissions since your download: "
+            f"{listed(changed, _MAX_NAMED)}. Download the files and the worksheet again, and grade them together."
         )
 
 

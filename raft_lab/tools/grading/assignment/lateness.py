@@ -101,16 +101,19 @@ class Deadlines:
             return find_student(name, self._roster, students)
         except RaftLabError as error:
             if self._roster:
-                raise RaftLabError(f"Check the names under [extensions]. {error}") from None
+                advice = "If a student has left the class, delete that line."
+                raise RaftLabError(f"Check the names under [extensions]. {error} {advice}") from None
             self.unmatched.append(str(error))
             return None
 
     def lateness(self, hand_in: Submission) -> Lateness:
         """Return how a hand-in counts."""
-        extension = self._extension_for(hand_in.student)
+        return self._lateness(hand_in.student, reported_time(hand_in))
+
+    def _lateness(self, filed_as: str, reported: str) -> Lateness:
+        extension = self._extension_for(filed_as)
         due = extension or self._settings.deadline
         lateness = Lateness(due=as_text(due) if due else "", has_extension=bool(extension))
-        reported = reported_time(hand_in)
         if reported == LATE and not extension:  # Canvas's mark is about the deadline of the class
             return self._late_by(days_if_marked_late(self._settings.late or Late()), lateness)
         when = read_time(reported, due.tzinfo if due else UTC)
@@ -126,6 +129,18 @@ class Deadlines:
             return dated
         days = math.ceil((earliest - due.replace(tzinfo=None)) / timedelta(days=1))
         return self._late_by(days, dated) if days > 0 else lateness._replace(is_unknown=True)
+
+    def depends_on_clock_change(self, hand_in: Submission) -> bool:
+        """Return whether a hand-in would count differently if its zone were the deadline's, after a clock change."""
+        due = self._extension_for(hand_in.student) or self._settings.deadline
+        try:
+            when = datetime.fromisoformat(reported_time(hand_in))
+        except ValueError:
+            return False
+        if not (due and when.tzinfo and _zones_differ_by_summer_time(due, when)):
+            return False
+        on_its_own_clock = self._lateness(hand_in.student, as_text(when))
+        return on_its_own_clock._replace(time="") != self.lateness(hand_in)._replace(time="")
 
     def _extension_for(self, filed_as: str) -> datetime | None:
         """Return the extension for the files with this name. A group has the latest one of its members."""
@@ -149,5 +164,8 @@ class Deadlines:
 
 def _on_the_clock_of(deadline: datetime, extension: datetime) -> datetime:
     """Convert an extension to the deadline's zone, unless the zones differ only as summer and winter time do."""
-    difference = extension.replace(tzinfo=deadline.tzinfo) - extension
-    return extension if abs(difference) == _SUMMER_TIME else extension.astimezone(deadline.tzinfo)
+    return extension if _zones_differ_by_summer_time(deadline, extension) else extension.astimezone(deadline.tzinfo)
+
+
+def _zones_differ_by_summer_time(one: datetime, other: datetime) -> bool:
+    return abs(other.replace(tzinfo=one.tzinfo) - other) == _SUMMER_TIME

@@ -39,7 +39,10 @@ def remarks_before_grading(
     if settings.deadline:
         remarks += _about_extensions(deadlines, settings.deadline)
         remarks += _about_unknown_times(hand_ins, deadlines, roster)
+        remarks += _about_clock_changes(hand_ins, deadlines)
         remarks += _about_canvas(hand_ins, settings)
+        if roster and settings.group_work:
+            remarks += _about_partners(hand_ins, deadlines, roster)
     if left_out := sorted({one.task for one in settings.corrections}.difference(settings.max_points(course))):
         remarks.append(f"These tasks do not count, so their corrections have no effect: {', '.join(left_out)}.")
     return remarks
@@ -69,11 +72,36 @@ def _about_unknown_times(hand_ins: Sequence[Submission], deadlines: Deadlines, r
         yield f"A time such as {unread[0]!r} cannot be read, or can mean two days. Use the platform in English."
 
 
+def _about_clock_changes(hand_ins: Sequence[Submission], deadlines: Deadlines) -> Iterator[str]:
+    if students := sorted({one.student for one in hand_ins if deadlines.depends_on_clock_change(one)}):
+        yield (
+            "These students' times are in another zone than their deadlines, and that hour decides how late they are: "
+            f"{listed(students, _MAX_NAMES)}. If the clocks have changed, write their extensions in the new zone, "
+            "or correct their points."
+        )
+
+
+def _about_partners(hand_ins: Sequence[Submission], deadlines: Deadlines, roster: Roster) -> Iterator[str]:
+    """Yield a remark if a group's files are late for the member who sent them, but another member has more time."""
+    pairs = set()
+    for hand_in in hand_ins:
+        lateness = deadlines.lateness(hand_in)
+        for member in deadlines.extensions.keys() & roster.owners(hand_in.student, group_work=True):
+            if lateness.is_late and as_text(deadlines.extensions[member]) > lateness.due:
+                pairs.add((member, roster.listed_as(hand_in.student)))
+    for member, sender in sorted(pairs):
+        yield (
+            f"The extension for {member} does not cover the late files that {sender} handed in for their group. "
+            f"If it should, give it to {sender}, too."
+        )
+
+
 def _about_canvas(hand_ins: Sequence[Submission], settings: Settings) -> Iterator[str]:
     reported = set(map(reported_time, hand_ins))
     if reported & {LATE, ON_TIME}:
         yield "Canvas's file names have no times. Its mark LATE decides, so check that Canvas has the same due date."
     late = settings.late
     if LATE in reported and late:
-        rule = f"A file with that mark counts as {counted(days_if_marked_late(late), 'day')} late (if_time_unknown)"
+        days = counted(days_if_marked_late(late), "day")
+        rule = f"A file that Canvas marks as LATE counts as {days} late (if_time_unknown)"
         yield f"{rule}, even if it came within grace_minutes." if late.grace_minutes else f"{rule}."

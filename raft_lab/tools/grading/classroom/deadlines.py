@@ -34,7 +34,7 @@ def as_text(when: datetime | date) -> str:
 
 def upload_of(hand_in: Submission) -> int:
     """Return Canvas's number for the last file of a hand-in, or 0. Later uploads have higher numbers."""
-    return max((upload_number(file.name) for file in hand_in.notebooks), default=0)
+    return max((file.upload or upload_number(file.name) for file in hand_in.notebooks), default=0)
 
 
 def order_of_arrival(hand_in: Submission) -> tuple[bool, str, int]:

@@ -39,6 +39,7 @@ class Notebook(Value):
         too_late: whether it came too late to count.
         files: if it is a program, the program itself, followed by the files beside it.
         is_whole_class: whether it was not read because it is an archive with the work of several students.
+        upload: if it is a program, Canvas's number for its upload, or 0. Other files keep that number in their names.
     """
 
     name: str
@@ -48,6 +49,7 @@ class Notebook(Value):
     too_late: bool = False
     files: tuple[NamedBytes, ...] = ()
     is_whole_class: bool = False
+    upload: int = 0
 
     @classmethod
     def from_error(cls, name: str, error: Unreadable | OSError) -> "Notebook":

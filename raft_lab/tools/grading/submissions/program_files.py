@@ -13,7 +13,7 @@ from raft_lab.base.files import Unreadable
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.submissions.archives import ARCHIVE, NamedBytes, unpacked
 from raft_lab.tools.grading.submissions.folders import File
-from raft_lab.tools.grading.submissions.names import COPY, PREFIX
+from raft_lab.tools.grading.submissions.names import COPY, PREFIX, upload_number
 from raft_lab.tools.grading.submissions.notebooks import MAX_NOTEBOOKS, TOO_MANY_FILES, Notebook, refuse_unreadable
 
 MAX_BYTES_BESIDE = 16 * 2**20  # of all files beside a program together; the smallest ones are taken
@@ -34,12 +34,13 @@ def read_programs(student: str, files: Sequence[File], names: Sequence[str]) -> 
     uploads, unreadable = _read_uploads(student, files)
     programs = []
     for time, upload in uploads.items():
+        number = max(upload_number(file.name) for file in files if file.time == time)
         main_files = _main_files(upload, names)
         if skipped := main_files[MAX_NOTEBOOKS:]:
             unreadable.append(Notebook(str(skipped[0]), trouble=TOO_MANY_FILES, handed_in=time))
         for main in main_files[:MAX_NOTEBOOKS]:
             needed = (NamedBytes(main.name, upload[main]), *_files_beside(main, upload))
-            programs.append(Notebook(str(main), handed_in=time, files=needed))
+            programs.append(Notebook(str(main), handed_in=time, files=needed, upload=number))
             unreadable += _too_large_for(programs[-1], upload)
     if not programs:
         return [*unreadable, _no_program(names, uploads.values())]
