@@ -47,7 +47,7 @@ def test_all_facts_that_may_explain_a_change_are_named(tmp_path: Path, monkeypat
     publish(tmp_path, result(4))
     monkeypatch.setattr(last_table, "grader_version", lambda: "newer")
     [change] = publish(tmp_path, result(0, time="LATE")).students
-    assert change.cause == "a file has another time; another version of raft_lab"
+    assert change.cause == "a file has another time; another version of raft_lab or Python"
 
 
 def test_work_that_the_class_list_moves_to_another_row_is_not_called_new(tmp_path: Path) -> None:
@@ -74,7 +74,8 @@ def test_the_old_points_are_known_while_any_file_has_them(tmp_path: Path, lost: 
     for name in lost:
         (tmp_path / name).unlink()
     changes = publish(tmp_path, result(2), result(1, "=Núñez"))
-    assert (described(changes), changes.remarks) == ([("ada", 4, 2, UNKNOWN)], ())
+    cause = UNKNOWN if ".saved/table.json" in lost else "the answer was checked again"
+    assert (described(changes), changes.remarks) == ([("ada", 4, 2, cause)], ())
     assert points_in_log(tmp_path) == {("ada", "tally"): 2, ("'=Núñez", "tally"): 1}
 
 
