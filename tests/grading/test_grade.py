@@ -313,6 +313,7 @@ def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
     whole = complete_lines()
+    assert len(half) < len(whole), "it was killed only after it had graded everything"
     assert whole[: len(half)] == half
     assert set(half).isdisjoint(whole[len(half) :])
     assert len(written(kept.parent)) == 8

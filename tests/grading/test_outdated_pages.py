@@ -86,7 +86,7 @@ def test_moodles_feedback_loses_outdated_pages_and_gradescopes_results_are_named
     outputs = ("--feedback", "feedback", "--gradescope", "scope")
     grade_and_rename_bens_folder(*outputs)
     shutil.rmtree("in/ada")
-    shutil.rmtree("pages.results")  # otherwise, the command refuses to drop her grade
+    shutil.rmtree(PAGES)  # otherwise, the command refuses to drop her grade
     assert grade(*outputs) == 0
     assert names_in(Path("feedback")) == {"Ben_502_assignsubmission_file_"}
     assert "points may be outdated: benny/results.json.\n" in capsys.readouterr().out

@@ -8,6 +8,7 @@ The commands:
     folder.py            `grade` and `correct` in an assignment's folder
     without_folder.py    `grade` with its settings as options
     last_run.py          what those options must not drop
+    origins.py           which run each of their outputs shows
     updating.py          the steps that both forms of `grade` share
 
 The settings:

@@ -16,6 +16,7 @@ from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import number
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.result_keys import grader_version
+from raft_lab.tools.grading.submissions.one_student import ME
 
 FORMAT = "raft_lab last run"
 VERSION = 1
@@ -143,7 +144,7 @@ def losses(last: Run, now: Run, roster: Roster | None) -> Iterator[str]:
         if not any(task in now.corrected.get(name, ()) for name in names_now(student))
     ]
     if corrections and not is_same_file:
-        file = last.corrections_file or "and their file"
+        file = last.corrections_file or "FILE.csv"
         yield f"the corrections for {listed(corrections, _MAX_NAMES)}. Add --corrections {file}."
 
     had_work = {name for student, digest in last.work.items() if digest for name in names_now(student)}
@@ -154,7 +155,7 @@ def losses(last: Run, now: Run, roster: Roster | None) -> Iterator[str]:
             continue
         if under_new_names[digest]:  # the instructor has renamed the student's files
             under_new_names[digest] -= 1
-        else:
+        elif student != ME:  # that row was the instructor's own trial
             students.append(student)
     if students:
         yield f"the grades of {listed(students, _MAX_NAMES)}. Give all submissions, and the same class list if any."

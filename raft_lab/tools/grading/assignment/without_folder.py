@@ -17,6 +17,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names, printable
 from raft_lab.tools.grading.assignment.changes import Changes, record_changes
 from raft_lab.tools.grading.assignment.last_run import LAST_RUN, Run, losses, read_last_run, run_of
+from raft_lab.tools.grading.assignment.origins import Origins
 from raft_lab.tools.grading.assignment.outputs import BYTE_ORDER_MARK, Outputs, stage
 from raft_lab.tools.grading.assignment.settings_text import text_of
 from raft_lab.tools.grading.assignment.transaction import Transaction
@@ -112,10 +113,15 @@ def _staged(
     students = _with_work(facts) if request.student else facts.students()
     run = run_of(facts, request.corrections).of(students)
     others: dict[str, Result] = {}
-    if last:
-        _refuse_losses(last.of(students) if request.student else last, run, facts, request, folder)
+    origins = Origins(outputs, students if request.student else None)
+    is_outdated = origins.is_from_another_command(outputs.main)  # then `folder` describes what it had before that
+    if last and not is_outdated:
+        _refuse_losses(outputs.main, last.of(students) if request.student else last, run, facts, folder)
         if request.student and (others := _other_rows(last, run, facts, request, saved)):
             run = last.updated_by(run)
+    for output, replaced in origins.replaced_runs():
+        _refuse_losses(output, replaced, run, facts)
+    remarks += origins.remarks()
     if not request.student:  # now, so that the instructor can still stop the command
         sys.stderr.writelines(f"{printable(remark)}\n" for remark in remarks)
 
@@ -135,13 +141,14 @@ def _staged(
     table = replace(results, results=tuple(rows[student] for student in run.work))  # type: ignore[misc]
     student = students[0] if request.student else ""
     about_pages = stage(transaction, outputs, table, facts.roster, student, only=students if student else ())
+    origins.stage(transaction, run)
     _remember(transaction, folder, run, results, facts, request)
     if marks_folder and not facts.settings.quiz:
         for result in _before_corrections(facts, marked):
             transaction.write(marks_folder / _json_name(result.student), result.text())
     about_seed = _about_seed(facts, last, run)
     remarks = [*about_pages, *remarks, *about_marking, *about_seed, *results.remarks, *changes.remarks]
-    return Outcome(results, changes, remarks)
+    return Outcome(results, changes._replace(is_first=changes.is_first or is_outdated), remarks)
 
 
 def _about_settings(facts: Facts) -> Iterator[str]:
@@ -156,16 +163,15 @@ def _about_seed(facts: Facts, last: Run | None, run: Run) -> Iterator[str]:
         yield "The seed differs from that of the last run."
 
 
-def _refuse_losses(last: Run, run: Run, facts: Facts, request: Request, folder: Path) -> None:
+def _refuse_losses(output: Path | None, last: Run, run: Run, facts: Facts, folder: Path | None = None) -> None:
+    """Stop if the `output` would lose something of the `last` run, whose settings may be in `folder`."""
     lost = list(losses(last, run, facts.roster))
     if not lost:
         return
-    output = request.outputs.main
     lines = [f"{output} would lose:", *(f"  {loss}" for loss in lost)]
-    if (folder / _LAST_SETTINGS).exists():
+    if folder and (folder / _LAST_SETTINGS).exists():
         lines.append(f"The last settings are in {folder / _LAST_SETTINGS}.")
-    in_the_way = request.outputs.table or folder
-    lines.append(f"If you do want that, rename or delete {in_the_way} first. Nothing was changed.")
+    lines.append(f"If you do want that, rename {output} first, or write to another place. Nothing was changed.")
     raise RaftLabError("\n".join(lines))
 
 
