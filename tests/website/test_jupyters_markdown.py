@@ -6,7 +6,7 @@ import nbformat
 import pytest
 
 from grading.odd_texts import CODE, OPTIONS, TITLE, odd_notebook
-from raft_lab.tools.grading.plain_text import without_html
+from raft_lab.tools.grading.plain_text import without_accidental_markup, without_html
 from raft_lab.tools.website.content.lesson_pages import read_lesson
 from raft_lab.tools.website.content.prose import Prose, words_in
 
@@ -30,6 +30,11 @@ def formulas_in(text: str) -> list[str]:
         ("<div>$a<b$</div>", ["a<b"]),
         (r"$\text{<commit_index>}$", ["<commit_index>"]),
         ("$\\newcommand{\\q}{Q}$\n\n$\\q$", ["", "Q"]),
+        (r"$\DeclareMathOperator{\maj}{maj}$ $\maj$", ["", "maj"]),
+        (r"$\mbox{if}x$ and $\text{if$x_1>1$}$", ["ifx", "ifx1>1"]),
+        (r"$$a \tag{1}$$ \begin{align}b\\c \tag{2}\end{align}", ["a(1)", "bc(2)"]),
+        (r"\begin{eqnarray}a&=&b\end{eqnarray}", ["a=b"]),
+        (r"\begin{equation}\begin{split}a&=b\\&=c\end{split}\end{equation}", ["a=b=c"]),
     ],
 )
 def test_formulas_are_drawn(markdown, formulas):
@@ -104,6 +109,28 @@ def test_a_picture_that_the_site_lacks_is_named(address, caplog):
 
 def test_a_hint_keeps_its_angle_brackets_in_words_and_in_code():
     assert words_in(to_html(without_html("Compare <term>: `a < b`"))) == "Compare <term>: a < b"
+
+
+def test_a_hint_keeps_its_formulas():
+    assert formulas_in(to_html(without_html("Use $f < n$."))) == ["f<n"]
+
+
+@pytest.mark.parametrize("text", ["The <term> of a List<Entry>", "2*f+1 or (a)*(b)", "If a<b and c>d", "<last index>"])
+def test_a_tasks_text_loses_no_characters(text):
+    assert words_in(to_html(without_accidental_markup(text))) == text
+
+
+@pytest.mark.parametrize(
+    "markdown",
+    [
+        "*one*, **two**, (*three*) and the *n*th",
+        'x<sub>1</sub><br><img src="a.png"> <https://example.org> <a@example.org>',
+        r"`2*f <term>` $2*f$ $$a<b>c$$ \begin{align*}2*f\end{align*} 2\*f",
+        "```\n2*f\n```\n\n    <term>\n\n    2*f",
+    ],
+)
+def test_a_tasks_text_keeps_its_intended_markup(markdown):
+    assert without_accidental_markup(markdown) == markdown
 
 
 def test_titles_and_options_reach_the_page_as_written(tmp_path):

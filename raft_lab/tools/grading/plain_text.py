@@ -18,6 +18,22 @@ _SPECIAL = re.compile(
 )
 _SEVERAL_SPACES = re.compile(" {2,}")
 _CODE_OR_WORDS = re.compile(r"(?P<code>(?P<ticks>`++).+?(?<!`)(?P=ticks)(?!`))|`+|[^`]+", re.DOTALL)
+_VERBATIM = r"""
+    (?P<verbatim> (?P<fence>`++|~{3,}).+?(?P=fence) | (?:\A|\n\n)(?:(?:[ ]{4}|\t)[^\n]*\n*)+
+                | (?P<dollars>\$\$?)(?:(?!\n\n)[^$`])+(?P=dollars) | \\\\[(\[].+?\\\\[)\]]
+                | \\begin(?P<environment>\{\w+\*?\}).+?\\end(?P=environment) | \\. | \]\(<[^<>]*> | https?://[^\s<]+
+                | (?<![\w)*])\*\w+\*(?=(?:th|s)\b) )
+"""
+"""Markdown that escaping would damage: code, formulas, escaped characters, addresses, and "the *n*th entry"."""
+_HTML = re.compile(rf"{_VERBATIM} | [<>&]", re.VERBOSE | re.DOTALL)
+_MARKUP_BY_ACCIDENT = re.compile(
+    rf"""{_VERBATIM}
+    | (?<=[\w)\]])\*(?=[\w(])                           # a product
+    | <(?!(?:br|hr|img|input|source|p|li|tr|td|th)\b)   # these tags need no end
+      (?=(?P<tag>[A-Za-z][\w-]*)(?:>|\s[^<>]*(?<!/)>)(?!.*</(?P=tag)>))
+    """,
+    re.VERBOSE | re.DOTALL | re.IGNORECASE,
+)
 
 
 def as_written(text: str) -> str:
@@ -33,8 +49,13 @@ def as_written_with_code(text: str) -> str:
 
 
 def without_html(markdown: str) -> str:
-    """Return Markdown in which tags are text. Code needs no escaping, and would show it."""
-    return _CODE_OR_WORDS.sub(lambda piece: piece["code"] or html.escape(piece[0], quote=False), markdown)
+    """Return Markdown in which tags are text. Code and formulas need no escaping, and would show it."""
+    return _HTML.sub(lambda found: found["verbatim"] or html.escape(found[0]), markdown)
+
+
+def without_accidental_markup(markdown: str) -> str:
+    """Return Markdown that shows the stars in 2*f+1 or 3*f+1, and a tag that is never closed, such as <term>."""
+    return _MARKUP_BY_ACCIDENT.sub(lambda found: found["verbatim"] or _escaped(found), markdown)
 
 
 def as_code_block(text: str) -> str:

@@ -26,7 +26,7 @@ _COMMENTS = {
     "deadline": "with its time zone, so that every computer agrees",
     "counts": 'which answer to a task counts: "best" (the default) or "latest"',
     "group_work": "needs a column Group in the class list",
-    "[points]": "other weights; 0 leaves a task out",
+    "[points]": "0 leaves a task out. Tell students: their notebooks still show the usual points",
     "[late]": "without this table, files after the deadline do not count",
     "percent_per_day": "of the points earned, for each day that has begun",
     "last_day": "later files do not count",

@@ -13,7 +13,12 @@ from raft_lab.course.lessons.answer_cells import BEGIN, END
 from raft_lab.course.lessons.nbgrader_cells import Json, code_cell, markdown_cell, nbgrader_metadata
 from raft_lab.tools.grading.marks.choices import line_with_options
 from raft_lab.tools.grading.own.declared import OwnTask
-from raft_lab.tools.grading.plain_text import as_code_block, as_written_with_code, without_html
+from raft_lab.tools.grading.plain_text import (
+    as_code_block,
+    as_written_with_code,
+    without_accidental_markup,
+    without_html,
+)
 
 ANSWER_CELL = re.compile(r"own-(?P<task>.+)-answer")
 _PLACE_OF_A_TASK = re.compile(r"(?:#\s*)?TASK:\s*(?P<task>\S+)", re.IGNORECASE)
@@ -82,12 +87,13 @@ def _cells_of(task: OwnTask, module: str, points: float) -> list[Json]:
     """Return the cells of a task: its text, and then its draft, its lab, or the place for a question's answer."""
     declared, check = task.declared, task.declared.check
     worth = f"{points:g} {inflected(points, 'point')}"
-    paragraphs = [f"## {as_written_with_code(declared.title)} ({worth})", declared.text]
+    paragraphs = [f"## {as_written_with_code(declared.title)} ({worth})", without_accidental_markup(declared.text)]
     importing = f"from {module} import {task.called}"
     if isinstance(check, Puzzle):
         cells = [code_cell(f"own-{declared.name}-lab", f"{importing}\n\n{task.called}.play()", {})]
         if check.hint:
-            hint = f"<details><summary>Hint</summary>\n\n{without_html(check.hint)}\n\n</details>"
+            words = without_accidental_markup(without_html(check.hint))
+            hint = f"<details><summary>Hint</summary>\n\n{words}\n\n</details>"
             cells.append(markdown_cell(f"own-{declared.name}-hint", hint))
     elif isinstance(check, Choice):
         paragraphs += [_options_of(check), check.instruction]

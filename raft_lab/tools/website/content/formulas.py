@@ -18,13 +18,23 @@ _CODE_OR_FORMULA = re.compile(
     | (?:\$\$|\\\\\[) (?P<displayed>(?:(?!\n\s*\n)[^`])+?) (?:\$\$|\\\\\])
     | (?P<environment> \\begin\{(?P<name>\w+\*?)\}.*?\\end\{(?P=name)\} )
     | \\\\\( (?P<in_parentheses>[^`\n]+?) \\\\\)
-    | \$ (?P<inline>(?:\\.|(?!\n\s*\n)[^$`\\])+) \$(?!\d)    # "$5 or $7" are prices
+    | \$ (?P<inline>(?>\\text\{[^{}\n]*\}|\\.|(?!\n\s*\n)[^$`\\])+) \$(?!\d)    # "$5 or $7" are prices
     """,
     re.VERBOSE | re.DOTALL | re.MULTILINE,
 )
 _PLACEHOLDER = re.compile(r"RaftLabFormula(\d+)x")  # only letters and digits, which Markdown never changes
 _WORDS_IN_A_FORMULA = re.compile(r"\\text\w*\{[^{}$]*\}")
-_SPACE_BELOW_A_ROW = re.compile(r"(?<=\\\\)\[-?[\d.]+ ?[a-z]{2}\]")
+_EQUIVALENTS = {
+    r"(?<=\\\\)\[-?[\d.]+ ?[a-z]{2}\]": "",  # the converter would print the length in \\[2pt]
+    r"\\[mh]box\b": r"\\text",
+    r"\\text\{([^{}$]*)\$([^$]+)\$([^{}$]*)\}": r"{\\text{\1}\2\\text{\3}}",
+    r"\\DeclareMathOperator(\*?)(\{\\\w+\})(\{[^{}]*\})": r"\\providecommand\2{\\operatorname\1\3}",
+    r"\\(begin|end)\{split\}": r"\\\1{aligned}",
+    r"\\begin\{eqnarray\*?\}": r"\\begin{darray}{rcl}",
+    r"\\end\{eqnarray\*?\}": r"\\end{darray}",
+}
+"""Patterns of LaTeX that Jupyter draws and the converter does not, each with its replacement."""
+_NUMBERED_ENVIRONMENT = re.compile(r"(\\(?:begin|end)\{(?:equation|align|alignat|gather|multline))\*?\}")
 
 
 class Formulas:
@@ -67,15 +77,25 @@ class Formulas:
     def _as_mathml(self, found: re.Match[str]) -> str:
         if found["dollar"]:
             return "$"
-        # Unlike LaTeX, Jupyter accepts a bare underscore in \text{commit_index}.
-        latex = _WORDS_IN_A_FORMULA.sub(lambda words: re.sub(r"(?<!\\)_", r"\\_", words[0]), _latex_of(found))
-        latex = _SPACE_BELOW_A_ROW.sub("", latex)  # the converter would print the length in \\[2pt]
+        latex = _for_the_converter(_latex_of(found))
         has_its_own_line = bool(found["displayed"] or found["environment"])
         try:
             return self._converter.convert_with_global_state(latex, displaystyle=has_its_own_line)
         except LatexError as error:
             self._warn(f"the formula {found[0]} cannot be drawn, so the page shows its source ({error})")
             return f"<code>{html.escape(found[0])}</code>"
+
+
+def _for_the_converter(latex: str) -> str:
+    """Return a notebook's formula in the part of LaTeX that the converter knows."""
+    for pattern, replacement in _EQUIVALENTS.items():
+        latex = re.sub(pattern, replacement, latex)
+    if r"\tag" in latex and not _NUMBERED_ENVIRONMENT.search(latex):
+        latex = rf"\begin{{equation}}{latex}\end{{equation}}"
+    if r"\label" not in latex:  # Jupyter adds no numbers, and ours could repeat one that the author gave with \tag
+        latex = _NUMBERED_ENVIRONMENT.sub(r"\1*}", latex)
+    # LaTeX refuses the bare underscore in \text{commit_index}, but its meaning is clear.
+    return _WORDS_IN_A_FORMULA.sub(lambda words: re.sub(r"(?<!\\)_", r"\\_", words[0]), latex)
 
 
 def _latex_of(found: re.Match[str]) -> str:
