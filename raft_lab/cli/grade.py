@@ -21,6 +21,11 @@ from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, Settings, 
 from raft_lab.tools.grading.assignment.settings_file import has_settings, read_settings
 from raft_lab.tools.grading.assignment.transaction import Transaction
 from raft_lab.tools.grading.assignment.updating import SAVED, Machines
+from raft_lab.tools.grading.assignment.wrong_folder import (
+    is_handed_out,
+    refuse_part_of_assignment,
+    refuse_students_code,
+)
 from raft_lab.tools.grading.classroom.dates import read_deadline, zoned
 from raft_lab.tools.grading.classroom.finding import find_student
 from raft_lab.tools.grading.register import Course
@@ -45,7 +50,7 @@ def run(options: argparse.Namespace) -> int:
         raise RaftLabError("--seed must not be negative")
     if grade_with_options.outputs_in(options).main and not options.downloads:
         # This path has students' files. Its assignment.toml could name code to run, so we never read that.
-        if _is_handed_out(options.folder) and not _is_autograder(options):
+        if is_handed_out(options.folder) and not _is_autograder(options):
             _refuse_other_places(options)
             command = own_command("grade", options.folder, "submissions.zip", "--gradescope", options.gradescope)
             raise RaftLabError(f"--gradescope needs a download, which may be an earlier one: {command}")
@@ -64,11 +69,13 @@ def run(options: argparse.Namespace) -> int:
 @contextmanager
 def opened(folder: Path) -> Iterator[tuple[Assignment, list[str]]]:
     """Provide an assignment, and a list for the lines to print. At the end, commit the changes and print the lines."""
-    with Transaction(folder / SAVED) as transaction:
+    refuse_part_of_assignment(folder)
+    with Transaction(folder / SAVED, home=folder) as transaction:
         for remark in transaction.remarks:
             say(remark)
         lines: list[str] = []
         try:
+            refuse_students_code(folder)
             yield Assignment(folder, transaction), lines
         except RaftLabError as error:
             message = str(error).removesuffix(_NOTHING_CHANGED).rstrip()
@@ -131,26 +138,25 @@ def _time_in(text: str, settings: Settings) -> datetime:
 # --- Slips ---
 
 
-def _is_handed_out(folder: Path) -> bool:
-    return has_settings(folder) and (folder / "students").is_dir()
-
-
 def _refuse_wrong_paths(options: argparse.Namespace) -> None:
     """Check that the first path is the assignment. Otherwise, suggest the command that was probably meant."""
     first, downloads = options.folder, options.downloads
     if has_settings(first) and _is_autograder(options):
         return
     for path in downloads:
-        if _is_handed_out(path) and has_settings(first):
-            raise RaftLabError(f"Both {first} and {path} have an {SETTINGS_FILE}. Name only one assignment.")
-        if has_settings(path) and not has_settings(first):
+        if has_settings(path) and has_settings(first):
+            raise RaftLabError(
+                f"Both {first} and {path} have an {SETTINGS_FILE}. Name only one assignment, and name it first. "
+                "If one of these folders is a student's work, delete that file there."
+            )
+        if is_handed_out(path):
             others = [other for other in (first, *downloads) if other != path]
             raise RaftLabError(f"The assignment's folder comes first: {_command(options, path, *others)}")
     if has_settings(first):
         return
     if first.name == SETTINGS_FILE:
         raise RaftLabError(f"Name the folder, and not its settings: {_command(options, first.parent, *downloads)}")
-    if downloads or not first.exists():
+    if downloads or not first.exists() or (first / SAVED).is_dir():
         raise RaftLabError(no_assignment(first))
     nearby = _assignments_nearby(first)
     command = _command(options, nearby[0] if len(nearby) == 1 else "FOLDER", first)
@@ -168,6 +174,8 @@ def _command(options: argparse.Namespace, *paths: Path | str) -> str:
 
 def no_assignment(folder: Path) -> str:
     """Return the message for a path that should be an assignment's folder, but is not."""
+    if (folder / SAVED).is_dir() and (folder / GRADES).is_file():
+        return f"{folder / SETTINGS_FILE} is missing. Restore it: it has your seed, extensions and corrections."
     problem = f"{folder} has no {SETTINGS_FILE}." if folder.is_dir() else f"There is no folder {folder}."
     if nearby := _assignments_nearby(folder):
         return f"{problem} The assignment's folder comes first. Did you mean {' or '.join(map(str, nearby))}?"
@@ -179,7 +187,7 @@ def _assignments_nearby(path: Path) -> list[Path]:
     """Return the assignments in the current folder or beside a path."""
     patterns = (SETTINGS_FILE, f"*/{SETTINGS_FILE}")
     files = [file for place in (path.parent, Path()) for pattern in patterns for file in place.glob(pattern)]
-    return sorted({file.resolve(): file.parent for file in files if _is_handed_out(file.parent)}.values())
+    return sorted({file.resolve(): file.parent for file in files if is_handed_out(file.parent)}.values())
 
 
 def _refuse_other_places(options: argparse.Namespace) -> None:

@@ -4,12 +4,15 @@ The list is published in the same transaction as the table. So each change is in
 add up to the table.
 """
 
+import csv
+import io
 import itertools
 from collections.abc import Collection, Iterator
 from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import printable
 from raft_lab.tools.grading.assignment.causes import HANDED_IN, causes_of, first_arrival, penalty_of
 from raft_lab.tools.grading.assignment.last_table import (
@@ -26,7 +29,7 @@ from raft_lab.tools.grading.assignment.last_table import (
 )
 from raft_lab.tools.grading.assignment.settings import Settings
 from raft_lab.tools.grading.assignment.transaction import Transaction
-from raft_lab.tools.grading.classroom.tables import as_csv, number
+from raft_lab.tools.grading.classroom.tables import as_csv, number, read_table
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredResults
 
@@ -230,6 +233,41 @@ def _keep_edits(transaction: Transaction, table: Path, old_rows: dict[str, Row],
             for column, text in line.items()
             if text and not any(_could_be_ours(text, column, row) for row in rows)
         ]
+    return _keep_copy(transaction, table, edits)
+
+
+def keep_edits_of_gradebook(transaction: Transaction, gradebook: Path, new_text: str, saved: Path) -> list[str]:
+    """If the gradebook has rows that we did not write, stage a copy and return a remark. Remember the `new_text`.
+
+    Its points are converted for the platform, so we compare it with a copy in `saved`, and not with the last table.
+    """
+    transaction.watch(gradebook)
+    ours = saved / gradebook.name
+    transaction.write(ours, new_text)
+    written = _rows_in(ours)
+    if not written:
+        return []
+    known = {_values_in(row) for row in [*written, *csv.reader(io.StringIO(new_text))]}
+    edits = [printable(f'"{", ".join(row):.80}"') for row in _rows_in(gradebook) if _values_in(row) not in known]
+    return _keep_copy(transaction, gradebook, edits)
+
+
+def _rows_in(file: Path) -> list[list[str]]:
+    """Return the rows of any table. If an edit has broken the table, each line counts as one cell."""
+    if not file.is_file():
+        return []
+    try:
+        return read_table(file, weight=lambda _: 0)
+    except RaftLabError:
+        return [[line] for line in file.read_text(encoding="utf-8", errors="replace").splitlines()]
+
+
+def _values_in(row: list[str]) -> tuple[str | float | None, ...]:
+    """Return a row's cells, whichever way a spreadsheet has written its numbers."""
+    return tuple(cell if number(cell) is None else number(cell) for cell in row)
+
+
+def _keep_copy(transaction: Transaction, table: Path, edits: list[str]) -> list[str]:
     if not edits:
         return []
     names = (table.with_stem(f"{table.stem}-edited-{count}") for count in itertools.count(1))

@@ -25,7 +25,7 @@ from raft_lab.tools.grading.classroom.finding import find_student, lasting_name
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.submissions.forms import READ, stem_of
-from raft_lab.tools.grading.submissions.inventory import fingerprint, inventory, pack, refuse_too_large
+from raft_lab.tools.grading.submissions.inventory import fingerprint, have_same_files, inventory, pack, refuse_too_large
 from raft_lab.tools.grading.submissions.listing import is_single_file
 from raft_lab.tools.grading.submissions.names import NOT_IN_NAMES_ON_WINDOWS, is_person, student_of
 
@@ -109,7 +109,7 @@ def all_downloads(
             owner = _owner(path, student, roster)
             content = fingerprint(path)
             candidates = [kept for kept in downloads if kept.student == owner and _can_have_notes(kept)]
-            download = next((kept for kept in candidates if _has_content(kept, content)), None)
+            download = next((kept for kept in candidates if _has_files_of(kept, path)), None)
             if download is None:
                 download = _copied(path, _place_for(path, content, owner, folder), owner, transaction)
         others = [other for other in downloads if other is not download]
@@ -124,21 +124,27 @@ def _kept_in(downloads: Path, roster: Roster | None) -> Iterator[Download]:
     for path in sorted(downloads.glob("[!.]*")):
         if (path / _NOTES).is_file():
             download = _read_notes(path / _NOTES, roster)
+            for file in sorted(path.glob("[!.]*")):
+                if READ.search(file.name) and normalize("NFC", file.name) not in (_NOTES, download.path.name):
+                    raise RaftLabError(f"{file} would not be graded there. Move it out of the assignment's folder.")
             if download.path.exists():
                 yield download
         elif path.is_dir() and re.search(r"-[0-9a-f]{8}$", path.name) and any(path.glob("[!.]*")):
-            raise RaftLabError(f"{path / _NOTES} is missing. Delete {path}, and grade that download again.")
+            raise _without_notes(path / _NOTES, "missing")
         elif any(path.glob("[!.]*")) or READ.search(path.name):
-            yield Download(path, _owner(path, "", roster), kept_at=path)
+            download = Download(path, kept_at=path)
+            with download.naming_errors():
+                owner = _owner(path, "", roster)
+            yield replace(download, student=owner)
 
 
 def _can_have_notes(download: Download) -> bool:
     return download.kept_at is not None and download.kept_at.parent.name != DOWNLOADS
 
 
-def _has_content(kept: Download, content: str) -> bool:
+def _has_files_of(kept: Download, path: Path) -> bool:
     with kept.naming_errors():
-        return fingerprint(kept.path) == content
+        return have_same_files(kept.path, path)
 
 
 def _is_copy(path: Path, kept: Download) -> bool:
@@ -244,4 +250,11 @@ def _read_notes(file: Path, roster: Roster | None) -> Download:
                 student = roster.listed_as(student_id if roster.students_called(student_id) else student)
             path = file.with_name(name)
             return Download(path, student, handed_in, _worksheets_in(file.parent), kept_at=path)
-    raise RaftLabError(f"{file} is damaged or from a newer version. Delete its folder, and grade that download again.")
+    raise _without_notes(file, "damaged or from a newer version")
+
+
+def _without_notes(file: Path, problem: str) -> RaftLabError:
+    """Return the error for unusable notes. Its advice deletes nothing, since we may have the only copy of the work."""
+    return RaftLabError(
+        f"{file} is {problem}. Move {file.parent} out of the assignment's folder, and grade the download in it again."
+    )

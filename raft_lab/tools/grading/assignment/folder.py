@@ -11,11 +11,11 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.terminal import own_command
-from raft_lab.tools.grading.assignment.changes import Changes, record_changes
+from raft_lab.tools.grading.assignment.changes import Changes, keep_edits_of_gradebook, record_changes
 from raft_lab.tools.grading.assignment.correcting import corrections_by_mark
 from raft_lab.tools.grading.assignment.downloads import all_downloads
 from raft_lab.tools.grading.assignment.hand_ins import hand_ins
-from raft_lab.tools.grading.assignment.last_table import Table, last_table
+from raft_lab.tools.grading.assignment.last_table import SAVED_TABLE, Table, last_table
 from raft_lab.tools.grading.assignment.outputs import BYTE_ORDER_MARK, Outputs, stage
 from raft_lab.tools.grading.assignment.own_copy import edited_originals
 from raft_lab.tools.grading.assignment.settings import CLASS_LIST, SETTINGS_FILE, Correction
@@ -107,6 +107,11 @@ class Assignment:
 
     def replace_class_list(self, file: Path) -> None:
         """Use a newer class list from now on."""
+        if (
+            file.name in (GRADES, GRADEBOOK, MISTAKES, CHANGES, SKIPPED)
+            and (file.parent / SAVED / SAVED_TABLE).exists()
+        ):
+            raise RaftLabError(f"{file} is a result of grading. --roster needs the class list from your platform.")
         roster = Roster(file)
         if self._roster:
             self._news += _differences(self._roster, roster, file, self.folder / self.settings.class_list)
@@ -197,7 +202,11 @@ class Assignment:
         saved, log = folder / SAVED, folder / CHANGES
         before = last_table(saved, log, outputs.table)
         changes = record_changes(transaction, results, self.settings, saved=saved, log=log, table=outputs.table)
-        has_new_tables = any(_text_in(file) != text for file, text in outputs.tables(results, roster).items())
+        tables = outputs.tables(results, roster)
+        has_new_tables = any(_text_in(file) != text for file, text in tables.items())
+        self._news += keep_edits_of_gradebook(
+            transaction, folder / GRADEBOOK, tables.get(folder / GRADEBOOK, ""), saved
+        )
         about_pages = stage(transaction, outputs, results, roster, student)
         for file in {folder / GRADEBOOK, folder / FEEDBACK} - {outputs.gradebook, outputs.feedback_zip}:
             has_new_tables |= file.exists()

@@ -19,7 +19,7 @@ from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.result_keys import grader_version
 from raft_lab.tools.grading.submissions.cache import CachedReader
 from raft_lab.tools.grading.submissions.folders import File, Folders
-from raft_lab.tools.grading.submissions.inventory import fingerprint
+from raft_lab.tools.grading.submissions.inventory import cache_key, have_same_files
 from raft_lab.tools.grading.submissions.left_out import LeftOut, Reason, never_listed
 from raft_lab.tools.grading.submissions.listing import is_single_file
 from raft_lab.tools.grading.submissions.one_student import files_of, names_of_work
@@ -135,7 +135,7 @@ def _read(
         left_out += never_listed(download.path, is_one_students=False)
         remarks = list(folders.doubts() if download.kept_at else folders.remarks())
 
-    cache_file = cache / f"{fingerprint(download.path)[:32]}-{grader_version()}.json.gz" if cache else None
+    cache_file = cache / f"{cache_key(download.path)[:32]}-{grader_version()}.json.gz" if cache else None
     reader = CachedReader(cache_file, programs)
     skipped = [Skipped(download.name, download.student, *file) for file in left_out]
     submissions = []
@@ -256,7 +256,7 @@ def _about_double_owners(downloads: Sequence[Download]) -> Iterator[str]:
     """Yield a remark if a file is given again for another student, perhaps to repair a wrong --student."""
     single_files = [download for download in downloads if is_single_file(download.path)]
     for new, kept in product(single_files, repeat=2):
-        if new.new_from and new.student != kept.student and fingerprint(new.path) == fingerprint(kept.path):
+        if new.new_from and new.student != kept.student and have_same_files(new.path, kept.path):
             yield f"The same file also counts for {kept.student}. If that is wrong, delete {kept.kept_at}."
 
 

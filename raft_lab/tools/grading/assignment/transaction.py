@@ -27,6 +27,7 @@ from filelock import FileLock, Timeout
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import replace_patiently, why_not_written, write_whole
+from raft_lab.base.words import printable
 
 FORMAT = "raft_lab transaction"
 VERSION = 1
@@ -78,13 +79,16 @@ class Transaction:
 
     Args:
         saved: the folder for the lock and the staged files. It is created if necessary.
+        home: if given, an earlier command's plan may change only files in this folder. The folder may be a copy, or
+            come from another person, so its plan's other paths cannot be trusted.
 
     Attributes:
         remarks: sentences for the instructor about an earlier command that was interrupted.
     """
 
-    def __init__(self, saved: Path) -> None:
+    def __init__(self, saved: Path, home: Path | None = None) -> None:
         self.remarks: list[str] = []
+        self._home = home
         self._staging = saved.resolve() / "staging"
         self._staged: dict[Path, Path | None] = {}  # by target; None stands for a removal
         self._watched: dict[Path, str] = {}
@@ -94,6 +98,8 @@ class Transaction:
     def __enter__(self) -> Self:
         with ExitStack() as at_exit:
             at_exit.enter_context(_locked(self._staging.parent))
+            if self._home:
+                self._refuse_plans_beyond(self._home)
             if (self._staging / _COMMITTED).exists():
                 self.remarks.append(_RECOVERED)
                 with _signals_deferred():
@@ -161,6 +167,16 @@ class Transaction:
         self._finish(plan)
         self._staged.clear()
         self._watched.clear()
+
+    def _refuse_plans_beyond(self, home: Path) -> None:
+        for file in filter(Path.exists, (self._staging / _COMMITTED, self._staging / _PLANNED)):
+            plan = _read_plan(file)
+            for path in [*(step.target for step in plan.steps), *plan.new_folders]:
+                if not path.resolve().is_relative_to(home.resolve()):
+                    raise RaftLabError(
+                        f"An interrupted command was about to change {printable(str(path))}, which is outside {home}. "
+                        f"If this is your own assignment, delete {file}, and repeat that command. Nothing was changed."
+                    )
 
     def _finish(self, plan: _Plan) -> None:
         """Take the remaining steps of the committed plan."""

@@ -4,7 +4,6 @@ import hashlib
 import shutil
 import stat
 import zipfile
-import zlib
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -74,27 +73,43 @@ def _is_hidden(name: str) -> bool:
 
 
 def fingerprint(root: Path) -> str:
-    """Return a hash of the names, sizes and checksums of a download's files.
-
-    A platform packs the same files differently each time. Their checksums stay equal, and a zip file lists them, so
-    nothing has to be unpacked.
-    """
-    items = list(inventory(root))
-    in_use = {item.parts[:depth] for item in items if item.parts[-1] for depth in range(len(item.parts))}
-    files_and_empty_folders = [item for item in items if item.parts[-1] or item.parts[:-1] not in in_use]
-    listed = sorted((item.parts, _size_and_checksum(item.content)) for item in files_and_empty_folders)
+    """Return a hash of the names and contents of a download's files. A platform packs them differently each time."""
+    listed = [(item.parts, _digest(item.content)) for item in _files_and_empty_folders(root)]
     return hashlib.sha256(ascii(listed).encode()).hexdigest()
 
 
-def _size_and_checksum(content: Path | Zipped | None) -> tuple[int, ...]:
-    """Return nothing for a file that is not read, for example because it is too large."""
-    if isinstance(content, Zipped) and content.size <= MAX_FILE_BYTES:
-        return content.size, content.header.CRC
+def have_same_files(first: Path, second: Path) -> bool:
+    """Return whether two downloads have the same fingerprint. This unpacks nothing after the first difference."""
+    ours, theirs = _files_and_empty_folders(first), _files_and_empty_folders(second)
+    if [item.parts for item in ours] != [item.parts for item in theirs]:
+        return False
+    return all(_digest(one.content) == _digest(other.content) for one, other in zip(ours, theirs, strict=True))
+
+
+def cache_key(root: Path) -> str:
+    """Return a hash that changes whenever a download does. Every command needs it, so a zip file is not unpacked."""
+    if root.is_dir():
+        return fingerprint(root)
+    with root.open("rb") as file:
+        content = hashlib.file_digest(file, "sha256").hexdigest()
+    return hashlib.sha256(ascii((root.name, content)).encode()).hexdigest()
+
+
+def _files_and_empty_folders(root: Path) -> list[Item]:
+    items = sorted(inventory(root), key=lambda item: item.parts)
+    in_use = {item.parts[:depth] for item in items if item.parts[-1] for depth in range(len(item.parts))}
+    return [item for item in items if item.parts[-1] or item.parts[:-1] not in in_use]
+
+
+def _digest(content: Path | Zipped | None) -> str:
+    """Return a hash of a file, or '' if it is never read, for example because it is too large."""
+    if content is None:
+        return ""
     with suppress(OSError):
-        if isinstance(content, Path) and content.stat().st_size <= MAX_FILE_BYTES:
-            data = content.read_bytes()
-            return len(data), zlib.crc32(data)
-    return ()
+        size = content.size if isinstance(content, Zipped) else content.stat().st_size
+        if size <= MAX_FILE_BYTES:
+            return hashlib.sha256(content.read_bytes()).hexdigest()
+    return ""
 
 
 def pack(folder: Path, target: Path, follow_links: bool) -> None:

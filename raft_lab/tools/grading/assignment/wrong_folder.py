@@ -1,0 +1,39 @@
+"""Notice a folder that is named as an assignment by mistake.
+
+Settings can name a file of tasks, which runs outside the sandbox. These checks catch slips. They cannot recognize a
+folder that imitates a whole assignment, because a real one may have come from any other computer.
+"""
+
+from pathlib import Path
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.tools.grading.assignment.downloads import DOWNLOADS
+from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE
+from raft_lab.tools.grading.assignment.settings_file import earlier_settings_in, has_settings, read_text
+
+_STUDENTS = "students"
+
+
+def is_handed_out(folder: Path) -> bool:
+    """Return whether a folder has both settings and the students' copies, as `assign` leaves it."""
+    return has_settings(folder) and (folder / _STUDENTS).is_dir()
+
+
+def refuse_part_of_assignment(folder: Path) -> None:
+    """Check that a folder is neither among the files that students get, nor among those that they have handed in."""
+    path = folder.resolve()
+    for part in (path, *path.parents):
+        if part.name in (_STUDENTS, DOWNLOADS) and has_settings(part.parent):
+            raise RaftLabError(
+                f"{folder} has students' files of the assignment {part.parent}, so it cannot be an assignment itself."
+            )
+
+
+def refuse_students_code(folder: Path) -> None:
+    """Check that a folder looks like an instructor's if its settings name code to run."""
+    file = folder / SETTINGS_FILE
+    if not is_handed_out(folder) and earlier_settings_in(read_text(folder), file).own_tasks:
+        raise RaftLabError(
+            f"{folder} has no folder {_STUDENTS}, so it may be a student's work. Its {SETTINGS_FILE} names code that "
+            f"would run outside the sandbox. If you wrote that file yourself, create {folder / _STUDENTS}."
+        )
