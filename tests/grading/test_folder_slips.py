@@ -1,6 +1,7 @@
 """An instructor names the wrong folder or file, or changes an assignment's files by hand."""
 
 import json
+import shutil
 import zipfile
 import zlib
 from pathlib import Path
@@ -67,6 +68,13 @@ def test_saving_the_gradebook_in_a_spreadsheet_is_no_edit():
 
 def test_the_grades_do_not_replace_the_class_list():
     assert "is a result of grading" in refusal("grade hw1 --roster hw1/grades.csv")
+
+
+def test_a_copy_with_another_title_says_that_the_old_work_counts():
+    file = shutil.copytree("hw1", Path("hw2")) / "assignment.toml"
+    file.write_bytes(file.read_bytes().replace(b"Homework 1", b"Homework 2"))
+    assert 'corrections of "Homework 1" now count for "Homework 2"' in run("grade hw2")
+    assert run("grade hw2") == "Nothing has changed.\n"
 
 
 def test_deleted_settings_are_named():

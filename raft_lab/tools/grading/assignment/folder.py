@@ -203,6 +203,7 @@ class Assignment:
         before = last_table(saved, log, outputs.table)
         changes = record_changes(transaction, results, self.settings, saved=saved, log=log, table=outputs.table)
         tables = outputs.tables(results, roster)
+        self._news += self._about_new_title(before)
         has_new_tables = any(_text_in(file) != text for file, text in tables.items())
         self._news += keep_edits_of_gradebook(
             transaction, folder / GRADEBOOK, tables.get(folder / GRADEBOOK, ""), saved
@@ -219,6 +220,17 @@ class Assignment:
         new = [remark for remark in remarks if remark not in old]
         news = [*self._news, *changes.remarks, *new, *about_pages]
         return Update(facts, marked, results, before, changes, outputs, has_new_tables, news, old, about_gradebook)
+
+    def _about_new_title(self, before: Table) -> Iterator[str]:
+        """Remember the title. Yield a remark if it has changed, since hw1/ may have been copied as hw2/."""
+        file, title = self.folder / SAVED / "title.txt", self.settings.title
+        earlier = _text_in(file)
+        self._transaction.write(file, title)
+        if earlier not in ("", title) and any(row.cells for row in before.rows.values()):
+            yield (
+                f'The downloads and corrections of "{earlier}" now count for "{title}". '
+                "If this is another assignment, make a new folder with `raft-lab assign` instead."
+            )
 
     def _outputs(self, gradescope: Path | None) -> tuple[Outputs, list[str]]:
         """Return the outputs that the class list allows. If it allows no gradebook, also return the reason."""
