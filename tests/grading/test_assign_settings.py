@@ -141,6 +141,14 @@ def test_an_edit_of_the_copy_is_never_replaced(assigning, without_manual):
     assert read_settings(HW1).course(HW1).points["tally"] == 8
 
 
+def test_assigning_again_does_not_give_away_later_homework(assigning, without_manual):
+    code = 'from raft_lab.course import Homework\nLATER = Homework("later", "Next week")'
+    TASKS.write_text(f'{code}\nLATER.question("q", "Q", "?", options=["1", "2"], right="1")', encoding="utf-8")
+    assigning("--lessons 01 --tasks my_tasks.py")
+    assigning("")
+    assert [file.name for file in HW1.glob("students/*.ipynb")] == ["01-leader-election.ipynb"]
+
+
 def test_tasks_that_read_another_file_stay_beside_it(assigning, without_manual):
     Path("points").write_text("8", encoding="utf-8")
     code = 'import pathlib\nPOINTS = {"tally": int(pathlib.Path(__file__).with_name("points").read_bytes())}'

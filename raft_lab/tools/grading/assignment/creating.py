@@ -100,6 +100,7 @@ def plan_for(folder: Path, options: Mapping[str, Any], roster: Path | None, task
         given["own_tasks"], copies = copied_tasks(tasks, folder)
     elif earlier.own_tasks:
         tasks = folder / earlier.own_tasks
+        given["lessons"] = given.get("lessons") or earlier.lessons  # "all lessons" would give away later homework
     if roster:
         given["class_list"] = _place_for_class_list(roster, folder, earlier)
         copies[folder / given["class_list"]] = roster.read_bytes()
