@@ -132,6 +132,8 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     counting = settings.max_points(course)
     if others := [task.name for lesson in lessons for task in course.tasks_of(lesson) if task.name not in counting]:
         lines.append(f"Tell students that these tasks in their notebooks do not count: {', '.join(others)}.")
+    if weights := [f"{name} = {points:g}" for name, points in counting.items() if points != course.points[name]]:
+        lines.append(f"Tell students these points, which their notebooks do not show: {', '.join(weights)}.")
     if seed != settings.seed:
         lines.append(f"nbgrader's notebooks in {plan.folder / 'source'} keep their earlier seed.")
     return lines

@@ -149,6 +149,12 @@ def test_assigning_again_does_not_give_away_later_homework(assigning, without_ma
     assert [file.name for file in HW1.glob("students/*.ipynb")] == ["01-leader-election.ipynb"]
 
 
+def test_points_that_the_notebooks_do_not_show_are_named(assigning, without_manual):
+    assigning("--lessons 01")
+    (HW1 / "assignment.toml").write_text(f"{read_text(HW1)}[points]\ntally = 9\n", encoding="utf-8")
+    assert "which their notebooks do not show: tally = 9." in assigning("--lessons 01")
+
+
 def test_tasks_that_read_another_file_stay_beside_it(assigning, without_manual):
     Path("points").write_text("8", encoding="utf-8")
     code = 'import pathlib\nPOINTS = {"tally": int(pathlib.Path(__file__).with_name("points").read_bytes())}'
