@@ -168,3 +168,10 @@ def test_an_own_lesson_without_tasks_is_only_handed_out(assigning, without_manua
     TASKS.write_text('from raft_lab.course import Homework\nTEXT = Homework("reading", notebook="text.ipynb")', "utf-8")
     assert "with nothing to hand in" in assigning("--lessons reading --tasks my_tasks.py")
     assert (HW1 / "students/reading.ipynb").is_file()
+
+
+def test_the_students_folder_cannot_become_an_assignment(assigning, without_manual):
+    assigning("--lessons 01")
+    before = set(HW1.rglob("*"))
+    assert main(["assign", "hw1/students", "--lessons", "01"]) != 0
+    assert set(HW1.rglob("*")) == before

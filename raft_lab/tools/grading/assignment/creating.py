@@ -22,6 +22,7 @@ from raft_lab.tools.grading.assignment.settings_file import has_settings, read_t
 from raft_lab.tools.grading.assignment.settings_text import statement, text_of, with_setting
 from raft_lab.tools.grading.assignment.transaction import Transaction
 from raft_lab.tools.grading.assignment.updating import SAVED
+from raft_lab.tools.grading.assignment.wrong_folder import refuse_part_of_assignment
 from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.classroom.dates import zoned
 from raft_lab.tools.grading.own.loading import course_of
@@ -61,7 +62,7 @@ class Plan:
     def save(self) -> None:
         """Write the settings and the copies together."""
         file = self.folder / SETTINGS_FILE
-        with Transaction(self.folder / SAVED) as transaction:
+        with Transaction(self.folder / SAVED, home=self.folder) as transaction:
             transaction.watch(file)
             if _text_in(self.folder) != self.earlier_text:
                 raise RaftLabError(f"{file} was changed while this command ran, so run it again")
@@ -83,6 +84,7 @@ def plan_for(folder: Path, options: Mapping[str, Any], roster: Path | None, task
     Raises:
         RaftLabError: the options have a mistake, or contradict the folder's settings.
     """
+    refuse_part_of_assignment(folder)
     refuse_unwritable(folder, folder=True)
     text = _text_in(folder)
     earlier = settings_in(text, folder / SETTINGS_FILE) if text else Settings(title=title_from(folder))
