@@ -17,7 +17,7 @@ import pytest
 
 import needs
 from course.answer_cells import solved
-from grading.own_tasks import EXAMPLE, LESSONS, blocks, filled_in, hand_in, kernel_in, write_example
+from grading.own_tasks import EXAMPLE, LESSONS, filled_in, hand_in, kernel_in, write_example
 from grading.test_nbgrader import GENERATE, nbgrader, run
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
@@ -85,8 +85,9 @@ def work_through(students: Path) -> dict:
 def term(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("term")
     write_example(folder)
-    assigning, grading = blocks("sh")
-    command(folder, assigning)
+    options = "--tasks my_tasks.py --lessons homework-1 --seed 20260901"
+    grading = f"raft-lab grade submissions/ {options} --out grades.csv --reports reports/"
+    command(folder, f"raft-lab assign course/ {options}")
     students, submissions = folder / "course" / "students", folder / "submissions"
     saved = work_through(students)
     hand_in(submissions / "ada" / HOMEWORK, saved)

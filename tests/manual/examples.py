@@ -4,6 +4,7 @@
 |---|---|
 | nothing | Python runs. In `sh`, every line must be a `raft-lab` command, and runs. |
 | `<!-- file: s1.log -->` | The block is written to that file. |
+| `<!-- uncomment in: a.toml -->` | That file has the block's lines as comments, and their `#` is removed. |
 | `<!-- exit: 1 -->` | Each command of the block ends with this exit code. |
 | `<!-- raises: RaftLabError -->` | The Python block raises this error, which becomes its output. |
 | `<!-- only raft-lab: WHY -->` | The `raft-lab` lines run, and the block's other lines do not. |
@@ -24,7 +25,17 @@ from typing import Any
 
 import mistune
 
-COMMENTS = ("file", "exit", "raises", "only raft-lab", "tested in", "all tested in", "not run", "output")
+COMMENTS = (
+    "file",
+    "uncomment in",
+    "exit",
+    "raises",
+    "only raft-lab",
+    "tested in",
+    "all tested in",
+    "not run",
+    "output",
+)
 DATA = {"text", "json", "jsonl", "yaml", "toml", "ini", "csv", "edn", "clojure", "html", "markdown", "diff", "mermaid"}
 OTHER_PROGRAMS = {"go", "java", "rust", "c", "cpp", "js", "javascript"}
 

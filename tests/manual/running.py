@@ -12,6 +12,7 @@ import importlib
 import io
 import linecache
 import os
+import re
 import subprocess
 import sys
 import traceback
@@ -61,7 +62,7 @@ def check_page(page: Path, folder: Path) -> None:
 
 
 def _check_form(example: Example) -> None:
-    for comment in ("file", "exit", "raises", "only raft-lab", "tested in", "not run"):
+    for comment in ("file", "uncomment in", "exit", "raises", "only raft-lab", "tested in", "not run"):
         if example.comments.get(comment) == "":
             raise example.error(f"The comment `{comment}` needs a colon and a value.")
     for test in example.named_tests:
@@ -104,6 +105,8 @@ def _run_page(page: Path) -> None:
     for number, example in enumerate(examples_of(page.read_text(encoding="utf-8"))):
         if "file" in example.comments:
             _write_file(example)
+        elif "uncomment in" in example.comments:
+            _uncomment(example)
         elif example.runs and example.language == "python":
             _compare(example, _run_python(example, f"<example {number}>", vars(notebook)))
         elif example.runs:
@@ -117,6 +120,16 @@ def _write_file(example: Example) -> None:
     if example.code.startswith("#!"):
         path.chmod(0o755)
     importlib.invalidate_caches()
+
+
+def _uncomment(example: Example) -> None:
+    path = Path(example.comments["uncomment in"])
+    text = path.read_text(encoding="utf-8")
+    for line in example.code.splitlines():
+        text, count = re.subn(rf"(?m)^# (?={re.escape(line)}\s)", "", text)
+        if count != 1:
+            raise example.error(f"{path} has {count} comments with the line: {line}")
+    path.write_text(text, encoding="utf-8")
 
 
 def _run_python(example: Example, name: str, namespace: dict[str, Any]) -> str:

@@ -10,6 +10,8 @@ from raft_lab.game import links
 from raft_lab.histories.formats import own_json
 from raft_lab.sim.saved import share, trace
 from raft_lab.tools.grading import results
+from raft_lab.tools.grading.assignment import downloads
+from raft_lab.tools.grading.marks import saved
 from raft_lab.tools.serve import journal
 
 PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "file-formats.md").read_text(encoding="utf-8")
@@ -22,6 +24,9 @@ def test_the_table_has_the_versions_of_the_code() -> None:
         "link to the game": str(links.VERSION),
         "history": str(own_json.VERSION),
         "data folder": str(journal.VERSION),
+        "settings": "that of raft_lab",
+        "kept download": str(downloads.VERSION),
+        "saved marks": str(saved.VERSION),
         "grading result": str(results.VERSION),
         "file in `my_raft`": str(saving.FORMAT),
         "record in a notebook": re.search(r"record-(\d+)", Record("tally", "").html())[1],
