@@ -1,4 +1,4 @@
-"""The page about an instructor's own tasks is true: its code and its commands run as they are written."""
+"""The code on the page about own tasks runs as it is written. tests/manual runs its commands."""
 
 import contextlib
 import csv
