@@ -189,13 +189,16 @@ def test_an_unreadable_file_is_named_until_a_later_one_replaces_it():
 @pytest.mark.parametrize(
     ("letters", "counts", "points", "needs_a_look"),
     [
-        ({EARLY: "A", IN_TIME: "B"}, "best", 2, False),  # as if only the last file had been downloaded
+        ({EARLY: "A", IN_TIME: "B"}, "best", 2, True),  # the pages may have gone out early
         ({EARLY: "B", IN_TIME: "A"}, "best", 0, False),
         ({"": "A", IN_TIME: "B"}, "best", 0, True),
         ({EARLY: "B", IN_TIME: "b"}, "best", 2, False),
-        ({EARLY: "A", IN_TIME: "B"}, "latest", 2, False),
-        ({IN_TIME: "A", DAY_1: "B"}, "best", 0, False),
-        ({IN_TIME: "A", DAY_1: "B"}, "latest", 0, False),
+        ({EARLY: "A", IN_TIME: "B"}, "latest", 2, True),
+        ({IN_TIME: "A", DAY_1: "B"}, "best", 0, True),
+        ({IN_TIME: "A", DAY_1: "C"}, "best", 0, False),
+        ({DAY_1: "A", "2026-10-06 18:00": "B"}, "best", 0, True),
+        ({DAY_1: "A", "": "B"}, "best", 2, True),
+        ({IN_TIME: "A", DAY_1: "B"}, "latest", 0, True),
         ({IN_TIME: "B", DAY_1: "A"}, "best", 2, False),
         ({IN_TIME: "", DAY_1: "B"}, "best", 1.8, False),
     ],
@@ -204,6 +207,16 @@ def test_trying_several_options_of_a_question_does_not_pay(letters, counts, poin
     work = [option(when, letter) for when, letter in letters.items()]
     (mark,) = ada(*work, course=QUESTIONS, exercises=(), counts=counts).marks
     assert (mark.points, mark.needs_a_look()) == (points, needs_a_look)
+
+
+@pytest.mark.parametrize(
+    ("sender", "counts", "points"), [("Ada", "best", 0), ("Ada", "latest", 2), ("Ben", "best", 0), ("Ben", "latest", 0)]
+)
+def test_a_second_try_with_an_extension_or_by_a_partner_needs_a_look(roster, sender, counts, points):
+    work = option(IN_TIME, "A"), option(DAY_1, "B", sender)
+    rules = {"group_work": True, "counts": counts, "extensions": {"ada": at("2026-10-08T23:59-05:00")}}
+    (mark,) = ada(*work, course=QUESTIONS, exercises=(), roster=roster, **rules).marks
+    assert (mark.points, mark.needs_a_look()) == (points, True)
 
 
 def test_a_group_that_tries_several_options_is_named(roster):

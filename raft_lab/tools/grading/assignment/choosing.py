@@ -18,7 +18,9 @@ from raft_lab.tools.grading.scores import NO_ANSWERS, Account, ScoredMark
 from raft_lab.tools.grading.submissions.submission import Submission
 
 BEST_AFTER_PENALTY = "The exercise was handed in more than once; the best result after the late penalty counts."
-NO_SECOND_TRY = "A late file cannot change an earlier answer to a question."
+NO_SECOND_TRY = "After the deadline of the class, a new file cannot change an earlier answer to a question."
+RIGHT_TOO_LATE = "A file after the deadline of the class has the right answer. It counts only if an instructor agrees."
+RIGHT_AFTER_WRONG = "This answer replaces a wrong one. An instructor should check that it came before any feedback."
 GROUP_DISAGREES = "The group has handed in different answers. The best one counts, so an instructor should look at it."
 
 
@@ -86,15 +88,10 @@ def counting_mark(hand_ins: Sequence[Dated], name: str, task: Task | None, weigh
         for mark in one.result.marks
         if mark.exercise == name
     ]
-    senders = dict.fromkeys(hand_in.sender for hand_in in hand_ins)
-    chosen = [_chosen([one for one in attempts if one.hand_in.sender == sender], task, latest) for sender in senders]
-    best = _best(chosen)
-    if (
-        task
-        and isinstance(task.exercise, Choice)
-        and len({one.mark.passed for one in chosen if one.is_counted_answer}) > 1
-    ):
-        best = best.changed(shown=GROUP_DISAGREES)
+    if task and isinstance(task.exercise, Choice):
+        best = _without_second_tries(attempts, task, latest)
+    else:
+        best = _best(_chosen_for_each_sender(attempts, task, latest))
     hashes = sorted({_hash_of(attempt) for attempt in attempts if attempt.has_answer})
     return _scored(best, weight, all_answers=" ".join(hashes) or NO_ANSWERS)
 
@@ -106,6 +103,39 @@ def _has_answer(hand_in: Submission, mark: Mark, task: Task | None) -> bool:
     if mark.doubt is Doubt.SKIPPED:
         return bool(mark.source)
     return mark.started and bool(mark.notebook)
+
+
+def _without_second_tries(attempts: list[_Attempt], task: Task, latest: bool) -> _Attempt:
+    """Return the attempt that counts for a question, whose answer a student's page gives away.
+
+    Pages usually go out after the deadline of the class. From then on, neither a student nor a partner can change an
+    answer, except within an extension if the `latest` answer counts. Only the instructor knows when the pages really
+    went out, so each change from wrong to right needs a look.
+    """
+    answers = [one for one in attempts if one.is_counted_answer]
+
+    def is_second_try(attempt: _Attempt) -> bool:
+        lateness = attempt.hand_in.lateness
+        is_closed = lateness.days_late > 0 if latest else lateness.is_late_for_class
+        return is_closed and attempt.is_counted_answer and any(attempt.hand_in.is_after(one.hand_in) for one in answers)
+
+    chosen = _chosen_for_each_sender([one for one in attempts if not is_second_try(one)] or attempts, task, latest)
+    best = _best(chosen)
+    if any(map(is_second_try, answers)):
+        best = _with_note(best, NO_SECOND_TRY)
+    if len({one.mark.passed for one in chosen if one.is_counted_answer}) > 1:
+        return best.changed(shown=GROUP_DISAGREES)
+    if best.mark.passed:
+        if any(not one.mark.passed and not is_second_try(one) for one in answers):
+            return best.changed(shown=RIGHT_AFTER_WRONG)
+    elif any(one.points and not best.hand_in.is_after(one.hand_in) for one in answers):
+        return best.changed(shown=best.mark.shown or RIGHT_TOO_LATE)
+    return best
+
+
+def _chosen_for_each_sender(attempts: list[_Attempt], task: Task | None, latest: bool) -> list[_Attempt]:
+    senders = dict.fromkeys(one.hand_in.sender for one in attempts)
+    return [_chosen([one for one in attempts if one.hand_in.sender == sender], task, latest) for sender in senders]
 
 
 def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attempt:
@@ -142,9 +172,7 @@ def _answer_to_question(answers: list[_Attempt], task: Task, choice: Choice) -> 
     if len(counting) > 1:
         files = [file for one in reversed(counting) for file in one.hand_in.files.notebooks if answer_in(task, file)]
         answer = answer._replace(mark=mark_of_choice(task, choice, files))
-    if len(counting) < len(least_late) and not fewest_days:
-        answer = _with_note(answer, THE_LATEST)
-    return _with_note(answer, NO_SECOND_TRY) if len(least_late) < len(answers) else answer
+    return _with_note(answer, THE_LATEST) if len(counting) < len(least_late) else answer
 
 
 def _latest(attempts: list[_Attempt]) -> list[_Attempt]:

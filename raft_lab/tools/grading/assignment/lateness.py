@@ -30,6 +30,7 @@ class Lateness(NamedTuple):
         has_extension: whether that deadline is later than the one of the class.
         is_unknown: whether nothing tells if it came in time. Then it counts as on time.
         is_late: whether it came after the deadline and its grace. Without a deadline, only Canvas can say so.
+        is_late_for_class: whether it would be late without an extension.
         counts: whether it can earn points.
         days_late: for how many days there is a penalty.
         percent_off: that penalty.
@@ -40,6 +41,7 @@ class Lateness(NamedTuple):
     has_extension: bool = False
     is_unknown: bool = False
     is_late: bool = False
+    is_late_for_class: bool = False
     counts: bool = True
     days_late: int = 0
     percent_off: float = 0.0
@@ -111,7 +113,10 @@ class Deadlines:
         return self._lateness(hand_in.student, reported_time(hand_in))
 
     def _lateness(self, filed_as: str, reported: str) -> Lateness:
-        extension = self._extension_for(filed_as)
+        lateness = self._lateness_with(self._extension_for(filed_as), reported)
+        return lateness._replace(is_late_for_class=self._lateness_with(None, reported).is_late)
+
+    def _lateness_with(self, extension: datetime | None, reported: str) -> Lateness:
         due = extension or self._settings.deadline
         lateness = Lateness(due=as_text(due) if due else "", has_extension=bool(extension))
         if reported == LATE and not extension:  # Canvas's mark is about the deadline of the class
@@ -140,7 +145,8 @@ class Deadlines:
         if not (due and when.tzinfo and _zones_differ_by_summer_time(due, when)):
             return False
         on_its_own_clock = self._lateness(hand_in.student, as_text(when))
-        return on_its_own_clock._replace(time="") != self.lateness(hand_in)._replace(time="")
+        actual = self.lateness(hand_in)
+        return on_its_own_clock._replace(time=actual.time, is_late_for_class=actual.is_late_for_class) != actual
 
     def _extension_for(self, filed_as: str) -> datetime | None:
         """Return the extension for the files with this name. A group has the latest one of its members."""
