@@ -167,7 +167,7 @@ def test_a_newer_class_list_is_kept_and_moodle_gets_a_zip_of_current_pages():
     run("correct hw1 ben may-write 1 'In class'")
 
     assert "The new class list adds Omar.\nThe new class list lacks Cleo." in said
-    assert list(points()) == ["Ada", "Ben", "Noor", "Omar"]
+    assert list(points()) == ["Ada", "Ben", "Noor", "Omar", "Cleo"]
     with zipfile.ZipFile("hw1/feedback.zip") as feedback:
         assert b"In class" in feedback.read("Ben_502_assignsubmission_file_/report.html")
 

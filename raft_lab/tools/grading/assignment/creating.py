@@ -25,6 +25,8 @@ from raft_lab.tools.grading.assignment.updating import SAVED
 from raft_lab.tools.grading.assignment.wrong_folder import refuse_part_of_assignment
 from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.classroom.dates import zoned
+from raft_lab.tools.grading.classroom.newer_list import merged
+from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.register import Course
 
@@ -106,6 +108,8 @@ def plan_for(folder: Path, options: Mapping[str, Any], roster: Path | None, task
     if roster:
         given["class_list"] = _place_for_class_list(roster, folder, earlier)
         copies[folder / given["class_list"]] = roster.read_bytes()
+        if earlier.quiz and (folder / earlier.class_list).is_file():
+            copies[folder / earlier.class_list] = merged(Roster(folder / earlier.class_list), roster).content
 
     plan = Plan(folder, replace(earlier, **given), course, tasks, class_list, text, files={**copies})
     if text:
@@ -179,5 +183,7 @@ def _add_to_earlier(plan: Plan, earlier: Settings, given: Mapping[str, Any]) -> 
         copy = plan.folder / name
         if copy in plan.files and plan.files[copy] != copy.read_bytes():
             plan.remarks.append(f"{copy} was replaced with the file that you named.")
+            if name == earlier.class_list:
+                plan.remarks.append("If that file lacks any students, they keep their rows and their grades.")
     if differing:
         plan.files[file] = text

@@ -36,6 +36,7 @@ from raft_lab.tools.grading.assignment.updating import (
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant
+from raft_lab.tools.grading.classroom.newer_list import NewerList, merged
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.grader import Marked
 from raft_lab.tools.grading.long_lists import listed
@@ -106,18 +107,20 @@ class Assignment:
             self._roster = Roster(folder / self.settings.class_list)
 
     def replace_class_list(self, file: Path) -> None:
-        """Use a newer class list from now on."""
+        """Use a newer class list from now on. Students whom it lacks keep their rows."""
         if (
             file.name in (GRADES, GRADEBOOK, MISTAKES, CHANGES, SKIPPED)
             and (file.parent / SAVED / SAVED_TABLE).exists()
         ):
             raise RaftLabError(f"{file} is a result of grading. --roster needs the class list from your platform.")
-        roster = Roster(file)
         if self._roster:
-            self._news += _differences(self._roster, roster, file, self.folder / self.settings.class_list)
+            newer = merged(self._roster, file)
+            self._news += _differences(self._roster, newer, file, self.folder / self.settings.class_list)
+            roster, content = newer.roster, newer.content
         else:
+            roster, content = Roster(file), file.read_bytes()
             self._news.append(f"The class list is now in {self.folder / CLASS_LIST}.")
-        self._transaction.write(self.folder / CLASS_LIST, file.read_bytes())
+        self._transaction.write(self.folder / CLASS_LIST, content)
         if self.settings.class_list != CLASS_LIST:  # other assignments may share that file, so it stays as it is
             self._edit_settings(with_setting(self._text, "class_list", CLASS_LIST))
         self._roster = roster
@@ -257,10 +260,11 @@ def _text_in(file: Path) -> str:
     return file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
 
 
-def _differences(old: Roster, new: Roster, given: Path, kept: Path) -> Iterator[str]:
-    """Yield what a newer class list changes. Refuse one that seems to be for another class or section."""
-    gone, added = _missing_from(new, old), _missing_from(old, new)
-    if len(gone) > len(old.rows) / 2:
+def _differences(old: Roster, newer: NewerList, given: Path, kept: Path) -> Iterator[str]:
+    """Yield what a newer class list changes. Refuse one that seems to be for another class."""
+    new, gone, added = newer.roster, newer.kept, newer.added
+    is_a_section = new.titles == old.titles and len(added) < len(old.rows) - len(gone)
+    if len(gone) > len(old.rows) / 2 and not is_a_section:
         raise RaftLabError(
             f"{given} lacks {len(gone)} of the {len(old.rows)} students, such as {gone[0]}. "
             f"If it really is the whole class, copy it to {kept}."
@@ -268,7 +272,12 @@ def _differences(old: Roster, new: Roster, given: Path, kept: Path) -> Iterator[
     if added:
         yield f"The new class list adds {listed(added, _MAX_NAMES)}."
     if gone:
-        yield f"The new class list lacks {listed(gone, _MAX_NAMES)}. Any work that was handed in stays in the table."
+        yield (
+            f"The new class list lacks {listed(gone, _MAX_NAMES)}. They stay in {CLASS_LIST} and keep their grades. "
+            "If the import does not know a student who has left, skip that line."
+        )
+    if renamed := [f"{before} is now {now}" for before, now in newer.renamed.items()]:
+        yield f"The new class list has other names: {listed(renamed, _MAX_NAMES)}."
     if "deadline" not in new.titles and listed_deadlines(old, UTC):
         raise RaftLabError(
             f"{given} lacks the column Deadline, so students would lose their extensions. "
@@ -276,9 +285,3 @@ def _differences(old: Roster, new: Roster, given: Path, kept: Path) -> Iterator[
         )
     if not gone and not added and old.rows != new.rows:
         yield "The new class list has the same students."
-
-
-def _missing_from(roster: Roster, other: Roster) -> list[str]:
-    """Return the students on the `other` list whom this one knows neither by name nor by ID."""
-    other_names = [student for student in other.rows if not roster.students_called(student)]
-    return [student for student in other_names if not roster.students_called(lasting_name(student, other))]

@@ -55,6 +55,9 @@ class Platform(StrEnum):
     UNKNOWN = ""
 
 
+NUMBER_COLUMNS = {Platform.CANVAS: "id", Platform.MOODLE: "identifier"}  # these numbers are also in the files' names
+
+
 class Person(NamedTuple):
     """A student on the list: the name, given name first, and all IDs and email addresses."""
 
@@ -97,8 +100,10 @@ class ClassList:
 
     Args:
         path: the file.
+        table: rows to use instead of those in the file, the header first.
 
     Attributes:
+        table: the header and all rows, including those that are not about a student.
         header: the names of the columns.
         titles: the same in lower case.
         platform: the platform that exported the list.
@@ -115,9 +120,10 @@ class ClassList:
             or gives two students the same ID.
     """
 
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, table: list[Row] | None = None) -> None:
         self._path = path
-        self.header, *rows = read_table(path, _weight_in_header)
+        self.table = table or read_table(path, _weight_in_header)
+        self.header, *rows = self.table
         self.titles = [normalize("NFKC", title).casefold() for title in self.header]
         self.platform = _platform_with(self.titles)
         self.canvas_assignments = _canvas_assignments(self.header, rows) if self.platform is Platform.CANVAS else []
@@ -154,6 +160,11 @@ class ClassList:
         columns.sort(key=lambda column: plain(self.header[column]))
         cells = (normalize("NFKC", restored_text(self.rows[student][column])) for column in columns)
         return [comparable_id(cell) for cell in cells if _is_an_id(cell)]
+
+    def is_unknown_to_platform(self, student: str) -> bool:
+        """Return whether a student's row lacks the platform's number, as one that was kept from another list does."""
+        title = NUMBER_COLUMNS.get(self.platform)
+        return title is not None and not self.by_title(self.rows[student])[title]
 
     def _with_restored_ids(self, row: Row) -> Row:
         return [restored_id(cell) if column in self.id_columns else cell for column, cell in enumerate(row)]
@@ -249,6 +260,8 @@ def _is_an_id(cell: str) -> bool:
 
 
 def _groups_in(cell: str) -> list[str]:
+    if "unable to make submissions" in cell:  # Moodle says this about a student in no group, or in several
+        return []
     groups = restored_id(normalize("NFKC", cell)).split(",")
     return [group.strip().casefold() for group in groups if plain(group) not in _NO_GROUP]
 

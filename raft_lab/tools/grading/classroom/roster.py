@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from raft_lab.tools.grading.classroom.class_list import ClassList, Platform, comparable_id
+from raft_lab.tools.grading.classroom.class_list import NUMBER_COLUMNS, ClassList, Platform, Row, comparable_id
 from raft_lab.tools.grading.classroom.tables import restored_id
 from raft_lab.tools.grading.reporting import gradebook
 from raft_lab.tools.grading.results import Results
@@ -15,7 +15,6 @@ from raft_lab.tools.grading.submissions.names import fits_damaged, may_be_called
 
 _GROUP_NAME = re.compile(r"(project|lab)?[ _]?(group|team|gruppe)[ _]?(\d+|[a-z])", re.IGNORECASE)
 _VERSION = re.compile(r"0?\d")  # the number in ada_2 is not an ID
-_NUMBER_COLUMNS = {Platform.CANVAS: "id", Platform.MOODLE: "identifier"}  # these numbers are also in the files' names
 
 
 class _NameAndId(NamedTuple):
@@ -47,8 +46,8 @@ class _NameAndId(NamedTuple):
 class Roster(ClassList):
     """A class list that can match the names of submissions with its students. See `ClassList` for what it has read."""
 
-    def __init__(self, path: Path) -> None:
-        super().__init__(path)
+    def __init__(self, path: Path, table: list[Row] | None = None) -> None:
+        super().__init__(path, table)
         self._by_spelling: dict[str, list[str]] = {}
         self._by_id: dict[str, list[str]] = {}
         for student, person in self.people.items():
@@ -57,7 +56,7 @@ class Roster(ClassList):
             for identifier in set(map(comparable_id, person.ids)):
                 self._by_id.setdefault(identifier, []).append(student)
         self._by_platforms_number: dict[str, list[str]] = {}
-        if title := _NUMBER_COLUMNS.get(self.platform):
+        if title := NUMBER_COLUMNS.get(self.platform):
             for student, row in self.rows.items():
                 number = re.sub(r"^\D+", "", row[self.titles.index(title)])  # Moodle writes "Participant 501"
                 self._by_platforms_number.setdefault(number, []).append(student)
@@ -103,6 +102,8 @@ class Roster(ClassList):
             return []  # the number is only that of the member who handed in
         by_id = self._with_id_of(submission)
         if self._is_decided_by_id(submission):
+            if not by_id:
+                return list(filter(self.is_unknown_to_platform, self._exactly(submission.name)))
             return [] if self._contradiction(submission) else by_id
         # The number may be from another system and equal an ID by chance, so the name must not contradict it.
         by_name = self._exactly(submission.name) or self._despite_damage(submission.name)
