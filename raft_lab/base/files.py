@@ -133,6 +133,11 @@ def write_whole(path: str | PathLike[str], text: str | bytes) -> Path:
     return path
 
 
+def relative_path(path: Path, start: Path) -> str:
+    """Return the way from `start` to `path` with forward slashes. If they are on different drives, return `path`."""
+    return Path(os.path.relpath(path, start) if path.drive == start.drive else path).as_posix()
+
+
 def why_not_written(target: Path, size: int) -> str:
     """Return why a file of `size` bytes must not be written to `target`, or ''."""
     if size > MAX_FILE_BYTES:
@@ -163,7 +168,7 @@ def _write_through_draft(target: Path, data: bytes) -> None:
 
 
 def replace_patiently(draft: Path, target: Path) -> None:
-    """Try for about a second: on Windows, no file can be replaced while a virus scanner or Excel has it open."""
+    """Replace a file. Keep trying for about a second, because Windows refuses while a virus scanner has it open."""
     for _ in range(20):
         with contextlib.suppress(PermissionError):
             draft.replace(target)

@@ -46,7 +46,7 @@ def test_a_students_file_of_tasks_does_not_run(command, message):
 def test_an_earlier_plan_changes_nothing_outside_the_folder(name):
     Path("other").mkdir()
     plan = {"steps": [["../../../other", "", True]], "new_folders": ["../../../other"]}
-    write(f"hw1/.saved/staging/{name}", json.dumps({"format": transaction.FORMAT, "version": 1, **plan}))
+    write(f"hw1/.saved/staging/{name}", transaction.FORMAT.text(plan))
     assert "which is outside hw1" in refusal("grade hw1")
     assert Path("other").exists()
 

@@ -12,13 +12,14 @@ The parts, in the order in which homework passes through them:
     classroom/         the class list, deadlines and corrections
     grader.py          the marks of the whole class
     workers.py         the processes or the Dask cluster that grade
-    result_keys.py     whether a saved result is still valid
+    result_keys.py     whether a saved mark or result is still valid
     marks/             the mark for one task in a notebook
     sandbox/           the process in which an answer runs
     levels/            the mark for a program
     results.py         marks and results, and their tables and files
     scores.py          results after deadlines, weights and corrections
     plain_text.py      names, titles and options in a Markdown cell, as they were written
+    json_format.py     the name and version in each file that a command leaves for the next
     long_lists.py      how a remark names many files or tasks
     reporting/         web pages, the gradebook, and equal answers
 """

@@ -9,9 +9,9 @@ from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from raft_lab.tools.grading.assignment.downloads import MOODLES_TIME, Download
+from raft_lab.tools.grading.assignment.downloads import Download
 from raft_lab.tools.grading.classroom.dates import read_date
-from raft_lab.tools.grading.classroom.deadlines import upload_of
+from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME, upload_of
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.notebooks import Notebook
@@ -74,7 +74,11 @@ def has_newer_work(worksheet: Roster, student: str, own: Sequence[Arrival]) -> b
 
 
 def reconciled(own: Sequence[Arrival]) -> list[Arrival]:
-    """Return one student's different hand-ins, in an order that does not depend on that of the downloads."""
+    """Return one student's different hand-ins, in an order that does not depend on that of the downloads.
+
+    The same file may be in several downloads. A copy is dropped if its time is in conflict while another copy's is
+    not, or if another download knows its time more exactly.
+    """
     if len(own) == 1:
         return list(own)
     doubtful = in_conflict(own)

@@ -19,6 +19,7 @@ from raft_lab.tools.grading.assignment.last_table import (
     COLUMNS_BESIDE_TASKS,
     LOG_COLUMNS,
     SAVED_TABLE,
+    Cell,
     Line,
     Row,
     Table,
@@ -27,6 +28,7 @@ from raft_lab.tools.grading.assignment.last_table import (
     read_log,
     rows_of,
 )
+from raft_lab.tools.grading.assignment.outputs import BYTE_ORDER_MARK
 from raft_lab.tools.grading.assignment.settings import Settings
 from raft_lab.tools.grading.assignment.transaction import Transaction
 from raft_lab.tools.grading.classroom.tables import as_csv, number, read_table
@@ -34,7 +36,6 @@ from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredResults
 
 _MAX_EDITS_NAMED = 5
-_BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read accents
 _NO_ROW = Row({})
 
 
@@ -116,7 +117,7 @@ def record_changes(
         lines += [_line(run, change.student, task) for change in students for task in change.tasks]
         columns = list(lines[0])  # the instructor may have added some
         cells = ([line.get(column, "") for column in columns] for line in lines)
-        transaction.write(log, _BYTE_ORDER_MARK + as_csv([columns, *cells]))
+        transaction.write(log, BYTE_ORDER_MARK + as_csv([columns, *cells]))
     transaction.write(saved / SAVED_TABLE, Table(rows, run).text())
     return Changes(students, is_first=not any(row.cells for row in last.rows.values()), remarks=tuple(remarks))
 
@@ -155,26 +156,33 @@ def _joined(causes: list[str], penalty: str, row: Row) -> str:
 
 def _about_maximum(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[str]:
     """Yield a remark if the possible points have changed. That alters even the grades whose points stay the same."""
-    before, now = (
-        max((sum(cell.max_points for cell in row.cells.values()) for row in rows.values() if row.hand_ins), default=0)
-        for rows in (old_rows, new_rows)
-    )
+    before, now = _possible_points(old_rows), _possible_points(new_rows)
     if before and now and _as_cell(before) != _as_cell(now):
         yield f"The possible points have changed from {before:g} to {now:g}."
 
 
-def _about_reweighted_corrections(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[str]:
-    """Yield a remark for each correction whose task has a new weight. Its points stay, so their share changes."""
+def _possible_points(rows: dict[str, Row]) -> float:
+    with_work = [row for row in rows.values() if row.hand_ins]
+    return max((sum(cell.max_points for cell in row.cells.values()) for row in with_work), default=0)
+
+
+def _corrected_in_both(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[tuple[str, str, Cell, Cell]]:
+    """Yield the student, the task, and the old and new cell, wherever both tables have a correction."""
     for student, row in new_rows.items():
         for task, now in row.cells.items():
             before = old_rows.get(student, _NO_ROW).cells.get(task)
-            if not (before and before.is_corrected and now.is_corrected):
-                continue
-            if before.points == now.points > 0 and before.max_points != now.max_points:
-                yield (
-                    f"The correction of {task} for {student} gave {before.points:g} of {before.max_points:g}, and now "
-                    f"gives {now.points:g} of {now.max_points:g}. If it should follow the new weight, correct it again."
-                )
+            if before and before.is_corrected and now.is_corrected:
+                yield student, task, before, now
+
+
+def _about_reweighted_corrections(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[str]:
+    """Yield a remark for each correction whose task has a new weight. Its points stay, so their share changes."""
+    for student, task, before, now in _corrected_in_both(old_rows, new_rows):
+        if before.points == now.points > 0 and before.max_points != now.max_points:
+            yield (
+                f"The correction of {task} for {student} gave {before.points:g} of {before.max_points:g}, and now "
+                f"gives {now.points:g} of {now.max_points:g}. If it should follow the new weight, correct it again."
+            )
 
 
 def _about_withdrawn_grades(changes: Collection[StudentChange], rows: dict[str, Row]) -> Iterator[str]:
@@ -192,17 +200,14 @@ def _about_hidden_answers(old_rows: dict[str, Row], new_rows: dict[str, Row], se
     Such a correction does not record the answers, so only the last table can tell. `correcting.py` has all other cases.
     """
     by_hand = {(correction.task, correction.points) for correction in settings.corrections if not correction.answers}
-    for student, row in new_rows.items():
-        for task, now in row.cells.items():
-            before = old_rows.get(student, _NO_ROW).cells.get(task)
-            if not (before and before.is_corrected and now.is_corrected and (task, now.points) in by_hand):
-                continue
-            answer, *others = now.account.all_answers.split()
-            if not others and answer not in (NO_ANSWERS, *before.account.all_answers.split()):
-                yield (
-                    f"{student} has handed in a new answer to {task} since your correction. The correction still gives "
-                    f"{now.points:g}; without it, the points would be {now.account.before_correction:g}."
-                )
+    for student, task, before, now in _corrected_in_both(old_rows, new_rows):
+        answer, *others = now.account.all_answers.split()
+        is_new = answer not in (NO_ANSWERS, *before.account.all_answers.split())
+        if is_new and not others and (task, now.points) in by_hand:
+            yield (
+                f"{student} has handed in a new answer to {task} since your correction. The correction still gives "
+                f"{now.points:g}; without it, the points would be {now.account.before_correction:g}."
+            )
 
 
 def _opening_lines(last: Table) -> Iterator[Line]:

@@ -9,7 +9,6 @@ A zip file or folder that an instructor puts directly into downloads/ counts, to
 """
 
 import hashlib
-import json
 import re
 import shutil
 from collections.abc import Iterator, Sequence
@@ -20,19 +19,22 @@ from unicodedata import normalize
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
+from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE
 from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name
 from raft_lab.tools.grading.classroom.roster import Roster
+from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.register import OURS
+from raft_lab.tools.grading.result_keys import hash_of
 from raft_lab.tools.grading.submissions.forms import READ, stem_of
 from raft_lab.tools.grading.submissions.inventory import fingerprint, have_same_files, inventory, pack, refuse_too_large
 from raft_lab.tools.grading.submissions.listing import is_single_file
 from raft_lab.tools.grading.submissions.names import NOT_IN_NAMES_ON_WINDOWS, is_person, student_of
 
-FORMAT = "raft_lab download"
 VERSION = 1
+FORMAT = JsonFormat("raft_lab download", VERSION)
 DOWNLOADS = "downloads"
-MOODLES_TIME = "last modified (submission)"  # the title of a column in its worksheet
 
 _NOTES = "about-this-download.json"
 _OUR_FOLDERS = ("students", "source", "release", "reports", ".saved")
@@ -107,11 +109,10 @@ def all_downloads(
         download = next((kept for kept in downloads if not student and _is_copy(path, kept)), None)
         if download is None:
             owner = _owner(path, student, roster)
-            content = fingerprint(path)
             candidates = [kept for kept in downloads if kept.student == owner and _can_have_notes(kept)]
             download = next((kept for kept in candidates if _has_files_of(kept, path)), None)
             if download is None:
-                download = _copied(path, _place_for(path, content, owner, folder), owner, transaction)
+                download = _copied(path, _place_for(path, owner, folder), owner, transaction)
         others = [other for other in downloads if other is not download]
         download = replace(download, handed_in=handed_in or download.handed_in)
         if download.new_from or handed_in:
@@ -163,7 +164,7 @@ def _refuse_unsuitable(path: Path, folder: Path, is_one_students: bool) -> None:
         raise RaftLabError(f"{path} is a part of the assignment. {advice}")
     if path.is_dir():
         refuse_too_large(path)
-    if not is_one_students and {"assignment.toml", "students"} <= {item.parts[0] for item in inventory(path)}:
+    if not is_one_students and {SETTINGS_FILE, "students"} <= {item.parts[0] for item in inventory(path)}:
         raise RaftLabError(f"{path} contains an assignment. {advice}")
 
 
@@ -185,18 +186,14 @@ def _owner(path: Path, student: str, roster: Roster | None) -> str:
     )
 
 
-def _place_for(path: Path, content: str, owner: str, folder: Path) -> Path:
+def _place_for(path: Path, owner: str, folder: Path) -> Path:
     """Return where a download is kept. The file keeps its name, since that may tell the lesson, student or time."""
     name = f"{path.resolve().name}.zip" if path.is_dir() else path.name
     words = "-".join(re.findall(r"\w+", owner or stem_of(name)))[:40] or "download"
-    own_folder = f"{words}-{_short_hash(ascii((content, owner)).encode())}"
+    own_folder = f"{words}-{hash_of(fingerprint(path), owner)[:8]}"
     if name.lower() == _NOTES:
         name = f"_{name}"
     return folder / DOWNLOADS / own_folder / NOT_IN_NAMES_ON_WINDOWS.sub("_", normalize("NFC", name))
-
-
-def _short_hash(data: bytes) -> str:
-    return hashlib.sha256(data).hexdigest()[:8]
 
 
 def _copied(path: Path, target: Path, owner: str, transaction: Transaction) -> Download:
@@ -219,7 +216,7 @@ def _with_worksheet(download: Download, worksheet: Path | None, transaction: Tra
     assert download.kept_at is not None
     if worksheet is None or MOODLES_TIME not in Roster(worksheet).titles:
         return download
-    name = f"worksheet-{_short_hash(worksheet.read_bytes())}.csv"
+    name = f"worksheet-{hashlib.sha256(worksheet.read_bytes()).hexdigest()[:8]}.csv"
     if any(kept.name == name for kept in download.worksheets):
         return download
     staged = transaction.copy(worksheet, download.kept_at.with_name(name))
@@ -229,27 +226,22 @@ def _with_worksheet(download: Download, worksheet: Path | None, transaction: Tra
 def _write_notes(download: Download, roster: Roster | None, transaction: Transaction) -> None:
     assert download.kept_at is not None
     notes = {
-        "format": FORMAT,
-        "version": VERSION,
         "file": download.kept_at.name,
         "student": download.student,
         "student_id": lasting_name(download.student, roster),
         "handed_in": download.handed_in,
     }
-    transaction.write(download.kept_at.with_name(_NOTES), json.dumps(notes, indent=2) + "\n")
+    transaction.write(download.kept_at.with_name(_NOTES), FORMAT.text(notes, indent=2) + "\n")
 
 
 def _read_notes(file: Path, roster: Roster | None) -> Download:
-    with suppress(ValueError, KeyError, TypeError):
-        notes = json.loads(file.read_bytes())
-        name, student, student_id, handed_in = (
-            str(notes[key]) for key in ("file", "student", "student_id", "handed_in")
-        )
-        if (notes["format"], notes["version"]) == (FORMAT, VERSION):
-            if student and roster:  # a newer class list may have another name for the student, or a namesake
-                student = roster.listed_as(student_id if roster.students_called(student_id) else student)
-            path = file.with_name(name)
-            return Download(path, student, handed_in, _worksheets_in(file.parent), kept_at=path)
+    with suppress(*DAMAGE):
+        notes = FORMAT.fields_in(file.read_bytes())
+        student, student_id = str(notes["student"]), str(notes["student_id"])
+        if student and roster:  # a newer class list may have another name for the student, or a namesake
+            student = roster.listed_as(student_id if roster.students_called(student_id) else student)
+        path = file.with_name(str(notes["file"]))
+        return Download(path, student, str(notes["handed_in"]), _worksheets_in(file.parent), kept_at=path)
     raise _without_notes(file, "damaged or from a newer version")
 
 

@@ -11,7 +11,8 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.assignment.arrivals import Arrival, arrivals, has_newer_work, in_conflict, reconciled
-from raft_lab.tools.grading.assignment.downloads import MOODLES_TIME, Download
+from raft_lab.tools.grading.assignment.downloads import Download
+from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import as_csv
 from raft_lab.tools.grading.long_lists import listed
@@ -231,13 +232,10 @@ def _about_worksheets(by_student: Mapping[str, Sequence[Arrival]], roster: Roste
     undated = defaultdict(list)
     for student, own in by_student.items():
         for arrival in own:
-            if (
-                not arrival.time
-                and arrival.download.kept_at
-                and not arrival.download.student
-                and roster.owners(student)
-            ):
-                undated[arrival.download.kept_at].append(student)
+            download = arrival.download
+            needs_a_worksheet = not (arrival.time or download.student)
+            if needs_a_worksheet and download.kept_at and roster.owners(student):
+                undated[download.kept_at].append(student)
     for path, students in sorted(undated.items()):
         yield (
             f"No worksheet from Moodle tells when these students handed in: {listed(students, _MAX_NAMED)}. "

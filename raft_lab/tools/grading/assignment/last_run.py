@@ -1,7 +1,6 @@
 """Remember a command that had its settings as options, so that the next one stops if an option was forgotten."""
 
 import hashlib
-import json
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator
@@ -14,12 +13,12 @@ from raft_lab.tools.grading.assignment.last_table import read_grades
 from raft_lab.tools.grading.assignment.updating import Facts
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import number
+from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.result_keys import grader_version
 from raft_lab.tools.grading.submissions.one_student import ME
 
-FORMAT = "raft_lab last run"
-VERSION = 1
+FORMAT = JsonFormat("raft_lab last run", version=1)
 LAST_RUN = "last-run.json"
 
 _MAX_NAMES = 5
@@ -50,7 +49,7 @@ class Run(NamedTuple):
 
     def text(self) -> str:
         """Return the content of `LAST_RUN`."""
-        return json.dumps({"format": FORMAT, "version": VERSION, "run": self._asdict()})
+        return FORMAT.text({"run": self._asdict()})
 
     def of(self, students: list[str]) -> "Run":
         """Return the part that is about some students."""
@@ -106,10 +105,9 @@ def _digest(value: object) -> str:
 
 def read_last_run(saved: Path, table: Path | None) -> Run | None:
     """Return the run that is remembered in the folder `saved`, or else what the `table` of grades shows of it."""
-    with suppress(FileNotFoundError, ValueError, KeyError, TypeError):
-        content = json.loads((saved / LAST_RUN).read_bytes())
-        if (content["format"], content["version"]) == (FORMAT, VERSION):
-            return Run(**content["run"])
+    with suppress(FileNotFoundError, *DAMAGE):
+        content = FORMAT.fields_in((saved / LAST_RUN).read_bytes())
+        return Run(**content["run"])
     lines = read_grades(table)
     if not lines:
         return None
@@ -126,10 +124,6 @@ def read_last_run(saved: Path, table: Path | None) -> Run | None:
 
 def losses(last: Run, now: Run, roster: Roster | None) -> Iterator[str]:
     """Yield each thing that this run would drop from the last one, with the way to keep it."""
-
-    def names_now(student: str) -> list[str]:
-        return (roster.owners(student) if roster else []) or [student]
-
     if last.has_seed and not now.has_seed:
         yield "your secret seed. Add --seed."
     if last.has_deadline and not now.has_deadline:
@@ -141,21 +135,48 @@ def losses(last: Run, now: Run, roster: Roster | None) -> Iterator[str]:
         f"{student} ({task})"
         for student, tasks in last.corrected.items()
         for task in tasks
-        if not any(task in now.corrected.get(name, ()) for name in names_now(student))
+        if not any(task in now.corrected.get(name, ()) for name in _names_now(student, roster))
     ]
     if corrections and not is_same_file:
         file = last.corrections_file or "FILE.csv"
         yield f"the corrections for {listed(corrections, _MAX_NAMES)}. Add --corrections {file}."
 
-    had_work = {name for student, digest in last.work.items() if digest for name in names_now(student)}
-    under_new_names = Counter(digest for student, digest in now.work.items() if digest and student not in had_work)
-    students = []
-    for student, digest in last.work.items():
-        if any(name in now.work and (now.work[name] or not digest) for name in names_now(student)):
-            continue
-        if under_new_names[digest]:  # the instructor has renamed the student's files
-            under_new_names[digest] -= 1
-        elif student != ME:  # that row was the instructor's own trial
-            students.append(student)
-    if students:
+    if students := [student for student, new_names in _missing(last, now, roster).items() if not new_names]:
         yield f"the grades of {listed(students, _MAX_NAMES)}. Give all submissions, and the same class list if any."
+
+
+def about_renamed(last: Run, now: Run, roster: Roster | None) -> Iterator[str]:
+    """Yield a remark for each student who counts as renamed. That is a guess, since two students' code may be equal."""
+    for student, new_names in _missing(last, now, roster).items():
+        if new_names:
+            yield (
+                f"{student} has no files now, and counts as renamed: the same code is new under "
+                f"{listed(new_names, _MAX_NAMES)}. If that is wrong, add the files of {student}, and grade again."
+            )
+
+
+def _missing(last: Run, now: Run, roster: Roster | None) -> dict[str, list[str]]:
+    """Return the students who would lose their row or their work, each with the new names that have the same code.
+
+    Each new name can account for only one missing student. Any further ones get no names.
+    """
+    had_work = {name for student, digest in last.work.items() if digest for name in _names_now(student, roster)}
+    new_work = {student: digest for student, digest in now.work.items() if digest and student not in had_work}
+    unclaimed = Counter(new_work.values())
+    missing: dict[str, list[str]] = {}
+    for student, digest in last.work.items():
+        digests_now = [now.work[name] for name in _names_now(student, roster) if name in now.work]
+        is_still_there = any(digests_now) if digest else bool(digests_now)
+        if is_still_there or student == ME:  # the row "me" was the instructor's own trial
+            continue
+        missing[student] = []
+        if unclaimed[digest]:
+            unclaimed[digest] -= 1
+            missing[student] = [name for name in new_work if new_work[name] == digest]
+    return missing
+
+
+def _names_now(student: str, roster: Roster | None) -> list[str]:
+    """Return the rows that now get the points of an earlier row. A class list may rename it, or divide a group."""
+    on_the_list = roster.owners(student) if roster else []
+    return on_the_list or [student]

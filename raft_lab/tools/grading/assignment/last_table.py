@@ -5,20 +5,18 @@ only the facts are unknown. Earlier versions of raft_lab have left nothing but `
 """
 
 import hashlib
-import json
 from contextlib import suppress
-from dataclasses import asdict
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.assignment.settings import Settings
 from raft_lab.tools.grading.classroom.tables import number, read_table
+from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.result_keys import grader_version
 from raft_lab.tools.grading.scores import Account, ScoredResults
 
-FORMAT = "raft_lab last table"
-VERSION = 1
+FORMAT = JsonFormat("raft_lab last table", version=1)
 SAVED_TABLE = "table.json"
 LOG_COLUMNS = ("run", "time", "student", "task", "old", "new", "cause")
 COLUMNS_BESIDE_TASKS = ("student", "points", "max_points", "total", "remarks", "unread")  # in grades.csv
@@ -67,7 +65,7 @@ class Table(NamedTuple):
 
     def text(self) -> str:
         """Return the content of `table.json`."""
-        return json.dumps({"format": FORMAT, "version": VERSION, "run": self.run, "rows": self.rows}, default=asdict)
+        return FORMAT.text({"run": self.run, "rows": self.rows})
 
 
 def rows_of(results: ScoredResults, settings: Settings) -> dict[str, Row]:
@@ -169,10 +167,9 @@ def _row_in_grades(line: Line) -> Row:
 
 
 def _read_saved(file: Path) -> Table | None:
-    with suppress(FileNotFoundError, ValueError, KeyError, TypeError, AttributeError):
-        content = json.loads(file.read_bytes())
-        if (content["format"], content["version"]) == (FORMAT, VERSION):
-            return Table({student: _saved_row(values) for student, values in content["rows"].items()}, content["run"])
+    with suppress(FileNotFoundError, *DAMAGE):
+        content = FORMAT.fields_in(file.read_bytes())
+        return Table({student: _saved_row(values) for student, values in content["rows"].items()}, content["run"])
     return None
 
 

@@ -5,19 +5,19 @@ So each output with points has a hidden file beside it, such as `.reports.origin
 value, and it is outside the folders that students get.
 """
 
-import json
 import os
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from raft_lab.base.files import relative_path
 from raft_lab.tools.grading.assignment.last_run import Run
 from raft_lab.tools.grading.assignment.outputs import Outputs
 from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 
-FORMAT = "raft_lab origin"
-VERSION = 1
+FORMAT = JsonFormat("raft_lab origin", version=1)
 
 
 class _Origin(NamedTuple):
@@ -39,9 +39,8 @@ class Origins:
         self._outputs = outputs
         self._only = only
         self._folders = [path for path in (outputs.reports, outputs.feedback) if path]
-        if outputs.gradescope and (
-            not only or _file_for(outputs.gradescope).exists()
-        ):  # an autograder remembers nothing
+        # Gradescope's autograder grades one student in a new folder, and needs no record of that.
+        if outputs.gradescope and (not only or _file_for(outputs.gradescope).exists()):
             self._folders.append(outputs.gradescope)
         self._paths = [path for path in (outputs.table, outputs.gradebook, *self._folders) if path]
         self._known = {path: origin for path in self._paths if _has_content(path) and (origin := _read(path))}
@@ -83,19 +82,13 @@ class Origins:
                     main = "" if self.is_from_another_command(path) else main
             file = _file_for(path)
             if not file.parent.exists() or os.access(file.parent, os.W_OK):
-                content = {
-                    "format": FORMAT,
-                    "version": VERSION,
-                    "main": main,
-                    "run": shown._replace(rules={})._asdict(),
-                }
-                transaction.write(file, json.dumps(content))
+                without_seed = shown._replace(rules={})
+                transaction.write(file, FORMAT.text({"main": main, "run": without_seed._asdict()}))
 
     def _main_from(self, path: Path) -> str:
-        """Return a relative path where there is one, because the instructor may move all outputs together."""
+        """Return the path from an output to the main one. It is relative, since all outputs may be moved together."""
         assert self._outputs.main is not None
-        main, start = self._outputs.main.resolve(), path.resolve()
-        return Path(os.path.relpath(main, start) if main.drive == start.drive else main).as_posix()
+        return relative_path(self._outputs.main.resolve(), path.resolve())
 
 
 def _file_for(output: Path) -> Path:
@@ -107,8 +100,7 @@ def _has_content(output: Path) -> bool:
 
 
 def _read(output: Path) -> _Origin | None:
-    with suppress(OSError, ValueError, KeyError, TypeError):
-        content = json.loads(_file_for(output).read_bytes())
-        if (content["format"], content["version"]) == (FORMAT, VERSION):
-            return _Origin(Run(**content["run"]), content["main"])
+    with suppress(OSError, *DAMAGE):
+        content = FORMAT.fields_in(_file_for(output).read_bytes())
+        return _Origin(Run(**content["run"]), content["main"])
     return None

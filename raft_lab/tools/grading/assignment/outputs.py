@@ -160,7 +160,7 @@ def _names_for_moodle(results: Results, roster: Roster) -> dict[str, str]:
 
 
 def _stage_zip(transaction: Transaction, file: Path, pages: Mapping[str, str]) -> None:
-    """Packing takes seconds. So the file ends with a hash of its pages, which shows whether it is up to date."""
+    """Stage a zip file of pages. Packing takes seconds, so a hash at the file's end shows whether that is needed."""
     contents = {name: html.encode(errors="backslashreplace") for name, html in pages.items()}
     digests = [(name, hashlib.sha256(data).hexdigest()) for name, data in contents.items()]
     comment = hashlib.sha256(ascii(digests).encode()).hexdigest().encode()

@@ -1,20 +1,18 @@
 """Copy an instructor's tasks into the assignment, and notice if the instructor later edits the original instead."""
 
 import hashlib
-import json
-import os
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.files import read_whole
+from raft_lab.base.files import read_whole, relative_path
+from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.own.declared import declared_in
 from raft_lab.tools.grading.own.loading import read_tasks
 
 COPY = "tasks.py"
-FORMAT = "raft_lab originals"
-VERSION = 1
+FORMAT = JsonFormat("raft_lab originals", version=1)
 
 _RECORD = ".saved/originals.json"
 
@@ -34,7 +32,7 @@ def copied_tasks(tasks: Path, folder: Path) -> tuple[str, dict[Path, bytes]]:
     if not all(_has_room(folder, name, source) for name, source in sources.items()) or not _work_alone(contents):
         return original, {}
     originals = {name: [_relative(source, folder), _digest(source)] for name, source in sources.items()}
-    contents[_RECORD] = json.dumps({"format": FORMAT, "version": VERSION, "originals": originals}).encode()
+    contents[_RECORD] = FORMAT.text({"originals": originals}).encode()
     return COPY, {folder / name: content for name, content in contents.items()}
 
 
@@ -75,19 +73,14 @@ def _work_alone(contents: dict[str, bytes]) -> bool:
 def _originals(folder: Path) -> dict[str, tuple[str, str]]:
     """Return where each copy came from, and its digest at that time. No grade depends on this, so it may be lost."""
     try:
-        record = json.loads((folder / _RECORD).read_bytes())
-        if (record["format"], record["version"]) != (FORMAT, VERSION):
-            return {}
+        record = FORMAT.fields_in((folder / _RECORD).read_bytes())
         return {name: (str(path), digest) for name, (path, digest) in record["originals"].items()}
-    except (OSError, ValueError, KeyError, TypeError, AttributeError):
+    except (OSError, *DAMAGE):
         return {}
 
 
 def _relative(file: Path, folder: Path) -> str:
-    try:
-        return Path(os.path.relpath(file.resolve(), folder.resolve())).as_posix()
-    except ValueError:  # on Windows, they can be on different drives
-        return file.resolve().as_posix()
+    return relative_path(file.resolve(), folder.resolve())
 
 
 def _digest(file: Path) -> str:

@@ -13,7 +13,6 @@ If the process is killed, the next transaction finds the plan. It finishes a com
 
 import hashlib
 import itertools
-import json
 import os
 import shutil
 import signal
@@ -26,11 +25,11 @@ from typing import NamedTuple, Self
 from filelock import FileLock, Timeout
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.files import replace_patiently, why_not_written, write_whole
+from raft_lab.base.files import relative_path, replace_patiently, why_not_written, write_whole
 from raft_lab.base.words import printable
+from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 
-FORMAT = "raft_lab transaction"
-VERSION = 1
+FORMAT = JsonFormat("raft_lab transaction", version=1)
 
 _PLANNED = "planned.json"
 _COMMITTED = "committed.json"
@@ -154,7 +153,8 @@ class Transaction:
             RaftLabError: a watched file was edited, or a file cannot be written.
         """
         steps = [_Step(target, _digest(target), place is None) for target, place in self._staged.items()]
-        plan = _Plan(steps, sorted({folder for step in steps for folder in step.target.parents if not folder.exists()}))
+        new_folders = {folder for step in steps for folder in step.target.parents if not folder.exists()}
+        plan = _Plan(steps, sorted(new_folders))
         _write_plan(self._staging / _PLANNED, plan)
         for step in steps:
             with _explaining_failure(step.target):
@@ -233,24 +233,20 @@ def _prepare(step: _Step, staged: Path | None) -> None:
 
 
 def _write_plan(file: Path, plan: _Plan) -> None:
-    def relative(path: Path) -> str:  # the assignment's folder may be moved before the plan is read
-        is_on_same_drive = path.drive == file.drive
-        return Path(os.path.relpath(path, file.parent) if is_on_same_drive else path).as_posix()
-
-    steps = [(relative(step.target), step.old_digest, step.is_removal) for step in plan.steps]
-    new_folders = [relative(folder) for folder in plan.new_folders]
-    write_whole(file, json.dumps({"format": FORMAT, "version": VERSION, "steps": steps, "new_folders": new_folders}))
+    """Save a plan with relative paths, because the assignment's folder may be moved before the plan is read."""
+    steps = [(relative_path(step.target, file.parent), step.old_digest, step.is_removal) for step in plan.steps]
+    new_folders = [relative_path(folder, file.parent) for folder in plan.new_folders]
+    write_whole(file, FORMAT.text({"steps": steps, "new_folders": new_folders}))
 
 
 def _read_plan(file: Path) -> _Plan:
     def absolute(name: str) -> Path:
         return Path(os.path.normpath(file.parent / name))
 
-    with suppress(ValueError, KeyError, TypeError):
-        content = json.loads(file.read_bytes())
-        if (content["format"], content["version"]) == (FORMAT, VERSION):
-            steps = [_Step(absolute(name), digest, is_removal) for name, digest, is_removal in content["steps"]]
-            return _Plan(steps, [absolute(name) for name in content["new_folders"]])
+    with suppress(*DAMAGE):
+        content = FORMAT.fields_in(file.read_bytes())
+        steps = [_Step(absolute(name), digest, is_removal) for name, digest, is_removal in content["steps"]]
+        return _Plan(steps, [absolute(name) for name in content["new_folders"]])
     raise RaftLabError(f"{file} is damaged or from another version. Delete it, and run the command again.")
 
 

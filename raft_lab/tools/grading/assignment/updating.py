@@ -96,11 +96,11 @@ def name_in_table(asked: str, roster: Roster | None, known: Collection[str], pat
     Raises:
         RaftLabError: the name fits several students, or seems to be misspelled.
     """
-    is_in_a_path = any(plain(asked) in plain(path.absolute().name) for path in paths)
-    similar = similar_students(asked, roster, known) if known and paths and not is_in_a_path else []
     if students_meant(asked, roster, known):
         return find_student(asked, roster, known)
-    if similar:
+    is_in_a_path = any(plain(asked) in plain(path.absolute().name) for path in paths)
+    may_be_misspelled = known and paths and not is_in_a_path
+    if may_be_misspelled and (similar := similar_students(asked, roster, known)):
         raise RaftLabError(
             f'No student is called "{asked}". Did you mean {" or ".join(similar)}? '
             "If this is a new student, put the name into that of the file or folder."

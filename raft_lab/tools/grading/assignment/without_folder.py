@@ -16,7 +16,7 @@ from typing import NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names, printable
 from raft_lab.tools.grading.assignment.changes import Changes, record_changes
-from raft_lab.tools.grading.assignment.last_run import LAST_RUN, Run, losses, read_last_run, run_of
+from raft_lab.tools.grading.assignment.last_run import LAST_RUN, Run, about_renamed, losses, read_last_run, run_of
 from raft_lab.tools.grading.assignment.origins import Origins
 from raft_lab.tools.grading.assignment.outputs import BYTE_ORDER_MARK, Outputs, stage
 from raft_lab.tools.grading.assignment.settings_text import text_of
@@ -62,7 +62,7 @@ class Request(NamedTuple):
     corrections: Path | None = None
 
     def results_folder(self) -> Path | None:
-        """Return where this run is remembered. One student's page or Gradescope's result begins no such folder."""
+        """Return where this run is remembered. For one student without a table, that must be an existing folder."""
         output = self.outputs.main
         assert output is not None
         folder = output.with_suffix(".results") if output.name else output / "grades.results"
@@ -114,13 +114,17 @@ def _staged(
     run = run_of(facts, request.corrections).of(students)
     others: dict[str, Result] = {}
     origins = Origins(outputs, students if request.student else None)
-    is_outdated = origins.is_from_another_command(outputs.main)  # then `folder` describes what it had before that
+    # If another command has overwritten the main output, `last` no longer describes it.
+    is_outdated = origins.is_from_another_command(outputs.main)
     if last and not is_outdated:
-        _refuse_losses(outputs.main, last.of(students) if request.student else last, run, facts, folder)
+        replaced = last.of(students) if request.student else last
+        _refuse_losses(outputs.main, replaced, run, facts, folder)
+        remarks += about_renamed(replaced, run, facts.roster)
         if request.student and (others := _other_rows(last, run, facts, request, saved)):
             run = last.updated_by(run)
     for output, replaced in origins.replaced_runs():
         _refuse_losses(output, replaced, run, facts)
+        remarks += [remark for remark in about_renamed(replaced, run, facts.roster) if remark not in remarks]
     remarks += origins.remarks()
     if not request.student:  # now, so that the instructor can still stop the command
         sys.stderr.writelines(f"{printable(remark)}\n" for remark in remarks)
@@ -240,7 +244,8 @@ def _remember(
         transaction.write(folder / SKIPPED, BYTE_ORDER_MARK + facts.handed_in.skipped_table())
     outputs = request.outputs
     for_students = filter(None, (outputs.reports, outputs.feedback, outputs.gradescope, request.submissions))
-    if not any(folder.resolve().is_relative_to(place.resolve()) for place in for_students):  # they have the seed
+    may_reach_students = any(folder.resolve().is_relative_to(place.resolve()) for place in for_students)
+    if not may_reach_students:  # the settings contain the seed
         lines = [line for line in text_of(facts.settings).split("\n") if line and not line.startswith("#")]
         transaction.write(folder / _LAST_SETTINGS, "\n".join([_ONLY_A_RECORD, *lines, ""]))
 

@@ -11,8 +11,9 @@ from raft_lab.tools.grading.results import Results
 from raft_lab.tools.grading.submissions.names import LATE, upload_number
 from raft_lab.tools.grading.submissions.submission import Submission
 
+MOODLES_TIME = "last modified (submission)"  # the title of a column in its worksheet
+
 _NO_DEADLINE = ("", "-", "–", "na", "n/a", "n.a.", "#n/a", "nan", "none", "null")  # in a class list: no extension
-_MOODLES_COLUMN = "last modified (submission)"
 _LIKE_DEADLINE = re.compile(r"deadline|extension|\bdue\b")  # in the title of a column
 
 
@@ -79,7 +80,7 @@ def columns_without_effect(roster: Roster, has_deadline: bool) -> Iterator[str]:
 def missing_from_download(results: Results, roster: Roster | None) -> list[str]:
     """Return the students without a submission who did hand in, according to Moodle's worksheet."""
     absent = [result.student for result in results.results if not result.has_submission]
-    return [student for student in absent if roster and _filled_cells(roster, student, _MOODLES_COLUMN)]
+    return [student for student in absent if roster and _filled_cells(roster, student, MOODLES_TIME)]
 
 
 def _filled_cells(roster: Roster, student: str, column: str) -> list[str]:

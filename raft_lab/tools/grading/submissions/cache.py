@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import write_whole
 from raft_lab.course.exercises.record import Record
+from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.submissions.downloads import Zipped
 from raft_lab.tools.grading.submissions.folders import File
 from raft_lab.tools.grading.submissions.forms import READ, Cell
@@ -23,8 +24,7 @@ from raft_lab.tools.grading.submissions.left_out import LeftOut, Reason, not_rea
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission, read_submission
 
-FORMAT = "raft_lab read notebooks"
-VERSION = 1
+FORMAT = JsonFormat("raft_lab read notebooks", version=1)
 
 
 class Read(NamedTuple):
@@ -48,8 +48,8 @@ class CachedReader:
         self._known: dict[str, Read] = {}
         self._has_changed = False
         if self._file:
-            with suppress(OSError, EOFError, zlib.error, ValueError, LookupError, TypeError):
-                self._known = _decoded(json.loads(gzip.decompress(self._file.read_bytes())))
+            with suppress(OSError, EOFError, zlib.error, *DAMAGE):
+                self._known = _decoded(FORMAT.fields_in(gzip.decompress(self._file.read_bytes())))
 
     def read(self, student: str, files: Sequence[File]) -> Read:
         """Return what is in a student's files. Which files these are may change with the class list."""
@@ -60,7 +60,7 @@ class CachedReader:
             return self._known[key]
         submission = read_submission(student, files, self._programs)
         read = Read(submission, not_read(files, submission, bool(self._programs)))
-        if not any(map(_may_be_a_passing_fault, submission.notebooks)):
+        if not any(map(_may_be_readable_later, submission.notebooks)):
             self._known[key] = read
             self._has_changed = True
         return read
@@ -70,10 +70,11 @@ class CachedReader:
         if self._file and self._has_changed:
             with suppress(OSError, RaftLabError):
                 self._file.parent.mkdir(parents=True, exist_ok=True)
-                write_whole(self._file, gzip.compress(json.dumps(_encoded(self._known)).encode(), compresslevel=1))
+                text = FORMAT.text(_encoded(self._known))
+                write_whole(self._file, gzip.compress(text.encode(), compresslevel=1))
 
 
-def _may_be_a_passing_fault(file: Notebook) -> bool:
+def _may_be_readable_later(file: Notebook) -> bool:
     """Return whether a file may be readable next time, for example with more memory. A PDF never is."""
     return file.is_unreadable and READ.search(file.name) is not None
 
@@ -94,12 +95,10 @@ def _encoded(known: dict[str, Read]) -> dict[str, Any]:
         key: [work.student, list(map(notebook, work.notebooks)), list(map(notebook, work.skipped)), left_out]
         for key, (work, left_out) in known.items()
     }
-    return {"format": FORMAT, "version": VERSION, "students": students, "cells": list(map(json.loads, numbers))}
+    return {"students": students, "cells": list(map(json.loads, numbers))}
 
 
 def _decoded(content: dict[str, Any]) -> dict[str, Read]:
-    if (content["format"], content["version"]) != (FORMAT, VERSION):
-        return {}
     cells = []
     for cell in content["cells"]:
         records = tuple(Record(**record) for record in cell["records"])

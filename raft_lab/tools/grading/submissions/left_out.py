@@ -6,6 +6,7 @@ Files that could not be read are not among them, because each student's result a
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from enum import StrEnum
+from itertools import chain
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
@@ -67,8 +68,9 @@ def not_read(files: Sequence[File], submission: Submission, is_program: bool) ->
     }
     has_too_many = any(notebook.trouble == TOO_MANY_FILES for notebook in submission.notebooks)
     opened = {str(folder) for name in read for folder in PurePosixPath(name).parents}
+    other_files = [file for file in files if file.name not in read]
     found = set()
-    for name, is_ordinary in (pair for file in files if file.name not in read for pair in _names_in(file, opened)):
+    for name, is_ordinary in chain.from_iterable(_names_in(file, opened) for file in other_files):
         parts = name.split("/")
         if name in read or _is_litter(parts):
             continue
