@@ -274,3 +274,10 @@ def test_the_seed_is_saved_but_never_among_the_students_pages():
     assert "seed = 7" in Path("grades.results/last-settings.toml").read_text(encoding="utf-8")
     run(f"grade class {OPTIONS} --seed 738104562 --keep hw1/.saved --out pages/grades.csv --reports pages")
     assert not [file for file in Path("pages").rglob("*") if file.is_file() and b"738104562" in file.read_bytes()]
+
+
+def test_a_missing_student_with_a_new_students_code_is_named():
+    Path("class/ada").rename("class/dan")
+    said = run(f"grade class {ALL_OPTIONS}")
+    assert said.count("ada has no files now, and counts as renamed: the same code is new under dan.") == 1
+    assert "renamed" not in run(f"grade class {ALL_OPTIONS}")
