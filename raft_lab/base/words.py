@@ -22,6 +22,11 @@ def counted(count: int, singular: str, plural: str = "") -> str:
     return f"{count:,} {inflected(count, singular, plural)}"
 
 
+def in_points(points: float) -> str:
+    """Return a number of points with its unit: `1 point`, `2.5 points`."""
+    return f"{points:g} {inflected(points, 'point')}"
+
+
 def printable(text: str) -> str:
     """Replace control characters, and characters that cannot be printed."""
     if text.isprintable():

@@ -10,7 +10,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.terminal import own_command
-from raft_lab.base.words import counted, inflected, names
+from raft_lab.base.words import counted, in_points, inflected, names
 from raft_lab.cli.argument_types import comma_separated
 from raft_lab.cli.grade_arguments import NO_SEED
 from raft_lab.cli.output import refuse_to_overwrite, say
@@ -108,7 +108,7 @@ def _settings_in(options: argparse.Namespace, lessons: list[str]) -> dict[str, A
 
 
 def _carry_out(plan: Plan, options: argparse.Namespace) -> None:
-    """Save the settings last. So a folder that has them is complete, and a mistake in a task leaves none behind."""
+    """Hand out the files, and only then save the settings. So a folder that has settings is always complete."""
     if plan.settings.quiz:
         about_files = _hand_out_quiz(plan)
     elif plan.settings.program:
@@ -210,7 +210,7 @@ def _overview(plan: Plan) -> Iterator[str]:
         content = f"has {inflected(len(lessons), 'lesson')} {names(lessons)}: {counted(len(points), 'task')}"
     total = sum(points.values())
     students = f", {counted(len(plan.class_list.people), 'student')}" if plan.class_list else ""
-    yield f"{settings.title} {content}, {total:g} {inflected(total, 'point')}{students}."
+    yield f"{settings.title} {content}, {in_points(total)}{students}."
     yield f"It is due on {in_words(settings.deadline)}." if settings.deadline else "It has no deadline."
     if plan.class_list:
         try:

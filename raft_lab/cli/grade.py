@@ -29,6 +29,7 @@ from raft_lab.tools.grading.assignment.wrong_folder import (
 from raft_lab.tools.grading.classroom.dates import read_deadline, zoned
 from raft_lab.tools.grading.classroom.finding import find_student
 from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.submissions.one_student import ME
 
 _NOTHING_CHANGED = "Nothing was changed."
 _PLACES_IN_THE_FOLDER = {
@@ -101,7 +102,7 @@ def _grade_assignment(options: argparse.Namespace) -> None:
 
 
 def _is_autograder(options: argparse.Namespace) -> bool:
-    return options.student == "me" and bool(options.gradescope)
+    return options.student == ME and bool(options.gradescope)
 
 
 def _grade_for_gradescope(options: argparse.Namespace) -> None:
@@ -132,7 +133,7 @@ def _handed_in(options: argparse.Namespace) -> str:
 
 
 def _time_in(text: str, settings: Settings) -> datetime:
-    return zoned(read_deadline(text), settings.deadline.tzinfo if settings.deadline else None)
+    return zoned(read_deadline(text), settings.zone)
 
 
 # --- Slips ---

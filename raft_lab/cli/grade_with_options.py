@@ -18,6 +18,7 @@ from raft_lab.tools.grading.assignment.outputs import CLASS_PAGE, Outputs
 from raft_lab.tools.grading.assignment.settings import Settings, level_numbers
 from raft_lab.tools.grading.assignment.updating import CHANGES, SKIPPED, Facts, Machines
 from raft_lab.tools.grading.assignment.without_folder import Outcome, Request, published
+from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.corrections import read_corrections
 from raft_lab.tools.grading.classroom.dates import read_deadline, zoned
 from raft_lab.tools.grading.classroom.deadlines import is_filled, missing_from_download
@@ -135,7 +136,7 @@ def _read_roster(options: argparse.Namespace) -> Roster | None:
         if not roster:
             raise RaftLabError("--gradebook needs --roster CLASS.csv, because it uses the same columns")
         column_for(roster, options.gradebook.stem, TITLE_IN_FILE_NAME)
-    if options.feedback and not (roster and roster.platform == "Moodle"):
+    if options.feedback and not (roster and roster.platform is Platform.MOODLE):
         raise RaftLabError("--feedback needs --roster with the grading worksheet of this assignment in Moodle")
     if options.group_work and not (roster and roster.groups):
         raise RaftLabError("--group-work needs --roster CLASS.csv with a column Group")

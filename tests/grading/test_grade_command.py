@@ -281,3 +281,15 @@ def test_a_missing_student_with_a_new_students_code_is_named():
     said = run(f"grade class {ALL_OPTIONS}")
     assert said.count("ada has no files now, and counts as renamed: the same code is new under dan.") == 1
     assert "renamed" not in run(f"grade class {ALL_OPTIONS}")
+
+
+def test_a_newer_class_list_replaces_only_the_assignments_own_copy():
+    Path("hw1/class.csv").rename("shared.csv")
+    write("hw1/assignment.toml", SETTINGS.replace("class.csv", "../shared.csv"))
+    write("hw1/class.csv", "My notes")
+    for added in ("Dan,dan@uni.edu\n", "Dan,dan@uni.edu\nEve,eve@uni.edu\n"):
+        write("newer.csv", CLASS + added)
+        run("grade hw1 --roster newer.csv")
+        assert Path("hw1/class-2.csv").read_text(encoding="utf-8") == CLASS + added
+    assert Path("hw1/class.csv").read_text(encoding="utf-8") == "My notes"
+    assert Path("shared.csv").read_text(encoding="utf-8") == CLASS

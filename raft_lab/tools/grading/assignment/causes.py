@@ -6,7 +6,7 @@ If several facts that bear on a task have changed in one run, all of them are na
 from collections.abc import Collection, Iterator
 from datetime import datetime
 
-from raft_lab.base.words import counted, inflected
+from raft_lab.base.words import counted, in_points
 from raft_lab.tools.grading.assignment.last_table import Cell, Row
 
 HANDED_IN = "handed in"
@@ -47,7 +47,7 @@ def causes_of(task: str, old: Row, new: Row, in_both_tables: Collection[str]) ->
     if not (before and now and old.hand_ins):
         return causes + about_files or [UNKNOWN]
     if before.max_points != now.max_points and now.points:
-        causes.append(f"{task} is now worth {_points(now.max_points)}")
+        causes.append(f"{task} is now worth {in_points(now.max_points)}")
     if (before.account.share, before.account.percent_off) != (now.account.share, now.account.percent_off):
         causes += [*about_files, *_about_rules(old, new, before, now)]
     if not causes and old.rules == new.rules and before.account.share != now.account.share:
@@ -95,8 +95,8 @@ def penalty_of(cells: Collection[Cell]) -> str:
     if not any(days):
         return ""
     if len(days) > 1:
-        return f"{_points(on_time)}, some of them {counted(max(days), 'day')} late"
-    return f"{_points(on_time)}, {counted(max(days), 'day')} late"
+        return f"{in_points(on_time)}, some of them {counted(max(days), 'day')} late"
+    return f"{in_points(on_time)}, {counted(max(days), 'day')} late"
 
 
 def first_arrival(row: Row) -> str:
@@ -108,10 +108,6 @@ def first_arrival(row: Row) -> str:
             arrival = "on time" if cell.account.handed_in else HANDED_IN
             return f"{arrival}, with an extension until {_day(cell.account.due)}"
     return HANDED_IN
-
-
-def _points(points: float) -> str:
-    return f"{points:g} {inflected(points, 'point')}"
 
 
 def _day(time: str) -> str:

@@ -6,7 +6,7 @@ from dataclasses import replace
 from decimal import ROUND_HALF_UP, Decimal
 from typing import Any, NamedTuple
 
-from raft_lab.base.words import counted, inflected
+from raft_lab.base.words import counted, in_points
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.assignment.lateness import Lateness
@@ -181,7 +181,7 @@ def _latest(attempts: list[_Attempt]) -> list[_Attempt]:
 
 
 def _best(attempts: list[_Attempt]) -> _Attempt:
-    """Return the attempt with the most points. Of equal ones, return the last of those that tell the most."""
+    """Return the attempt with the most points. Break ties by how far the student got, and then take the last."""
 
     def rank(attempt: _Attempt) -> tuple[float, ...]:
         mark, lateness = attempt.mark, attempt.hand_in.lateness
@@ -204,7 +204,7 @@ def _with_note(attempt: _Attempt, note: str) -> _Attempt:
 
 
 def _with_doubt_about(others: list[_Attempt], best: _Attempt) -> _Attempt:
-    """Keep the best attempt from hiding a doubtful one that would earn more if it were right."""
+    """Return the best attempt. Ask the instructor to look at it if a doubtful one might deserve more points."""
     if best.mark.shown:
         return best
     for other in others:
@@ -230,13 +230,13 @@ def _scored(attempt: _Attempt, weight: float, all_answers: str) -> ScoredMark:
     earned = mark.points
     if weight != mark.max_points:
         earned = weight if share == 1 else _rounded(share * weight)
-        worth = f"In this assignment, the exercise is worth {_in_words(weight)} instead of {mark.max_points:g}."
+        worth = f"In this assignment, the exercise is worth {in_points(weight)} instead of {mark.max_points:g}."
         mark = replace(mark, max_points=weight, note=f"{mark.note} {worth}".strip())
     points = earned
     if earned and lateness.percent_off:
         points = _rounded(earned * (100 - lateness.percent_off) / 100)
         penalty = (
-            f"The answer earns {_in_words(earned)}. It counts as {counted(lateness.days_late, 'day')} late, "
+            f"The answer earns {in_points(earned)}. It counts as {counted(lateness.days_late, 'day')} late, "
             f"which costs {lateness.percent_off:g}% and leaves {points:g}."
         )
         mark = replace(mark, credit=f"{mark.credit} {penalty}".strip())
@@ -256,9 +256,5 @@ def _scored(attempt: _Attempt, weight: float, all_answers: str) -> ScoredMark:
 
 
 def _rounded(points: float) -> float:
-    """Round to hundredths, and half of one up, despite floating-point errors."""
+    """Round to two decimals as people do: 2.675 becomes 2.68, although the float is slightly less than that."""
     return float(Decimal(f"{points:.9f}").quantize(Decimal("0.01"), ROUND_HALF_UP))
-
-
-def _in_words(points: float) -> str:
-    return f"{points:g} {inflected(points, 'point')}"

@@ -5,7 +5,6 @@ Yet nbgrader keeps a whole term in one folder. So other lessons, tasks or seeds 
 instructor learns that the settings do not cover them.
 """
 
-import itertools
 import re
 import secrets
 from collections.abc import Mapping
@@ -17,7 +16,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.tools.grading.assign import seed_in_sources
 from raft_lab.tools.grading.assignment.own_copy import copied_tasks
-from raft_lab.tools.grading.assignment.settings import CLASS_LIST, SETTINGS_FILE, Settings
+from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, Settings, free_name_for_class_list
 from raft_lab.tools.grading.assignment.settings_file import has_settings, read_text, settings_in
 from raft_lab.tools.grading.assignment.settings_text import statement, text_of, with_setting
 from raft_lab.tools.grading.assignment.transaction import Transaction
@@ -92,7 +91,7 @@ def plan_for(folder: Path, options: Mapping[str, Any], roster: Path | None, task
     earlier = settings_in(text, folder / SETTINGS_FILE) if text else Settings(title=title_from(folder))
     given = dict(options)
     if "deadline" in given:
-        given["deadline"] = zoned(given["deadline"], earlier.deadline.tzinfo if earlier.deadline else None)
+        given["deadline"] = zoned(given["deadline"], earlier.zone)
     settings = replace(earlier, **given)
     course = course_of(tasks) if tasks else settings.course(folder)
     class_list = ClassList(roster or folder / earlier.class_list) if roster or earlier.class_list else None
@@ -138,14 +137,9 @@ def _text_in(folder: Path) -> str:
 
 def _place_for_class_list(roster: Path, folder: Path, earlier: Settings) -> str:
     """Return the name for the copy of a class list. A quiz takes a newer list, since new students need sheets."""
-
-    def is_free(name: str) -> bool:
-        return not (folder / name).exists() or (folder / name).read_bytes() == roster.read_bytes()
-
     if not earlier.class_list:
-        names = itertools.chain([CLASS_LIST], (f"class-{number}.csv" for number in itertools.count(2)))
-        return next(filter(is_free, names))
-    if not (earlier.quiz or is_free(earlier.class_list)):
+        return free_name_for_class_list(roster, folder)
+    if not earlier.quiz and (folder / earlier.class_list).read_bytes() != roster.read_bytes():
         raise RaftLabError(
             f"{folder} has another class list. To replace it, add --roster when you grade. Nothing was changed."
         )

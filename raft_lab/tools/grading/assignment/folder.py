@@ -3,6 +3,7 @@
 Every command computes the whole table from all facts. So the table never depends on the order of the commands.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC
@@ -18,7 +19,7 @@ from raft_lab.tools.grading.assignment.hand_ins import hand_ins
 from raft_lab.tools.grading.assignment.last_table import SAVED_TABLE, Table, last_table
 from raft_lab.tools.grading.assignment.outputs import BYTE_ORDER_MARK, Outputs, stage
 from raft_lab.tools.grading.assignment.own_copy import edited_originals
-from raft_lab.tools.grading.assignment.settings import CLASS_LIST, SETTINGS_FILE, Correction
+from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, Correction, free_name_for_class_list
 from raft_lab.tools.grading.assignment.settings_file import earlier_settings_in, read_text, settings_in
 from raft_lab.tools.grading.assignment.settings_text import with_correction, with_setting
 from raft_lab.tools.grading.assignment.transaction import Transaction
@@ -52,6 +53,7 @@ REPORTS = "reports"
 FEEDBACK = "feedback.zip"
 REMARKS = "remarks.txt"
 
+_OUR_COPY = re.compile(r"class(-\d+)?\.csv")  # as `free_name_for_class_list` names it
 _MAX_NAMES = 10  # in a remark about the class list
 
 
@@ -108,21 +110,22 @@ class Assignment:
 
     def replace_class_list(self, file: Path) -> None:
         """Use a newer class list from now on. Students whom it lacks keep their rows."""
-        if (
-            file.name in (GRADES, GRADEBOOK, MISTAKES, CHANGES, SKIPPED)
-            and (file.parent / SAVED / SAVED_TABLE).exists()
-        ):
+        is_in_an_assignment = (file.parent / SAVED / SAVED_TABLE).exists()
+        if is_in_an_assignment and file.name in (GRADES, GRADEBOOK, MISTAKES, CHANGES, SKIPPED):
             raise RaftLabError(f"{file} is a result of grading. --roster needs the class list from your platform.")
+        name = self.settings.class_list
+        if not _OUR_COPY.fullmatch(name):  # other assignments may share that file, so it stays as it is
+            name = free_name_for_class_list(file, self.folder)
         if self._roster:
             newer = merged(self._roster, file)
             self._news += _differences(self._roster, newer, file, self.folder / self.settings.class_list)
             roster, content = newer.roster, newer.content
         else:
             roster, content = Roster(file), file.read_bytes()
-            self._news.append(f"The class list is now in {self.folder / CLASS_LIST}.")
-        self._transaction.write(self.folder / CLASS_LIST, content)
-        if self.settings.class_list != CLASS_LIST:  # other assignments may share that file, so it stays as it is
-            self._edit_settings(with_setting(self._text, "class_list", CLASS_LIST))
+            self._news.append(f"The class list is now in {self.folder / name}.")
+        self._transaction.write(self.folder / name, content)
+        if self.settings.class_list != name:
+            self._edit_settings(with_setting(self._text, "class_list", name))
         self._roster = roster
         self._new_class_list = file
 
@@ -217,12 +220,16 @@ class Assignment:
             self._write_or_remove(file, "")  # it would have outdated points
         self._write_or_remove(folder / SKIPPED, facts.handed_in.skipped_table() if facts.handed_in.skipped else "")
 
-        said = _text_in(folder / REMARKS)
-        self._write_or_remove(folder / REMARKS, "".join(f"{remark}\n" for remark in remarks))
-        old = [remark for remark in remarks if f"{remark}\n" in said]
+        old = self._save_remarks(remarks)
         new = [remark for remark in remarks if remark not in old]
         news = [*self._news, *changes.remarks, *new, *about_pages]
         return Update(facts, marked, results, before, changes, outputs, has_new_tables, news, old, about_gradebook)
+
+    def _save_remarks(self, remarks: list[str]) -> list[str]:
+        """Stage the file of remarks. Return those that the last command has already made."""
+        said = _text_in(self.folder / REMARKS)
+        self._write_or_remove(self.folder / REMARKS, "".join(f"{remark}\n" for remark in remarks))
+        return [remark for remark in remarks if f"{remark}\n" in said]
 
     def _about_new_title(self, before: Table) -> Iterator[str]:
         """Remember the title. Yield a remark if it has changed, since hw1/ may have been copied as hw2/."""
@@ -273,7 +280,7 @@ def _differences(old: Roster, newer: NewerList, given: Path, kept: Path) -> Iter
         yield f"The new class list adds {listed(added, _MAX_NAMES)}."
     if gone:
         yield (
-            f"The new class list lacks {listed(gone, _MAX_NAMES)}. They stay in {CLASS_LIST} and keep their grades. "
+            f"The new class list lacks {listed(gone, _MAX_NAMES)}. They stay in the table and keep their grades. "
             "If the import does not know a student who has left, skip that line."
         )
     if renamed := [f"{before} is now {now}" for before, now in newer.renamed.items()]:

@@ -136,7 +136,7 @@ class Deadlines:
         return self._late_by(days, dated) if days > 0 else lateness._replace(is_unknown=True)
 
     def depends_on_clock_change(self, hand_in: Submission) -> bool:
-        """Return whether a hand-in would count differently if its zone were the deadline's, after a clock change."""
+        """Return whether the hour between summer time and winter time decides how a hand-in counts."""
         due = self._extension_for(hand_in.student) or self._settings.deadline
         try:
             when = datetime.fromisoformat(reported_time(hand_in))

@@ -1,6 +1,6 @@
 """What an instructor has decided about an assignment. Both assignment.toml and the command's options fill these in."""
 
-from datetime import datetime
+from datetime import datetime, tzinfo
 from pathlib import Path
 from typing import Literal
 
@@ -97,6 +97,11 @@ class Settings(Value):
     extensions: FrozenMap[str, datetime] = FrozenMap()
     corrections: tuple[Correction, ...] = ()
 
+    @property
+    def zone(self) -> tzinfo | None:
+        """The time zone of the deadline. It also applies to each other time that names no zone."""
+        return self.deadline.tzinfo if self.deadline else None
+
     def course(self, folder: Path) -> Course:
         """Return the course that has the assignment's tasks. This runs the instructor's file of tasks in `folder`."""
         if self.quiz:
@@ -138,6 +143,16 @@ class Settings(Value):
         if self.exercises or self.lessons or has_folder_in_name:
             raise RaftLabError("--program takes a file's name without folders, and --levels instead of exercises")
         return [f"level-{number}" for number in self.levels or _DEFAULT_LEVELS]
+
+
+def free_name_for_class_list(file: Path, folder: Path) -> str:
+    """Return a name under which a class list can be copied into an assignment without replacing another file."""
+    name = CLASS_LIST
+    number = 1
+    while (folder / name).exists() and (folder / name).read_bytes() != file.read_bytes():
+        number += 1
+        name = f"class-{number}.csv"
+    return name
 
 
 def level_numbers(text: str | None) -> tuple[int, ...]:

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Mapping
 from dataclasses import replace
-from datetime import date, datetime
+from datetime import date, datetime, tzinfo
 from pathlib import Path
 from typing import Any
 
@@ -91,7 +91,7 @@ def settings_in(text: str, file: Path) -> Settings:
 
 
 def earlier_settings_in(text: str, file: Path) -> Settings:
-    """Return what a text says, to compare it with other settings. Its version, files and tasks may be gone by now."""
+    """Return what a text says, without checking its version, files and tasks. This runs no code."""
     return _settings(TypedToml(text, file))
 
 
@@ -112,7 +112,7 @@ def _settings(toml: TypedToml) -> Settings:
         settings,
         points=FrozenMap(_by_name(toml, "points", settings_values.points)),
         late=_late(toml),
-        extensions=_extensions(toml, deadline),
+        extensions=_extensions(toml, settings.zone),
         corrections=_corrections(toml),
     )
 
@@ -165,9 +165,8 @@ def _late(toml: TypedToml) -> Late | None:
     return Late(**values)
 
 
-def _extensions(toml: TypedToml, deadline: datetime | None) -> FrozenMap[str, datetime]:
+def _extensions(toml: TypedToml, zone: tzinfo | None) -> FrozenMap[str, datetime]:
     """Return the students' own deadlines. One without a time zone has that of the class's deadline."""
-    zone = deadline.tzinfo if deadline else None
     times = _by_name(toml, "extensions", settings_values.minute)
     return FrozenMap({student: zoned(time, zone) for student, time in times.items()})
 

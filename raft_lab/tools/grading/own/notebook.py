@@ -5,7 +5,7 @@ import re
 from collections.abc import Sequence
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.words import inflected
+from raft_lab.base.words import in_points
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.course.homework import Homework
@@ -86,7 +86,7 @@ def _cleaned(cell: Json, number: int) -> Json:
 def _cells_of(task: OwnTask, module: str, points: float) -> list[Json]:
     """Return the cells of a task: its text, and then its draft, its lab, or the place for a question's answer."""
     declared, check = task.declared, task.declared.check
-    worth = f"{points:g} {inflected(points, 'point')}"
+    worth = in_points(points)
     paragraphs = [f"## {as_written_with_code(declared.title)} ({worth})", without_accidental_markup(declared.text)]
     importing = f"from {module} import {task.called}"
     if isinstance(check, Puzzle):

@@ -11,7 +11,7 @@ from types import FunctionType
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.words import inflected
+from raft_lab.base.words import in_points
 from raft_lab.course.exercises.check_modes import without_records
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.exercise import Exercise
@@ -89,8 +89,7 @@ def try_before_grading(file: str | os.PathLike[str] | Course | None, names: Coll
 
 
 def _in_a_line(task: Task) -> str:
-    points = f"{task.points:g} {inflected(task.points, 'point')}"
-    line = f"{task.lesson}: {task.name}, {points}"
+    line = f"{task.lesson}: {task.name}, {in_points(task.points)}"
     if isinstance(task.exercise, Exercise) and not task.is_ours:
         line += f", compared with Raft in {task.exercise.compares:,} small situations"
     return line
