@@ -35,3 +35,4 @@ def test_an_assignment_keeps_its_grades_and_its_history(tmp_path):
     assert earlier == rows_in(SAVED / "changes.csv")
     assert (change["student"], change["old"], change["new"]) == ("Cleo", "9", "8")
     assert "rules for late work" in change["cause"]  # only the saved table knows the earlier penalty
+    assert "file" not in change["cause"]  # the saved hashes of the hand-ins still match

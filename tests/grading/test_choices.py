@@ -22,8 +22,8 @@ def file(code: str, *other_cells: str, handed_in: str = "") -> Notebook:
     return Notebook(f"week-1{handed_in}.ipynb", cells, handed_in=handed_in)
 
 
-def mark_for(*files: Notebook, latest: bool = False):
-    return grade_answer(Submission("ada", files, latest=latest), "four", course=COURSE)
+def mark_for(*files: Notebook):
+    return grade_answer(Submission("ada", files), "four", course=COURSE)
 
 
 @pytest.mark.parametrize("written", ['"B"', "'b'", '" B) "', '["B"]', '"B"  # not "A"', '"B"\r'])
@@ -55,10 +55,9 @@ def test_the_questions_own_cell_decides():
     assert not mark_for(file('answer = ""')).started
 
 
-def test_files_with_different_answers_earn_nothing_unless_the_latest_counts():
+def test_files_with_different_answers_earn_nothing():
     files = file('answer = "A"', handed_in="2026-10-01"), file('answer = "B"', handed_in="2026-10-02")
     assert (mark_for(*files).points, mark_for(*files).needs_a_look()) == (0, True)
-    assert mark_for(*files, latest=True).points == 2
 
 
 def test_the_summary_says_why_an_answer_needs_a_look():

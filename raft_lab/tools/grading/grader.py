@@ -228,10 +228,10 @@ class _Collector:
         return Result(hand_in.student, key, marks, unread, graded_with=__version__)
 
     def _results(self) -> list[Result]:
-        """Return all results with their remarks. These are not saved, because a new deadline may change them."""
+        """Return all results, with remarks about tasks that the course does not have."""
         results = []
         for number, hand_in in enumerate(self._hand_ins):
-            remarks = (*hand_in.remarks, *remarks_on_unknown_tasks(hand_in, self._grading.course))
+            remarks = tuple(remarks_on_unknown_tasks(hand_in, self._grading.course))
             results.append(replace(self._result(number), remarks=remarks))
         return results
 

@@ -12,11 +12,12 @@ from raft_lab.course.lessons.declaration import Task
 from raft_lab.tools.grading.assignment.lateness import Lateness
 from raft_lab.tools.grading.classroom.deadlines import upload_of
 from raft_lab.tools.grading.marks.choices import answer_in, mark_of_choice
-from raft_lab.tools.grading.marks.marking import IN_FILES, THE_LATEST
+from raft_lab.tools.grading.marks.marking import IN_FILES
 from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result, fields_of
 from raft_lab.tools.grading.scores import NO_ANSWERS, Account, ScoredMark
 from raft_lab.tools.grading.submissions.submission import Submission
 
+THE_LATEST = "The exercise was handed in more than once; the latest answer on time counts."
 BEST_AFTER_PENALTY = "The exercise was handed in more than once; the best result after the late penalty counts."
 NO_SECOND_TRY = "After the deadline of the class, a new file cannot change an earlier answer to a question."
 RIGHT_TOO_LATE = "A file after the deadline of the class has the right answer. It counts only if an instructor agrees."

@@ -34,7 +34,7 @@ from raft_lab.tools.grading.marks.jobs import (
 from raft_lab.tools.grading.marks.shown import compared_with_output, records_of, shows_a_result
 from raft_lab.tools.grading.marks.skipped_answers import with_skipped_answer
 from raft_lab.tools.grading.register import OURS, Course
-from raft_lab.tools.grading.results import NOTHING_HANDED_IN, TOO_LATE, TOO_MANY, Doubt, Mark
+from raft_lab.tools.grading.results import NOTHING_HANDED_IN, TOO_MANY, Doubt, Mark
 from raft_lab.tools.grading.sandbox.sandbox import SILENCE_S
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -46,7 +46,6 @@ STILL_THE_DRAFT = "Not started: the answer's cell still contains the draft."
 NOT_SOLVED = "Not started: the notebook does not contain a solution of the puzzle."
 THE_BEST = "There is more than one answer; the best one counts."
 IN_FILES = "The exercise is in more than one file; the best answer counts."
-THE_LATEST = "The exercise was handed in more than once; the latest answer on time counts."
 FROM_THE_RECORD = "This is the code that the notebook's check recorded. The cells do not define the same answer now."
 FROM_THE_LAB = "The puzzle was solved in its lab, and saved with the notebook."
 _START_AGAIN = "Finished results are kept, and the same command continues from there"
@@ -135,13 +134,11 @@ def _best_mark(submission: Submission, exercise: str, grading: Grading) -> Work[
     if not started:
         summary = NOT_SOLVED if has_only_the_lab(exercise, files[0], course) else STILL_THE_DRAFT
         return _no_points(exercise, course, summary, notebook=files[0].name, started=False)
-    counting = sorted(submission.counting(started), key=attrgetter("handed_in"), reverse=True)
-    if not counting:
-        return _no_points(exercise, course, TOO_LATE, notebook=started[0].name)
+    counting = sorted(started, key=attrgetter("handed_in"), reverse=True)
 
     if task and isinstance(task.exercise, Choice):  # the best of several answers must not count here
         return mark_of_choice(task, task.exercise, counting)
-    note = _note_on_several_files(started, counting)
+    note = IN_FILES if len(counting) > 1 else ""
     if task:
         return (yield from _grade_notebooks(task, counting, note, grading))
     graded = yield from _marks_of_programs(exercise, counting)
@@ -267,16 +264,6 @@ def _marks_of_records(task: Task, notebooks: Sequence[Notebook], grading: Gradin
         if mark.passed:
             break
     return marks
-
-
-def _note_on_several_files(started: Sequence[Notebook], counting: Sequence[Notebook]) -> str:
-    """Return a sentence that says which of the files with an answer counts, or '' if only one came in time."""
-    on_time = [file for file in started if not file.too_late]
-    if len(counting) < len(on_time):
-        return THE_LATEST
-    if len(counting) > 1:
-        return IN_FILES
-    return ""
 
 
 def _with_note(best: Mark, graded: _Marks, files_note: str) -> Mark:

@@ -52,7 +52,7 @@ def _has_new_definition(task: Task, file: Notebook, submission: Submission, cour
     if not definitions:
         return False
     original = handed_out(task.name, course)
-    graded = [cell.source for notebook in submission.notebooks if not notebook.too_late for cell in notebook.cells]
+    graded = [cell.source for notebook in submission.notebooks for cell in notebook.cells]
     known = "".join(map(_without_layout, (*original.cells, *original.texts, *graded)))
     return any(_without_layout(definition) not in known for definition in definitions)
 

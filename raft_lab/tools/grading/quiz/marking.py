@@ -140,7 +140,7 @@ class _Grader:
         stray = [line for file in submission.notebooks for line in stray_moves(file)]
         marks = tuple(_with_stray_moves(self._mark(submission, place, work), stray) for place in PLACES)
         unread = tuple(notebook.complaint() for notebook in submission.notebooks if notebook.trouble)
-        return Result(submission.student, submission.digest(), marks, unread, submission.remarks, __version__)
+        return Result(submission.student, submission.digest(), marks, unread, graded_with=__version__)
 
     def _mark(self, submission: Submission, place: int, work: _Work) -> Mark:
         """Return the best mark for a puzzle, with all that the instructor should know about its codes."""

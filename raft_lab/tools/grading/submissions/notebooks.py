@@ -36,7 +36,6 @@ class Notebook(Value):
         cells: its code cells.
         trouble: why it could not be read, or ''. If there are cells, this says what is wrong with one of them.
         handed_in: when it came, as far as that is known.
-        too_late: whether it came too late to count.
         files: if it is a program, the program itself, followed by the files beside it.
         is_whole_class: whether it was not read because it is an archive with the work of several students.
         upload: if it is a program, Canvas's number for its upload, or 0. Other files keep that number in their names.
@@ -46,7 +45,6 @@ class Notebook(Value):
     cells: tuple[Cell, ...] = ()
     trouble: str = ""
     handed_in: str = ""
-    too_late: bool = False
     files: tuple[NamedBytes, ...] = ()
     is_whole_class: bool = False
     upload: int = 0

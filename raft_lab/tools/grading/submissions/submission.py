@@ -24,23 +24,18 @@ class Submission(Value):
     Attributes:
         student: the name under which they are filed.
         notebooks: the files, including those that could not be read.
-        remarks: sentences about files that came late.
-        latest: whether the latest answers count, and not the best ones.
         skipped: texts and backups. They are not graded, but the instructor is told of answers in them.
     """
 
     student: str
     notebooks: tuple[Notebook, ...]
-    remarks: tuple[str, ...] = ()
-    latest: bool = False
     skipped: tuple[Notebook, ...] = ()
 
     def digest(self) -> str:
         """Return a text that differs between submissions. Of the cells' outputs, only the results of checks matter."""
-        parts = []
-        for file in (*self.notebooks, *self.skipped):
-            time = file.handed_in if self.latest else None  # otherwise it matters only whether a file is too late
-            parts.append((file.name, file.trouble, file.too_late, file.cells, file.files, time))
+        # Saved tables recognize hand-ins by this hash. So its input must stay the same, including the two constants.
+        files = (*self.notebooks, *self.skipped)
+        parts = [(file.name, file.trouble, False, file.cells, file.files, None) for file in files]
         return hashlib.sha256(repr((self.student, parts)).encode()).hexdigest()
 
     def notebooks_with(self, task: Task, course: Course = OURS) -> list[Notebook]:
@@ -51,15 +46,6 @@ class Submission(Value):
         if with_the_cell or with_a_mention:
             return with_the_cell + with_a_mention
         return [notebook for notebook in readable if _is_named_after_lesson(notebook, task)][:1]
-
-    def counting(self, answers: list[Notebook]) -> list[Notebook]:
-        """Return the notebooks whose answers to an exercise count: all that came in time, or the latest of these."""
-        in_time = [notebook for notebook in answers if not notebook.too_late]
-        if not self.latest:
-            return in_time
-        last_time = max((notebook.handed_in for notebook in in_time), default="")
-        unknown_time = ""  # such a notebook may be the latest, too
-        return [notebook for notebook in in_time if notebook.handed_in in (last_time, unknown_time)]
 
 
 def _cell_names(notebook: Notebook) -> set[str]:
