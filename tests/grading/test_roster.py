@@ -13,6 +13,7 @@ from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import as_csv, read_table
+from raft_lab.tools.grading.reporting.gradebook import as_table
 from raft_lab.tools.grading.reporting.reports import class_page, write_reports
 from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.submissions.names import file_name, student_of
@@ -159,7 +160,7 @@ def test_a_submission_that_could_not_be_read_gets_no_points_in_the_gradebook(tmp
     why = "homework.pdf could not be read: it is a PDF."
     marks = tuple(replace(mark, summary=why) for mark in graded("turingalan_1235", 0, 0).marks)
     results = on_the_list(people, Results((Result("turingalan_1235", "key", marks, (why,)),)))
-    assert len(people.gradebook(results, "Homework 1").splitlines()) == 2
+    assert len(as_table(people, results, "Homework 1").splitlines()) == 2
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
@@ -174,7 +175,7 @@ def test_a_class_list_may_come_from_any_spreadsheet(tmp_path: Path, encoding: st
 def test_canvas_gets_its_own_columns_and_one_for_the_homework(tmp_path: Path) -> None:
     people = roster(tmp_path, CANVAS)
     results = on_the_list(people, Results((graded("turingalan_1235", 4, 1.5), graded("stranger", 4, 4))))
-    assert people.gradebook(results, "Homework 1").splitlines() == [
+    assert as_table(people, results, "Homework 1").splitlines() == [
         "Student,ID,SIS User ID,SIS Login ID,Section,Homework 1",
         "Points Possible,,,,,8",
         '"Turing, Alan",1235,u1,at@uni.edu,Monday,5.5',
@@ -184,7 +185,7 @@ def test_canvas_gets_its_own_columns_and_one_for_the_homework(tmp_path: Path) ->
 def test_moodles_worksheet_is_filled_in_with_a_share_of_its_maximum(tmp_path: Path) -> None:
     people = roster(tmp_path, WORKSHEET)
     results = on_the_list(people, Results((graded("Alan Turing_501", 4, 2),)))
-    assert people.gradebook(results, "Homework 1").splitlines() == [
+    assert as_table(people, results, "Homework 1").splitlines() == [
         WORKSHEET.splitlines()[0],
         "Participant 501,Alan Turing,at@uni.edu,Submitted,75,100.00,-",
     ]
@@ -344,7 +345,7 @@ def test_a_list_that_was_saved_again_gives_the_same_gradebook(tmp_path: Path, te
     people = roster(tmp_path, text)
     results = on_the_list(people, Results((graded("turingalan_1235", 4, 1.5),)))
     assert [result.student for result in results.results] == ["Alan Turing", "Ada Núñez", "Lee Kim"]
-    assert people.gradebook(results, "Homework 1").splitlines() == [
+    assert as_table(people, results, "Homework 1").splitlines() == [
         "Student,ID,SIS User ID,SIS Login ID,Section,Homework 1",
         "Points Possible,,,,,8",
         '"Turing, Alan",1235,u1,at@uni.edu,Monday,5.5',

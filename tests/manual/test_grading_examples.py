@@ -19,7 +19,7 @@ from manual.prepared import exams, grading, grading_programs
 from manual.prepared.small_class import RIGHT, download_from_moodle, notebook_with
 from manual.running import ROOT, check_page
 from raft_lab.tools.grading.assignment.settings import Late, Settings
-from raft_lab.tools.grading.assignment.settings_file import earlier_settings_in
+from raft_lab.tools.grading.assignment.settings_file import unchecked_settings_in
 
 
 def text_of(page: str) -> str:
@@ -60,7 +60,7 @@ def test_every_setting_is_listed_with_a_valid_example() -> None:
     for_all = "title version deadline class_list counts"
     for kind in ("seed lessons exercises own_tasks group_work", "seed program levels partial_credit", "quiz"):
         keys = f"{for_all} {kind}".split()
-        settings = earlier_settings_in("\n".join([*map(lines.get, keys), tables]), Path("assignment.toml"))
+        settings = unchecked_settings_in("\n".join([*map(lines.get, keys), tables]), Path("assignment.toml"))
         assert all(getattr(settings, key) for key in keys)
 
 

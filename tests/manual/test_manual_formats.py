@@ -25,7 +25,7 @@ def test_the_table_has_the_versions_of_the_code() -> None:
         "history": str(own_json.VERSION),
         "data folder": str(journal.VERSION),
         "settings": "that of raft_lab",
-        "kept download": str(downloads.VERSION),
+        "kept download": str(downloads.FORMAT.version),
         "saved marks": str(saved.VERSION),
         "grading result": str(results.VERSION),
         "file in `my_raft`": str(saving.FORMAT),

@@ -32,8 +32,7 @@ from raft_lab.tools.grading.submissions.inventory import fingerprint, have_same_
 from raft_lab.tools.grading.submissions.listing import is_single_file
 from raft_lab.tools.grading.submissions.names import NOT_IN_NAMES_ON_WINDOWS, is_person, student_of
 
-VERSION = 1
-FORMAT = JsonFormat("raft_lab download", VERSION)
+FORMAT = JsonFormat("raft_lab download", version=1)
 DOWNLOADS = "downloads"
 
 _NOTES = "about-this-download.json"

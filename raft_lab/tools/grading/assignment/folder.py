@@ -20,7 +20,7 @@ from raft_lab.tools.grading.assignment.last_table import SAVED_TABLE, Table, las
 from raft_lab.tools.grading.assignment.outputs import BYTE_ORDER_MARK, Outputs, stage
 from raft_lab.tools.grading.assignment.own_copy import edited_originals
 from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, Correction, free_name_for_class_list
-from raft_lab.tools.grading.assignment.settings_file import earlier_settings_in, read_text, settings_in
+from raft_lab.tools.grading.assignment.settings_file import read_text, settings_in, unchecked_settings_in
 from raft_lab.tools.grading.assignment.settings_text import with_correction, with_setting
 from raft_lab.tools.grading.assignment.transaction import Transaction
 from raft_lab.tools.grading.assignment.updating import (
@@ -184,7 +184,7 @@ class Assignment:
 
     def _edit_settings(self, text: str) -> None:
         self._text = text
-        self.settings = earlier_settings_in(text, self.folder / SETTINGS_FILE)
+        self.settings = unchecked_settings_in(text, self.folder / SETTINGS_FILE)
         self._transaction.write(self.folder / SETTINGS_FILE, text)
 
     def _marks(self, facts: Facts, machines: Machines, student: str = "") -> Marked:

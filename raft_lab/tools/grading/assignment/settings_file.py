@@ -90,7 +90,7 @@ def settings_in(text: str, file: Path) -> Settings:
     return settings
 
 
-def earlier_settings_in(text: str, file: Path) -> Settings:
+def unchecked_settings_in(text: str, file: Path) -> Settings:
     """Return what a text says, without checking its version, files and tasks. This runs no code."""
     return _settings(TypedToml(text, file))
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.assignment.downloads import DOWNLOADS
 from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE
-from raft_lab.tools.grading.assignment.settings_file import earlier_settings_in, has_settings, read_text
+from raft_lab.tools.grading.assignment.settings_file import has_settings, read_text, unchecked_settings_in
 
 _STUDENTS = "students"
 
@@ -32,7 +32,7 @@ def refuse_part_of_assignment(folder: Path) -> None:
 def refuse_students_code(folder: Path) -> None:
     """Check that a folder looks like an instructor's if its settings name code to run."""
     file = folder / SETTINGS_FILE
-    if not is_handed_out(folder) and earlier_settings_in(read_text(folder), file).own_tasks:
+    if not is_handed_out(folder) and unchecked_settings_in(read_text(folder), file).own_tasks:
         raise RaftLabError(
             f"{folder} has no folder {_STUDENTS}, so it may be a student's work. Its {SETTINGS_FILE} names code that "
             f"would run outside the sandbox. If you wrote that file yourself, create {folder / _STUDENTS}."

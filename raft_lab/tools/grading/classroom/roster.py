@@ -9,8 +9,6 @@ from typing import NamedTuple
 
 from raft_lab.tools.grading.classroom.class_list import NUMBER_COLUMNS, ClassList, Platform, Row, comparable_id
 from raft_lab.tools.grading.classroom.tables import restored_id
-from raft_lab.tools.grading.reporting import gradebook
-from raft_lab.tools.grading.results import Results
 from raft_lab.tools.grading.submissions.names import fits_damaged, may_be_called, plain, resembles, student_of
 
 _GROUP_NAME = re.compile(r"(project|lab)?[ _]?(group|team|gruppe)[ _]?(\d+|[a-z])", re.IGNORECASE)
@@ -230,11 +228,7 @@ class Roster(ClassList):
                 matches[name] = student
         return matches
 
-    # Results
-
-    def gradebook(self, results: Results, title: str) -> str:
-        """Return the points as CSV that the platform can import; see `gradebook.as_table`."""
-        return gradebook.as_table(self, results, title)
+    # Feedback
 
     def moodle_folder(self, student: str) -> str:
         """Return the name of the folder by which Moodle knows a student of its grading worksheet."""
