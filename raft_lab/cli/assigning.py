@@ -18,6 +18,7 @@ from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_progr
 from raft_lab.tools.grading.assignment.creating import Plan, lessons_of, plan_for
 from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, level_numbers
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
+from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.quiz.handing_out import KEY, assign_quiz, sheets_of_others
 from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
@@ -143,6 +144,8 @@ def _add_notebooks(plan: Plan, options: argparse.Namespace, graded: list[str]) -
     """Add notebooks to the folder of another assignment, as a course directory of nbgrader needs it."""
     seed = _seed_for_nbgrader(plan, options, course_of(plan.tasks).chosen(graded))
     assign(original_lessons(), plan.folder, options.lessons, seed, tasks=plan.tasks, say=say)
+    if not options.lessons:
+        say("You gave no --lessons, so students now get all lessons. Delete the notebooks that they should not get.")
     say(f"The students' copies are in {plan.folder / 'students'}, and nbgrader's in {plan.folder / 'source'}.")
     say(
         f"{plan.folder / SETTINGS_FILE} was not changed, and differs from this command in: {', '.join(plan.unsaved)}. "
@@ -230,7 +233,11 @@ def _next_steps(plan: Plan) -> Iterator[str]:
     if plan.tasks:
         yield _about_own_tasks(plan.tasks, plan.folder / plan.settings.own_tasks)
     yield f"To set a late penalty or other points, edit {plan.folder / SETTINGS_FILE}."
-    yield f"To grade the submissions: {own_command('grade', plan.folder, 'DOWNLOAD.zip')}"
+    inputs = ["DOWNLOAD.zip"]
+    if plan.class_list and MOODLES_TIME in plan.class_list.titles:
+        yield "When you download the submissions, download the worksheet again. It says when each student handed in."
+        inputs += ["--roster", "WORKSHEET.csv"]
+    yield f"To grade the submissions: {own_command('grade', plan.folder, *inputs)}"
 
 
 def _about_own_tasks(original: Path, used: Path) -> str:

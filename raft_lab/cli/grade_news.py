@@ -16,7 +16,9 @@ from raft_lab.tools.grading.assignment.updating import CHANGES, SKIPPED
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import missing_from_download
 from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.reporting.gradebook_column import SECOND_UPLOAD
 from raft_lab.tools.grading.reporting.reports import page_name
+from raft_lab.tools.grading.reporting.similar import equal_to_published
 from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result
 
 _MAX_CHANGES = 20
@@ -106,6 +108,9 @@ def _side_effects(update: Update, others: Sequence[StudentChange]) -> Iterator[s
     yield from update.results.remarks
     if update.changes.students:
         yield from _about_import(update)
+        roster = update.facts.roster
+        if roster and roster.platform is Platform.MOODLE and update.outputs.gradebook:
+            yield SECOND_UPLOAD
 
 
 def _result_of(update: Update, student: str) -> Result:
@@ -175,8 +180,10 @@ def _tasks(update: Update) -> Iterator[str]:
         if result.has_submission or mark.corrected
     )
     outcomes = dict.fromkeys(["passed", "wrong", "not started", *sorted(outcome for _, outcome in counts)])
+    like_published = {equal.task: str(equal) for equal in equal_to_published(results)}
     yield from _aligned(
-        (task, *(f"{counts[task, outcome]:{width}} {outcome}" for outcome in outcomes)) for task in results.exercises
+        (task, *(f"{counts[task, outcome]:{width}} {outcome}" for outcome in outcomes), like_published.get(task, ""))
+        for task in results.exercises
     )
     if results is not update.results:
         yield f"Nobody handed in the other lessons. The gradebook counts them only if {SETTINGS_FILE} names them."
@@ -273,11 +280,6 @@ def _about_import(update: Update) -> Iterator[str]:
     if not (roster and file):
         return
     yield f"Import {file} into {roster.platform or 'your gradebook'}."
-    if roster.platform is Platform.MOODLE and not update.changes.is_first:
-        yield (
-            "If you have uploaded grades since you exported the worksheet, first grade with --roster and a new one. "
-            "Otherwise, Moodle skips the changes."
-        )
 
 
 # --- Layout ---

@@ -35,6 +35,21 @@ def test_assign_writes_the_lessons_that_were_named_and_says_how_to_grade_them(tm
     assert said.endswith(own_command("grade", tmp_path / "course", "DOWNLOAD.zip") + "\n")
 
 
+def test_the_command_for_moodle_asks_for_a_worksheet_with_the_times(tmp_path, capsys):
+    worksheet = tmp_path / "worksheet.csv"
+    worksheet.write_text("Identifier,Full name,Grade,Last modified (submission)\nParticipant 1,Ada,,-\n", "utf-8")
+    assert main(["assign", str(tmp_path / "hw1"), "--lessons", "01", "--roster", str(worksheet)]) == 0
+    assert capsys.readouterr().out.endswith("DOWNLOAD.zip --roster WORKSHEET.csv\n")
+
+
+@pytest.mark.slow
+def test_a_second_assign_without_lessons_says_that_it_hands_out_all(tmp_path, capsys):
+    assert main(["assign", str(tmp_path), "--lessons", "01"]) == 0
+    assert main(["assign", str(tmp_path)]) == 0
+    assert "students now get all lessons" in capsys.readouterr().out
+    assert "students/06-etcd.ipynb" in files(tmp_path)
+
+
 def test_with_all_lessons_students_get_those_without_exercises_too_and_no_link_leads_nowhere(tmp_path, capsys):
     assert main(["assign", str(tmp_path)]) == 0
     assert "has lessons 01, 02, 03, 04, 05, 06, 07, 08 and 11:" in capsys.readouterr().out

@@ -114,12 +114,13 @@ def test_the_first_summary_says_what_to_look_at_and_what_to_import():
         "Homework 1: 3 of 4 students handed in.",
         "Graded 3 answers, of which 3 were different.",
         "",
-        "  may-write   1 passed   1 wrong   0 not started   1 unreadable",
+        "  may-write   1 passed   1 wrong   0 not started   1 unreadable   1 answer equals the published one (1 line)",
         "",
         "1 grade needs a look (hw1/reports/index.html#look):",
         "  Noor   all tasks   0 of 3   07.pdf could not be read: it is a PDF; hand in the notebook itself (.ipynb).",
         "",
         "Import hw1/gradebook.csv into your gradebook. All points are in hw1/grades.csv.",
+        "No readable submission matches these students, so the import gives them no grade, not even 0: Cleo, Noor.",
         "The students' pages are in hw1/reports.",
     ]
 

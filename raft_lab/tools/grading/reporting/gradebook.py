@@ -45,8 +45,15 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
     if excused := _excused(class_list, column):
         lines.append(f"These students are excused in Canvas, and the import leaves them so: {', '.join(excused)}.")
 
+    imported = _points_to_import(class_list, results, column)
+    if left_out := [student for student in class_list.rows if student not in imported and student not in excused]:
+        lines.append(
+            "No readable submission matches these students, so the import gives them no grade, not even 0: "
+            f"{listed(left_out, _MAX_NAMES)}."
+        )
+
     locked, replaced = [], []
-    for student, points in _points_to_import(class_list, results, column).items():
+    for student, points in imported.items():
         row = class_list.rows[student]
         present = "" if column.position is None else row[column.position]
         if class_list.by_title(row).get("grade can be changed") == "No":
