@@ -15,8 +15,8 @@ from raft_lab.cli.argument_types import comma_separated
 from raft_lab.cli.grade_arguments import NO_SEED
 from raft_lab.cli.output import refuse_to_overwrite, say
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_program, seed_in_sources, without_exercises
-from raft_lab.tools.grading.assignment.creating import Plan, lessons_of, plan_for
-from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, level_numbers
+from raft_lab.tools.grading.assignment.commands.creating import Plan, lessons_of, plan_for
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, level_numbers
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.own.loading import course_of

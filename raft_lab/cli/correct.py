@@ -41,8 +41,8 @@ def run(options: argparse.Namespace) -> int:
     """Save the correction, update the results, and say what has changed."""
     from raft_lab.cli.grade import no_assignment, opened
     from raft_lab.cli.grade_news import about_correction
-    from raft_lab.tools.grading.assignment.settings import Correction
-    from raft_lab.tools.grading.assignment.settings_file import has_settings
+    from raft_lab.tools.grading.assignment.settings.settings import Correction
+    from raft_lab.tools.grading.assignment.settings.settings_file import has_settings
     from raft_lab.tools.grading.classroom.tables import number
 
     if not has_settings(options.folder):

@@ -16,16 +16,16 @@ from raft_lab.cli.argument_types import comma_separated
 from raft_lab.cli.grade_arguments import NO_SEED
 from raft_lab.cli.grade_news import about_class, about_student
 from raft_lab.cli.output import say
-from raft_lab.tools.grading.assignment.folder import FEEDBACK, GRADEBOOK, GRADES, MISTAKES, REPORTS, Assignment
-from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, Settings, level_numbers
-from raft_lab.tools.grading.assignment.settings_file import has_settings, read_settings
-from raft_lab.tools.grading.assignment.transaction import Transaction
-from raft_lab.tools.grading.assignment.updating import SAVED, Machines
-from raft_lab.tools.grading.assignment.wrong_folder import (
+from raft_lab.tools.grading.assignment.commands.folder import FEEDBACK, GRADEBOOK, GRADES, MISTAKES, REPORTS, Assignment
+from raft_lab.tools.grading.assignment.commands.updating import SAVED, Machines
+from raft_lab.tools.grading.assignment.commands.wrong_folder import (
     is_handed_out,
     refuse_part_of_assignment,
     refuse_students_code,
 )
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Settings, level_numbers
+from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_settings
 from raft_lab.tools.grading.classroom.dates import read_deadline, zoned
 from raft_lab.tools.grading.classroom.finding import find_student
 from raft_lab.tools.grading.register import Course

@@ -8,11 +8,11 @@ from pathlib import Path
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, inflected
 from raft_lab.cli.grade_summary import about_empty_sheets
-from raft_lab.tools.grading.assignment.changes import StudentChange
-from raft_lab.tools.grading.assignment.folder import REMARKS, REPORTS, Update
-from raft_lab.tools.grading.assignment.outputs import CLASS_PAGE
-from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE
-from raft_lab.tools.grading.assignment.updating import CHANGES, SKIPPED
+from raft_lab.tools.grading.assignment.commands.folder import REMARKS, REPORTS, Update
+from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SKIPPED
+from raft_lab.tools.grading.assignment.publishing.changes import StudentChange
+from raft_lab.tools.grading.assignment.publishing.outputs import CLASS_PAGE
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import missing_from_download
 from raft_lab.tools.grading.long_lists import listed

@@ -12,12 +12,12 @@ from raft_lab.cli.argument_types import comma_separated
 from raft_lab.cli.grade_news import changed_grades
 from raft_lab.cli.grade_summary import summary
 from raft_lab.cli.output import say
-from raft_lab.tools.grading.assignment.downloads import Download
-from raft_lab.tools.grading.assignment.hand_ins import hand_ins
-from raft_lab.tools.grading.assignment.outputs import CLASS_PAGE, Outputs
-from raft_lab.tools.grading.assignment.settings import Settings, level_numbers
-from raft_lab.tools.grading.assignment.updating import CHANGES, SKIPPED, Facts, Machines
-from raft_lab.tools.grading.assignment.without_folder import Outcome, Request, published
+from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SKIPPED, Facts, Machines
+from raft_lab.tools.grading.assignment.commands.without_folder import Outcome, Request, published
+from raft_lab.tools.grading.assignment.publishing.outputs import CLASS_PAGE, Outputs
+from raft_lab.tools.grading.assignment.settings.settings import Settings, level_numbers
+from raft_lab.tools.grading.assignment.work.downloads import Download
+from raft_lab.tools.grading.assignment.work.hand_ins import hand_ins
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.corrections import read_corrections
 from raft_lab.tools.grading.classroom.dates import read_deadline, zoned

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from compatibility.coursework import command, rows_in
-from raft_lab.tools.grading.assignment.settings import THIS_VERSION
+from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION
 
 SAVED = Path(__file__).with_name("assignment")
 

@@ -14,7 +14,7 @@ from raft_lab.base.terminal import own_command
 from raft_lab.cli.dispatch import main
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assign import assign
-from raft_lab.tools.grading.assignment.settings_file import has_settings, read_settings
+from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_settings
 
 
 def files(folder):

@@ -10,9 +10,9 @@ from grading.own_tasks import write_example
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading.assign import assign
-from raft_lab.tools.grading.assignment.creating import plan_for
-from raft_lab.tools.grading.assignment.own_copy import edited_originals
-from raft_lab.tools.grading.assignment.settings_file import read_settings, read_text
+from raft_lab.tools.grading.assignment.commands.creating import plan_for
+from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
+from raft_lab.tools.grading.assignment.settings.settings_file import read_settings, read_text
 
 HW1 = Path("hw1")
 TASKS = Path("my_tasks.py")

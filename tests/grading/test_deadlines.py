@@ -12,8 +12,8 @@ from grading.scored_files import due_at, scored_folder
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.cli.grade_summary import summary
-from raft_lab.tools.grading.assignment.choosing import THE_LATEST
-from raft_lab.tools.grading.assignment.remarks import remarks_before_grading
+from raft_lab.tools.grading.assignment.arithmetic.choosing import THE_LATEST
+from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.classroom.dates import read_deadline
 from raft_lab.tools.grading.classroom.deadlines import as_text, missing_from_download, read_time
 from raft_lab.tools.grading.classroom.roster import Roster

@@ -10,8 +10,8 @@ import pytest
 
 from grading.file_faults import FULL_DISK, KILL, KINDS, Fault, Killed, injected, state_of
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.assignment import transaction as module
-from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.assignment.publishing import transaction as module
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 
 OLD = {"settings": b"old", "table": b"old", "pages": None, "pages/ada": b"old"}
 NEW = {"settings": b"new", "table": b"new", "downloads": None, "downloads/first": None, "downloads/first/copy": b"old"}

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from grading.test_grade_command import CLASS, SETTINGS, pytestmark, refusal, run, write  # noqa: F401
-from raft_lab.tools.grading.assignment import transaction
+from raft_lab.tools.grading.assignment.publishing import transaction
 from raft_lab.tools.grading.submissions.inventory import cache_key, fingerprint, have_same_files
 
 

@@ -22,7 +22,7 @@ from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.cli.grade_summary import summary
 from raft_lab.tools.grading import workers
-from raft_lab.tools.grading.assignment import updating
+from raft_lab.tools.grading.assignment.commands import updating
 from raft_lab.tools.grading.grader import grade
 from raft_lab.tools.grading.marks.checking import NOT_THE_SAME_VALUE
 from raft_lab.tools.grading.register import OURS

@@ -16,9 +16,9 @@ from grading.handed_in import cell, notebook
 from raft_lab.cli import main
 from raft_lab.cli.grade_news import changed_grades
 from raft_lab.course.lessons.graded import GRADED
-from raft_lab.tools.grading.assignment import updating
-from raft_lab.tools.grading.assignment.changes import StudentChange
-from raft_lab.tools.grading.assignment.settings import THIS_VERSION
+from raft_lab.tools.grading.assignment.commands import updating
+from raft_lab.tools.grading.assignment.publishing.changes import StudentChange
+from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 

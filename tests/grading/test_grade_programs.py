@@ -17,7 +17,7 @@ import pytest
 import needs
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading import workers as grading_workers
-from raft_lab.tools.grading.assignment import updating
+from raft_lab.tools.grading.assignment.commands import updating
 from raft_lab.tools.grading.levels import confined, programs as graded
 from raft_lab.tools.grading.levels.programs import LevelVerdict
 from raft_lab.tools.grading.marks import marking

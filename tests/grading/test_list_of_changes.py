@@ -7,11 +7,11 @@ import pytest
 
 from grading.term_files import lines_of, points_in_log
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.assignment import last_table
-from raft_lab.tools.grading.assignment.causes import UNKNOWN
-from raft_lab.tools.grading.assignment.changes import Changes, record_changes
-from raft_lab.tools.grading.assignment.settings import Correction, Settings
-from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.assignment.publishing import last_table
+from raft_lab.tools.grading.assignment.publishing.causes import UNKNOWN
+from raft_lab.tools.grading.assignment.publishing.changes import Changes, record_changes
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.settings.settings import Correction, Settings
 from raft_lab.tools.grading.scores import Account, ScoredMark, ScoredResult, ScoredResults
 
 

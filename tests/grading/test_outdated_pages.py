@@ -8,7 +8,7 @@ import pytest
 
 from grading.quizzes import SECRET
 from raft_lab.cli import main
-from raft_lab.tools.grading.assignment import outputs as staging
+from raft_lab.tools.grading.assignment.publishing import outputs as staging
 from raft_lab.tools.grading.reporting import outdated
 from raft_lab.tools.grading.reporting.outdated import find_outdated, write_page
 

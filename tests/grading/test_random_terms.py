@@ -33,7 +33,7 @@ from grading.term_files import (
     write_settings,
 )
 from grading.term_model import DAY, STUDENTS, TASKS, Download, Facts, Penalty, Work
-from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from repetitions import repetitions
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="grading needs the sandbox")]

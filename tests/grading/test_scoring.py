@@ -12,9 +12,9 @@ from grading.handed_in import RIGHT, submission
 from raft_lab import RaftLabError
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.tools.grading.assignment.remarks import remarks_before_grading
-from raft_lab.tools.grading.assignment.scoring import scored
-from raft_lab.tools.grading.assignment.settings import Correction, Late, Settings
+from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
+from raft_lab.tools.grading.assignment.arithmetic.scoring import scored
+from raft_lab.tools.grading.assignment.settings.settings import Correction, Late, Settings
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.register import OURS, Course

@@ -9,9 +9,9 @@ import pytest
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import FrozenMap
-from raft_lab.tools.grading.assignment.settings import THIS_VERSION, Correction, Late, Settings
-from raft_lab.tools.grading.assignment.settings_file import MAX_SETTINGS_BYTES, read_settings, settings_in
-from raft_lab.tools.grading.assignment.settings_text import text_of, with_correction, with_setting
+from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION, Correction, Late, Settings
+from raft_lab.tools.grading.assignment.settings.settings_file import MAX_SETTINGS_BYTES, read_settings, settings_in
+from raft_lab.tools.grading.assignment.settings.settings_text import text_of, with_correction, with_setting
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
 from raft_lab.tools.grading.register import OURS
 

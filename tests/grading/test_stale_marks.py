@@ -8,7 +8,7 @@ import pytest
 from grading.test_grade_command import CLASS, OPTIONS, RIGHT, SETTINGS, answer, points, run, write
 from raft_lab.base.errors import FailureKind
 from raft_lab.course.proxies.protocol import Request
-from raft_lab.tools.grading.assignment import updating
+from raft_lab.tools.grading.assignment.commands import updating
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.result_keys import grader_version, hand_in_key
 from raft_lab.tools.grading.sandbox.sandbox import Sandbox

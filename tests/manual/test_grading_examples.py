@@ -18,8 +18,8 @@ from manual.examples import examples_of
 from manual.prepared import exams, grading, grading_programs
 from manual.prepared.small_class import RIGHT, download_from_moodle, notebook_with
 from manual.running import ROOT, check_page
-from raft_lab.tools.grading.assignment.settings import Late, Settings
-from raft_lab.tools.grading.assignment.settings_file import unchecked_settings_in
+from raft_lab.tools.grading.assignment.settings.settings import Late, Settings
+from raft_lab.tools.grading.assignment.settings.settings_file import unchecked_settings_in
 
 
 def text_of(page: str) -> str:

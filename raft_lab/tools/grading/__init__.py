@@ -2,7 +2,7 @@
 
 The parts, in the order in which homework passes through them:
 
-    assignment/        settings, downloads and the table: all that `raft-lab grade` does; start at updating.py
+    assignment/        settings, downloads and the table: all that `raft-lab grade` does
     register.py        a course: the tasks that can be graded, and their points
     own/               a course with an instructor's own tasks
     quiz/              personal puzzles: handing them out, and replaying the students' moves

@@ -1,4 +1,4 @@
-"""Read the file of `raft-lab grade --corrections`. `assignment/correcting.py` applies what is in it.
+"""Read the file of `raft-lab grade --corrections`. `assignment/arithmetic/correcting.py` applies what is in it.
 
 The file is a table like this one:
 
@@ -9,7 +9,7 @@ The file is a table like this one:
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.assignment.settings import Correction
+from raft_lab.tools.grading.assignment.settings.settings import Correction
 from raft_lab.tools.grading.classroom.tables import number, read_table
 from raft_lab.tools.grading.register import Course
 

@@ -1,4 +1,4 @@
-"""Read when files came, and the deadlines on a class list. `assignment/lateness.py` decides what follows from them."""
+"""Read when files came, and the deadlines on a class list. `assignment/arithmetic/lateness.py` applies them."""
 
 import re
 from collections.abc import Iterator

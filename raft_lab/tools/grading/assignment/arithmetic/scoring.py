@@ -9,10 +9,10 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from raft_lab import __version__
-from raft_lab.tools.grading.assignment.choosing import Dated, counting_mark
-from raft_lab.tools.grading.assignment.correcting import corrected
-from raft_lab.tools.grading.assignment.lateness import Deadlines
-from raft_lab.tools.grading.assignment.settings import Settings
+from raft_lab.tools.grading.assignment.arithmetic.choosing import Dated, counting_mark
+from raft_lab.tools.grading.assignment.arithmetic.correcting import corrected
+from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
+from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.deadlines import files_with_work, order_of_arrival, reported_time
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.levels.partial_credit import with_partial_credit

@@ -12,18 +12,9 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.terminal import own_command
-from raft_lab.tools.grading.assignment.changes import Changes, keep_edits_of_gradebook, record_changes
-from raft_lab.tools.grading.assignment.correcting import corrections_by_mark
-from raft_lab.tools.grading.assignment.downloads import all_downloads
-from raft_lab.tools.grading.assignment.hand_ins import hand_ins
-from raft_lab.tools.grading.assignment.last_table import SAVED_TABLE, Table, last_table
-from raft_lab.tools.grading.assignment.outputs import BYTE_ORDER_MARK, Outputs, stage
-from raft_lab.tools.grading.assignment.own_copy import edited_originals
-from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, Correction, free_name_for_class_list
-from raft_lab.tools.grading.assignment.settings_file import read_text, settings_in, unchecked_settings_in
-from raft_lab.tools.grading.assignment.settings_text import with_correction, with_setting
-from raft_lab.tools.grading.assignment.transaction import Transaction
-from raft_lab.tools.grading.assignment.updating import (
+from raft_lab.tools.grading.assignment.arithmetic.correcting import corrections_by_mark
+from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
+from raft_lab.tools.grading.assignment.commands.updating import (
     CHANGES,
     SAVED,
     SKIPPED,
@@ -34,6 +25,15 @@ from raft_lab.tools.grading.assignment.updating import (
     remarks_on,
     remarks_on_uncertain_marks,
 )
+from raft_lab.tools.grading.assignment.publishing.changes import Changes, keep_edits_of_gradebook, record_changes
+from raft_lab.tools.grading.assignment.publishing.last_table import SAVED_TABLE, Table, last_table
+from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, stage
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Correction, free_name_for_class_list
+from raft_lab.tools.grading.assignment.settings.settings_file import read_text, settings_in, unchecked_settings_in
+from raft_lab.tools.grading.assignment.settings.settings_text import with_correction, with_setting
+from raft_lab.tools.grading.assignment.work.downloads import all_downloads
+from raft_lab.tools.grading.assignment.work.hand_ins import hand_ins
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant

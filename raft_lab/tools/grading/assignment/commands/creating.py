@@ -15,13 +15,13 @@ from typing import Any
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.tools.grading.assign import seed_in_sources
-from raft_lab.tools.grading.assignment.own_copy import copied_tasks
-from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, Settings, free_name_for_class_list
-from raft_lab.tools.grading.assignment.settings_file import has_settings, read_text, settings_in
-from raft_lab.tools.grading.assignment.settings_text import statement, text_of, with_setting
-from raft_lab.tools.grading.assignment.transaction import Transaction
-from raft_lab.tools.grading.assignment.updating import SAVED
-from raft_lab.tools.grading.assignment.wrong_folder import refuse_part_of_assignment
+from raft_lab.tools.grading.assignment.commands.own_copy import copied_tasks
+from raft_lab.tools.grading.assignment.commands.updating import SAVED
+from raft_lab.tools.grading.assignment.commands.wrong_folder import refuse_part_of_assignment
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Settings, free_name_for_class_list
+from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_text, settings_in
+from raft_lab.tools.grading.assignment.settings.settings_text import statement, text_of, with_setting
 from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.classroom.dates import zoned
 from raft_lab.tools.grading.classroom.newer_list import merged

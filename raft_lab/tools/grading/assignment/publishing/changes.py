@@ -14,8 +14,8 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import printable
-from raft_lab.tools.grading.assignment.causes import HANDED_IN, causes_of, first_arrival, penalty_of
-from raft_lab.tools.grading.assignment.last_table import (
+from raft_lab.tools.grading.assignment.publishing.causes import HANDED_IN, causes_of, first_arrival, penalty_of
+from raft_lab.tools.grading.assignment.publishing.last_table import (
     COLUMNS_BESIDE_TASKS,
     LOG_COLUMNS,
     SAVED_TABLE,
@@ -28,9 +28,9 @@ from raft_lab.tools.grading.assignment.last_table import (
     read_log,
     rows_of,
 )
-from raft_lab.tools.grading.assignment.outputs import BYTE_ORDER_MARK
-from raft_lab.tools.grading.assignment.settings import Settings
-from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.tables import as_csv, number, read_table
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredResults

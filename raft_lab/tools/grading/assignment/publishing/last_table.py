@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.assignment.settings import Settings
+from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.tables import number, read_table
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.result_keys import grader_version

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from datetime import datetime
 
 from raft_lab.base.words import counted, in_points
-from raft_lab.tools.grading.assignment.last_table import Cell, Row
+from raft_lab.tools.grading.assignment.publishing.last_table import Cell, Row
 
 HANDED_IN = "handed in"
 UNKNOWN = "the cause is not known"

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import quote
 
-from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.reporting import gradebook
 from raft_lab.tools.grading.reporting.outdated import Outdated, find_outdated, sealed

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.words import counted, in_points
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.declaration import Task
-from raft_lab.tools.grading.assignment.lateness import Lateness
+from raft_lab.tools.grading.assignment.arithmetic.lateness import Lateness
 from raft_lab.tools.grading.classroom.deadlines import upload_of
 from raft_lab.tools.grading.marks.choices import answer_in, mark_of_choice
 from raft_lab.tools.grading.marks.marking import IN_FILES

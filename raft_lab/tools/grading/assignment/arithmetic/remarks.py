@@ -4,10 +4,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 
 from raft_lab.base.words import counted
-from raft_lab.tools.grading.assignment.correcting import corrections_by_mark
-from raft_lab.tools.grading.assignment.lateness import Deadlines, days_if_marked_late
-from raft_lab.tools.grading.assignment.scoring import owners_of, students_in_table
-from raft_lab.tools.grading.assignment.settings import Settings
+from raft_lab.tools.grading.assignment.arithmetic.correcting import corrections_by_mark
+from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines, days_if_marked_late
+from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, students_in_table
+from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.deadlines import (
     as_text,
     columns_without_effect,

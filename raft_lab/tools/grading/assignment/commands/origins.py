@@ -12,9 +12,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.files import relative_path
-from raft_lab.tools.grading.assignment.last_run import Run
-from raft_lab.tools.grading.assignment.outputs import Outputs
-from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.assignment.commands.last_run import Run
+from raft_lab.tools.grading.assignment.publishing.outputs import Outputs
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 
 FORMAT = JsonFormat("raft_lab origin", version=1)

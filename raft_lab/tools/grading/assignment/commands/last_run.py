@@ -8,9 +8,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from raft_lab.tools.grading.assignment.correcting import corrections_by_mark
-from raft_lab.tools.grading.assignment.last_table import read_grades
-from raft_lab.tools.grading.assignment.updating import Facts
+from raft_lab.tools.grading.assignment.arithmetic.correcting import corrections_by_mark
+from raft_lab.tools.grading.assignment.commands.updating import Facts
+from raft_lab.tools.grading.assignment.publishing.last_table import read_grades
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import number
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat

@@ -11,10 +11,17 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_bytes
 from raft_lab.base.terminal import own_command
 from raft_lab.base.values import FrozenMap
-from raft_lab.tools.grading.assignment import settings_values
-from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE, THIS_VERSION, Correction, Late, Settings
-from raft_lab.tools.grading.assignment.settings_values import CORRECTION, LATE, TABLES, TOP_LEVEL, Reader, WrongValue
-from raft_lab.tools.grading.assignment.typed_toml import Place, TypedToml
+from raft_lab.tools.grading.assignment.settings import settings_values
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, THIS_VERSION, Correction, Late, Settings
+from raft_lab.tools.grading.assignment.settings.settings_values import (
+    CORRECTION,
+    LATE,
+    TABLES,
+    TOP_LEVEL,
+    Reader,
+    WrongValue,
+)
+from raft_lab.tools.grading.assignment.settings.typed_toml import Place, TypedToml
 from raft_lab.tools.grading.classroom.dates import zoned
 from raft_lab.tools.grading.own.pitfalls import advice_on
 from raft_lab.tools.grading.register import OURS, Course

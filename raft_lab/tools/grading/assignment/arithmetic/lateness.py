@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import counted
-from raft_lab.tools.grading.assignment.settings import Late, Settings
+from raft_lab.tools.grading.assignment.settings.settings import Late, Settings
 from raft_lab.tools.grading.classroom.deadlines import as_text, listed_deadlines, read_time, reported_time
 from raft_lab.tools.grading.classroom.finding import find_student
 from raft_lab.tools.grading.classroom.roster import Roster

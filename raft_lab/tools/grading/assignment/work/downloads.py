@@ -19,8 +19,8 @@ from unicodedata import normalize
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
-from raft_lab.tools.grading.assignment.settings import SETTINGS_FILE
-from raft_lab.tools.grading.assignment.transaction import Transaction
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name
 from raft_lab.tools.grading.classroom.roster import Roster

@@ -15,13 +15,16 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names, printable
-from raft_lab.tools.grading.assignment.changes import Changes, record_changes
-from raft_lab.tools.grading.assignment.last_run import LAST_RUN, Run, about_renamed, losses, read_last_run, run_of
-from raft_lab.tools.grading.assignment.origins import Origins
-from raft_lab.tools.grading.assignment.outputs import BYTE_ORDER_MARK, Outputs, stage
-from raft_lab.tools.grading.assignment.settings_text import text_of
-from raft_lab.tools.grading.assignment.transaction import Transaction
-from raft_lab.tools.grading.assignment.updating import (
+from raft_lab.tools.grading.assignment.commands.last_run import (
+    LAST_RUN,
+    Run,
+    about_renamed,
+    losses,
+    read_last_run,
+    run_of,
+)
+from raft_lab.tools.grading.assignment.commands.origins import Origins
+from raft_lab.tools.grading.assignment.commands.updating import (
     CHANGES,
     SAVED,
     SKIPPED,
@@ -32,6 +35,10 @@ from raft_lab.tools.grading.assignment.updating import (
     remarks_on,
     remarks_on_uncertain_marks,
 )
+from raft_lab.tools.grading.assignment.publishing.changes import Changes, record_changes
+from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, stage
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.settings.settings_text import text_of
 from raft_lab.tools.grading.classroom.deadlines import as_text
 from raft_lab.tools.grading.classroom.finding import students_meant
 from raft_lab.tools.grading.grader import Marked

@@ -7,9 +7,9 @@ from typing import Any
 
 import tomlkit
 
-from raft_lab.tools.grading.assignment.settings import CLASS_LIST, Correction, Late, Settings
-from raft_lab.tools.grading.assignment.settings_values import TOP_LEVEL
-from raft_lab.tools.grading.assignment.typed_toml import repaired
+from raft_lab.tools.grading.assignment.settings.settings import CLASS_LIST, Correction, Late, Settings
+from raft_lab.tools.grading.assignment.settings.settings_values import TOP_LEVEL
+from raft_lab.tools.grading.assignment.settings.typed_toml import repaired
 from raft_lab.tools.grading.classroom.dates import zoned
 
 _INTRODUCTION = """\

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.assignment.settings import Correction, Settings
+from raft_lab.tools.grading.assignment.settings.settings import Correction, Settings
 from raft_lab.tools.grading.classroom.finding import find_student
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.register import Course

@@ -1,0 +1,10 @@
+"""Turn marks into grades, with deadlines, weights and corrections. No answer runs here.
+
+The files:
+
+    scoring.py           from marks to grades
+    lateness.py          how late a hand-in is, and what that costs
+    choosing.py          which answer counts
+    correcting.py        the instructor's own points
+    remarks.py           what is checked and said before grading
+"""

@@ -1,0 +1,13 @@
+"""What `assign`, `grade` and `correct` do. Their arguments and summaries are in `raft_lab/cli/`.
+
+The files:
+
+    creating.py          `assign`: which settings and copies it writes
+    own_copy.py          the copy of an instructor's own tasks
+    folder.py            `grade` and `correct` in an assignment's folder
+    wrong_folder.py      which folders are not taken for an assignment
+    without_folder.py    `grade` with its settings as options
+    last_run.py          what those options must not drop
+    origins.py           which run each of their outputs shows
+    updating.py          the steps that both forms of `grade` share
+"""

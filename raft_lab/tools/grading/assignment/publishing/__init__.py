@@ -1,0 +1,10 @@
+"""Compare the grades with the last ones, and write all tables and pages together.
+
+The files:
+
+    last_table.py        what the last command published
+    changes.py           which points have changed since then
+    causes.py            why they have changed
+    outputs.py           the tables and pages
+    transaction.py       change all files together, or none
+"""
