@@ -12,6 +12,14 @@ DEFAULT_LEVELS = "1,2,3,4"
 """The levels at which programs are graded, unless `--levels` chooses others."""
 
 
+class _Default(int):
+    """A number that the user has not typed."""
+
+
+NO_SEED = _Default(0)
+"""The public seed. Unlike `--seed 0`, it does not contradict an assignment's seed."""
+
+
 def whole_number(least: int, most: int) -> Callable[[str], int]:
     """Return an argument type for the numbers from `least` to `most`."""
 

@@ -3,8 +3,14 @@
 import argparse
 from pathlib import Path
 
-from raft_lab.cli.argument_types import DEFAULT_LEVELS, Commands, add_tasks_option, lesson_numbers, whole_number
-from raft_lab.cli.grade_arguments import NO_SEED
+from raft_lab.cli.argument_types import (
+    DEFAULT_LEVELS,
+    NO_SEED,
+    Commands,
+    add_tasks_option,
+    lesson_numbers,
+    whole_number,
+)
 
 
 def add_command(commands: Commands) -> None:

@@ -11,8 +11,7 @@ from raft_lab.base.files import file_named
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, in_points, inflected, names
-from raft_lab.cli.argument_types import comma_separated
-from raft_lab.cli.grade_arguments import NO_SEED
+from raft_lab.cli.argument_types import NO_SEED, comma_separated
 from raft_lab.cli.output import refuse_to_overwrite, say
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_program, seed_in_sources, without_exercises
 from raft_lab.tools.grading.assignment.commands.creating import Plan, lessons_of, plan_for

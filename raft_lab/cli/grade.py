@@ -12,8 +12,7 @@ from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.terminal import own_command
 from raft_lab.base.values import FrozenMap
 from raft_lab.cli import grade_with_options
-from raft_lab.cli.argument_types import comma_separated
-from raft_lab.cli.grade_arguments import NO_SEED
+from raft_lab.cli.argument_types import NO_SEED, comma_separated
 from raft_lab.cli.grade_news import about_class, about_student
 from raft_lab.cli.output import say
 from raft_lab.tools.grading.assignment.commands.folder import FEEDBACK, GRADEBOOK, GRADES, MISTAKES, REPORTS, Assignment

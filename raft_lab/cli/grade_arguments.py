@@ -3,7 +3,7 @@
 import argparse
 from pathlib import Path
 
-from raft_lab.cli.argument_types import DEFAULT_LEVELS, Commands, add_tasks_option, lesson_numbers
+from raft_lab.cli.argument_types import DEFAULT_LEVELS, NO_SEED, Commands, add_tasks_option, lesson_numbers
 
 _DESCRIPTION = """\
 Grade an assignment. FOLDER is the folder that `raft-lab assign` has made, and DOWNLOAD is the zip file from your
@@ -34,14 +34,6 @@ examples:
   raft-lab grade hw1/ from-email.ipynb --student ben --handed-in 2026-10-06T09:30
   raft-lab grade hw1/ submissions.zip --dask tcp://scheduler:8786
   raft-lab grade hw1/ /autograder/submission --student me --gradescope /autograder/results"""
-
-
-class _Default(int):
-    """A number that the user has not typed."""
-
-
-NO_SEED = _Default(0)
-"""The public seed. Unlike `--seed 0`, it does not contradict an assignment's seed."""
 
 
 def add_command(commands: Commands) -> None:
