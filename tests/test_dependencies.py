@@ -22,7 +22,7 @@ EXTRAS = PROJECT["optional-dependencies"]
 
 PACKAGE_OF_MODULE = {"google": "protobuf", "grpc": "grpcio", "rpds": "rpds-py", "yaml": "pyyaml"}
 USERS_OF_EXTRA = {
-    "cluster": ("cli/grade.py",),
+    "cluster": ("tools/grading/workers.py",),
     "serve": ("tools/serve/", "kv/protocol/", "kv/remote/", "kube/api/patches.py"),
     "site": ("tools/website/",),
 }
