@@ -95,14 +95,12 @@ def explained(where: str, call: Callable[..., T], *arguments: object) -> T:
 
 
 def where_it_failed(error: BaseException) -> str:
-    """Describe an error, and the last line of the student's code that led to it."""
+    """Describe an error, and the last line of the student's code that led to it, if there is one."""
     description = _describe(error)
-    generated = "<string>"  # the file name of methods that `dataclass` wrote
-    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename != generated]
-    if not frames:
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if is_students_file(frame.filename)]
+    if not frames:  # for example, the function has the wrong number of parameters, so it never began
         return description
-    students_frames = [frame for frame in frames if is_students_file(frame.filename)]
-    last = students_frames[-1] if students_frames else frames[-1]
+    last = frames[-1]
     if last.line:
         return f"{description} (line {last.lineno} of {last.name}: {last.line})"
     return f"{description} (line {last.lineno} of {last.name})"
