@@ -12,6 +12,7 @@ from operator import attrgetter
 from typing import Any
 
 from raft_lab.base.change_log import ChangeLog, TagsOf
+from raft_lab.base.quick_methods import use_quick_methods
 from raft_lab.base.values import ABSENT, MAX_COPIED_ITEMS, FrozenMap, K, T, V
 
 
@@ -88,6 +89,7 @@ def shares_maps(*names: str) -> Callable[[type[T]], type[T]]:
             slot = getattr(cls, name)
             setattr(cls, stored_name, slot)
             setattr(cls, name, _shared_field(stored_name, slot.__set__))
+        use_quick_methods(cls)  # the earlier ones would bypass these properties
         compared = attrgetter(*(stored_names.get(field.name, field.name) for field in fields(cls) if field.compare))
 
         def equals(self: object, other: object) -> Any:

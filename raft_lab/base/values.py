@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from typing import Any, ClassVar, Generic, NoReturn, TypeVar, dataclass_transform
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.base.quick_methods import use_quick_methods
 from raft_lab.base.showing import Shown, shown_fields, text_of
 
 K = TypeVar("K")
@@ -45,24 +46,8 @@ class _Frozen(type):
             repr = cls.shows_all_fields  # noqa: A001  the name is that of the option of `dataclass`
         cls = dataclass(frozen=True, slots=True, repr=repr)(cls)
         if cls.__module__.startswith("raft_lab."):  # in other classes, new methods would count as a student's code
-            _pickle_quickly(cls)
+            use_quick_methods(cls)
         return cls
-
-
-def _pickle_quickly(cls: Any) -> None:
-    """Keep the pickles of a dataclass as they are, but list its fields only once. The grader sends millions."""
-    names = [declared.name for declared in fields(cls)]
-    set_field = object.__setattr__
-
-    def get_state(value: object) -> list[Any]:
-        return [getattr(value, name) for name in names]
-
-    def set_state(value: object, state: list[Any]) -> None:
-        for name, item in zip(names, state):  # noqa: B905  a keyword would make this much slower
-            set_field(value, name, item)
-
-    cls.__getstate__ = get_state
-    cls.__setstate__ = set_state
 
 
 class Value(metaclass=_Frozen):

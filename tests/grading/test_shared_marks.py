@@ -75,6 +75,23 @@ def checks(monkeypatch):
     return names
 
 
+def test_answers_are_checked_task_by_task(checks):
+    hand_ins = []
+    for place, student in enumerate(("ada", "ben")):
+        first = hand_in(student, (RIGHT, TOO_STRICT)[place])
+        second = hand_in(student, f"def choose(entries):\n    return entries[-{place}]", task="choose")
+        hand_ins.append(Submission(student, first.notebooks + second.notebooks))
+    marked(*hand_ins, exercises=(TASK, "choose"))
+    assert checks == ["may-write of ada", "may-write of ben", "choose of ada", "choose of ben"]
+
+
+def test_an_answer_with_too_few_parameters_is_not_shown_a_line_of_the_grader():
+    [mark] = marks_of(hand_in("ada", "def may_write(seen):\n    return True, seen"))
+    told = f"{mark.summary} {mark.found}"
+    assert "takes 1 positional argument but 2 were given" in told
+    assert "(line" not in told
+
+
 # --- Sharing ---
 @with_and_without_workers
 @pytest.mark.parametrize("answer", [RIGHT, TOO_STRICT], ids=["right", "wrong"])

@@ -5,9 +5,12 @@ situations that reach every part of the rule. We test ours with mutants and with
 instructor's `Exercise` has no such tests, so it always searches.
 """
 
+import functools
+
 from raft_lab.compare.differences import Difference, compare_in
 from raft_lab.compare.purity import refuse_impure
 from raft_lab.compare.situations.drawn import possible_in, sample_runs
+from raft_lab.compare.situations.runs import PlannedRun
 from raft_lab.compare.situations.situation import Situation, kind_of, size
 from raft_lab.compare.situations.small import handmade_situations
 from raft_lab.compare.situations.topics import Topic, topics_of
@@ -61,12 +64,20 @@ class LessonExercise(Exercise):
 
     def _sample_for_purity(self, answer: type[Server]) -> list[Situation] | None:
         """Return the situations that are enough for `refuse_impure`, or None if it must try every kind of event."""
-        if not replaces_only(self.missing, answer, self.base):
-            return None
+        return self._usual_sample() if replaces_only(self.missing, answer, self.base) else None
+
+    def _usual_sample(self) -> list[Situation]:
+        """Return the sample for an answer that changes only the missing methods."""
         kinds = tuple(kind for kind in self.kinds if kind != "Crash")
-        from_runs = [drawn.situation for run in sample_runs() for drawn in possible_in(run, kinds)]
-        taught = [situation for situation in from_runs if topics_of(situation) <= self.taught]
-        return [*_handmade(kinds, self.taught), *taught[:: max(1, len(taught) // _SAMPLE)]]
+        return _sample_from(sample_runs(), kinds, self.taught)
+
+
+@functools.lru_cache(maxsize=32)
+def _sample_from(runs: tuple[PlannedRun, ...], kinds: tuple[str, ...], taught: frozenset[Topic]) -> list[Situation]:
+    """Choose situations only once. If a handler damages one of them, there are new `runs`, and so a new sample."""
+    from_runs = [drawn.situation for run in runs for drawn in possible_in(run, kinds)]
+    fitting = [situation for situation in from_runs if topics_of(situation) <= taught]
+    return [*_handmade(kinds, taught), *fitting[:: max(1, len(fitting) // _SAMPLE)]]
 
 
 def _handmade(kinds: tuple[str, ...], taught: frozenset[Topic]) -> list[Situation]:

@@ -16,7 +16,7 @@ from enum import StrEnum
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import TraceError
-from raft_lab.base.values import NEVER, Chain, FrozenMap, extend
+from raft_lab.base.values import NEVER, Chain, FrozenMap, Value, extend
 from raft_lab.raft import AppendEntries, Entry, Log, Snapshot, State
 from raft_lab.sim.saved.class_table import load_class
 
@@ -102,6 +102,8 @@ def encode(value: Any) -> Any:
     Raises:
         TraceError: the value, or a part of it, cannot be saved.
     """
+    if isinstance(value, Value) and type(value) not in _PLAIN:  # the most frequent case comes first
+        return _encode_dataclass(value)
     if value is NEVER:
         return int(value)
     if value is None or isinstance(value, (bool, int, float, str)):
@@ -177,6 +179,8 @@ def decode(data: Any, hint: Any) -> Any:
     """
     if hint in (int, str, bool, float, type(None)):
         return _decode_scalar(data, hint)
+    if isinstance(hint, type) and issubclass(hint, Value):  # the most frequent case after scalars
+        return _decode_dataclass(data, hint)
     origin, arguments = typing.get_origin(hint), typing.get_args(hint)
     if origin in (typing.Union, types.UnionType):
         return decode(data, _choose(data, arguments))

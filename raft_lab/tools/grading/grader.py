@@ -9,6 +9,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from concurrent.futures import Executor
 from contextlib import AbstractContextManager, closing, nullcontext
 from dataclasses import replace
+from operator import itemgetter
 from os import PathLike
 from pathlib import Path
 from typing import NamedTuple
@@ -207,10 +208,18 @@ class _Collector:
         return Marked(self._results(), answers, different, uncertain)
 
     def _unmarked(self) -> Iterator[Unmarked]:
-        for number, hand_in in enumerate(self._hand_ins):
-            for name in self._grading.exercises:
-                if name not in self._marks[number]:
-                    yield Unmarked(number, f"{name} of {hand_in.student}", work_for_mark(hand_in, name, self._grading))
+        """Yield the missing marks task by task, because a worker's caches and precedents cannot hold all tasks."""
+        missing = [
+            (number, name)
+            for name in self._grading.exercises
+            for number, marks in enumerate(self._marks)
+            if name not in marks
+        ]
+        if self._result_files:  # only complete results survive an interruption, so go student by student
+            missing.sort(key=itemgetter(0))
+        for number, name in missing:
+            hand_in = self._hand_ins[number]
+            yield Unmarked(number, f"{name} of {hand_in.student}", work_for_mark(hand_in, name, self._grading))
 
     def _add(self, number: int, mark: Mark, is_uncertain: bool) -> None:
         self._marks[number][mark.exercise] = mark

@@ -10,6 +10,7 @@ import hashlib
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import lru_cache
 from itertools import groupby
 
 from raft_lab.base.values import Value
@@ -245,11 +246,17 @@ class _Search:
 
 def _checked_values(statement: ast.stmt, check_names: Collection[str]) -> Iterator[ast.expr]:
     """Yield the answer in each call of a check, such as `Mine` in `REQUEST_VOTE.check(Mine, seed=1)`."""
-    for node in ast.walk(statement):
-        if isinstance(node, ast.Call) and _check_name(node.func) in check_names:
+    for node in _calls_in(statement):
+        if _check_name(node.func) in check_names:
             arguments = [*node.args, *(keyword.value for keyword in node.keywords if keyword.arg != "seed")]
             if arguments:
                 yield arguments[0]
+
+
+@lru_cache(maxsize=1024)
+def _calls_in(statement: ast.stmt) -> list[ast.Call]:
+    """Return all calls in a statement. Each task of a lesson asks for them several times."""
+    return [node for node in ast.walk(statement) if isinstance(node, ast.Call)]
 
 
 def _check_name(function: ast.expr) -> str | None:

@@ -19,6 +19,8 @@ import raft_lab
 from raft_lab._moved import MOVED, PUBLIC_PATHS
 from raft_lab.compare.situations.drawn import sample_runs
 from raft_lab.compare.situations.small import KINDS, small_situations
+from raft_lab.course.exercises.lesson_exercise import LessonExercise
+from raft_lab.course.lessons.graded import GRADED
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.tools.grading.sandbox import confinement
 from raft_lab.tools.grading.sandbox.answer_process import AnswerProcess
@@ -90,6 +92,9 @@ def _load_everything(judges: bool) -> None:
         for kind in KINDS:
             small_situations(kind)  # fills a cache; the purity check runs answers in these situations
         sample_runs()  # and in these, which a child cannot make once it has removed methods from Raft
+        for task in GRADED.values():
+            if isinstance(task.exercise, LessonExercise):  # or each child would choose the same sample again
+                task.exercise._usual_sample()
     # The garbage collector would write to all these objects, and each child would then copy their memory.
     gc.collect()
     gc.freeze()
