@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from raft_lab.base.terminal import own_command
-from raft_lab.base.words import counted, inflected
+from raft_lab.base.words import counted, in_points, inflected
 from raft_lab.cli.grade_summary import about_empty_sheets
 from raft_lab.tools.grading.assignment.commands.folder import REMARKS, REPORTS, Update
 from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SKIPPED
@@ -54,7 +54,7 @@ def about_student(update: Update, student: str) -> list[str]:
     """Return one student's grade, and anything else that has changed."""
     result = _result_of(update, student)
     change = next((change for change in update.changes.students if change.student == student), None)
-    score = f"{result.points:g} of {result.max_points:g} points"
+    score = f"{result.points:g} of {in_points(result.max_points)}"
     if change:
         grade = f"{student} now has {score} ({_points(change.old)} before): {change.cause}."
     elif result.has_submission or result.points:
@@ -135,7 +135,7 @@ def _who_handed_in(update: Update) -> str:
 
 
 def _submissions(update: Update) -> tuple[int, int, int, int]:
-    """Count the submissions that are new, changed, gone and the same. If `.saved` was lost, all counts are 0."""
+    """Count the submissions that are new, changed, gone and unchanged. If `.saved` was lost, all counts are 0."""
     before = {student: row.hand_ins for student, row in update.before.rows.items() if row.hand_ins}
     if any(row.rules is None for row in update.before.rows.values()):
         return 0, 0, 0, 0
@@ -150,7 +150,7 @@ def _what_arrived(update: Update) -> str:
         ("is new", "are new"),
         ("has changed", "have changed"),
         ("is gone", "are gone"),
-        ("is the same", "are the same"),
+        ("is unchanged", "are unchanged"),
     ]
     parts: list[str] = []
     for count, forms in zip(_submissions(update), verbs, strict=True):

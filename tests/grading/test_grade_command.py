@@ -145,7 +145,7 @@ def test_a_later_download_lists_its_changes_and_names_a_correction_that_hides_a_
     said = run("grade hw1 --handed-in 2026-10-07T09:00 later --workers 1")
 
     assert said.splitlines()[:5] == [
-        "Homework 1: 1 submission is new, 1 has changed, and 2 are the same.",
+        "Homework 1: 1 submission is new, 1 has changed, and 2 are unchanged.",
         "",
         "1 grade has changed:",
         "  Cleo   none -> 2.4   3 points, 2 days late",

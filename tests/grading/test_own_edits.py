@@ -29,7 +29,7 @@ def answered(folder, letter: str, without: str = "never") -> Submission:
 @pytest.mark.parametrize(
     ("options", "letter", "points", "summary"),
     [
-        ('["One", "None", "Two"]', "B", 1, "You chose “One”. That is right"),
+        ('["One", "None", "Two"]', "B", 1, "The chosen answer is “One”. That is right"),
         ('["One", "None", "Two"]', "A", 0, "“None”. That is not"),
         ('["All", "None", "One", "Two"]', "B", 1, "“One”. That is right"),
         ('["Zero", "One", "Two"]', "A", 0, "(Zero). That is not"),

@@ -6,6 +6,7 @@ and our site curves its quotation marks. Both leave a character alone that has a
 
 import html
 import re
+from collections.abc import Iterator
 
 _CHANGED_AFTER_RENDERING = "$\\\"'["
 _SPECIAL = re.compile(
@@ -46,6 +47,12 @@ def as_written_with_code(text: str) -> str:
     """Return Markdown that shows a text literally in one line, except that backticks mark code."""
     line = " ".join(text.splitlines())
     return _CODE_OR_WORDS.sub(lambda piece: piece["code"] or as_written(piece[0]), line)
+
+
+def words_and_code(text: str) -> Iterator[tuple[str, bool]]:
+    """Yield the pieces of a text, and whether backticks mark each as code. Code comes without these backticks."""
+    for piece in _CODE_OR_WORDS.finditer(text):
+        yield (piece["code"].strip("`"), True) if piece["code"] else (piece[0], False)
 
 
 def without_html(markdown: str) -> str:

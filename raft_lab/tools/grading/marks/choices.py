@@ -75,8 +75,8 @@ def mark_of_choice(task: Task, choice: Choice, notebooks: Sequence[Notebook]) ->
     if letters != choice.letters_in(_value_of(written[0])):  # the student saw other letters
         words = " and ".join(f"“{choice.by_letter[letter]}”" for letter in letters)
     if letters != right_letters(task):
-        return replace(mark, summary=f"You chose {words}. That is not the right answer.")
-    return replace(mark, summary=f"You chose {words}. That is right.", passed=True, points=task.points)
+        return replace(mark, summary=f"The chosen answer is {words}. That is not right.")
+    return replace(mark, summary=f"The chosen answer is {words}. That is right.", passed=True, points=task.points)
 
 
 def _chosen_in(notebook: Notebook, task: Task, choice: Choice) -> str | None:

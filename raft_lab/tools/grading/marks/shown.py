@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from raft_lab.base.values import Value
+from raft_lab.base.words import in_points
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.lessons.declaration import Task
@@ -59,11 +60,11 @@ def results_shown(task: Task, notebook: Notebook, course: Course) -> Iterator[Sh
                 if _means_passed(task, line, notebook, is_about_task, course):
                     yield Shown(task.points, line, cell)
             elif is_about_task:  # the line is a number
-                yield Shown(float(line), f"{float(line):g} points", cell)
+                yield Shown(float(line), in_points(float(line)), cell)
         for record in cell.records:
             if task.is_capstone and record.task == task.name:
                 points = task.scaled(round(record.share * task.exercise.points))
-                yield Shown(points, f"{points:g} points", cell)
+                yield Shown(points, in_points(points), cell)
 
 
 def _means_passed(task: Task, line: str, notebook: Notebook, cell_is_about_task: bool, course: Course) -> bool:

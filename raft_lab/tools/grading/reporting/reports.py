@@ -13,8 +13,9 @@ from urllib.parse import quote
 import jinja2
 
 from raft_lab.base.files import write_whole
-from raft_lab.base.words import inflected
+from raft_lab.base.words import in_points, inflected
 from raft_lab.course.exercises.verdict import EXPLORATION, WALKS
+from raft_lab.tools.grading.plain_text import words_and_code
 from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
 from raft_lab.tools.grading.reporting.outdated import write_page
 from raft_lab.tools.grading.reporting.similar import BY_CHANCE, equal_to_published, same_answers
@@ -35,6 +36,8 @@ _TEMPLATES = jinja2.Environment(
     lstrip_blocks=True,
 )
 _TEMPLATES.filters["number"] = lambda points: f"{points:g}"
+_TEMPLATES.filters["in_points"] = in_points
+_TEMPLATES.filters["words_and_code"] = words_and_code
 _TEMPLATES.filters["without_its_number"] = lambda step: step.split(". ", 1)[-1]
 
 
@@ -50,6 +53,7 @@ def student_page(result: Result, course: Course = OURS) -> str:
         title_of=course.title_of,
         is_quiz=course.is_quiz,
         levels=LEVEL_OF,
+        questions=course.questions,
         explained=explained,
         run_numbers={exercise: number for number, exercise in enumerate(runs)},
         asides_of=_asides_of,
@@ -90,6 +94,7 @@ def class_page(results: Results, links: Mapping[str, str]) -> str:
         has_left_out_lessons=counted is not results,
         left_out=LEFT_OUT,
         is_quiz=results.course.is_quiz,
+        questions=results.course.questions,
         are_for_programs=results.are_for_programs,
         title_of=results.course.title_of,
         to_check=[result for result in counted.results if _needs_a_look(result)],
@@ -115,7 +120,7 @@ def _needs_a_look(result: Result) -> bool:
 
 def _notes_on(result: Result) -> list[str]:
     """Return a word for each thing besides the answers that may have changed a student's points."""
-    notes = []
+    notes = [] if result.has_submission else ["no submission"]
     if isinstance(result, ScoredResult):
         if any(mark.account.has_extension for mark in result.marks):
             notes.append("extension")

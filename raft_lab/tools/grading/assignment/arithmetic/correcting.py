@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import in_points
 from raft_lab.tools.grading.assignment.settings.settings import Correction, Settings
 from raft_lab.tools.grading.classroom.finding import find_student
 from raft_lab.tools.grading.classroom.roster import Roster
@@ -32,7 +33,7 @@ def corrections_by_mark(
             raise RaftLabError(f"Check the student in the correction for {task}. {error} {advice}") from None
         if not 0 <= correction.points <= weights[task]:
             raise RaftLabError(
-                f"The correction for {student} gives {correction.points:g} points, "
+                f"The correction for {student} gives {in_points(correction.points)}, "
                 f"but {task} is worth {weights[task]:g}. Give it points from 0 to {weights[task]:g}."
             )
         found.setdefault((student, task), []).append(correction)
@@ -56,7 +57,7 @@ def corrected(results: ScoredResults, settings: Settings, roster: Roster | None)
 
 
 def _with_points_of(correction: Correction, mark: ScoredMark) -> ScoredMark:
-    change = f"Corrected from {mark.points:g} to {correction.points:g} points"
+    change = f"Corrected from {mark.points:g} to {in_points(correction.points)}"
     return replace(
         mark,
         points=correction.points,
