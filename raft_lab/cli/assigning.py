@@ -3,6 +3,7 @@
 import argparse
 import os
 from collections.abc import Iterator
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -232,6 +233,8 @@ def _next_steps(plan: Plan) -> Iterator[str]:
     if plan.tasks:
         yield _about_own_tasks(plan.tasks, plan.folder / plan.settings.own_tasks)
     yield f"To set a late penalty or other points, edit {plan.folder / SETTINGS_FILE}."
+    if plan.settings.deadline and plan.settings.deadline < datetime.now(UTC):
+        yield "The deadline has already passed. If that is a mistake, change it in that file."
     inputs = ["DOWNLOAD.zip"]
     if plan.class_list and MOODLES_TIME in plan.class_list.titles:
         yield "When you download the submissions, download the worksheet again. It says when each student handed in."

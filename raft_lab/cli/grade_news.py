@@ -16,7 +16,7 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import missing_from_download
 from raft_lab.tools.grading.long_lists import listed
-from raft_lab.tools.grading.reporting.gradebook_column import SECOND_UPLOAD
+from raft_lab.tools.grading.reporting.gradebook import SECOND_UPLOAD
 from raft_lab.tools.grading.reporting.reports import page_name
 from raft_lab.tools.grading.reporting.similar import equal_to_published
 from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result

@@ -58,6 +58,12 @@ def test_a_new_assignment_has_a_secret_seed_that_students_do_not_get(assigning):
     assert seed not in said
 
 
+@pytest.mark.usefixtures("without_manual")
+@pytest.mark.parametrize(("year", "has_passed"), [(2020, True), (2099, False)])
+def test_a_deadline_in_the_past_gets_a_remark(assigning, year, has_passed):
+    assert ("has already passed" in assigning(f"--lessons 01 --deadline {year}-10-05T23:59")) == has_passed
+
+
 @pytest.mark.slow
 def test_a_program_comes_with_its_guide_and_the_skeletons(assigning):
     said = assigning("--program raft.py --levels 1,2 --partial-credit --latest --title Project")

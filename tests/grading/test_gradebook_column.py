@@ -103,4 +103,4 @@ def test_a_scale_in_moodle_is_refused(tmp_path: Path) -> None:
 
 def test_the_instructor_learns_how_to_make_moodle_accept_a_second_upload(tmp_path: Path) -> None:
     worksheet = "Identifier,Full name,Grade,Maximum grade,Last modified (grade)\nParticipant 11,Ada,,100.00,-\n"
-    assert "Allow updating records" in about_the_column(listed(tmp_path, worksheet), "HW 1", 4)[-1]
+    assert "Allow updating records" in gradebook.remarks(listed(tmp_path, worksheet), RESULTS, "HW 1")[1]

@@ -10,6 +10,11 @@ from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.scores import ScoredResults
 
 _EXCUSED = "Excused in Canvas, so these points do not go to the gradebook."
+SECOND_UPLOAD = (
+    'When you upload grades a second time, tick "Allow updating records that have been modified more recently". '
+    "Otherwise, Moodle skips the grades that were saved after you exported the worksheet."
+)
+
 _MAX_NAMES = 10  # in a remark that may apply to the whole class
 _CANVAS_IDS = ("id", "sis user id", "sis login id", "integration id", "root account")  # as its import expects them
 
@@ -42,6 +47,8 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
     """Return what the instructor should know before importing `as_table`. `column_for` explains `title_source`."""
     column = column_for(class_list, title, title_source)
     lines = about_the_column(class_list, title, results.results[0].max_points, title_source)
+    if "last modified (grade)" in class_list.titles:
+        lines.append(SECOND_UPLOAD)
     if excused := _excused(class_list, column):
         lines.append(f"These students are excused in Canvas, and the import leaves them so: {', '.join(excused)}.")
 

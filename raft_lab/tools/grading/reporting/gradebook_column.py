@@ -13,11 +13,6 @@ from raft_lab.base.values import Value
 from raft_lab.tools.grading.classroom.class_list import CanvasAssignment, ClassList, Platform
 from raft_lab.tools.grading.classroom.tables import number, restored_text
 
-SECOND_UPLOAD = (
-    'When you upload grades a second time, tick "Allow updating records that have been modified more recently". '
-    "Otherwise, Moodle skips the grades that were saved after you exported the worksheet."
-)
-
 TITLE_IN_SETTINGS = "the title in assignment.toml"
 TITLE_IN_FILE_NAME = "the name of the file after --gradebook"
 
@@ -80,7 +75,7 @@ def about_the_column(
             place += " The class list gives it no maximum above 0, so the points are not converted."
         elif column.maximum != max_points:
             place += f" Its maximum is {column.maximum:g}, so {max_points:g} becomes {column.maximum:g}."
-        return [place, SECOND_UPLOAD] if "last modified (grade)" in class_list.titles else [place]
+        return [place]
 
     if class_list.platform is Platform.CANVAS:
         return _about_a_new_column(class_list, title, max_points, title_source)
