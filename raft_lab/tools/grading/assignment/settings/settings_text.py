@@ -14,7 +14,7 @@ from raft_lab.tools.grading.classroom.dates import zoned
 
 _INTRODUCTION = """\
 # The settings of a raft_lab assignment. Keep this file private. Paths are relative to it.
-# To use an example, remove the # in front of its lines. Then run `raft-lab grade` again."""
+# A line with # in front has no effect. To use it, remove the #. Then run `raft-lab grade` again."""
 _COMMENT_COLUMN = 28
 _COMMENTS = {
     "title": "also names the column in Canvas",
