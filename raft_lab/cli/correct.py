@@ -14,9 +14,10 @@ changes them. They replace an earlier correction for the same student and task.
 The correction is saved in the folder's assignment.toml, so it still applies when you grade again. To take it back,
 delete its lines there, and run `raft-lab grade FOLDER`."""
 
-_EXAMPLE = """\
-example:
+_EXAMPLES = """\
+examples:
   raft-lab correct hw1/ ben up-to-date 1 "Explained the mistake in office hours"
+  raft-lab correct hw1/ cleo@uni.edu tally 2.5 "Right, except for a typing error"
 """
 
 
@@ -26,7 +27,7 @@ def add_command(commands: Commands) -> None:
         "correct",
         help="change one student's points for one task",
         description=_DESCRIPTION,
-        epilog=_EXAMPLE,
+        epilog=_EXAMPLES,
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     parser.set_defaults(run=run)
