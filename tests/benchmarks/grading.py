@@ -18,11 +18,10 @@ import time
 from pathlib import Path
 
 from benchmarks.made_up_class import Class, made_up_class, write_download
-from course.answer_cells import SHORT_TASKS
+from raft_lab.course.lessons.graded import GRADED
 
 HERE = Path(__file__).parents[2]
 MAIN = "import sys; from raft_lab.cli import main; sys.exit(main())"
-SETTINGS = ("--exercises", ",".join(SHORT_TASKS), "--seed", "20261005")
 PR_SET_CHILD_SUBREAPER = 36  # see prctl(2)
 
 
@@ -52,28 +51,30 @@ def agrees_with_labels(table: Path, students: Class) -> bool:
     for row, (student, answers) in zip(rows, students.items(), strict=True):
         assert row["student"].startswith(student)
         for task, answer in answers.items():
-            if (float(row[task]) == SHORT_TASKS[task].points) != answer.is_right:
+            if (float(row[task]) == GRADED[task].points) != answer.is_right:
                 print(f"{student} has {row[task]} points for {task}: {answer.title}")
                 exceptions += 1
-    print(f"== {exceptions} of {len(students) * len(SHORT_TASKS)} grades contradict their labels\n", flush=True)
+    print(f"== {exceptions} of {sum(map(len, students.values()))} grades contradict their labels\n", flush=True)
     return not exceptions
 
 
-def measure(size: int, workers: int, other: Path | None) -> bool:
+def measure(size: int, workers: int, other: Path | None, capstone: bool) -> bool:
     """Run all commands in the working folder. Return whether this checkout's grades are as expected."""
-    students = made_up_class(size)
-    write_download(students, Path("submissions.zip"))
+    tasks = [task for task in GRADED.values() if task.is_capstone == capstone]
+    settings = ("--exercises", ",".join(task.name for task in tasks), "--seed", "20261005")
+    students = made_up_class(size, tasks)
+    write_download(students, tasks, Path("submissions.zip"))
     table = Path("homework", "grades.csv")
-    timed("assign", "assign", "homework", *SETTINGS)
+    timed("assign", "assign", "homework", *settings)
     ours = timed("grade", "grade", "homework", "submissions.zip", f"--workers={workers}")
     is_as_expected = agrees_with_labels(table, students)
     first_table = table.read_bytes()
     timed("grade again", "grade", "homework")
     assert table.read_bytes() == first_table
-    timed("correct", "correct", "homework", next(iter(students)), "tally", "0.5", "Explained in office hours")
+    timed("correct", "correct", "homework", next(iter(students)), tasks[0].name, "0.5", "Explained in office hours")
     assert table.read_bytes() != first_table
     if other:
-        options = ("--out=other.csv", "--reports=other-reports", f"--workers={workers}", *SETTINGS)
+        options = ("--out=other.csv", "--reports=other-reports", f"--workers={workers}", *settings)
         theirs = timed("the other checkout", "grade", "submissions.zip", *options, checkout=other)
         agrees_with_labels(Path("other.csv"), students)
         print(f"== This checkout needs {ours / theirs:.0%} of the other's processor time")
@@ -85,6 +86,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("students", type=int)
     parser.add_argument("--workers", type=int, default=2)
+    parser.add_argument("--capstone", action="store_true", help="grade the capstone instead of the other tasks")
     parser.add_argument("--other", type=Path, metavar="CHECKOUT")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="leave all files in this new folder")
     options = parser.parse_args()
@@ -94,7 +96,7 @@ def main() -> None:
     # A fork server may outlive its worker. Adopt it, or the time of its sandboxes would be missing.
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     with tempfile.TemporaryDirectory() as temporary, contextlib.chdir(options.keep or temporary):
-        is_as_expected = measure(options.students, options.workers, other)
+        is_as_expected = measure(options.students, options.workers, other, options.capstone)
     sys.exit(0 if is_as_expected else 1)
 
 

@@ -8,16 +8,19 @@ import ast
 import json
 import random
 import zipfile
+from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from course.answer_cells import LESSONS, SHORT_TASKS, filled_in
+from course import pages
+from course.answer_cells import LESSONS, filled_in, source
 from course.blind import with_blind_answers
 from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
 from raft_lab.course.exercises.puzzle import RunExercise
+from raft_lab.course.lessons.answer_cells import between
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 
@@ -33,10 +36,10 @@ class Answer(NamedTuple):
 Class = dict[str, dict[str, Answer]]  # by student, and then by task
 
 
-def made_up_class(size: int) -> Class:
-    """Return the answers of all students to all tasks before the capstone. They depend only on `size`."""
+def made_up_class(size: int, tasks: Sequence[Task]) -> Class:
+    """Return the answers of all students to these tasks. They depend only on the arguments."""
     students: Class = {f"student{number:03}": {} for number in range(size)}
-    for place, task in enumerate(SHORT_TASKS.values()):
+    for place, task in enumerate(tasks):
         chance = random.Random(task.name)
         answers = []
         for number in range((size + 1) // 2):
@@ -54,12 +57,21 @@ def made_up_class(size: int) -> Class:
 def _collections(task: Task) -> tuple[list[Answer], ...]:
     """Return our solution, the other right answers, and the wrong answers."""
     solution = {"our solution": task.solution}
-    right = _with_blind_answers("right").get(task.name) or solution
-    wrong = _with_blind_answers("wrong")[task.name] | WRONG_TOO.get(task.name, {})
+    if task.is_capstone:
+        right = pages.FINISHED | {name: pages.edited([name]) for name in pages.HABITS}
+        wrong = {name: pages.edited(edits) for name, (_, edits) in pages.WRONG.items()}
+    else:
+        right = _with_blind_answers("right").get(task.name) or solution
+        wrong = _with_blind_answers("wrong")[task.name] | WRONG_TOO.get(task.name, {})
     return tuple(
-        [Answer(filled_in(task, written), title, is_right) for title, written in collection.items()]
+        [Answer(_cell_with(task, written), title, is_right) for title, written in collection.items()]
         for collection, is_right in ((solution, True), (right, True), (wrong, False))
     )
+
+
+def _cell_with(task: Task, written: str) -> str:
+    """Return the answer's cell. A capstone needs the imports above its draft."""
+    return between(source(task), written) if task.is_capstone else filled_in(task, written)
 
 
 @cache
@@ -81,15 +93,15 @@ def _made_different(task: Task, cell: str, number: int) -> str:
     return "\n".join(lines)
 
 
-def write_download(students: Class, download: Path) -> None:
+def write_download(students: Class, tasks: Sequence[Task], download: Path) -> None:
     """Put each student's answers into the lessons' notebooks, and zip these as Canvas does."""
     with zipfile.ZipFile(download, "w", zipfile.ZIP_DEFLATED) as archive:
-        for place, lesson in enumerate(dict.fromkeys(task.lesson for task in SHORT_TASKS.values())):
+        for place, lesson in enumerate(dict.fromkeys(task.lesson for task in tasks)):
             plain = json.loads((LESSONS / f"{lesson}.ipynb").read_text(encoding="utf-8"))
             notebook = with_nbgrader_cells(plain, lesson)  # only these have cells for the answers to puzzles
             cells = {cell["id"]: cell for cell in notebook["cells"]}
             for user_id, (student, answers) in enumerate(students.items(), start=10_000):
-                for task in SHORT_TASKS.values():
+                for task in tasks:
                     if task.lesson == lesson:
                         cells[task.cell]["source"] = answers[task.name].cell
                 archive.writestr(f"{student}_{user_id}_{user_id}{place:02}_{lesson}.ipynb", json.dumps(notebook))

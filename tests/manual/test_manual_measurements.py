@@ -12,6 +12,8 @@ from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
 from raft_lab.tools.grading.submissions.submission import submissions
 
+TASKS = list(answer_cells.SHORT_TASKS.values())
+
 
 def test_the_page_counts_our_collections_of_answers() -> None:
     page = (answer_cells.LESSONS / "manual" / "measurements.md").read_text(encoding="utf-8")
@@ -29,7 +31,7 @@ def test_the_page_counts_our_collections_of_answers() -> None:
 
 
 def test_half_of_the_made_up_answers_have_different_syntax_trees() -> None:
-    students = made_up_class(12)
+    students = made_up_class(12, TASKS)
     for task in answer_cells.SHORT_TASKS:
         cells = {answers[task].cell for answers in students.values()}
         assert len(cells) == 12
@@ -37,8 +39,8 @@ def test_half_of_the_made_up_answers_have_different_syntax_trees() -> None:
 
 
 def test_a_student_of_the_benchmark_answers_every_task(tmp_path: Path) -> None:
-    students = made_up_class(2)
-    write_download(students, tmp_path / "submissions.zip")
+    students = made_up_class(2, TASKS)
+    write_download(students, TASKS, tmp_path / "submissions.zip")
     for answers, submission in zip(students.values(), submissions(tmp_path / "submissions.zip"), strict=True):
         handed_in = {cell.source for notebook in submission.notebooks for cell in notebook.cells}
         assert {answers[task].cell for task in answer_cells.SHORT_TASKS} <= handed_in
