@@ -15,9 +15,9 @@ from raft_lab.cli.output import say
 from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SKIPPED, Facts, Machines
 from raft_lab.tools.grading.assignment.commands.without_folder import Outcome, Request, published
 from raft_lab.tools.grading.assignment.publishing.outputs import CLASS_PAGE, Outputs
+from raft_lab.tools.grading.assignment.received.downloads import Download
+from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
 from raft_lab.tools.grading.assignment.settings.settings import Settings, level_numbers
-from raft_lab.tools.grading.assignment.work.downloads import Download
-from raft_lab.tools.grading.assignment.work.hand_ins import hand_ins
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.corrections import read_corrections
 from raft_lab.tools.grading.classroom.dates import read_deadline, zoned

@@ -5,9 +5,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from raft_lab.tools.grading.assignment.arithmetic.scoring import scored
+from raft_lab.tools.grading.assignment.received.downloads import Download
+from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
 from raft_lab.tools.grading.assignment.settings.settings import Settings
-from raft_lab.tools.grading.assignment.work.downloads import Download
-from raft_lab.tools.grading.assignment.work.hand_ins import hand_ins
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.register import OURS

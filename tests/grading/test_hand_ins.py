@@ -14,8 +14,8 @@ from grading.handed_in import cell, cells, notebook
 from raft_lab import RaftLabError
 from raft_lab.course.exercises.record import Record
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
-from raft_lab.tools.grading.assignment.work.downloads import Download, all_downloads
-from raft_lab.tools.grading.assignment.work.hand_ins import HandIns, hand_ins
+from raft_lab.tools.grading.assignment.received.downloads import Download, all_downloads
+from raft_lab.tools.grading.assignment.received.hand_ins import HandIns, hand_ins
 from raft_lab.tools.grading.classroom.deadlines import upload_of
 from raft_lab.tools.grading.classroom.finding import find_student
 from raft_lab.tools.grading.classroom.roster import Roster

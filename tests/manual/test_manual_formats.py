@@ -10,7 +10,7 @@ from raft_lab.game import links
 from raft_lab.histories.formats import own_json
 from raft_lab.sim.saved import share, trace
 from raft_lab.tools.grading import results
-from raft_lab.tools.grading.assignment.work import downloads
+from raft_lab.tools.grading.assignment.received import downloads
 from raft_lab.tools.grading.marks import saved
 from raft_lab.tools.serve import journal
 

@@ -5,7 +5,7 @@
 The folders:
     commands/     what `assign`, `grade` and `correct` do; start at updating.py
     settings/     what the instructor has decided, and assignment.toml
-    work/         the downloads, and each student's hand-ins
+    received/     the downloads, and each student's hand-ins
     arithmetic/   from marks to grades
     publishing/   the list of changes, the tables and the pages
 """

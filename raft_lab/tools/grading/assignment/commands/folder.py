@@ -29,11 +29,11 @@ from raft_lab.tools.grading.assignment.publishing.changes import Changes, keep_e
 from raft_lab.tools.grading.assignment.publishing.last_table import SAVED_TABLE, Table, last_table
 from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, stage
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.assignment.received.downloads import all_downloads
+from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Correction, free_name_for_class_list
 from raft_lab.tools.grading.assignment.settings.settings_file import read_text, settings_in, unchecked_settings_in
 from raft_lab.tools.grading.assignment.settings.settings_text import with_correction, with_setting
-from raft_lab.tools.grading.assignment.work.downloads import all_downloads
-from raft_lab.tools.grading.assignment.work.hand_ins import hand_ins
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant

@@ -14,8 +14,8 @@ from typing import NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, scored, students_in_table
+from raft_lab.tools.grading.assignment.received.hand_ins import HandIns
 from raft_lab.tools.grading.assignment.settings.settings import Settings
-from raft_lab.tools.grading.assignment.work.hand_ins import HandIns
 from raft_lab.tools.grading.classroom.finding import find_student, similar_students, students_meant
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.grader import Marked, mark_all

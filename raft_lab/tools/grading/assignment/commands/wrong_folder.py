@@ -7,9 +7,9 @@ folder that imitates a whole assignment, because a real one may have come from a
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.tools.grading.assignment.received.downloads import DOWNLOADS
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_text, unchecked_settings_in
-from raft_lab.tools.grading.assignment.work.downloads import DOWNLOADS
 
 _STUDENTS = "students"
 

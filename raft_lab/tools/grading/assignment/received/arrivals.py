@@ -9,7 +9,7 @@ from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from raft_lab.tools.grading.assignment.work.downloads import Download
+from raft_lab.tools.grading.assignment.received.downloads import Download
 from raft_lab.tools.grading.classroom.dates import read_date
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME, upload_of
 from raft_lab.tools.grading.classroom.roster import Roster

@@ -10,8 +10,14 @@ from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.tools.grading.assignment.work.arrivals import Arrival, arrivals, has_newer_work, in_conflict, reconciled
-from raft_lab.tools.grading.assignment.work.downloads import Download
+from raft_lab.tools.grading.assignment.received.arrivals import (
+    Arrival,
+    arrivals,
+    has_newer_work,
+    in_conflict,
+    reconciled,
+)
+from raft_lab.tools.grading.assignment.received.downloads import Download
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.classroom.tables import as_csv
