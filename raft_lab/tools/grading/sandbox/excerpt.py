@@ -98,5 +98,7 @@ def as_written(answer: Located, cells: Sequence[str]) -> Excerpt:
     statements = tuple(Chosen(*fields) for fields in answer["statements"])
     needed = {answer["cell"], *(statement.cell for statement in statements)}
     kept = tuple(cells[number] if number in needed else "" for number in range(max(needed) + 1))
-    value = "\n" * (answer["line"] - 1) + answer["value"]
+    lines_above = answer["line"] - 1
+    padding = "\n" * lines_above  # so that an error names the same line as in the student's cell
+    value = padding + answer["value"]
     return Excerpt(kept, statements, value, answer["cell"], answer["compiler_flags"], is_bare=False)
