@@ -71,6 +71,11 @@ class Source(NamedTuple):
         return f"{self.file}, line {self.line}, {self.date_and_time}"
 
     @property
+    def place(self) -> tuple[str, int]:
+        """The file and the number, which identify the line."""
+        return self.file, self.line
+
+    @property
     def date_and_time(self) -> str:
         """The time of day, after the date if the line shows one."""
         date = f"{self.time:%b %d} " if self.time and self.style.has_date else ""
@@ -263,6 +268,7 @@ class Observation:
         log_goes_on: whether the file has lines, read or not, from well after this one.
         is_from_unknown_program: whether Raft runs inside a program whose shutdown we would not recognize.
         extent: how far the server's Raft log reaches, if the line says so without showing the entries.
+        written: the line's text, fields and stream, if it is from a program that writes for people.
 
     Raises:
         TypeError: `reported` is not a `ReportedState`.
@@ -287,6 +293,7 @@ class Observation:
     is_from_unknown_program: bool = False
     group: str = ""
     extent: LogExtent | None = None
+    written: LogLine | None = field(default=None, repr=False, compare=False)
 
     def __post_init__(self) -> None:
         if not isinstance(self.reported, ReportedState):

@@ -84,6 +84,9 @@ def read_logs(files: Iterable[Log], ledger: Ledger | None = None) -> list[list[O
     logs = own_logs(by_file.values())
     for reader, lines in by_reader.items():
         logs += reader.read_logs(lines)
+    accepted = {line.source.place: line for line in chain(*by_reader.values())}
+    for observation in chain(*logs):
+        observation.written = accepted.get(observation.source.place)
     return logs
 
 

@@ -1,0 +1,41 @@
+"""Name members and cite lines in the report's own sentences. Quotations keep the words of the log."""
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from raft_lab.tools.replay.observation import Source
+
+
+class Citer(NamedTuple):
+    """Words the references of one report.
+
+    Attributes:
+        names: the names of members, by their ids.
+        names_files: whether a citation includes the file. With only one file, it need not.
+    """
+
+    names: Mapping[str, str]
+    names_files: bool = True
+
+    def member(self, member: str) -> str:
+        """Return a member's name, or else its id or address."""
+        return self.names.get(member, member)
+
+    def line(self, source: Source) -> str:
+        """Return `line 12`, or `a.log, line 12`."""
+        return f"{self._file(source)}line {source.line}"
+
+    def line_and_time(self, source: Source) -> str:
+        """Return `line 12, Mar 10 09:22:24`, or as much of that as the line shows."""
+        return f"{self.line(source)}, {source.date_and_time}" if source.time else self.line(source)
+
+    def lines(self, first: Source, last: Source, joint: str = "and") -> str:
+        """Return `lines 2 and 18`, or with the joint "to", `lines 2 to 18`."""
+        if first.file != last.file:
+            return f"{self.line(first)} {joint} {self.line(last)}"
+        if first.line == last.line:
+            return self.line(first)
+        return f"{self._file(first)}lines {first.line} {joint} {last.line}"
+
+    def _file(self, source: Source) -> str:
+        return f"{source.file}, " if self.names_files else ""
