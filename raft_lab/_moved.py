@@ -43,7 +43,7 @@ MOVED = {
     "raft_lab.raft.values": "raft_lab.base.values",
     "raft_lab.sim.stages": "raft_lab.sim.scenarios",
     # Users write `raft_lab.recordings.incidents`, which leads here.
-    "raft_lab.tools.replay.incidents": "raft_lab.tools.replay.diagnosis.incidents",
+    "raft_lab.tools.replay.incidents": "raft_lab.tools.replay.trouble.incidents",
 }
 """Each old path, and the module that has its names now."""
 

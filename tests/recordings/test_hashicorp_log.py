@@ -9,9 +9,9 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
 from raft_lab.tools.replay.observation import Clue, LoggedRole, LogLine, Observation, Source
 from raft_lab.tools.replay.readers.hashicorp_log import parse, read_logs
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 A, B = "10.9.0.1:8300", "10.9.0.2:8300"
 

@@ -6,10 +6,10 @@ import json
 
 import pytest
 
-from raft_lab.tools.replay.diagnosis.incidents import Incidents
 from raft_lab.tools.replay.files.finding import logs_in
 from raft_lab.tools.replay.readers.reading import read_logs
 from raft_lab.tools.replay.sorting.order import in_order
+from raft_lab.tools.replay.trouble.incidents import Incidents
 
 A, B, C = "aaaaaaaaaaaaaaa1", "bbbbbbbbbbbbbbb2", "ccccccccccccccc3"
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from raft_lab.raft.log import Command, Entry
-from raft_lab.tools.replay.diagnosis.progress import pauses
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
 from raft_lab.tools.replay.observation import Clue, LoggedEntries, LoggedRole, Observation, ReportedState, Source
 from raft_lab.tools.replay.readers.symptom_patterns import PROGRAM_ERROR
+from raft_lab.tools.replay.symptoms import SymptomKind
+from raft_lab.tools.replay.trouble.progress import pauses
 
 SERVERS = ("S1", "S2", "S3")
 

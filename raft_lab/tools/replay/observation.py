@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.raft import Entry
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 NOBODY = ""
 """The vote of a server whose line says that it has not voted. None means that the line does not mention the vote."""

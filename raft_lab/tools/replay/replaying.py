@@ -9,7 +9,6 @@ from raft_lab.tools.replay.account.coverage import Coverage
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.surroundings import add_surroundings
 from raft_lab.tools.replay.account.verdict import Verdict, worst
-from raft_lab.tools.replay.diagnosis.symptom_kinds import IN_ANY_PROGRAM
 from raft_lab.tools.replay.files.finding import logs_in
 from raft_lab.tools.replay.observation import NOBODY, Observation, ReplayError, ReportedState
 from raft_lab.tools.replay.readers.reading import harmless_warnings, read_logs
@@ -17,6 +16,7 @@ from raft_lab.tools.replay.result import Replay
 from raft_lab.tools.replay.sorting.clusters import clusters_in
 from raft_lab.tools.replay.sorting.order import in_order
 from raft_lab.tools.replay.sorting.separate_runs import Outcome, TestRun, runs_in, tests_in
+from raft_lab.tools.replay.symptoms import IN_ANY_PROGRAM
 
 MAX_SERVERS = 100
 _MAX_ITEMS_LISTED = 5

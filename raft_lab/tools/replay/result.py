@@ -11,8 +11,6 @@ from raft_lab.tools.replay.account.coverage import Coverage
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.missing_logs import MemberLogs
 from raft_lab.tools.replay.account.verdict import Evidence, Verdict, worst
-from raft_lab.tools.replay.diagnosis.incidents import Incidents
-from raft_lab.tools.replay.diagnosis.progress import pauses
 from raft_lab.tools.replay.diagnosis.symptoms import while_running
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.rules.judging import Doubt
@@ -20,6 +18,8 @@ from raft_lab.tools.replay.rules.problems import problems_in
 from raft_lab.tools.replay.rules.proof import assumptions_of_proof
 from raft_lab.tools.replay.rules.run import run_of
 from raft_lab.tools.replay.sorting.guesses import assumptions_in
+from raft_lab.tools.replay.trouble.incidents import Incidents
+from raft_lab.tools.replay.trouble.progress import pauses
 
 if TYPE_CHECKING:
     from raft_lab.base.showing import Lab, LabOptions, Tables

@@ -4,12 +4,11 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 
 from raft_lab.base.words import names
-from raft_lab.tools.replay.diagnosis.hashicorp_servers import is_hashicorp_server
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS
+from raft_lab.tools.replay.members import is_hashicorp_server
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.rules.checkable import in_natural_order
 from raft_lab.tools.replay.sorting.settling import time_after
+from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
 
 _MAX_MEMBERS_NAMED = 5
 _MINUTE_US = 60_000_000

@@ -12,9 +12,8 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from raft_lab.tools.replay.account.ledger import FileTally, Ledger
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS
 from raft_lab.tools.replay.observation import LoggedRole, Observation, Source
+from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
 
 _MAX_SHUTDOWN_US = 30_000_000
 _LAST_WORDS_US = 10_000_000  # etcd's leader goes on writing for 7 s after the signal to stop

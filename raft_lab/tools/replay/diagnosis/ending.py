@@ -5,11 +5,11 @@ from dataclasses import dataclass, field
 
 from raft_lab.base.values import Value
 from raft_lab.tools.replay.diagnosis.etcd_reigns import Reign
-from raft_lab.tools.replay.diagnosis.members import is_member
 from raft_lab.tools.replay.diagnosis.roster import Minority, Roster
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import DEATHS, START_SYMPTOMS, Symptom, is_member_id
+from raft_lab.tools.replay.diagnosis.symptoms import Symptom
+from raft_lab.tools.replay.members import is_member, is_member_id
 from raft_lab.tools.replay.observation import LoggedRole, Observation, Source
+from raft_lab.tools.replay.symptoms import DEATHS, START_SYMPTOMS, SymptomKind
 
 _ORDERLY_WITHIN_US = 60_000_000  # members that are shut down or started together need at most this long
 _BEFORE_ANY_LEADER = (*START_SYMPTOMS, SymptomKind.TIMES_OUT)

@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from itertools import zip_longest
 
-from raft_lab.tools.replay.diagnosis.hashicorp_servers import is_anonymous
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import Symptom, is_member_id
+from raft_lab.tools.replay.diagnosis.symptoms import Symptom
+from raft_lab.tools.replay.members import is_anonymous, is_member_id
 from raft_lab.tools.replay.observation import Observation
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 _SECOND_US = 1_000_000
 _TOLERANCE_US = _SECOND_US  # times may be in whole seconds, and clocks differ a little

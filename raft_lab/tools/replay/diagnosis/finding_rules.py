@@ -4,7 +4,7 @@ import math
 from enum import Enum, auto
 
 from raft_lab.base.values import Value
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 
 class Subject(Enum):

@@ -6,9 +6,9 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from raft_lab.tools.replay.diagnosis.finding_rules import FINDING_RULES, FindingRule, Severity, Subject
-from raft_lab.tools.replay.diagnosis.members import is_member
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import Symptom, is_member_id
+from raft_lab.tools.replay.diagnosis.symptoms import Symptom
+from raft_lab.tools.replay.members import is_member, is_member_id
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 _SAME_DELAY_US = 100_000  # a leader writes a line about each follower; the lines about one delay are this close
 _SHORTEST_ABSENCE_US = 2_000_000  # members that start or stop together lose each other for a moment

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 
 from raft_lab.tools.replay.diagnosis.finding_rules import FINDING_RULES, Severity
 from raft_lab.tools.replay.diagnosis.findings import Finding
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS, Symptom, while_running
+from raft_lab.tools.replay.diagnosis.symptoms import Symptom, while_running
 from raft_lab.tools.replay.observation import Observation
+from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
 
 _SECOND_US = 1_000_000
 _CLOSE_US = 10_000_000  # members check their connections every five seconds

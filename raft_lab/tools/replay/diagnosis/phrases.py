@@ -7,11 +7,11 @@ from pathlib import Path
 
 from raft_lab.base.values import Value
 from raft_lab.base.words import names, printable
-from raft_lab.tools.replay.diagnosis.members import is_member
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
 from raft_lab.tools.replay.diagnosis.symptoms import Symptom
+from raft_lab.tools.replay.members import is_member
 from raft_lab.tools.replay.observation import Observation, Source
 from raft_lab.tools.replay.readers.hashicorp_names import NO_ADDRESS
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 MAX_ITEMS_LISTED = 5
 _UNKNOWN_MEMBER = "one member"

@@ -8,10 +8,9 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from raft_lab.tools.replay.diagnosis.hashicorp_servers import is_anonymous
-from raft_lab.tools.replay.diagnosis.members import is_member
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import DEATHS, FINAL_SYMPTOMS, Symptom
+from raft_lab.tools.replay.diagnosis.symptoms import Symptom
+from raft_lab.tools.replay.members import is_anonymous, is_member
+from raft_lab.tools.replay.symptoms import DEATHS, FINAL_SYMPTOMS, SymptomKind
 
 _SMALLEST_CLUSTER = 3  # assumed until a member asks for votes, which shows who the voters are
 _TOLERANCE_US = 2_000_000  # times may be in whole seconds, and clocks differ a little

@@ -7,7 +7,6 @@ from raft_lab.tools.replay.diagnosis.ending import Ending, Outage
 from raft_lab.tools.replay.diagnosis.etcd_reigns import Reign
 from raft_lab.tools.replay.diagnosis.finding_rules import Severity
 from raft_lab.tools.replay.diagnosis.findings import Finding
-from raft_lab.tools.replay.diagnosis.members import is_member
 from raft_lab.tools.replay.diagnosis.phrases import (
     EXPLANATIONS,
     MAX_ITEMS_LISTED,
@@ -16,9 +15,10 @@ from raft_lab.tools.replay.diagnosis.phrases import (
     each_once,
     times,
 )
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import DEATHS, START_SYMPTOMS, Symptom
+from raft_lab.tools.replay.diagnosis.symptoms import Symptom
+from raft_lab.tools.replay.members import is_member
 from raft_lab.tools.replay.observation import Observation
+from raft_lab.tools.replay.symptoms import DEATHS, START_SYMPTOMS, SymptomKind
 
 _LEAVE_NO_LEADER = (SymptomKind.PAUSED, SymptomKind.KILLED, SymptomKind.CUT_OFF)  # until an election timeout has passed
 _SAME_DEATH_US = 2_000_000  # the lines about one death are this close

@@ -5,30 +5,17 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from raft_lab.base.values import Value
-from raft_lab.tools.replay.diagnosis.hashicorp_servers import is_hashicorp_server
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
+from raft_lab.tools.replay.members import is_hashicorp_server, is_member_id
 from raft_lab.tools.replay.observation import LoggedRole, Observation
+from raft_lab.tools.replay.symptoms import DEATHS, FINAL_SYMPTOMS, START_SYMPTOMS, SymptomKind
 
-MEMBER_ID = re.compile("[0-9a-f]{6,16}")
 VOTE_REQUEST = "vote request"  # the name of this message in a `MessageId`
-
-DEATHS = frozenset(
-    (SymptomKind.WIPED, SymptomKind.BOOTSTRAPPED, SymptomKind.UNINVITED, SymptomKind.FATAL, SymptomKind.EXITED)
-)
-FINAL_SYMPTOMS = DEATHS | {SymptomKind.STOPS, SymptomKind.REMOVED}
-"""After one of these symptoms, the member's process ends."""
-START_SYMPTOMS = frozenset((SymptomKind.BEGINS, SymptomKind.STARTS))
 
 _GO_PANIC = ("panic: ", "fatal error: ")
 _SHORTEST_RESTART_US = 2_000_000
 _MAX_SHUTDOWN_US = 30_000_000
 _DURATION_PART = re.compile(r"([\d.]+)(ms|µs|ns|s|m|h)")
 _SECONDS_PER_UNIT = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "µs": 1e-6, "ns": 1e-9}
-
-
-def is_member_id(name: str) -> bool:
-    """Return whether this is the id of a member of etcd. Where a line's member is unknown, its file's name is used."""
-    return MEMBER_ID.fullmatch(name) is not None
 
 
 class Symptom(Value):

@@ -5,11 +5,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import IN_ANY_PROGRAM, SymptomKind
 from raft_lab.tools.replay.observation import LogLine, Source
 from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind
 from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, HashicorpLine
 from raft_lab.tools.replay.readers.wrappers import Part
+from raft_lab.tools.replay.symptoms import IN_ANY_PROGRAM, SymptomKind
 
 _MAX_TRACE_LINES = 60  # lines; the goroutine that has crashed comes first
 _PROGRAM_FIELDS = ("CONTAINER_NAME", "SYSLOG_IDENTIFIER", "_COMM")  # of journald

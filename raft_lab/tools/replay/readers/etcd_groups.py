@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from itertools import combinations, pairwise
 
-from raft_lab.tools.replay.diagnosis.symptoms import is_member_id
+from raft_lab.tools.replay.members import is_member_id
 from raft_lab.tools.replay.observation import ReplayError
 from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind
 

@@ -4,11 +4,11 @@ import re
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import MEMBER_ID, is_member_id
+from raft_lab.tools.replay.members import MEMBER_ID, is_member_id
 from raft_lab.tools.replay.observation import Clue, LogLine
 from raft_lab.tools.replay.readers.symptom_patterns import symptoms_in
 from raft_lab.tools.replay.sorting.order import Moment
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 
 class LineKind(Enum):

@@ -5,8 +5,8 @@ from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import VOTE_REQUEST, is_member_id
+from raft_lab.tools.replay.diagnosis.symptoms import VOTE_REQUEST
+from raft_lab.tools.replay.members import is_member_id
 from raft_lab.tools.replay.observation import (
     NOTHING,
     Clue,
@@ -22,6 +22,7 @@ from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind, parse
 from raft_lab.tools.replay.readers.etcd_temporary import without_temporary_etcd
 from raft_lab.tools.replay.sorting.joined_files import separate_writers
 from raft_lab.tools.replay.sorting.order import by_clock
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 __all__ = ["HARMLESS", "parse", "read_logs"]
 

@@ -7,9 +7,8 @@ That etcd logs the real member's id, but its elections and its removals of membe
 from collections.abc import Sequence
 from dataclasses import replace
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS
 from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind, is_on_copy_of_data
+from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
 
 _ABOUT_WHOLE_PROCESS = FINAL_SYMPTOMS | {SymptomKind.ERROR, SymptomKind.DISK_FULL}
 

@@ -6,7 +6,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, groupby, pairwise
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
 from raft_lab.tools.replay.observation import NOTHING, Clue, LoggedRole, LogLine, MessageId, Observation, ReportedState
 from raft_lab.tools.replay.readers.hashicorp_aliases import use_host_names
 from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, Event, HashicorpLine, recognize
@@ -14,6 +13,7 @@ from raft_lab.tools.replay.readers.hashicorp_names import Names, Streams, is_loo
 from raft_lab.tools.replay.readers.hashicorp_warnings import HARMLESS, Situation
 from raft_lab.tools.replay.sorting.joined_files import oldest_first, separate_writers
 from raft_lab.tools.replay.sorting.order import by_clock
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 __all__ = ["HARMLESS", "claim_panics", "parse", "read_logs"]
 

@@ -4,10 +4,10 @@ import json
 import re
 from typing import NamedTuple
 
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS, MEMBER_ID
+from raft_lab.tools.replay.members import MEMBER_ID
 from raft_lab.tools.replay.observation import Clue, LogLine
 from raft_lab.tools.replay.readers.json_lines import fields_of, read_fields
+from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
 
 PROGRAM_ERROR = re.compile(
     r"^(panic: .+|fatal error: .+|WARNING: DATA RACE|thread '.*' panicked at .+"

@@ -108,3 +108,10 @@ IN_ANY_PROGRAM = frozenset(
     (SymptomKind.ERROR, SymptomKind.EXITED, SymptomKind.LOST_LEASE, SymptomKind.CLOSES, SymptomKind.TIMED_OUT)
 )
 """These symptoms do not show that a log is from etcd."""
+
+DEATHS = frozenset(
+    (SymptomKind.WIPED, SymptomKind.BOOTSTRAPPED, SymptomKind.UNINVITED, SymptomKind.FATAL, SymptomKind.EXITED)
+)
+FINAL_SYMPTOMS = DEATHS | {SymptomKind.STOPS, SymptomKind.REMOVED}
+"""After one of these symptoms, the member's process ends."""
+START_SYMPTOMS = frozenset((SymptomKind.BEGINS, SymptomKind.STARTS))

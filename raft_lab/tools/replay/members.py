@@ -1,13 +1,34 @@
-"""Find the names of etcd's members. Most lines of its log contain only their ids."""
+"""Recognize the members of a cluster, and find their names. Most lines of etcd's log contain only ids."""
 
+import re
 from collections import defaultdict
 from collections.abc import Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from raft_lab.tools.replay.diagnosis.hashicorp_servers import is_hashicorp_server
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import Symptom, is_member_id
+from raft_lab.tools.replay.observation import Observation
+from raft_lab.tools.replay.readers.hashicorp_names import IN_LOG, NO_ADDRESS
+from raft_lab.tools.replay.symptoms import SymptomKind
+
+MEMBER_ID = re.compile("[0-9a-f]{6,16}")
+_ADDRESS = re.compile(r"\S+:\d+")
+_NO_NAME = "default"  # what etcd calls a member without --name
+
+
+def is_member_id(name: str) -> bool:
+    """Return whether this is the id of a member of etcd. Where a line's member is unknown, its file's name is used."""
+    return MEMBER_ID.fullmatch(name) is not None
+
+
+def is_hashicorp_server(name: str) -> bool:
+    """Return whether `readers/hashicorp_names.py` gave this name to a server of Consul, Nomad or Vault."""
+    address, _, _ = name.partition(IN_LOG)
+    return address == NO_ADDRESS or _ADDRESS.fullmatch(address) is not None
+
+
+def is_anonymous(server: str) -> bool:
+    """Return whether a server is known only by its log. Other logs may mention it under its address."""
+    return IN_LOG in server
 
 
 def is_member(name: str) -> bool:
@@ -25,12 +46,12 @@ class _Lifetime(NamedTuple):
 _NO_LINES = _Lifetime(0, 0)
 
 
-def names_of(symptoms: Sequence[Symptom]) -> dict[str, str]:
-    """Return the members' names by their ids, and also by the streams that only one member wrote."""
-    known = _names_by_address(symptoms) | _stated_names(symptoms)
+def names_of(lines: Sequence[Observation]) -> dict[str, str]:
+    """Return the names of etcd's members by their ids, and also by the streams that only one member wrote."""
+    known = _names_by_address(lines) | _stated_names(lines)
     of_streams = {stream: name for stream, name in known.items() if name and not is_member_id(stream)}
     of_ids = {member: name for member, name in known.items() if is_member_id(member)}
-    return of_streams | _unambiguous_names(of_ids, _lifetimes(symptoms))
+    return of_streams | _unambiguous_names(of_ids, _lifetimes(lines))
 
 
 def _unambiguous_names(names_by_id: dict[str, str], lifetimes: dict[str, _Lifetime]) -> dict[str, str]:
@@ -51,41 +72,36 @@ def _unambiguous_names(names_by_id: dict[str, str], lifetimes: dict[str, _Lifeti
     return names
 
 
-def _stated_names(symptoms: Sequence[Symptom]) -> dict[str, str]:
+def _stated_names(lines: Sequence[Observation]) -> dict[str, str]:
     """Return the names that members call themselves. The name is empty for a stream that several members wrote."""
     names: dict[str, str] = {}
-    for symptom in symptoms:
-        if (
-            symptom.kind is not SymptomKind.NAMED or symptom.detail == "default"
-        ):  # etcd's name for a member without --name
+    for line in lines:
+        clue = line.symptoms.get(SymptomKind.NAMED)
+        if clue is None or clue.detail == _NO_NAME:
             continue
-        has_other_name = symptom.member in names and names[symptom.member] != symptom.detail
-        if has_other_name and not is_member_id(symptom.member):
-            names[symptom.member] = ""
-        else:
-            names[symptom.member] = symptom.detail
+        member = clue.member or line.writer
+        has_other_name = member in names and names[member] != clue.detail
+        names[member] = "" if has_other_name and not is_member_id(member) else clue.detail
     return names
 
 
-def _names_by_address(symptoms: Sequence[Symptom]) -> dict[str, str]:
+def _names_by_address(lines: Sequence[Observation]) -> dict[str, str]:
     """Return names by ids, where one line gives the id for an address, and `--initial-cluster` gives the name."""
     id_at: dict[str, str] = {}
     name_at: dict[str, str] = {}
-    for symptom in symptoms:
-        if symptom.kind is SymptomKind.ADDRESS:
-            id_at[symptom.detail] = symptom.member
-        elif symptom.kind is SymptomKind.CLUSTER:
-            for pair in symptom.detail.split(","):
+    for line in lines:
+        if clue := line.symptoms.get(SymptomKind.ADDRESS):
+            id_at[clue.detail] = clue.member or line.writer
+        if clue := line.symptoms.get(SymptomKind.CLUSTER):
+            for pair in clue.detail.split(","):
                 name, _, address = pair.partition("=")
                 name_at[address] = name
     return {id_at[address]: name for address, name in name_at.items() if address in id_at}
 
 
-def _lifetimes(symptoms: Sequence[Symptom]) -> dict[str, _Lifetime]:
-    first_us = {
-        symptom.writer: symptom.time_us for symptom in reversed(symptoms)
-    }  # backwards, so that the first time stays
-    last_us = {symptom.writer: symptom.time_us for symptom in symptoms}
+def _lifetimes(lines: Sequence[Observation]) -> dict[str, _Lifetime]:
+    first_us = {line.writer: line.sort_time_us for line in reversed(lines)}  # backwards, so that the first time stays
+    last_us = {line.writer: line.sort_time_us for line in lines}
     return {writer: _Lifetime(first_us[writer], last_us[writer]) for writer in first_us}
 
 

@@ -12,10 +12,9 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from raft_lab.base.words import inflected, names
-from raft_lab.tools.replay.diagnosis.lost_majority import lost_majority
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import FINAL_SYMPTOMS
 from raft_lab.tools.replay.observation import Clue, LoggedRole, Observation
+from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
+from raft_lab.tools.replay.trouble.lost_majority import lost_majority
 
 _LONG_US = 5_000_000
 _MISSING_LINES_US = 60_000_000  # candidates of etcd and Consul write more often than this, unless lines are missing

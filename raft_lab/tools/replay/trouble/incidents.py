@@ -7,14 +7,13 @@ from raft_lab.tools.replay.diagnosis.ending import Ending, ending_of
 from raft_lab.tools.replay.diagnosis.etcd_reigns import Reign, reigns_of
 from raft_lab.tools.replay.diagnosis.finding_rules import Severity
 from raft_lab.tools.replay.diagnosis.findings import findings_in
-from raft_lab.tools.replay.diagnosis.hashicorp_servers import is_hashicorp_server
 from raft_lab.tools.replay.diagnosis.ignored import ignored_lines
-from raft_lab.tools.replay.diagnosis.members import names_of
 from raft_lab.tools.replay.diagnosis.phrases import EXPLANATIONS, Phrases, as_sentence
 from raft_lab.tools.replay.diagnosis.summary import Summary
-from raft_lab.tools.replay.diagnosis.symptom_kinds import SymptomKind
-from raft_lab.tools.replay.diagnosis.symptoms import Symptom, is_member_id, symptoms_of
+from raft_lab.tools.replay.diagnosis.symptoms import Symptom, symptoms_of
+from raft_lab.tools.replay.members import is_hashicorp_server, is_member_id, names_of
 from raft_lab.tools.replay.observation import Observation
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 
 class Incidents:
@@ -34,7 +33,7 @@ class Incidents:
         symptoms = _relevant_symptoms(lines)
         reigns = reigns_of(symptoms)
         reasons = _reasons_for_new_leaders(reigns)
-        known_names = names_of(symptoms)
+        known_names = names_of(lines)
         self._phrases = Phrases(known_names, lines)
         self.ending = ending_of(lines, symptoms, reigns)
         self._findings = findings_in(

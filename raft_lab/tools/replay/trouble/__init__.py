@@ -1,0 +1,1 @@
+"""Decide whether logs that break no rule of Raft show trouble."""
