@@ -39,12 +39,14 @@ class Event(Enum):
     # Lines of the program around the library
     MEETS = auto()  # the gossip protocol has found a server
     JOINS = auto()
+    HEARS_OF_LEADER = auto()  # Consul's gossip protocol has brought the name of a new leader
     STOPS = auto()
     PANICS = auto()
     INITIALIZES = auto()  # Vault sets up its storage, for which it has just run a temporary Raft
 
     # Warnings that are harmless in some situations. `hashicorp_warnings.py` knows in which.
     SIDE_EFFECT = auto()
+    KEEPS_LEADER = auto()  # it refuses to vote, and names its leader
     FAILS_TO_JOIN = auto()
     LACKS_ENTRIES = auto()
     RESENDS = auto()
@@ -71,12 +73,13 @@ _LIBRARY_WORDINGS = {
     Event.FAILS: "[Ff]ailed to (?:make [Rr]equestVote|heartbeat to|(?:pipeline )?[Aa]ppendEntries)",
     Event.STEPS_DOWN: "[Ff]ailed to contact quorum of nodes, stepping down",
     Event.MISSES: r"[Ff]ailed to contact(?:: server-id=| \S+ in \d)",
+    Event.KEEPS_LEADER: r"[Rr]ejecting (?:pre-)?vote (?:request )?(?:from \S+ )?since we have a leader",
     Event.NAMES_ITSELF: "accepted connection: local-address=|voting for self:|creating Raft:",
     Event.LACKS_ENTRIES: "[Ff]ailed to get previous log:.*log not found|[Pp]revious log term mis-match",
     Event.RESENDS: "[Aa]ppendEntries (?:to .{1,200} )?rejected, sending older logs",
 }
 _SIDE_EFFECTS = (
-    r"rejecting (?:pre-)?vote request since (?:we have a leader|our last \w+ is greater)",
+    r"rejecting (?:pre-)?vote request since our last \w+ is greater",
     "duplicate requestVote from",
     "peer has newer term, stopping replication",
     "unable to get address for ser?ver, using fallback address",  # Consul 1.7 has a typing error here
@@ -92,6 +95,7 @@ _SIDE_EFFECTS = (
 _PROGRAM_WORDINGS = {
     Event.MEETS: "serf: EventMemberJoin:",
     Event.JOINS: "retry join completed|Join cluster completed|core: vault is unsealed|returning from raft join",
+    Event.HEARS_OF_LEADER: r"(?:consul|agent\.server): New leader elected: ",
     Event.INITIALIZES: "core: security barrier initialized",
     Event.STOPS: "agent: [Rr]equesting shutdown|core: marked as sealed",
     Event.SIDE_EFFECT: "|".join(_SIDE_EFFECTS),
@@ -108,20 +112,18 @@ _PATTERNS = {event: re.compile(wording) for event, wording in (_LIBRARY_WORDINGS
 _MAY_MATTER = re.compile(r"\[(?:DEBUG|INFO|WARN|ERR)|raft: |Node at |lection won")
 """Every line of text is compared with this first, which is much quicker than trying all patterns."""
 
-_MAX_ERROR_CHARS = 200
 _ADDRESS = r"[\w.\[\]%-][\w.\[\]%:-]{0,255}:\d+"
 _OWN_ADDRESS = re.compile(r"Node at (\S+) \[|accepted connection: local-address=(\S+)")
 _OWN_ID = re.compile(r'voting for self:.* id=(\S+)|creating Raft:.*LocalID:\\?"([^"\\]+)')
 _TERM = re.compile(r"(?<![\w-])term[= ](\d{1,19})")
 _VOTES_NEEDED = re.compile(r"[Nn]eeded(?:=|: )(\d{1,3})\b")
-_LEADER = re.compile(rf"(?:leader(?:-addr(?:ess)?)?=|Leader: |timeout from )\"?({_ADDRESS})")
+_LEADER = re.compile(rf"(?:leader(?:-addr(?:ess)?)?=|[Ll]eader: |timeout from )\"?({_ADDRESS})")
+_LEADERS_NAME = re.compile(r"New leader elected: (?:payload=)?([\w.-]{1,128})(?!\S)")
 _PEER = re.compile(r"\{(?P<suffrage>Voter|Nonvoter|Staging) (?P<id>\S+) (?P<address>[^\s}]+)\}")
 _PEERS_ADDRESS = re.compile(rf"(?:peer=| to (?:peer )?)(?P<address>{_ADDRESS})")
 _PEERS_ID = re.compile(r'(?:peer=|server-id=|(?:Added|Removed) peer |Failed to contact )"?(?P<id>[^\s,"{…]++)(?!…)')
 _LISTED = re.compile(r"\{Suffrage:(?P<suffrage>\w+) ID:(?P<id>\S+) Address:(?P<address>[^\s}]+)\}")
 _FOUNDERS = re.compile(r'bootstrap cluster\.*: peers="?([^\s"]+)')
-_ERROR = re.compile(r'\berror=(?:"((?:[^"\\]|\\.)*)|(\S+))|(?:\}|:\d+): (.+)')
-_CONNECTION = re.compile(r"(?:read|write) tcp \S+->\S+ (?:read: |write: )?|(?<=dial tcp )\S+->")  # ports differ
 _SUFFRAGES = ("Voter", "Nonvoter", "Staging")  # JSON has their numbers
 
 
@@ -162,8 +164,8 @@ class HashicorpLine(LogLine):
 
     @property
     def leader(self) -> str:
-        """The address of the writer's leader, or of the one that it has just lost."""
-        return _first_group(_LEADER, self.text)
+        """The address of the writer's leader, or of the one that it has just lost. Gossip has the node's name."""
+        return _first_group(_LEADERS_NAME if self.event is Event.HEARS_OF_LEADER else _LEADER, self.text)
 
     @property
     def peer(self) -> Peer | None:
@@ -182,13 +184,6 @@ class HashicorpLine(LogLine):
         if founders := _first_group(_FOUNDERS, self.text):
             return [Peer("", address, "Voter") for address in founders.split(",")]
         return [Peer(**match.groupdict()) for match in _LISTED.finditer(self.text)]
-
-    def error(self, server: str) -> str:
-        """Return why a request to a server failed, without the part that only repeats its address."""
-        event = _PATTERNS[self.event].search(self.text)
-        error = _first_group(_ERROR, self.text[event.end() if event else 0 :]).strip().replace('\\"', '"')
-        error = _CONNECTION.sub("", error).removeprefix(f"dial tcp {server}: ").removeprefix("connect: ")
-        return error if len(error) <= _MAX_ERROR_CHARS else f"{error[:_MAX_ERROR_CHARS]}…"
 
 
 def recognize(line: LogLine) -> HashicorpLine | None:

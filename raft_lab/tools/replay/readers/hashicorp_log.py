@@ -9,7 +9,7 @@ from itertools import chain, groupby, pairwise
 from raft_lab.tools.replay.observation import NOTHING, Clue, LoggedRole, LogLine, MessageId, Observation, ReportedState
 from raft_lab.tools.replay.readers.hashicorp_aliases import use_host_names
 from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, Event, HashicorpLine, recognize
-from raft_lab.tools.replay.readers.hashicorp_names import Names, Streams, is_loopback, listens_everywhere
+from raft_lab.tools.replay.readers.hashicorp_names import Names, Streams
 from raft_lab.tools.replay.readers.hashicorp_warnings import HARMLESS, Situation
 from raft_lab.tools.replay.sorting.joined_files import oldest_first, separate_writers
 from raft_lab.tools.replay.sorting.order import by_clock
@@ -20,9 +20,6 @@ __all__ = ["HARMLESS", "claim_panics", "parse", "read_logs"]
 _ELECTION_TIMEOUT_US = 1_000_000  # the minimum in Consul, Nomad and Vault
 _MAX_LEAVE_US = 3_000_000
 _USUAL_SIZE = 3
-_TIMES_OUT_WITHIN_US = 30_000_000  # the longest usual timeout: that of a Vault that has just started
-_USUAL_TIMEOUTS = 3  # before an election succeeds
-_ROLES = (Event.FOLLOWS, Event.CAMPAIGNS, Event.LEADS)
 _PANIC = re.compile("(?:panic|fatal error): .{1,200}")
 _TEMPORARY_ADDRESS = re.compile(r'storage\.raft: entering \w+ state: \w+="Node at [^\s:]+ \[')  # it has no port
 _ABOUT_PRE_VOTES = (Event.ABOUT_PRE_VOTE, Event.WINS_PRE_VOTE)
@@ -59,21 +56,16 @@ def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Observation]]:
     streams = _streams_of_servers(lines)
     names = Names(streams)
     situation = Situation(streams, names)
-    loopback_voters = _loopback_voters(streams)
-    end_us = max((line.time_us or 0 for line in lines), default=0)
     for stream in streams.values():
         log = _HashicorpLog(names, _uses_pre_vote(stream))
-        last_timeouts = _last_timeouts(stream, end_us)
         doubles = names.possible_doubles(stream)
         results = []
         for line, is_explained in zip(stream, situation.explains(stream), strict=True):
+            if situation.repeats_a_victory(line):
+                continue
             is_double = line.event is Event.MISSES and line.peer is not None and line.peer.id in doubles
             observation = log.read_without_news(line) if is_explained or is_double else log.read(line)
             if observation:
-                if voter := loopback_voters.get((line.source.file, line.source.line)):
-                    observation.symptoms[SymptomKind.LOOPBACK] = Clue(voter)
-                if id(line) in last_timeouts:
-                    observation.symptoms[SymptomKind.GOES_QUIET] = Clue()
                 results.append(observation)
         yield results
 
@@ -136,39 +128,6 @@ def _uses_pre_vote(stream: Sequence[HashicorpLine]) -> bool:
     return repeats_a_term or any(line.event in _ABOUT_PRE_VOTES for line in stream)
 
 
-def _last_timeouts(stream: Sequence[HashicorpLine], end_us: int) -> set[int]:
-    """Return the `id` of each timeout that a successful election has probably followed, if the stream hides that.
-
-    A log with only warnings shows no roles. But a server without a leader would time out again and again.
-    """
-    if any(line.event in _ROLES for line in stream):
-        return set()
-    timeouts = [line for line in stream if line.event in (Event.TIMES_OUT, Event.TRIES_AGAIN)]
-    next_times_us = [line.time_us or 0 for line in timeouts[1:]] + [end_us]
-    last = set()
-    in_a_row = 0
-    for timeout, next_us in zip(timeouts, next_times_us, strict=False):
-        in_a_row += 1
-        is_followed_by_silence = next_us - (timeout.time_us or 0) > _TIMES_OUT_WITHIN_US
-        if is_followed_by_silence or (timeout is timeouts[-1] and in_a_row <= _USUAL_TIMEOUTS):
-            last.add(id(timeout))
-            in_a_row = 0
-    return last
-
-
-def _loopback_voters(streams: Streams) -> dict[tuple[str, int], str]:
-    """Return a voter at a loopback address by the line that lists it, if the latest list has others that are not."""
-    lists = [line for line in chain.from_iterable(streams.values()) if line.listed]
-    if not lists:
-        return {}
-    latest = max(reversed(lists), key=lambda line: line.time_us or 0)
-    voters = [peer.address for peer in latest.listed if peer.suffrage == "Voter"]
-    at_loopback = list(filter(is_loopback, voters))
-    if not 0 < len(at_loopback) < len(voters):
-        return {}
-    return {(latest.source.file, latest.source.line): at_loopback[0]}
-
-
 class _HashicorpLog:
     """Reads the lines of one stream in order.
 
@@ -182,8 +141,8 @@ class _HashicorpLog:
         self._campaigns: dict[str, HashicorpLine] = {}  # the latest one of each server that names a term
         self._last_with_votes: HashicorpLine | None = None  # lines about votes do not name the candidate
         self._leaders: set[str] = set()  # those of the stream's writers that lead
+        self._is_follower = False
         self._has_started_since_campaign = False
-        self._old_address = ""  # if the writer has just started at a new one
         self._first_failures: dict[str, HashicorpLine] = {}  # by server, since it last confirmed entries
         self._highest_terms: dict[tuple[str, int], int] = {}  # by server and run
         self._voters = 0
@@ -208,8 +167,10 @@ class _HashicorpLog:
                 return None
             case Event.LEADS:
                 return self._read_leader(line)
-            case Event.ADDS_PEER if self._names.has_one_writer(line.stream) and not self._leaders:
+            case Event.ADDS_PEER if self._may_have_won(line):
                 return self._read_leader_without_victory(line)
+            case Event.KEEPS_LEADER | Event.HEARS_OF_LEADER:
+                return replace(self._observe(line), stays_unexplained=True)
         symptoms = self._symptoms_in(line) | self._size_in(line)
         return self._observe(line, symptoms=symptoms) if symptoms else None
 
@@ -218,9 +179,17 @@ class _HashicorpLog:
     ) -> Observation:
         writer = self._names.of_writer(line)
         reported = self._without_old_term(writer, reported)
-        server = writer if reported else ""
+        mentions_leader = line.event in (Event.KEEPS_LEADER, Event.HEARS_OF_LEADER)
         return Observation(
-            server, line.source, line.time_us, reported, symptoms=symptoms or {}, writer=writer, run=self._run
+            writer if reported else "",
+            line.source,
+            line.time_us,
+            reported,
+            symptoms=symptoms or {},
+            writer=writer,
+            run=self._run,
+            writer_label=self._names.label_of_writer(line),
+            mentioned_leader=self._names.of_leader(line) if mentions_leader else "",
         )
 
     def _without_old_term(self, server: str, reported: ReportedState) -> ReportedState:
@@ -244,12 +213,14 @@ class _HashicorpLog:
         else:
             symptoms = {SymptomKind.SETTLES: Clue()}
         self._leaders.discard(server)
+        self._is_follower = True
         return self._observe(line, ReportedState(role=LoggedRole.FOLLOWER, leader=leader or None), symptoms)
 
     def _read_candidate(self, line: HashicorpLine) -> Observation:
         server, term = self._names.of_writer(line), line.term
         symptoms = {SymptomKind.TRIES: Clue()}
         self._leaders.discard(server)
+        self._is_follower = False
         previous = self._campaigns.pop(server, None)
         if term and previous and term < (previous.term or 0):
             if line.time_us is not None and line.time_us == previous.time_us:
@@ -285,6 +256,10 @@ class _HashicorpLog:
         observation.sent = (MessageId("leads", server, term=term or 0, run=self._run),)
         return observation
 
+    def _may_have_won(self, line: HashicorpLine) -> bool:
+        """Return whether a victory of a line's writer may be missing. Lines after a follower's may be another log."""
+        return self._names.has_one_writer(line.stream) and not self._leaders and not self._is_follower
+
     def _read_leader_without_victory(self, line: HashicorpLine) -> Observation:
         """Return that a server leads, because only a leader adds peers. The line about its victory is missing."""
         server = self._names.of_writer(line)
@@ -297,7 +272,6 @@ class _HashicorpLog:
         match line.event:
             case Event.STARTS:
                 self._has_started_since_campaign = True
-                self._old_address = self._names.moves.get((line.source.file, line.source.line), "")
                 return {SymptomKind.STARTS: Clue()}
             case Event.STOPS:
                 return {SymptomKind.STOPS: Clue()}
@@ -306,7 +280,7 @@ class _HashicorpLog:
             case Event.PANICS:
                 return {SymptomKind.ERROR: Clue(detail=_PANIC.findall(line.text)[0].strip())}
             case Event.STEPS_DOWN:
-                return {SymptomKind.STEPS_DOWN: Clue(), SymptomKind.CUT_OFF: Clue()}
+                return {SymptomKind.CUT_OFF: Clue()}
             case Event.MAY_NOT_VOTE:
                 return {SymptomKind.NOT_A_MEMBER: Clue()}
         return self._symptoms_about_peer(line)
@@ -315,9 +289,6 @@ class _HashicorpLog:
         symptoms = {}
         if leader := self._names.of_leader(line):
             symptoms[SymptomKind.LEADERLESS] = Clue(detail=leader)
-        elif self._old_address:  # no leader has found it since it moved
-            symptoms[SymptomKind.MOVED] = Clue(detail=self._old_address)
-        self._old_address = ""
         return symptoms | {SymptomKind.TIMES_OUT: Clue()}
 
     def _symptoms_about_peer(self, line: HashicorpLine) -> _Symptoms:
@@ -328,10 +299,7 @@ class _HashicorpLog:
         match line.event:
             case Event.FAILS:
                 self._first_failures.setdefault(server, line)
-                symptoms = {SymptomKind.UNREACHED: Clue(server, line.error(server))}
-                if peer.suffrage == "Voter" and is_loopback(server) and self._has_public_address(line):
-                    symptoms[SymptomKind.LOOPBACK] = Clue(server)
-                return symptoms
+                return {SymptomKind.UNREACHED: Clue(server)}
             case Event.MISSES:
                 return {SymptomKind.UNREACHED: Clue(server)}
             case Event.REACHES:
@@ -346,16 +314,10 @@ class _HashicorpLog:
         failure = self._first_failures.pop(server, None)
         if failure is None or 0 < (line.time_us or 0) - (failure.time_us or 0) < _MAX_LEAVE_US:
             return {SymptomKind.GONE: Clue(server)}
-        return {SymptomKind.DROPPED: Clue(server, failure.error(server)), SymptomKind.GONE: Clue(server)}
-
-    def _has_public_address(self, line: HashicorpLine) -> bool:
-        """Return whether a line's writer is known to run at an address that other machines can use."""
-        writer = self._names.of_writer(line)
-        is_address = " " not in writer and writer != line.stream
-        return is_address and not is_loopback(writer) and not listens_everywhere(writer)
+        return {SymptomKind.DROPPED: Clue(server), SymptomKind.GONE: Clue(server)}
 
     def _size_in(self, line: HashicorpLine) -> _Symptoms:
-        """Return how many voters there are. If in doubt, take the larger number, so that no majority seems lost."""
+        """Return how many logs an all-clear needs. If in doubt, take the larger number. No report prints it."""
         voters = sum(peer.suffrage == "Voter" for peer in line.listed)
         if line.event is Event.STARTS and voters < len(line.listed):  # a follower does not log later promotions
             voters = max(len(line.listed), _USUAL_SIZE)

@@ -1,6 +1,7 @@
 """Give each server of hashicorp/raft one name: its address if the logs show it, and otherwise the name of its log.
 
-Lines name other servers by address or by id. In JSON, they hardly ever name their writer.
+Lines name other servers by address or by id. In JSON, they hardly ever name their writer. A likely address still
+helps to join the logs, but the report prints it only if the writer can have no other.
 """
 
 import re
@@ -24,12 +25,12 @@ _SHORTEST_RESTART_US = 200_000
 Streams = Mapping[str, Sequence[HashicorpLine]]
 
 
-def is_loopback(address: str) -> bool:
+def _is_loopback(address: str) -> bool:
     """Return whether an address leads only to the machine on which it is used."""
     return _LOOPBACK.fullmatch(address) is not None
 
 
-def listens_everywhere(address: str) -> bool:
+def _listens_everywhere(address: str) -> bool:
     """Return whether an address stands for all interfaces of a machine, so that any server may have it."""
     return _LISTENS_EVERYWHERE.fullmatch(address) is not None
 
@@ -39,14 +40,10 @@ class Names:
 
     Args:
         streams: the lines of each stream, in order.
-
-    Attributes:
-        moves: for each line in which a server starts at a new address, the old one, which its list still has.
     """
 
     def __init__(self, streams: Streams) -> None:
         self._streams = streams
-        self.moves: dict[tuple[str, int], str] = {}  # by the file and the number of the line
         self._address_of_id: dict[str, str] = {}
         self._mentioned: set[str] = set()
         for line in sorted(chain.from_iterable(streams.values()), key=lambda line: line.time_us or 0):
@@ -54,6 +51,7 @@ class Names:
                 self._mentioned.add(peer.address)
                 if peer.id and peer.address:
                     self._address_of_id[peer.id] = peer.address
+        self._listed = {peer for line in chain.from_iterable(streams.values()) for peer in line.listed}
         self._mentioned.discard("")
 
         self._own = {stream: list(self._own_addresses(lines)) for stream, lines in streams.items()}
@@ -63,12 +61,32 @@ class Names:
         for own in self._own.values():
             self._note_moves(own)
         self._writers = {stream: self._only_writer(stream) for stream in streams}
+        self._labels = {stream: self._label_of(stream) for stream in streams}
 
     def of_writer(self, line: HashicorpLine) -> str:
         """Return who wrote a line."""
         if writer := self._writers[line.stream]:
             return writer
         return self._name_in(line.stream, line.own_address) if line.own_address else line.stream
+
+    def label_of_writer(self, line: HashicorpLine) -> str:
+        """Return what the report calls a line's writer, or '' if it may use the name from `of_writer`."""
+        if line.own_address and not _listens_everywhere(line.own_address):
+            return self._name_in(line.stream, line.own_address)  # it may have another address later
+        return self._labels[line.stream]
+
+    def _label_of(self, stream: str) -> str:
+        writer, lines = self._writers[stream], self._streams[stream]
+        if not writer:
+            return ""
+        peers = {self.of_peer(peer) for line in lines for peer in _peers_in(line)}
+        if any(line.event is Event.FAILS and self.of_peer(line.peer or Peer()) == writer for line in lines):
+            return stream  # the lines of several servers were probably pasted together
+        stated = {self._name_in(stream, line.own_address) for line in lines} | {self._address_by_own_id(stream)}
+        listed = {self.of_peer(peer) for peer in self._listed}
+        with_other_logs = {other for name, other in self._writers.items() if name != stream} - {writer}
+        is_the_only_one_left = listed - peers - with_other_logs == {writer}
+        return "" if writer in stated or is_the_only_one_left else f"{NO_ADDRESS}{IN_LOG}{stream}"
 
     def has_one_writer(self, stream: str) -> bool:
         """Return whether nothing shows that several servers wrote to a stream."""
@@ -138,7 +156,6 @@ class Names:
             if old in listed and new not in listed:
                 self._new_address = {first: new if last == old else last for first, last in self._new_address.items()}
                 self._new_address[old] = new
-                self.moves[start.source.file, start.source.line] = old
 
     def _only_writer(self, stream: str) -> str:
         """Return the name of the server that wrote a stream, or '' if several did."""
@@ -146,7 +163,7 @@ class Names:
         if len(addresses) > 1 or self._has_other_writers(stream, addresses):
             return ""
         stated = addresses.pop() if addresses else ""
-        if stated and not listens_everywhere(stated):
+        if stated and not _listens_everywhere(stated):
             return self._name_in(stream, stated)
         found = self._address_by_own_id(stream) or self._address_by_elimination(stream)
         if found and found not in self._claims:
@@ -163,7 +180,7 @@ class Names:
 
     def _name_in(self, stream: str, address: str) -> str:
         """Name a server by its address. Add its stream if servers on other machines may have the same address."""
-        is_ambiguous = listens_everywhere(address) or (is_loopback(address) and self._claims[address] > 1)
+        is_ambiguous = _listens_everywhere(address) or (_is_loopback(address) and self._claims[address] > 1)
         return f"{address}{IN_LOG}{stream}" if is_ambiguous else address
 
     def _address_by_own_id(self, stream: str) -> str:

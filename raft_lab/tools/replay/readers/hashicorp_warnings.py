@@ -26,6 +26,7 @@ class Situation:
         self._names = names
         lines = list(chain.from_iterable(streams.values()))
         self._trouble_us = _sorted_times(line for line in lines if line.event in _HAVE_SIDE_EFFECTS)
+        self._victories_us = _sorted_times(line for line in lines if line.event is Event.LEADS)
         self._last_reached_us: dict[str, int] = {}
         for line in lines:
             if line.event is Event.REACHES and line.peer and line.time_us is not None:
@@ -42,7 +43,7 @@ class Situation:
                 is_stopping = line.event is Event.STOPS
             later_events = {event for event, last in last_position.items() if last > position}
             match line.event:
-                case Event.SIDE_EFFECT:  # the report covers their cause
+                case Event.SIDE_EFFECT | Event.KEEPS_LEADER:  # the report covers their cause
                     yield is_stopping or _is_near(line, self._trouble_us)
                 case Event.CORRECTS_GOSSIP:  # the others still remember the process before the restart
                     yield _is_near(line, starts_us)
@@ -56,6 +57,10 @@ class Situation:
                     yield self._is_reached_later(line)
                 case _:
                     yield False
+
+    def repeats_a_victory(self, line: HashicorpLine) -> bool:
+        """Return whether a line spreads news that the logs probably have from the leader, under its address."""
+        return line.event is Event.HEARS_OF_LEADER and _is_near(line, self._victories_us)
 
     def _is_reached_later(self, line: HashicorpLine) -> bool:
         """Return whether the follower that a line is about confirms a leader's entries afterwards."""

@@ -1,0 +1,114 @@
+"""Say who led when. Each sentence cites a line that shows the leader, and none says how long it led."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from heapq import merge
+from typing import NamedTuple
+
+from raft_lab.base.words import counted
+from raft_lab.tools.replay.observation import LoggedRole, Observation
+from raft_lab.tools.replay.report.citing import Citer
+from raft_lab.tools.replay.symptoms import SymptomKind
+
+MAX_LEADERS_LISTED = 10
+MAX_OWN_LEADERS_LISTED = 20  # a report about the user's own Raft needs no room for quotations
+_OLD_NEWS_US = 15_000_000  # for this long after an election, members may still mention the previous leader
+
+
+class _Sentence(NamedTuple):
+    time_us: int
+    text: str
+
+
+def about_leaders(reigns: Sequence[tuple[int, str, str]], lines: Sequence[Observation], citer: Citer) -> list[str]:
+    """Return a sentence for each leader, in order. A long list is shortened in the middle.
+
+    Args:
+        reigns: what `Replay.reigns` returns.
+        lines: the lines of the run, in order. They may also name leaders without their terms.
+        citer: names the members and the lines.
+    """
+    without_terms = sorted(_about_mentions(mentions, citer) for mentions in _mentions_without_term(lines))
+    in_order = merge(_about_reigns(reigns, lines, citer), without_terms, key=lambda sentence: sentence.time_us)
+    sentences = [sentence.text for sentence in in_order]
+
+    is_own_program = any(line.reported.is_from_own_program for line in lines)
+    limit = MAX_OWN_LEADERS_LISTED if is_own_program else MAX_LEADERS_LISTED
+    if len(sentences) > limit:
+        at_each_end = limit // 2
+        left_out = counted(len(sentences) - limit, "more such line" if without_terms else "more term")
+        sentences[at_each_end:-at_each_end] = [f"… {left_out} …"]
+    return sentences
+
+
+def _about_reigns(
+    reigns: Sequence[tuple[int, str, str]], lines: Sequence[Observation], citer: Citer
+) -> Iterator[_Sentence]:
+    by_source = {str(line.source): line for line in lines if line.reported.role is LoggedRole.LEADER}
+    for term, leader, source in reigns:
+        if line := by_source.get(source):
+            yield _Sentence(line.sort_time_us, _led(term, _name(leader, line, citer), citer.line_and_time(line.source)))
+        else:  # the run was not built from lines
+            yield _Sentence(0, _led(term, citer.member(leader), source))
+
+
+def _mentions_without_term(lines: Sequence[Observation]) -> list[list[Observation]]:
+    """Group the lines that name a leader without its term. Leave out those that only repeat a known election."""
+    groups = []
+    elected = set()
+    election = None
+    since_election: dict[str, list[Observation]] = defaultdict(list)
+    for line in lines:
+        leader = _leader_in(line)
+        if line.reported.role is LoggedRole.LEADER or _is_victory(line):
+            if _is_victory(line):
+                groups.append([line])
+            groups += (mentions for mentions in since_election.values() if not _announces(mentions[0], line))
+            since_election.clear()
+            elected.add(line.server)
+            election = line
+        elif leader:
+            is_known = election and (leader == election.server or (leader in elected and _are_close(election, line)))
+            if not is_known:
+                since_election[leader].append(line)
+    return [*groups, *since_election.values()]
+
+
+def _leader_in(line: Observation) -> str:
+    """Return the server that a line names as a present or former leader, or '' if there is none."""
+    if lost := line.symptoms.get(SymptomKind.LEADERLESS):
+        return lost.detail
+    if SymptomKind.CUT_OFF in line.symptoms and line.has_known_writer:
+        return line.writer  # only a leader steps down
+    return line.reported.leader or line.mentioned_leader
+
+
+def _is_victory(line: Observation) -> bool:
+    """Return whether a line's writer reports that it leads, and leaves out the term."""
+    return line.reported.leader == line.writer and line.reported.role is None
+
+
+def _announces(mention: Observation, election: Observation) -> bool:
+    """Return whether a line may be about an election that is listed just after it. Clocks differ."""
+    return _leader_in(mention) == election.server and _are_close(mention, election)
+
+
+def _are_close(earlier: Observation, later: Observation) -> bool:
+    return later.sort_time_us - earlier.sort_time_us < _OLD_NEWS_US
+
+
+def _about_mentions(mentions: list[Observation], citer: Citer) -> _Sentence:
+    first, last = mentions[0], mentions[-1]
+    where = citer.line_and_time(first.source)
+    if not _are_close(first, last):
+        where += f"; also named in {citer.line_and_time(last.source)}"
+    return _Sentence(first.sort_time_us, _led(0, _name(_leader_in(first), first, citer), where))
+
+
+def _name(leader: str, line: Observation, citer: Citer) -> str:
+    return citer.member(line.certain_writer if leader == line.writer else leader)
+
+
+def _led(term: int, leader: str, where: str) -> str:
+    """Say that a server led. Nobody leads in term 0, so that number stands for a line that leaves out the term."""
+    return f"Term {term or 'not given'}: {leader} led ({where})."
