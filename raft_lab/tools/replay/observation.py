@@ -268,6 +268,9 @@ class Observation:
         log_goes_on: whether the file has lines, read or not, from well after this one.
         is_from_unknown_program: whether Raft runs inside a program whose shutdown we would not recognize.
         extent: how far the server's Raft log reaches, if the line says so without showing the entries.
+        writer_label: what the report calls the writer, if `writer` is only a guess.
+        mentioned_leader: a leader that the line names in passing, such as in the refusal of a vote.
+        stays_unexplained: whether a warning in the line counts as unexplained, although a reader has used the line.
         written: the line's text, fields and stream, if it is from a program that writes for people.
 
     Raises:
@@ -293,6 +296,9 @@ class Observation:
     is_from_unknown_program: bool = False
     group: str = ""
     extent: LogExtent | None = None
+    writer_label: str = ""
+    mentioned_leader: str = ""
+    stays_unexplained: bool = False
     written: LogLine | None = field(default=None, repr=False, compare=False)
 
     def __post_init__(self) -> None:
@@ -301,6 +307,16 @@ class Observation:
                 "reported must be a ReportedState, such as ReportedState(term=1, role=LoggedRole.LEADER), "
                 f"not {self.reported!r}"
             )
+
+    @property
+    def certain_writer(self) -> str:
+        """The writer under a name that the report may print."""
+        return self.writer_label or self.writer
+
+    @property
+    def has_known_writer(self) -> bool:
+        """Whether the line is from one particular server of a product, and not from any server in a shared stream."""
+        return self.written is not None and self.certain_writer not in ("", self.written.stream)
 
     @property
     def clock(self) -> str:
