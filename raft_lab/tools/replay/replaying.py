@@ -15,7 +15,7 @@ from raft_lab.tools.replay.readers.reading import harmless_warnings, read_logs
 from raft_lab.tools.replay.result import Replay
 from raft_lab.tools.replay.sorting.clusters import clusters_in
 from raft_lab.tools.replay.sorting.order import in_order
-from raft_lab.tools.replay.sorting.separate_runs import Outcome, TestRun, runs_in, tests_in
+from raft_lab.tools.replay.sorting.separate_runs import Outcome, TestRun, runs_in, tests_in, unexplained_start
 from raft_lab.tools.replay.symptoms import IN_ANY_PROGRAM
 
 MAX_SERVERS = 100
@@ -68,7 +68,7 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
 
     add_surroundings(lines, ledger)
     result = _replay_logs(logs)
-    result._add_ledger(ledger)
+    result._add_ledger(ledger, lines)
     report = str(result)
     ignored = [line for line in lines if line.error and line.error not in report and not _is_explained(line, result)]
     ignored += [line for run in (result, *result.others) for line in run._ignored]
@@ -143,6 +143,7 @@ def _replay_best_test(tests: list[TestRun]) -> Replay:
             shown, result = test, candidate
     if shown.outcome is Outcome.UNKNOWN and suspects:
         result._member_logs.unfinished_test = shown.name
+    result._member_logs.new_start = unexplained_start(tests) or result._member_logs.new_start
     result._ignored = ignored
     result._other_tests = [(str(test), verdict) for test, verdict in verdicts if test is not shown]
     result.test = _about_tests(tests, shown, errors)
@@ -168,7 +169,8 @@ def _about_tests(tests: list[TestRun], shown: TestRun, errors: list[ReplayError]
     if errors:
         sentences.append(f"Not all of them were checked: {errors[0]}")
     if not any(test.name for test in tests):
-        sentences.append("If they are one run, your servers lose their term, vote and log when they restart.")
+        sentences.append("If they are one run, your servers lose their state when they restart.")
+        sentences.append("If not, replay each run alone, or print `=== RUN name` before each.")
     return " ".join(sentences)
 
 
@@ -186,7 +188,9 @@ def _replay_lines(lines: list[Observation]) -> Replay:
     # Incidents are looked for in all runs together: only that shows whether a member was restored alone.
     result = Replay(_in_run(about_servers, latest_run), _in_run(lines, latest_run), all_runs=lines)
     earlier = [Replay(_in_run(about_servers, run), _in_run(lines, run), all_runs=[]) for run in earlier_runs]
-    result._add_earlier_runs(earlier, writers={line.writer for line in lines})
+    if earlier:
+        result._member_logs.new_start = _in_run(about_servers, latest_run)[0].source
+    result._add_earlier_runs(earlier, lines)
     return result
 
 

@@ -134,10 +134,14 @@ class Replay:
         if not_reported := [line for line in while_running(seen) if not self._incidents.quotes_error_of(line)]:
             self._pauses = list(pauses(not_reported))
 
-    def _add_ledger(self, ledger: Ledger) -> None:
-        """Add what only the lines that are not about Raft show: when each file ends, and whether a lease was lost."""
+    def _add_ledger(self, ledger: Ledger, all_lines: list[Observation]) -> None:
+        """Add what only the whole input shows: whom it names, when each file ends, and whether a lease was lost."""
         file_ends_us = {name: file.ends_us for name, file in ledger.files.items() if file.ends_us}
+        self._member_logs.all_lines = all_lines
+        self._member_logs.mentions = ledger.mentions
         self._missing_logs = self._member_logs.gaps(file_ends_us)
+        for other in self._other_clusters:
+            other._add_ledger(ledger, all_lines)
         self._has_lost_lease = ledger.has_lost_lease
 
     def _add_coverage(self, coverage: Coverage) -> None:
@@ -146,12 +150,12 @@ class Replay:
         for other in self.others:
             other._add_coverage(coverage)
 
-    def _add_earlier_runs(self, runs: list["Replay"], writers: set[str]) -> None:
-        """Add the runs before the servers began again without their data. `writers` have lines in any of the runs."""
+    def _add_earlier_runs(self, runs: list["Replay"], all_lines: list[Observation]) -> None:
+        """Add the runs before the servers began again without their data. `all_lines` are those of all runs."""
         self.others += runs
         for run in (self, *runs) if runs else ():
             run._names = self._names
-            run._member_logs.in_other_runs = writers
+            run._member_logs.all_lines = all_lines
             run._missing_logs = run._member_logs.gaps({})
             run._forget_leaders_of([other for other in (self, *runs) if other is not run])
 

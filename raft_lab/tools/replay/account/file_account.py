@@ -70,6 +70,7 @@ class FileAccount:
         if outcome is not Outcome.SKIPPED:
             self._tally.taken.add(hash(line.text.rstrip()))
         text = without_prefixes(line.text)
+        self._ledger.mentions.add(text, source, is_state=outcome is Outcome.STATE)
         if speaks_of_stop(message_in(line.data) if line.data else text):
             self._tally.possible_stops[source.line] = _time_of_line(line)
         self._tally.has_known_program = self._tally.has_known_program or names_known_program(line.text)

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from raft_lab.tools.replay.account.complaints import Complaint
 from raft_lab.tools.replay.account.coverage import Coverage, FileCoverage, Wording
 from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.account.mentions import Mentions
 from raft_lab.tools.replay.files.logs import Unread
 from raft_lab.tools.replay.observation import Observation, Source
 from raft_lab.tools.replay.readers.harmless import Harmless
@@ -44,12 +45,14 @@ class Ledger:
 
     Attributes:
         files: the counts for each file, by its name.
+        mentions: the members that the lines name.
         mentions_lease: whether a line is from the leader election of a Kubernetes controller.
         has_lost_lease: whether such a line reports the loss of the lease.
     """
 
     def __init__(self, harmless: Iterable[Harmless] = ()) -> None:
         self.files: dict[str, FileTally] = defaultdict(FileTally)
+        self.mentions = Mentions()
         self.mentions_lease = False
         self.has_lost_lease = False
         self._harmless = [re.compile(warning.pattern) for warning in harmless]

@@ -1,16 +1,21 @@
-"""Find members whose logs are missing or end early. Nothing can be claimed about what they did."""
+"""Find what the input lacks for the whole picture: a member's log, the end of a log, or the reason for a new start.
+
+Each clause is about the input, and never about the cluster.
+"""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from raft_lab.base.words import names
-from raft_lab.tools.replay.members import is_hashicorp_server
-from raft_lab.tools.replay.observation import LoggedRole, Observation
+from raft_lab.tools.replay.account.mentions import Family, Mentions
+from raft_lab.tools.replay.members import is_anonymous, is_hashicorp_server, is_member, is_member_id
+from raft_lab.tools.replay.observation import LoggedRole, Observation, Source
 from raft_lab.tools.replay.rules.checkable import in_natural_order
 from raft_lab.tools.replay.sorting.settling import time_after
 from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
 
 _MAX_MEMBERS_NAMED = 5
+_USUAL_SIZE = 3
 _MINUTE_US = 60_000_000
 _HEARS_OF_LEADER_US = 10_000_000  # a running member hears of a new leader much sooner
 _MAX_SILENCE_US = 30 * _MINUTE_US  # a healthy member may write nothing for a while
@@ -23,19 +28,24 @@ class MemberLogs:
         lines: the lines of one run, in order.
 
     Attributes:
-        in_other_runs: the members that have written lines in other runs of the same logs.
+        all_lines: the lines of all runs in the same logs.
+        mentions: the members that any line of these logs names, even one that no reader understands.
+        new_start: a line in which the servers begin again, although no test begins there.
         unfinished_test: the name of this run, if it is a test whose result is missing.
     """
 
     def __init__(self, lines: Sequence[Observation]) -> None:
-        self.in_other_runs: set[str] = set()
+        self.all_lines = lines
+        self.mentions = Mentions()
+        self.new_start: Source | None = None
         self.unfinished_test = ""
         self._lines = lines
         self._own_lines: dict[str, list[Observation]] = defaultdict(list)
         for line in lines:
             self._own_lines[line.writer or line.server].append(line)
         self._servers = {line.server for line in lines if line.reported}
-        self._removed = {line.symptoms[SymptomKind.GONE].member for line in lines if SymptomKind.GONE in line.symptoms}
+        self._families = set(filter(None, map(_family_of, lines)))
+        self._removed = _removed(lines)
         with_logs = (self._servers - self._removed) & self._own_lines.keys()
         self._running = [member for member in in_natural_order(with_logs) if not _has_stopped(self._own_lines[member])]
 
@@ -49,31 +59,71 @@ class MemberLogs:
         if len(early_ends) > _MAX_MEMBERS_NAMED:
             early_ends = {"": f"the logs of {len(early_ends)} members end early"}
         unfinished = [f"{self.unfinished_test} has no result"] if self.unfinished_test else []
-        return [*self._without_logs(), *self._without_roles(), *early_ends.values(), *unfinished]
+        without_logs = [*self._without_logs()] or [*self._too_few_logs()]
+        return [*without_logs, *self._without_roles(), *early_ends.values(), *self._new_starts(), *unfinished]
 
     def _without_logs(self) -> Iterator[str]:
-        with_logs = self._own_lines.keys() | {
-            line.server for line in self._lines if line.reported and not line.is_hearsay
+        """Yield a clause about the members that a line names, and whose logs were not found."""
+        mentions = self.mentions
+        # A removed member needs a log only if it takes part in an election: etcd repeats old removals at each start.
+        excused = mentions.with_aliases(_with_logs(self.all_lines) | mentions.writers | _removed(self.all_lines))
+        missing = {
+            address: source
+            for name, source in self._mentioned().items()
+            for address in mentions.addresses_of(name) - excused
         }
-        size = max((line.reported.cluster_size or 0 for line in self._lines), default=0)
-        size = size or _size_in_symptoms(self._lines, self._removed)
-        if missing := _members_named(self._lines) - with_logs - self._removed:
-            which = "these logs have" if missing.isdisjoint(self.in_other_runs) else "this run has"
-            yield f"{which} no lines from {_listed(missing)}"
-        elif size > len(self._servers):
-            without_role = set(filter(is_hashicorp_server, self._own_lines)) - self._servers
-            count = len(self._servers | without_role)
-            if size > count:
-                yield f"these logs have lines from only {count} of {size} servers"
-            else:
-                yield f"no line shows the role of {_listed(without_role)}"
+        here = mentions.with_aliases(_with_logs(self._lines) | mentions.writers)
+        missing |= {member: source for member, source in _participants(self._lines).items() if member not in here}
+        if missing and not self._may_be_anonymous(set(missing)):
+            first = in_natural_order(missing)[0]
+            where = "" if _with_logs(self.all_lines).isdisjoint(missing) else " in this run"
+            named = "named" if len(missing) == 1 else f"{first} is named"
+            yield f"no log was recognized{where} for {_listed(missing)} ({named} in {missing[first]})"
+
+    def _mentioned(self) -> dict[str, Source]:
+        mentioned = {member: line.source for line in reversed(self._lines) for member in _peers_in(line)}
+        for family in self._families:
+            mentioned |= self.mentions.named[family]
+        return mentioned
+
+    def _may_be_anonymous(self, members: set[str]) -> bool:
+        """Return whether each of these members may have written one of the logs that do not name their writer."""
+        candidates = [
+            members - self.mentions.with_aliases({peer for line in log for peer in _peers_in(line)})
+            for writer, log in self._own_lines.items()
+            if is_anonymous(writer)
+        ]
+        return sum(map(bool, candidates)) >= len(members) and set[str]().union(*candidates) == members
+
+    def _too_few_logs(self) -> Iterator[str]:
+        """Yield a clause if the cluster has more members than logs, or if so few logs are probably an excerpt."""
+        with_logs = _with_logs(self._lines)
+        count = len(with_logs)
+        stated = max((line.reported.cluster_size or 0 for line in self._lines), default=0)
+        implied = max(self.mentions.sizes, default=0)
+        is_product = Family.ETCD in self._families or Family.HASHICORP in self._families
+        if stated > count:
+            yield f"these logs show the state of only {count} of {stated} servers"
+        elif implied > len(with_logs | self._removed):
+            yield f"one line implies more members than have recognized logs ({self.mentions.sizes[implied]})"
+        elif is_product and count < _USUAL_SIZE and not self.mentions.has_list:
+            yield "no list of members was recognized, so logs may be missing"
+
+    def _new_starts(self) -> Iterator[str]:
+        """Yield a clause if servers begin again with nothing. They may have forgotten their terms and votes."""
+        if self.new_start:
+            yield f"servers seem to begin again without their earlier state ({self.new_start})"
+        elif restart := next(filter(None, map(_restart_without_state, self._own_lines.values())), None):
+            yield f"one line shows a restart of {restart.writer} without its earlier state ({restart.source})"
 
     def _without_roles(self) -> Iterator[str]:
-        """Yield the servers that write their roles only in a form that we do not know. They may have led."""
+        """Yield a clause about servers whose lines have no role in a form that we know. They may have led."""
         unclear = {line.server for line in self._lines if line.reported.unknown_role}
         unclear -= {line.server for line in self._lines if line.reported.role}
         if unclear:
             yield f"no line calls {_listed(unclear)} leader, candidate or follower"
+        if without_role := set(filter(is_hashicorp_server, self._own_lines)) - self._servers:
+            yield f"no role of {_listed(without_role)} was recognized"
 
     def _before_last_election(self) -> Iterator[tuple[str, str]]:
         """Yield each member whose log ends long before the last election, and a clause about it."""
@@ -85,8 +135,8 @@ class MemberLogs:
             log = self._own_lines[member]
             early_us = election.sort_time_us - log[-1].sort_time_us
             if early_us > _MAX_SILENCE_US or (early_us > _HEARS_OF_LEADER_US and not self._shares_file(log[-1])):
-                end = f"{log[-1].source}, although term {election.reported.term} begins {_in_words(early_us)} later"
-                yield member, f"the log of {member} says nothing about Raft after {end}"
+                end = f"{log[-1].source}, long before a line about the leader of term {election.reported.term}"
+                yield member, f"no line of {member} about Raft was recognized after {end}"
 
     def _shares_file(self, last: Observation) -> bool:
         """Return whether other servers of the same program write to this file. Then no part of its log is missing."""
@@ -106,22 +156,65 @@ class MemberLogs:
                 yield member, f"the log of {member} ends {_in_words(early_us)} before the latest log"
 
 
-def _size_in_symptoms(lines: Sequence[Observation], removed: set[str]) -> int:
-    """Return how many servers of hashicorp/raft there are: as the last list says, or else as leaders have reached."""
-    sizes = [line.symptoms[SymptomKind.SIZE].detail for line in lines if SymptomKind.SIZE in line.symptoms]
-    reached = {line.symptoms[SymptomKind.FOLLOWED].member for line in lines if SymptomKind.FOLLOWED in line.symptoms}
-    return int(sizes[-1]) if sizes else len(reached - removed)
+def _family_of(line: Observation) -> Family | None:
+    if line.reported.is_from_own_program:
+        return Family.OWN if line.server.startswith("S") else None
+    if is_hashicorp_server(line.writer):
+        return Family.HASHICORP
+    return Family.ETCD if is_member_id(line.writer) else None
 
 
-def _members_named(lines: Sequence[Observation]) -> set[str]:
-    named: set[str | None] = set()
-    latest_members: frozenset[str] = frozenset()
+def _with_logs(lines: Sequence[Observation]) -> set[str]:
+    """Return the members that have written at least one of these lines."""
+    with_states = {line.server for line in lines if line.reported and not line.is_hearsay}
+    return with_states | set(filter(is_member, {line.writer for line in lines}))
+
+
+def _participants(lines: Sequence[Observation]) -> dict[str, Source]:
+    """Return the members that have a state, get a vote, lead, exchange messages or are in the latest list."""
+    found: dict[str, Source] = {}
+    listed: dict[str, Source] = {}
     for line in lines:
-        named.update((line.server if line.reported else "", line.reported.vote))
+        members = [line.server if line.reported else "", line.reported.vote, line.reported.leader]
         for message in (*line.sent, *line.received):
-            named.update((message.sender, message.receiver))
-        latest_members = line.reported.members or latest_members
-    return {member for member in named | latest_members if member}
+            members += [message.sender, message.receiver]
+        for member in filter(None, members):
+            found.setdefault(member, line.source)
+        if line.reported.members:
+            listed = dict.fromkeys(line.reported.members, line.source)
+    return listed | found
+
+
+def _peers_in(line: Observation) -> set[str]:
+    return {clue.member for clue in line.symptoms.values()} - {"", line.writer}
+
+
+def _removed(lines: Sequence[Observation]) -> set[str]:
+    """Return the members that were removed, and have not come back. Unlike an id of etcd, an address can do that."""
+    removed = set()
+    for line in lines:
+        if clue := line.symptoms.get(SymptomKind.GONE):
+            removed.add(clue.member)
+        elif clue := line.symptoms.get(SymptomKind.FOLLOWED):
+            removed.discard(clue.member)
+    return removed
+
+
+def _restart_without_state(log: list[Observation]) -> Observation | None:
+    """Return the line in which a member that has run before starts in term 0, or with no list of servers."""
+    has_run = False
+    for index, line in enumerate(log):
+        if has_run and SymptomKind.STARTS in line.symptoms and _is_blank(line):
+            has_shown_term = any(old.reported.term and not old.is_hearsay for old in log[:index])
+            is_judged_by_rules = has_shown_term and line.reported.term == 0
+            return None if is_judged_by_rules else line
+        has_run = has_run or SymptomKind.STOPS in line.symptoms or bool(line.reported or line.sent)
+    return None
+
+
+def _is_blank(start: Observation) -> bool:
+    written = start.written
+    return start.reported.term == 0 or (written is not None and "servers=[]" in written.text)
 
 
 def _has_stopped(log: list[Observation]) -> bool:
@@ -133,7 +226,7 @@ def _has_stopped(log: list[Observation]) -> bool:
     return False
 
 
-def _listed(members: set[str]) -> str:
+def _listed(members: Collection[str]) -> str:
     return names(in_natural_order(members)) if len(members) <= _MAX_MEMBERS_NAMED else f"{len(members)} members"
 
 

@@ -7,7 +7,7 @@ from enum import StrEnum
 from itertools import pairwise
 from typing import NamedTuple
 
-from raft_lab.tools.replay.observation import Observation, ReportedState, Source
+from raft_lab.tools.replay.observation import LoggedRole, Observation, ReportedState, Source
 from raft_lab.tools.replay.sorting.order import in_order
 
 _MARKER = re.compile(
@@ -103,11 +103,13 @@ class TestRun:
         name: the name of the test. Empty if the logs do not name it.
         outcome: how it ended.
         lines: its lines, in order.
+        late_start: the line in which its first server reports term 0, if the test has had an election before.
     """
 
     name: str = ""
     outcome: Outcome = Outcome.UNKNOWN
     lines: list[Observation] = field(default_factory=list)
+    late_start: Source | None = None
 
     def __str__(self) -> str:
         name = self.name or f"the run that begins in {self.lines[0].source}"
@@ -122,8 +124,33 @@ def tests_in(lines: Sequence[Observation]) -> list[TestRun]:
     has_markers = any(line.test_marker for line in lines)
     tests = _split_at_markers(lines) if has_markers else _split_at_new_beginnings(lines)
     for previous, test in pairwise(tests):
+        test.late_start = _start_after_election(test.lines)
         test.lines = list(_without_late_lines(test.lines, previous.lines))
     return [test for test in tests if any(line.reported for line in test.lines)]
+
+
+def unexplained_start(tests: Sequence[TestRun]) -> Source | None:
+    """Return a line in which servers begin again, although no test begins there. They may have lost their state."""
+    for test in tests[1:]:
+        if not test.name and test.outcome is Outcome.UNKNOWN:
+            return test.lines[0].source
+        if test.late_start:
+            return test.late_start
+    return None
+
+
+def _start_after_election(lines: Sequence[Observation]) -> Source | None:
+    """Return the first line with term 0 if a server became leader before it. Servers of an ended test rarely do."""
+    not_leading = set()
+    has_election = False
+    for line in lines:
+        if line.reported.term == 0:
+            return line.source if has_election else None
+        if line.reported.role is LoggedRole.LEADER:
+            has_election = has_election or line.server in not_leading
+        elif line.reported.role:
+            not_leading.add(line.server)
+    return None
 
 
 def _split_at_markers(lines: Sequence[Observation]) -> list[TestRun]:
@@ -180,11 +207,11 @@ def _without_late_lines(lines: Sequence[Observation], previous_test: Sequence[Ob
     Such a line comes before the new server of the same name reports term 0, and is in the old server's term or later.
     """
     old_terms = {line.server: line.reported.term for line in previous_test if line.reported.term is not None}
-    not_yet_started = {line.server for line in lines if line.reported.term == 0}
+    not_yet_started = {line.server for line in lines if line.reported.term == 0} & old_terms.keys()
     for line in lines:
         if line.reported.term == 0:
             not_yet_started.discard(line.server)
-        is_late = line.server in not_yet_started and line.reported.term_or(0) >= old_terms.get(line.server, 0)
+        is_late = line.server in not_yet_started and line.reported.term_or(0) >= old_terms[line.server]
         if not is_late:
             yield line
 
