@@ -86,7 +86,9 @@ class Names:
         listed = {self.of_peer(peer) for peer in self._listed}
         with_other_logs = {other for name, other in self._writers.items() if name != stream} - {writer}
         is_the_only_one_left = listed - peers - with_other_logs == {writer}
-        return "" if writer in stated or is_the_only_one_left else f"{NO_ADDRESS}{IN_LOG}{stream}"
+        has_moved = writer in self._new_address.values()
+        is_certain = (writer in stated or is_the_only_one_left) and not has_moved
+        return "" if is_certain else f"{NO_ADDRESS}{IN_LOG}{stream}"
 
     def has_one_writer(self, stream: str) -> bool:
         """Return whether nothing shows that several servers wrote to a stream."""

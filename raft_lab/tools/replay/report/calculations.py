@@ -18,6 +18,8 @@ from raft_lab.tools.replay.symptoms import SymptomKind
 MAX_OF_EACH_KIND = 3
 _MAX_VOTERS_NAMED = 6
 _MAX_SILENCE_US = 60 * SECOND_US  # a member without a leader asks for votes more often than this
+_MAX_SHUTDOWN_US = 30 * SECOND_US  # after that, the line about the next start is probably missing
+_NOTABLE_WAIT_US = SECOND_US  # a shorter wait would mislead: the timeout before it took longer, and has no line
 _USUAL_ATTEMPTS = 2  # a healthy cluster may need a second election, after a split vote
 
 _Log = list[Observation]
@@ -33,16 +35,27 @@ class _Span(NamedTuple):
 
 def calculations(lines: Sequence[Observation], citer: Citer) -> list[str]:
     """Return the calculations about the lines of one run, which are in order. A healthy cluster usually has none."""
-    by_writer: dict[str, _Log] = defaultdict(list)
-    for line in lines:
-        if line.has_known_writer:
-            by_writer[line.writer].append(line)
-    logs = list(by_writer.values())
+    logs = _logs_without_shutdowns(lines)
     with_leader = [line for line in lines if _shows_present_leader(line)]
 
     spans = [*_longest(_waits(logs, citer)), *_longest(_campaigns(logs, with_leader, citer))]
     spans.sort(key=lambda span: span.first.sort_time_us)
     return [span.sentence for span in spans] + _rise_of_term(logs, with_leader, citer)
+
+
+def _logs_without_shutdowns(lines: Sequence[Observation]) -> list[_Log]:
+    """Return the lines of each member, except those after it was told to stop: then it is normal to lose the leader."""
+    by_writer: dict[str, _Log] = defaultdict(list)
+    stopped_us: dict[str, int] = {}
+    for line in lines:
+        if SymptomKind.STARTS in line.symptoms:
+            stopped_us.pop(line.writer, None)
+        is_stopping = line.writer in stopped_us and line.sort_time_us - stopped_us[line.writer] < _MAX_SHUTDOWN_US
+        if line.has_known_writer and not is_stopping:
+            by_writer[line.writer].append(line)
+        if SymptomKind.STOPS in line.symptoms:
+            stopped_us[line.writer] = line.sort_time_us
+    return list(by_writer.values())
 
 
 def _longest(spans: list[_Span]) -> list[_Span]:
@@ -87,7 +100,7 @@ def _waits_in(log: _Log) -> Iterator[tuple[Observation, Observation]]:
         if SymptomKind.LEADERLESS in line.symptoms:
             loss = line
         elif loss and _shows_present_leader(line):
-            if loss.source.time and line.source.time and _between_us(loss, line) >= 0:
+            if loss.source.time and line.source.time and _between_us(loss, line) >= _NOTABLE_WAIT_US:
                 yield loss, line
             loss = None
         if line is loss or line.reported:
@@ -96,8 +109,8 @@ def _waits_in(log: _Log) -> Iterator[tuple[Observation, Observation]]:
 
 def _about_wait(loss: Observation, found: Observation, citer: Citer) -> str:
     return (
-        f"{_subject(loss, citer)} logged the loss of a leader at {loss.source.time_of_day}, "
-        f"and a leader {_how_much_later(loss, found)} ({citer.lines(loss.source, found.source)})."
+        f"{_subject(loss, citer)} logged at {loss.source.time_of_day} that it had lost its leader, "
+        f"and {_how_much_later(loss, found)} that it had one ({citer.lines(loss.source, found.source)})."
     )
 
 
@@ -112,8 +125,8 @@ def _how_much_later(first: Observation, last: Observation) -> str:
     if seconds >= 120:
         return f"about {seconds / 60:,.0f} min later"
     if any(line.source.time and not line.source.time.microsecond for line in (first, last)):
-        return f"about {seconds:.0f} s later" if round(seconds) else "within a second"
-    return f"{seconds:.1f} s later" if seconds >= 1 else f"{seconds * 1000:.0f} ms later"
+        return f"about {seconds:.0f} s later"
+    return f"{seconds:.1f} s later"
 
 
 # --- Requests for votes ---
