@@ -20,8 +20,8 @@ _OWN_FAILURE = 3
 _NOT_CLEAR = 4
 
 _DESCRIPTION = """\
-Read the logs of a cluster's servers, and report who led, what went wrong, and
-whether a rule of Raft was broken. This works for etcd (also inside k3s and
+Read the logs of a cluster's servers, say who led, quote the lines that
+matter, and check the rules of Raft. This works for etcd (also inside k3s and
 k0s), Consul, Nomad, Vault and your own Raft; see lessons/manual/logs.md."""
 
 _EPILOG = f"""\
@@ -29,7 +29,7 @@ signs in the report:
   ✓ all clear
   ✗ the logs prove that a rule is broken
   ? a question that decides whether a rule is broken
-  ! another problem
+  ! another problem, or a warning that nothing explains or settles
 
 exit codes:
   {_NO_RULE_BROKEN}    no line proves a broken rule; there may be other problems
@@ -61,7 +61,7 @@ def add_command(commands: Commands) -> None:
         "-o", "--output", type=Path, metavar="PAGE.html", help="also write a web page that plays the run offline"
     )
     parser.add_argument(
-        "--coverage", action="store_true", help="also show how many lines of each file were used, and what was not"
+        "--coverage", action="store_true", help="also show how many lines of each file were used, and those not quoted"
     )
     parser.add_argument("--strict", action="store_true", help="exit with 0 only if the report gives an all-clear")
 
@@ -95,6 +95,8 @@ def _report(options: argparse.Namespace) -> "Replay":
     say(str(result))
     if options.coverage:
         say(f"\n{result.coverage}")
+        if rows := result._quotations.other_rows:
+            say("\n".join(("", "Not quoted in the report:", *rows)))
     if options.output:
         page = result.lab().save_html(options.output)
         say(f"The page is {page}.")

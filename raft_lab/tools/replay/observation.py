@@ -13,6 +13,9 @@ from raft_lab.tools.replay.symptoms import SymptomKind
 NOBODY = ""
 """The vote of a server whose line says that it has not voted. None means that the line does not mention the vote."""
 
+Place = tuple[str, int]
+"""The file and the number of a line."""
+
 
 class ReplayError(RaftLabError):
     """These logs cannot be replayed. The message says why, and names the file or the line."""
@@ -71,7 +74,7 @@ class Source(NamedTuple):
         return f"{self.file}, line {self.line}, {self.date_and_time}"
 
     @property
-    def place(self) -> tuple[str, int]:
+    def place(self) -> Place:
         """The file and the number, which identify the line."""
         return self.file, self.line
 

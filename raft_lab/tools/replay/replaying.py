@@ -8,10 +8,16 @@ from os import PathLike
 from raft_lab.tools.replay.account.coverage import Coverage
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.surroundings import add_surroundings
+from raft_lab.tools.replay.account.transcript import Transcript
 from raft_lab.tools.replay.account.verdict import Verdict, worst
 from raft_lab.tools.replay.files.finding import logs_in
 from raft_lab.tools.replay.observation import NOBODY, Observation, ReplayError, ReportedState
 from raft_lab.tools.replay.readers.reading import harmless_warnings, read_logs
+from raft_lab.tools.replay.report.citing import Citer
+from raft_lab.tools.replay.report.layout import joined, prose
+from raft_lab.tools.replay.report.notes import note_for
+from raft_lab.tools.replay.report.quotations import quotations_of
+from raft_lab.tools.replay.report.writers import entries_in
 from raft_lab.tools.replay.result import Replay
 from raft_lab.tools.replay.sorting.clusters import clusters_in
 from raft_lab.tools.replay.sorting.order import in_order
@@ -60,19 +66,21 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
         ✓ No rule of Raft was broken. These logs are enough to check 3 rules.
     """
     log_files, unread = logs_in(files)
-    ledger = Ledger(harmless_warnings())
+    ledger = Ledger(harmless_warnings(), Transcript(has_note=note_for))
     logs = read_logs(log_files, ledger)
     lines = list(chain.from_iterable(logs))
     if not _lines_about_servers(lines):
-        raise _refusal(ledger.close([], [], unread), is_about_lease=ledger.mentions_lease)
+        raise _refusal(ledger.close([], [], unread), ledger)
 
     add_surroundings(lines, ledger)
     result = _replay_logs(logs)
     result._add_ledger(ledger, lines)
-    report = str(result)
+    report = "\n".join(pause for run in result._all_runs() for pause in run._pauses)
     ignored = [line for line in lines if line.error and line.error not in report and not _is_explained(line, result)]
     ignored += [line for run in (result, *result.others) for line in run._ignored]
+    ignored += [line for line in lines if line.stays_unexplained]
     result._add_coverage(ledger.close(lines, ignored, unread))
+    result._add_quotations(ledger, lines)
     return result
 
 
@@ -95,16 +103,20 @@ def _replay_logs(logs: list[list[Observation]]) -> Replay:
     return result
 
 
-def _refusal(coverage: Coverage, *, is_about_lease: bool) -> ReplayError:
+def _refusal(coverage: Coverage, ledger: Ledger) -> ReplayError:
     """Return the error for logs without any line about a Raft server. It quotes their warnings and errors."""
     files = [file.name for file in coverage.files]
     listed = ", ".join(files) if len(files) <= _MAX_ITEMS_LISTED else f"these {len(files):,} files"
     problem = f"no line in {listed} describes a Raft server"
-    if is_about_lease:
+    if ledger.mentions_lease:
         problem += ". These lines are from a Kubernetes controller, and `raft-lab lease FILE` explains its lease."
     else:
         problem += "'s role or term in a format that raft-lab knows; see lessons/manual/your-own-raft.md"
-    return ReplayError("\n".join([problem, *coverage._account(lists_unused=False)]))
+    entries = entries_in(ledger, lines=[], unsettled=(), cited=())
+    quoted = quotations_of(entries, Citer({}, names_files=len(files) > 1))
+    account = [problem, *coverage._account(lists_unused=False)]
+    left_out = [f"Not quoted: {quoted.left_out}."] if quoted.left_out else []
+    return ReplayError(joined(account, quoted.rows, prose(quoted.notes), left_out))
 
 
 # --- Logs with several tests ---

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any, Unpack, cast, overload
 
-from raft_lab.base.words import printable
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.recording import Arrive, Record, Recorded
 from raft_lab.tools.replay.account.coverage import Coverage
@@ -13,6 +12,13 @@ from raft_lab.tools.replay.account.missing_logs import MemberLogs
 from raft_lab.tools.replay.account.verdict import Evidence, Verdict, worst
 from raft_lab.tools.replay.diagnosis.symptoms import while_running
 from raft_lab.tools.replay.observation import LoggedRole, Observation
+from raft_lab.tools.replay.report import layout
+from raft_lab.tools.replay.report.calculations import calculations
+from raft_lab.tools.replay.report.citing import Citer
+from raft_lab.tools.replay.report.leaders import about_leaders
+from raft_lab.tools.replay.report.quotations import Quotations, quotations_of
+from raft_lab.tools.replay.report.turning_points import turning_points
+from raft_lab.tools.replay.report.writers import entries_in
 from raft_lab.tools.replay.rules.judging import Doubt
 from raft_lab.tools.replay.rules.problems import problems_in
 from raft_lab.tools.replay.rules.proof import assumptions_of_proof
@@ -28,8 +34,6 @@ Reigns = dict[tuple[int, str], str]
 """For each term and its leader, the source of a line that shows it."""
 
 _Reign = tuple[int, str, str]  # the term, the leader and the source of a line
-
-_TERMS_AT_EACH_END = 10  # a long list of leaders is shortened in the middle
 
 
 class Replay:
@@ -109,20 +113,19 @@ class Replay:
         self._member_logs = MemberLogs([])
         self._missing_logs: list[str] = []
         self._has_lost_lease = False
-        self._leaders_without_term: dict[str, str] = {}
+        self._lines: list[Observation] = []
+        self._quotations = Quotations()
 
     def _init_from_lines(self, about: list[Observation], seen: list[Observation], all_runs: list[Observation]) -> None:
         cluster, doubts = run_of(about)
-        # Both dicts are built backwards, so that they keep the first line about each leader.
+        # The dict is built backwards, so that it keeps the first line about each leader.
         heard_of = {
             (line.reported.term_or(0), line.server): str(line.source)
             for line in reversed(about)
             if line.is_hearsay and line.reported.role is LoggedRole.LEADER
         }
         self._init_from_run(cluster, Incidents(all_runs), heard_of)
-        self._leaders_without_term = {
-            line.reported.leader: str(line.source) for line in reversed(seen) if line.reported.leader
-        }
+        self._lines = seen
         self._extent = f"{about[0].source} to {about[-1].source}"
         self._group = about[0].group
         self._doubts = doubts
@@ -149,6 +152,26 @@ class Replay:
         self.coverage = coverage
         for other in self.others:
             other._add_coverage(coverage)
+
+    def _add_quotations(self, ledger: Ledger, all_lines: list[Observation]) -> None:
+        """Choose the quotations, once for all runs. The choice depends on the verdict, so this comes last."""
+        if self._is_own_program:
+            return
+        runs = list(self._all_runs())
+        unsettled = {line.source.place for run in runs for line in getattr(run._incidents, "unsettled", ())}
+        cited = {line.source.place for run in runs for line in (*run._lines_of_proof(), *turning_points(run._lines))}
+        entries = entries_in(ledger, all_lines, unsettled, cited)
+        self._quotations = quotations_of(entries, self._citer(), is_clear=self.verdict is Verdict.CLEAR)
+
+    def _all_runs(self) -> Iterator["Replay"]:
+        yield self
+        for other in self.others:
+            yield from other._all_runs()
+
+    def _lines_of_proof(self) -> list[Observation]:
+        """Return the lines that the report cites for its broken rule or its question."""
+        sources = self.violations[0].sources if self.violations else [str(doubt.source) for doubt in self._doubts[:1]]
+        return [line for line in self._lines if str(line.source) in sources] if sources else []
 
     def _add_earlier_runs(self, runs: list["Replay"], all_lines: list[Observation]) -> None:
         """Add the runs before the servers began again without their data. `all_lines` are those of all runs."""
@@ -195,8 +218,8 @@ class Replay:
         """Collect what the verdict depends on. `around` is the verdict of a report that contains this one."""
         incidents = self._incidents
         gaps = [*self.coverage._gaps(), *self._missing_logs]
-        if not gaps and not self.reigns() and not self._leaders_without_term:
-            gaps.append("no line shows a leader")
+        if not gaps and not self.reigns() and not any(line.reported.leader for line in self._lines):
+            gaps.append("no election of a leader was recognized")
         other_runs = [*self._other_tests, *((f"from {other._extent}", other.verdict) for other in self.others)]
         elsewhere = worst((around, *(verdict for _, verdict in other_runs)))
         return Evidence(
@@ -261,81 +284,73 @@ class Replay:
 
     def __str__(self) -> str:
         evidence = self._evidence()
-        lines = [evidence.about_other_runs, *self._about_run(evidence), *self.coverage._account()]
+        runs = [self._parts(evidence, evidence.about_other_runs), *self._parts_of_other_runs(evidence.verdict)]
+        account = list(self.coverage._account())
         if self._has_lost_lease:
-            lines.append("`raft-lab lease FILE` explains the lost lease.")
-        for other in self.others:
-            lines += self._about_other_run(other, evidence.verdict)
-        return "\n".join(map(printable, filter(None, lines)))
+            account.append("`raft-lab lease FILE` explains the lost lease.")
+        if self._is_own_program:
+            return layout.about_own_program(runs, [*self.coverage._about_unexplained(), *account])
+        quoted = self._quotations
+        extent = self.coverage._extent()
+        if quoted.left_out:
+            extent += f" Not quoted: {quoted.left_out} (see --coverage)."
+        return layout.about_product(runs, quoted.rows, quoted.notes, [extent, *account])
 
     __repr__ = __str__
 
-    def _about_run(self, evidence: Evidence) -> list[str]:
-        """Return the lines of the report that are about this run alone."""
-        summary = self._incidents.summary
-        findings = list(self._incidents.explain())
-        if summary and evidence.about_this_run is Verdict.TROUBLE:  # what is wrong matters more than what is not
-            details = [*findings, *self._pauses, f"{evidence.no_rule_is_broken}.", *self._notes()]
-        else:
-            details = [*self._about_rules(evidence, follows_conclusion=bool(summary)), *findings]
-        paragraphs = [
-            f"These logs contain several Raft groups. This is {self._group}." if self._group else "",
-            self.test,
-            f"{summary} {evidence.conclusion}".rstrip() if summary else "",
-            *(self._about_leaders() or ["" if summary else "These logs do not show a leader."]),
-            *details,
-            *evidence.about_gaps(self._missing_logs),
-        ]
+    @property
+    def _is_own_program(self) -> bool:
+        """Whether the states in all runs are lines of JSON, and none is from a product that writes for people."""
+        states = [line for run in self._all_runs() for line in run._lines if line.reported]
+        return bool(states) and not any(line.written for line in states)
+
+    def _citer(self) -> Citer:
+        names = {member: name for run in self._all_runs() for member, name in run._names.items()}
+        return Citer(names, names_files=self._is_own_program or len(self.coverage.files) != 1)
+
+    def _parts(self, evidence: Evidence, heading: str) -> layout.RunParts:
+        """Return the paragraphs that are about this run alone."""
+        citer = self._citer()
+        group = f"These logs contain several Raft groups. This is {self._group}." if self._group else ""
+        timeline = [*about_leaders(self.reigns(), self._lines, citer), *calculations(self._lines, citer)]
+        proof = self._proof()
+        conclusion = [] if proof else [*evidence.about_rules(follows_conclusion=False), *self._pauses, *self._notes()]
+        conclusion += evidence.about_gaps(self._missing_logs)
+        return layout.RunParts(
+            [heading, group, self.test], self._with_names(proof), timeline, self._with_names(conclusion)
+        )
+
+    def _with_names(self, paragraphs: list[str]) -> list[str]:
+        """Put the members' names in place of their ids, which are all that the rules know."""
         text = "\n".join(paragraphs)
         for member_id, name in self._names.items():
             text = text.replace(member_id, name)
         return text.split("\n")
 
-    def _about_leaders(self) -> list[str]:
-        sentences = []
-        for term, leader, source in self.reigns():
-            if term:
-                sentences.append(f"Term {term}: {leader} led ({source}).")
-            else:  # nobody leads in term 0, so the line has left out the term
-                sentences.append(_led_in_unknown_term(leader, source))
-        if not sentences:
-            sentences = [_led_in_unknown_term(leader, source) for leader, source in self._leaders_without_term.items()]
-        left_out = len(sentences) - 2 * _TERMS_AT_EACH_END
-        if left_out > 0:
-            sentences[_TERMS_AT_EACH_END:-_TERMS_AT_EACH_END] = [f"… {left_out} more terms …"]
-        return sentences
-
-    def _about_rules(self, evidence: Evidence, *, follows_conclusion: bool) -> Iterator[str]:
-        """Yield the verdict, the other problems, and what the verdict does not cover."""
+    def _proof(self) -> list[str]:
+        """Return the broken rule or the question, with what it assumes and the other problems. It may be empty."""
         doubt = next(iter(self._questions()), "")  # the report asks only the first question
-
+        question = [f"? {doubt}"] if doubt else []
         notes = self._notes(doubt)
         if len(self.violations) > 1:
             notes.append(f"  Problems after this one: {len(self.violations) - 1}. run.violations lists them all.")
-
         if self.violations:
-            yield from (f"✗ {self.violations[0]}", *notes, *self._pauses)
-            if doubt:
-                yield f"? {doubt}"
-        elif doubt:
-            yield from (f"? {doubt}", *notes, *self._pauses)
-        else:
-            yield from (*evidence.about_rules(follows_conclusion=follows_conclusion), *self._pauses, *notes)
+            return [f"✗ {self.violations[0]}", *notes, *self._pauses, *question]
+        return [*question, *notes, *self._pauses] if doubt else []
 
     def _notes(self, doubt: str = "") -> list[str]:
         """Return what was assumed to check the rules, unless this question already says it."""
         return [f"  {note}" for note in (*self._assumptions, self._behaviour.note) if note and note not in doubt]
 
-    def _about_other_run(self, other: "Replay", verdict: Verdict) -> list[str]:
-        heading = f"These logs also contain another run, from {other._extent}."
-        if other._group:
-            heading = ""  # its first paragraph names the group
-        elif other in self._other_clusters:
-            heading += " Its members never mention those above. Are they another cluster?"
-        lines = [heading, *other._about_run(other._evidence(around=verdict))]
-        for earlier in other.others:
-            lines += other._about_other_run(earlier, verdict)
-        return lines
+    def _parts_of_other_runs(self, verdict: Verdict) -> Iterator[layout.RunParts]:
+        for other in self.others:
+            heading = f"These logs also contain another run, from {other._extent}."
+            if other._group:
+                heading = ""  # its first paragraph names the group
+            elif other in self._other_clusters:
+                heading += " Its members never mention those above. Are they another cluster?"
+            yield other._parts(other._evidence(around=verdict), heading)
+            yield from other._parts_of_other_runs(verdict)
 
 
 def _about_rivals(first: _Reign, second: _Reign) -> str:
@@ -344,7 +359,3 @@ def _about_rivals(first: _Reign, second: _Reign) -> str:
         f"Are these logs from one cluster, which was not restored in between? If so, Election Safety is broken: they "
         f"name both {leader} and {rival} as the leader of term {term}. ({source}; {rivals_source})"
     )
-
-
-def _led_in_unknown_term(leader: str, source: str) -> str:
-    return f"{leader} led ({source}). No line names the term."

@@ -130,16 +130,25 @@ class Coverage(Value, repr=False):
             gaps.append(f"{counted(count, 'line')} {inflected(count, 'is', 'are')} damaged")
         return gaps
 
+    def _extent(self) -> str:
+        """Return a sentence that says how much was read."""
+        lines = counted(sum(file.lines for file in self.files), "line")
+        return f"Read {lines} of {_files_in_words([file.name for file in self.files])}." if self.files else ""
+
+    def _about_unexplained(self) -> Iterator[str]:
+        """Yield the lines about the warnings and errors of the user's own program."""
+        if not self.unexplained:
+            return
+        yield f"Not explained: {self._unexplained_in_words()}."
+        quoted = _worth_quoting(self.unexplained)
+        yield from _indented([*map(str, quoted)])
+        if left_out := len(self.unexplained) - len(quoted):
+            yield f"  … and {counted(left_out, 'more kind')}. To see more, add --coverage or print run.coverage."
+        if self.unexplained[0].level < Level.FATAL:
+            yield "  If such lines are routine in your program, give them the level INFO."
+
     def _account(self, *, lists_unused: bool = True) -> Iterator[str]:
-        """Yield the lines of the report about everything that was not read, used or explained."""
-        if self.unexplained:
-            yield f"Not explained: {self._unexplained_in_words()}."
-            quoted = _worth_quoting(self.unexplained)
-            yield from _indented([*map(str, quoted)])
-            if left_out := len(self.unexplained) - len(quoted):
-                yield f"  … and {counted(left_out, 'more kind')}. To see more, add --coverage or print run.coverage."
-            if self.has_own_program and self.unexplained[0].level < Level.FATAL:
-                yield "  If such lines are routine in your program, give them the level INFO."
+        """Yield the lines of the report about everything that was not read or used."""
         yield from _at_most(_MAX_FILES, [f"Not read: {unread}" for unread in self._missed], "file")
         unused = [file for file in self._unused if lists_unused or file.hint or file.damaged]
         yield from _at_most(_MAX_FILES, [*map(_about_unused, unused)], "file")

@@ -7,7 +7,7 @@ from enum import Enum, auto
 
 from raft_lab.tools.replay.account import hints
 from raft_lab.tools.replay.account.alarms import alarm_in_fields, alarm_in_text
-from raft_lab.tools.replay.account.complaints import CLOCK, Complaint, message_in
+from raft_lab.tools.replay.account.complaints import CLOCK, Complaint
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.levels import (
     EXCEPTION,
@@ -18,8 +18,12 @@ from raft_lab.tools.replay.account.levels import (
     level_of_text,
     level_of_word,
 )
+from raft_lab.tools.replay.account.messages import message_in
+from raft_lab.tools.replay.account.origins import origin_of
 from raft_lab.tools.replay.account.surroundings import names_known_program, speaks_of_stop
 from raft_lab.tools.replay.account.traces import Traces
+from raft_lab.tools.replay.account.transcript import Candidate, time_in
+from raft_lab.tools.replay.account.weights import Weight
 from raft_lab.tools.replay.files.logs import Log
 from raft_lab.tools.replay.observation import Source
 from raft_lab.tools.replay.readers.json_lines import fields_of
@@ -62,7 +66,7 @@ class FileAccount:
         self._tally.lines += 1
         self._ledger.add_damaged(source, hint="")
 
-    def add(self, source: Source, parts: Sequence[Part], outcome: Outcome) -> None:
+    def add(self, source: Source, stream: str, parts: Sequence[Part], outcome: Outcome) -> None:
         """Count a line, which consists of these parts."""
         self._tally.lines += 1
         line = _innermost(parts[0])
@@ -86,7 +90,9 @@ class FileAccount:
         if has_level or line.data:
             self._traces.begin_record(complaint.level if complaint else Level.INFO)
         may_alarm = not has_level and not self._traces.continues_complaint(text)
+        is_serious = complaint is not None
         complaint = self._traces.own_complaint(text, complaint, source)
+        repeats_failure = is_serious and complaint is None
         self._follows_failed_test = complaint is not None and outcome is Outcome.STATE and "--- FAIL" in text
         if outcome is Outcome.ACCEPTED:
             self._traces.forget_previous()
@@ -95,7 +101,23 @@ class FileAccount:
         elif complaint:
             self._ledger.add_taken(source, complaint, may_be_explained=outcome is Outcome.ACCEPTED and not glued)
         elif outcome is not Outcome.ACCEPTED:
-            self._add_without_complaint(source, parts[0], outcome, may_alarm=may_alarm)
+            complaint = self._add_without_complaint(source, parts[0], outcome, may_alarm=may_alarm)
+        if complaint or not (repeats_failure or outcome is Outcome.STATE):
+            self._offer_for_quoting(source, stream, parts[0], complaint or stated or _without_level(line), outcome)
+
+    def _offer_for_quoting(self, source: Source, stream: str, line: Part, message: Complaint, outcome: Outcome) -> None:
+        transcript = self._ledger.transcript
+        if outcome is Outcome.ACCEPTED:
+            transcript.accepted.append(self._candidate(source, stream, line, message))
+        elif message.level:
+            weight = Weight.ROUTINE if self._ledger.is_harmless(message) else Weight.UNEXPLAINED
+            transcript.add(self._candidate(source, stream, line, message), weight)
+        elif weight := transcript.weight_of(message):
+            transcript.add(self._candidate(source, stream, line, message), weight)
+
+    def _candidate(self, source: Source, stream: str, line: Part, message: Complaint) -> Candidate:
+        origin = origin_of(line, source.file, prefix=stream.removeprefix(self._tally.series))
+        return Candidate(source, origin, time_in(line), message)
 
     def pop_lost_state(self) -> Source | None:
         """Return the latest damaged line since the previous call, if there is one."""
@@ -107,7 +129,9 @@ class FileAccount:
         times = map(_time_of_line, reversed(self._last_lines))
         self._tally.ends_us = next(filter(None, times), None)
         if self._traces.unfinished:
-            self._ledger.add_complaint(*self._traces.unfinished)
+            source, complaint = self._traces.unfinished
+            self._ledger.add_complaint(source, complaint)
+            self._offer_for_quoting(source, "", Part(complaint.text, {}), complaint, Outcome.SKIPPED)
 
     def _with_lost_lease(self, text: str, complaint: Complaint | None) -> Complaint | None:
         """Note a line about a Kubernetes lease. Its loss is an error, although client-go gives it the level info."""
@@ -124,8 +148,11 @@ class FileAccount:
         self._ledger.add_damaged(source, hint)
         self._lost_state = source
 
-    def _add_without_complaint(self, source: Source, line: Part, outcome: Outcome, *, may_alarm: bool) -> None:
-        """Count a line if it was meant for us but is damaged, or if it sounds like trouble."""
+    def _add_without_complaint(
+        self, source: Source, line: Part, outcome: Outcome, *, may_alarm: bool
+    ) -> Complaint | None:
+        """Count a line if it was meant for us but is damaged, or if it sounds like trouble. Return that alarm."""
+        alarm = None
         part = _innermost(line)
         if hint := hints.lost_in(part):
             self._add_lost_state(source, hint)
@@ -138,6 +165,13 @@ class FileAccount:
             self._ledger.add_alarm(source, alarm)
         elif not self._tally.hint and not self._tally.damaged and self._tally.lines <= _LINES_FOR_HINT:
             self._tally.hint = hints.hint_for(part)
+        return alarm
+
+
+def _without_level(line: Part) -> Complaint:
+    if message := message_in(line.data):
+        return Complaint(Level.INFO, message, line.data)
+    return Complaint(Level.INFO, without_prefixes(line.text), {})
 
 
 def _time_of_line(line: Part) -> int | None:

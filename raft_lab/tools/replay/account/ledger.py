@@ -9,8 +9,10 @@ from raft_lab.tools.replay.account.complaints import Complaint
 from raft_lab.tools.replay.account.coverage import Coverage, FileCoverage, Wording
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.account.mentions import Mentions
+from raft_lab.tools.replay.account.messages import wording_of
+from raft_lab.tools.replay.account.transcript import Transcript
 from raft_lab.tools.replay.files.logs import Unread
-from raft_lab.tools.replay.observation import Observation, Source
+from raft_lab.tools.replay.observation import Observation, Place, Source
 from raft_lab.tools.replay.readers.harmless import Harmless
 
 _MAX_WORDINGS = 1000  # for each level, so that a flood of warnings leaves room for a fatal error
@@ -42,15 +44,19 @@ class Ledger:
 
     Args:
         harmless: the warnings that do not count as unexplained.
+        transcript: where the lines that the report may quote are kept.
 
     Attributes:
         files: the counts for each file, by its name.
+        taken_in_vain: after `close`, the warnings that a reader has taken, and that are still unexplained.
         mentions: the members that the lines name.
         mentions_lease: whether a line is from the leader election of a Kubernetes controller.
         has_lost_lease: whether such a line reports the loss of the lease.
     """
 
-    def __init__(self, harmless: Iterable[Harmless] = ()) -> None:
+    def __init__(self, harmless: Iterable[Harmless] = (), transcript: Transcript | None = None) -> None:
+        self.transcript = transcript or Transcript()
+        self.taken_in_vain: set[Place] = set()
         self.files: dict[str, FileTally] = defaultdict(FileTally)
         self.mentions = Mentions()
         self.mentions_lease = False
@@ -58,7 +64,7 @@ class Ledger:
         self._harmless = [re.compile(warning.pattern) for warning in harmless]
         self._taken: list[tuple[Source, Complaint]] = []
         self._alarms: list[tuple[Source, Complaint]] = []
-        self._ignored: set[tuple[str, int]] = set()  # the files and numbers of taken lines that stay unexplained
+        self._ignored: set[Place] = set()  # taken lines that stay unexplained
         self._counts: dict[Level, Counter[str]] = defaultdict(Counter)
         self._examples: dict[tuple[Level, str], tuple[str, Source]] = {}
 
@@ -78,28 +84,30 @@ class Ledger:
         """Keep a warning or an error that a reader has taken. Only `close` shows whether that has explained it."""
         self._taken.append((source, complaint))
         if not may_be_explained:
-            self._ignored.add((source.file, source.line))
+            self._ignored.add(source.place)
 
     def add_detail(self, text: str) -> None:
         """Append a text to the complaint that was taken last."""
         source, complaint = self._taken[-1]
         self._taken[-1] = (source, complaint._replace(text=f"{complaint.text} {text}"))
 
-    def add_complaint(self, source: Source, complaint: Complaint) -> None:
-        """Count a warning or an error that nothing explains, unless it is harmless."""
+    def add_complaint(self, source: Source, complaint: Complaint) -> bool:
+        """Count a warning or an error that no reader explains. Return whether it is unexplained, and not harmless."""
         file = self.files[source.file]
-        if self._is_harmless(complaint):
+        if self.is_harmless(complaint):
             file.harmless += 1
-            return
+            return False
         file.unexplained += 1
-        counts, wording = self._counts[complaint.level], complaint.wording
-        if wording not in counts:
-            if len(counts) >= _MAX_WORDINGS:
-                return
+        counts, wording = self._counts[complaint.level], wording_of(complaint.words)
+        if wording in counts:
+            counts[wording] += 1
+        elif len(counts) < _MAX_WORDINGS:
+            counts[wording] = 1
             self._examples[complaint.level, wording] = (complaint.quote, source)
-        counts[wording] += 1
+        return True
 
-    def _is_harmless(self, complaint: Complaint) -> bool:
+    def is_harmless(self, complaint: Complaint) -> bool:
+        """Return whether healthy servers write this warning, too."""
         if complaint.level is Level.FATAL:
             return False
         text = complaint.searchable
@@ -118,7 +126,7 @@ class Ledger:
             has_own_program |= line.reported.is_from_own_program
             self.files[line.source.file].used.add(line.source.line)
         gave_nothing = self._files_that_gave_nothing()
-        self._ignored.update((line.source.file, line.source.line) for line in ignored)
+        self._ignored.update(line.source.place for line in ignored)
         self._settle_taken()
         for source, complaint in self._alarms:
             if source.file not in gave_nothing:
@@ -148,7 +156,7 @@ class Ledger:
         explained = set()
         remaining = []
         for source, complaint in self._taken:
-            if source.line in self.files[source.file].used and (source.file, source.line) not in self._ignored:
+            if source.line in self.files[source.file].used and source.place not in self._ignored:
                 explained.add(_identity(complaint))
             else:
                 remaining.append((source, complaint))
@@ -159,7 +167,8 @@ class Ledger:
                 used.add(source.line)
             else:
                 used.discard(source.line)
-                self.add_complaint(source, complaint)
+                if self.add_complaint(source, complaint):
+                    self.taken_in_vain.add(source.place)
 
 
 def _identity(complaint: Complaint) -> tuple[str, str]:

@@ -21,7 +21,7 @@ _SPELLINGS = {
     Level.FATAL: "fatal fata ftl panic pani crit critical alert emerg emergency f c",
 }
 _BY_WORD = {word: level for level, words in _SPELLINGS.items() for word in words.split()}
-_WORD = "|".join(word for word in _BY_WORD if len(word) > 1)
+LEVEL_WORD = "|".join(word for word in _BY_WORD if len(word) > 1)
 
 _LEVEL_FIELDS = (
     *("level", "@level", "lvl", "severity", "levelname", "log.level", "loglevel", "Level", "LEVEL", "L"),
@@ -36,13 +36,13 @@ _FIRST_LEVEL = re.compile(
     r"(?<![^\s\[(<|:\"',{])(?:"  # at the beginning of a word
     r"([IWEF])(?:\d{4}){1,2} \d\d:\d\d:"  # klog, and glog with or without the year
     r"|([CEWNID]) \| "  # capnslog, which etcd used until 3.4
-    rf"|({_WORD.upper()})(?![\w.=/-])"  # hclog, Python, Java, Rust, and Go's slog
+    rf"|({LEVEL_WORD.upper()})(?![\w.=/-])"  # hclog, Python, Java, Rust, and Go's slog
     # logfmt, or JSON that is cut or escaped. After "log", it is a setting that a message mentions.
-    rf"|(?<![Ll]og )(?:level|lvl|severity)[\\\"']* ?[=:] ?[\\\"']*(?i:({_WORD}))\b"
-    rf"|(?<=[\[<])(?i:({_WORD})) *[\]>]"  # spdlog and nginx
-    rf"|(?:(?<=[\dZ]\s)|(?<=[\dZ]\s\s)|(?<=[\dZ]\s{{4}}))({_WORD})(?:\t|  |\s\S+\.go:)"  # zap's console format
+    rf"|(?<![Ll]og )(?:level|lvl|severity)[\\\"']* ?[=:] ?[\\\"']*(?i:({LEVEL_WORD}))\b"
+    rf"|(?<=[\[<])(?i:({LEVEL_WORD})) *[\]>]"  # spdlog and nginx
+    rf"|(?:(?<=[\dZ]\s)|(?<=[\dZ]\s\s)|(?<=[\dZ]\s{{4}}))({LEVEL_WORD})(?:\t|  |\s\S+\.go:)"  # zap's console format
     r"|^(?i:(warning|error|fatal))(?:\[\w+\])?: "  # programs for the command line
-    rf"|^[\d/-]{{10}}[T ][\d:.,+Z-]{{8,}} +(?i:({_WORD})):? "  # in any case, if it follows the time
+    rf"|^[\d/-]{{10}}[T ][\d:.,+Z-]{{8,}} +(?i:({LEVEL_WORD})):? "  # in any case, if it follows the time
     r")"
 )
 _LATER_RECORD = re.compile(

@@ -104,7 +104,7 @@ def _read_file(file: Log, ledger: Ledger, crashes: Crashes) -> Iterator[Observat
         except _DamagedError:
             account.add_damaged(source)
             continue
-        account.add(source, parts, _outcome_of(results))
+        account.add(source, stream, parts, _outcome_of(results))
         crashes.add(parts, source, [result.line for result in results if isinstance(result, _Accepted)])
         for result in results:
             if isinstance(result, Observation) and result.reported.is_from_own_program:

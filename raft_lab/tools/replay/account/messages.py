@@ -1,0 +1,120 @@
+"""Find the words of a line that are worth quoting, and what they have in common with other lines of their kind."""
+
+import json
+import re
+from collections.abc import Mapping
+
+from raft_lab.tools.replay.account.levels import COLOUR, LEVEL_WORD, error_in
+
+MAX_QUOTE_CHARS = 280
+_MAX_VALUE_CHARS = 70  # of a field other than the error
+_MAX_SEARCHED_CHARS = 2000
+
+_MESSAGE_FIELDS = ("msg", "@message", "message", "MESSAGE", "log", "event")
+_NOT_QUOTED = frozenset(
+    (
+        *_MESSAGE_FIELDS,
+        *("ts", "@timestamp", "timestamp", "time", "level", "@level", "logger", "caller", "@caller", "@module"),
+        *("stacktrace", "stream", "local-member-id", "cluster-id", "round-tripper-name", "stream-reader-type"),
+    )
+)
+
+_CLOCK = r"\d\d?:\d\d:\d\d(?:[.,]\d+)?(?: ?[AP]M)?(?:Z| UTC| ?[+-]\d\d:?\d\d)?"
+_DATE = r"(?:raft|[IWEF])?\d[\d./-]{3,9}|[A-Z][a-z]{2} +\d\d?"
+_LEVEL = rf"\[(?i:{LEVEL_WORD}) ?\]:?|(?:{LEVEL_WORD.upper()}):?(?! DATA RACE)(?=\s)|[CEWNID] \||level=\w+"
+_HEADER = re.compile(
+    rf"(?:\S+ (?=(?:{_DATE})[ T]{_CLOCK} +(?:{_LEVEL})))?"  # a prefix that `without_prefixes` does not know
+    r"(?:\s*(?:"
+    rf"(?:time=|ts=)?[\[\"]?(?:(?:{_DATE})[ T])?{_CLOCK}[\]\":]?(?:\s+(?:{LEVEL_WORD})(?=\t|  ))?"
+    rf"|{_LEVEL}"
+    r"|(?:\d+ )?[\w/.@-]+\.go:\d+[\]:]"  # the place in the code
+    r")(?=\s)"
+    r"|\{?\"(?:level|ts|logger|caller)\":\"[^\"]*\","  # JSON whose end is cut off
+    r")*\s*"
+)
+_VARIES = re.compile(
+    r"(\b(?:status|code|errno|signal|Code)[ =:]+\d\S*)"  # This number tells errors apart, so it stays.
+    r"|(?<!msg=)(?<!error=)(?<!err=)(?<!reason=)(?<!\"msg\":)(?<!\"error\":)(?<=[=:])\"[^\"]*\""  # the value of a field
+    r"|(?<![\w.:@%+-])[a-zA-Z_.:@%+-]*+[\d/][\w.:/@%+-]*"  # a word with a digit or a slash, such as an id or a path
+)
+_PEER = re.compile(
+    r"\b(?i:peer|member|to|from|with|for|contact|read|dial|write|remote-peer-id|peer-id|remote-member-id|remote-addr)"
+    r"[ =]\"?(?:\{\w+ \S+ |\{\"Suffrage\"\S{0,60}\"Address\":\")?"
+    r"([0-9a-f]{14,16}|\d+\.\d+\.\d+\.\d+(?::\d+)?)(?![\w.…])"
+)
+_DURATION = re.compile(
+    r"\b(?:took[ =]|too long \(|duration of |exceeded-duration=|timeout for |time=|in )(\d[\w.]*s)\b"
+)
+_DURATION_PART = re.compile(r"(\d+(?:\.\d+)?)(h|ms|m|s|[µu]s|ns)")
+_SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "µs": 1e-6, "us": 1e-6, "ns": 1e-9}
+
+
+def message_in(fields: Mapping[str, object]) -> str:
+    """Return the message of a line of JSON, or '' if it has none."""
+    for name in _MESSAGE_FIELDS:
+        if isinstance(message := fields.get(name), str) and message:
+            return message
+    inner = fields.get("fields")  # Rust's `tracing` puts it one level deeper
+    return str(inner.get("message", "")) if isinstance(inner, dict) else ""
+
+
+def split_header(text: str) -> tuple[str, str]:
+    """Return the beginning of a line, with its time and its level, and then the rest."""
+    text = COLOUR.sub("", shortened(text, _MAX_SEARCHED_CHARS))
+    header = _HEADER.match(text)
+    end = header.end() if header and header.end() < len(text) else 0
+    return text[:end], text[end:]
+
+
+def with_fields(message: str, fields: Mapping[str, object]) -> str:
+    """Return a message followed by its fields, as `name=value`. The error comes last, where no cut reaches it."""
+    error = error_in(fields)
+    details, errors = [], []
+    for name, value in fields.items():
+        if name in _NOT_QUOTED or name.isupper() or value in ("", {}, [], None):  # journald's fields are in capitals
+            continue
+        text = value if isinstance(value, str) else compact(value)
+        if error and (value == error or name == "error"):
+            errors.append(f'{name}="{text}"')
+        elif isinstance(value, str) and " " in value:
+            details.append(f'{name}="{shortened(text, _MAX_VALUE_CHARS)}"')
+        else:
+            details.append(f"{name}={shortened(text, 2 * _MAX_VALUE_CHARS)}")
+    return " ".join(shortened(" ".join((message, *details, *errors)), _MAX_SEARCHED_CHARS).split())
+
+
+def compact(value: object) -> str:
+    """Return a value as JSON without spaces."""
+    return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
+
+
+def shortened(text: str, max_chars: int = MAX_QUOTE_CHARS) -> str:
+    """Cut out the middle of a long text, between words if possible. An error of Go has its cause at the end."""
+    if len(text) <= max_chars:
+        return text
+    half = (max_chars - 1) // 2
+    beginning, end = text[:half], text[-half:]
+    if " " in beginning[half * 3 // 4 :]:
+        beginning = beginning[: beginning.rindex(" ") + 1]
+    if " " in end[: half // 4]:
+        end = end[end.index(" ") :]
+    return f"{beginning}…{end}"
+
+
+def wording_of(words: str) -> str:
+    """Return what a line has in common with others of its kind: its words without numbers, ids and addresses."""
+    return " ".join(_VARIES.sub(r"\1 ", words).split())
+
+
+def peer_in(words: str) -> str:
+    """Return the id or the address that a line is about, or '' if it names none."""
+    match = _PEER.search(words)
+    return match[1] if match else ""
+
+
+def duration_in(words: str) -> tuple[float, str] | None:
+    """Return how long something took, in seconds and as the line writes it. Return None if it does not say."""
+    match = _DURATION.search(words)
+    if match is None or _DURATION_PART.sub("", match[1]):
+        return None
+    return sum(float(number) * _SECONDS[unit] for number, unit in _DURATION_PART.findall(match[1])), match[1]

@@ -1,0 +1,146 @@
+"""Keep the lines that the report may quote, whether a reader knows them or not.
+
+Lines with the same origin and wording form a `Quotation`, which keeps only a few of them. So a flood needs no memory.
+"""
+
+from collections import Counter
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from raft_lab.tools.replay.account.complaints import CLOCK, Complaint
+from raft_lab.tools.replay.account.levels import Level, error_in
+from raft_lab.tools.replay.account.messages import duration_in, peer_in, shortened, split_header, wording_of
+from raft_lab.tools.replay.account.origins import Origin
+from raft_lab.tools.replay.account.weights import Weight, weight_of_words
+from raft_lab.tools.replay.observation import Source
+from raft_lab.tools.replay.readers.wrappers import Part, without_prefixes
+
+MAX_PEERS = 4  # that a quotation lists
+_MAX_QUOTATIONS = 5000  # for each level and weight, so that a flood of warnings leaves room for a fatal error
+_MAX_CACHED_WEIGHTS = 10_000
+_MAX_WEIGHED_CHARS = 400
+_MAX_TIME_CHARS = 200
+_TIME_FIELDS = ("ts", "@timestamp", "timestamp", "time", "__REALTIME_TIMESTAMP")
+
+
+class QuotedLine(NamedTuple):
+    """One line, as the report quotes it.
+
+    Attributes:
+        source: its file and its number.
+        time: the part of the line that has its time. It is read only if the line is quoted.
+        words: its message and its fields, shortened.
+        weight: why it may be quoted.
+        duration: how long something took, in seconds and as the line writes it, if it says so.
+    """
+
+    source: Source
+    time: str
+    words: str
+    weight: Weight
+    duration: tuple[float, str] | None
+
+
+@dataclass(slots=True)
+class Quotation:
+    """Lines of one origin that differ only in their numbers, ids and addresses.
+
+    Attributes:
+        origin: where they come from.
+        level: how serious they are.
+        wording: what they have in common.
+        shown: the line to quote: the first of those with the most weight.
+        first: the first of them in the file.
+        last: the last of them.
+        longest: the line with the longest duration.
+        peers: the ids or addresses that they are about. The list ends after one more than `MAX_PEERS`.
+        count: how many lines there are.
+    """
+
+    origin: Origin
+    level: Level
+    wording: str
+    shown: QuotedLine
+    first: QuotedLine
+    last: QuotedLine
+    longest: QuotedLine
+    peers: tuple[str, ...]
+    count: int = 1
+
+    def absorb(self, other: "Quotation") -> None:
+        """Add more lines of the same kind."""
+        self.count += other.count
+        self.shown = min(self.shown, other.shown, key=lambda line: (-line.weight, line.source.line))
+        self.first = min(self.first, other.first, key=lambda line: line.source.line)
+        self.last = max(self.last, other.last, key=lambda line: line.source.line)
+        self.longest = max(self.longest, other.longest, key=lambda line: line.duration or ())
+        self.peers = tuple(dict.fromkeys(self.peers + other.peers))[: MAX_PEERS + 1]
+
+
+class Candidate(NamedTuple):
+    """A line that may be quoted, with its origin and the part of it that has its time."""
+
+    source: Source
+    origin: Origin
+    time: str
+    message: Complaint
+
+    def as_quotation(self, weight: Weight) -> Quotation:
+        """Return a quotation of this line alone."""
+        words = self.message.words
+        line = QuotedLine(self.source, self.time, shortened(words), weight, duration_in(words))
+        peers = (peer,) if (peer := peer_in(words)) else ()
+        return Quotation(self.origin, self.message.level, wording_of(words), line, line, line, line, peers)
+
+
+class Transcript:
+    """Collects the candidates for quotations while the logs are read.
+
+    Args:
+        has_note: says whether a general note explains these words.
+
+    Attributes:
+        accepted: the lines that readers have accepted. Their writers and weights are known only at the end.
+        others: all other candidates, by their origin, level and wording.
+    """
+
+    def __init__(self, has_note: Callable[[str], object] = lambda words: False) -> None:
+        self.accepted: list[Candidate] = []
+        self.others: dict[tuple[Origin, Level, str], Quotation] = {}
+        self._has_note = has_note
+        self._sizes: Counter[tuple[Level, Weight]] = Counter()
+        self._weights: dict[bytes, Weight] = {}
+
+    def add(self, candidate: Candidate, weight: Weight) -> None:
+        """Add a line that no reader has accepted."""
+        new = candidate.as_quotation(weight)
+        key = (new.origin, new.level, new.wording)
+        if key in self.others:
+            self.others[key].absorb(new)
+        elif self._sizes[new.level, weight] < _MAX_QUOTATIONS:
+            self._sizes[new.level, weight] += 1
+            self.others[key] = new
+
+    def weight_of(self, message: Complaint) -> Weight:
+        """Return the weight of a line that is no warning. Most lines repeat an earlier one with other numbers."""
+        error = error_in(message.fields)
+        text = shortened(f"{message.text} error={error}" if error else message.text, _MAX_WEIGHED_CHARS)
+        key = text.encode(errors="replace").translate(None, b"0123456789")
+        if key not in self._weights:
+            if len(self._weights) >= _MAX_CACHED_WEIGHTS:
+                self._weights.clear()
+            self._weights[key] = weight_of_words(text) or (Weight.NOTABLE if self._has_note(text) else Weight.NONE)
+        return self._weights[key]
+
+
+def time_in(line: Part) -> str:
+    """Return the part of a line that says when it was written. A time within its message may mean anything."""
+    if line.inner and (inner := time_in(line.inner[0])):
+        return inner
+    for name in _TIME_FIELDS:
+        if name in line.data:
+            return str(line.data[name])[:_MAX_TIME_CHARS]
+    bare = without_prefixes(line.text)
+    header = line.text.removesuffix(bare) + split_header(bare)[0]
+    return header[:_MAX_TIME_CHARS] if CLOCK.search(header) else ""

@@ -1,0 +1,136 @@
+"""Print the log's own words under their writers, each with its line and its time."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from math import ceil
+from typing import NamedTuple
+
+from raft_lab.base.words import counted, names
+from raft_lab.tools.replay.account.transcript import MAX_PEERS, Quotation, QuotedLine
+from raft_lab.tools.replay.account.weights import Weight
+from raft_lab.tools.replay.observation import LogLine, Source
+from raft_lab.tools.replay.report.citing import Citer
+from raft_lab.tools.replay.report.layout import WIDTH, wrapped
+from raft_lab.tools.replay.report.notes import note_paragraphs
+from raft_lab.tools.replay.report.ranking import chosen
+from raft_lab.tools.replay.report.writers import Entry, Writer, headings_of
+from raft_lab.tools.replay.sorting.settling import settle_times
+from raft_lab.tools.replay.sorting.times import time_of
+
+MAX_LISTED = 200  # kinds of lines that --coverage adds
+_USUAL_MARGIN = 30  # columns that a row loses to its line, its time and the wrapping
+
+
+class Quotations(NamedTuple):
+    """What a report quotes.
+
+    Attributes:
+        rows: the headings and the quotations.
+        notes: the general notes about their words.
+        left_out: a phrase that counts the warnings and errors that are not quoted, or ''.
+        other_rows: the candidates that did not fit, for `--coverage`.
+    """
+
+    rows: Sequence[str] = ()
+    notes: Sequence[str] = ()
+    left_out: str = ""
+    other_rows: Sequence[str] = ()
+
+
+def quotations_of(entries: Sequence[Entry], citer: Citer, *, is_clear: bool = False) -> Quotations:
+    """Choose among the entries, and print them."""
+    shown = chosen(entries, _rows_needed, is_clear=is_clear)
+    shown_ids = set(map(id, shown))
+    others = [entry for entry in entries if id(entry) not in shown_ids]
+    others.sort(key=lambda entry: (not entry.quotation.level, -entry.quotation.shown.weight, -entry.quotation.level))
+    headings = headings_of((entry.writer for entry in entries), citer)
+    other_rows = list(_Table(others[:MAX_LISTED]).rows(headings))
+    if len(others) > MAX_LISTED:
+        other_rows.append(f"… and {counted(len(others) - MAX_LISTED, 'more kind')}.")
+    notes = [] if is_clear else note_paragraphs(_words_to_explain(shown))
+    return Quotations(list(_Table(shown).rows(headings)), notes, _about_left_out(others), other_rows)
+
+
+def _rows_needed(entry: Entry) -> int:
+    rows = ceil(len(entry.quotation.shown.words) / (WIDTH - _USUAL_MARGIN))
+    return rows + 1 if entry.quotation.count > 1 else rows
+
+
+def _words_to_explain(shown: Sequence[Entry]) -> list[str]:
+    """Return the words that may get a note. Advice about a settled warning would distract from an open one."""
+    lines = [entry.quotation.shown for entry in shown]
+    return [line.words for line in lines if line.weight >= Weight.NOTABLE] or [line.words for line in lines]
+
+
+def _about_left_out(entries: Sequence[Entry]) -> str:
+    warnings = [entry.quotation for entry in entries if entry.quotation.level or _is_open(entry.quotation)]
+    open_kinds = {warning.wording for warning in warnings if _is_open(warning)}
+    open_lines = sum(warning.count for warning in warnings if _is_open(warning))
+    settled_lines = sum(warning.count for warning in warnings) - open_lines
+    parts = []
+    if open_lines:
+        parts.append(f"{counted(open_lines, 'more warning')} of {counted(len(open_kinds), 'kind')}")
+    if settled_lines:
+        parts.append(counted(settled_lines, "routine or settled warning"))
+    return ", and ".join(parts)
+
+
+def _is_open(quotation: Quotation) -> bool:
+    return quotation.shown.weight >= Weight.UNEXPLAINED
+
+
+class _Table:
+    """Prints entries in two columns. The times have dates only if the entries span several days."""
+
+    def __init__(self, entries: Sequence[Entry]) -> None:
+        self._entries = sorted(entries, key=lambda entry: entry.quotation.shown.source.place)
+        quotations = [entry.quotation for entry in self._entries]
+        self._timed = _with_times(line for each in quotations for line in (each.first, each.shown, each.last))
+        days = {f"{source.time:%m%d}" for source in self._timed.values() if source.time and source.style.has_date}
+        self._has_dates = len(days) > 1
+        self._width = max((len(self._place(each.shown)) for each in quotations), default=0)
+
+    def rows(self, headings: dict[Writer, str]) -> Iterator[str]:
+        """Yield each writer's heading, and its quotations in the order of the file."""
+        by_heading: dict[str, list[Quotation]] = defaultdict(list)
+        for entry in self._entries:
+            by_heading[headings[entry.writer]].append(entry.quotation)
+        for heading, quotations in by_heading.items():
+            yield heading
+            for quotation in quotations:
+                mark = "!" if _is_open(quotation) else " "
+                margin = f"{mark} {self._place(quotation.shown):{self._width}}  "
+                indent = " " * len(margin)
+                yield from wrapped(quotation.shown.words, margin, indent)
+                if quotation.count > 1:
+                    yield from wrapped(f"({self._about_repeats(quotation)})", indent, indent)
+
+    def _place(self, line: QuotedLine) -> str:
+        source = self._timed[line.source]
+        if source.time is None:
+            return f"line {source.line}"
+        return f"line {source.line}, {source.date_and_time if self._has_dates else source.time_of_day}"
+
+    def _about_repeats(self, quotation: Quotation) -> str:
+        clauses = [f"{quotation.count:,} such lines{_about_peers(quotation.peers)}"]
+        if quotation.first != quotation.shown:
+            clauses.append(f"the first is {self._place(quotation.first)}")
+        if quotation.last != quotation.shown:
+            clauses.append(f"the last is {self._place(quotation.last)}")
+        longest = quotation.longest
+        if longest.duration and longest.duration != quotation.shown.duration:
+            clauses.append(f"the longest time is {longest.duration[1]}, in line {longest.source.line}")
+        return "; ".join(clauses)
+
+
+def _about_peers(peers: Sequence[str]) -> str:
+    if len(peers) > MAX_PEERS:
+        return f", about {peers[0]}, {peers[1]} and others"
+    return f", about {names(peers)}" if len(peers) > 1 else ""
+
+
+def _with_times(lines: Iterable[QuotedLine]) -> dict[Source, Source]:
+    """Return, for the source of each line, the same source with the time that the line shows."""
+    timed = {line.source: LogLine("", {}, line.source, time_of(line.time), line.source.file) for line in lines}
+    settle_times(timed.values())
+    return {source: line.source for source, line in timed.items()}
