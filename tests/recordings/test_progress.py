@@ -47,27 +47,34 @@ def test_elections_without_a_winner_are_counted_with_their_votes():
     elections = [(3 * term, name, asks(name, term)) for term in (1, 2, 3) for name in SERVERS]
     [said] = pauses(log(*START, *elections, (10, "S1", leads("S1", 4))))
     assert said == (
-        "! No leader is known for 7 s after run.log, line 4: 3 elections, and the votes were split each time (1-1-1)."
+        "! No leader is known for 7 s after run.log, line 4: the lines show candidates in 3 terms, and the logged "
+        "votes are split each time (1-1-1)."
     )
+
+
+def test_three_votes_of_five_are_no_split_vote():
+    """The other two servers may have given one candidate its majority."""
+    elections = [(3 * term, name, {**asks(name, term), "cluster_size": 5}) for term in (1, 2, 3) for name in SERVERS]
+    [said] = pauses(log(*elections))
+    assert said.endswith("the lines show candidates in 3 terms. Logs of other servers may show one.")
 
 
 def test_a_deadlock_is_a_question_where_an_election_was_open():
     silent = log(*START, (1, "S1", asks("S1", 1)), (16, "S2", {"term": 0}))
     [said] = pauses(silent)
     assert (
-        "S1 had asked for votes, and then no server reported its state for 15 s (run.log, line 4): is there a deadlock"
-        in said
+        "S1 was a candidate, and then these logs show no state for 15 s (run.log, line 4): is there a deadlock" in said
     )
     assert not [*pauses(silent[:4])]
     [said] = pauses([*silent[:4], Observation("", Source("run.log", 5), None, test_marker="--- FAIL: TestA (5.1s)")])
-    assert "The test failed during an election, and no leader is known: is there a deadlock" in said
+    assert "The test failed, and no leader is known after run.log, line 4: is there a deadlock" in said
 
 
 def test_elections_in_quick_succession_may_be_shorter_than_a_round_trip():
     [said] = pauses(
         log(*START, *((term / 60, SERVERS[term % 3], asks(SERVERS[term % 3], term)) for term in range(1, 60)))
     )
-    assert "59 elections." in said
+    assert "candidates in 59 terms." in said
     assert said.endswith("Is the election timeout shorter than a round trip?")
 
 
@@ -98,14 +105,16 @@ STOPS = {"is_down": True}
 def test_a_candidate_that_outlives_all_other_logs_may_have_no_majority():
     [said] = pauses(log(*HAS_LEADER, *((second, "S3", asks("S3", second)) for second in range(2, 60))))
     assert said == (
-        "! From run.log, line 8 to the end, S3 asked for votes in vain, and S1 and S2 reported no state. Either "
-        "there is no majority, or the network is cut between these servers."
+        "! From run.log, line 8 to the end, the lines show S3 as a candidate, and no state of S1 and S2. Is a server "
+        "down or stuck, or is the network cut?"
     )
 
 
-def test_a_leader_whose_followers_have_stopped_has_no_majority():
+def test_a_leader_whose_followers_have_stopped_may_have_no_majority():
     [said] = pauses(log(*HAS_LEADER, (2, "S2", STOPS), (3, "S3", STOPS)))
-    assert said == "! There is no majority after run.log, line 9: of 3 servers, S2 and S3 have stopped."
+    assert said == (
+        "! The logs of S2 and S3 end with a crash or a stop (last: run.log, line 9). Does a majority still run?"
+    )
 
 
 @pytest.mark.parametrize(
@@ -124,7 +133,7 @@ def test_stopped_servers_that_leave_a_majority_are_no_problem(later):
 
 def test_a_missing_log_may_show_the_leader():
     [said] = pauses(log((1, "S2", asks("S2", 1)), (7, "S3", follows("S1", 2))))
-    assert said.endswith("The log of S1 is missing, and may show a leader.")
+    assert said.endswith("No log was recognized for S1. A missing log may show a leader.")
 
 
 @pytest.mark.parametrize(

@@ -62,6 +62,10 @@ class MemberLogs:
         without_logs = [*self._without_logs()] or [*self._too_few_logs()]
         return [*without_logs, *self._without_roles(), *early_ends.values(), *self._new_starts(), *unfinished]
 
+    def _name(self, member: str) -> str:
+        """Name a member that has a log, without relying on a guess about its address."""
+        return self._own_lines[member][0].certain_writer or member
+
     def _without_logs(self) -> Iterator[str]:
         """Yield a clause about the members that a line names, and whose logs were not found."""
         mentions = self.mentions
@@ -114,7 +118,7 @@ class MemberLogs:
         if self.new_start:
             yield f"servers seem to begin again without their earlier state ({self.new_start})"
         elif restart := next(filter(None, map(_restart_without_state, self._own_lines.values())), None):
-            yield f"one line shows a restart of {restart.writer} without its earlier state ({restart.source})"
+            yield f"one line shows a restart of {restart.certain_writer} without its earlier state ({restart.source})"
 
     def _without_roles(self) -> Iterator[str]:
         """Yield a clause about servers whose lines have no role in a form that we know. They may have led."""
@@ -123,7 +127,7 @@ class MemberLogs:
         if unclear:
             yield f"no line calls {_listed(unclear)} leader, candidate or follower"
         if without_role := set(filter(is_hashicorp_server, self._own_lines)) - self._servers:
-            yield f"no role of {_listed(without_role)} was recognized"
+            yield f"no role of {_listed({self._name(member) for member in without_role})} was recognized"
 
     def _before_last_election(self) -> Iterator[tuple[str, str]]:
         """Yield each member whose log ends long before the last election, and a clause about it."""
@@ -136,7 +140,7 @@ class MemberLogs:
             early_us = election.sort_time_us - log[-1].sort_time_us
             if early_us > _MAX_SILENCE_US or (early_us > _HEARS_OF_LEADER_US and not self._shares_file(log[-1])):
                 end = f"{log[-1].source}, long before a line about the leader of term {election.reported.term}"
-                yield member, f"no line of {member} about Raft was recognized after {end}"
+                yield member, f"no line of {self._name(member)} about Raft was recognized after {end}"
 
     def _shares_file(self, last: Observation) -> bool:
         """Return whether other servers of the same program write to this file. Then no part of its log is missing."""
@@ -153,7 +157,7 @@ class MemberLogs:
         for member in self._running:
             early_us = max(ends_us.values()) - ends_us[member] if member in ends_us else 0
             if early_us > _MAX_SILENCE_US:
-                yield member, f"the log of {member} ends {_in_words(early_us)} before the latest log"
+                yield member, f"the log of {self._name(member)} ends {_in_words(early_us)} before the latest log"
 
 
 def _family_of(line: Observation) -> Family | None:
@@ -186,7 +190,7 @@ def _participants(lines: Sequence[Observation]) -> dict[str, Source]:
 
 
 def _peers_in(line: Observation) -> set[str]:
-    return {clue.member for clue in line.symptoms.values()} - {"", line.writer}
+    return {line.mentioned_leader, *(clue.member for clue in line.symptoms.values())} - {"", line.writer}
 
 
 def _removed(lines: Sequence[Observation]) -> set[str]:

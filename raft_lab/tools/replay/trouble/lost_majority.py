@@ -1,12 +1,11 @@
-"""Notice that the logs of a user's own Raft end without a majority.
+"""Notice that the logs of a user's own Raft may end without a majority.
 
-Such logs say nothing about connections, so `ending.py` has no symptoms to go by. They show only which servers have
-stopped, and which ones ask for votes in vain.
+Such logs say nothing about connections. They show only which servers have stopped, and which ones are candidates.
 """
 
 from collections.abc import Iterator, Sequence
 
-from raft_lab.base.words import names
+from raft_lab.base.words import inflected, names
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 
 _LONG_US = 5_000_000
@@ -14,10 +13,10 @@ _MANY_ELECTIONS = 10  # of one server, to which no other server reacts
 
 
 def lost_majority(lines: Sequence[Observation]) -> Iterator[str]:
-    """Yield a finding if most servers have stopped, or may have. The lines are in the order of their times."""
+    """Yield a hint if most servers have stopped, or may have. The lines are in the order of their times."""
     own_lines = [line for line in lines if line.server and line.reported.is_from_own_program and not line.is_hearsay]
-    if finding := _about_stopped_servers(own_lines) or _about_silent_servers(own_lines):
-        yield f"! {finding}"
+    if hint := _about_stopped_servers(own_lines) or _about_silent_servers(own_lines):
+        yield f"! {hint}"
 
 
 def _cluster_size(lines: Sequence[Observation]) -> int:
@@ -29,7 +28,7 @@ def _cluster_size(lines: Sequence[Observation]) -> int:
 
 
 def _about_stopped_servers(lines: Sequence[Observation]) -> str:
-    """Say since when at most half of the servers run. It is no problem if all of them stop, as at the end of a test."""
+    """Say that at least half of the logs end with a stop. It is no problem if all do, as at the end of a test."""
     last_lines = {line.server: line for line in lines}
     stops: dict[str, Observation] = {}  # in the order in which the servers stopped
     for line in lines:
@@ -44,8 +43,8 @@ def _about_stopped_servers(lines: Sequence[Observation]) -> str:
     can_be_spared = (size - 1) // 2
     if len(stops) <= can_be_spared or len(stops) == len(last_lines):
         return ""
-    since = list(stops.values())[can_be_spared].source
-    return f"There is no majority after {since}: of {size} servers, {names(sorted(stops))} have stopped."
+    last = list(stops.values())[-1].source
+    return f"The logs of {names(sorted(stops))} end with a crash or a stop (last: {last}). Does a majority still run?"
 
 
 def _about_silent_servers(lines: Sequence[Observation]) -> str:
@@ -62,8 +61,9 @@ def _about_silent_servers(lines: Sequence[Observation]) -> str:
     if not is_long and elections < _MANY_ELECTIONS:
         return ""
     return (
-        f"From {requests[0].source} to the end, {names(candidates)} asked for votes in vain, and {names(silent)} "
-        "reported no state. Either there is no majority, or the network is cut between these servers."
+        f"From {requests[0].source} to the end, the lines show {names(candidates)} as "
+        f"{inflected(len(candidates), 'a candidate', 'candidates')}, and no state of {names(silent)}. "
+        "Is a server down or stuck, or is the network cut?"
     )
 
 

@@ -1,19 +1,19 @@
-"""Say why a cluster made no progress: times without a leader, and errors of the program.
+"""Give hints about a user's own Raft: times without a known leader, and errors of the program.
 
 Silence proves nothing, because many programs write only about changes. So a time without a leader counts only from an
 election on. Even then, a line that we cannot read may name a leader, so the report says only that none is known.
+A hint states what the lines show. It names a cause only as a question.
 """
 
-import math
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import NamedTuple
 
-from raft_lab.base.words import inflected, names
-from raft_lab.tools.replay.observation import Clue, LoggedRole, Observation
-from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
+from raft_lab.base.words import counted, names
+from raft_lab.tools.replay.observation import LoggedRole, Observation
+from raft_lab.tools.replay.symptoms import SymptomKind
 from raft_lab.tools.replay.trouble.lost_majority import lost_majority
 
 _LONG_US = 5_000_000
@@ -26,14 +26,14 @@ _ASK_ABOUT_DEADLOCK = "is there a deadlock, such as a lock that is held during a
 
 
 def pauses(lines: Sequence[Observation]) -> Iterator[str]:
-    """Yield the reasons why the cluster made no progress. The lines are in the order of their times."""
+    """Yield the hints. The lines are in the order of their times."""
     yield from _errors(lines)
     yield from lost_majority(lines)
     outages = list(_outages(lines))
     if len(outages) == 1:
         yield f"! {outages[0].description}"
     elif outages:
-        yield f"! {max(outages).description} This was the longest of {len(outages)} such times."
+        yield f"! {max(outages).description} This was the longest of {len(outages)} such times in these logs."
 
 
 def _errors(lines: Sequence[Observation]) -> Iterator[str]:
@@ -73,6 +73,7 @@ class _Servers:
     Attributes:
         with_logs: the servers whose own lines we have.
         named: all servers that any line names.
+        size: how many servers the cluster has at least.
         terms: the term of each server.
         votes: for each term, whom each server voted for.
         commit_index: the highest commit index of any server.
@@ -83,13 +84,14 @@ class _Servers:
         self.with_logs = {line.server for line in lines if line.reported and not line.is_hearsay}
         self.named = {line.server for line in lines}
         self.named |= {line.reported.vote for line in lines if line.reported.vote}  # also servers that only get votes
+        self.named.update(*(line.reported.members for line in lines if line.reported.members))
         self.named.discard("")  # from lines that are about no server
+        self.size = max(len(self.named), *(line.reported.cluster_size or 0 for line in lines))
         self.terms: Counter[str] = Counter()
         self.votes: defaultdict[int, dict[str, str]] = defaultdict(dict)
         self.commit_index = 0
         self.has_leader = False
         self._activities: dict[str, _Activity] = {}
-        self._dead_since_us = _deaths(lines)
 
     def candidates(self) -> list[str]:
         """Return the servers that are waiting for votes."""
@@ -99,7 +101,6 @@ class _Servers:
     def add(self, line: Observation) -> None:
         """Take the next line."""
         reported, server = line.reported, line.server
-        self._dismiss_dead_leader(line)
         if not reported or (SymptomKind.LEADERLESS in line.symptoms and reported.role is not LoggedRole.FOLLOWER):
             return  # a line about a lost leader names it as the leader, but only of the past
         if line.is_hearsay and server in self.with_logs:
@@ -114,17 +115,6 @@ class _Servers:
             self.votes[self.terms[server]][server] = reported.vote
         self.commit_index = max(self.commit_index, reported.commit_index_or(0))
         self.has_leader = any(map(self._is_accepted_leader, self._activities))
-
-    def _dismiss_dead_leader(self, line: Observation) -> None:
-        """End a leader's time in office if it stops, or if it has died and another server misses it."""
-        missed = _missed_in(line)
-        is_dead = line.sort_time_us >= self._dead_since_us.get(missed, math.inf)
-        if not is_dead and FINAL_SYMPTOMS.isdisjoint(line.symptoms):
-            return
-        server = missed if is_dead else line.writer
-        if self._activities.get(server) is _Activity.LEADS:
-            self._activities[server] = _Activity.FOLLOWS
-            self.has_leader = any(map(self._is_accepted_leader, self._activities))
 
     def _update_activity_and_term(self, line: Observation) -> None:
         reported, server = line.reported, line.server
@@ -154,25 +144,6 @@ class _Servers:
             if self._activities.get(other) is _Activity.ASKS or self.terms[other] > self.terms[server]
         ]
         return len(looking_for_another) <= len(self.with_logs) / 2
-
-
-def _missed_in(line: Observation) -> str:
-    """Return the server that a line's writer cannot reach, or has lost as its leader. It is empty if there is none."""
-    if failure := line.symptoms.get(SymptomKind.UNREACHED):
-        return failure.member
-    return line.symptoms.get(SymptomKind.LEADERLESS, Clue()).detail
-
-
-def _deaths(lines: Sequence[Observation]) -> dict[str, int]:
-    """Return the time of the last line of each server that others could not reach afterwards."""
-    last_line_us = {line.writer: line.sort_time_us for line in lines}
-    deaths = {}
-    for line in lines:
-        if failure := line.symptoms.get(SymptomKind.UNREACHED):
-            last_us = last_line_us.get(failure.member, 0)
-            if failure.member and last_us <= line.sort_time_us:
-                deaths[failure.member] = last_us
-    return deaths
 
 
 class _Silence(NamedTuple):
@@ -270,18 +241,20 @@ def _outages(lines: Sequence[Observation]) -> Iterator[_Outage]:
     servers = _Servers(lines)
     had_leader = any(line.reported.role is LoggedRole.LEADER for line in lines)
     test_failed = any("FAIL" in line.test_marker or "timed out" in line.error for line in lines)
-    has_all_logs = servers.named == servers.with_logs
+    has_all_logs = len(servers.with_logs) == servers.size
     for time in _leaderless_times(lines, servers):  # `servers` then knows the votes up to the end of this time
         if time.length_us >= _LONG_US or time.elections >= _MANY_ELECTIONS:
             yield _Outage(time.length_us, " ".join(_describe(time, servers)))
         elif test_failed and has_all_logs and not had_leader:
-            description = f"The test failed during an election, and no leader is known: {_ASK_ABOUT_DEADLOCK}"
+            description = f"The test failed, and no leader is known after {time.begin.source}: {_ASK_ABOUT_DEADLOCK}"
             yield _Outage(time.length_us, description)
 
 
 def _describe(time: _LeaderlessTime, servers: _Servers) -> Iterator[str]:
-    """Yield sentences about a time without a leader, and about its likely causes."""
-    elections = f"{time.elections} {inflected(time.elections, 'election')}"
+    """Yield sentences about a time without a leader, and questions about its cause."""
+    elections = f"the lines show candidates in {counted(len(time.terms), 'term')}"
+    if time.requests:  # a pre-vote begins no term
+        elections = f"servers ask for votes in {counted(time.requests, 'line')}"
     if split_votes := _split_votes(time, servers):
         elections += f", and {split_votes}"
     if time.length_us:
@@ -297,12 +270,12 @@ def _describe(time: _LeaderlessTime, servers: _Servers) -> Iterator[str]:
     silence = time.longest_silence
     if time.begin.reported.is_from_own_program and silence.length_us >= _LONG_US:
         yield (
-            f"{silence.candidate} had asked for votes, and then no server reported its state for "
+            f"{silence.candidate} was a candidate, and then these logs show no state for "
             f"{_duration(silence.length_us)} ({silence.after}): {_ASK_ABOUT_DEADLOCK}"
         )
     if without_logs := servers.named - servers.with_logs:
-        yield f"The log of {names(sorted(without_logs))} is missing, and may show a leader."
-    elif len(servers.with_logs) < _SMALLEST_CLUSTER:
+        yield f"No log was recognized for {names(sorted(without_logs))}. A missing log may show a leader."
+    elif len(servers.with_logs) < max(servers.size, _SMALLEST_CLUSTER):
         yield "Logs of other servers may show one."
 
 
@@ -310,29 +283,28 @@ def _winner(time: _LeaderlessTime, servers: _Servers) -> str:
     """Say who got a majority of the votes in this time, if a server did. The votes may not have reached it."""
     for term in sorted(time.terms, reverse=True):
         for candidate, votes in Counter(servers.votes[term].values()).items():
-            if 2 * votes > max(len(servers.named), _SMALLEST_CLUSTER):
+            if 2 * votes > max(servers.size, _SMALLEST_CLUSTER):
                 return f"Most of these servers voted for {candidate} in term {term}, so it may have led."
     return ""
 
 
 def _split_votes(time: _LeaderlessTime, servers: _Servers) -> str:
     """Say how often all servers voted and nobody got a majority, and the most common result, such as 2-2-1."""
-    cluster_size = len(servers.named)
     results: Counter[str] = Counter()
     for term in time.terms:
         counts = sorted(Counter(servers.votes[term].values()).values(), reverse=True)  # the votes for each candidate
         if not counts:
             continue  # the lines show no votes in this term
-        have_all_voted = sum(counts) == cluster_size
-        has_winner = counts[0] > cluster_size / 2
+        have_all_voted = sum(counts) == servers.size
+        has_winner = counts[0] > servers.size / 2
         if have_all_voted and not has_winner:
             results["-".join(map(str, counts))] += 1
     if not results:
         return ""
     [(most_common, _)] = results.most_common(1)
     if results.total() == time.elections:
-        return f"the votes were split each time ({most_common})"
-    return f"the votes were split in {results.total()} of them ({most_common})"
+        return f"the logged votes are split each time ({most_common})"
+    return f"the logged votes are split in {counted(results.total(), 'term')} ({most_common})"
 
 
 def _between_us(earlier: Observation, later: Observation) -> int:
