@@ -12,7 +12,7 @@
 2. `readers/` turns each line that matters into an `Observation` (`observation.py`).
 3. `sorting/` decides which lines belong together, and puts them in order.
 4. `rules/` makes a step from each line, and decides whether the step breaks a rule of Raft.
-5. `diagnosis/` finds times without a leader, and explains trouble in clusters of etcd or Consul.
+5. `trouble/` finds the lines that show trouble, and has the hints for a user's own Raft.
 6. `account/` counts what was not read or explained, and decides the verdict.
 
 `result.py` prints all of this.

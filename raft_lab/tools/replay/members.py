@@ -47,11 +47,10 @@ _NO_LINES = _Lifetime(0, 0)
 
 
 def names_of(lines: Sequence[Observation]) -> dict[str, str]:
-    """Return the names of etcd's members by their ids, and also by the streams that only one member wrote."""
+    """Return the names of etcd's members by their ids."""
     known = _names_by_address(lines) | _stated_names(lines)
-    of_streams = {stream: name for stream, name in known.items() if name and not is_member_id(stream)}
     of_ids = {member: name for member, name in known.items() if is_member_id(member)}
-    return of_streams | _unambiguous_names(of_ids, _lifetimes(lines))
+    return _unambiguous_names(of_ids, _lifetimes(lines))
 
 
 def _unambiguous_names(names_by_id: dict[str, str], lifetimes: dict[str, _Lifetime]) -> dict[str, str]:
@@ -73,15 +72,12 @@ def _unambiguous_names(names_by_id: dict[str, str], lifetimes: dict[str, _Lifeti
 
 
 def _stated_names(lines: Sequence[Observation]) -> dict[str, str]:
-    """Return the names that members call themselves. The name is empty for a stream that several members wrote."""
-    names: dict[str, str] = {}
+    """Return the names that members call themselves."""
+    names = {}
     for line in lines:
         clue = line.symptoms.get(SymptomKind.NAMED)
-        if clue is None or clue.detail == _NO_NAME:
-            continue
-        member = clue.member or line.writer
-        has_other_name = member in names and names[member] != clue.detail
-        names[member] = "" if has_other_name and not is_member_id(member) else clue.detail
+        if clue and clue.detail != _NO_NAME:
+            names[clue.member or line.writer] = clue.detail
     return names
 
 

@@ -266,10 +266,6 @@ class Observation:
         test_marker: the text of the line, if it reports the start or the result of a test.
         own_clock: the name of the line's clock, if neither its writer nor its file tells it.
         after_damage: a damaged line since the previous state in this file. It may have shown a change.
-        unread_stop: on the last line of a process, a line that was not understood and may be about its shutdown.
-        ends_with_unread_stop: whether the file ends soon after that line. Otherwise, the line may be about anything.
-        log_goes_on: whether the file has lines, read or not, from well after this one.
-        is_from_unknown_program: whether Raft runs inside a program whose shutdown we would not recognize.
         extent: how far the server's Raft log reaches, if the line says so without showing the entries.
         writer_label: what the report calls the writer, if `writer` is only a guess.
         mentioned_leader: a leader that the line names in passing, such as in the refusal of a vote.
@@ -293,10 +289,6 @@ class Observation:
     test_marker: str = ""
     own_clock: str = ""
     after_damage: Source | None = None
-    unread_stop: Source | None = None
-    ends_with_unread_stop: bool = False
-    log_goes_on: bool = False
-    is_from_unknown_program: bool = False
     group: str = ""
     extent: LogExtent | None = None
     writer_label: str = ""

@@ -7,7 +7,6 @@ from os import PathLike
 
 from raft_lab.tools.replay.account.coverage import Coverage
 from raft_lab.tools.replay.account.ledger import Ledger
-from raft_lab.tools.replay.account.surroundings import add_surroundings
 from raft_lab.tools.replay.account.transcript import Transcript
 from raft_lab.tools.replay.account.verdict import Verdict, worst
 from raft_lab.tools.replay.files.finding import logs_in
@@ -72,20 +71,16 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
     if not _lines_about_servers(lines):
         raise _refusal(ledger.close([], [], unread), ledger)
 
-    add_surroundings(lines, ledger)
     result = _replay_logs(logs)
     result._add_ledger(ledger, lines)
     report = "\n".join(pause for run in result._all_runs() for pause in run._pauses)
-    ignored = [line for line in lines if line.error and line.error not in report and not _is_explained(line, result)]
+    trouble = {id(line) for run in result._all_runs() for line in run._incidents.unsettled}
+    ignored = [line for line in lines if line.error and line.error not in report and id(line) not in trouble]
     ignored += [line for run in (result, *result.others) for line in run._ignored]
     ignored += [line for line in lines if line.stays_unexplained]
     result._add_coverage(ledger.close(lines, ignored, unread))
     result._add_quotations(ledger, lines)
     return result
-
-
-def _is_explained(error: Observation, result: Replay) -> bool:
-    return any(run._incidents.quotes_error_of(error) for run in (result, *result.others))
 
 
 def _replay_logs(logs: list[list[Observation]]) -> Replay:

@@ -10,7 +10,6 @@ from raft_lab.tools.replay.account.coverage import Coverage
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.missing_logs import MemberLogs
 from raft_lab.tools.replay.account.verdict import Evidence, Verdict, worst
-from raft_lab.tools.replay.diagnosis.symptoms import while_running
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.report import layout
 from raft_lab.tools.replay.report.calculations import calculations
@@ -24,7 +23,7 @@ from raft_lab.tools.replay.rules.problems import problems_in
 from raft_lab.tools.replay.rules.proof import assumptions_of_proof
 from raft_lab.tools.replay.rules.run import run_of
 from raft_lab.tools.replay.sorting.guesses import assumptions_in
-from raft_lab.tools.replay.trouble.incidents import Incidents
+from raft_lab.tools.replay.trouble.incidents import Incidents, is_known_program
 from raft_lab.tools.replay.trouble.progress import pauses
 
 if TYPE_CHECKING:
@@ -134,8 +133,8 @@ class Replay:
         self._assumptions = assumptions_in(seen)
         if self.violations:
             self._assumptions += assumptions_of_proof(self.violations[0].invariant, about)
-        if not_reported := [line for line in while_running(seen) if not self._incidents.quotes_error_of(line)]:
-            self._pauses = list(pauses(not_reported))
+        if not is_known_program(seen):
+            self._pauses = list(pauses(seen))
 
     def _add_ledger(self, ledger: Ledger, all_lines: list[Observation]) -> None:
         """Add what only the whole input shows: whom it names, when each file ends, and whether a lease was lost."""
@@ -158,7 +157,7 @@ class Replay:
         if self._is_own_program:
             return
         runs = list(self._all_runs())
-        unsettled = {line.source.place for run in runs for line in getattr(run._incidents, "unsettled", ())}
+        unsettled = {line.source.place for run in runs for line in run._incidents.unsettled}
         cited = {line.source.place for run in runs for line in (*run._lines_of_proof(), *turning_points(run._lines))}
         entries = entries_in(ledger, all_lines, unsettled, cited)
         self._quotations = quotations_of(entries, self._citer(), is_clear=self.verdict is Verdict.CLEAR)
@@ -217,24 +216,28 @@ class Replay:
     def _evidence(self, around: Verdict = Verdict.CLEAR) -> Evidence:
         """Collect what the verdict depends on. `around` is the verdict of a report that contains this one."""
         incidents = self._incidents
-        gaps = [*self.coverage._gaps(), *self._missing_logs]
+        gaps = [*self.coverage._gaps(), *self._missing_logs, *incidents.gaps]
         if not gaps and not self.reigns() and not any(line.reported.leader for line in self._lines):
             gaps.append("no election of a leader was recognized")
         other_runs = [*self._other_tests, *((f"from {other._extent}", other.verdict) for other in self.others)]
         elsewhere = worst((around, *(verdict for _, verdict in other_runs)))
         return Evidence(
-            rules_checked=len(self._behaviour.promises),
+            rules_checked=self._rules_checked(),
             breaks_rule=bool(self.violations),
             has_doubt=bool(self._questions()),
-            needs_repair=incidents.needs_repair,
-            has_incident=incidents.has_trouble,
+            has_incident=bool(incidents.unsettled),
             has_pause=bool(self._pauses),
-            had_trouble=incidents.had_trouble,
-            ends_well=incidents.ends_well,
             gaps=tuple(gaps),
             elsewhere=elsewhere,
             worst_other=next((name for name, verdict in other_runs if verdict is elsewhere), ""),
         )
+
+    def _rules_checked(self) -> int:
+        """Return how many rules the lines are enough to check. Without terms, entries or commits, they check none."""
+        states = (line.reported for line in self._lines)
+        if self._lines and all(state.term is None and state.log is None and not state.commit_index for state in states):
+            return 0
+        return len(self._behaviour.promises)
 
     @property
     def _behaviour(self) -> type[Recorded]:
@@ -314,7 +317,7 @@ class Replay:
         group = f"These logs contain several Raft groups. This is {self._group}." if self._group else ""
         timeline = [*about_leaders(self.reigns(), self._lines, citer), *calculations(self._lines, citer)]
         proof = self._proof()
-        conclusion = [] if proof else [*evidence.about_rules(follows_conclusion=False), *self._pauses, *self._notes()]
+        conclusion = [] if proof else [*evidence.conclusion(), *self._pauses, *self._notes()]
         conclusion += evidence.about_gaps(self._missing_logs)
         return layout.RunParts(
             [heading, group, self.test], self._with_names(proof), timeline, self._with_names(conclusion)

@@ -20,7 +20,6 @@ from raft_lab.tools.replay.account.levels import (
 )
 from raft_lab.tools.replay.account.messages import message_in
 from raft_lab.tools.replay.account.origins import origin_of
-from raft_lab.tools.replay.account.surroundings import names_known_program, speaks_of_stop
 from raft_lab.tools.replay.account.traces import Traces
 from raft_lab.tools.replay.account.transcript import Candidate, time_in
 from raft_lab.tools.replay.account.weights import Weight
@@ -75,9 +74,6 @@ class FileAccount:
             self._tally.taken.add(hash(line.text.rstrip()))
         text = without_prefixes(line.text)
         self._ledger.mentions.add(text, source, is_state=outcome is Outcome.STATE)
-        if speaks_of_stop(message_in(line.data) if line.data else text):
-            self._tally.possible_stops[source.line] = _time_of_line(line)
-        self._tally.has_known_program = self._tally.has_known_program or names_known_program(line.text)
         stated = _worst_stated(parts, may_infer=outcome is not Outcome.ACCEPTED)
         glued = _glued_complaint(line)
         complaint = _most_serious(glued, stated)

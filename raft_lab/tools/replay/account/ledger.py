@@ -34,9 +34,6 @@ class FileTally:
     damaged_lines: set[int] = field(default_factory=set)  # their numbers; a reader may have used a part of one
     taken: set[int] = field(default_factory=set)  # the hashes of the lines that readers have taken
     ends_us: int | None = None  # the time of the last line that has one
-    # The numbers of the lines with a word such as "shutdown", each with its time
-    possible_stops: dict[int, int | None] = field(default_factory=dict)
-    has_known_program: bool = False  # whether a line is from a program whose shutdown we recognize
 
 
 class Ledger:

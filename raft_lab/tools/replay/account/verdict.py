@@ -44,11 +44,8 @@ class Evidence(Value):
         rules_checked: how many rules of Raft the lines are enough to check.
         breaks_rule: whether they prove that a rule was broken.
         has_doubt: whether they raise a question about a rule.
-        needs_repair: whether they show damage.
-        has_incident: whether they show trouble that the summary describes, and that is not over.
-        has_pause: whether they show a time without progress, or a crash.
-        had_trouble: whether they show trouble that is over, such as a change of leader.
-        ends_well: whether they show a working cluster at the end, or its orderly shutdown.
+        has_incident: whether they show trouble that no other line settles.
+        has_pause: whether the report has a hint about a time without progress, or a crash.
         gaps: a clause for each thing that is unread, unexplained or missing.
         elsewhere: the worst verdict about the other runs in the same logs.
         worst_other: the name or the place of a run with that verdict.
@@ -57,11 +54,8 @@ class Evidence(Value):
     rules_checked: int
     breaks_rule: bool
     has_doubt: bool
-    needs_repair: bool
     has_incident: bool
     has_pause: bool
-    had_trouble: bool
-    ends_well: bool
     gaps: tuple[str, ...]
     elsewhere: Verdict
     worst_other: str
@@ -78,7 +72,7 @@ class Evidence(Value):
             return Verdict.BROKEN
         if self.has_doubt:
             return Verdict.QUESTION
-        if self.needs_repair or self.has_incident or self.has_pause:
+        if self.has_incident or self.has_pause:
             return Verdict.TROUBLE
         return Verdict.UNKNOWN if self.gaps else Verdict.CLEAR
 
@@ -87,41 +81,26 @@ class Evidence(Value):
         """The first line of the report if another run is worse than this one. Otherwise empty."""
         return "" if self.verdict is self.about_this_run else _ELSEWHERE[self.verdict].format(self.worst_other)
 
-    @property
-    def conclusion(self) -> str:
-        """The end of the summary with which the report about a cluster of etcd or Consul begins. It may be empty."""
-        if self.needs_repair:
-            return "This needs repair."
-        match self.about_this_run:
-            case Verdict.BROKEN:
-                return "A rule of Raft was broken."
-            case Verdict.QUESTION:
-                return "A rule of Raft may have been broken."
-            case Verdict.TROUBLE:
-                return "" if self.has_incident else "These logs also show the problems below."
-            case Verdict.UNKNOWN:
-                return self._no_all_clear
-        if self.verdict is not Verdict.CLEAR or not self.ends_well:
-            return ""
-        return "These logs show nothing that needs repair." if self.had_trouble else "These logs show no trouble."
-
-    def about_rules(self, *, follows_conclusion: bool) -> list[str]:
-        """Return the lines which say that no rule was broken, if that is so. They claim no more than was read."""
-        if self.breaks_rule or self.has_doubt:
-            return []
+    def conclusion(self) -> list[str]:
+        """Return the lines that give the verdict about a run without a proof or a question."""
         if self.verdict is Verdict.CLEAR:
+            if not self.rules_checked:
+                return ["✓ No trouble was found in these logs.", f"{self._about_rules}."]
             return [f"✓ No rule of Raft was broken. These logs are enough to check {self.rules_checked} rules."]
-        claim = self.no_rule_is_broken
         if self.has_pause:
-            return [f"{claim}, but these logs show other problems:"]
-        if self.about_this_run is Verdict.UNKNOWN and not follows_conclusion:
-            return [self._no_all_clear, f"{claim}."]
-        return [f"{claim}."]
+            return [f"{self._about_rules}, but these logs show other problems:"]
+        if self.has_incident:
+            return [f"{self._about_rules}.", 'These logs show trouble: see the lines marked "!".']
+        if self.gaps:
+            return [f"This is not an all-clear: {'; '.join(self.gaps)}.", f"{self._about_rules}."]
+        return [f"{self._about_rules}."]
 
     @property
-    def no_rule_is_broken(self) -> str:
-        """The clause for a run that breaks no rule, but gets no all-clear."""
-        if self.gaps:
+    def _about_rules(self) -> str:
+        """The clause for a run that breaks no rule. It claims no more than was read."""
+        if not self.rules_checked:
+            return "No server's term was recognized, so no rule of Raft was checked"
+        if self.gaps or self.has_incident:
             claim = "The lines that were read break no rule of Raft"
         elif self.elsewhere is Verdict.CLEAR:
             claim = "No rule of Raft was broken"
@@ -134,7 +113,3 @@ class Evidence(Value):
         if self.about_this_run is Verdict.UNKNOWN:
             return []
         return [f"{gap[0].upper()}{gap[1:]}." for gap in gaps]
-
-    @property
-    def _no_all_clear(self) -> str:
-        return f"This is not an all-clear: {'; '.join(self.gaps)}."

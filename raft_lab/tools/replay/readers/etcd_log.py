@@ -5,7 +5,6 @@ from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from raft_lab.tools.replay.diagnosis.symptoms import VOTE_REQUEST
 from raft_lab.tools.replay.members import is_member_id
 from raft_lab.tools.replay.observation import (
     NOTHING,
@@ -22,7 +21,7 @@ from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind, parse
 from raft_lab.tools.replay.readers.etcd_temporary import without_temporary_etcd
 from raft_lab.tools.replay.sorting.joined_files import separate_writers
 from raft_lab.tools.replay.sorting.order import by_clock
-from raft_lab.tools.replay.symptoms import SymptomKind
+from raft_lab.tools.replay.symptoms import VOTE_REQUEST, SymptomKind
 
 __all__ = ["HARMLESS", "parse", "read_logs"]
 
@@ -153,7 +152,6 @@ class _MemberLog:
         self._term = 0
         self._term_began_us = 0
         self._last_change = _NO_CHANGE
-        self._was_rejected = False  # whether others have refused to vote for it
         self._starts_without_data = False  # whether its log has said so since its last start
 
     def read(self, lines: list[EtcdLine]) -> list[Observation]:
@@ -249,7 +247,6 @@ class _MemberLog:
                 self._starts_without_data = True
                 return None
             case LineKind.WAS_REJECTED:
-                self._was_rejected = True
                 return self._about(member, line, symptoms={SymptomKind.LOST: Clue()})
             case LineKind.STARTS_ELECTION:
                 return self._about(member, line, symptoms={SymptomKind.TRIES: Clue()})
@@ -306,9 +303,7 @@ class _MemberLog:
 
     def _read_message_from_leader(self, line: EtcdLine) -> Observation:
         """Read a line about a message from the leader of another term, which may be higher or lower."""
-        # If this member's own election failed, its higher term now makes the leader step down.
-        disturbs = self._was_rejected and line.parts["higher_or_lower"] == "lower"
-        symptoms = {SymptomKind.DISTURBS: Clue()} if disturbs else {}
+        symptoms = {SymptomKind.OUTBID: Clue(detail=line.other)} if line.parts["higher_or_lower"] == "higher" else {}
         return self._about(line.other, line, _leads(int(line.parts["other_term"])), symptoms=symptoms, is_hearsay=True)
 
     def _read_other_term(self, line: EtcdLine, own_term: int) -> Observation | None:

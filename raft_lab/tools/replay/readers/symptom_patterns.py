@@ -7,7 +7,7 @@ from typing import NamedTuple
 from raft_lab.tools.replay.members import MEMBER_ID
 from raft_lab.tools.replay.observation import Clue, LogLine
 from raft_lab.tools.replay.readers.json_lines import fields_of, read_fields
-from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 PROGRAM_ERROR = re.compile(
     r"^(panic: .+|fatal error: .+|WARNING: DATA RACE|thread '.*' panicked at .+"
@@ -28,16 +28,8 @@ _REJECTS_REMOVED_MEMBER = [
 # How etcd words each symptom. MEMBER stands for the id of the member that it is about. Its detail is SPAN,
 # which stands for a duration, or the group named `detail`. The patterns are compared with `_searchable_text`.
 _WORDINGS = {
-    SymptomKind.WIPED: [r"out of range \[lastIndex\("],
-    SymptomKind.BOOTSTRAPPED: [r"member MEMBER has already been bootstrapped"],
-    SymptomKind.MISMATCH: [r"cluster ID mismatch"],
-    SymptomKind.UNINVITED: [
-        r"FATAL.*member count is unequal",
-        r"FATAL.*unmatched member while checking PeerURLs",
-        r"FATAL.*PeerURLs: no match found",
-    ],
-    # Since 3.6, etcd does not log that an alarm was raised. It logs only the cause, and the requests that it refuses.
-    SymptomKind.CORRUPT: [
+    SymptomKind.FAULT: [
+        # Data. Since 3.6, etcd does not log that an alarm was raised, but only the cause and the refused requests.
         r"alarm CORRUPT raised",
         r"alarm raised.*CORRUPT",
         r"Errors present on etcd cluster.*alarm:CORRUPT",
@@ -46,6 +38,26 @@ _WORDINGS = {
         r"Detected compaction hash mismatch",
         r"found different hash values from remote peer",
         r"same compact revision then hashes must match",
+        # Membership
+        r"cluster ID mismatch",
+        r"learner is not ready",
+        r"can only promote a learner member which is in sync",
+        # Certificates
+        r"for peer MEMBER could not connect: .*x509: ",
+        r"of member MEMBER .*x509: ",
+        r'remote-(?:peer|member)-id":"MEMBER".*x509: ',
+        r"rejected connection.*(?:x509|tls): ",
+        # Slow disks and networks
+        r"sync duration of \S+, expected less",
+        r"slow fdatasync",
+        r"waiting for ReadIndex response took too long",
+        r"timed out waiting for read index response",
+        r"ignored out-of-date read index response",
+        r'buffer is full(?!.*"remote-peer-active":false)',
+        r"receiving buffer is full",
+        # Clocks
+        r"clock difference against peer MEMBER is too high",
+        r'found high clock drift.*"remote-peer-id":"MEMBER"',
     ],
     SymptomKind.FULL: [
         r"alarm NOSPACE raised",
@@ -58,30 +70,25 @@ _WORDINGS = {
     ],
     SymptomKind.FORCED: [r'"force-new-cluster":true', r"force new cluster", r"forcing restart (?:of )?member"],
     SymptomKind.DISK_FULL: [rf"{_FATAL}.*no space left on device", r"member/(?:wal|snap)\S*: no space left on device"],
-    SymptomKind.FATAL: [rf'{_FATAL}.*"error":"(?P<detail>(?:[^"\\]|\\.)+)', rf"{_FATAL}(?P<detail>[^{{]+)"],
-    SymptomKind.EXITED: [
-        rf"\b{_UNIT}: Main process exited, code=\w+, (?P<detail>status=(?!0/|15/|143/)\S+)",
-        r'k3s\[\d+\]: .*level=fatal msg="(?!.*context canceled)(?P<detail>(?:[^"\\]|\\.)+)',
-        r"(?P<detail>out of memory): Killed process \d+ \((?:etcd|k3s-server)\)",
-        r"(?P<detail>Out of memory): Killed process \d+ \((?:etcd|k3s-server)\)",
+    SymptomKind.FATAL: [
+        r"member MEMBER has already been bootstrapped",
+        r"out of range \[lastIndex\(",
+        r"FATAL .*(?:member count is unequal|unmatched member while checking PeerURLs|PeerURLs: no match found)",
+        _FATAL,
     ],
-    SymptomKind.LOST_LEASE: [
-        r"failed to renew lease (?P<detail>[\w.-]+/[\w.-]+)",
-        r'Failed to renew lease".*? lock="(?P<detail>[^"]+)',
-        r"Leaderelection lost",
-        r"leaderelection lost",
+    SymptomKind.EXITED: [
+        rf"\b{_UNIT}: Main process exited, code=\w+, status=(?!0/|15/|143/)",
+        r'k3s\[\d+\]: .*level=fatal msg="(?!.*context canceled)',
+        r"[Oo]ut of memory: Killed process \d+ \((?:etcd|k3s-server)\)",
+    ],
+    SymptomKind.CLIENT_FAILS: [
+        r"^(?!.*transfer).*etcdserver: request timed out",
+        r"failed to renew lease [\w.-]+/",
+        r'Failed to renew lease".* lock="',
+        r"[Ll]eaderelection lost",
     ],
     SymptomKind.REMOVED: [r"the member has been permanently removed", r"data-dir used by this member must be removed"],
     SymptomKind.REJECTED: _REJECTS_REMOVED_MEMBER,
-    SymptomKind.CERTIFICATE: [
-        r'for peer MEMBER could not connect: .*?(?P<detail>x509: [^":]+)',
-        r'of member MEMBER .*?(?P<detail>x509: [^":)]+)',
-        r'remote-(?:peer|member)-id":"MEMBER".*?(?P<detail>x509: [^":]+)',
-    ],
-    SymptomKind.CERTIFICATES: [
-        r'rejected connection.*?(?P<detail>x509: [^":]+)',
-        r'rejected connection.*?(?P<detail>tls: (?:\\"[^"]*"|[^":\[\\])+)',  # it may quote an address
-    ],
     SymptomKind.UNANSWERED: [r"sent MsgPreVote request to (?P<detail>[0-9a-f]{6,16})"],
     SymptomKind.LATE: [
         r"failed to send out heartbeat on time.*?for SPAN",
@@ -94,18 +101,11 @@ _WORDINGS = {
         r"took too long \(SPAN\) to execute",
         r"apply entries took too long \[SPAN",
     ],
-    SymptomKind.TIMED_OUT: [r"^(?!.*transfer).*etcdserver: request timed out"],
-    SymptomKind.READS_WAIT: [
-        r"waiting for ReadIndex response took too long",
-        r"timed out waiting for read index response",
-        r"ignored out-of-date read index response",
+    SymptomKind.PROBE_FAILS: [
+        r"health check for peer MEMBER could not connect: (?!<nil>|.*(?:x509|tls):)",
+        r'detected unhealthy status.*"remote-peer-id":"MEMBER".*"error":"(?!.*(?:x509|tls):)',
     ],
-    SymptomKind.DISK: [r"sync duration of SPAN, expected less", r'slow fdatasync.*"took":"SPAN'],
     SymptomKind.UNREACHED: [
-        r"health check for peer MEMBER could not connect: (?!<nil>|.*(?:x509|tls):)"
-        r"(?:.*: )?(?P<detail>[^:]+?)(?: \(prober|$)",
-        r'detected unhealthy status.*"remote-peer-id":"MEMBER".*'
-        r'"error":"(?!.*(?:x509|tls):)(?:.*: )?(?P<detail>[^:"]+)"}?$',
         r"lost the TCP streaming connection with peer MEMBER",
         r'peer became inactive.*"peer-id":"MEMBER"(?!.*permanently removed)',
         r"peer MEMBER became inactive",
@@ -137,12 +137,6 @@ _WORDINGS = {
         r'failed to process Raft message.*"raft: stopped"',
         r"failed to process raft message \(raft: stopped\)",
     ],
-    SymptomKind.CLOCKS: [
-        r"clock difference against peer MEMBER is too high \[SPAN",
-        r'found high clock drift.*"remote-peer-id":"MEMBER".*"clock-drift":"SPAN',
-    ],
-    SymptomKind.LEARNER: [r"learner is not ready", r"can only promote a learner member which is in sync"],
-    SymptomKind.FULL_BUFFERS: [r'buffer is full(?!.*"remote-peer-active":false)', r"receiving buffer is full"],
     SymptomKind.CUT_OFF: [r"stepped down to follower since quorum is not active"],
     SymptomKind.STOPS: [
         r"received \S+ signal, shutting down",
@@ -212,10 +206,8 @@ def symptoms_in(line: LogLine) -> dict[SymptomKind, Clue]:
             continue
         if match := pattern.search(text):
             groups = match.groupdict(default="")
-            symptoms[kind] = Clue(groups.get("member", ""), groups.get("detail", "").replace('\\"', '"').rstrip())
+            symptoms[kind] = Clue(groups.get("member", ""), groups.get("detail", ""))
 
-    if len(symptoms.keys() & FINAL_SYMPTOMS) > 1:
-        symptoms.pop(SymptomKind.FATAL, None)  # the other symptom is more precise
     if symptoms and _is_from_own_program(line):
         return {}
     return symptoms

@@ -1,125 +1,160 @@
-"""Explain what went wrong in a cluster of etcd, Consul, Nomad or Vault. `incidents.toml` has the texts."""
+"""Find the lines of etcd, Consul, Nomad or Vault that show trouble, by the table in `pairs.py`.
 
-from collections.abc import Iterator, Sequence
-from itertools import groupby, pairwise
+This decides the verdict, and which quotations get a "!". It writes no sentence about the cluster.
+"""
 
-from raft_lab.tools.replay.diagnosis.ending import Ending, ending_of
-from raft_lab.tools.replay.diagnosis.etcd_reigns import Reign, reigns_of
-from raft_lab.tools.replay.diagnosis.finding_rules import Severity
-from raft_lab.tools.replay.diagnosis.findings import findings_in
-from raft_lab.tools.replay.diagnosis.ignored import ignored_lines
-from raft_lab.tools.replay.diagnosis.phrases import EXPLANATIONS, Phrases, as_sentence
-from raft_lab.tools.replay.diagnosis.summary import Summary
-from raft_lab.tools.replay.diagnosis.symptoms import Symptom, symptoms_of
-from raft_lab.tools.replay.members import is_hashicorp_server, is_member_id, names_of
+import math
+from bisect import bisect_left, bisect_right
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import pairwise
+
+from raft_lab.tools.replay.members import is_hashicorp_server, is_member, names_of
 from raft_lab.tools.replay.observation import Observation
-from raft_lab.tools.replay.symptoms import SymptomKind
+from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
+from raft_lab.tools.replay.trouble.collecting import Symptom, symptoms_of, while_running
+from raft_lab.tools.replay.trouble.pairs import (
+    SIDE_EFFECTS,
+    TROUBLE,
+    USUAL_COUNTS,
+    USUAL_IN_SHUTDOWN,
+    Earlier,
+    Partner,
+    Scope,
+)
+
+_PARTNERS = TROUBLE | SIDE_EFFECTS
+_SAME_DELAY_US = 100_000  # a leader writes a line about each follower; the lines about one delay are this close
 
 
 class Incidents:
-    """What went wrong in a run, without what is usual in a healthy cluster.
+    """The lines of a run that show trouble, without those that are usual in a healthy cluster.
 
     Args:
         lines: the lines of the run, in the order of their times.
 
     Attributes:
         names: the names of etcd's members, by their ids.
-        ending: who leads, who has stopped, and whether there is a majority when the logs end.
-        summary: what happened, when, and how the run ends. It is empty if the logs show none of this.
-        ignored: the lines with symptoms that the report neither mentions nor knows to be harmless.
+        unsettled: the lines that show trouble, and that no other line settles.
+        ignored: the lines with warnings that are neither trouble nor settled. They stay unexplained.
+        gaps: a clause for each thing that these lines leave open.
     """
 
     def __init__(self, lines: Sequence[Observation]) -> None:
-        symptoms = _relevant_symptoms(lines)
-        reigns = reigns_of(symptoms)
-        reasons = _reasons_for_new_leaders(reigns)
-        known_names = names_of(lines)
-        self._phrases = Phrases(known_names, lines)
-        self.ending = ending_of(lines, symptoms, reigns)
-        self._findings = findings_in(
-            symptoms, [*reasons, *_step_downs(self.ending, reasons), *_symptoms_of_outage(self.ending)]
-        )
-        self._is_hashicorp = any(is_hashicorp_server(symptom.writer) for symptom in symptoms)
-        self._has_leader_changed = bool(reasons)
-        self.names = {member: name for member, name in known_names.items() if is_member_id(member)}
-        self.summary = str(Summary(self._findings, reigns, reasons, self.ending, self._phrases))
-        self.ignored = ignored_lines(lines, symptoms, self._findings)
+        self.names = names_of(lines)
+        is_known = is_known_program(lines)
+        judged = [line for line in while_running(lines) if is_known or _is_of_hashicorp(line)]
+        symptoms = symptoms_of(judged)
+        pairing = _Pairing(symptoms)
+        unpaired = [symptom for symptom in symptoms if symptom.kind in _PARTNERS and not pairing.settle(symptom)]
 
-    @property
-    def needs_repair(self) -> bool:
-        """Whether the logs show damage."""
-        return any(finding.severity is Severity.DAMAGE for finding in self._findings)
-
-    @property
-    def has_trouble(self) -> bool:
-        """Whether the logs show something that deserves a look, such as a dead member or a time without a majority."""
-        return self.ending.has_trouble or any(finding.severity is not Severity.OVER for finding in self._findings)
-
-    @property
-    def had_trouble(self) -> bool:
-        """Whether the report mentions anything, even if it is over, such as a change of leader."""
-        return self._has_leader_changed or bool(self._findings) or self.has_trouble
-
-    @property
-    def ends_well(self) -> bool:
-        """Whether all members run and have a leader when the logs end, or all were shut down."""
-        return self.ending.is_good
-
-    def quotes_error_of(self, line: Observation) -> bool:
-        """Return whether a finding already quotes or explains the panic in this line."""
-        if line.error and SymptomKind.WIPED in line.symptoms:
-            return any(finding.kind is SymptomKind.WIPED for finding in self._findings)
-        quoting = (finding for finding in self._findings if finding.kind in (SymptomKind.FATAL, SymptomKind.CRASHED))
-        return bool(line.error) and any(
-            symptom.detail == line.error for finding in quoting for symptom in finding.symptoms
-        )
-
-    def explain(self) -> Iterator[str]:
-        """Yield lines that say what happened, where the logs show it, and what helps. The most important come first."""
-        for kind, findings in groupby(self._findings, key=lambda finding: finding.kind):
-            explanation = EXPLANATIONS[kind]
-            text = f"{explanation.means} {explanation.more}".rstrip()
-            for finding in findings:
-                yield f"! {as_sentence(self._phrases.fill(text, finding.symptoms))}"
-                yield f"  Where: {self._phrases.places(finding.symptoms)}."
-            if helps := (self._is_hashicorp and explanation.helps_hashicorp) or explanation.helps:
-                yield f"  What helps: {helps}"
-            if explanation.lesson:
-                yield f"  Explained in lesson {explanation.lesson}."
+        trouble = {symptom.position for symptom in _unusual(unpaired)}
+        side_effects = {symptom.position for symptom in unpaired if symptom.kind in SIDE_EFFECTS}
+        self.unsettled = [judged[position] for position in sorted(trouble)]
+        self.ignored = [judged[position] for position in sorted(side_effects - trouble)]
+        usual = USUAL_IN_SHUTDOWN if is_known else {SymptomKind.ERROR}  # `progress.py` reports other programs' errors
+        self.ignored += _not_judged(lines, judged, warnings=_PARTNERS.keys() - usual)
+        self.gaps = []
+        if len(restarts := _starts_without_shutdown(symptoms)) > 1:
+            count, first = len(restarts), restarts[0].source
+            self.gaps.append(f"no shutdown was recognized before {count:,} restarts (the first is {first})")
 
 
-def _relevant_symptoms(lines: Sequence[Observation]) -> list[Symptom]:
-    """Return the symptoms in the lines. Those of etcd do not count for other programs with similar lines."""
-    is_etcd = all(is_member_id(line.server) for line in lines if line.reported)
-    return [symptom for symptom in symptoms_of(lines) if is_etcd or is_hashicorp_server(symptom.writer)]
+def is_known_program(lines: Iterable[Observation]) -> bool:
+    """Return whether the servers are those of etcd or hashicorp/raft. Other programs may use the same words."""
+    return all(line.written and is_member(line.server) for line in lines if line.reported)
 
 
-def _step_downs(ending: Ending, reasons: Sequence[Symptom]) -> list[Symptom]:
-    """Return the symptoms about leaders that gave up for lack of a majority, and have not found a successor."""
-    return [
-        symptom
-        for symptom in ending.leaderless.values()
-        if symptom.kind is SymptomKind.CUT_OFF and symptom not in reasons
-    ]
+def _not_judged(
+    lines: Iterable[Observation], judged: Iterable[Observation], warnings: set[SymptomKind]
+) -> list[Observation]:
+    """Return the lines with these warnings that are from other programs, or from the time of a shutdown."""
+    judged_ids = set(map(id, judged))
+    return [line for line in lines if id(line) not in judged_ids and not warnings.isdisjoint(line.symptoms)]
 
 
-def _symptoms_of_outage(ending: Ending) -> list[Symptom]:
-    """Return a symptom if the logs end without a majority, so that the report says what helps."""
-    outage = ending.open_outage
-    if outage is None:
-        return []
-    since = outage.minority.since
-    return [Symptom(SymptomKind.NO_MAJORITY, since.member, "", since.line)]
+def _is_of_hashicorp(line: Observation) -> bool:
+    return line.written is not None and is_hashicorp_server(line.writer)
 
 
-def _reasons_for_new_leaders(reigns: Sequence[Reign]) -> list[Symptom]:
-    """Return one symptom for each change of leader."""
-    return [old.reason or _as_successor_saw_it(old, new) for old, new in pairwise(reigns)]
+class _Pairing:
+    """Looks up the partners of symptoms."""
+
+    def __init__(self, symptoms: Iterable[Symptom]) -> None:
+        self._index: dict[tuple[SymptomKind, Scope, str], list[Symptom]] = defaultdict(list)
+        self._used: dict[tuple[Partner, str, str], set[int]] = defaultdict(set)  # positions, by member and writer
+        for symptom in symptoms:
+            for scope in Scope:
+                self._index[symptom.kind, scope, _subject(symptom, scope)].append(symptom)
+
+    def settle(self, symptom: Symptom) -> bool:
+        """Return whether another line settles a symptom, and count that line as used. Call this in order."""
+        for partner in _PARTNERS[symptom.kind]:
+            found = self._previous(symptom, partner) if isinstance(partner, Earlier) else self._next(symptom, partner)
+            if found and abs(found.line.sort_time_us - symptom.line.sort_time_us) <= partner.within_s * 1e6:
+                used = self._used[partner, symptom.member, symptom.line.writer]
+                used.add(found.position)
+                return len(used) <= partner.at_most
+        return False
+
+    def _next(self, symptom: Symptom, partner: Partner) -> Symptom | None:
+        nearest = []
+        for kind in partner.kinds:
+            candidates = self._index[kind, partner.scope, _subject(symptom, partner.scope)]
+            index = bisect_right(candidates, symptom.position, key=_position)
+            nearest += candidates[index : index + 1]
+        return min(nearest, key=_position, default=None)
+
+    def _previous(self, symptom: Symptom, partner: Earlier) -> Symptom | None:
+        if symptom.line.time_us is None and partner.within_s < math.inf:
+            return None  # without times, an earlier line may be days old
+        nearest = []
+        for kind in (*partner.kinds, *partner.until):
+            candidates = self._index[kind, partner.scope, _subject(symptom, partner.scope)]
+            if index := bisect_left(candidates, symptom.position, key=_position):
+                nearest.append(candidates[index - 1])
+        latest = max(nearest, key=_position, default=None)
+        return latest if latest and latest.kind in partner.kinds else None
 
 
-def _as_successor_saw_it(old: Reign, new: Reign) -> Symptom:
-    """Return that the successor had missed the old leader's heartbeats, or else that the change is unexplained."""
-    loss = old.lost_by.get(new.leader)
-    if loss and SymptomKind.TIMES_OUT in loss.symptoms and new.leader != old.leader:
-        return Symptom(SymptomKind.UNHEARD, old.leader, new.leader, loss)
-    return Symptom(SymptomKind.UNEXPLAINED, old.leader, "", new.begins)
+def _position(symptom: Symptom) -> int:
+    return symptom.position
+
+
+def _subject(symptom: Symptom, scope: Scope) -> str:
+    if scope is Scope.MEMBER:
+        return symptom.member
+    return symptom.line.source.file if scope is Scope.FILE else ""
+
+
+def _unusual(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:
+    """Yield the symptoms of trouble that a member shows more often than a healthy one does."""
+    groups: dict[tuple[SymptomKind, str], list[Symptom]] = defaultdict(list)
+    for symptom in symptoms:
+        if symptom.kind in TROUBLE:
+            groups[symptom.kind, symptom.member].append(symptom)
+    for (kind, _), group in groups.items():
+        count = len(group)
+        if kind in (SymptomKind.LATE, SymptomKind.PAUSED):
+            times_us = [symptom.line.time_us for symptom in group if symptom.line.time_us is not None]
+            count -= sum(later - earlier < _SAME_DELAY_US for earlier, later in pairwise(times_us))
+        if count > USUAL_COUNTS.get(kind, 0):
+            yield from group
+
+
+def _starts_without_shutdown(symptoms: Iterable[Symptom]) -> list[Observation]:
+    """Return the starts of members that had a leader, and have logged no end since. They may have been killed."""
+    with_leader: set[str] = set()
+    files_with_stop: set[str] = set()  # in a joined file, such a line may be from any member
+    starts = []
+    for symptom in symptoms:
+        if symptom.kind in (SymptomKind.LEADS, SymptomKind.FOLLOWED):
+            with_leader.add(symptom.member)
+        elif symptom.kind in FINAL_SYMPTOMS and not is_member(symptom.member):
+            files_with_stop.add(symptom.line.source.file)
+        elif symptom.kind in FINAL_SYMPTOMS:
+            with_leader.discard(symptom.member)
+        elif symptom.kind is SymptomKind.STARTS and symptom.member in with_leader:
+            with_leader.remove(symptom.member)
+            starts.append(symptom.line)
+    return [start for start in starts if start.source.file not in files_with_stop]
