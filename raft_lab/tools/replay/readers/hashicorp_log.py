@@ -67,7 +67,18 @@ def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Observation]]:
             observation = log.read_without_news(line) if is_explained or is_double else log.read(line)
             if observation:
                 results.append(observation)
+        _name_leaders_that_step_down(results)
         yield results
+
+
+def _name_leaders_that_step_down(log: list[Observation]) -> None:
+    """Name the leader in each step-down. The line itself does not, but its writer becomes a follower at once."""
+    relevant = (line for line in log if line.reported or SymptomKind.CUT_OFF in line.symptoms)
+    for line, next_line in pairwise(relevant):
+        follows = next_line.reported.role is LoggedRole.FOLLOWER and not next_line.reported.asks_for_votes
+        is_at_once = next_line.sort_time_us - line.sort_time_us < _ELECTION_TIMEOUT_US
+        if SymptomKind.CUT_OFF in line.symptoms and follows and is_at_once and next_line.writer == line.writer:
+            line.mentioned_leader = line.writer
 
 
 def _streams_of_servers(lines: Sequence[HashicorpLine]) -> Streams:

@@ -6,6 +6,7 @@ from heapq import merge
 from typing import NamedTuple
 
 from raft_lab.base.words import counted
+from raft_lab.tools.replay.members import is_member_id
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.report.citing import Citer
 from raft_lab.tools.replay.symptoms import SymptomKind
@@ -78,8 +79,8 @@ def _leader_in(line: Observation) -> str:
     """Return the server that a line names as a present or former leader, or '' if there is none."""
     if lost := line.symptoms.get(SymptomKind.LEADERLESS):
         return lost.detail
-    if SymptomKind.CUT_OFF in line.symptoms and line.has_known_writer:
-        return line.writer  # only a leader steps down
+    if SymptomKind.CUT_OFF in line.symptoms and is_member_id(line.writer):
+        return line.writer  # only a leader steps down, and etcd names it in that line
     return line.reported.leader or line.mentioned_leader
 
 
