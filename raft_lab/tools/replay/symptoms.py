@@ -66,7 +66,6 @@ class SymptomKind(StrEnum):
     NAMED = auto()  # the line gives its name
     ADDRESS = auto()  # the line gives its address
     CLUSTER = auto()  # the line gives the names and addresses of all members
-    SIZE = auto()  # the line shows how many voters there are
     NOT_A_MEMBER = auto()  # it starts no election because it may not vote
     GONE = auto()  # the cluster has removed it
     DROPPED = auto()  # a leader removed it after requests to it had failed

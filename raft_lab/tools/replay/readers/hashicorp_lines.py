@@ -23,7 +23,6 @@ class Event(Enum):
     TRIES_AGAIN = auto()  # its election has had no result
     WINS_PRE_VOTE = auto()
     ABOUT_PRE_VOTE = auto()
-    COUNTS_VOTERS = auto()
     GETS_VOTE = auto()
     WINS = auto()
     LEADS = auto()
@@ -63,7 +62,6 @@ _LIBRARY_WORDINGS = {
     Event.TRIES_AGAIN: "Election timeout reached, restarting election",
     Event.WINS_PRE_VOTE: "pre-vote successful, starting election",
     Event.ABOUT_PRE_VOTE: "pre-vote (?:campaign failed|received|granted|denied):?,? |asking for pre-vote:",
-    Event.COUNTS_VOTERS: "raft: (?:calculated )?[Vv]otes(?: needed|: needed=)",
     Event.GETS_VOTE: "[Vv]ote granted",
     Event.WINS: "[Ee]lection won",
     Event.LEADS: "entering [Ll]eader state",
@@ -116,13 +114,12 @@ _ADDRESS = r"[\w.\[\]%-][\w.\[\]%:-]{0,255}:\d+"
 _OWN_ADDRESS = re.compile(r"Node at (\S+) \[|accepted connection: local-address=(\S+)")
 _OWN_ID = re.compile(r'voting for self:.* id=(\S+)|creating Raft:.*LocalID:\\?"([^"\\]+)')
 _TERM = re.compile(r"(?<![\w-])term[= ](\d{1,19})")
-_VOTES_NEEDED = re.compile(r"[Nn]eeded(?:=|: )(\d{1,3})\b")
 _LEADER = re.compile(rf"(?:leader(?:-addr(?:ess)?)?=|[Ll]eader: |timeout from )\"?({_ADDRESS})")
 _LEADERS_NAME = re.compile(r"New leader elected: (?:payload=)?([\w.-]{1,128})(?!\S)")
-_PEER = re.compile(r"\{(?P<suffrage>Voter|Nonvoter|Staging) (?P<id>\S+) (?P<address>[^\s}]+)\}")
+_PEER = re.compile(r"\{(?:Voter|Nonvoter|Staging) (?P<id>\S+) (?P<address>[^\s}]+)\}")
 _PEERS_ADDRESS = re.compile(rf"(?:peer=| to (?:peer )?)(?P<address>{_ADDRESS})")
 _PEERS_ID = re.compile(r'(?:peer=|server-id=|(?:Added|Removed) peer |Failed to contact )"?(?P<id>[^\s,"{…]++)(?!…)')
-_LISTED = re.compile(r"\{Suffrage:(?P<suffrage>\w+) ID:(?P<id>\S+) Address:(?P<address>[^\s}]+)\}")
+_LISTED = re.compile(r"\{Suffrage:\w+ ID:(?P<id>\S+) Address:(?P<address>[^\s}]+)\}")
 _FOUNDERS = re.compile(r'bootstrap cluster\.*: peers="?([^\s"]+)')
 _SUFFRAGES = ("Voter", "Nonvoter", "Staging")  # JSON has their numbers
 
@@ -132,7 +129,6 @@ class Peer(NamedTuple):
 
     id: str = ""
     address: str = ""
-    suffrage: str = ""
 
 
 @dataclass(slots=True)
@@ -146,11 +142,6 @@ class HashicorpLine(LogLine):
         """The term that the line names."""
         digits = _first_group(_TERM, self.text)
         return int(digits) if digits else None
-
-    @property
-    def votes_needed(self) -> int:
-        """The size of a majority, or 0 if the line does not give it."""
-        return int(_first_group(_VOTES_NEEDED, self.text) or 0)
 
     @property
     def own_address(self) -> str:
@@ -182,7 +173,7 @@ class HashicorpLine(LogLine):
         if self.event not in (Event.STARTS, Event.LISTS):
             return []
         if founders := _first_group(_FOUNDERS, self.text):
-            return [Peer("", address, "Voter") for address in founders.split(",")]
+            return [Peer("", address) for address in founders.split(",")]
         return [Peer(**match.groupdict()) for match in _LISTED.finditer(self.text)]
 
 

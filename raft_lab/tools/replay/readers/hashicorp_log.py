@@ -19,7 +19,6 @@ __all__ = ["HARMLESS", "claim_panics", "parse", "read_logs"]
 
 _ELECTION_TIMEOUT_US = 1_000_000  # the minimum in Consul, Nomad and Vault
 _MAX_LEAVE_US = 3_000_000
-_USUAL_SIZE = 3
 _PANIC = re.compile("(?:panic|fatal error): .{1,200}")
 _TEMPORARY_ADDRESS = re.compile(r'storage\.raft: entering \w+ state: \w+="Node at [^\s:]+ \[')  # it has no port
 _ABOUT_PRE_VOTES = (Event.ABOUT_PRE_VOTE, Event.WINS_PRE_VOTE)
@@ -58,13 +57,11 @@ def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Observation]]:
     situation = Situation(streams, names)
     for stream in streams.values():
         log = _HashicorpLog(names, _uses_pre_vote(stream))
-        doubles = names.possible_doubles(stream)
         results = []
         for line, is_explained in zip(stream, situation.explains(stream), strict=True):
             if situation.repeats_a_victory(line):
                 continue
-            is_double = line.event is Event.MISSES and line.peer is not None and line.peer.id in doubles
-            observation = log.read_without_news(line) if is_explained or is_double else log.read(line)
+            observation = log.read_without_news(line) if is_explained else log.read(line)
             if observation:
                 results.append(observation)
         _name_leaders_that_step_down(results)
@@ -156,7 +153,6 @@ class _HashicorpLog:
         self._has_started_since_campaign = False
         self._first_failures: dict[str, HashicorpLine] = {}  # by server, since it last confirmed entries
         self._highest_terms: dict[tuple[str, int], int] = {}  # by server and run
-        self._voters = 0
         self._run = 0
 
     def read_without_news(self, line: HashicorpLine) -> Observation:
@@ -182,7 +178,7 @@ class _HashicorpLog:
                 return self._read_leader_without_victory(line)
             case Event.KEEPS_LEADER | Event.HEARS_OF_LEADER:
                 return replace(self._observe(line), stays_unexplained=True)
-        symptoms = self._symptoms_in(line) | self._size_in(line)
+        symptoms = self._symptoms_in(line)
         return self._observe(line, symptoms=symptoms) if symptoms else None
 
     def _observe(
@@ -283,7 +279,10 @@ class _HashicorpLog:
         match line.event:
             case Event.STARTS:
                 self._has_started_since_campaign = True
+                self._leaders.discard(self._names.of_writer(line))
                 return {SymptomKind.STARTS: Clue()}
+            case Event.LISTS if line.listed:
+                return {SymptomKind.CLUSTER: Clue()}
             case Event.STOPS:
                 return {SymptomKind.STOPS: Clue()}
             case Event.TIMES_OUT | Event.TRIES_AGAIN:
@@ -326,19 +325,6 @@ class _HashicorpLog:
         if failure is None or 0 < (line.time_us or 0) - (failure.time_us or 0) < _MAX_LEAVE_US:
             return {SymptomKind.GONE: Clue(server)}
         return {SymptomKind.DROPPED: Clue(server), SymptomKind.GONE: Clue(server)}
-
-    def _size_in(self, line: HashicorpLine) -> _Symptoms:
-        """Return how many logs an all-clear needs. If in doubt, take the larger number. No report prints it."""
-        voters = sum(peer.suffrage == "Voter" for peer in line.listed)
-        if line.event is Event.STARTS and voters < len(line.listed):  # a follower does not log later promotions
-            voters = max(len(line.listed), _USUAL_SIZE)
-        majority = line.votes_needed
-        if majority and majority != self._voters // 2 + 1:
-            voters = 2 * majority - 1
-        if not voters:
-            return {}
-        self._voters = voters
-        return {SymptomKind.SIZE: Clue(detail=str(voters))}
 
 
 def _is_same_election(earlier: HashicorpLine, victory: HashicorpLine) -> bool:

@@ -102,13 +102,6 @@ class Names:
     def _address_of(self, peer: Peer) -> str:
         return peer.address or self._address_of_id.get(peer.id, peer.id)
 
-    def possible_doubles(self, stream: Sequence[HashicorpLine]) -> set[str]:
-        """Return the ids of unreached servers that the stream may also name by address. No line links the two."""
-        peers = {line.peer for line in stream if line.event in (Event.FAILS, Event.MISSES) and line.peer}
-        ids = {peer.id for peer in peers if not peer.address} - self._address_of_id.keys() - self._mentioned
-        addresses = {peer.address for peer in peers if not peer.id} - set(self._address_of_id.values())
-        return ids if len(ids) <= len(addresses) else set()
-
     def of_leader(self, line: HashicorpLine) -> str:
         """Return the name of the leader that a line mentions, or '' if it mentions none."""
         return self.of_peer(Peer(address=line.leader)) if line.leader else ""

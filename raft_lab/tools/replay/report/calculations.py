@@ -10,10 +10,9 @@ from typing import NamedTuple
 
 from raft_lab.base.words import names
 from raft_lab.tools.replay.observation import LoggedRole, Observation
-from raft_lab.tools.replay.readers.etcd_log import VOTE_REQUEST
 from raft_lab.tools.replay.report.citing import Citer
 from raft_lab.tools.replay.sorting.times import SECOND_US
-from raft_lab.tools.replay.symptoms import SymptomKind
+from raft_lab.tools.replay.symptoms import VOTE_REQUEST, SymptomKind
 
 MAX_OF_EACH_KIND = 3
 _MAX_VOTERS_NAMED = 6
