@@ -309,7 +309,8 @@ class Replay:
 
     def _citer(self) -> Citer:
         names = {member: name for run in self._all_runs() for member, name in run._names.items()}
-        return Citer(names, names_files=self._is_own_program or len(self.coverage.files) != 1)
+        files = self.coverage.files
+        return Citer(names, only_file=files[0].name if len(files) == 1 and not self._is_own_program else "")
 
     def _parts(self, evidence: Evidence, heading: str) -> layout.RunParts:
         """Return the paragraphs that are about this run alone."""
@@ -319,16 +320,8 @@ class Replay:
         proof = self._proof()
         conclusion = [] if proof else [*evidence.conclusion(), *self._pauses, *self._notes()]
         conclusion += evidence.about_gaps(self._missing_logs)
-        return layout.RunParts(
-            [heading, group, self.test], self._with_names(proof), timeline, self._with_names(conclusion)
-        )
-
-    def _with_names(self, paragraphs: list[str]) -> list[str]:
-        """Put the members' names in place of their ids, which are all that the rules know."""
-        text = "\n".join(paragraphs)
-        for member_id, name in self._names.items():
-            text = text.replace(member_id, name)
-        return text.split("\n")
+        introduction = citer.restyled([heading, group, self.test])
+        return layout.RunParts(introduction, citer.restyled(proof), timeline, citer.restyled(conclusion))
 
     def _proof(self) -> list[str]:
         """Return the broken rule or the question, with what it assumes and the other problems. It may be empty."""

@@ -108,7 +108,7 @@ class FileAccount:
         elif message.level:
             weight = Weight.ROUTINE if self._ledger.is_harmless(message) else Weight.UNEXPLAINED
             transcript.add(self._candidate(source, stream, line, message), weight)
-        elif weight := transcript.weight_of(message):
+        elif weight := transcript.weight_of(message, source):
             transcript.add(self._candidate(source, stream, line, message), weight)
 
     def _candidate(self, source: Source, stream: str, line: Part, message: Complaint) -> Candidate:
@@ -167,7 +167,8 @@ class FileAccount:
 def _without_level(line: Part) -> Complaint:
     if message := message_in(line.data):
         return Complaint(Level.INFO, message, line.data)
-    return Complaint(Level.INFO, without_prefixes(line.text), {})
+    text = without_prefixes(line.text)
+    return Complaint(Level.INFO, text, {}, prefix=line.text.removesuffix(text))
 
 
 def _time_of_line(line: Part) -> int | None:

@@ -5,6 +5,7 @@ import re
 from collections.abc import Mapping
 
 from raft_lab.tools.replay.account.levels import COLOUR, LEVEL_WORD, error_in
+from raft_lab.tools.replay.members import is_member_id
 
 MAX_QUOTE_CHARS = 280
 _MAX_VALUE_CHARS = 70  # of a field other than the error
@@ -38,12 +39,16 @@ _VARIES = re.compile(
     r"|(?<![\w.:@%+-])[a-zA-Z_.:@%+-]*+[\d/][\w.:/@%+-]*"  # a word with a digit or a slash, such as an id or a path
 )
 _PEER = re.compile(
-    r"\b(?i:peer|member|to|from|with|for|contact|read|dial|write|remote-peer-id|peer-id|remote-member-id|remote-addr)"
-    r"[ =]\"?(?:\{\w+ \S+ |\{\"Suffrage\"\S{0,60}\"Address\":\")?"
-    r"([0-9a-f]{14,16}|\d+\.\d+\.\d+\.\d+(?::\d+)?)(?![\w.…])"
+    r"(?:\b(?:from|remote-addr)[ =]\"?(\d+\.\d+\.\d+\.\d+):\d{5}"  # each connection comes from another port
+    r"|\{(?:Voter|Nonvoter) \S+ ([\w.:-]{1,80})\}"
+    r"|\b(?i:peer|member|leader|to|from|with|for|contact|read|dial|write|(?:peer|remote-member|server)-id|address)"
+    r"(?:[ =]|\":)\"?([0-9a-f]{14,16}|[0-9a-f-]{36}|\d+\.\d+\.\d+\.\d+(?::\d+)?))(?![\w.…]|:\d)"
+)
+_WRITERS_ID = re.compile(
+    r"(?:raft: )?(?:raft\.node: |newRaft )?([0-9a-f]{14,16}) (?:\[|became|received|switched|elected|lost|no leader)"
 )
 _DURATION = re.compile(
-    r"\b(?:took[ =]|too long \(|duration of |exceeded-duration=|timeout for |time=|in )(\d[\w.]*s)\b"
+    r"\b(?:took[ =]|too long \(|duration of |exceeded-duration=|timeout for | time=|contact \S+ in )(\d[\w.]{0,30}s)\b"
 )
 _DURATION_PART = re.compile(r"(\d+(?:\.\d+)?)(h|ms|m|s|[µu]s|ns)")
 _SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "µs": 1e-6, "us": 1e-6, "ns": 1e-9}
@@ -109,7 +114,15 @@ def wording_of(words: str) -> str:
 def peer_in(words: str) -> str:
     """Return the id or the address that a line is about, or '' if it names none."""
     match = _PEER.search(words)
-    return match[1] if match else ""
+    return match[match.lastindex or 0] if match else ""
+
+
+def writer_in(words: str, fields: Mapping[str, object]) -> str:
+    """Return the id of the member of etcd that a line names as its writer, or '' if it names none."""
+    if match := _WRITERS_ID.match(words):
+        return match[1]
+    member = str(fields.get("local-member-id"))
+    return member if is_member_id(member) else ""
 
 
 def duration_in(words: str) -> tuple[float, str] | None:

@@ -10,12 +10,13 @@ from typing import NamedTuple
 
 from raft_lab.tools.replay.account.complaints import CLOCK, Complaint
 from raft_lab.tools.replay.account.levels import Level, error_in
-from raft_lab.tools.replay.account.messages import duration_in, peer_in, shortened, split_header, wording_of
+from raft_lab.tools.replay.account.messages import duration_in, peer_in, shortened, split_header, wording_of, writer_in
 from raft_lab.tools.replay.account.origins import Origin
-from raft_lab.tools.replay.account.weights import Weight, weight_of_words
+from raft_lab.tools.replay.account.weights import Weight, is_stack_frame, weight_of_words
 from raft_lab.tools.replay.observation import Source
 from raft_lab.tools.replay.readers.wrappers import Part, without_prefixes
 
+MAX_EXCERPT_LINES = 60  # any line of such a short file may be quoted
 MAX_PEERS = 4  # that a quotation lists
 _MAX_QUOTATIONS = 5000  # for each level and weight, so that a flood of warnings leaves room for a fatal error
 _MAX_CACHED_WEIGHTS = 10_000
@@ -48,6 +49,7 @@ class Quotation:
 
     Attributes:
         origin: where they come from.
+        member: the id of their writer, if they state it themselves.
         level: how serious they are.
         wording: what they have in common.
         shown: the line to quote: the first of those with the most weight.
@@ -59,6 +61,7 @@ class Quotation:
     """
 
     origin: Origin
+    member: str
     level: Level
     wording: str
     shown: QuotedLine
@@ -91,7 +94,8 @@ class Candidate(NamedTuple):
         words = self.message.words
         line = QuotedLine(self.source, self.time, shortened(words), weight, duration_in(words))
         peers = (peer,) if (peer := peer_in(words)) else ()
-        return Quotation(self.origin, self.message.level, wording_of(words), line, line, line, line, peers)
+        member = writer_in(words, self.message.fields)
+        return Quotation(self.origin, member, self.message.level, wording_of(words), line, line, line, line, peers)
 
 
 class Transcript:
@@ -102,12 +106,12 @@ class Transcript:
 
     Attributes:
         accepted: the lines that readers have accepted. Their writers and weights are known only at the end.
-        others: all other candidates, by their origin, level and wording.
+        others: all other candidates, by their origin, writer, level and wording.
     """
 
-    def __init__(self, has_note: Callable[[str], object] = lambda words: False) -> None:
+    def __init__(self, has_note: Callable[[str], object] = lambda _: False) -> None:
         self.accepted: list[Candidate] = []
-        self.others: dict[tuple[Origin, Level, str], Quotation] = {}
+        self.others: dict[tuple[Origin, str, Level, str], Quotation] = {}
         self._has_note = has_note
         self._sizes: Counter[tuple[Level, Weight]] = Counter()
         self._weights: dict[bytes, Weight] = {}
@@ -115,22 +119,31 @@ class Transcript:
     def add(self, candidate: Candidate, weight: Weight) -> None:
         """Add a line that no reader has accepted."""
         new = candidate.as_quotation(weight)
-        key = (new.origin, new.level, new.wording)
+        key = (new.origin, new.member, new.level, new.wording)
         if key in self.others:
             self.others[key].absorb(new)
         elif self._sizes[new.level, weight] < _MAX_QUOTATIONS:
             self._sizes[new.level, weight] += 1
             self.others[key] = new
 
-    def weight_of(self, message: Complaint) -> Weight:
-        """Return the weight of a line that is no warning. Most lines repeat an earlier one with other numbers."""
+    def weight_of(self, message: Complaint, source: Source) -> Weight:
+        """Return the weight of a line that is no warning."""
+        if weight := self._weight_of_words(message):
+            return weight
+        if source.line > MAX_EXCERPT_LINES or is_stack_frame(message.text):
+            return Weight.NONE
+        is_log_line = message.fields or CLOCK.search(message.prefix + message.text)
+        return Weight.OTHER if is_log_line and message.text.strip() else Weight.NONE
+
+    def _weight_of_words(self, message: Complaint) -> Weight:
+        """Return the weight of a line's words, from a cache: most lines repeat an earlier one with other numbers."""
         error = error_in(message.fields)
         text = shortened(f"{message.text} error={error}" if error else message.text, _MAX_WEIGHED_CHARS)
         key = text.encode(errors="replace").translate(None, b"0123456789")
         if key not in self._weights:
             if len(self._weights) >= _MAX_CACHED_WEIGHTS:
                 self._weights.clear()
-            self._weights[key] = weight_of_words(text) or (Weight.NOTABLE if self._has_note(text) else Weight.NONE)
+            self._weights[key] = weight_of_words(text) or (Weight.FAILURE if self._has_note(text) else Weight.NONE)
         return self._weights[key]
 
 

@@ -1,6 +1,6 @@
 """Name members and cite lines in the report's own sentences. Quotations keep the words of the log."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from raft_lab.tools.replay.observation import Source
@@ -11,11 +11,11 @@ class Citer(NamedTuple):
 
     Attributes:
         names: the names of members, by their ids.
-        names_files: whether a citation includes the file. With only one file, it need not.
+        only_file: the name of the file, if there is just one. Citations then leave it out.
     """
 
     names: Mapping[str, str]
-    names_files: bool = True
+    only_file: str = ""
 
     def member(self, member: str) -> str:
         """Return a member's name, or else its id or address."""
@@ -37,5 +37,14 @@ class Citer(NamedTuple):
             return self.line(first)
         return f"{self._file(first)}lines {first.line} {joint} {last.line}"
 
+    def restyled(self, paragraphs: Iterable[str]) -> list[str]:
+        """Apply this style to the sentences of the rules and of the account, which know only ids and whole sources."""
+        text = "\n".join(paragraphs)
+        if self.only_file:
+            text = text.replace(f"{self.only_file}, line ", "line ")
+        for member, name in self.names.items():
+            text = text.replace(member, name)
+        return text.split("\n")
+
     def _file(self, source: Source) -> str:
-        return f"{source.file}, " if self.names_files else ""
+        return "" if self.only_file else f"{source.file}, "

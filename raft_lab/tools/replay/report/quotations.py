@@ -6,6 +6,7 @@ from math import ceil
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
+from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.account.transcript import MAX_PEERS, Quotation, QuotedLine
 from raft_lab.tools.replay.account.weights import Weight
 from raft_lab.tools.replay.observation import LogLine, Source
@@ -58,8 +59,14 @@ def _rows_needed(entry: Entry) -> int:
 
 def _words_to_explain(shown: Sequence[Entry]) -> list[str]:
     """Return the words that may get a note. Advice about a settled warning would distract from an open one."""
-    lines = [entry.quotation.shown for entry in shown]
-    return [line.words for line in lines if line.weight >= Weight.NOTABLE] or [line.words for line in lines]
+    quotations = [entry.quotation for entry in shown]
+    if any(map(_is_open, quotations)):
+        quotations = [quotation for quotation in quotations if _may_matter(quotation)]
+    return [quotation.shown.words for quotation in quotations]
+
+
+def _may_matter(quotation: Quotation) -> bool:
+    return quotation.shown.weight > Weight.SETTLED or quotation.level is Level.FATAL
 
 
 def _about_left_out(entries: Sequence[Entry]) -> str:

@@ -1,5 +1,6 @@
 """Sort the candidates for quotations by their writers, and weigh them by what the readers have found."""
 
+import math
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
@@ -8,11 +9,12 @@ from typing import NamedTuple
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.account.origins import Origin
-from raft_lab.tools.replay.account.transcript import Candidate, Quotation
+from raft_lab.tools.replay.account.transcript import MAX_EXCERPT_LINES, Candidate, Quotation, Transcript
 from raft_lab.tools.replay.account.weights import Weight
 from raft_lab.tools.replay.members import is_anonymous, is_member
 from raft_lab.tools.replay.observation import Observation, Place
 from raft_lab.tools.replay.report.citing import Citer
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 _SUPERVISORS = ("systemd", "kernel")  # they write about a member, but are none
 
@@ -25,11 +27,19 @@ class Writer(NamedTuple):
 
 
 class Entry(NamedTuple):
-    """A quotation and its writer. It is cited if a proof or a change of leader rests on the line that it shows."""
+    """A quotation and what is known about it.
+
+    Attributes:
+        writer: who wrote its lines.
+        quotation: the lines.
+        is_cited: whether the line that it shows is a part of a proof, or came just before a change of leader.
+        is_in_shutdown: whether its lines follow the writer's last shutdown, in which many things fail.
+    """
 
     writer: Writer
     quotation: Quotation
-    is_cited: bool = False
+    is_cited: bool
+    is_in_shutdown: bool = False
 
 
 def entries_in(
@@ -55,49 +65,87 @@ def entries_in(
             kinds[key] = replace(quotation)
 
     entries = []
+    shutdowns = _last_shutdowns(ledger.transcript, lines)
     for key, kind in kinds.items():
         writer, singles = key[0], cited_kinds.get(key, [])
         is_cited = any(single.shown == kind.shown for single in singles)
         entries += [Entry(writer, single, is_cited=True) for single in singles if single.shown != kind.shown]
-        if is_cited or kind.shown.weight:
-            entries.append(Entry(writer, kind, is_cited))
+        is_excerpt = ledger.files[kind.origin.file].lines <= MAX_EXCERPT_LINES
+        if is_cited or kind.shown.weight >= (Weight.OTHER if is_excerpt else Weight.ROUTINE):
+            is_in_shutdown = kind.first.source.line > shutdowns.get(kind.origin, math.inf)
+            entries.append(Entry(writer, kind, is_cited, is_in_shutdown))
     return entries
 
 
 def _with_writers(
     ledger: Ledger, lines: Sequence[Observation], unsettled: Collection[Place]
 ) -> Iterator[tuple[Writer, Quotation]]:
-    """Yield all candidates. A line that no reader has used gets a member only if its origin has just one writer."""
+    """Yield all candidates, each with its writer."""
     transcript = ledger.transcript
-    member_at = {line.source.place: _stated_writer(line) for line in lines}
-    members: dict[Origin, set[str]] = defaultdict(set)
+    writers = _Writers(transcript, lines)
     for candidate in transcript.accepted:
-        if candidate.source.place in member_at:
-            members[candidate.origin].add(member_at[candidate.source.place])
-    only_member = {origin: found.pop() for origin, found in members.items() if len(found) == 1}
-
-    for candidate in transcript.accepted:
-        origin, place = candidate.origin, candidate.source.place
-        is_foreign_crash = candidate.message.level is Level.FATAL and place not in member_at
-        member = "" if is_foreign_crash else member_at.get(place, only_member.get(origin, ""))
-        weight = Weight.TROUBLE if place in unsettled else _weight_of(candidate, ledger)
-        yield _writer(origin, member), candidate.as_quotation(weight)
+        weight = Weight.TROUBLE if candidate.source.place in unsettled else _weight_of(candidate, ledger)
+        quotation = candidate.as_quotation(weight)
+        yield writers.of(quotation), quotation
     for quotation in transcript.others.values():
-        yield _writer(quotation.origin, only_member.get(quotation.origin, "")), quotation
-
-
-def _stated_writer(line: Observation) -> str:
-    return line.writer if is_member(line.writer) and not line.writer_label and not is_anonymous(line.writer) else ""
-
-
-def _writer(origin: Origin, member: str) -> Writer:
-    return Writer(origin, "" if origin.program in _SUPERVISORS else member)
+        yield writers.of(quotation), quotation
 
 
 def _weight_of(accepted: Candidate, ledger: Ledger) -> Weight:
     if accepted.source.place in ledger.taken_in_vain:
         return Weight.UNEXPLAINED
-    return Weight.SETTLED if accepted.message.level else ledger.transcript.weight_of(accepted.message)
+    by_words = ledger.transcript.weight_of(accepted.message, accepted.source)
+    return Weight.SETTLED if accepted.message.level and by_words is not Weight.CHANGE else by_words
+
+
+def _last_shutdowns(transcript: Transcript, lines: Sequence[Observation]) -> dict[Origin, int]:
+    """Return, for each origin, the number of the line that begins a shutdown after which it logs no start."""
+    stops = {line.source.place for line in lines if SymptomKind.STOPS in line.symptoms}
+    starts = {line.source.place for line in lines if SymptomKind.STARTS in line.symptoms}
+    shutdowns: dict[Origin, int] = {}
+    for source, origin, _, _ in transcript.accepted:
+        if source.place in stops:
+            shutdowns.setdefault(origin, source.line)
+        elif source.place in starts:
+            shutdowns.pop(origin, None)
+    return shutdowns
+
+
+class _Writers:
+    """Knows who wrote each line. One that no reader has used gets a member only if its origin has just one."""
+
+    def __init__(self, transcript: Transcript, lines: Sequence[Observation]) -> None:
+        self._member_at = {line.source.place: _id_or_address(line.certain_writer) for line in lines}
+        self._members: dict[Origin, set[str]] = defaultdict(set)
+        for source, origin, _, _ in transcript.accepted:
+            if source.place in self._member_at:
+                self._members[origin].add(self._member_at[source.place])
+        self._unread_members: dict[Origin, set[str]] = defaultdict(set)  # they are named only in other lines
+        for other in transcript.others.values():
+            if other.member and other.member not in self._members[other.origin]:
+                self._unread_members[other.origin].add(other.member)
+
+    def of(self, quotation: Quotation) -> Writer:
+        """Return the writer of these lines."""
+        return Writer(quotation.origin, quotation.member or self._member_of(quotation))
+
+    def _member_of(self, quotation: Quotation) -> str:
+        origin, place = quotation.origin, quotation.shown.source.place
+        members, unread_members = self._members[origin], self._unread_members[origin]
+        may_be_foreign_crash = quotation.level is Level.FATAL and place not in self._member_at
+        if origin.program in _SUPERVISORS or may_be_foreign_crash:
+            return ""
+        if unread_members:  # the readers did not know that these write here, too
+            return _only(unread_members | (members - {""}))
+        return self._member_at.get(place, _only(members))
+
+
+def _only(members: set[str]) -> str:
+    return next(iter(members)) if len(members) == 1 else ""
+
+
+def _id_or_address(writer: str) -> str:
+    return writer if is_member(writer) and not is_anonymous(writer) else ""
 
 
 def headings_of(writers: Iterable[Writer], citer: Citer) -> dict[Writer, str]:
@@ -116,5 +164,5 @@ def headings_of(writers: Iterable[Writer], citer: Citer) -> dict[Writer, str]:
             continue
         name, *others = aliases
         heading = f"{name} ({', '.join(others)})" if others else name
-        headings[writer] = f"{heading} in {file}" if citer.names_files else heading
+        headings[writer] = heading if citer.only_file else f"{heading} in {file}"
     return headings
