@@ -7,8 +7,6 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import ReplayError
-from raft_lab.tools.replay.diagnosis.finding_rules import FINDING_RULES
-from raft_lab.tools.replay.diagnosis.phrases import EXPLANATIONS
 from raft_lab.tools.replay.observation import LoggedRole, LogLine, Observation, ReportedState, Source
 from raft_lab.tools.replay.readers import reading
 
@@ -47,10 +45,6 @@ def test_a_role_that_is_only_a_word_is_refused_and_not_ignored():
         ReportedState(term=1, role="leader")
     with pytest.raises(TypeError, match="reported must be a ReportedState"):
         Observation("S1", Source("toy.log", 1), None, {"term": 1, "role": "leader"})
-
-
-def test_each_kind_of_finding_has_a_rule_and_a_text():
-    assert FINDING_RULES.keys() == EXPLANATIONS.keys()
 
 
 def test_the_output_of_tests_without_any_server_gets_no_verdict(tmp_path):

@@ -69,7 +69,7 @@ def body_of_one_run(fallback: str) -> str:
 
 def _as_preformatted(text: str) -> str:
     """Return the HTML for a text whose long lines wrap with an indent, so that each beginning stands out."""
-    style = "display: block; padding-left: 4ch; text-indent: -4ch"
+    style = "display: block; min-height: 1.4em; padding-left: 4ch; text-indent: -4ch"
     lines = "".join(f'<span style="{style}">{picture.escaped(line)}</span>' for line in text.split("\n"))
     return f'<pre style="white-space: pre-wrap; overflow-wrap: anywhere; line-height: 1.4">{lines}</pre>'
 

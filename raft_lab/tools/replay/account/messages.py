@@ -8,17 +8,19 @@ from raft_lab.tools.replay.account.levels import COLOUR, LEVEL_WORD, error_in
 from raft_lab.tools.replay.members import is_member_id
 
 MAX_QUOTE_CHARS = 280
-_MAX_VALUE_CHARS = 70  # of a field other than the error
+_MAX_VALUE_CHARS = 120  # of a field other than the error
+_MAX_FIELDS = 20  # a line with more fields lists settings
 _MAX_SEARCHED_CHARS = 2000
 
 _MESSAGE_FIELDS = ("msg", "@message", "message", "MESSAGE", "log", "event")
 _NOT_QUOTED = frozenset(
     (
         *_MESSAGE_FIELDS,
-        *("ts", "@timestamp", "timestamp", "time", "level", "@level", "logger", "caller", "@caller", "@module"),
+        *("ts", "@timestamp", "timestamp", "level", "@level", "logger", "caller", "@caller", "@module"),
         *("stacktrace", "stream", "local-member-id", "cluster-id", "round-tripper-name", "stream-reader-type"),
     )
 )
+_TELLING_SETTINGS = ("name", "member-initialized", "force-new-cluster", "initial-cluster", "initial-cluster-state")
 
 _CLOCK = r"\d\d?:\d\d:\d\d(?:[.,]\d+)?(?: ?[AP]M)?(?:Z| UTC| ?[+-]\d\d:?\d\d)?"
 _DATE = r"(?:raft|[IWEF])?\d[\d./-]{3,9}|[A-Z][a-z]{2} +\d\d?"
@@ -48,7 +50,8 @@ _WRITERS_ID = re.compile(
     r"(?:raft: )?(?:raft\.node: |newRaft )?([0-9a-f]{14,16}) (?:\[|became|received|switched|elected|lost|no leader)"
 )
 _DURATION = re.compile(
-    r"\b(?:took[ =]|too long \(|duration of |exceeded-duration=|timeout for | time=|contact \S+ in )(\d[\w.]{0,30}s)\b"
+    r"\b(?:took[ =]|too long \(|duration of |exceeded-duration=|timeout for |(?<!backoff) time=|contact \S+ in )"
+    r"(\d[\w.]{0,30}s)\b"
 )
 _DURATION_PART = re.compile(r"(\d+(?:\.\d+)?)(h|ms|m|s|[µu]s|ns)")
 _SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "µs": 1e-6, "us": 1e-6, "ns": 1e-9}
@@ -74,18 +77,25 @@ def split_header(text: str) -> tuple[str, str]:
 def with_fields(message: str, fields: Mapping[str, object]) -> str:
     """Return a message followed by its fields, as `name=value`. The error comes last, where no cut reaches it."""
     error = error_in(fields)
-    details, errors = [], []
-    for name, value in fields.items():
-        if name in _NOT_QUOTED or name.isupper() or value in ("", {}, [], None):  # journald's fields are in capitals
-            continue
-        text = value if isinstance(value, str) else compact(value)
-        if error and (value == error or name == "error"):
-            errors.append(f'{name}="{text}"')
-        elif isinstance(value, str) and " " in value:
-            details.append(f'{name}="{shortened(text, _MAX_VALUE_CHARS)}"')
-        else:
-            details.append(f"{name}={shortened(text, 2 * _MAX_VALUE_CHARS)}")
-    return " ".join(shortened(" ".join((message, *details, *errors)), _MAX_SEARCHED_CHARS).split())
+    quoted = {name: value for name, value in fields.items() if _is_quoted(name, value)}
+    if "@timestamp" not in fields and "ts" not in fields:
+        quoted.pop("time", None)  # otherwise, it is a duration
+    errors = {name: value for name, value in quoted.items() if error and (value == error or name == "error")}
+    details = [_field(name, value, _MAX_VALUE_CHARS) for name, value in quoted.items() if name not in errors]
+    if len(details) > _MAX_FIELDS:
+        details = ["…", *(_field(name, quoted[name], _MAX_VALUE_CHARS) for name in _TELLING_SETTINGS if name in quoted)]
+    details += (_field(name, value, _MAX_SEARCHED_CHARS) for name, value in errors.items())
+    return " ".join(shortened(" ".join((message, *details)), _MAX_SEARCHED_CHARS).split())
+
+
+def _is_quoted(name: str, value: object) -> bool:
+    is_from_journald = name.isupper() and len(name) > 1
+    return name not in _NOT_QUOTED and not is_from_journald and value not in ("", {}, [], None)
+
+
+def _field(name: str, value: object, max_chars: int) -> str:
+    text = shortened(value if isinstance(value, str) else compact(value), max_chars)
+    return f'{name}="{text}"' if isinstance(value, str) and " " in text else f"{name}={text}"
 
 
 def compact(value: object) -> str:

@@ -35,13 +35,14 @@ def origin_of(line: Part, file: str, prefix: str) -> Origin:
     if syslog := _SYSLOG.match(line.text):
         label, program = syslog["host"], syslog["program"]
     else:
-        label = line.writer or _label_in(prefix)
+        label = line.writer or label_in(prefix)
         program = next((str(line.data[name]) for name in _PROGRAM_FIELDS if name in line.data), "")
     return Origin(file, label[:_MAX_NAME_CHARS], program[:_MAX_NAME_CHARS])
 
 
 @lru_cache(maxsize=256)
-def _label_in(prefix: str) -> str:
+def label_in(prefix: str) -> str:
+    """Return the name of the host or the container in what a stream adds to the name of its file."""
     if not prefix.startswith(" "):  # a heading has replaced the name of the file
         return prefix
     match = _NAME_IN_PREFIX.fullmatch(prefix.strip())

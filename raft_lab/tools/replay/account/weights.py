@@ -16,7 +16,7 @@ class Weight(IntEnum):
     LEADER = auto()  # it names a leader
     SETTLED = auto()  # a known warning that is minor, or that a later line settles
     FAILURE = auto()  # it is no warning, but speaks of a failure
-    CHANGE = auto()  # it speaks of a shutdown, a removal or the end of a leadership
+    CHANGE = auto()  # it speaks of a shutdown, a restart, a removal or the end of a leadership
     UNEXPLAINED = auto()  # a warning or an error that no reader explains
     TROUBLE = auto()  # a known kind of trouble that no line settles
 

@@ -1,5 +1,6 @@
 """Put the parts of a report together, for a terminal of 120 columns."""
 
+import re
 import textwrap
 from collections.abc import Iterable, Sequence
 from itertools import chain
@@ -8,6 +9,8 @@ from typing import NamedTuple
 from raft_lab.base.words import printable
 
 WIDTH = 120
+_UNBREAKABLE = re.compile(r"`[^`]{1,80}`|\blines? \d+(?:, (?:\w{3} \d\d )?\d+:\d\d)?")  # commands and citations
+_GLUE = "\0"  # stands for a space in them. No printable text has it.
 
 
 def wrapped(text: str, margin: str = "", indent: str = "  ") -> list[str]:
@@ -19,7 +22,11 @@ def wrapped(text: str, margin: str = "", indent: str = "  ") -> list[str]:
 
 def prose(paragraphs: Iterable[str]) -> list[str]:
     """Return the rows of these paragraphs. All rows of a paragraph but its first are indented."""
-    return [row for paragraph in paragraphs for row in wrapped(printable(paragraph))]
+    rows = []
+    for paragraph in paragraphs:
+        glued = _UNBREAKABLE.sub(lambda match: match[0].replace(" ", _GLUE), printable(paragraph))
+        rows += [row.replace(_GLUE, " ") for row in wrapped(glued)]
+    return rows
 
 
 def joined(*parts: Iterable[str]) -> str:

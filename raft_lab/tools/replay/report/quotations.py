@@ -76,7 +76,7 @@ def _about_left_out(entries: Sequence[Entry]) -> str:
     settled_lines = sum(warning.count for warning in warnings) - open_lines
     parts = []
     if open_lines:
-        parts.append(f"{counted(open_lines, 'more warning')} of {counted(len(open_kinds), 'kind')}")
+        parts.append(f"{counted(len(open_kinds), 'more kind')} of warnings or trouble ({counted(open_lines, 'line')})")
     if settled_lines:
         parts.append(counted(settled_lines, "routine or settled warning"))
     return ", and ".join(parts)
@@ -102,7 +102,7 @@ class _Table:
         by_heading: dict[str, list[Quotation]] = defaultdict(list)
         for entry in self._entries:
             by_heading[headings[entry.writer]].append(entry.quotation)
-        for heading, quotations in by_heading.items():
+        for heading, quotations in sorted(by_heading.items()):
             yield heading
             for quotation in quotations:
                 mark = "!" if _is_open(quotation) else " "

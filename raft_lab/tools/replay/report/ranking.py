@@ -20,23 +20,25 @@ _WORDS_COMPARED = 3
 def chosen(entries: Sequence[Entry], rows_of: Callable[[Entry], int], *, is_clear: bool) -> list[Entry]:
     """Return the entries to show, the most important first. After an all-clear, only the turning points matter."""
     is_excerpt = sum(entry.quotation.count for entry in entries) <= MAX_EXCERPT_LINES
-    shown = []
+    shown: list[Entry] = []
     rows = 0
     for score, entry in sorted(_scored(entries), key=lambda scored: -scored[0]):
-        if rows + rows_of(entry) <= _room_for(entry, score, is_clear=is_clear, is_excerpt=is_excerpt):
+        if is_clear:
+            room = _MAX_ROWS_WITH_CONTEXT if _importance(entry) >= _CITED else 0
+        else:
+            room = MAX_ROWS if is_excerpt else _room_for(entry, score, shown)
+        if rows + rows_of(entry) <= room:
             shown.append(entry)
             rows += rows_of(entry)
     return shown
 
 
-def _room_for(entry: Entry, score: float, *, is_clear: bool, is_excerpt: bool) -> int:
-    """Return up to how many rows this entry may fill the report."""
-    importance = _importance(entry)
-    if is_clear:
-        return _MAX_ROWS_WITH_CONTEXT if importance >= _CITED else 0
-    if is_excerpt or (importance >= Weight.UNEXPLAINED and score >= Weight.CHANGE):
-        return MAX_ROWS
-    return _MAX_ROWS_WITH_CONTEXT if importance >= Weight.LEADER else 0
+def _room_for(entry: Entry, score: float, shown: Sequence[Entry]) -> int:
+    """Return up to how many rows this entry may fill the report about a long log."""
+    if _importance(entry) < Weight.UNEXPLAINED:
+        return _MAX_ROWS_WITH_CONTEXT if score >= Weight.LEADER else 0
+    is_new = all(other.quotation.wording != entry.quotation.wording for other in shown)
+    return MAX_ROWS if is_new or score >= Weight.CHANGE else _MAX_ROWS_WITH_CONTEXT
 
 
 def _scored(entries: Sequence[Entry]) -> Iterator[tuple[float, Entry]]:

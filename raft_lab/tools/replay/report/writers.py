@@ -12,7 +12,7 @@ from raft_lab.tools.replay.account.origins import Origin
 from raft_lab.tools.replay.account.transcript import MAX_EXCERPT_LINES, Candidate, Quotation, Transcript
 from raft_lab.tools.replay.account.weights import Weight
 from raft_lab.tools.replay.members import is_anonymous, is_member
-from raft_lab.tools.replay.observation import Observation, Place
+from raft_lab.tools.replay.observation import LoggedRole, Observation, Place
 from raft_lab.tools.replay.report.citing import Citer
 from raft_lab.tools.replay.symptoms import SymptomKind
 
@@ -83,18 +83,24 @@ def _with_writers(
     """Yield all candidates, each with its writer."""
     transcript = ledger.transcript
     writers = _Writers(transcript, lines)
+    weights = {line.source.place: Weight.ROUTINE for line in lines if _is_in_timeline(line)}
+    weights |= {line.source.place: Weight.CHANGE for line in lines if line.reported.restarts}
+    weights |= dict.fromkeys(ledger.taken_in_vain, Weight.UNEXPLAINED) | dict.fromkeys(unsettled, Weight.TROUBLE)
     for candidate in transcript.accepted:
-        weight = Weight.TROUBLE if candidate.source.place in unsettled else _weight_of(candidate, ledger)
+        weight = weights.get(candidate.source.place) or _weight_of(candidate, transcript)
         quotation = candidate.as_quotation(weight)
         yield writers.of(quotation), quotation
     for quotation in transcript.others.values():
         yield writers.of(quotation), quotation
 
 
-def _weight_of(accepted: Candidate, ledger: Ledger) -> Weight:
-    if accepted.source.place in ledger.taken_in_vain:
-        return Weight.UNEXPLAINED
-    by_words = ledger.transcript.weight_of(accepted.message, accepted.source)
+def _is_in_timeline(line: Observation) -> bool:
+    """Return whether a line says no more than who leads, which the report lists anyway."""
+    return line.reported.role is LoggedRole.LEADER and not line.symptoms
+
+
+def _weight_of(accepted: Candidate, transcript: Transcript) -> Weight:
+    by_words = transcript.weight_of(accepted.message, accepted.source)
     return Weight.SETTLED if accepted.message.level and by_words is not Weight.CHANGE else by_words
 
 
