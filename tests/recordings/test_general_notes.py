@@ -57,7 +57,8 @@ def test_each_phrase_chooses_its_own_note_and_is_repeated_in_it():
     for note in NOTES:
         for phrase in note.phrases:
             (paragraph,) = note_paragraphs([f"node-7: {phrase} (10.9.8.7)"])
-            assert paragraph.startswith(f'In general: "{phrase}" {note.text}')
+            words = phrase.removesuffix(" (")
+            assert paragraph.startswith(f'In general: "{words}" {note.text}')
             assert "node-7" not in paragraph
 
 

@@ -38,7 +38,8 @@ class Note:
     def explain(self, quotation: str) -> str:
         """Return the paragraph for a quotation that has chosen this note."""
         phrase = next(phrase for phrase in self.phrases if phrase in quotation)
-        sentences = [f'In general: "{phrase}" {self.text}']
+        words = phrase.removesuffix(" (")  # the bracket only tells this message from similar ones
+        sentences = [f'In general: "{words}" {self.text}']
         if self.repair:
             sentences.append(self.repair)
         if self.lesson:
