@@ -30,17 +30,17 @@ def test_the_guide_to_experiments_lists_every_table_with_its_columns() -> None:
     assert listed == actual
 
 
-def test_after_an_election_in_unknown_words_no_leader_is_known_as_the_guide_to_logs_says(tmp_path: Path) -> None:
+def test_an_election_in_unknown_words_is_neither_listed_nor_denied_as_the_guide_to_logs_says(tmp_path: Path) -> None:
     logs.prepare(tmp_path)
-    assert "no leader" not in str(replay(tmp_path)).lower()
+    assert "Term 3: etcd-1 led" in str(replay(tmp_path))
 
     for file in tmp_path.iterdir():
         reworded = re.sub(r"(became|elected) leader.* at term 3", "has won round 3", file.read_text(encoding="utf-8"))
         file.write_text(reworded, encoding="utf-8")
 
     report = str(replay(tmp_path))
-    assert re.findall(r"no leader(?: is known)?", report.lower()) == ["no leader is known"] * 2
-    assert "Most of these servers voted for etcd-1 in term 3, so it may have led." in report
+    assert re.findall(r"Term \d+: \S+ led", report) == ["Term 2: etcd-2 led"]
+    assert "no leader" not in report.lower()
 
 
 def test_entries_lost_in_a_restart_lead_to_a_question_before_they_do_harm_as_the_guide_says(tmp_path: Path) -> None:
