@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import json
+import re
 from pathlib import Path
 from typing import NamedTuple
 
@@ -47,6 +48,16 @@ class Sample(NamedTuple):
         for server, text in self.logs().items():
             (folder / f"{server}.log").write_text(text, encoding="utf-8")
         return [folder / f"{server}.log" for server in SERVERS]
+
+
+def words(run: object) -> str:
+    """Return a report without its line breaks."""
+    return " ".join(str(run).split())
+
+
+def marked(run: object) -> str:
+    """Return the quotations that a report marks with "!", without their line breaks."""
+    return words(" ".join(re.findall(r"(?m)^! .*(?:\n   .*)*", str(run))))
 
 
 def samples() -> dict[str, Sample]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from raft_lab import replay
+from recordings.hashicorp_samples import words
 
 OLD, NEW = "192.0.2.1:8300", "192.0.2.2:8300"
 TIMES_OUT = f"heartbeat timeout reached, starting election: last-leader={OLD}"
@@ -13,25 +14,32 @@ STEPS_DOWN = "failed to contact quorum of nodes, stepping down"
 FOLLOWS = f'entering follower state: follower="Node at {OLD} [Follower]" leader='
 
 
-def summary_of(folder: Path, **logs: list[str]) -> str:
+def report(folder: Path, **logs: list[str]) -> str:
     for name, messages in logs.items():
         lines = [f"2026-02-01T09:00:05.{index:03}Z [INFO]  raft: {text}\n" for index, text in enumerate(messages)]
         (folder / f"{name}.log").write_text("".join(lines), encoding="utf-8")
-    return str(replay(folder)).splitlines()[0]
+    return words(replay(folder))
 
 
 def test_a_successor_shows_that_heartbeats_were_missing(tmp_path):
     leads = f'entering leader state: leader="Node at {NEW} [Leader]"'
-    assert f"because {NEW} got no heartbeats from {OLD}." in summary_of(tmp_path, new=[TIMES_OUT, CAMPAIGNS, leads])
+    said = report(tmp_path, new=[TIMES_OUT, CAMPAIGNS, leads])
+    assert said.startswith(f"Term not given: {OLD} led (line 1, Feb 01 09:00:05). Term 7: {NEW} led (line 3,")
+    assert TIMES_OUT in said
 
 
-def test_a_leader_that_has_stepped_down_does_not_lead(tmp_path):
-    summary = summary_of(tmp_path, old=[STEPS_DOWN, FOLLOWS], new=[TIMES_OUT, CAMPAIGNS])
-    assert "stepped down" in summary
-    assert "leads" not in summary
-    assert "last leader" not in summary
+def test_a_server_that_steps_down_has_led(tmp_path):
+    said = report(tmp_path, old=[STEPS_DOWN, FOLLOWS])
+    assert f"{OLD} led (line 1," in said
+    assert STEPS_DOWN in said
+
+
+def test_a_step_down_that_is_pasted_before_another_log_names_no_leader(tmp_path):
+    assert f"{NEW} led" not in report(tmp_path, both=[STEPS_DOWN, TIMES_OUT, CAMPAIGNS])
 
 
 def test_servers_that_are_known_only_by_their_ids_are_named(tmp_path):
     misses = [f"failed to contact: server-id={server_id} time=510ms" for server_id in ("node-b", "node-c")]
-    assert "node-b and node-c did not answer" in summary_of(tmp_path, old=[*misses, STEPS_DOWN, FOLLOWS])
+    said = report(tmp_path, old=[*misses, STEPS_DOWN, FOLLOWS])
+    assert misses[0] in said
+    assert "node-c" in said

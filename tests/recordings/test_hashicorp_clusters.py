@@ -11,7 +11,7 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay
-from recordings.hashicorp_samples import Sample, samples
+from recordings.hashicorp_samples import Sample, marked, samples, words
 
 SAMPLES = samples()
 VERDICTS = {"healthy": "clear", "shutdown": "clear", "leader-restarted": "clear"}  # all other runs show trouble
@@ -36,18 +36,20 @@ def with_names(text: str) -> str:
 
 
 def summary(run: Replay) -> str:
-    return with_names(str(run).splitlines()[0])
+    """Return the first part of the report: who led, and the calculations."""
+    return with_names(words(str(run).partition("\n\n")[0]))
 
 
 def leaders(run: Replay) -> dict[int, str]:
     return {term: with_names(leader) for term, leader, _ in run.reigns()}
 
 
-def leader_at_end(run: Replay) -> str | None:
-    match = re.search(
-        r"When these logs end, (\S+) leads|The last leader that these logs name is (\S+?)\.? ", f"{summary(run)} "
-    )
-    return match[1] or match[2] if match else None
+def printed_leaders(run: Replay) -> list[tuple[str, str]]:
+    return re.findall(r"Term (\d+|not given): (\S+) led", summary(run))
+
+
+def true_leaders(sample: Sample) -> list[tuple[str, str]]:
+    return [(str(term), leader) for term, leader in sample.leaders.items()]
 
 
 @sampled()
@@ -56,28 +58,24 @@ def test_the_report_agrees_with_the_servers(sample: Sample, tmp_path: Path):
     assert leaders(run) == sample.leaders
     assert run.verdict == VERDICTS.get(sample.name.partition(".")[0], "trouble")
     assert "etcdctl" not in str(run)
-    if not sample.name.startswith("shutdown.library"):  # the library writes nothing about its shutdown
-        assert leader_at_end(run) == sample.leader_at_end
-        assert ("When these logs end" in summary(run)) == (bool(sample.leader_at_end) and "library" not in sample.name)
-        assert all(server in summary(run) for server in sample.down_at_end)
+    assert printed_leaders(run) == true_leaders(sample)
+    if sample.leader_at_end:
+        assert all(server in with_names(marked(run)) for server in sample.down_at_end)
 
 
-@sampled(*WITHOUT_MAJORITY)
-def test_a_lost_majority_is_in_the_summary(sample: Sample, tmp_path: Path):
-    run = replay(sample.write(tmp_path))
-    assert re.search(r"Since \d\d:\d\d:\d\d, these logs show no majority", summary(run))
-    assert "! No leader is known for" in str(run)
+@sampled(*WITHOUT_MAJORITY, "majority-regained")
+def test_without_a_majority_the_report_begins_with_the_requests_for_votes(sample: Sample, tmp_path: Path):
+    candidates = re.findall(r"(srv\d) logged requests for votes from", summary(replay(sample.write(tmp_path))))
+    assert set(candidates) - set(sample.down_at_end)
 
 
-@sampled("majority-regained")
-def test_a_majority_that_is_back_is_reported_as_over(sample: Sample, tmp_path: Path):
-    assert re.search(r"From \S+ to \S+, these logs show no majority", summary(replay(sample.write(tmp_path))))
+def test_a_majority_that_is_back_ends_the_wait_for_a_leader(tmp_path: Path):
+    run = replay(SAMPLES["majority-regained.nomad-text"].write(tmp_path))
+    assert "srv1 logged at 23:50:30 that it had lost its leader, and 9.9 s later that it had one" in summary(run)
 
 
-def test_servers_that_have_moved_are_named_with_both_addresses(tmp_path: Path):
-    _, second, _ = SAMPLES["addresses-changed.nomad-json"].write(tmp_path)
-    said = str(replay(second))
-    assert "has old addresses (192.0.2.2:4647) for servers that now run elsewhere: 192.0.2.12:4647." in said
+def test_a_server_that_has_moved_is_not_named_by_its_later_address():
+    assert str(replay(SAMPLES["addresses-changed.nomad-json"].path)).startswith("Term 2: srv2 led")
 
 
 @pytest.mark.slow
@@ -92,15 +90,14 @@ def test_more_logs_never_give_a_worse_answer(sample: Sample, tmp_path: Path):
         assert leaders(run).items() <= sample.leaders.items()
         assert run.verdict != "clear" or len(some) == len(files)
         if not some.isdisjoint(running) and sample.name.startswith(WITHOUT_MAJORITY):
-            assert "no majority" in summary(run)
+            assert "logged requests for votes" in summary(run)
         if sample.name.startswith(("healthy", "shutdown")):
             assert run.verdict != "trouble"
         if any(path.stem == sample.leader_at_end for path in some):
-            assert leader_at_end(run) == sample.leader_at_end
+            assert printed_leaders(run)[-1] == true_leaders(sample)[-1]
         for fewer, earlier in runs.items():
             if fewer < some:
                 assert leaders(earlier).items() <= leaders(run).items()
-                assert "show no majority" in summary(run) or "show no majority" not in summary(earlier)
                 assert run.verdict == "trouble" or earlier.verdict != "trouble" or not sample.down_at_end
 
 
@@ -115,25 +112,27 @@ def only(pattern: str) -> Callable[[list[str]], Iterable[str]]:
     return lambda lines: (line for line in lines if re.search(pattern, line))
 
 
-def test_logs_that_never_name_their_writers_still_show_a_lost_majority(tmp_path: Path):
+def test_logs_that_never_name_their_writers_still_show_their_requests_for_votes(tmp_path: Path):
     run = replay_changed(SAMPLES["majority-lost.nomad-json"], tmp_path, only("entering|timeout|failed to make|won"))
-    assert "no majority: the server in srv3.log got no answer from" in str(run).splitlines()[0]
-    assert leader_at_end(run) is None
+    assert "The server in srv3.log logged requests for votes" in words(run)
+    assert run.verdict == "trouble"
 
 
 @sampled("healthy", "leader-killed", "majority-lost", usually="json")
-def test_logs_with_only_warnings_show_whether_the_majority_is_lost(sample: Sample, tmp_path: Path):
+def test_logs_with_only_warnings_show_whether_a_server_is_down(sample: Sample, tmp_path: Path):
     run = replay_changed(sample, tmp_path, only('WARN|ERROR|"warn"|"error"'))
-    assert ("no majority" in summary(run)) == (sample.leader_at_end is None)
-    assert "no leader is known" not in summary(run)
+    assert run.verdict == ("trouble" if sample.down_at_end else "unknown")
+    assert {leader for _, leader in printed_leaders(run)} <= set(sample.leaders.values())
 
 
 def without_times(lines: list[str]) -> list[str]:
     return [re.sub(r"^ *\d{4}-\S+ ", "", line) for line in lines]
 
 
-def test_without_times_the_order_of_the_files_keeps_no_dead_leader_in_office(tmp_path: Path):
-    assert leader_at_end(replay_changed(SAMPLES["majority-lost.vault-text"], tmp_path, without_times)) is None
+def test_without_times_nothing_is_said_about_durations(tmp_path: Path):
+    run = replay_changed(SAMPLES["majority-lost.vault-text"], tmp_path, without_times)
+    assert "logged requests for votes (" in summary(run)
+    assert "later" not in summary(run)
 
 
 @pytest.mark.parametrize("change", [reversed, without_times])
@@ -142,19 +141,13 @@ def test_the_temporary_raft_of_a_new_vault_has_no_reign(change, tmp_path: Path):
     assert leaders(replay_changed(sample, tmp_path, change)) == sample.leaders
 
 
-def test_a_leader_that_was_restarted_does_not_lead(tmp_path: Path):
-    sample = SAMPLES["leader-restarted.library-text"]
-    sample.write(tmp_path)
-    assert leader_at_end(replay(tmp_path / f"{sample.leaders[2]}.log")) is None
-
-
 @pytest.mark.parametrize("name", [name for name in SAMPLES if name.endswith("library-text")])
 def test_text_and_json_of_one_run_give_the_same_facts(name: str, tmp_path: Path):
     from_text = replay(SAMPLES[name].write(tmp_path))
     from_json = replay(SAMPLES[name.replace("text", "json")].write(tmp_path))
     assert from_json.verdict == from_text.verdict
     if not name.startswith("addresses-changed"):  # in JSON, a server that nobody reaches never names its new address
-        assert with_names(str(from_json)) == with_names(str(from_text))
+        assert summary(from_json) == summary(from_text)
 
 
 @pytest.mark.slow
@@ -166,7 +159,7 @@ def test_joined_logs_give_the_same_facts(sample: Sample, tmp_path: Path):
     for run in (replay(joined), replay(sample.path)):
         assert leaders(run) == sample.leaders
         assert run.verdict == separate.verdict
-        assert leader_at_end(run) == sample.leader_at_end
+        assert printed_leaders(run) == true_leaders(sample)
 
 
 @sampled("leader-killed", usually="json")

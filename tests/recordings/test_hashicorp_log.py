@@ -12,6 +12,7 @@ from raft_lab.recordings import Replay
 from raft_lab.tools.replay.observation import Clue, LoggedRole, LogLine, Observation, Source
 from raft_lab.tools.replay.readers.hashicorp_log import parse, read_logs
 from raft_lab.tools.replay.symptoms import SymptomKind
+from recordings.hashicorp_samples import marked, words
 
 A, B = "10.9.0.1:8300", "10.9.0.2:8300"
 
@@ -83,10 +84,9 @@ def test_without_times_an_old_election_gives_a_leader_no_term():
     assert (observation.reported.leader, observation.reported.term) == (A, None)
 
 
-def test_a_leader_without_a_term_replaces_the_one_before_it(tmp_path):
-    assert f"When these logs end, {B} leads" in str(
-        replayed(tmp_path, *election("00:01", A, 4), election("09:01", B, 5)[-1])
-    )
+def test_a_leader_without_a_term_is_listed_after_the_one_before_it(tmp_path):
+    run = replayed(tmp_path, *election("00:01", A, 4), election("09:01", B, 5)[-1])
+    assert str(run).splitlines()[1] == f"Term not given: {B} led (line 5, Mar 02 10:09:01)."
 
 
 def test_with_pre_vote_a_candidate_raises_its_term_only_after_it_has_won_the_pre_vote(tmp_path):
@@ -118,8 +118,9 @@ def test_terms_may_begin_again(tmp_path):
 def test_a_server_that_never_wins(tmp_path):
     lines = [election(f"00:{10 * term}", A, term)[0] for term in range(1, 6)]
     much_later = election("50:00", A, 99)[0]
-    said = str(replayed(tmp_path, *lines, much_later))
-    assert "! No leader is known for 40 s after consul.log, line 1, Mar 02 10:00:10: 5 elections." in said
+    run = replayed(tmp_path, *lines, much_later)
+    assert run.verdict == "trouble"
+    assert f"{A} logged requests for votes from 10:00:10 to 10:50:00 (lines 1 to 6)." in words(run)
 
 
 REFUSED = f"dial tcp {B}: connect: connection refused"
@@ -131,24 +132,20 @@ REFUSED = f"dial tcp {B}: connect: connection refused"
         (
             f'failed to make requestVote RPC: target="{{Voter 5f1c {B}}}" error="dial tcp {A}: refused" term=3',
             SymptomKind.UNREACHED,
-            Clue(B, f"dial tcp {A}: refused"),
+            Clue(B),
         ),
-        (
-            f"Failed to make RequestVote RPC to {{Voter {B} {B}}}: {REFUSED}",
-            SymptomKind.UNREACHED,
-            Clue(B, "connection refused"),
-        ),
-        (f"failed to heartbeat to: peer={B} backoff time=10ms error=EOF", SymptomKind.UNREACHED, Clue(B, "EOF")),
+        (f"Failed to make RequestVote RPC to {{Voter {B} {B}}}: {REFUSED}", SymptomKind.UNREACHED, Clue(B)),
+        (f"failed to heartbeat to: peer={B} backoff time=10ms error=EOF", SymptomKind.UNREACHED, Clue(B)),
         (
             f'failed to heartbeat to: peer={B} error="read tcp 10.9.0.1:51234->{B}: i/o timeout"',
             SymptomKind.UNREACHED,
-            Clue(B, "i/o timeout"),
+            Clue(B),
         ),
-        (f"Failed to AppendEntries to {B}: {REFUSED}", SymptomKind.UNREACHED, Clue(B, "connection refused")),
+        (f"Failed to AppendEntries to {B}: {REFUSED}", SymptomKind.UNREACHED, Clue(B)),
         (f"Failed to contact {B} in 501.2ms", SymptomKind.UNREACHED, Clue(B)),
         (f"pipelining replication to peer {{Voter 5f1c {B}}}", SymptomKind.FOLLOWED, Clue(B)),
         (f'Heartbeat timeout from "{B}" reached, starting election', SymptomKind.LEADERLESS, Clue(detail=B)),
-        ("failed to contact quorum of nodes, stepping down", SymptomKind.STEPS_DOWN, Clue()),
+        ("failed to contact quorum of nodes, stepping down", SymptomKind.CUT_OFF, Clue()),
         ("not part of stable configuration, aborting election", SymptomKind.NOT_A_MEMBER, Clue()),
         ("EnableSingleNode disabled, and no known peers. Aborting election.", SymptomKind.NOT_A_MEMBER, Clue()),
     ],
@@ -173,14 +170,14 @@ def reached(clock: str) -> str:
 def test_a_single_failed_request_is_reported_with_its_error(tmp_path):
     run = replayed(tmp_path, failure("00:05"))
     assert run.verdict == "trouble"
-    assert f"could not reach {B} (no route to host)" in str(run)
+    assert f'{B}}}" error="no route to host"' in marked(run)
     assert "etcd" not in str(run)
 
 
 def test_failed_requests_are_over_when_the_leader_replicates_again(tmp_path):
     run = replayed(tmp_path, *election("00:01", A, 4), failure("00:05"), reached("00:15"))
     assert run.verdict != "trouble"
-    assert f"For a while, other members could not reach {B}" in str(run)
+    assert not marked(run)
 
 
 def start(clock: str, *voters: str) -> str:
@@ -188,27 +185,19 @@ def start(clock: str, *voters: str) -> str:
     return at(clock, f'initial configuration: index=7 servers="[{servers}]"')
 
 
-@pytest.mark.parametrize(
-    ("voters", "is_reported"),
-    [(("127.0.0.1:8201", A, B), True), (("127.0.0.1:8201", "127.0.0.1:8301", "localhost:8401"), False)],
-)
-def test_a_voter_at_a_loopback_address_is_reported_if_others_are_not(voters, is_reported, tmp_path):
-    run = replayed(tmp_path, start("00:00", *voters), *election("00:01", voters[1], 4))
-    assert ("A voter is listed at 127.0.0.1:8201" in str(run)) == is_reported
+def test_a_voter_at_a_loopback_address_needs_a_log_like_any_other(tmp_path):
+    run = replayed(tmp_path, start("00:00", "127.0.0.1:8201", A), *election("00:01", A, 4))
+    assert run.verdict == "unknown"
+    assert "no log was recognized for 127.0.0.1:8201" in words(run)
 
 
-def test_two_of_five_servers_are_no_majority_to_lose(tmp_path):
+def test_failed_requests_for_votes_are_quoted_with_all_their_targets(tmp_path):
     others = [f"10.9.0.{number}:8300" for number in (3, 4, 5)]
     requests = [failure("00:02", server, "make requestVote RPC: target") for server in others]
-    lines = [start("00:00", A, B, *others), election("00:01", A, 4)[0], *requests]
-    assert "no majority" not in str(replayed(tmp_path, *lines[:-1]))
-    assert "no majority" in str(replayed(tmp_path, *lines))
-
-
-def test_requests_that_failed_long_ago_do_not_count_against_the_majority(tmp_path):
-    timeout = at("50:00", "heartbeat timeout reached, starting election: last-leader-addr=", "WARN")
-    lines = [*election("00:01", A, 4), failure("00:05"), timeout, election("50:01", A, 5)[0]]
-    assert "no majority" not in str(replayed(tmp_path, *lines, failure("50:02", "10.9.0.3:8300")))
+    run = replayed(tmp_path, start("00:00", A, B, *others), election("00:01", A, 4)[0], *requests)
+    assert run.verdict == "trouble"
+    assert all(server in marked(run) for server in others)
+    assert "no majority" not in words(run)
 
 
 def test_a_dead_server_is_still_reported_after_autopilot_has_removed_it(tmp_path):
@@ -216,9 +205,9 @@ def test_a_dead_server_is_still_reported_after_autopilot_has_removed_it(tmp_path
     lines = [*election("00:01", A, 4), failure("00:05"), removal]
     run = replayed(tmp_path, *lines)
     assert run.verdict == "trouble"
-    assert f"The leader removed {B} from the cluster" in str(run).splitlines()[0]
+    assert "removed peer, stopping replication" in marked(run)
     assert replayed(tmp_path, *lines, reached("02:00")).verdict != "trouble"
-    assert f"could not reach {B}" in str(replayed(tmp_path, *lines, reached("02:00"), failure("03:00")))
+    assert "line 8, 10:03:00" in marked(replayed(tmp_path, *lines, reached("02:00"), failure("03:00")))
 
 
 def test_an_earlier_crash_does_not_hide_that_a_server_is_dead_again(tmp_path):
@@ -228,16 +217,13 @@ def test_an_earlier_crash_does_not_hide_that_a_server_is_dead_again(tmp_path):
     replayed(tmp_path, *election("00:01", A, 4), reached("00:02"), reached("01:02"), failure("05:00"))
     run = replay(tmp_path)
     assert run.verdict == "trouble"
-    assert f"{B} started again" in str(run)
-    assert f"{A} could not reach {B}" in str(run)
+    assert "failed to appendEntries" in marked(run)
 
 
-def test_a_leader_that_panics_does_not_lead(tmp_path):
+def test_a_leader_that_panics_is_quoted(tmp_path):
     run = replayed(tmp_path, *election("00:01", A, 4), "panic: failed to save current term: no space left on device")
-    summary = str(run).splitlines()[0]
-    assert f"{A} stopped with an error: panic: failed to save current term" in summary
-    assert "leads" not in summary
-    assert "last leader" not in summary
+    assert run.verdict == "trouble"
+    assert "panic: failed to save current term: no space left on device" in marked(run)
     assert "etcdctl" not in str(run)
 
 
@@ -253,19 +239,21 @@ def test_a_leader_that_panics_does_not_lead(tmp_path):
     ],
 )
 def test_a_warning_that_no_other_line_explains_prevents_an_all_clear(warning, tmp_path):
-    assert replayed(tmp_path, *election("00:01", A, 4)).verdict == "clear"
-    run = replayed(tmp_path, *election("00:01", A, 4), f"2024-03-02T10:30:00.100Z [WARN]  {warning}")
+    healthy = [start("00:00", A), *election("00:01", A, 4)]
+    assert replayed(tmp_path, *healthy).verdict == "clear"
+    run = replayed(tmp_path, *healthy, f"2024-03-02T10:30:00.100Z [WARN]  {warning}")
     assert run.verdict == "unknown"
+    assert warning in marked(run)
 
 
-def test_servers_that_have_joined_since_the_start_count_towards_the_majority(tmp_path):
-    """The first line lists one voter, but later lines name three. So one that is missing is not the majority."""
-    lines = [
-        start("00:00", A),
-        at("00:01", f'entering follower state: follower="Node at {A} [Follower]" leader-address=10.9.0.3:8300'),
-        election("00:05", A, 4)[0],
-        failure("00:06", B, "make requestVote RPC: target"),
-    ]
-    assert "no majority" not in str(replayed(tmp_path, *lines))
-    lines.append(failure("00:06", "10.9.0.3:8300", "make requestVote RPC: target"))
-    assert "no majority" in str(replayed(tmp_path, *lines))
+def test_a_leader_that_restarts_reports_no_loss():
+    follows = at("01:00", f'entering follower state: follower="Node at {A} [Follower]"')
+    *_, last = read((0, election("00:01", A, 4)[-1]), (60_000, start("01:00", A, B)), (60_001, follows))
+    assert SymptomKind.LEADERLESS not in last.symptoms
+
+
+def test_a_request_to_its_own_address_is_not_taken_for_a_servers_own_line():
+    """People paste the lines of several servers into one file."""
+    own, pasted = read((0, election("00:01", A, 4)[0]), (1, failure("00:01", A)))
+    assert own.certain_writer == A
+    assert not pasted.has_known_writer

@@ -10,7 +10,9 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain, pairwise, permutations
 
+from raft_lab.tools.replay.account.origins import origin_of
 from raft_lab.tools.replay.readers.hashicorp_lines import Event, HashicorpLine, Peer
+from raft_lab.tools.replay.readers.wrappers import parts_of
 
 # The parts of a name such as "the server in a.log" or "[::]:8300 in a.log"
 NO_ADDRESS = "the server"
@@ -76,6 +78,7 @@ class Names:
         return self._labels[line.stream]
 
     def _label_of(self, stream: str) -> str:
+        """Return a name without an address, unless the stream states its writer's, or all other ones are taken."""
         writer, lines = self._writers[stream], self._streams[stream]
         if not writer:
             return ""
@@ -88,7 +91,7 @@ class Names:
         is_the_only_one_left = listed - peers - with_other_logs == {writer}
         has_moved = writer in self._new_address.values()
         is_certain = (writer in stated or is_the_only_one_left) and not has_moved
-        return "" if is_certain else f"{NO_ADDRESS}{IN_LOG}{stream}"
+        return "" if is_certain else _name_of_log(lines[0])
 
     def has_one_writer(self, stream: str) -> bool:
         """Return whether nothing shows that several servers wrote to a stream."""
@@ -206,6 +209,13 @@ class Names:
     def _have_members_changed(self) -> bool:
         lines = chain.from_iterable(self._streams.values())
         return any(line.event is Event.REMOVES_PEER or "pdating configuration" in line.text for line in lines)
+
+
+def _name_of_log(line: HashicorpLine) -> str:
+    """Name a line's writer by the host or the container in its prefix, or else by its log."""
+    file = line.source.file
+    prefix = line.stream.removeprefix(file) if line.stream.startswith(file) else ""
+    return origin_of(parts_of(line.text)[0], file, prefix).label or f"{NO_ADDRESS}{IN_LOG}{line.stream}"
 
 
 def _has_simultaneous_starts(lines: Sequence[HashicorpLine]) -> bool:
