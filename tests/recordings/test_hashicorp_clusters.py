@@ -119,9 +119,10 @@ def test_logs_that_never_name_their_writers_still_show_their_requests_for_votes(
 
 
 @sampled("healthy", "leader-killed", "majority-lost", usually="json")
-def test_logs_with_only_warnings_show_whether_a_server_is_down(sample: Sample, tmp_path: Path):
+def test_logs_with_only_warnings_show_trouble_only_if_requests_fail(sample: Sample, tmp_path: Path):
     run = replay_changed(sample, tmp_path, only('WARN|ERROR|"warn"|"error"'))
-    assert run.verdict == ("trouble" if sample.down_at_end else "unknown")
+    has_failed_requests = sample.down_at_end or "vault" in sample.name  # Vault adds a server before that one listens
+    assert run.verdict == ("trouble" if has_failed_requests else "unknown")
     assert {leader for _, leader in printed_leaders(run)} <= set(sample.leaders.values())
 
 

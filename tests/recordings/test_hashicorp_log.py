@@ -40,7 +40,7 @@ def election(clock: str, server: str, term: int) -> list[str]:
     """Return what a winner writes."""
     lines = [
         f'102Z [INFO]  agent.server.raft: entering candidate state: node="Node at {server} [Candidate]" term={term}',
-        f"130Z [DEBUG] agent.server.raft: vote granted: from=5f1c term={term} tally=2",
+        f"130Z [DEBUG] agent.server.raft: vote granted: from=id-1 term={term} tally=2",
         f"140Z [INFO]  agent.server.raft: election won: term={term} tally=2",
         f'140Z [INFO]  agent.server.raft: entering leader state: leader="Node at {server} [Leader]"',
     ]

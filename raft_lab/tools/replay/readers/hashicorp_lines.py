@@ -54,7 +54,7 @@ class Event(Enum):
 
 _LIBRARY_WORDINGS = {
     Event.STARTS: "[Ii]nitial configuration",
-    Event.LISTS: "[Uu]pdating configuration|found expected number of peers, attempting to bootstrap",
+    Event.LISTS: "[Uu]pdating configuration|[Ff]ound expected number of peers, attempting (?:to )?bootstrap",
     Event.FOLLOWS: "entering [Ff]ollower state",
     Event.MAY_NOT_VOTE: r"(?:no known peers|not part of (?:a )?stable configuration).{0,40}(?:borting|not triggering)",
     Event.TIMES_OUT: r"[Hh]eartbeat timeout (?:from \S+ )?reached, starting election",
@@ -120,7 +120,7 @@ _PEER = re.compile(r"\{(?:Voter|Nonvoter|Staging) (?P<id>\S+) (?P<address>[^\s}]
 _PEERS_ADDRESS = re.compile(rf"(?:peer=| to (?:peer )?)(?P<address>{_ADDRESS})")
 _PEERS_ID = re.compile(r'(?:peer=|server-id=|(?:Added|Removed) peer |Failed to contact )"?(?P<id>[^\s,"{…]++)(?!…)')
 _LISTED = re.compile(r"\{Suffrage:\w+ ID:(?P<id>\S+) Address:(?P<address>[^\s}]+)\}")
-_FOUNDERS = re.compile(r'bootstrap cluster\.*: peers="?([^\s"]+)')
+_FOUNDERS = re.compile(r'bootstrap(?: cluster\.*)?: peers="?([^\s"]+)')
 _SUFFRAGES = ("Voter", "Nonvoter", "Staging")  # JSON has their numbers
 
 
