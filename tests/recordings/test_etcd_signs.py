@@ -13,9 +13,9 @@ import pytest
 from raft_lab import replay
 from raft_lab.recordings import Replay
 from raft_lab.tools.replay.readers import symptom_patterns
+from recordings.marked_lines import marked
 
 A, B, C = "aaaaaaaaaaaaaaa1", "bbbbbbbbbbbbbbb2", "ccccccccccccccc3"
-ALL_CLEAR = ("no trouble", "nothing that needs repair", "✓")
 
 
 def zap(second: float, msg: str, level: str = "warn", **fields: object) -> str:
@@ -79,42 +79,36 @@ def alone(tmp_path):
     return replay_lines
 
 
-def summary(run: Replay) -> str:
-    return str(run).splitlines()[0]
-
-
 # --- Wordings ---
 
 NO_MATCH = "error validating peerURLs {}: PeerURLs: no match found for existing member (b1, [http://10.0.0.2:2380])"
-FULL = "The database has reached its size limit"
-CORRUPT = "The members have different data"
 
 
 @pytest.mark.parametrize(
     ("line", "says"),
     [
-        (zap(5, "message exceeded backend quota; raising alarm", quota_size="2.1 GB"), FULL),
-        (zap(5, "serving /health false due to an alarm", alarm="memberID:1 alarm:NOSPACE "), FULL),
-        (zap(5, "failed to apply request", took="12µs", error="etcdserver: no space"), FULL),
-        (zap(5, "serving /health false due to an alarm", alarm="memberID:1 alarm:CORRUPT "), CORRUPT),
-        (zap(5, "Detected compaction hash mismatch", "error", leader_id=A), CORRUPT),
-        (zap(5, "failed to apply request", took="12µs", error="etcdserver: corrupt cluster"), CORRUPT),
-        (zap(5, "discovery failed", "fatal", error=NO_MATCH), "its --initial-cluster differs"),
-        (zap(5, "forcing restart member", "info", local_member_id=A), "started with --force-new-cluster"),
-        (zap(5, "need non-empty snapshot", "panic", caller="v3@v3.6.0/raft.go:1"), "error: need non-empty snapshot."),
-        (zap(5, "failed to open", "fatal", error='open "db": denied'), 'stopped with an error: open "db": denied.'),
-        (zap(5, "failed to write a snap file", error="write member/snap/1.snap: no space left on device"), "is full"),
-        (zap(5, "apply request took too long", took="9.912s"), f"Requests to {A} were slow, and took up to 9.9 s."),
-        (zap(5, "request stats", **{"time spent": "2.5s"}), "took up to 2.5 s"),
-        ('2026-02-01 09:00:05.000001 W | etcdserver: request "a" took too long (3s) to execute', "3.0 s"),
-        (zap(5, "waiting for ReadIndex response took too long, retrying"), f"Reads on {A} waited too long"),
-        (zap(5, "timed out waiting for read index response (local node might have slow network)"), "waited too long"),
+        (zap(5, "message exceeded backend quota; raising alarm", quota_size="2.1 GB"), "exceeded backend quota"),
+        (zap(5, "serving /health false due to an alarm", alarm="memberID:1 alarm:NOSPACE "), "NOSPACE"),
+        (zap(5, "failed to apply request", took="12µs", error="etcdserver: no space"), "etcdserver: no space"),
+        (zap(5, "serving /health false due to an alarm", alarm="memberID:1 alarm:CORRUPT "), "CORRUPT"),
+        (zap(5, "Detected compaction hash mismatch", "error", leader_id=A), "hash mismatch"),
+        (zap(5, "failed to apply request", took="12µs", error="etcdserver: corrupt cluster"), "corrupt cluster"),
+        (zap(5, "discovery failed", "fatal", error=NO_MATCH), "no match found"),
+        (zap(5, "forcing restart member", "info", local_member_id=A), "forcing restart"),
+        (zap(5, "need non-empty snapshot", "panic", caller="v3@v3.6.0/raft.go:1"), "need non-empty snapshot"),
+        (zap(5, "failed to open", "fatal", error='open "db": denied'), "denied"),
+        (zap(5, "failed to write a snap file", error="write member/snap/1.snap: no space left on device"), "no space"),
+        (zap(5, "apply request took too long", took="9.912s"), "9.912s"),
+        (zap(5, "request stats", **{"time spent": "2.5s"}), "2.5s"),
+        ('2026-02-01 09:00:05.000001 W | etcdserver: request "a" took too long (3s) to execute', "(3s)"),
+        (zap(5, "waiting for ReadIndex response took too long, retrying"), "ReadIndex response"),
+        (zap(5, "timed out waiting for read index response (local node might have slow network)"), "read index"),
     ],
     ids=lambda value: "" if " 09:00" in value or "{" in value else value,
 )  # fmt: skip
-def test_a_line_of_trouble_is_the_first_thing_that_the_report_says(line, says, cluster):
+def test_a_line_of_trouble_is_quoted_and_marked(line, says, cluster):
     run = cluster([line])
-    assert says in summary(run)
+    assert says in marked(run)
     assert run.verdict == "trouble"
 
 
@@ -125,14 +119,11 @@ def test_the_quick_test_of_each_pattern_looks_for_words_of_the_pattern():
 
 
 @pytest.mark.parametrize("words", ["sending buffer is full", "sending buffer is full (overloaded network)"])
-def test_a_full_buffer_towards_an_inactive_peer_blames_the_peer(words, alone):
-    def dropped(*, is_active: bool) -> str:
-        message = f"dropped internal Raft message since {words}"
-        return str(alone(zap(5, message, local_member_id=A, remote_peer_id=B, remote_peer_active=is_active)))
-
-    assert f"could not reach {B}.\n  Where: {A} (" in dropped(is_active=False)
-    assert "the load" not in dropped(is_active=False)
-    assert f"! {A} dropped messages" in dropped(is_active=True)
+@pytest.mark.parametrize(("is_active", "verdict"), [(False, "clear"), (True, "trouble")])
+def test_the_return_of_a_peer_settles_a_full_buffer_only_if_it_was_inactive(words, is_active, verdict, cluster):
+    message = f"dropped internal Raft message since {words}"
+    dropped = zap(5, message, local_member_id=A, remote_peer_id=B, remote_peer_active=is_active)
+    assert cluster([dropped, reaches(9, B)]).verdict == verdict
 
 
 # --- Members that die ---
@@ -165,45 +156,44 @@ EXITED = "k3s.service: Main process exited, code=exited, status=1/FAILURE"
     ],
     ids=["fatal", "console", "panic", "panic in a shutdown", "runtime", "systemd", "kernel", "k3s", "k0s"],
 )
-def test_a_member_that_has_died_does_not_lead(lines, alone):
+def test_the_death_of_a_member_is_trouble(lines, alone):
     run = alone(*lines)
-    assert "leads" not in summary(run)
-    assert A in summary(run)
+    assert marked(run).startswith(f"! line {len(lines)}")
     assert run.verdict == "trouble"
 
 
-def test_a_panic_is_quoted_in_the_summary_and_in_one_finding(alone):
-    assert str(alone(*ELECTED, "panic: page 3 is used twice")).count("page 3 is used twice") == 2
+def test_a_panic_is_quoted_once(alone):
+    assert str(alone(*ELECTED, "panic: page 3 is used twice")).count("page 3 is used twice") == 1
 
 
 def test_a_panic_has_no_time_of_its_own(alone):
-    assert summary(alone(*ELECTED, "panic: page 3 is used twice")).startswith(f"09:00:01 or later: {A} stopped")
+    assert marked(alone(*ELECTED, "panic: page 3 is used twice")) == "! line 3 panic: page 3 is used twice"
 
 
 def test_a_slow_disk_is_found_in_the_lines_of_k0s(alone):
     run = alone(*map(k0s, [*ELECTED, zap(5, "slow fdatasync", took="6.1s")]))
-    assert f"The disk of {A} is slow: saving the log took up to 6.1 s." in summary(run)
+    assert "slow fdatasync took=6.1s" in marked(run)
+    assert run.verdict == "trouble"
 
 
-def test_a_lost_lease_of_k3s_points_to_the_lesson(alone):
+def test_a_lost_lease_of_k3s_points_to_its_command(alone):
     lost = (
         "I0201 09:00:04.710000 911 leaderelection.go:285] failed to renew lease kube-system/kube-scheduler: timed out"
     )
     run = alone(*K3S_ELECTED, k3s(4, lost), k3s(5, EXITED, "systemd[1]"))
-    assert f"could not renew its lease (kube-system/kube-scheduler). {A} died at 09:00:05" in summary(run)
-    assert "Explained in lesson 07" in str(run)
+    assert "failed to renew lease kube-system/kube-scheduler" in marked(run)
+    assert "raft-lab lease FILE" in str(run)
 
 
 def test_the_end_of_another_service_is_not_the_end_of_etcd(alone):
-    assert "leads" in summary(alone(*K3S_ELECTED, k3s(5, EXITED.replace("k3s", "k3s-agent"), "systemd[1]")))
+    assert alone(*K3S_ELECTED, k3s(5, EXITED.replace("k3s", "k3s-agent"), "systemd[1]")).verdict == "unknown"
 
 
-def test_a_death_explains_the_new_leader_and_is_still_reported_after_a_restart(cluster):
+def test_a_death_is_still_reported_after_a_restart(cluster):
     died = zap(5, "failed to commit tx", "fatal", error="input/output error")
     successor = [raft(B, 7, "became leader at term 3"), finds(B, 7, B, 3)]
     run = cluster([died, starts(A, 20), finds(A, 21, B, 3)], successor, [finds(C, 7, B, 3)])
-    assert f"because {A} stopped with an error. When these logs end, {B} leads" in summary(run)
-    assert f"! {A} stopped with an error, and was started again: input/output error." in str(run)
+    assert "input/output error" in marked(run)
     assert run.verdict == "trouble"
 
 
@@ -215,70 +205,85 @@ ALONE_AT_10 = [loses(9, B), loses(10, C), raft(A, 11, f"lost leader {A} at term 
 def test_a_lost_majority_is_reported_after_it_is_back(cluster):
     back = [reaches(100, B), raft(A, 101, "became leader at term 3"), finds(A, 101, A, 3)]
     run = cluster([*ALONE_AT_10, *back], [starts(B, 100), finds(B, 101, A, 3)])
-    assert f"From 09:00:10 to 09:01:40, these logs show no majority: {A} got no answer from {B} and {C}." in summary(
-        run
-    )
-    assert f"When these logs end, {A} leads" in summary(run)
+    assert "lost leader" in marked(run)
+    assert run.verdict == "trouble"
 
 
-def test_a_majority_that_has_cut_off_one_member_is_no_outage(cluster):
+def test_a_member_that_is_cut_off_is_trouble_although_the_others_have_a_leader(cluster):
     """The others notice only seconds later that the member is gone."""
     lost = [raft(C, 10, f"lost leader {A} at term 2"), *campaigns(C, 10, 11, 12, 13, 17)]
     run = cluster([loses(16, C)], [loses(16, C)], lost)
-    assert "no majority" not in str(run)
-    assert f"{A} leads" in summary(run)
+    assert f"{C} lost leader" in marked(run)
+    assert run.verdict == "trouble"
 
 
-def test_three_members_that_cannot_reach_each_other_have_no_majority(cluster):
+def test_three_members_that_cannot_reach_each_other_are_trouble(cluster):
     run = cluster(*([raft(one, 10, f"lost leader {A} at term 2"), *campaigns(one, 10, 11)] for one in (A, B, C)))
-    assert f"no majority: {A}, {B} and {C} could not reach each other." in summary(run)
+    assert run.verdict == "trouble"
 
 
-def test_two_dead_members_leave_no_majority_even_if_the_leader_says_nothing(cluster):
+def test_two_dead_members_are_trouble_even_if_the_leader_says_nothing(cluster):
     died = zap(5, "failed to commit tx", "fatal", error="input/output error")
     run = cluster([], [died], [died])
-    assert f"Since 09:00:05, these logs show no majority: {B} and {C} died." in summary(run)
-    assert "What helps: Bring back members, with their data" in str(run)
-    assert "leads" not in summary(run)
+    assert run.verdict == "trouble"
 
 
-@pytest.mark.parametrize(("last_stop", "is_outage"), [(30, False), (600, True)])
-def test_a_shutdown_is_an_outage_if_the_last_member_runs_on_for_long(last_stop, is_outage, cluster):
+@pytest.mark.parametrize(("last_stop", "verdict"), [(30, "clear"), (600, "trouble")])
+def test_a_shutdown_is_trouble_if_the_last_member_runs_on_for_long(last_stop, verdict, cluster):
     run = cluster([*ALONE_AT_10, stops(last_stop)], [stops(9)], [stops(10)])
-    assert ("no majority" in summary(run)) == is_outage
+    assert run.verdict == verdict
 
 
 def test_shutdowns_are_counted_if_a_joined_log_does_not_show_whose_they_are(alone):
     lines = [*ELECTED, finds(B, 1), finds(C, 1), finds(A, 2), finds(B, 2), stops(8), stops(9)]
     lines += [raft(A, 11, f"lost leader {A} at term 2"), *campaigns(A, 12, 13, 21), finds(C, 2)]
-    assert "no majority" in summary(alone(*lines))
-    assert "no majority" not in summary(alone(*lines, stops(22)))
+    assert alone(*lines).verdict == "trouble"
+    assert alone(*lines, stops(22)).verdict == "clear"
 
 
-def test_one_request_for_votes_at_the_end_of_a_log_is_no_outage(alone):
-    assert "no majority" not in str(alone(finds(C, 1), *campaigns(C, 10)))
+def test_a_shutdown_of_all_members_does_not_settle_earlier_trouble(cluster):
+    assert cluster([*ALONE_AT_10, stops(40)], [stops(40)], [stops(40)]).verdict == "trouble"
 
 
-def test_a_few_seconds_of_elections_may_be_part_of_a_shutdown(cluster):
+def test_a_request_for_votes_at_the_end_of_a_log_is_not_settled(alone):
+    assert "sent MsgPreVote" in marked(alone(finds(C, 1), *campaigns(C, 10)))
+
+
+def test_elections_are_trouble_if_only_the_other_members_are_shut_down(cluster):
     run = cluster(ALONE_AT_10, [stops(9)], [stops(10)])
-    assert "no majority" not in str(run)
-    assert f"{B} and {C} were shut down" in summary(run)
+    assert "lost leader" in marked(run)
     assert run.verdict == "trouble"
 
 
 def test_a_silent_leader_whose_followers_were_shut_down_gets_no_all_clear(cluster):
     run = cluster([], [stops(9)], [stops(10)])
-    assert "leads" not in summary(run)
+    assert "shutting down" in marked(run)
     assert run.verdict == "trouble"
 
 
-def test_the_log_of_a_member_that_is_cut_off_says_nothing_about_the_majority_of_the_others(alone):
-    run = alone(*ELECTED, *ALONE_AT_10, *campaigns(A, 30))
-    assert summary(run).startswith(f"Since 09:00:10, {A} had no majority: it got no answer from {B} and {C}. Their")
+def test_one_member_may_be_shut_down(cluster):
+    assert cluster([loses(10, C), loses(500, C)], [loses(10, C)], [stops(9)]).verdict == "clear"
 
 
-def test_a_leader_does_not_lead_after_a_member_has_joined_a_later_term(cluster):
-    assert "leads" not in summary(cluster([], [raft(B, 5, "became follower at term 3")]))
+def test_a_shutdown_settles_nothing_after_the_next_start(cluster):
+    assert cluster([loses(30, C)], [], [stops(9), starts(C, 20), finds(C, 21)]).verdict == "trouble"
+
+
+@pytest.mark.parametrize(("second", "verdict"), [(14, "clear"), (16, "trouble")])
+def test_a_lost_leader_must_be_found_within_five_seconds(second, verdict, cluster):
+    assert cluster(c=[raft(C, 10, f"lost leader {A} at term 2"), finds(C, second)]).verdict == verdict
+
+
+@pytest.mark.parametrize(("second", "verdict"), [(1.1, "clear"), (30, "trouble")])
+def test_a_request_for_a_vote_may_be_refused_just_after_the_election(second, verdict, cluster):
+    refusal = f"[logterm: 2, index: 9, vote: 0] rejected MsgVote from {A} [logterm: 1, index: 8] at term 2"
+    assert cluster(c=[raft(C, second, refusal)]).verdict == verdict
+
+
+@pytest.mark.parametrize(("count", "verdict"), [(1, "clear"), (2, "unknown")])
+def test_several_restarts_without_a_shutdown_rule_out_an_all_clear(count, verdict, cluster):
+    restarts = [line for time in (20, 40)[:count] for line in (starts(C, time), finds(C, time + 1))]
+    assert cluster(c=restarts).verdict == verdict
 
 
 # --- Warnings that are over, or usual ---
@@ -289,18 +294,16 @@ def test_a_leader_does_not_lead_after_a_member_has_joined_a_later_term(cluster):
     ("message", "field"),
     [("apply request took too long", "took"), ("leader failed to send out heartbeat on time", "exceeded_duration")],
 )
-def test_short_delays_are_mentioned_and_many_are_trouble(message, field, count, verdict, cluster):
+def test_short_delays_are_trouble_if_there_are_many(message, field, count, verdict, cluster):
     run = cluster([zap(5 + second, message, **{field: "150ms"}) for second in range(count)])
-    assert "150 ms" in summary(run)
-    assert "no trouble" not in str(run)
+    assert ("150ms" in marked(run)) == (verdict == "trouble")
     assert run.verdict == verdict
 
 
 @pytest.mark.parametrize(("count", "verdict"), [(1, "clear"), (4, "trouble")])
-def test_a_member_that_was_unreachable_for_a_while_is_mentioned(count, verdict, cluster):
+def test_a_member_that_is_unreachable_again_and_again_is_trouble(count, verdict, cluster):
     absences = [line for time in range(10, 10 + 60 * count, 60) for line in (loses(time, C), reaches(time + 30, C))]
     run = cluster(absences)
-    assert f"For a while, other members could not reach {C}." in summary(run)
     assert run.verdict == verdict
 
 
@@ -310,10 +313,9 @@ def test_a_connection_that_etcd_3_4_opens_again_is_not_lost(cluster):
     assert run.verdict == "clear"
 
 
-def test_an_alarm_that_was_switched_off_is_mentioned(cluster):
+def test_an_alarm_that_was_switched_off_is_settled(cluster):
     run = cluster([zap(5, "alarm raised", alarm="NOSPACE"), zap(50, "alarm disarmed", alarm="NOSPACE")])
-    assert "The database had reached its size limit" in summary(run)
-    assert "nothing that needs repair" in summary(run)
+    assert run.verdict == "clear"
 
 
 @pytest.mark.parametrize(
@@ -328,10 +330,10 @@ def test_an_alarm_that_was_switched_off_is_mentioned(cluster):
     ],
     ids=["connection", "handover", "TLS", "misspelt variable", "storage", "during a shutdown"],
 )
-def test_a_warning_that_no_finding_mentions_rules_out_an_all_clear(lines, cluster):
+def test_a_warning_that_no_line_settles_rules_out_an_all_clear(lines, cluster):
     run = cluster(lines)
     assert run.verdict == "unknown"
-    assert not any(words in str(run) for words in ALL_CLEAR)
+    assert "✓" not in str(run)
 
 
 def test_the_usual_warnings_of_etcd_3_6_do_not_rule_out_an_all_clear(cluster):
@@ -360,28 +362,31 @@ def test_the_usual_warnings_of_etcd_3_6_do_not_rule_out_an_all_clear(cluster):
 def test_a_removed_member_that_still_connects_is_named(alone):
     message = "rejected stream from remote peer because it was removed"
     run = alone(zap(1, message, local_member_id=A, remote_peer_id_from=B))
-    assert f"The cluster has removed {B}, but it still tries to connect." in summary(run)
+    assert B in marked(run)
+    assert run.verdict == "trouble"
 
 
 def test_k3s_reports_the_alarm_about_a_full_database(alone):
     message = "Errors present on etcd cluster: memberID:42 alarm:NOSPACE "
     run = alone(f'time="2026-02-01T09:00:01Z" level=warning msg="{message}"')
-    assert "The database has reached its size limit" in summary(run)
+    assert "alarm:NOSPACE" in marked(run)
+    assert run.verdict == "trouble"
 
 
 def test_requests_that_time_out_are_reported_even_without_a_level(alone):
     run = alone(*ELECTED, "Feb 01 09:00:05 node1 etcd[7]: etcdserver: request timed out")
-    assert "! Requests to etcd timed out." in str(run)
+    assert "request timed out" in marked(run)
+    assert run.verdict == "trouble"
 
 
 def test_a_leader_that_steps_down_is_reported_without_a_successor(alone):
     run = alone(zap(5, f"{A} stepped down to follower since quorum is not active"), *campaigns(A, 7))
-    assert f"! {A} was the leader, but gave up" in str(run)
-    assert "do not show a leader" not in str(run)
+    assert "stepped down" in marked(run)
+    assert run.verdict == "trouble"
 
 
 def test_a_member_without_a_name_is_called_by_its_id(alone):
-    assert f"{A} leads" in summary(alone(zap(0, "starting an etcd server", "info", name="default"), *ELECTED))
+    assert f"{A} led" in str(alone(zap(0, "starting an etcd server", "info", name="default"), *ELECTED))
 
 
 def test_an_explained_panic_is_reported_once_and_before_the_rules(alone):
@@ -391,9 +396,12 @@ def test_an_explained_panic_is_reported_once_and_before_the_rules(alone):
     assert report.index("\n! ") < report.index("rule of Raft")
 
 
-def test_a_panic_alone_is_explained(alone):
-    assert "This needs repair." in summary(alone("panic: tocommit(70) is out of range [lastIndex(2)]."))
+def test_a_panic_alone_is_trouble_and_checks_no_rule(alone):
+    run = alone("panic: tocommit(70) is out of range [lastIndex(2)].")
+    assert run.verdict == "trouble"
+    assert "no rule of Raft was checked" in str(run)
+    assert "rules checked" not in str(run)
 
 
-def test_requests_for_votes_from_the_moment_of_an_election_do_not_begin_an_outage(alone):
-    assert "no majority" not in str(alone(*ELECTED, *campaigns(A, 1), *campaigns(A, 20)))
+def test_requests_for_votes_from_the_moment_of_an_election_are_settled(cluster):
+    assert cluster(campaigns(A, 1)).verdict == "clear"

@@ -5,6 +5,8 @@ import json
 import pytest
 
 from raft_lab import replay
+from raft_lab.recordings import Replay
+from recordings.marked_lines import marked
 
 A, B = "a1a1a1a1a1a1a1a1", "b2b2b2b2b2b2b2b2"
 DATA, COPY = "/srv/k3s/server/db/etcd", "/srv/k3s/server/db/etcd-tmp"
@@ -31,37 +33,36 @@ FOLLOWS = zap(6, f"{A} elected leader {B} at term 5")
 
 
 @pytest.fixture
-def report(tmp_path):
-    def report_about(*lines: str) -> str:
+def replayed(tmp_path):
+    def replay_lines(*lines: str) -> Replay:
         (tmp_path / "k3s.log").write_text("\n".join(lines) + "\n", encoding="utf-8")
-        return str(replay(tmp_path))
+        return replay(tmp_path)
 
-    return report_about
+    return replay_lines
 
 
 @pytest.mark.parametrize("between", [[CLOSES, *starts(4, DATA)], [CLOSES], starts(4, DATA)])
-def test_the_temporary_etcd_is_neither_a_leader_nor_a_new_cluster(report, between):
-    text = report(*forces(COPY), *between, FOLLOWS)
-    assert f"Term 5: {B} led" in text
-    assert "✗" not in text
-    assert "force-new-cluster" not in text
+def test_the_temporary_etcd_is_neither_a_leader_nor_a_new_cluster(replayed, between):
+    run = replayed(*forces(COPY), *between, FOLLOWS)
+    assert [reign[:2] for reign in run.reigns()] == [(5, B)]
+    assert (run.verdict, marked(run)) == ("unknown", "")
 
 
-def test_a_forced_start_on_the_real_data_is_reported(report):
-    assert "kiwi started with --force-new-cluster" in report(*forces(DATA))
+def test_a_forced_start_on_the_real_data_is_reported(replayed):
+    assert "force-new-cluster=true" in marked(replayed(*forces(DATA)))
 
 
-def test_a_crash_of_the_temporary_etcd_is_reported(report):
-    assert "stopped with an error: panic: page 7 is torn" in report(*forces(COPY), "panic: page 7 is torn")
+def test_a_crash_of_the_temporary_etcd_is_reported(replayed):
+    assert "page 7 is torn" in marked(replayed(*forces(COPY), "panic: page 7 is torn"))
 
 
-def test_a_warning_of_the_temporary_etcd_is_quoted(report):
-    text = report(*forces(COPY), zap(2, "slow fdatasync", "warn", took="3s"), CLOSES, *starts(4, DATA), FOLLOWS)
-    assert "slow fdatasync" in text.partition("Not explained")[2]
+def test_a_warning_of_the_temporary_etcd_is_quoted(replayed):
+    run = replayed(*forces(COPY), zap(2, "slow fdatasync", "warn", took="3s"), CLOSES, *starts(4, DATA), FOLLOWS)
+    assert "slow fdatasync" in marked(run)
 
 
-def test_a_restart_does_not_show_that_another_member_is_back(report):
+def test_a_restart_does_not_show_that_another_member_is_back(replayed):
     loses = zap(5, "peer became inactive (message send to peer failed)", "warn", peer_id=B, error="EOF")
-    text = report(*starts(1, DATA), loses, *starts(40, DATA))
-    assert f"kiwi could not reach {B}" in text
-    assert "For a while" not in text
+    run = replayed(*starts(1, DATA), loses, *starts(40, DATA))
+    assert run.verdict == "trouble"
+    assert "peer became inactive" in marked(run)

@@ -8,10 +8,11 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay, ReplayError, Verdict
+from raft_lab.tools.replay.account.messages import MAX_QUOTE_CHARS
 from raft_lab.tools.replay.readers import reading
 from raft_lab.tools.replay.readers.harmless import Harmless
+from recordings.marked_lines import marked
 
-ALL_CLEARS = ("✓", "no trouble", "nothing that needs repair")
 A, B, C = "aaaaaaaaaaaaaaa1", "bbbbbbbbbbbbbbb2", "ccccccccccccccc3"
 
 
@@ -24,7 +25,7 @@ def replayed(tmp_path):
             text = "".join(f"{json.dumps(line) if isinstance(line, dict) else line}\n" for line in lines)
             (tmp_path / f"{name}.log").write_text(text, encoding="utf-8")
         run = replay(tmp_path / f"{name}.log" for name in files)
-        assert any(words in str(run) for words in ALL_CLEARS) == (run.verdict is Verdict.CLEAR)
+        assert ("✓" in str(run)) == (run.verdict is Verdict.CLEAR)
         assert {file.name: file.lines for file in run.coverage.files} == {
             f"{name}.log": len(lines) for name, lines in files.items() if lines
         }
@@ -56,16 +57,16 @@ def elected(leader: str, *members: str, term: int = 2, time: str = "09:00:00") -
 
 def test_healthy_logs_are_clear(replayed):
     assert replayed(run=[*HEALTHY, "starting up", "09:00:00 INFO ready"]).verdict == "clear"
-    assert "These logs show no trouble." in str(replayed(**elected(A, B, C)))
+    assert replayed(**elected(A, B, C)).verdict == "clear"
 
 
-def test_the_first_paragraph_says_why_there_is_no_all_clear(replayed):
+def test_the_report_says_why_there_is_no_all_clear(replayed):
     logs = elected(A, B, C)
     logs["b"].append(etcd("09:00:05", "shop: something odd", "E"))
     run = replayed(**logs)
     assert run.verdict == "unknown"
-    assert str(run).split("\n")[0].endswith("This is not an all-clear: 1 error is unexplained.")
-    assert "b.log, line 3: 2026-02-01 09:00:05.000000 E | shop: something odd" in str(run)
+    assert "This is not an all-clear: 1 error is unexplained." in str(run).splitlines()
+    assert marked(run) == "! line 3, 09:00:05 shop: something odd"
 
 
 def test_lines_are_grouped_without_their_numbers_ids_and_addresses(replayed):
@@ -94,7 +95,7 @@ def test_the_account_appears_under_a_broken_rule_too(replayed):
 def test_a_quote_is_short_and_has_no_control_characters(replayed):
     [wording] = replayed(run=[*HEALTHY, "ERROR \x1b]0;title\x07 " + "long " * 1000]).coverage.unexplained
     assert wording.text.isprintable()
-    assert len(wording.text) < 250
+    assert len(wording.text) <= MAX_QUOTE_CHARS + len("\\x1b\\x07")
 
 
 class FussyReader:
@@ -176,7 +177,7 @@ def test_a_panic_with_other_words_than_the_fatal_line_before_it_is_quoted(replay
 
 
 def test_a_missing_log_limits_the_verdict(replayed):
-    assert f"no lines from {A}" in str(replayed(b=elected(A, B)["b"]))
+    assert f"no log was recognized for {A}" in str(replayed(b=elected(A, B)["b"]))
     assert "only 2 of 3 servers" in str(replayed(run=[state(1, "leader", servers=3), state(2)]))
 
 
@@ -207,7 +208,7 @@ def test_a_log_that_misses_a_later_election_limits_the_verdict(replayed):
         s3=[state(3, **first)],
     )
     assert run.verdict == "unknown"
-    assert "the log of S3 says nothing about Raft after s3.log, line 1" in str(run)
+    assert "no line of S3 about Raft was recognized after s3.log, line 1" in str(run)
 
 
 def test_logs_without_a_leader_show_too_little(replayed):
@@ -218,7 +219,7 @@ def test_a_second_leader_that_only_another_member_mentions_is_a_question(replaye
     logs = elected(A, B)
     run = replayed(**logs, c=[*elected(A, C)["c"], *elected(B, C, time="09:00:01")["c"]])
     assert run.verdict == "question"
-    assert f"both {A} and {B} as the leader of term 2" in str(run)
+    assert f"both {A} and {B} as the leader of term 2" in " ".join(str(run).split())
 
 
 def test_a_broken_rule_in_another_cluster_comes_first(replayed):
@@ -243,7 +244,7 @@ def test_a_panic_in_a_test_without_servers_is_quoted(replayed):
 
 
 def test_logs_without_raft_get_their_errors_quoted(replayed):
-    with pytest.raises(ReplayError, match=r"(?s)no line in shop\.log describes.*line 2: ERROR the disk is gone"):
+    with pytest.raises(ReplayError, match=r"(?s)no line in shop\.log describes.*! line 2  the disk is gone"):
         replayed(shop=["INFO ready", "ERROR the disk is gone"])
 
 

@@ -92,7 +92,10 @@ TROUBLE: dict[Kind, tuple[Partner, ...]] = {
     Kind.TRIES: _END_OF_ELECTION,
     Kind.UNANSWERED: (*_END_OF_ELECTION, Earlier((Kind.LEADS,), within_s=0)),  # equal times may be in any order
     Kind.TIMES_OUT: _END_OF_ELECTION,
-    Kind.BEHIND: (Later((Kind.LEADS, Kind.ELECTED)),),
+    Kind.BEHIND: (  # a request for a vote may arrive after the election
+        Later((Kind.LEADS, Kind.ELECTED)),
+        Earlier((Kind.LEADS, Kind.ELECTED), within_s=5, until=(Kind.TRIES,)),
+    ),
     Kind.LOST: (Later((Kind.ELECTED,)),),
     Kind.REPLACED: (  # some line about the old leader must go with a change of leader
         _WAS_REMOVED,
