@@ -11,11 +11,12 @@ from raft_lab.cli.output import say
 _EXAMPLES = """\
 examples:
   raft-lab lease 15 10 2
-  raft-lab lease 137/107/26 --release-on-cancel
-  raft-lab lease controller.log --leader-elect-lease-duration=1m
-  kubectl get lease kube-scheduler -n kube-system -o yaml | raft-lab lease --release-on-cancel
+  raft-lab lease 137/107/26 --release-on-cancel --request-timeout 53.5s --time-to-stop 0
+  raft-lab lease controller.log
+  kubectl get lease kube-scheduler -n kube-system -o yaml | raft-lab lease --renew-deadline 10 --retry-period 2
 
-The report marks the settings that it has to assume. The exit code is 2 if the input cannot be used, and otherwise 0."""
+If a verdict needs a setting that you have not passed, the report asks for it.
+The exit code is 2 if the input cannot be used, and otherwise 0."""
 _DURATIONS = {
     "lease-duration": "how long the other pods wait after the last renewal that they saw",
     "renew-deadline": "how long a leader tries to renew its lease",
@@ -32,10 +33,10 @@ def add_command(commands: Commands) -> None:
     """Declare the command and its arguments."""
     parser = commands.add_parser(
         "lease",
-        help="say which outages a Kubernetes leader survives, how long a takeover takes, and why a lease was lost",
+        help="say which outages a Kubernetes leader survives, how long a takeover takes, and what its log says",
         description=(
             "Say how long the API server may be away, how long a takeover takes, and when two pods can work at once.\n"
-            "For a controller's log, also say when and why it lost its lease."
+            "For a controller's log, quote the lines about its lease, and the errors near the loss."
         ),
         epilog=_EXAMPLES,
         formatter_class=argparse.RawDescriptionHelpFormatter,

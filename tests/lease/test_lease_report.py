@@ -1,7 +1,9 @@
 """`lease_report` takes durations, Leases and logs, and says which numbers it has assumed."""
 
 import json
+import re
 from datetime import timedelta
+from itertools import product
 
 import pytest
 
@@ -9,6 +11,7 @@ from raft_lab.kube import can_two_work, lease_report
 from raft_lab.kube.election.elector import BadConfig
 from raft_lab.kube.records import BadRecord
 from raft_lab.tools.lease.sources import Sources
+from raft_lab.tools.lease.verdicts import FAULTS
 
 DEPLOYMENT = """\
 kind: Deployment
@@ -74,10 +77,41 @@ def test_a_lease_has_only_one_of_the_three(seconds, durations):
 
 
 def test_the_report_marks_what_it_has_assumed():
-    text = words(lease_report(lease(15), retry_period="1s"))
-    assert text.startswith("LeaseDuration 15 s (from the Lease), RenewDeadline 10 s (assumed), RetryPeriod 1 s (given)")
+    text = words(lease_report(lease(15), renew_deadline=10, retry_period="1s"))
+    assert text.startswith("LeaseDuration 15 s (from the Lease), RenewDeadline 10 s (given), RetryPeriod 1 s (given)")
     assert "It has changed hands 412 times." in text
     assert "Assumed: ReleaseOnCancel is off, requests time out after 5 s and the work stops at once" in text
+
+
+@pytest.mark.parametrize("given", [lease(15), "15 10", "failed to renew lease shop/billing: EOF"])
+def test_without_all_durations_the_report_only_says_what_to_pass(given):
+    report = lease_report(given, release_on_cancel=True)
+
+    assert "`--retry-period`, `--request-timeout` and `--time-to-stop`." in words(report)
+    assert "<code>retry_period</code>" in report._repr_html_()
+    assert not re.search("too long|to spare|survive|takeover|Two pods", words(report) + report._repr_html_())
+
+
+def test_a_scheduler_is_not_reassured_until_its_last_setting_is_known():
+    known = {"request_timeout": 5, "time_to_stop": 0}
+    undecided = lease_report(15, 10, 2, **known)
+
+    assert not re.search("Never|to spare", words(undecided) + undecided._repr_html_())
+    assert "For a verdict, pass `--[no-]release-on-cancel`." in words(undecided)
+    assert "one network cut Yes" in words(lease_report(15, 10, 2, release_on_cancel=True, **known))
+    assert "one network cut Never" in words(lease_report(15, 10, 2, release_on_cancel=False, **known))
+
+
+@pytest.mark.parametrize("known", [{}, {"release_on_cancel": True}, {"time_to_stop": 4}, {"request_timeout": 5}])
+def test_a_verdict_holds_for_other_values_of_the_assumed_settings(known):
+    verdicts = re.findall(r"^  (\w.*?)  +(Yes|Never) ", str(lease_report(15, 10, 2, **known)), re.MULTILINE)
+    values = {"release_on_cancel": (False, True), "request_timeout": (0, 1), "time_to_stop": (0, 9)}
+    values |= {setting: (value,) for setting, value in known.items()}
+
+    assert verdicts
+    for (fault, verdict), chosen in product(verdicts, product(*values.values())):
+        answer = can_two_work(15, 10, 2, **dict(zip(values, chosen, strict=True)), **FAULTS[fault])
+        assert answer.possible is (verdict == "Yes")
 
 
 def test_a_given_duration_wins_and_the_other_one_is_named():
@@ -146,8 +180,8 @@ def test_the_usual_durations_get_three_answers():
     report = lease_report(15, 10, 2)
 
     assert report.outages == {"refuses": (8, 10), "stalls": (10, 12), "drops": (5, 7)}
-    assert "The leader survives any outage of the API server under 5 s, and none over 12 s." in words(report)
-    assert "A takeover takes 13 to 23.8 s, after a crash or an orderly stop." in words(report)
+    assert "If requests time out after 5 s, the leader survives any outage of the API server under 5 s" in words(report)
+    assert "A takeover takes 13 to 23.8 s after a crash." in words(report)
     assert {fault: answer.possible for fault, answer in report.overlaps.items()} == {
         "one network cut": False,
         "two network cuts": True,
@@ -170,11 +204,13 @@ def test_a_slow_shutdown_or_a_release_uses_up_the_three_spare_seconds(options, i
     ("time_to_stop", "margin"), [(0, "3 s to spare"), (3, "no time to spare"), (4, "1 s too long")]
 )
 def test_the_text_says_how_much_time_is_left(time_to_stop, margin):
-    assert margin in words(lease_report(15, 10, 2, time_to_stop=time_to_stop))
+    assert margin in words(
+        lease_report(15, 10, 2, release_on_cancel=False, request_timeout=5, time_to_stop=time_to_stop)
+    )
 
 
 def test_both_together_need_no_fault():
-    report = lease_report(release_on_cancel=True, time_to_stop=4)
+    report = lease_report(15, 10, 2, release_on_cancel=True, time_to_stop=4)
     assert report.after_stop == (0, 4.4)
     assert "Two pods can work at once after an orderly stop" in words(report)
 

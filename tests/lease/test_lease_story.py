@@ -1,15 +1,18 @@
-"""A controller's log says when a lease was lost, and the report gives only the reasons that its lines prove.
+"""A controller's log says when a lease was lost, and the report quotes its lines without naming a cause.
 
 The files in client_go_logs/ are from client-go 0.32.3, in `python -m benchmarks.client_go`. Their Lease was renamed.
 """
 
+import json
 from pathlib import Path
 
 import pytest
 
 from raft_lab.kube import lease_report
+from raft_lab.tools.lease.layout import as_text
 from raft_lab.tools.lease.sources import Sources
 from raft_lab.tools.lease.story import story_of
+from raft_lab.tools.lease.story_sections import story_sections
 
 LOGS = Path(__file__).with_name("client_go_logs")
 TOOK = "successfully acquired lease shop/billing"
@@ -27,38 +30,80 @@ def read(given, name=""):
     sources.read([given])
     settings, origins, _ = sources.settle()
     [found] = sources.logs
-    return story_of(found, settings.renew_deadline), settings, origins
+    return story_of(found), settings, origins
+
+
+def told(given, name=""):
+    """Return what a report says about a log, in one line."""
+    return " ".join(as_text(story_sections((read(given, name)[0],))).split())
 
 
 @pytest.mark.parametrize(
-    ("file", "when", "why"),
+    ("file", "when", "quoted"),
     [
-        ("refused", "Dec 27 00:00:53", "Just before, the connection to the API server was refused."),
-        ("stalled", "Dec 27 00:01:01", "Just before, a request to the API server timed out."),
-        ("late-reply", "Dec 27 00:00:21", "Another pod may have taken it."),
-        ("paused", "Dec 26 23:59:58", "do not show why."),  # its one error blames the rate limiter
+        ("refused", "Dec 27 00:00:53 (line 11)", "connection refused (3 such lines, up to line 8, Dec 27 00:00:51)"),
+        ("stalled", "Dec 27 00:01:01 (line 5)", "Client.Timeout exceeded while awaiting headers"),
+        ("late-reply", "Dec 27 00:00:21 (line 4)", '"billing": the object has been modified'),
+        ("paused", "Dec 26 23:59:58 (line 4)", "would exceed context deadline"),
+        ("cut-with-release", "Dec 26 23:59:40 (line 5)", "context deadline exceeded (2.0 s after line 5)"),
     ],
 )
-def test_real_logs_give_the_time_and_the_cause(file, when, why):
+def test_real_logs_give_the_time_and_the_errors(file, when, quoted):
     story, _, _ = read(LOGS / f"{file}.log")
-    assert story.summary.startswith(f"The program gave up renewing default/billing at {when}.")
-    assert why in story.summary
+    assert story.summary == f"The program gave up renewing default/billing at {when}."
     assert story.events[1].sentence == "It took default/billing."
+    assert quoted in told(LOGS / f"{file}.log")
 
 
-def test_the_rate_limiters_error_is_put_in_its_place():
-    assert "may only mean that the time had run out" in read(LOGS / "paused.log")[0].summary
+def test_throttling_is_quoted_with_its_longest_wait():
+    messages = [*(f"Waited for {wait} due to client-side throttling" for wait in ("2s", "1m1.52s", "900ms")), GAVE_UP]
+    lines = [{"level": "INFO", "time": "2026-04-12T09:31:12Z", "message": message} for message in messages]
+    text = told("\n".join(map(json.dumps, lines)))
+
+    assert "Waited for 2s due to client-side throttling (3 such lines" in text
+    assert "their longest wait is 61.5 s, in line 2" in text
+    assert '"}' not in text
 
 
-def test_a_failed_release_has_a_cause_and_a_delay():
-    sentence = read(LOGS / "cut-with-release.log")[0].events[-1].sentence
-    assert "timed out. That was 2.0 s after the loss" in sentence
+def test_an_error_in_unknown_words_survives_a_flood_and_an_old_one_is_left_out():
+    lines = [
+        "E0412 08:00:00.000000 1 till.go:9] the drawer is open",
+        "E0412 09:31:00.000000 1 till.go:9] the till is jammed",
+        *(f"W0412 09:31:05.000000 1 shelf.go:9] {'x' * length} is sold out" for length in range(1, 250)),
+        log(("09:31:11", "sold a hat"), ("09:31:12", GAVE_UP)),
+    ]
+    text = told("\n".join(lines))
+
+    assert "line 2, Apr 12 09:31:00 the till is jammed" in text
+    assert "drawer" not in text
+    assert "a hat" not in text
 
 
-def test_a_pod_on_standby_names_the_last_holder_that_it_saw():
-    held = "lock is held by billing-b and has not yet expired"
-    [event] = read(log(("09:31:10", held), ("09:32:40", held)))[0].events
-    assert (event.time, event.error) == ("Apr 12 09:32:40", f"line 2: {held}")
+def test_a_quotation_cannot_inject_html_or_control_characters():
+    report = lease_report(log(("09:31:10", f"{FAILED}<img src=x>\x1b[2J")))
+    assert "&lt;img" in report._repr_html_()
+    assert "\x1b" not in str(report)
+
+
+@pytest.mark.parametrize(("name", "found"), [("", {}), ("billing", {}), ("mail", {"request_timeout": "from the log"})])
+def test_the_settings_of_one_lease_are_not_those_of_another(name, found):
+    failed = 'Failed to update lock: Put "https://192.0.2.1/namespaces/shop/leases/mail?timeout=9s": EOF'
+    text = log(("07:00:18", TOOK), ("09:31:10", failed), ("09:31:12", "Failed to release lock: EOF"))
+    assert read(text, name)[2] == found
+
+
+def test_lines_that_disagree_give_no_setting():
+    lines = [
+        ("09:31:12", f'{FAILED}Get "https://192.0.2.1/x/leases/billing?timeout={limit}s": EOF') for limit in (3, 9)
+    ]
+    assert read(log(*lines))[2] == {}
+
+
+def test_a_pod_on_standby_names_each_holder_that_it_saw():
+    held = "lock is held by billing-{} and has not yet expired".format
+    first, second = read(log(("09:31:10", held(1)), ("09:32:40", held(1)), ("09:33:00", held(2))))[0].events
+    assert first.calculation == "2 such lines, up to line 2, Apr 12 09:32:40"
+    assert (second.time, second.error) == ("Apr 12 09:33:00", f"line 3: {held(2)}")
 
 
 def test_a_real_log_shows_the_request_timeout_and_release_on_cancel():
@@ -77,39 +122,44 @@ def test_the_url_of_a_request_shows_its_timeout(query, timeout, lease):
 
 
 def test_a_url_without_a_timeout_is_only_a_hint():
-    report = lease_report(log(("09:31:12", f'{FAILED}Get "https://192.0.2.1/x/leases/billing": EOF')))
+    report = lease_report(log(("09:31:12", f'{FAILED}Get "https://192.0.2.1/x/leases/billing": EOF')), "15 10 2")
 
     assert report.origins["request_timeout"] == "assumed"
-    assert "If requests have no timeout, one network cut is enough" in str(report)
+    assert "If requests have no timeout, even a brief outage" in str(report)
     assert report.overlaps["one cut, with the usual timeout"].possible is False
 
 
 @pytest.mark.parametrize(
-    ("error", "cause"),
+    ("error", "meaning"),
     [
-        ('failed calling webhook "policy": dial tcp 192.0.2.4:443: connect: connection refused', "admission webhook"),
-        ("dial tcp: lookup api on 192.0.2.53:53: read: connection refused", "could not look up"),
-        ("proxyconnect tcp: dial tcp 192.0.2.8:3128: connect: connection refused", "its proxy"),
-        ("rpc error: code = Unavailable desc = connection refused", "internal error"),
+        ('failed calling webhook "policy": dial tcp 192.0.2.4:443: connect: connection refused', "asks before"),
+        ("dial tcp: lookup api on 192.0.2.53:53: read: connection refused", "DNS"),
+        ("proxyconnect tcp: dial tcp 192.0.2.8:3128: connect: connection refused", "a proxy"),
+        ("rpc error: code = Unavailable desc = connection refused", "gRPC"),
+        ('leases "billing" already exists', "whose name was taken"),
         ("forbidden: unable to create new content in namespace shop because it is being terminated", "being deleted"),
     ],
 )
-def test_an_error_that_quotes_another_one_names_the_right_cause(error, cause):
-    assert cause in read(log(("09:31:10", FAILED + error), ("09:31:12", GAVE_UP)))[0].summary
+def test_an_error_that_quotes_another_one_gets_only_its_own_note(error, meaning):
+    text = told(log(("09:31:10", FAILED + error), ("09:31:12", GAVE_UP)))
+    assert meaning in text
+    assert "nothing listens" not in text
 
 
 @pytest.mark.parametrize(
     "prefix", ["[pod/{}/manager] ", "{} manager ", "shop {} manager ", "{}  | ", "Apr 12 09:31:12 {} k3s[81]: "]
 )
-def test_the_lines_of_another_pod_are_not_the_cause(prefix):
+def test_the_lines_of_another_pod_are_kept_apart(prefix):
     lines = [
         prefix.format("billing-b") + log(("09:31:10", "lock is held by billing-a and has not yet expired")),
         prefix.format("billing-a") + log(("09:31:12", GAVE_UP)),
+        prefix.format("billing-c") + log(("09:31:12", "Waited for 9s due to client-side throttling")),
     ]
     report = lease_report("\n".join(lines))
 
-    assert str(report).startswith("billing-a: The program gave up renewing")
-    assert "do not show why" in report.stories[1].summary
+    assert str(report).startswith("billing-a")
+    assert [[event.number for event in story.events] for story in report.stories] == [[1], [2]]
+    assert "throttling" not in str(report)
 
 
 def test_a_url_that_was_cut_off_shows_nothing():
@@ -125,22 +175,17 @@ def test_the_lease_of_a_token_is_not_that_of_the_election():
     assert read(log(("07:00:00", "renewed a token, lease_duration=3600"), ("07:00:18", TOOK)))[2] == {}
 
 
-def test_an_old_error_is_not_the_cause():
-    story, _, _ = read(log(("07:00:18", TOOK), ("08:00:00", f"{FAILED}Unauthorized"), ("09:31:12", GAVE_UP)))
-    assert "do not show why" in story.summary
-    assert "did not accept the pod's credentials" in story.events[1].sentence
-
-
-def test_the_error_of_another_lease_is_not_the_cause():
+def test_the_error_of_another_lease_is_kept_apart():
     text = log(("09:31:10", "error retrieving resource lock shop/mail: Unauthorized"), ("09:31:12", GAVE_UP))
-    assert "do not show why" in read(text)[0].summary
+    assert "Lines about shop/mail: line 1," in told(text)
+    assert "Unauthorized" not in told(text, name="billing")
     assert [event.number for event in read(text, name="billing")[0].events] == [2]
 
 
 def test_a_log_of_k3s_points_to_the_lines_of_etcd():
     of_etcd = '{"level":"warn","caller":"etcdserver/util.go:170","msg":"apply request took too long"}'
     coverage = read(f"{of_etcd}\n{log(('09:31:12', GAVE_UP))}")[0].coverage
-    assert "1 of 2" in coverage
+    assert "Read 2 lines in the text, and used 1" in coverage
     assert "raft-lab replay" in coverage
 
 
@@ -148,38 +193,32 @@ def test_a_log_with_the_newest_line_first_tells_the_same_story():
     text = (LOGS / "refused.log").read_text(encoding="utf-8")
     story, upside_down = read(text)[0], read("\n".join(reversed(text.splitlines())))[0]
 
-    assert upside_down.summary == story.summary
+    assert upside_down.summary == story.summary.replace("line 11", "line 1")
     assert [event.sentence for event in upside_down.events] == [event.sentence for event in story.events]
     assert "from the bottom up" in upside_down.coverage
 
 
-def test_a_pod_that_never_leads_learns_why():
+def test_a_pod_that_never_leads_sees_its_error():
     denied = f'{FAILED}leases.coordination.k8s.io "billing" is forbidden: User "shop" cannot get resource "leases"'
-    assert read(log(("07:00:01", denied)))[0].summary.endswith("But the pod lacked permission.")
+    assert denied in told(log(("07:00:01", denied)))
 
 
 def test_a_log_without_a_loss_points_to_the_earlier_one():
     assert "kubectl logs --previous" in str(lease_report(log(("07:00:18", TOOK))))
 
 
-def test_words_in_a_stack_trace_are_no_cause():
+def test_words_in_a_stack_trace_are_not_quoted():
     error = f'{{"msg":"{FAILED}strange","stacktrace":"wait.PollUntilContextTimeout"}}'
-    assert read(f"{error}\n{GAVE_UP}")[0].summary.endswith("in line 2. Just before, a request failed.")
-
-
-def test_a_verbose_log_proves_a_takeover():
-    held = "lock is held by billing-b and has not yet expired"
-    assert read(log(("09:31:10", held), ("09:31:12", GAVE_UP)))[0].summary.endswith("Another pod had taken it.")
+    assert "PollUntil" not in told(f"{error}\n{GAVE_UP}")
 
 
 def test_a_stop_is_no_loss_and_the_programs_own_words_prove_none():
     canceled = "failed to renew lease shop/billing: context canceled"
     stopped, _, _ = read(log(("07:00:18", TOOK), ("09:31:12", canceled), ("09:31:12", "leader election lost")))
-    reported, _, _ = read(log(("07:00:18", TOOK), ("09:31:12", "leader election lost")))
+    reported = told(log(("07:00:18", TOOK), ("09:31:12", "leader election lost")))
 
-    assert "told to stop" in stopped.events[-1].sentence
-    assert "told to stop" in stopped.summary
-    assert "also write this when they are asked to stop" in reported.summary
+    assert not stopped.has_loss
+    assert "even in an orderly stop" in reported
 
 
 def test_a_report_counts_each_loss_once_and_names_what_it_leaves_out(tmp_path):
@@ -189,7 +228,7 @@ def test_a_report_counts_each_loss_once_and_names_what_it_leaves_out(tmp_path):
     (tmp_path / "empty.log").touch()
     text = " ".join(str(lease_report(tmp_path)).split())
 
-    assert text.startswith("The log shows 7 losses.")
-    assert "the last 6 of 14 events" in text
+    assert "(line 20, the last of 7 such lines)" in text
+    assert "Not shown: 13 more quotations" in text
     assert "no lines about leader election in other.log" in text
     assert "Not read: empty.log" in text

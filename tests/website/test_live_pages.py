@@ -139,4 +139,4 @@ def test_a_reader_pastes_a_lease_in_yaml_and_gets_a_report_without_the_third_pac
     lease = "kind: Lease\nspec:\n  holderIdentity: pod-a\n  leaseDurationSeconds: 137"
     bench.field.fill(bench.field.input_value().replace('"15s 10s 2s"', f'"""\n{lease}\n"""'))
     bench.run()
-    expect(bench.outputs).to_contain_text("OpenShift's defaults")
+    expect(bench.outputs).to_contain_text("The holder of the lease is pod-a")

@@ -1,8 +1,11 @@
 """The report for someone who lost a lease.
 
-`sources` collects what the user gave, with the help of `texts`, `durations`, `configuration` and `guesses`. `story`
-reads a log, `figures` computes outages and takeovers, `report` adds the answers of `can_two_work`, and `layout` prints
-it all.
+`sources` collects what the user gave, with the help of `texts`, `durations`, `configuration` and `guesses`. For a log,
+`pod_logs` finds each pod's lines, `quoting` takes out their words, `story` counts them, `story_sections` chooses what
+to show, and `notes` explains it.
+
+For the settings, `figures` computes outages and takeovers, `report` adds the answers of `can_two_work`, and `verdicts`
+says which of them hold without assumptions. `layout` prints it all.
 """
 
 import lazy_loader

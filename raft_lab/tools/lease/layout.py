@@ -27,12 +27,26 @@ class Bar(NamedTuple):
 
 
 class Row(NamedTuple):
-    """A sentence with a label before it. It may have a verdict, and quote a line of a log."""
+    """A sentence with a label before it. It may have a verdict."""
 
     label: str
     sentence: str
     verdict: str = ""
-    quote: str = ""
+
+
+class Quotation(NamedTuple):
+    """The words of a log with their line and time, and a calculation from them, or ""."""
+
+    place: str
+    words: str
+    calculation: str
+
+
+class Quotations(NamedTuple):
+    """Quotations that belong together. The title may be empty."""
+
+    title: str
+    lines: tuple[Quotation, ...]
 
 
 class Section(NamedTuple):
@@ -46,6 +60,7 @@ class Section(NamedTuple):
     bars: tuple[Bar, ...] = ()
     table: tuple[tuple[str, ...], ...] = ()
     rows: tuple[Row, ...] = ()
+    quotations: tuple[Quotations, ...] = ()
     notes: tuple[str, ...] = ()
 
 
@@ -61,18 +76,34 @@ def as_text(sections: list[Section]) -> str:
     """Return the sections as paragraphs."""
     paragraphs = []
     for section in sections:
-        cells = list(section.table)
-        for row in section.rows:
-            cells.append((row.label, row.verdict, row.sentence))
-            if row.quote:
-                cells.append(("", "", row.quote))
+        cells = [*section.table, *((row.label, row.verdict, row.sentence) for row in section.rows)]
         lines = _wrapped("", section.heading)
-        lines += [line for sentence in section.sentences for line in _wrapped("  ", sentence)]
+        indent = "  " if section.heading else ""
+        lines += [line for sentence in section.sentences for line in _wrapped(indent, sentence)]
         lines += [line for bar in section.bars for line in _wrapped("  ", bar.caption)]
         lines += _aligned(cells)
+        lines += _quoted_lines(section.quotations)
         lines += [line for note in section.notes for line in _wrapped("  ", note)]
         paragraphs.append("\n".join(lines))
     return "\n\n".join(paragraphs)
+
+
+def _quoted_lines(groups: tuple[Quotations, ...]) -> list[str]:
+    width = _width_of_places(groups)
+    lines = []
+    for title, quotations in groups:
+        if title:
+            lines += _wrapped("  ", f"{title}:")
+        for place, words, calculation in quotations:
+            beginning = f"    {place.ljust(width)}  "
+            lines += _wrapped(beginning, words)
+            if calculation:
+                lines += _wrapped(" " * len(beginning), f"({calculation})")
+    return lines
+
+
+def _width_of_places(groups: tuple[Quotations, ...]) -> int:
+    return max((len(line.place) for group in groups for line in group.lines), default=0)
 
 
 def _aligned(rows: list[tuple[str, ...]]) -> list[str]:
@@ -99,6 +130,8 @@ _FRAME = (
 )
 _TABLE = "border-collapse:collapse;table-layout:auto;width:auto;margin:2px 0 0;font-size:13px;color:inherit;border:none"
 _CELL = "text-align:left;padding:0 20px 0 0;border:none;line-height:1.4;font-weight:400"
+_ROW = "display:flex;flex-wrap:wrap;align-items:baseline;column-gap:10px;margin:3px 0"
+_LAST_COLUMN = "flex:1 1 280px;min-width:0"
 _SMALL = "font-size:12px;opacity:0.8"
 _VERDICT = "box-sizing:border-box;flex:none;min-width:56px;padding:0 6px;border-radius:9px;text-align:center"
 _STRETCH = (
@@ -118,7 +151,7 @@ _ACTIVITIES = {
     "stopping": _PURPLE,
     "in which one takes over": f"{_GREEN};border-style:dashed",
 }
-_VERDICTS = {"Yes": f"{_VERMILION};font-weight:700", "Never": _GREEN, "Unknown": _GREY}
+_VERDICTS = {"Yes": f"{_VERMILION};font-weight:700", "Never": _GREEN, "Unknown": _GREY, "Open": _GREY}
 
 
 def as_html(sections: list[Section]) -> str:
@@ -131,6 +164,7 @@ def as_html(sections: list[Section]) -> str:
             _picture(section.bars),
             _table(section.table),
             _rows(section.rows),
+            _quotations(section.quotations),
             *(_div(_SMALL, _escaped(note)) for note in section.notes),
         ]
         parts.append(_div(f"padding:8px 0;border-top:{_LINE if parts else 'none'}", "".join(content)))
@@ -162,10 +196,22 @@ def _rows(rows: tuple[Row, ...]) -> str:
     for row in rows:
         verdict = _div(f"{_VERDICT};{_VERDICTS[row.verdict]}", row.verdict) if row.verdict else ""
         label = _div(f"flex:none;width:{label_width}ch;max-width:75%", _escaped(row.label)) if label_width else ""
-        quote = _div(f"{_SMALL};font-family:monospace", escape(row.quote)) if row.quote else ""
-        sentence = _div("flex:1 1 280px;min-width:0", _escaped(row.sentence) + quote)
-        style = "display:flex;flex-wrap:wrap;align-items:baseline;column-gap:10px;margin:3px 0"
-        parts.append(_div(style, verdict + label + sentence))
+        sentence = _div(_LAST_COLUMN, _escaped(row.sentence))
+        parts.append(_div(_ROW, verdict + label + sentence))
+    return "".join(parts)
+
+
+def _quotations(groups: tuple[Quotations, ...]) -> str:
+    """Return the quotations. Only the log's own words are in a typewriter font."""
+    place_style = f"{_SMALL};flex:none;width:{_width_of_places(groups)}ch;max-width:100%"
+    parts = []
+    for title, quotations in groups:
+        if title:
+            parts.append(_div("font-weight:600;margin-top:6px", escape(title)))
+        for place, words, calculation in quotations:
+            quote = _div("font-size:12px;font-family:monospace", escape(words)) + _div(_SMALL, _escaped(calculation))
+            quote = _div(f"{_LAST_COLUMN};border-left:{_LINE};padding-left:8px", quote)
+            parts.append(_div(_ROW, _div(place_style, escape(place)) + quote))
     return "".join(parts)
 
 

@@ -16,12 +16,17 @@ from raft_lab.kube.records import BadRecord
 from raft_lab.tools.lease.configuration import configuration_in, logged_in
 from raft_lab.tools.lease.durations import NAMES, listed_in, seconds_of, written
 from raft_lab.tools.lease.guesses import completed
-from raft_lab.tools.lease.story import ElectorLog, Numbered, split_by_pod
+from raft_lab.tools.lease.pod_logs import ElectorLog, Numbered, split_by_pod
 from raft_lab.tools.lease.texts import PASTED, texts_in
 from raft_lab.tools.replay.files.logs import Log
-from raft_lab.tools.replay.readers.lease_lines import Kind, lease_line
+from raft_lab.tools.replay.readers.lease_lines import Kind, lease_line, writer_of
 
-_CALLED = NAMES | {"release_on_cancel": "ReleaseOnCancel", "request_timeout": "the request timeout"}
+CALLED = NAMES | {
+    "release_on_cancel": "ReleaseOnCancel",
+    "request_timeout": "the request timeout",
+    "time_to_stop": "the time to stop",
+}
+"""The six settings that matter, as fields of `Settings` and in words."""
 _MAX_NAMES = 8  # of Leases in a message
 _URL_OF_A_LOCK = re.compile(r'https?://\S{1,700}?/(?:leases|endpoints|configmaps)/[a-z0-9.-]+(\?[\w=&.]*)?(?:"|: )')
 
@@ -69,6 +74,7 @@ class Sources:
         self._add_listed(listed)
         if self.locks:
             self._use_locks()
+        self._drop_ambiguous()
 
     def add(self, setting: str, value: object, origin: Origin) -> None:
         """Note a value for a field of `Settings`."""
@@ -92,7 +98,7 @@ class Sources:
                 f"{_shown(other)} ({where})" for where, other in found if other != value and where is not Origin.ASSUMED
             ]
             if others:
-                self.remarks.append(f"This report uses {_shown(value)} for {_CALLED[setting]}, not {names(others)}.")
+                self.remarks.append(f"This report uses {_shown(value)} for {CALLED[setting]}, not {names(others)}.")
         logged_timeout = chosen["request_timeout"] if origins.get("request_timeout") is Origin.LOG else 0
         durations, source = completed(chosen, logged_timeout)
         return Settings(**(chosen | durations)), origins, source
@@ -121,7 +127,7 @@ class Sources:
     def _read_text(self, log: Log) -> bool:
         """Read a log, a manifest, flags or Kubernetes objects. Return whether anything in it matters."""
         lines: list[Numbered] = []
-        named: dict[tuple[str, float], None] = {}
+        named: dict[tuple[str, str, float], None] = {}
         beginning: list[str] = []
         length = line_count = 0
         has_lines_of_etcd = False
@@ -130,7 +136,7 @@ class Sources:
                 lines.append(Numbered(number, line))
             line_count += 1
             has_lines_of_etcd = has_lines_of_etcd or "etcdserver/" in text  # the folder of etcd's source files
-            named |= dict.fromkeys(logged_in(text))
+            named |= dict.fromkeys((writer_of(text), *setting) for setting in logged_in(text))
             if length <= MAX_TEXT_CHARS:
                 beginning.append(text.rstrip("\r\n"))
                 length += len(text)
@@ -142,9 +148,12 @@ class Sources:
         if not lines:
             return self._read_parts(log.name, parts_in(whole))
 
-        for setting, seconds in named:
-            self.add(setting, seconds, Origin.LOG)
-        self._read_log(ElectorLog(log.name, lines, line_count, has_lines_of_etcd))
+        leases = frozenset(line.lease for _, line in lines if line.lease)
+        writers = {line.writer for _, line in lines}
+        for writer, setting, seconds in named:
+            if writer in writers and len(leases) <= 1:  # a flag does not say which lease it is for
+                self.add(setting, seconds, Origin.LOG)
+        self._read_log(ElectorLog(log.name, lines, line_count, has_lines_of_etcd, leases), log)
         if re.search(r"holderIdentity|Holder Identity", whole):  # a Lease was pasted beside the log
             with suppress(BadRecord):  # or the log only quotes one
                 self.locks += locks_among(parts_in(whole))
@@ -159,7 +168,7 @@ class Sources:
             if parts.damaged or not (values or unreadable):  # a Deployment is no Lease, but it may have flags
                 raise
             locks = []
-        for setting, called in _CALLED.items():
+        for setting, called in CALLED.items():
             different = [_shown(value) for of, value in values if of == setting]
             if len(different) > 1:
                 raise BadRecord(f"{name} sets {called} to {_some(different)}. Pass only the settings of one program")
@@ -176,17 +185,39 @@ class Sources:
             self.remarks.append(f"In {name}, --leader-elect is false. This report applies only if you switch it on.")
         return bool(values or locks or has_election_off)
 
-    def _read_log(self, log: ElectorLog) -> None:
+    def _read_log(self, log: ElectorLog, file: Log) -> None:
         lines = log.lines
         chosen = [numbered for numbered in lines if not numbered.line.lease or self._is_chosen(numbered.line.lease)]
-        leases = sorted({line.lease for _, line in lines} - {""})
+        leases = sorted(log.leases)
         if leases and not any(map(self._is_chosen, leases)):
             raise BadRecord(f"{log.name} does not mention the lease {self.name!r}, only {_some(leases)}")
-        self.logs += split_by_pod(log._replace(lines=chosen))
+        self.logs += split_by_pod(log._replace(lines=chosen), file)
         for _, line in chosen:
+            if not line.lease and len(leases) > 1:
+                continue
             if line.kind is Kind.RELEASE_FAILED:
                 self.add("release_on_cancel", True, Origin.LOG)
             self._read_timeout(line.detail)
+
+    def _drop_ambiguous(self) -> None:
+        """Forget the settings that may be those of another lease, and those about which the logs disagree."""
+        named = {lease for log in self.logs for lease in log.leases if self._is_chosen(lease)}
+        named |= {lock.name for lock in self.locks if "/" in lock.name and self._is_chosen(lock.name)}
+        has_several_leases = bool(self.logs) and len(named) > 1
+        if has_several_leases:
+            self.remarks.append(
+                f"The input names {_some(sorted(named))}. "
+                "To read the settings of one, choose it with `--name` (`name` in Python)."
+            )
+        for setting, found in list(self.values.items()):
+            logged = [_shown(value) for origin, value in found if origin is Origin.LOG]
+            if has_several_leases:
+                found[:] = [(origin, value) for origin, value in found if origin is Origin.GIVEN]
+            elif len(logged) > 1:
+                found[:] = [(origin, value) for origin, value in found if origin is not Origin.LOG]
+                self.remarks.append(f"The lines have different values for {CALLED[setting]}: {_some(logged)}.")
+            if not found:
+                del self.values[setting]
 
     def _read_timeout(self, error: str) -> None:
         """Note the timeout that client-go has put into a request's URL.
@@ -261,5 +292,5 @@ def _described(lock: PastedLock) -> str:
         how_often = "once" if record.leader_transitions == 1 else f"{record.leader_transitions:,} times"
         sentence += f". It has changed hands {how_often}"
     if record.strategy:
-        sentence += ". The API server coordinates this election, so its figures may differ from those below"
+        sentence += ". The API server coordinates this election, so its figures may differ from this report's"
     return f"{sentence}."

@@ -25,6 +25,11 @@ class Kind(Enum):
     GAVE_UP = auto()
     REPORTED_LOSS = auto()  # the program's own words. Many programs also write them when they are asked to stop.
 
+    @property
+    def is_loss(self) -> bool:
+        """Whether the line says that the program no longer tries to keep its lease."""
+        return self in (Kind.GAVE_UP, Kind.REPORTED_LOSS)
+
 
 class LeaseLine(NamedTuple):
     """A line about a lease.
@@ -36,6 +41,7 @@ class LeaseLine(NamedTuple):
         time: the line's time as it was written, without fractions of a second; "" if it has none.
         time_us: that time, to compare it with the times of similar lines.
         writer: the pod or container that a tool has named in the line, or "".
+        text: the line as it was written.
     """
 
     kind: Kind
@@ -44,6 +50,7 @@ class LeaseLine(NamedTuple):
     time: str
     time_us: int | None
     writer: str
+    text: str
 
 
 _WORDINGS = {
@@ -78,16 +85,17 @@ _WRITER = re.compile(
     r"^\[pod/([\w.-]+)/[\w.-]+\] "  # kubectl logs --prefix
     r"|^([\w.-]+) +\| "  # Docker Compose
     r"|^(?:[a-z][a-z0-9-]* )?([a-z][a-z0-9.]*-[a-z0-9.-]+) [a-z][a-z0-9-]* (?=[IWEF]\d{4} |\d{4}-|\{)"  # stern
-    r"|^(?:[A-Z][a-z]{2} +\d\d? [\d:.]+|\d{4}-\S+) ([\w.-]+) [\w.-]+\[\d+\]: "  # the journal names the host
+    r"|^(?:[A-Z][a-z]{2} +\d\d? [\d:.]+|\d{4}-\S+) ([\w.-]+) ([\w.-]+)\[\d+\]: "  # the journal
 )
+_WRITER_IN_JSON = re.compile(r'"(?:pod_name|_HOSTNAME)": ?"([\w.-]+)"')  # a field "pod" may name any pod
 _COLOUR = re.compile(r"\x1b\[[\d;]*m")
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 _MAX_LINE_CHARS = 4000  # characters of a line that are read. What follows is a stack trace.
 
 
-def lease_line(text: str) -> LeaseLine | None:
+def lease_line(written: str) -> LeaseLine | None:
     """Return what a line says about a lease, or None if it is not from a leader election in Kubernetes."""
-    text = text[:_MAX_LINE_CHARS].replace("\xa0", " ")  # web pages and chats use such spaces
+    text = written[:_MAX_LINE_CHARS].replace("\xa0", " ")  # web pages and chats use such spaces
     lowered = text.lower()
     if not ("lease" in lowered or "lock" in lowered or "election lost" in lowered):  # much faster than the pattern
         return None
@@ -102,17 +110,28 @@ def lease_line(text: str) -> LeaseLine | None:
     named = named or _NAME_IN_URL.search(text)
     lease = "/".join(named.groups()).rstrip(".") if named else ""
     detail = text[wording.start() :].partition('"stacktrace"')[0].strip()
-    return LeaseLine(Kind[str(wording.lastgroup)], lease, detail, *_time_in(text), _writer_of(text))
+    return LeaseLine(Kind[str(wording.lastgroup)], lease, detail, *time_in(written), writer_of(written), written)
 
 
-def _writer_of(text: str) -> str:
-    found = _WRITER.match(text)
-    return next(filter(None, found.groups())) if found else ""
+def writer_of(text: str) -> str:
+    """Return the pod or container that a tool has named in a line, or the journal's host and program, or ""."""
+    text = _beginning_of(text)
+    found = _WRITER.match(text) or _WRITER_IN_JSON.search(text)
+    return " ".join(filter(None, found.groups())) if found else ""
 
 
-def _time_in(text: str) -> tuple[str, int | None]:
+def without_writer(text: str) -> str:
+    """Return a line without its colours, and without the prefix that names its writer."""
+    return _WRITER.sub("", _COLOUR.sub("", text))
+
+
+def _beginning_of(text: str) -> str:
+    return _COLOUR.sub("", text[:_MAX_LINE_CHARS]).replace("\xa0", " ").replace('\\"', '"')
+
+
+def time_in(text: str) -> tuple[str, int | None]:
     """Return the first time in a line, for people and for comparisons."""
-    found = _TIME.search(text)
+    found = _TIME.search(_beginning_of(text))
     if found is None:
         return "", None
     if found["number"]:

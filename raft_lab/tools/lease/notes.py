@@ -1,0 +1,60 @@
+"""Explain the words of a quotation. A note says what they mean in general, and never what happened to this pod."""
+
+import re
+from collections.abc import Iterable
+
+_MAX_NOTES = 4
+_NAMES = re.compile(r'https?://[^\s"]*|[\w.-]+/[\w.-]+')  # a URL or the name of a lease may contain any word
+_NOTES = {
+    r"client-side throttling|Throttling request": (
+        "means that the program's own rate limiter (QPS and Burst) delayed a request. "
+        "If the elector shares that limiter, its renewals wait in the same queue."
+    ),
+    r"rate limiter Wait|rate: Wait": (
+        "means that the client did not send a request: its rate limiter had a queue, or the request had no time left."
+    ),
+    r"context canceled": "means that the program itself called off the work, for example because it was shutting down.",
+    # These errors quote another connection's error, so they come before the patterns for connections.
+    r"failed calling webhook|admission webhook": (
+        "refers to a service that the API server asks before it accepts a write."
+    ),
+    r"dial tcp: lookup|no such host": "means that a name could not be looked up in DNS.",
+    r"proxyconnect": "refers to the connection to a proxy, such as the one in HTTPS_PROXY.",
+    r"etcdserver(?=: )": "marks an error of etcd, the API server's store. `raft-lab replay` reads etcd's logs.",
+    r"rpc error": "marks the error of a gRPC call, such as one from the API server to its store.",
+    r"is being terminated": "means that a namespace is being deleted.",
+    r"connection refused|actively refused": (
+        "means that nothing listens at that address, or that a firewall rejects the connection."
+    ),
+    r"no route to host|network is unreachable": "means that the network could not deliver packets to that address.",
+    r"is forbidden": "means that the API server answered, and denied the request. The words after it say why.",
+    r"Unauthorized|provide credentials": "means that the server answered, and did not accept the credentials.",
+    r"x509(?=: )": "marks a problem with a certificate. The words after it say which.",
+    r"[Tt]oo many requests": "means that the server answered, and asked the client to slow down.",
+    r"the object has been modified": (
+        "means that a write was based on an old version. "
+        "The newer version can be from another client, or from this client's own earlier request."
+    ),
+    r"already exists": "means that a client tried to create an object whose name was taken.",
+    r"connection (?:lost|reset)|broken pipe|GOAWAY": "means that an open connection ended.",
+    r"context deadline exceeded|Client\.Timeout|TLS handshake timeout|timed out waiting for the condition": (
+        "means that a time limit ran out. These words do not say what used up the time."
+    ),
+    r"[Ll]eader ?election lost": "is what many programs write whenever their elector ends, even in an orderly stop.",
+}
+"""The first pattern that matches a quotation chooses its note, which begins with the matching words."""
+
+
+def notes_for(quotes: Iterable[str]) -> tuple[str, ...]:
+    """Return the most specific notes for some quotations, each only once."""
+    words_for: dict[str, str] = {}
+    for quote in quotes:
+        without_names = _NAMES.sub("…", quote)
+        for pattern in _NOTES:
+            if found := re.search(pattern, without_names):
+                words_for.setdefault(pattern, found[0])
+                break
+    notes = [
+        f'In general, "{words_for[pattern]}" {meaning}' for pattern, meaning in _NOTES.items() if pattern in words_for
+    ]
+    return tuple(notes[:_MAX_NOTES])

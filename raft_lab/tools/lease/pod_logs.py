@@ -1,0 +1,178 @@
+"""Split a log by pod, and find the other lines that each pod wrote near the loss of a lease.
+
+The log is read a second time for those lines, so that only a few of them have to be kept.
+"""
+
+import re
+from collections import defaultdict
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from raft_lab.kube.election.elector import SECOND
+from raft_lab.tools.lease.durations import seconds_of
+from raft_lab.tools.lease.quoting import Message, message_of
+from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.files.logs import Log
+from raft_lab.tools.replay.readers.lease_lines import Kind, LeaseLine, lease_line, time_in, writer_of
+
+MAX_DISTANCE_S = 120
+MAX_DISTANCE_LINES = 20
+"""A line is near a loss if it is within either distance. Lines may have no time, or a time in another zone."""
+_MAX_WORDINGS = 200  # of one pod's nearby lines, for each rank
+_MAX_LOSSES = 20  # of one pod, near which lines are collected
+_HALF_A_YEAR_US = 183 * 86_400 * SECOND
+
+_THROTTLING = re.compile(r"throttl|rate.?limit|too many requests|\bWaited (?:for \d|before sending)", re.IGNORECASE)
+_TELLING = re.compile(
+    r"\blead(?:er|ing)|\bleases?\b|signal|SIGTERM|shut(?:ting )?down|terminat"
+    r"|timed out|deadline exceeded|took too long|\bslow\b|\bfailed\b|\bunable\b|connection (?:lost|refused|reset)",
+    re.IGNORECASE,
+)
+"""Words that make a line worth quoting even at the level info."""
+_WAIT = re.compile(r'(?:Waited for |request took |\bdelay"?[=:] ?"?)(\d[\d.hms]*s)\b')
+
+
+class Numbered(NamedTuple):
+    """A line about a lease, with its number in the file."""
+
+    number: int
+    line: LeaseLine
+
+
+@dataclass
+class Similar:
+    """Lines of one pod with the same wording.
+
+    Attributes:
+        number: the number of the first one.
+        time: its time, or "".
+        message: its words.
+        count: how many lines were added.
+        last: the number and the time of the last one.
+        longest_wait: the longest wait that one of them reports, in seconds, and that line's number.
+    """
+
+    number: int
+    time: str
+    message: Message
+    count: int = 0
+    last: tuple[int, str] = (0, "")
+    longest_wait: tuple[float, int] = (0, 0)
+
+    def add(self, number: int, time: str, text: str) -> None:
+        """Count a line, which may be the first one."""
+        self.count += 1
+        self.last = (number, time)
+        if wait := _WAIT.search(text):
+            with suppress(ValueError):  # the line is damaged
+                self.longest_wait = max(self.longest_wait, (seconds_of(wait[1]), number))
+
+
+class ElectorLog(NamedTuple):
+    """What a log, or one pod in it, says about leases.
+
+    Attributes:
+        name: the name of the log.
+        lines: the elector's lines. `split_by_pod` puts the oldest first.
+        length: how many lines the log has in all.
+        has_lines_of_etcd: whether some of those are from etcd.
+        leases: all leases that the elector's lines name, even those that the user has not chosen.
+        pod: whose lines these are, if the log names several pods.
+        nearby: the pod's other lines that are worth quoting, the most telling ones first.
+    """
+
+    name: str
+    lines: list[Numbered]
+    length: int
+    has_lines_of_etcd: bool
+    leases: frozenset[str]
+    pod: str = ""
+    nearby: tuple[Similar, ...] = ()
+
+
+def split_by_pod(whole: ElectorLog, file: Log) -> list[ElectorLog]:
+    """Return a log for each pod that the lines name. What one pod sees says nothing about another pod's requests."""
+    lines_of: dict[str, list[Numbered]] = defaultdict(list)
+    for numbered in whole.lines:
+        lines_of[numbered.line.writer].append(numbered)
+    for lines in filter(_is_newest_first, lines_of.values()):
+        lines.reverse()
+
+    surroundings = {pod: _Surroundings(lines) for pod, lines in lines_of.items()}
+    has_several_pods = len(lines_of) > 1
+    for number, text in file.lines():
+        pod = writer_of(text)
+        if pod in surroundings:
+            surroundings[pod].add(number, text)
+        elif pod:
+            has_several_pods = True
+
+    logs = []
+    for pod, lines in lines_of.items():
+        called = (pod or "an unnamed pod") if has_several_pods else ""
+        logs.append(whole._replace(lines=lines, pod=called, nearby=surroundings[pod].ranked()))
+    return logs
+
+
+def _is_newest_first(lines: list[Numbered]) -> bool:
+    """Return whether the times only fall. The program's own lines do not count, since they may have another format."""
+    times_us = [line.time_us for _, line in lines if line.time_us is not None and line.kind is not Kind.REPORTED_LOSS]
+    if len(times_us) < 2 or times_us != sorted(times_us, reverse=True):
+        return False
+    return 0 < times_us[0] - times_us[-1] < _HALF_A_YEAR_US  # klog writes no year, so its times also fall at New Year
+
+
+class _Surroundings:
+    """Collects one pod's lines near the last loss of each lease, or else near the elector's last line."""
+
+    def __init__(self, lines: list[Numbered]) -> None:
+        last_losses = {numbered.line.lease: numbered for numbered in lines if numbered.line.kind.is_loss}
+        self._losses = list(last_losses.values())[-_MAX_LOSSES:] or lines[-1:]
+        numbers = [loss.number for loss in self._losses]
+        self._first_number, self._last_number = min(numbers), max(numbers)
+        self._by_rank: dict[int, dict[str, Similar]] = defaultdict(dict)
+
+    def add(self, number: int, text: str) -> None:
+        time, time_us = time_in(text)
+        is_between = self._first_number < number < self._last_number  # so that a count has no holes
+        if not (is_between or any(_is_near(loss, number, time_us) for loss in self._losses)) or lease_line(text):
+            return
+        message = message_of(text)
+        rank = _rank(message)
+        is_in_stack_trace = not time and message.level is Level.INFO and re.search(r"\.go:\d+\b(?!\])|^\S+/\S+\(", text)
+        if rank is None or is_in_stack_trace:
+            return
+        groups = self._by_rank[rank]
+        groups.setdefault(message.wording, Similar(number, time, message)).add(number, time, text)
+        if len(groups) > _MAX_WORDINGS:
+            del groups[max(groups, key=lambda wording: self._distance(groups[wording]))]
+
+    def ranked(self) -> tuple[Similar, ...]:
+        """Return the nearest line of each rank, and then the others. So no flood hides a line of another rank."""
+        ranks = [
+            sorted(groups.values(), key=self._distance) for _, groups in sorted(self._by_rank.items(), reverse=True)
+        ]
+        return (*(groups[0] for groups in ranks), *(group for groups in ranks for group in groups[1:]))
+
+    def _distance(self, similar: Similar) -> int:
+        return min(abs(loss.number - number) for loss in self._losses for number in (similar.number, similar.last[0]))
+
+
+def _is_near(loss: Numbered, number: int, time_us: int | None) -> bool:
+    if abs(loss.number - number) <= MAX_DISTANCE_LINES:
+        return True
+    if time_us is None or loss.line.time_us is None:
+        return False
+    return abs(loss.line.time_us - time_us) <= MAX_DISTANCE_S * SECOND
+
+
+def _rank(message: Message) -> int | None:
+    """Return how telling a line is, or None if it is routine. client-go reports throttling at the level info."""
+    if "FLAG: --" in message.quote:
+        return None
+    if _THROTTLING.search(message.quote):
+        return Level.FATAL + 1
+    if message.level > Level.INFO or _TELLING.search(message.quote):
+        return message.level
+    return None
