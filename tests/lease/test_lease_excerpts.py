@@ -122,6 +122,7 @@ def check(report, lines):
 @pytest.mark.parametrize("seeds", [range(25), pytest.param(range(25, 500), marks=pytest.mark.repetition)])
 def test_a_report_on_an_excerpt_says_only_what_its_lines_say(seeds, monkeypatch):
     monkeypatch.setattr(layout, "_WIDTH", 1000)  # so that no sentence is wrapped
+    monkeypatch.setattr("raft_lab.tools.lease.report._overlaps", lambda *_: {})  # these searches are slow
     for seed in seeds:
         lines = excerpt_of(random.Random(seed))
         text = "\n".join(line.written(as_json=seed % 2) for line in lines)

@@ -71,6 +71,7 @@ def test_an_error_in_unknown_words_survives_a_flood_and_an_old_one_is_left_out()
         "E0412 09:31:00.000000 1 till.go:9] the till is jammed",
         *(f"W0412 09:31:05.000000 1 shelf.go:9] {'x' * length} is sold out" for length in range(1, 250)),
         log(("09:31:11", "sold a hat"), ("09:31:12", GAVE_UP)),
+        *(f"E0412 09:31:13.000000 1 shelf.go:9] cannot close {'x' * length}" for length in range(1, 9)),
     ]
     text = told("\n".join(lines))
 

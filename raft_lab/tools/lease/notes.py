@@ -37,8 +37,11 @@ _NOTES = {
     ),
     r"already exists": "means that a client tried to create an object whose name was taken.",
     r"connection (?:lost|reset)|broken pipe|GOAWAY": "means that an open connection ended.",
-    r"context deadline exceeded|Client\.Timeout|TLS handshake timeout|timed out waiting for the condition": (
+    r"context deadline exceeded|Client\.Timeout|TLS handshake timeout": (
         "means that a time limit ran out. These words do not say what used up the time."
+    ),
+    r"timed out waiting for the condition": (
+        "means that a loop of retries ended without success. Older electors also write it in an orderly stop."
     ),
     r"[Ll]eader ?election lost": "is what many programs write whenever their elector ends, even in an orderly stop.",
 }

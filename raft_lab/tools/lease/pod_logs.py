@@ -26,10 +26,12 @@ _HALF_A_YEAR_US = 183 * 86_400 * SECOND
 _THROTTLING = re.compile(r"throttl|rate.?limit|too many requests|\bWaited (?:for \d|before sending)", re.IGNORECASE)
 _TELLING = re.compile(
     r"\blead(?:er|ing)|\bleases?\b|signal|SIGTERM|shut(?:ting )?down|terminat"
-    r"|timed out|deadline exceeded|took too long|\bslow\b|\bfailed\b|\bunable\b|connection (?:lost|refused|reset)",
+    r"|timed out|deadline exceeded|took too long|\b(?:slow|failed|unable|err|error)\b"
+    r"|connection (?:lost|refused|reset)",
     re.IGNORECASE,
 )
 """Words that make a line worth quoting even at the level info."""
+_STACK_TRACE = re.compile(r"goroutine \d+ \[|(?:created by )?\S+/\S+(?:\(.*\)| \+0x\w+| in goroutine \d+)?$")
 _WAIT = re.compile(r'(?:Waited for |request took |\bdelay"?[=:] ?"?)(\d[\d.hms]*s)\b')
 
 
@@ -129,6 +131,7 @@ class _Surroundings:
     def __init__(self, lines: list[Numbered]) -> None:
         last_losses = {numbered.line.lease: numbered for numbered in lines if numbered.line.kind.is_loss}
         self._losses = list(last_losses.values())[-_MAX_LOSSES:] or lines[-1:]
+        self._is_newest_first = lines[0].number > lines[-1].number
         numbers = [loss.number for loss in self._losses]
         self._first_number, self._last_number = min(numbers), max(numbers)
         self._by_rank: dict[int, dict[str, Similar]] = defaultdict(dict)
@@ -140,8 +143,7 @@ class _Surroundings:
             return
         message = message_of(text)
         rank = _rank(message)
-        is_in_stack_trace = not time and message.level is Level.INFO and re.search(r"\.go:\d+\b(?!\])|^\S+/\S+\(", text)
-        if rank is None or is_in_stack_trace:
+        if rank is None or (not time and _STACK_TRACE.match(message.quote)):
             return
         groups = self._by_rank[rank]
         groups.setdefault(message.wording, Similar(number, time, message)).add(number, time, text)
@@ -155,8 +157,11 @@ class _Surroundings:
         ]
         return (*(groups[0] for groups in ranks), *(group for groups in ranks for group in groups[1:]))
 
-    def _distance(self, similar: Similar) -> int:
-        return min(abs(loss.number - number) for loss in self._losses for number in (similar.number, similar.last[0]))
+    def _distance(self, similar: Similar) -> tuple[bool, int]:
+        """Return a key that puts the nearest lines before a loss first. The shutdown after it has errors of its own."""
+        first, last = similar.number, similar.last[0]
+        is_after = last < self._first_number if self._is_newest_first else first > self._last_number
+        return is_after, min(abs(loss.number - number) for loss in self._losses for number in (first, last))
 
 
 def _is_near(loss: Numbered, number: int, time_us: int | None) -> bool:

@@ -1,5 +1,6 @@
 """Take the level and the words out of a controller's line, with the tools that `replay` has for that."""
 
+import re
 from typing import NamedTuple
 
 from raft_lab.base.words import printable
@@ -10,7 +11,9 @@ from raft_lab.tools.replay.account.messages import message_in, shortened, split_
 from raft_lab.tools.replay.readers.lease_lines import without_writer
 from raft_lab.tools.replay.readers.wrappers import Part, parts_of, without_prefixes
 
-_MAX_QUOTE_CHARS = 400  # the URL of a Lease alone takes about 150
+_MAX_QUOTE_CHARS = 400  # the API server's errors are long
+_MAX_URL_CHARS = 70
+_URL = re.compile(r'https?://[^\s"]+')
 
 
 class Message(NamedTuple):
@@ -35,7 +38,8 @@ def message_of(text: str) -> Message:
         words = Complaint(Level.INFO, line, {}).words
     if level is None:
         level = alarm_in_text(words) or Level.INFO
-    return Message(level, printable(shortened(words, _MAX_QUOTE_CHARS)), wording_of(words))
+    quote = _URL.sub(lambda url: shortened(url[0], _MAX_URL_CHARS), words)
+    return Message(level, printable(shortened(quote, _MAX_QUOTE_CHARS)), wording_of(words))
 
 
 def _is_json(part: Part) -> bool:

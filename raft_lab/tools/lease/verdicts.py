@@ -194,7 +194,7 @@ def _overlap_section(settings: Settings, assumed: list[str], overlaps: Mapping[s
         if is_certain:
             rows.append(Row(fault, answer.reason, _VERDICTS[answer.possible]))
         else:
-            rows.append(Row(fault, f"With assumed settings: {answer.reason}", "Open"))
+            rows.append(Row(fault, f"Example: {answer.reason}", "Open"))
         if is_certain and answer.possible:
             harmful.append(fault)
         elif fault in FAULTS and (not is_certain or answer.possible is None):
@@ -206,7 +206,8 @@ def _overlap_section(settings: Settings, assumed: list[str], overlaps: Mapping[s
     heading = f"Two pods can work at once after {joined(harmful, 'or')}." if harmful else "Can two pods work at once?"
     if undecided:
         heading += f" There is no verdict for {joined(undecided, 'or')}."
-    return Section(heading, rows=tuple(rows))
+    notes = ("The examples use assumed settings.",) if assumed and undecided else ()
+    return Section(heading, rows=tuple(rows), notes=notes)
 
 
 def _holds_without_assumptions(fault: str, answer: ElectionAnswer, settings: Settings, assumed: list[str]) -> bool:
