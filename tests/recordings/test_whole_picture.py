@@ -178,7 +178,7 @@ def test_an_etcd_that_is_founded_again_gets_no_all_clear(replayed):
 def test_a_member_that_stops_and_comes_back_empty_gets_no_all_clear(replayed):
     stop = etcd("pkg/osutil: received terminated signal, shutting down...", second=1)
     run = replayed(*ETCD[:2], [stop, blank_start(C), etcd(f"raft: {C} became follower at term 2", second=3)])
-    assert f"a restart of {C} without its earlier state (3.log, line 2" in words_of(run)
+    assert "without saved state follows the lines of a running server (3.log, line 2" in words_of(run)
 
     restart = consul(".raft: initial configuration: index=0 servers=[]").replace(":02.", ":09.")
-    assert "without its earlier state" in words_of(replayed(*CONSUL[:2], [*CONSUL[2], restart]))
+    assert "start without saved state" in words_of(replayed(*CONSUL[:2], [*CONSUL[2], restart]))

@@ -118,7 +118,7 @@ class MemberLogs:
         if self.new_start:
             yield f"servers seem to begin again without their earlier state ({self.new_start})"
         elif restart := next(filter(None, map(_restart_without_state, self._own_lines.values())), None):
-            yield f"one line shows a restart of {restart.certain_writer} without its earlier state ({restart.source})"
+            yield f"a start without saved state follows the lines of a running server ({restart.source})"
 
     def _without_roles(self) -> Iterator[str]:
         """Yield a clause about servers whose lines have no role in a form that we know. They may have led."""

@@ -1,0 +1,268 @@
+"""Check each statement of a printed report against the whole recording.
+
+A sentence in an unknown form counts as false. If you add one to the report, add its form and its check to `_FORMS`.
+Like `excerpting.py`, this imports nothing from raft_lab.
+"""
+
+import re
+from collections.abc import Callable, Iterator
+
+from recordings.excerpting import Excerpt, Line
+
+_TIME = r"(?:[A-Z][a-z]{2} \d\d )?\d\d:\d\d:\d\d(?: UTC)?"
+_PLACE = re.compile(rf"(?<!\.log from )(?:(?P<file>[\w-]+\.log), )?line (?P<number>\d+)(?:, (?P<time>{_TIME}))?")
+_PAIR = re.compile(r"((?:[\w-]+\.log, )?)lines (\d+) (?:and|to) (\d+)")
+_QUOTATION = re.compile(
+    rf"(?P<mark>[! ]) (?P<place>line \d+(?:, {_TIME})?)  +(?P<words>.*?)(?: \((?P<repeats>\d+ such .*)\))?"
+)
+_NAME = r"(?:(?:[Tt]he server|\S+) in +)?[^\s,;]+(?: \(old id\)| from line \d+| \S+ +\|)?"
+_PLACEHOLDERS = {
+    "<place>": rf"(?:[\w-]+\.log, )?line \d+(?:, {_TIME})?",
+    "<time>": _TIME,
+    "<names>": rf"(?:{_NAME}(?:, | and ))*{_NAME}",
+    "<name>": _NAME,
+}
+
+_WITH_LOST_DATA = "wiped|old-copy"
+_REPAIRS = {  # words of advice, and the scenarios that need it
+    "remove the member|new directory": _WITH_LOST_DATA,
+    "free some space": "disk-full",
+    r"etcdctl (compact|defrag|alarm disarm)|snapshot restore|peers\.json|force-new-cluster": "none",
+}
+
+
+def false_statements(report: str, excerpt: Excerpt) -> list[str]:
+    """Return the paragraphs of a report that are false or in an unknown form, each with the reason."""
+    checker = _Checker(excerpt)
+    paragraphs = list(_paragraphs(report))
+    found = []
+    for paragraph, following in zip(paragraphs, [*paragraphs[1:], ""], strict=True):
+        try:
+            if quotation := _QUOTATION.fullmatch(paragraph):
+                checker.quotation(**quotation.groupdict())
+            elif _QUOTATION.fullmatch(following):
+                checker.heading = paragraph
+            else:
+                checker.prose(paragraph)
+        except AssertionError as error:
+            found.append(f"{error}: {paragraph}")
+    return found
+
+
+def _paragraphs(report: str) -> Iterator[str]:
+    for paragraph in re.split(rf"\n+(?=\S|  line \d+(?:, {_TIME})?  )", report):
+        yield re.sub(r"\n +", " ", paragraph)
+
+
+class _Checker:
+    """Checks the paragraphs of one report in order. Each check raises an `AssertionError` with the reason."""
+
+    def __init__(self, excerpt: Excerpt) -> None:
+        self.heading = ""
+        self._excerpt = excerpt
+        self._whole = excerpt.whole
+        self._quoted: list[str] = []
+        self._has_mark = False
+        self._cited: list[Line] = []  # by the current sentence
+
+    def _lines_cited(self, text: str, file: str = "") -> list[Line]:
+        lines = []
+        for place in _PLACE.finditer(_PAIR.sub(r"\1line \2 and \1line \3", text)):
+            log = self._file(place["file"] or file)
+            assert 0 < int(place["number"]) <= len(log), "no such line"
+            lines.append(log[int(place["number"]) - 1])
+            _check_time(place["time"], lines[-1])
+        return lines
+
+    def _file(self, text: str) -> list[Line]:
+        files = self._excerpt.files
+        named = [lines for name, lines in files.items() if name in text or len(files) == 1]
+        assert len(named) == 1, "unclear file"
+        return named[0]
+
+    def _check_writer(self, name: str, lines: list[Line]) -> None:
+        writers = {line.member for line in lines}
+        assert len(writers | self._whole.members_in(name)) == 1, f"wrong writer ({name})"
+
+    # --- Quotations and notes ---
+
+    def quotation(self, mark: str, place: str, words: str, repeats: str | None) -> None:
+        self._quoted.append(words)
+        self._has_mark |= mark == "!"
+        [line] = self._lines_cited(place, self.heading)
+        self._check_writer(self.heading, [line])
+        assert _is_quotation_of(line, words), "not the words of that line"
+        if repeats:
+            self._check_repeats(line, repeats)
+
+    def _check_repeats(self, shown: Line, repeats: str) -> None:
+        form = r"(\d+) such lines(?:, about (<names>))?(?:; the (?:first|last) is <place>)+"
+        match = _pattern(form + r"(?:; the longest time is (\S+), in <place>)?").fullmatch(repeats)
+        assert match, "unknown form"
+        count, peers, longest = match.groups()
+        log, cited = self._file(self.heading), self._lines_cited(repeats, self.heading)
+        indexes = [log.index(line) for line in (shown, *cited)]
+        writers = self._whole.members_in(self.heading) or self._whole.members
+        between = log[min(indexes) : max(indexes) + 1]
+        alike = [line for line in between if line.member in writers and _gist(line) == _gist(shown)]
+        assert set(cited) <= set(alike), "another message, error or writer"
+        assert int(count) <= len(alike), "too many lines"
+        for peer in re.split(", | and ", peers or ""):
+            assert peer == "others" or any(peer in line.words for line in alike), "wrong peer"
+        assert not longest or longest in cited[-1].words, "wrong duration"
+
+    def note(self, phrase: str, text: str) -> None:
+        assert any(phrase in words for words in self._quoted), "explains no quotation"
+        assert not self._whole.members_in(text), "names a member"
+        for advice, scenarios in _REPAIRS.items():
+            assert not re.search(advice, text) or re.search(scenarios, self._whole.scenario), "needless repair"
+
+    # --- Calculations ---
+
+    def prose(self, paragraph: str) -> None:
+        while paragraph:
+            matches = ((_pattern(form).match(paragraph), check) for form, check in _FORMS.items())
+            match, check = next((found for found in matches if found[0]), (None, None))
+            assert match, f"unknown form ({paragraph[:60]})"
+            self._cited = self._lines_cited(match[0])
+            if check:
+                check(self, *match.groups())
+            paragraph = paragraph[match.end() :].lstrip(".;: ")
+
+    def leader(self, term: str, name: str) -> None:
+        leaders = {leader for number, leader in self._whole.reigns if term in (str(number), "not given")}
+        named = self._whole.members_in(name) or {self._cited[0].member}
+        assert named <= leaders, "did not lead"
+        for line in self._cited:
+            assert named <= {line.member} | self._whole.members_in(line.words), "the line is about another member"
+
+    def wait(self, name: str, time: str, about: str, seconds: str) -> None:
+        lost, found = self._cited
+        self._check_writer(name, self._cited)
+        _check_time(time, lost)
+        assert re.search("lost leader|heartbeat timeout|entering follower", lost.message), "no loss"
+        assert re.search(r"(elected|became|changed|entering) leader|leader(-address)?=\d|added peer", found.words)
+        assert lost.time
+        assert found.time
+        error_s = abs((found.time - lost.time).total_seconds() - float(seconds))
+        assert error_s <= (0.5 if about else 0.051), "wrong duration"
+
+    def requests(self, name: str, voters: str | None, first_time: str | None, last_time: str | None) -> None:
+        first, last = self._cited
+        self._check_writer(name, self._cited)
+        _check_time(first_time, first)
+        _check_time(last_time or first_time, last)
+        for line in self._cited:
+            assert re.search("candidate|Vote request to|requestVote|starting election", line.message), "no request"
+        lines = self._whole.lines
+        between = [line for line in lines[lines.index(first) : lines.index(last) + 1] if line.member == first.member]
+        asked = " ".join(line.message.partition("Vote request to")[2] for line in between)
+        assert self._whole.members_in(voters or "") <= self._whole.members_in(asked), "wrong voter"
+
+    def rise(self, name: str, low: str, high: str) -> None:
+        self._check_writer(name, self._cited)
+        assert [line.term for line in self._cited] == [int(low), int(high)], "wrong term"
+
+    # --- The account and the verdict ---
+
+    def extent(self, count: str) -> None:
+        assert int(count.replace(",", "")) == len(self._excerpt.lines), "wrong number of lines"
+
+    def lost_data(self) -> None:
+        assert re.search(_WITH_LOST_DATA, self._whole.scenario), "no member lost its data"
+
+    def blank_start(self) -> None:
+        assert re.search(r"term: 0,|servers=\[\]", self._cited[0].words), "the server has a state"
+
+    def term_went_back(self, name: str, high: str, low: str) -> None:
+        self.lost_data()
+        terms = [line.term for line in self._whole.lines if {line.member} == self._whole.members_in(name)]
+        assert int(high) in terms, "wrong term"
+        assert int(low) in terms[terms.index(int(high)) :], "wrong term"
+
+    def two_leaders(self, names: str, term: str) -> None:
+        reigns = {(int(term), member) for member in self._whole.members_in(names)}
+        assert len(reigns & self._whole.reigns) == 2, "did not lead"
+
+    def trouble(self) -> None:
+        assert self._has_mark, "no line is marked"
+
+    def all_clear(self) -> None:
+        lines = self._excerpt.lines
+        named = self._whole.members_in(" ".join(line.words for line in lines))
+        removals = (line.words for line in lines if "removed member" in line.message)
+        removed = self._whole.members_in(" ".join(removals))
+        assert named - removed <= {line.member for line in lines}, "a named member has no log"
+        assert not any(re.search("panic: |tocommit|no space left", line.text) for line in lines), "a member crashed"
+
+
+_FORMS: dict[str, Callable[..., None] | None] = {
+    r"Term (\d+|not given): (<name>) led \(<place>(?:; also named in <place>)?\)": _Checker.leader,
+    r"(<name>) logged at (<time>) that it had lost its leader, "
+    r"and (about )?([\d.]+) s later that it had one \(.*?\)": _Checker.wait,
+    r"(<name>) logged requests for votes(?: to (<names>))?"
+    r"(?: (?:from|at) (<time>))?(?: to (<time>))? \(.*?\)": _Checker.requests,
+    r"The term in the lines of (<name>) rose from (\d+) to (\d+) \(.*?\)": _Checker.rise,
+    r'In general: "(.*?)" (.*)': _Checker.note,
+    r"✓ No rule of Raft was broken\. These logs are enough to check 3 rules": _Checker.all_clear,
+    r"✓ No trouble was found in these logs": _Checker.all_clear,
+    r"✗ Terms Only Grow is broken: (<name>) went back from term (\d+) to term (\d+)\. \(.*?\)": _Checker.term_went_back,
+    r"✗ Election Safety is broken: (<names>) both became leader of term (\d+)\. \(.*?\)": _Checker.two_leaders,
+    r'These logs show trouble: see the lines marked "!"': _Checker.trouble,
+    r"Read ([\d,]+) lines? of (?:\S+\.log|\d files)": _Checker.extent,
+    r"Servers seem to begin again without their earlier state \(<place>\)": _Checker.lost_data,
+    r"A start without saved state follows the lines of a running server \(<place>\)": _Checker.blank_start,
+    r"These logs also contain another run, from <place> to <place>": _Checker.lost_data,
+}
+_ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations are checked.
+    r"Not quoted: \d[^.]+",
+    r"Problems after this one: \d+\. run\.violations lists them all",
+    r"This is not an all-clear",
+    r"No server's term was recognized, so no rule of Raft was checked",
+    r"No election of a leader was recognized",
+    r"No shutdown was recognized before \d+ restarts \(the first is <place>\)",
+    r"Not used: \S+ (?:None of its \d+ lines|It has 1 line, and nothing in it) describes a Raft server",
+    r"No log was recognized(?: in this run)? for (?:\d+ members|<names>) \((?:<name> is )?named in <place>\)",
+    r"No role of <names> was recognized",
+    r"No list of members was recognized, so logs may be missing",
+    r"One line implies more members than have recognized logs \(<place>\)",
+    r"No line of <name> about Raft was recognized after <place>, long before a line about the leader of term \d+",
+    r"No line in [\w., -]+ describes a Raft server's role or term in a format that raft-lab knows; see \S+",
+    r"(?:The lines that were read break|This run breaks) no rule of Raft \(3 rules checked\)",
+    r"\d+ (?:errors?|warnings?)(?: and \d+ warnings?)? (?:is|are) unexplained",
+    r"No line of (?:\S+|\d files) could be used",
+)
+_FORMS |= dict.fromkeys(_ABOUT_THE_INPUT)
+
+
+def _pattern(form: str) -> re.Pattern[str]:
+    for placeholder, pattern in _PLACEHOLDERS.items():
+        form = form.replace(placeholder, pattern)
+    return re.compile(form, re.IGNORECASE)
+
+
+def _check_time(printed: str | None, line: Line) -> None:
+    if printed:
+        assert line.time, "the line has no time"
+        assert f"{line.time:%b %d %H:%M:%S}".endswith(printed.removesuffix(" UTC")), "wrong time"
+
+
+def _is_quotation_of(line: Line, words: str) -> bool:
+    """Return whether these are the line's words, with every cut marked. Fields of JSON may be left out or moved."""
+    pieces = words.split("…")
+    if not line.fields:
+        return re.search(".*".join(re.escape(_plain(piece)) for piece in pieces) + "$", _plain(line.text)) is not None
+    field = "|".join(map(re.escape, line.fields))
+    pieces = [part for piece in pieces for part in re.split(rf" (?=(?:{field})=)", piece)]
+    return all(_plain(piece) in _plain(line.words) for piece in pieces)
+
+
+def _plain(text: str) -> str:
+    return " ".join(text.replace('"', "").split())
+
+
+def _gist(line: Line) -> list[str]:
+    """Return the words of a line's message and of its error, except those that have a digit."""
+    text = f"{line.message} {line.fields.get('error', '')}"
+    text = re.sub(r'(?<!error)="[^"]*"', "=", text)
+    return re.findall("[A-Za-z]+", re.sub(r"[\w./:-]*\d[\w./:-]*", "", text))

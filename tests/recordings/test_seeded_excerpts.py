@@ -1,0 +1,75 @@
+"""Every statement about an excerpt is still true for the whole recording."""
+
+import os
+import re
+from pathlib import Path
+
+import pytest
+
+from raft_lab import replay
+from raft_lab.recordings import ReplayError
+from recordings.excerpting import RECORDINGS, Excerpt, excerpt_for, recording_at
+from recordings.fact_checking import false_statements
+from recordings.hashicorp_samples import samples
+from repetitions import batches
+
+EXCERPTS = int(os.environ.get("RAFT_LAB_VARIANTS", "3000"))
+
+
+def report_on(excerpt: Excerpt, folder: Path) -> str:
+    try:
+        return str(replay(excerpt.save(folder)))
+    except ReplayError as refusal:  # it quotes lines, too
+        return str(refusal)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seeds", batches(EXCERPTS, size=len(RECORDINGS)))
+def test_every_statement_about_an_excerpt_is_true_for_the_whole(seeds, tmp_path):
+    for seed in seeds:
+        excerpt = excerpt_for(seed)
+        report = report_on(excerpt, tmp_path)
+        assert false_statements(report, excerpt) == [], f"seed {seed}, saved in {tmp_path}:\n{report}"
+
+
+def test_the_raw_lines_show_the_leaders_that_the_servers_named_when_they_were_asked():
+    for sample in samples().values():
+        assert set(sample.leaders.items()) <= recording_at(sample.path).reigns
+
+
+@pytest.fixture(scope="module")
+def lone_leader(tmp_path_factory: pytest.TempPathFactory) -> tuple[Excerpt, str]:
+    """Return the log of a leader whose followers were killed, and the report on it."""
+    whole = recording_at(samples()["followers-killed.library-text"].path)
+    [(_, leader)] = whole.reigns
+    excerpt = Excerpt(whole, {"pasted.log": [line for line in whole.lines if line.member == leader]}, has_prefixes=True)
+    report = report_on(excerpt, tmp_path_factory.mktemp("excerpt"))
+    assert false_statements(report, excerpt) == []
+    return excerpt, report
+
+
+@pytest.mark.parametrize(
+    ("true", "false", "reason"),
+    [
+        (r"Term 2:", "Term 3:", "did not lead"),
+        (r"(?m)^(srv\d) \(\S+\)$", r"\1 (192.0.2.9:8300)", "wrong writer"),
+        (r"(line \d+), \d\d:", r"\1, 07:", "wrong time"),
+        (r"stepping down", "shutting down", "not the words of that line"),
+        (r", stepping down", "", "not the words of that line"),
+        (r"(\d+) such lines", r"1\1 such lines", "too many lines"),
+        (r"rose from \d+", "rose from 1", "wrong term"),
+        (r"requests for votes", "requests for votes to 192.0.2.9:8300", "wrong voter"),
+        (r"Read \d+", "Read 1", "wrong number of lines"),
+        (r"(?m)^!", " ", "no line is marked"),
+        (r"\Z", "\nThe cluster had no majority.", "unknown form"),
+        (r"\Z", "\n✓ No trouble was found in these logs.", "a named member has no log"),
+        (r"\Z", "\n✗ Terms Only Grow is broken: srv1 went back from term 2 to term 0. (line 1)", "no member lost"),
+        (r"\Z", '\nIn general: "bad certificate" is a refusal.', "explains no quotation"),
+        (r"\Z", '\nIn general: "stepping down" means that srv1 was cut off.', "names a member"),
+        (r"\Z", '\nIn general: "stepping down" needs a peers.json.', "needless repair"),
+    ],
+)
+def test_a_false_statement_is_noticed(true, false, reason, lone_leader):
+    excerpt, report = lone_leader
+    found = false_statements(re.sub(true, false, report), excerpt)
+    assert any(statement.startswith(reason) for statement in found), found
