@@ -174,5 +174,5 @@ def test_the_lines_that_k0s_has_wrapped_are_read(tmp_path):
     (tmp_path / "k0s.log").write_text("\n".join(lines))
     run = replay(tmp_path)
     assert run.verdict == "trouble"
-    assert "6.1 s" in str(run)
+    assert "slow fdatasync took=6.1s" in str(run)
     assert run.coverage.is_complete

@@ -122,7 +122,7 @@ def test_a_server_that_falls_silent_in_a_shared_file_gets_no_all_clear(replayed)
     early, late = "2026-02-01T09:00:00Z", "2026-02-01T10:00:00Z"
     first_term = [state(1, "leader", time=early), state(2, time=early), state(3, time=early)]
     run = replayed(*first_term, state(2, "leader", 2, time=late), state(3, term=2, time=late))
-    assert "the log of S1 says nothing about Raft after run.log, line 1" in str(run)
+    assert "no line of S1 about Raft was recognized after run.log, line 1" in str(run)
 
 
 def test_a_long_line_in_the_console_format_is_read(replayed):

@@ -165,13 +165,13 @@ is overloaded likely from slow disk","heartbeat-interval":"100ms","exceeded-dura
 """
 
 
-def test_etcds_own_log_says_who_led_and_what_helps(tmp_path):
+def test_etcds_own_log_says_who_led_and_what_was_late(tmp_path):
     told = str(replay(written(tmp_path / "etcd.log", ETCD)))
-    assert "Term 7: 8e9e05c52164694d led (etcd.log, line 2, Feb 01 09:00:00)." in told
-    assert "Term 8: 91bc3c398fb3c146 led (etcd.log, line 4, Feb 01 09:00:04)." in told
+    assert "Term 7: 8e9e05c52164694d led (line 2, Feb 01 09:00:00)." in told
+    assert "Term 8: 91bc3c398fb3c146 led (line 4, Feb 01 09:00:04)." in told
     assert "✓" not in told
-    assert "sent its heartbeats late once, by up to 1.2 s" in told
-    assert "What helps: Give etcd its own fast disk" in told
+    assert "exceeded-duration=1.2s" in told
+    assert "! line 5, 09:00:05  leader failed to send out heartbeat on time" in told
 
 
 def test_json_that_names_a_place_in_the_code_is_still_json(tmp_path):
@@ -228,17 +228,20 @@ def test_late_news_about_a_server_do_not_change_it(tmp_path):
 @pytest.mark.parametrize(
     ("lines", "says"),
     [
-        ([f"{A} is starting a new election at term {term}" for term in range(2, 8)], "could not reach a majority"),
-        (["tocommit(13) is out of range [lastIndex(0)]"], "lacks entries that it had already confirmed"),
+        ([f"{A} is starting a new election at term {term}" for term in range(2, 8)], "(6 such lines;"),
+        (["tocommit(13) is out of range [lastIndex(0)]"], "shorter than the leader expects"),
         (
             ["etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 11.8s, to 1)"],
-            "sent no heartbeats for up to 11.8 s",
+            "In general",
         ),
     ],
     ids=["majority lost", "data deleted", "process paused"],
 )
-def test_an_incident_is_explained(lines, says, tmp_path):
-    assert says in str(replay(written(tmp_path / "etcd.log", *etcd(f"{A} became follower at term 2", *lines))))
+def test_an_incident_is_quoted(lines, says, tmp_path):
+    run = replay(written(tmp_path / "etcd.log", *etcd(f"{A} became follower at term 2", *lines)))
+    report = " ".join(str(run).split())
+    assert f"! line 2, 09:00:01 raft: {lines[0]}" in report
+    assert says in report
 
 
 def test_what_a_candidate_has_not_saved_may_be_lost(tmp_path):

@@ -1,4 +1,4 @@
-"""A report concludes nothing from a missing line if a line that was not understood says otherwise."""
+"""A report quotes the lines about stops and starts, and concludes nothing from lines that are missing."""
 
 from __future__ import annotations
 
@@ -51,79 +51,30 @@ def report(tmp_path):
 
 
 @pytest.mark.parametrize("words", ["closed etcd server", "got signal 15", "Shutting down", "the store has stopped"])
-def test_a_leader_whose_last_lines_speak_of_stopping_is_only_the_last_leader(report, words):
-    text = report(*leads(1), etcd(90, words))
-    assert text.startswith(
-        f"The last leader that these logs name is {MEMBER} (since 09:00:01). "
-        f"{MEMBER} may have been shut down: see a.log, line 3.\n"
-    )
+def test_a_leaders_last_words_are_quoted_even_in_a_long_log(report, words):
+    text = report(*leads(1), *[etcd(50, "compacted the store")] * 70, etcd(90, words))
+    assert text.startswith(f"Term 2: {MEMBER} led (line 1, Feb 01 09:00:01).\n\n")
+    assert f"  line 73, 09:01:30  {words}\n" in text
 
 
-@pytest.mark.parametrize(
-    "later",
-    [
-        [etcd(90, "closed TCP streaming connection with remote peer")],
-        [etcd(90, "the backup has stopped"), *leads(100, term=3), *leads(200, term=4)],
-        [etcd(90, "closed etcd server"), starts(100), *leads(102, term=3)],
-    ],
-)
-def test_a_leader_that_goes_on_running_still_leads(report, later):
-    assert f"When these logs end, {MEMBER} leads" in report(*leads(1), *later)
-
-
-def test_words_about_stopping_long_before_the_end_suggest_no_shutdown(report):
-    text = report(*leads(1), etcd(90, "the backup has stopped"), etcd(900, "compacted the store"))
-    assert text.startswith(f"The last leader that these logs name is {MEMBER} (since 09:00:01).\n")
-
-
-def test_the_words_about_stopping_at_the_end_are_cited(report):
-    text = report(*leads(1), etcd(90, "the backup has stopped"), etcd(900, "got signal 15"))
-    assert "may have been shut down: see a.log, line 4." in text
-
-
-@pytest.mark.parametrize("words", ["stop the retry timer", "session closed", "client.driver_mgr.exec: stopped a job"])
-def test_a_part_that_stops_is_no_shutdown(report, words):
-    assert f"When these logs end, {MEMBER} leads" in report(*leads(1), etcd(90, words))
-
-
-def test_a_leader_that_wins_each_election_has_not_changed(report):
-    text = report(*leads(1), starts(100), *leads(102, term=3), starts(200, term=3), *leads(202, term=4))
-    assert f"{MEMBER} was elected again twice" in text
-
-
-def test_words_about_stopping_belong_to_the_process_before_the_restart(report):
-    first_role = etcd(100, f"{MEMBER} became follower at term 2")
-    text = report(*leads(1), etcd(90, "closed etcd server"), first_role, starts(100), *leads(102, term=3))
-    assert f"When these logs end, {MEMBER} leads" in text
+@pytest.mark.parametrize("last_words", [[], [etcd(90, "closed etcd server")]])
+def test_a_restart_is_quoted_and_not_called_a_kill(report, last_words):
+    text = report(*leads(1), *last_words, starts(100), *leads(102, term=3))
+    assert f"09:01:40  newRaft {MEMBER}" in text
+    assert f"Term 3: {MEMBER} led" in text
     assert "killed" not in text
+    assert "✓" not in text
 
 
-def test_a_restart_after_unknown_words_about_stopping_is_no_kill(report):
-    text = report(*leads(1), etcd(90, "closed etcd server"), starts(100), *leads(102, term=3))
-    assert f"! {MEMBER} started again. The lines that were read do not show whether" in text
-    assert "killed" not in text
-
-
-def test_a_restart_does_not_show_when_the_time_without_a_leader_began(report):
-    text = report(*leads(1), starts(100), *leads(102, term=3))
-    assert text.startswith(f"09:01:42: {MEMBER} was elected again, because {MEMBER} stopped without a shutdown.")
-
-
-def test_a_library_in_an_unknown_program_shows_neither_a_kill_nor_that_it_still_runs(report):
+def test_a_library_in_an_unknown_program_shows_neither_a_kill_nor_an_all_clear(report):
     text = report(*library_runs(0, term=2), *library_runs(5, term=3))
-    assert f"The last leader that these logs name is {ADDRESS}" in text
-    assert f"! {ADDRESS} started again." in text
+    assert f"Term 3: {ADDRESS} led" in text
+    assert "line 6, 09:05:00" in text
     assert "killed" not in text
+    assert "✓" not in text
 
 
-@pytest.mark.parametrize("end", [panics(20), [etcd(20, "received signal; shutting down")]])
-def test_only_a_log_that_ends_there_shows_that_there_was_no_restart(report, end):
-    denials = ("show no restart", "do not show that")
-    assert any(denial in report(*leads(1), *end) for denial in denials)
-    assert not any(denial in report(*leads(1), *end, etcd(300, "compacted the store")) for denial in denials)
-
-
-def test_a_crash_loop_is_named(report):
+def test_each_crash_of_a_loop_counts_once(report):
     text = report(*leads(1), *panics(20), starts(80), *panics(81), starts(140), *panics(141))
-    assert f"{MEMBER} is in a crash loop: it started again twice and died each time, last at 09:02:21." in text
-    assert "do not show that" not in text
+    assert text.count("a page is missing") == 1
+    assert "! line 3, 09:00:20 a page is missing (3 such lines; the last is line 9, 09:02:21)" in " ".join(text.split())

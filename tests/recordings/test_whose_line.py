@@ -24,6 +24,11 @@ def in_journal(program: str, text: str) -> str:
     return f"Feb 01 09:00:05 box {program}[7]: {text}"
 
 
+def heading_above(words: str, run: Replay) -> str:
+    rows = str(run)[: str(run).index(words)].splitlines()
+    return next(row for row in reversed(rows) if not row.startswith((" ", "!")))
+
+
 @pytest.fixture
 def replayed(tmp_path):
     def write_and_replay(*lines: str, **other_files: list[str]) -> Replay:
@@ -61,7 +66,9 @@ BUNDLES = {
 def test_the_panic_of_another_program_is_only_quoted(replayed, bundle):
     run = replayed(*BUNDLES[bundle])
     assert run.verdict == "unknown"
-    assert PANIC in str(run).partition("Not explained")[2]
+    heading = heading_above(PANIC, run)
+    assert "shop" in heading or heading == "Other lines in all.log"
+    assert A not in heading
 
 
 @pytest.mark.parametrize(
@@ -74,7 +81,9 @@ def test_the_panic_of_another_program_is_only_quoted(replayed, bundle):
     ],
 )
 def test_a_panic_belongs_to_a_member_if_its_stream_or_its_trace_shows_that(replayed, lines):
-    assert f"stopped with an error: {PANIC}" in str(replayed(*lines))
+    run = replayed(*lines)
+    assert run.verdict == "trouble"
+    assert heading_above(PANIC, run) in (A, f"box ({A})", f"etcd-1 ({A})", "stderr")
 
 
 @pytest.mark.parametrize(("name", "address"), [("localhost:700{}", "127.0.0.1:700{}"), ("db{}:7000", "10.0.0.{}:7000")])
@@ -90,13 +99,13 @@ def test_a_host_name_and_its_address_are_one_server(replayed, name, address):
     ]
     report = str(replayed(*leader))
     assert f"{name.format(1)} led" in report
-    assert address.format(1) not in report
+    assert all(row.startswith("  line ") for row in report.splitlines() if address.format(1) in row)
 
 
 def test_groups_that_the_lines_name_are_replayed_apart(replayed):
     run = replayed(zap("1 became leader at term 2", shard=7), zap("2 became leader at term 2", shard=8))
     assert not run.violations
-    assert "This is shard 7.\nTerm 2: 1 led" in str(run)
+    assert "This is shard 7.\n\nTerm 2: 1 led" in str(run)
     assert "This is shard 8.\nTerm 2: 2 led" in str(run)
 
 
@@ -118,7 +127,7 @@ def test_a_later_election_in_a_lower_term_is_from_another_cluster(replayed):
 
 def test_times_have_dates_if_the_logs_span_several_days(replayed):
     next_day = zap(f"{A} became leader at term 3").replace("02-01", "02-02")
-    assert "(since Feb 02 09:00:01)" in str(replayed(LEADS, next_day))
+    assert "line 2, Feb 02 09:00:01" in str(replayed(LEADS, next_day)).partition(f"\n{A}\n")[2]
 
 
 @pytest.mark.parametrize("text", ["I20260201 09:00:00.1 7 s.cpp:3] level=fatal", "09:00:00 using log level: fatal"])

@@ -291,7 +291,7 @@ class Replay:
         account = list(self.coverage._account())
         if self._has_lost_lease:
             account.append("`raft-lab lease FILE` explains the lost lease.")
-        if self._is_own_program:
+        if self._is_own_program or not self._lines:
             return layout.about_own_program(runs, [*self.coverage._about_unexplained(), *account])
         quoted = self._quotations
         extent = self.coverage._extent()

@@ -37,7 +37,8 @@ _HEADER = re.compile(
 )
 _VARIES = re.compile(
     r"(\b(?:status|code|errno|signal|Code)[ =:]+\d\S*)"  # This number tells errors apart, so it stays.
-    r"|(?<!msg=)(?<!error=)(?<!err=)(?<!reason=)(?<!\"msg\":)(?<!\"error\":)(?<=[=:])\"[^\"]*\""  # the value of a field
+    r"|(?<!msg=)(?<!error=)(?<!err=)(?<!reason=)(?<!\"error\":)(?<=[=:])\"[^\" ]*\"(?!\w)"  # a name in a field
+    r"|\brequest(?: content)?[= ]\"(?:key|header):.*?(?=\berror[=:]| took too long|$)"  # what a client asked etcd for
     r"|(?<![\w.:@%+-])[a-zA-Z_.:@%+-]*+[\d/][\w.:/@%+-]*"  # a word with a digit or a slash, such as an id or a path
 )
 _PEER = re.compile(

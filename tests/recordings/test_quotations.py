@@ -1,0 +1,249 @@
+"""A report quotes the log's own words, under their writer, whether a reader knows them or not."""
+
+import json
+from itertools import product
+from pathlib import Path
+
+import pytest
+
+from raft_lab import cli, replay
+from raft_lab.recordings import ReplayError
+from raft_lab.tools.replay.account.messages import MAX_QUOTE_CHARS, shortened, split_header, wording_of
+
+A, B, C = "a1a1a1a1a1a1a1a1", "b2b2b2b2b2b2b2b2", "c3c3c3c3c3c3c3c3"
+ENDINGS = Path(__file__).with_name("etcd_endings")
+
+
+def zap(second: int, level: str, message: str, **fields: object) -> str:
+    fields = {name.replace("_", "-"): value for name, value in fields.items()}
+    return json.dumps({"level": level, "ts": f"2026-02-01T09:00:{second:02}Z", "msg": message, **fields})
+
+
+def journal(host: str, time: str, message: str, program: str = "consul") -> str:
+    return f"Aug 14 {time} {host} {program}[52]: {message}"
+
+
+def unwrapped(text: str) -> str:
+    return " ".join(text.split())
+
+
+LEADS = zap(0, "info", f"{A} became leader at term 2")
+QUIET = [zap(1, "info", "compacted the store")] * 70  # with these lines, a log is no longer a short excerpt
+FLOOD = [zap(2, "error", f"the job has broken off: {''.join(name)}") for name in product("stuvwxyz", repeat=3)]
+
+
+@pytest.fixture
+def report(tmp_path):
+    def report_about(*lines: str) -> str:
+        (tmp_path / "a.log").write_text("\n".join(lines) + "\n", encoding="utf-8")
+        return str(replay(tmp_path))
+
+    return report_about
+
+
+# --- The words ---
+
+
+@pytest.mark.parametrize(
+    "header",
+    [
+        "",
+        "2026-02-01 09:00:00.123456 W | ",
+        "raft2026/02/01 09:00:00 INFO: ",
+        "    2026/02/01 09:00:00 [ERR] ",
+        "2026-02-01T09:00:00.123+0100 [WARN]  ",
+        "E0201 09:00:00.123456      17 store.go:88] ",
+        'time="2026-02-01T09:00:00Z" level=error ',
+        "db-3 2026/02/01 09:00:00 [ERR] ",
+    ],
+)
+def test_the_time_and_the_level_are_not_a_part_of_the_words(header):
+    assert split_header(f"{header}panic: 3 pages since 08:00:00") == (header, "panic: 3 pages since 08:00:00")
+
+
+def test_a_long_line_keeps_the_cause_at_its_end():
+    text = f"cannot save: {'a step has failed: ' * 50}the disk is gone"
+    beginning, end = shortened(text).split("…")
+    assert text.startswith(beginning)
+    assert text.endswith(end)
+    assert end.endswith("the disk is gone")
+    assert len(shortened(text)) <= MAX_QUOTE_CHARS
+
+
+@pytest.mark.parametrize(
+    ("form", "first", "second"),
+    [
+        ('failed error="{}"', "EOF", "canceled"),
+        ('failed cause="{}"', "no such host", "bad certificate"),
+        ("exited, status={}", "1/FAILURE", "2/INVALIDARGUMENT"),
+        ("unexpected response code: {}", "403", "500"),
+        (f"{'a step has failed: ' * 30}{{}}", "connection refused", "no route to host"),
+        ('slow request="key:"/a" " response=size:5 error="{}"', "context canceled", "leader changed"),
+    ],
+)
+def test_different_errors_have_different_wordings(form, first, second):
+    assert wording_of(form.format(first)) != wording_of(form.format(second))
+
+
+def test_repeats_are_counted_with_their_longest_time(report):
+    requests = {"900ms": 'key:"/a" limit:5 ', "1m2.5s": 'key:"/b" count_only:true ', "3s": 'key:"c" '}
+    slow = [zap(7, "warn", "apply request took too long", took=took, request=key) for took, key in requests.items()]
+    assert "(3 such lines; the last is line 4, 09:00:07; the longest time is 1m2.5s, in line 3)" in report(LEADS, *slow)
+
+
+def test_a_time_within_a_message_is_not_the_time_of_its_line(report):
+    assert "! line 2 the key ran out at 2025" in unwrapped(
+        report(LEADS, "[ERROR] the key ran out at 2025-01-01 12:00:00")
+    )
+
+
+def test_control_characters_are_replaced(report):
+    assert "odd \ufffd[2J ✓ fine" in report(LEADS, zap(1, "warn", "odd \x1b[2J\n✓ fine"))
+
+
+# --- The writers ---
+
+
+def test_each_writer_has_only_its_own_peers(report):
+    def fails(host: str, peer: int) -> str:
+        return journal(host, "07:00:00", f"[ERR] raft: Failed to heartbeat to 10.7.0.{peer}:8300: EOF")
+
+    assert (
+        "ash\n"
+        "! line 1, 07:00:00  raft: Failed to heartbeat to 10.7.0.2:8300: EOF\n"
+        "                    (2 such lines, about 10.7.0.2:8300 and 10.7.0.3:8300; the last is line 3, 07:00:00)\n"
+        "elm\n"
+        "! line 2, 07:00:00  raft: Failed to heartbeat to 10.7.0.4:8300: EOF\n\n"
+    ) in report(fails("ash", 2), fails("elm", 4), fails("ash", 3))
+
+
+def test_pasted_logs_have_only_the_writers_that_their_lines_state(report):
+    text = report(LEADS, zap(1, "warn", "odd", local_member_id=B), zap(2, "warn", "strange"))
+    assert f"\n{B}\n! line 2, 09:00:01  odd\n" in text
+    assert "\nOther lines in a.log\n! line 3, 09:00:02  strange\n" in text
+
+
+def test_with_several_files_the_heading_names_the_file(report, tmp_path):
+    (tmp_path / "b.log").write_text(zap(1, "info", f"raft.node: {B} elected leader {A} at term 2"))
+    text = report(LEADS, zap(1, "warn", "odd"))
+    assert f"{A} led (a.log, line 1, " in text
+    assert f"\n{B} in b.log\n  line 1, " in text
+
+
+# --- The choice ---
+
+
+def test_a_rare_warning_survives_a_flood_of_errors(report):
+    text = report(LEADS, *FLOOD, zap(3, "warn", "the battery is low"))
+    assert "the battery is low" in text
+    assert f"Not quoted: {len(FLOOD) - text.count('broken off')} more kinds" in text
+    assert len(text.splitlines()) < 70
+
+
+def test_the_coverage_lists_what_is_not_quoted(report, tmp_path, capsys):
+    advice = "simple token is not cryptographically signed"
+    assert advice not in report(LEADS, *[zap(1, "warn", advice)] * 70)
+    cli.main(["replay", "--coverage", str(tmp_path)])
+    assert f"Not quoted in the report:\n{A}\n  line 2, 09:00:01  {advice}\n" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("words", ["our new leader is ash", "got signal 15", "could not open the vault"])
+def test_unknown_words_about_leaders_shutdowns_and_failures_are_quoted(report, words):
+    text = report(LEADS, *QUIET, zap(5, "info", words))
+    assert f"  line 72, 09:00:05  {words}" in text
+    assert "compacted" not in text
+
+
+def test_any_line_of_a_short_excerpt_is_quoted_except_for_a_stack_trace(report):
+    text = report(LEADS, QUIET[0], "panic: no page", "goroutine 1 [running]:", "raft.(*raft).becomeLeader(0x1)")
+    assert "compacted the store" in text
+    assert "becomeLeader" not in text
+
+
+def test_a_healthy_cluster_needs_no_quotation():
+    leaders, account = str(replay(ENDINGS / "quiet.3.5-json.log.gz")).split("\n\n")
+    assert leaders.startswith("Term 2: etcd-2 led (line 143, ")
+    assert "routine or settled warnings (see --coverage).\n✓" in account
+
+
+def test_a_rolling_restart_shows_the_shutdown_of_each_old_leader():
+    text = str(replay(ENDINGS / "rolling-restart.3.5-json.log.gz"))
+    assert text.count("received signal; shutting down") == 3
+    assert "!" not in text
+    assert "In general" not in text
+
+
+def test_a_refusal_has_quotations_and_notes(report):
+    with pytest.raises(ReplayError, match=r"no line in a\.log describes a Raft server") as refusal:
+        report(journal("ash", "07:00:00", "failed to call home: no route to host", program="backup"))
+    assert "ash\n! line 1, 07:00:00  failed to call home: no route to host\n\nIn general" in str(refusal.value)
+
+
+# --- Excerpts that invite a false conclusion ---
+
+
+def test_a_server_that_is_cut_off_does_not_hide_the_leader(report):
+    campaigns = "raft: Node at 10.7.0.1:8300 [Candidate] entering Candidate state in term"
+    refuses = "raft: Rejecting vote request from 10.7.0.1:8300 since we have a leader: 10.7.0.3:8300"
+    text = report(
+        journal("ash", "07:00:00", f"{campaigns} 15"),
+        journal("elm", "07:00:00", refuses),
+        journal("ash", "11:30:00", f"{campaigns} 9015"),
+        journal("elm", "11:30:00", refuses),
+    )
+    assert "10.7.0.3:8300 led" in text
+    assert "from 15 to 9,015 (lines 1 and 3)" in unwrapped(text)
+    assert f"elm line 2, 07:00:00 {refuses} (2 such lines" in unwrapped(text.replace("!", ""))
+
+
+def test_a_refused_certificate_is_an_answer(report):
+    refused = "raft: Failed to make RequestVote RPC to 10.7.0.2:8300: remote error: bad certificate"
+    expired = "consul.rpc: failed to read byte: x509: certificate has expired or is not yet valid from=10.7.0.2:51000"
+    text = unwrapped(report(*(journal("ash", "07:00:00", f"[ERR] {words}") for words in (refused, expired))))
+    assert f"! line 1, 07:00:00 {refused} ! line 2, 07:00:00 {expired}" in text
+    assert 'In general: "certificate has expired' in text
+    assert "not answer" not in text
+
+
+def test_a_leader_that_meets_a_newer_term_is_named(report):
+    text = report(
+        "2026/08/14 07:00:00 [WARN] raft: Rejecting vote from 10.7.0.2:8300 since we have a leader: 10.7.0.1:8300",
+        "2026/08/14 07:00:01 [ERR] raft: peer 10.7.0.2:8300 has newer term, stopping replication",
+        "2026/08/14 07:00:01 [INFO] raft: Node at 10.7.0.1:8300 [Follower] entering Follower state",
+    )
+    assert "10.7.0.1:8300 led (line 1, " in text
+    assert "! line 2, 07:00:01  raft: peer 10.7.0.2:8300 has newer term" in text
+
+
+def test_plain_http_on_a_tls_port_gets_no_advice_about_dates(report):
+    error = '(error "tls: first record does not look like a TLS handshake", ServerName "")'
+    clients = ("10.7.0.2:41000", "10.7.0.2:41002", "10.7.0.3:52000")
+    lines = [journal("ash", "07:00:00", f'rejected connection from "{client}" {error}', "etcd") for client in clients]
+    text = unwrapped(report(*lines))
+    assert f"{error} (3 such lines, about 10.7.0.2 and 10.7.0.3;" in text
+    assert "expected TLS" in text
+    assert "dates" not in text
+
+
+def test_a_member_that_only_a_warning_names_prevents_an_all_clear(report):
+    text = report(
+        f"raft2026/08/14 07:00:00 INFO: {A} became leader at term 2",
+        f"2026-08-14 07:00:00.200000 W | etcdserver: cannot get the version of member {C} (connection refused)",
+        f"2026-08-14 07:00:00.600000 I | rafthttp: peer {C} became active",
+    )
+    assert f"no log was recognized for {C} (named in line 2" in unwrapped(text)
+    assert "✓" not in text
+
+
+def test_servers_that_all_forget_their_term_get_no_all_clear(report):
+    def election(time: int, leader: str) -> list[str]:
+        servers = ("ash", "elm", "oak")
+        states = [(server, 0, "follower") for server in servers]
+        states += [(server, 1, "leader" if server == leader else "follower") for server in servers]
+        return [
+            json.dumps({"time": time + step, "server": server, "term": term, "role": role})
+            for step, (server, term, role) in enumerate(states)
+        ]
+
+    assert "✓" in report(*election(0, "ash"))
+    assert "✓" not in report(*election(0, "ash"), *election(500, "elm"))
