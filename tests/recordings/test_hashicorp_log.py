@@ -186,9 +186,9 @@ def start(clock: str, *voters: str) -> str:
 
 
 def test_a_voter_at_a_loopback_address_needs_a_log_like_any_other(tmp_path):
-    run = replayed(tmp_path, start("00:00", "127.0.0.1:8201", A), *election("00:01", A, 4))
+    run = replayed(tmp_path, start("00:00", "localhost:8201", A), *election("00:01", A, 4))
     assert run.verdict == "unknown"
-    assert "no log was recognized for 127.0.0.1:8201" in words(run)
+    assert "no log was recognized for localhost:8201" in words(run)
 
 
 def test_failed_requests_for_votes_are_quoted_with_all_their_targets(tmp_path):

@@ -10,9 +10,8 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain, pairwise, permutations
 
-from raft_lab.tools.replay.account.origins import origin_of
+from raft_lab.tools.replay.account.origins import label_in
 from raft_lab.tools.replay.readers.hashicorp_lines import Event, HashicorpLine, Peer
-from raft_lab.tools.replay.readers.wrappers import parts_of
 
 # The parts of a name such as "the server in a.log" or "[::]:8300 in a.log"
 NO_ADDRESS = "the server"
@@ -215,7 +214,7 @@ def _name_of_log(line: HashicorpLine) -> str:
     """Name a line's writer by the host or the container in its prefix, or else by its log."""
     file = line.source.file
     prefix = line.stream.removeprefix(file) if line.stream.startswith(file) else ""
-    return origin_of(parts_of(line.text)[0], file, prefix).label or f"{NO_ADDRESS}{IN_LOG}{line.stream}"
+    return label_in(prefix) or f"{NO_ADDRESS}{IN_LOG}{line.stream}"
 
 
 def _has_simultaneous_starts(lines: Sequence[HashicorpLine]) -> bool:
