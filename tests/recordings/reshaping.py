@@ -93,10 +93,12 @@ def write(files: Files, folder: Path) -> list[Path]:
 
 def facts(run: Replay) -> list[str]:
     """Return the verdict, the leaders and the findings, without their places and times."""
-    findings = [line for line in str(run).splitlines() if line.startswith(("✗", "?", "!"))]
+    # Which line is quoted, and under which heading, depends on the files. Which lines are trouble must not.
+    trouble = {" ".join(line.symptoms) + f" in term {line.reported.term}" for line in run._incidents.unsettled}
+    findings = [line for line in (*run._proof(), *run._pauses) if line.startswith(("✗", "?", "!"))]
     place = r"\S+\.log\S*( from)?( line \d+(, \w{3} \d\d)?)?"
     time = r"\d\d?:\d\d:\d\d( [AP]M| UTC\S*)?"
     about_file = r"After that, we recognize no line about Raft in this file\."
     words = [sorted(re.findall(r"[\w.]+", re.sub(f"{place}|{time}|{about_file}", "", finding))) for finding in findings]
     leaders = [re.sub(place, "", f"{term} {leader}") for term, leader, _ in run.reigns()]
-    return [run.verdict, *leaders, *sorted(map(" ".join, words))]
+    return [run.verdict, *leaders, *sorted(trouble), *sorted(map(" ".join, words))]

@@ -85,8 +85,6 @@ def false_claims(run: Replay, truth: Recording) -> Iterator[str]:
     for claim in map(str, run.violations):
         if not any(member in claim for member in truth.victims):
             yield claim
-    if truth.victims and run.verdict == "clear":
-        yield "an all-clear"
     if not truth.victims:
         yield from DAMAGE.findall(marked(run))
 

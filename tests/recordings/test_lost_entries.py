@@ -111,7 +111,7 @@ def test_a_restart_that_a_correct_server_can_have_keeps_the_all_clear(case: str,
 def test_a_second_run_whose_first_lines_name_no_term_is_not_accused(after_election: Replayed) -> None:
     starts = [line(event="restart", log=[], commit=0) for line in (s1, s2, s3)]
     election = [s2(term=1, role="candidate", vote="S2"), s1(term=1, vote="S2"), s3(term=1, vote="S2")]
-    assert after_election(*COMMITTED, *starts, *election, s2(role="leader")).verdict == "clear"
+    assert after_election(*COMMITTED, *starts, *election, s2(role="leader")).verdict == "unknown"
 
 
 BLANK = s3(event="restart", term=0, vote=None, log=[], commit=0)
@@ -133,7 +133,7 @@ def test_a_blank_state_that_stays_breaks_a_rule(term: int, after_election: Repla
 @pytest.mark.parametrize(("last_index", "verdict"), [(9, "clear"), (7, "question")])
 def test_an_etcd_that_starts_with_a_shorter_log(last_index: int, verdict: str, tmp_path: Path) -> None:
     member = "aaaaaaaaaaaaaaa1"
-    start = "newRaft {} [peers: [], term: {}, commit: {}, applied: 0, lastindex: {}, lastterm: 2]"
+    start = "newRaft {0} [peers: [{0}], term: {1}, commit: {2}, applied: 0, lastindex: {3}, lastterm: 2]"
     lines = [
         start.format(member, 2, 9, 12),
         f"{member} became leader at term 3",
@@ -144,7 +144,7 @@ def test_an_etcd_that_starts_with_a_shorter_log(last_index: int, verdict: str, t
     (tmp_path / "etcd.log").write_text(log, encoding="utf-8")
     run = replay(tmp_path)
     assert run.verdict == verdict
-    assert ("It had logged entry 9 as committed (etcd.log, line 1" in str(run)) == (verdict == "question")
+    assert ("It had logged entry 9 as committed (line 1" in str(run)) == (verdict == "question")
 
 
 @pytest.mark.parametrize(("last_index", "verdict"), [(5, "clear"), (4, "question")])

@@ -304,6 +304,8 @@ class Replay:
     @property
     def _is_own_program(self) -> bool:
         """Whether the states in all runs are lines of JSON, and none is from a product that writes for people."""
+        if not self._lines:
+            return True  # a run that was already built has nothing to quote
         states = [line for run in self._all_runs() for line in run._lines if line.reported]
         return bool(states) and not any(line.written for line in states)
 

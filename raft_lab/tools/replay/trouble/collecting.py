@@ -96,7 +96,7 @@ def _changes_of_leader(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:
 
 
 def _starts_without_data(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:
-    """Yield a fault for each member that starts with an empty disk after it has had a leader."""
+    """Yield a fault for each member that starts with an empty disk, or in a term before that of its last leader."""
     with_leader: dict[str, Observation] = {}
     for symptom in symptoms:
         line = symptom.line
@@ -105,7 +105,8 @@ def _starts_without_data(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:
         elif symptom.kind in (SymptomKind.BLANK, SymptomKind.STARTS) and symptom.member in with_leader:
             before = with_leader[symptom.member]
             is_empty = symptom.kind is SymptomKind.BLANK or line.reported.term == 0 or line.run > before.run
-            if is_empty and (line.time_us is None or line.time_us > before.sort_time_us):
+            is_older = SymptomKind.BACKWARDS in line.symptoms and line.reported.term_or(0) < before.reported.term_or(0)
+            if (is_empty or is_older) and (line.source.time_us is None or line.sort_time_us > before.sort_time_us):
                 yield symptom._replace(kind=SymptomKind.FAULT)
 
 

@@ -106,7 +106,7 @@ class _Pairing:
         return min(nearest, key=_position, default=None)
 
     def _previous(self, symptom: Symptom, partner: Earlier) -> Symptom | None:
-        if symptom.line.time_us is None and partner.within_s < math.inf:
+        if symptom.line.source.time_us is None and partner.within_s < math.inf:
             return None  # without times, an earlier line may be days old
         nearest = []
         for kind in (*partner.kinds, *partner.until):
@@ -136,7 +136,7 @@ def _unusual(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:
     for (kind, _), group in groups.items():
         count = len(group)
         if kind in (SymptomKind.LATE, SymptomKind.PAUSED):
-            times_us = [symptom.line.time_us for symptom in group if symptom.line.time_us is not None]
+            times_us = [symptom.line.sort_time_us for symptom in group if symptom.line.source.time_us is not None]
             count -= sum(later - earlier < _SAME_DELAY_US for earlier, later in pairwise(times_us))
         if count > USUAL_COUNTS.get(kind, 0):
             yield from group

@@ -71,7 +71,6 @@ TROUBLE: dict[Kind, tuple[Partner, ...]] = {
     Kind.FATAL: (),
     Kind.EXITED: (),
     Kind.ERROR: (),
-    Kind.BACKWARDS: (),
     Kind.FORCED: (),
     Kind.DISK_FULL: (),
     Kind.REMOVED: (),
