@@ -41,7 +41,7 @@ def false_statements(report: str, excerpt: Excerpt) -> list[str]:
             if quotation := _QUOTATION.fullmatch(paragraph):
                 checker.quotation(**quotation.groupdict())
             elif _QUOTATION.fullmatch(following):
-                checker.heading = paragraph
+                checker.begin_section(paragraph)
             else:
                 checker.prose(paragraph)
         except AssertionError as error:
@@ -86,6 +86,10 @@ class _Checker:
 
     # --- Quotations and notes ---
 
+    def begin_section(self, heading: str) -> None:
+        self.heading, _, some_writers = heading.partition(" (has lines of ")
+        assert self._whole.members_in(some_writers) <= {line.member for line in self._excerpt.lines}, "wrong writer"
+
     def quotation(self, mark: str, place: str, words: str, repeats: str | None) -> None:
         self._quoted.append(words)
         self._has_mark |= mark == "!"
@@ -96,7 +100,7 @@ class _Checker:
             self._check_repeats(line, repeats)
 
     def _check_repeats(self, shown: Line, repeats: str) -> None:
-        form = r"(\d+) such lines(?:, about (<names>))?(?:; the (?:first|last) is <place>)+"
+        form = r"(\d+) such lines(?:, about (<names>))?(?:; the (?:first|last) is <place>(?:, with term \d+)?)+"
         match = _pattern(form + r"(?:; the longest time is (\S+), in <place>)?").fullmatch(repeats)
         assert match, "unknown form"
         count, peers, longest = match.groups()
@@ -109,6 +113,8 @@ class _Checker:
         assert int(count) <= len(alike), "too many lines"
         for peer in re.split(", | and ", peers or ""):
             assert peer == "others" or any(peer in line.words for line in alike), "wrong peer"
+        for number, term in re.findall(r"line (\d+)[^;]*, with term (\d+)", repeats):
+            assert re.search(rf"term\W+{term}\b", log[int(number) - 1].words), "wrong term"
         assert not longest or longest in cited[-1].words, "wrong duration"
 
     def note(self, phrase: str, text: str) -> None:

@@ -86,9 +86,14 @@ def test_different_errors_have_different_wordings(form, first, second):
 
 
 def test_repeats_are_counted_with_their_longest_time(report):
-    requests = {"900ms": 'key:"/a" limit:5 ', "1m2.5s": 'key:"/b" count_only:true ', "3s": 'key:"c" '}
+    requests = {"9.5s": 'key:"/a" limit:5 ', "1m2.5s": 'key:"/b" count_only:true ', "3s": 'key:"c" '}
     slow = [zap(7, "warn", "apply request took too long", took=took, request=key) for took, key in requests.items()]
     assert "(3 such lines; the last is line 4, 09:00:07; the longest time is 1m2.5s, in line 3)" in report(LEADS, *slow)
+
+
+def test_repeats_do_not_hide_another_leader_or_term(report):
+    lines = [zap(term, "info", f"raft.node: {A} elected leader {who} at term {term}") for term, who in ((2, B), (3, C))]
+    assert f"about {B} and {C}; the last is line 2, 09:00:03, with term 3)" in unwrapped(report(*lines))
 
 
 def test_a_time_within_a_message_is_not_the_time_of_its_line(report):
@@ -144,7 +149,7 @@ def test_the_coverage_lists_what_is_not_quoted(report, tmp_path, capsys):
     advice = "simple token is not cryptographically signed"
     assert advice not in report(LEADS, *[zap(1, "warn", advice)] * 70)
     cli.main(["replay", "--coverage", str(tmp_path)])
-    assert f"Not quoted in the report:\n{A}\n  line 2, 09:00:01  {advice}\n" in capsys.readouterr().out
+    assert f"  line 2, 09:00:01  {advice}\n" in capsys.readouterr().out.partition("Not quoted in the report:")[2]
 
 
 @pytest.mark.parametrize("words", ["our new leader is ash", "got signal 15", "could not open the vault"])

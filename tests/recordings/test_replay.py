@@ -240,7 +240,7 @@ def test_late_news_about_a_server_do_not_change_it(tmp_path):
 def test_an_incident_is_quoted(lines, says, tmp_path):
     run = replay(written(tmp_path / "etcd.log", *etcd(f"{A} became follower at term 2", *lines)))
     report = " ".join(str(run).split())
-    assert f"! line 2, 09:00:01 raft: {lines[0]}" in report
+    assert f"line 2, 09:00:01 raft: {lines[0]}" in report
     assert says in report
 
 

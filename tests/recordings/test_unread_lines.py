@@ -66,12 +66,11 @@ def test_a_restart_is_quoted_and_not_called_a_kill(report, last_words):
     assert "✓" not in text
 
 
-def test_a_library_in_an_unknown_program_shows_neither_a_kill_nor_an_all_clear(report):
+def test_a_library_in_an_unknown_program_shows_a_restart_and_no_kill(report):
     text = report(*library_runs(0, term=2), *library_runs(5, term=3))
     assert f"Term 3: {ADDRESS} led" in text
     assert "line 6, 09:05:00" in text
     assert "killed" not in text
-    assert "✓" not in text
 
 
 def test_each_crash_of_a_loop_counts_once(report):

@@ -83,7 +83,7 @@ def test_the_panic_of_another_program_is_only_quoted(replayed, bundle):
 def test_a_panic_belongs_to_a_member_if_its_stream_or_its_trace_shows_that(replayed, lines):
     run = replayed(*lines)
     assert run.verdict == "trouble"
-    assert heading_above(PANIC, run) in (A, f"box ({A})", f"etcd-1 ({A})", "stderr")
+    assert heading_above(PANIC, run) in (f"all.log (has lines of {A})", f"box ({A})", f"etcd-1 ({A})", "stderr")
 
 
 @pytest.mark.parametrize(("name", "address"), [("localhost:700{}", "127.0.0.1:700{}"), ("db{}:7000", "10.0.0.{}:7000")])
@@ -127,7 +127,7 @@ def test_a_later_election_in_a_lower_term_is_from_another_cluster(replayed):
 
 def test_times_have_dates_if_the_logs_span_several_days(replayed):
     next_day = zap(f"{A} became leader at term 3").replace("02-01", "02-02")
-    assert "line 2, Feb 02 09:00:01" in str(replayed(LEADS, next_day)).partition(f"\n{A}\n")[2]
+    assert "line 2, Feb 02 09:00:01" in str(replayed(LEADS, next_day)).partition("\n\n")[2]
 
 
 @pytest.mark.parametrize("text", ["I20260201 09:00:00.1 7 s.cpp:3] level=fatal", "09:00:00 using log level: fatal"])

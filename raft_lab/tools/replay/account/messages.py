@@ -20,7 +20,7 @@ _NOT_QUOTED = frozenset(
         *("stacktrace", "stream", "local-member-id", "cluster-id", "round-tripper-name", "stream-reader-type"),
     )
 )
-_TELLING_SETTINGS = ("name", "member-initialized", "force-new-cluster", "initial-cluster", "initial-cluster-state")
+_TELLING_SETTINGS = ("name", "member-initialized", "force-new-cluster", "initial-cluster-state")
 
 _CLOCK = r"\d\d?:\d\d:\d\d(?:[.,]\d+)?(?: ?[AP]M)?(?:Z| UTC| ?[+-]\d\d:?\d\d)?"
 _DATE = r"(?:raft|[IWEF])?\d[\d./-]{3,9}|[A-Z][a-z]{2} +\d\d?"
@@ -50,6 +50,7 @@ _PEER = re.compile(
 _WRITERS_ID = re.compile(
     r"(?:raft: )?(?:raft\.node: |newRaft )?([0-9a-f]{14,16}) (?:\[|became|received|switched|elected|lost|no leader)"
 )
+_TERM = re.compile(r"\bterm[ =:]+(\d+)")
 _DURATION = re.compile(
     r"\b(?:took[ =]|too long \(|duration of |exceeded-duration=|timeout for |(?<!backoff) time=|contact \S+ in )"
     r"(\d[\w.]{0,30}s)\b"
@@ -126,6 +127,12 @@ def peer_in(words: str) -> str:
     """Return the id or the address that a line is about, or '' if it names none."""
     match = _PEER.search(words)
     return match[match.lastindex or 0] if match else ""
+
+
+def term_in(words: str) -> str:
+    """Return the first term that a line names, or '' if it names none."""
+    match = _TERM.search(words)
+    return match[1] if match else ""
 
 
 def writer_in(words: str, fields: Mapping[str, object]) -> str:

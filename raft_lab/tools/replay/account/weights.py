@@ -38,7 +38,8 @@ _WORDS = {
     Weight.ROUTINE: re.compile(
         r"leader|candidate|follower|election\b(?![ -]t)|vote|higher term|lower term|quorum|member|configuration|newraft"
         r"|became (?:in)?active|shut(?:ting)? ?down|exit|(?:start|stopp|clos)(?:ing|ed) (?:\w+ ){0,2}(?:server|agent)"
-        r"|restart|restor|bootstrap|join|snapshot|defrag|sealed|add(?:ed|ing) (?:\w+ )?(?:server|peer)|remov|recover|stopped"
+        r"|restart|restor|bootstrap|join|snapshot|defrag|sealed|add(?:ed|ing) (?:\w+ )?(?:server|peer)"
+        r"|remov|recover|stopped"
     ),
 }
 _MAX_FRAME_CHARS = 500

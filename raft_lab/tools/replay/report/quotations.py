@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
 from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.account.messages import term_in
 from raft_lab.tools.replay.account.transcript import MAX_PEERS, Quotation, QuotedLine
 from raft_lab.tools.replay.account.weights import Weight
 from raft_lab.tools.replay.observation import LogLine, Source
@@ -49,7 +50,7 @@ def quotations_of(entries: Sequence[Entry], citer: Citer, *, is_clear: bool = Fa
     if len(others) > MAX_LISTED:
         other_rows.append(f"… and {counted(len(others) - MAX_LISTED, 'more kind')}.")
     notes = [] if is_clear else note_paragraphs(_words_to_explain(shown))
-    return Quotations(list(_Table(shown).rows(headings)), notes, _about_left_out(others), other_rows)
+    return Quotations(list(_Table(shown).rows(headings)), notes, _about_left_out(others, shown), other_rows)
 
 
 def _rows_needed(entry: Entry) -> int:
@@ -69,16 +70,17 @@ def _may_matter(quotation: Quotation) -> bool:
     return quotation.shown.weight > Weight.SETTLED or quotation.level is Level.FATAL
 
 
-def _about_left_out(entries: Sequence[Entry]) -> str:
-    warnings = [entry.quotation for entry in entries if entry.quotation.level or _is_open(entry.quotation)]
-    open_kinds = {warning.wording for warning in warnings if _is_open(warning)}
-    open_lines = sum(warning.count for warning in warnings if _is_open(warning))
-    settled_lines = sum(warning.count for warning in warnings) - open_lines
+def _about_left_out(left_out: Sequence[Entry], shown: Sequence[Entry]) -> str:
+    shown_kinds = {entry.quotation.wording for entry in shown}
+    open_ones = [entry.quotation for entry in left_out if _is_open(entry.quotation)]
+    settled = [entry.quotation for entry in left_out if entry.quotation.level and not _is_open(entry.quotation)]
     parts = []
-    if open_lines:
-        parts.append(f"{counted(len(open_kinds), 'more kind')} of warnings or trouble ({counted(open_lines, 'line')})")
-    if settled_lines:
-        parts.append(counted(settled_lines, "routine or settled warning"))
+    if kinds := {quotation.wording for quotation in open_ones} - shown_kinds:
+        parts.append(f"{counted(len(kinds), 'more kind')} of warning or trouble")
+    if repeats := sum(quotation.count for quotation in open_ones if quotation.wording in shown_kinds):
+        parts.append(f"{counted(repeats, 'more line')} like those above")
+    if settled:
+        parts.append(counted(sum(quotation.count for quotation in settled), "routine or settled warning"))
     return ", and ".join(parts)
 
 
@@ -120,14 +122,18 @@ class _Table:
 
     def _about_repeats(self, quotation: Quotation) -> str:
         clauses = [f"{quotation.count:,} such lines{_about_peers(quotation.peers)}"]
-        if quotation.first != quotation.shown:
-            clauses.append(f"the first is {self._place(quotation.first)}")
-        if quotation.last != quotation.shown:
-            clauses.append(f"the last is {self._place(quotation.last)}")
+        for which, line in (("first", quotation.first), ("last", quotation.last)):
+            if line != quotation.shown:
+                clauses.append(f"the {which} is {self._place(line)}{_about_other_term(line, quotation.shown)}")
         longest = quotation.longest
         if longest.duration and longest.duration != quotation.shown.duration:
             clauses.append(f"the longest time is {longest.duration[1]}, in line {longest.source.line}")
         return "; ".join(clauses)
+
+
+def _about_other_term(line: QuotedLine, shown: QuotedLine) -> str:
+    term = term_in(line.words)
+    return f", with term {term}" if term and term != term_in(shown.words) else ""
 
 
 def _about_peers(peers: Sequence[str]) -> str:

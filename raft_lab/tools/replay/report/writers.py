@@ -141,6 +141,8 @@ class _Writers:
         may_be_foreign_crash = quotation.level is Level.FATAL and place not in self._member_at
         if origin.program in _SUPERVISORS or may_be_foreign_crash:
             return ""
+        if origin.label and len(members) > 1:  # its address or its id has changed, and the label says enough
+            return ""
         if unread_members:  # the readers did not know that these write here, too
             return _only(unread_members | (members - {""}))
         return self._member_at.get(place, _only(members))
@@ -159,6 +161,7 @@ def headings_of(writers: Iterable[Writer], citer: Citer) -> dict[Writer, str]:
     writers = set(writers)
     has_several_programs = len({writer.origin.program for writer in writers} - {""}) > 1
     files_with_names = {origin.file for origin, member in writers if member or origin.label}
+    members_in_file = {writer.member for writer in writers} - {""}
     headings = {}
     for writer in writers:
         (file, label, program), member = writer
@@ -167,6 +170,10 @@ def headings_of(writers: Iterable[Writer], citer: Citer) -> dict[Writer, str]:
         aliases = list(dict.fromkeys(filter(None, (label, citer.member(member), member))))
         if not aliases:
             headings[writer] = f"Other lines in {file}" if file in files_with_names else file
+            continue
+        if citer.only_file and not label and len(members_in_file) == 1:
+            # Users paste the lines of several members together, and perhaps only one of those has named itself.
+            headings[writer] = f"{file} (has lines of {', '.join(aliases)})"
             continue
         name, *others = aliases
         heading = f"{name} ({', '.join(others)})" if others else name
