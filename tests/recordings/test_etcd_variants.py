@@ -1,7 +1,7 @@
 """Judge logs of real etcd clusters: complete ones, and ones that people and log stores have rewritten.
 
-A healthy cluster must never be called broken, and no answer may mark the start of a healthy member. Lost data must be
-reported if the lines that prove it are still there.
+A healthy cluster must never be called broken, and no report may mark the start of a healthy member as trouble.
+Lost data must be reported if the lines that prove it are still there.
 
 More variants: `RAFT_LAB_VARIANTS=10000 pytest -n 2 tests/recordings/test_etcd_variants.py`
 """

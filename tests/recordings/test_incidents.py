@@ -130,6 +130,16 @@ def test_a_change_of_leader_without_such_a_line_is_trouble(incidents):
     assert trouble(incidents([LED], *OTHERS)) == [(1, 3)]
 
 
+@pytest.mark.parametrize(("term", "expected"), [(3, [(0, 3)]), (7, [])])
+def test_ignoring_a_leader_is_trouble_in_the_term_of_a_lost_election(term, expected, incidents):
+    lines = [
+        raft(C, 1, "became candidate at term 3"),
+        raft(C, 1, "has received 1 MsgVoteResp votes and 2 vote rejections"),
+        raft(C, 2, f"[term: {term}] ignored a MsgHeartbeat message with lower term from {A} [term: 2]"),
+    ]
+    assert trouble(incidents(lines)) == expected
+
+
 def test_a_second_pause_is_trouble(incidents):
     assert trouble(incidents([LED, text(9, LATE.format(B)), text(30, LATE.format(B))])) == [(0, 2), (0, 3)]
 

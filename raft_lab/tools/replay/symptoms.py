@@ -53,6 +53,7 @@ class SymptomKind(StrEnum):
     UNANSWERED = auto()  # it asks the member in the detail for a vote
     HEARS = auto()  # it received an answer or a request from the member in the detail
     LOST = auto()  # others refused to vote for it
+    DISTURBS = auto()  # it was refused a vote, and ignores a leader because its own term is higher now
     BEHIND = auto()  # a member with a newer log refused to vote for it
     ELECTED = auto()  # it has become leader
     LEADS = auto()  # it learns who has become leader

@@ -152,6 +152,7 @@ class _MemberLog:
         self._term = 0
         self._term_began_us = 0
         self._last_change = _NO_CHANGE
+        self._rejected_in: int | None = None  # the last term in which another member refused to vote for it
         self._starts_without_data = False  # whether its log has said so since its last start
 
     def read(self, lines: list[EtcdLine]) -> list[Observation]:
@@ -247,6 +248,7 @@ class _MemberLog:
                 self._starts_without_data = True
                 return None
             case LineKind.WAS_REJECTED:
+                self._rejected_in = self._term
                 return self._about(member, line, symptoms={SymptomKind.LOST: Clue()})
             case LineKind.STARTS_ELECTION:
                 return self._about(member, line, symptoms={SymptomKind.TRIES: Clue()})
@@ -303,7 +305,11 @@ class _MemberLog:
 
     def _read_message_from_leader(self, line: EtcdLine) -> Observation:
         """Read a line about a message from the leader of another term, which may be higher or lower."""
-        symptoms = {SymptomKind.OUTBID: Clue(detail=line.other)} if line.parts["higher_or_lower"] == "higher" else {}
+        symptoms = {}
+        if line.parts["higher_or_lower"] == "higher":
+            symptoms[SymptomKind.OUTBID] = Clue()
+        elif line.term == self._rejected_in:
+            symptoms[SymptomKind.DISTURBS] = Clue()
         return self._about(line.other, line, _leads(int(line.parts["other_term"])), symptoms=symptoms, is_hearsay=True)
 
     def _read_other_term(self, line: EtcdLine, own_term: int) -> Observation | None:
@@ -314,7 +320,7 @@ class _MemberLog:
         sender = line.other
         senders_term = int(line.parts["other_term"])
         self._last_change = _TermChange(own_term, senders_term, line.time_us or 0)
-        symptoms = {SymptomKind.OUTBID: Clue(detail=sender)}
+        symptoms = {SymptomKind.OUTBID: Clue()}
         if line.parts["message"] == "MsgVote":
             reported = ReportedState(term=senders_term, role=LoggedRole.CANDIDATE, vote=sender)
             return self._about(sender, line, reported, symptoms=symptoms, is_hearsay=True)
@@ -340,7 +346,7 @@ class _MemberLog:
     def _read_handover(self, line: EtcdLine, term: int) -> Observation:
         leader = line.other
         self._last_change = _TermChange(term, term + 1, line.time_us or 0)
-        symptoms = {SymptomKind.HANDOVER: Clue(leader, detail=self._member)}
+        symptoms = {SymptomKind.HANDOVER: Clue(leader)}
         return self._about(leader, line, _leads(term), symptoms=symptoms, is_hearsay=True)
 
     def _message(self, name: str, sender: str, receiver: str, term: int) -> MessageId:

@@ -143,7 +143,7 @@ _WORDINGS = {
         r"received signal; shutting down",
         r"systemd\[1\]: Stopping (?:k3s\.service|Lightweight Kubernetes)",
     ],
-    SymptomKind.HANDOVER: [r"MEMBER \[term \d+\] starts to transfer leadership to (?P<detail>[0-9a-f]{6,16})"],
+    SymptomKind.HANDOVER: [r"MEMBER \[term \d+\] starts to transfer leadership"],
     SymptomKind.BEGINS: [r"etcd Version: ", r"starting an etcd server"],
     SymptomKind.BLANK: [r'"member-initialized":false'],
     SymptomKind.NAMED: [

@@ -1,4 +1,8 @@
-"""The table that says which lines are trouble, and which other lines settle them."""
+"""The table that says which lines are trouble, and which other lines settle them.
+
+For example, `Kind.DROPPED: (Later((Kind.FOLLOWED,)),)` means: a line in which a leader drops a server is trouble,
+unless a later line shows that the same server follows a leader. Nothing settles a kind without partners.
+"""
 
 import math
 from enum import Enum, auto
@@ -95,6 +99,7 @@ TROUBLE: dict[Kind, tuple[Partner, ...]] = {
         Later((Kind.LEADS, Kind.ELECTED)),
         Earlier((Kind.LEADS, Kind.ELECTED), within_s=5, until=(Kind.TRIES,)),
     ),
+    Kind.DISTURBS: (Later((Kind.ELECTED,)), Earlier((Kind.ELECTED,), until=(Kind.REPLACED,))),
     Kind.LOST: (Later((Kind.ELECTED,)),),
     Kind.REPLACED: (  # some line about the old leader must go with a change of leader
         _WAS_REMOVED,
