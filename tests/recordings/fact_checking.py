@@ -214,7 +214,7 @@ _FORMS: dict[str, Callable[..., None] | None] = {
     r"✓ No trouble was found in these logs": _Checker.all_clear,
     r"✗ Terms Only Grow is broken: (<name>) went back from term (\d+) to term (\d+)\. \(.*?\)": _Checker.term_went_back,
     r"✗ Election Safety is broken: (<names>) both became leader of term (\d+)\. \(.*?\)": _Checker.two_leaders,
-    r'These logs show trouble: see the lines marked "!"': _Checker.trouble,
+    r'Trouble: nothing that was read shows that the lines marked "!" are harmless': _Checker.trouble,
     r"Read ([\d,]+) lines? of (?:\S+\.log|\d files)": _Checker.extent,
     r"Servers seem to begin again without their earlier state \(<place>\)": _Checker.lost_data,
     r"A start without saved state follows the lines of a running server \(<place>\)": _Checker.blank_start,
