@@ -93,7 +93,9 @@ def test_repeats_are_counted_with_their_longest_time(report):
 
 def test_repeats_do_not_hide_another_leader_or_term(report):
     lines = [zap(term, "info", f"raft.node: {A} elected leader {who} at term {term}") for term, who in ((2, B), (3, C))]
-    assert f"about {B} and {C}; the last is line 2, 09:00:03, with term 3)" in unwrapped(report(*lines))
+    assert f"at term 3 (2 such lines, about {B} and {C}; the first is line 1, 09:00:02, with term 2)" in unwrapped(
+        report(*lines)
+    )
 
 
 def test_a_time_within_a_message_is_not_the_time_of_its_line(report):

@@ -13,12 +13,12 @@ _NUMBER_AT_END = re.compile(r"(?<![\w-])[\da-f]++(?:…|\.\.\.|>)?\s*$")
 
 
 def without_cut_off_numbers(lines: Iterator[Line]) -> Iterator[Line]:
-    """Remove a number at the end of a line that was cut off. A part of an id or a term would look like another one."""
+    """Replace the last number of a cut-off line with "…". A part of an id or a term would look like another one."""
     first_lines = list(islice(lines, _LINES_TO_MEASURE))
     width = _terminal_width([line.text for line in first_lines])
     for line in chain(first_lines, lines):
         if len(line.text) == width or line.text.rstrip().endswith(_CUT_OFF_MARKS):
-            yield Line(line.number, _NUMBER_AT_END.sub("", line.text))
+            yield Line(line.number, _NUMBER_AT_END.sub("…", line.text))
         else:
             yield line
 

@@ -118,7 +118,7 @@ def _last_shutdowns(transcript: Transcript, lines: Sequence[Observation]) -> dic
 
 
 class _Writers:
-    """Knows who wrote each line. One that no reader has used gets a member only if its origin has just one."""
+    """Knows who wrote each line. If a line does not say so itself, its origin must have just one member."""
 
     def __init__(self, transcript: Transcript, lines: Sequence[Observation]) -> None:
         self._member_at = {line.source.place: _id_or_address(line.certain_writer) for line in lines}
@@ -126,30 +126,20 @@ class _Writers:
         for source, origin, _, _ in transcript.accepted:
             if source.place in self._member_at:
                 self._members[origin].add(self._member_at[source.place])
-        self._unread_members: dict[Origin, set[str]] = defaultdict(set)  # they are named only in other lines
+        for members in self._members.values():
+            if not any(members):  # beside a known member, a writer without a name may be a second one
+                members.clear()
         for other in transcript.others.values():
-            if other.member and other.member not in self._members[other.origin]:
-                self._unread_members[other.origin].add(other.member)
+            if other.member:
+                self._members[other.origin].add(other.member)
 
     def of(self, quotation: Quotation) -> Writer:
         """Return the writer of these lines."""
-        return Writer(quotation.origin, quotation.member or self._member_of(quotation))
-
-    def _member_of(self, quotation: Quotation) -> str:
-        origin, place = quotation.origin, quotation.shown.source.place
-        members, unread_members = self._members[origin], self._unread_members[origin]
-        may_be_foreign_crash = quotation.level is Level.FATAL and place not in self._member_at
-        if origin.program in _SUPERVISORS or may_be_foreign_crash:
-            return ""
-        if origin.label and len(members) > 1:  # its address or its id has changed, and the label says enough
-            return ""
-        if unread_members:  # the readers did not know that these write here, too
-            return _only(unread_members | (members - {""}))
-        return self._member_at.get(place, _only(members))
-
-
-def _only(members: set[str]) -> str:
-    return next(iter(members)) if len(members) == 1 else ""
+        origin, members = quotation.origin, self._members[quotation.origin]
+        may_be_foreign_crash = quotation.level is Level.FATAL and quotation.shown.source.place not in self._member_at
+        if quotation.member or len(members) != 1 or may_be_foreign_crash or origin.program in _SUPERVISORS:
+            return Writer(origin, quotation.member)
+        return Writer(origin, *members)
 
 
 def _id_or_address(writer: str) -> str:
