@@ -23,6 +23,14 @@ from raft_lab.sim.traits import ServerTraits
 MAX_COMMITTED_ENTRIES = 20_000
 """How many committed entries a long run keeps for the invariants when it deletes steps."""
 
+VOTE_IS_NOT_CAST = "vote is not cast"
+"""A key of `State.extra`. It marks a program whose `voted_for` only names its leader, or is from an earlier term."""
+
+
+def ballot_of(state: State) -> str | None:
+    """Return `voted_for` if the server has cast that vote in its current term, and otherwise None."""
+    return None if VOTE_IS_NOT_CAST in state.extra else state.voted_for
+
 
 @shares_maps("leader_of", "votes", "reads")
 class Ghosts(ShownValue):
@@ -117,7 +125,7 @@ class Ghosts(ShownValue):
     def _note_election(self, state: State) -> Ghosts:
         """Remember a server's vote and its leadership, if they are the first in its term."""
         ghosts, term = self, state.current_term
-        if state.voted_for is not None and (state.id, term) not in self.votes:
+        if state.voted_for is not None and (state.id, term) not in self.votes and ballot_of(state) is not None:
             ghosts = replace(ghosts, votes=self.votes.with_item((state.id, term), state.voted_for))
         if state.is_leader and term not in self.leader_of:
             ghosts = replace(ghosts, leader_of=self.leader_of.with_item(term, state.id))

@@ -35,6 +35,7 @@ class ViolationKind(StrEnum):
     NO_COMMIT = auto()
     MEMBERS_BEHIND = auto()
     STAYS_JOINT = auto()
+    NOT_APPENDED = auto()  # a program that leads has neither appended a write at once, nor refused it
 
 
 class Violation(Value):

@@ -303,7 +303,12 @@ class Raft:
             self.send(src, type="error", code=11, text="try again later")
 
 
+def serve(raft):
+    for line in sys.stdin:
+        message = json.loads(line)
+        raft.handle(message["src"], message["body"])
+
+
 raft = Raft()
-for line in sys.stdin:
-    message = json.loads(line)
-    raft.handle(message["src"], message["body"])
+if __name__ == "__main__":
+    serve(raft)

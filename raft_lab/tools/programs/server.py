@@ -19,12 +19,13 @@ from raft_lab.sim.narration.wording import Sentence
 from raft_lab.sim.recording import COMMIT_RULE, MAJORITY, recorded
 from raft_lab.tools.programs.checks.duties import neglected_duties
 from raft_lab.tools.programs.checks.members import broken_rules_of_members, with_members_in_use
+from raft_lab.tools.programs.checks.votes import ONE_VOTE, VOTES_STAY, broken_rules_of_votes, with_mark_on_vote
 from raft_lab.tools.programs.level_mixes import levels_for
 from raft_lab.tools.programs.lines import requests
 from raft_lab.tools.programs.lines.clients import ProgramRecorder
 from raft_lab.tools.programs.lines.fields import Fields, to_json
 from raft_lab.tools.programs.lines.protocol import message_of
-from raft_lab.tools.programs.lines.states import state_again, state_of
+from raft_lab.tools.programs.lines.states import state_again, state_of, with_waiting_snapshots
 from raft_lab.tools.programs.narration.steps import explain
 from raft_lab.tools.programs.processes.input_history import InputHistory, Runner, failure
 from raft_lab.tools.programs.processes.process import LAB, Failed, JsonMessage
@@ -34,7 +35,8 @@ from raft_lab.tools.programs.reporting.reports import describe_run
 _UNSUPPORTED = {"read", "transfer_leadership", "swap", "check_quorum", "silence", "write_disk", "instruct", "learners"}
 _FEATURES: dict[str, set[str]] = {"snapshots": {"compact"}, "members": {"boot", "reconfigure"}, "retries": set()}
 
-_PROMISES = recorded(knows_logs=True, majorities=(MAJORITY, COMMIT_RULE)).promises | {
+_OF_RECORDINGS = recorded(knows_logs=True, majorities=(MAJORITY, COMMIT_RULE)).promises
+_PROMISES = (_OF_RECORDINGS - {ONE_VOTE, VOTES_STAY}) | {  # `checks/votes.py` checks those two
     "Role Moves",
     "One Change at a Time",
     "Configurations Overlap",
@@ -167,9 +169,8 @@ class Program(FuzzableProgram):
 
     @classmethod
     def crashed(cls, state: State) -> State:
-        """Return what a crash leaves. Until the program restarts, we assume that it will use the same members."""
-        left = super().crashed(state)
-        return replace(left, extra=state.extra) if MEMBERS_IN_USE in state.extra else left
+        """Return what a crash leaves. Until the program restarts, we assume the same members and the same vote."""
+        return replace(super().crashed(state), extra=state.extra)
 
     @classmethod
     def client_of(cls, state: State) -> str:
@@ -260,12 +261,13 @@ class Program(FuzzableProgram):
         to_servers = [written for written in sent if written not in to_clients and written["dest"] != LAB]
         try:
             new = read_state(done, old, received, extra=FrozenMap(program=inputs))
-            new = with_members_in_use(new, done)
+            new = with_waiting_snapshots(old, with_members_in_use(new, done), received)
             for written in to_servers:
                 cls._check_receiver(written["dest"], old)
         except Failed as failed:
             raise failure(inputs, str(failed)) from None
         messages = tuple(message_of(written, new, received) for written in to_servers)
+        new = with_mark_on_vote(old, new, received, messages)
         outcome = Outcome(new, messages, _resets_timer(done), tuple(_answers_in(to_clients)))
         return _Step(old, received, last, done, outcome)
 
@@ -296,6 +298,7 @@ class Program(FuzzableProgram):
     def broken_by(cls, before: World, action: Action, done: Transition) -> Iterator[Violation]:
         """Yield the rules of Figure 2 that a step broke, and that the engine keeps for our own servers."""
         yield from neglected_duties(before, action, done)
+        yield from broken_rules_of_votes(before, action, done)
         yield from broken_rules_of_members(before, action, done)
 
     @classmethod

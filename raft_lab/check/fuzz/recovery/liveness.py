@@ -11,6 +11,7 @@ from raft_lab.base.words import inflected, names
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.raft import Accepted, Candidate, Configuration, Leader, Server, State
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot
+from raft_lab.raft.state import Rejected
 from raft_lab.sim import Violation, World
 from raft_lab.sim.actions import Action, Crash, Heal, Heartbeat, Partition, Propose, Restart, Stall, Timeout
 from raft_lab.sim.schedule import Schedule, draw
@@ -180,6 +181,7 @@ class _QuietPeriod:
         self._elections = 0  # how many healthy servers have timed out while they had no leader
         self._asked: _Leadership | None = None  # whom the client has asked for its present command
         self._entry: Accepted | None = None  # the entry that the client's latest command became
+        self._is_put_off = False  # whether the leader has neither accepted nor refused that command
 
     def reach(self, goal: str) -> Violation | None:
         """Wait for the goal. Clients can get answers only after progress, so that is checked first."""
@@ -257,6 +259,8 @@ class _QuietPeriod:
         self._schedule = self._schedule.follow(before, action, done, now_us)
         if isinstance(action, Propose) and isinstance(done.reply, Accepted):
             self._entry = done.reply
+        if isinstance(action, Propose):
+            self._is_put_off = not isinstance(done.reply, Accepted | Rejected)
         return None
 
     def _let_client_ask(self, command: str, step: int) -> Violation | None:
@@ -333,6 +337,9 @@ class _QuietPeriod:
                     ViolationKind.MEMBERS_BEHIND,
                     f"{names(behind)} never {inflected(len(behind), 'learns', 'learn')} what is committed",
                 )
+        if self._asked is not None and self._is_put_off and ServerTraits(self._stepper.world.behaviour).program:
+            rule = "The lab's protocol requires the entry in the `done` that follows the request"
+            return ViolationKind.NOT_APPENDED, f"{self._asked.leader} did not append a write at once. {rule}"
         if self._asked is not None:
             return ViolationKind.NO_COMMIT, f"the leader, {self._asked.leader}, commits nothing new"
         return ViolationKind.NO_LEADER, "no leader is elected"

@@ -7,6 +7,7 @@ from raft_lab.raft import AppendEntries, Log, Message, State
 from raft_lab.raft.messages import InstallSnapshot
 from raft_lab.sim import Action, Transition, Violation, World, actions
 from raft_lab.sim.traits import ServerTraits
+from raft_lab.tools.programs.checks.causes import after_another_line
 from raft_lab.tools.programs.checks.near_misses import near_misses
 from raft_lab.tools.programs.checks.snapshot_data import wrong_data
 
@@ -30,8 +31,8 @@ def neglected_duties(before: World, action: Action, done: Transition) -> Iterato
             yield from _after_message(before, message, done)
         case actions.Heartbeat() if new.is_leader:
             yield from _after_heartbeat(new, done)
-        case actions.Compact():
-            yield from _after_compaction(old, new, before.ghosts.committed)
+        case actions.Compact() if any(_after_compaction(before, new)):
+            yield from _after_compaction(after_another_line(before, new.id), new)
 
 
 def _after_restart(old: State, new: State) -> Iterator[Violation]:
@@ -45,6 +46,12 @@ def _after_restart(old: State, new: State) -> Iterator[Violation]:
         yield Violation(
             _DISK, f"Before its crash, {new.id}'s entry {index} was {had}, but it restarted with {has}.", (new.id,)
         )
+    elif new.current_term < old.current_term:
+        reason = (
+            f"Before its crash, {new.id} reported term {old.current_term}, but it restarted in term "
+            f"{new.current_term}. The lab's protocol requires a server to save its term before each `done`."
+        )
+        yield Violation(_DISK, reason, (new.id,))
 
 
 def _length_in_words(log: Log) -> str:
@@ -58,22 +65,32 @@ def _entry_in_words(log: Log, index: int) -> str:
 
 
 def _after_message(before: World, message: Message, done: Transition) -> Iterator[Violation]:
-    old = before.servers[message.dst]
     new = done.world.servers[message.dst]
-    yield from near_misses(before, message, done.world)
+    yield from near_misses(before, message, done)
     is_from_a_leader = before.ghosts.leader_of.get(message.term) == message.src  # a follower may ask for a "snapshot"
     if isinstance(message, AppendEntries | InstallSnapshot) and is_from_a_leader:
         yield from _after_message_of_leader(message, new, done)
+    if isinstance(message, InstallSnapshot):
+        yield from _after_snapshot(before, message, new)
+
+
+def _after_snapshot(before: World, message: InstallSnapshot, new: State) -> Iterator[Violation]:
+    """Check the data in a message, if the server has installed this snapshot, and not one that it got earlier."""
     index = new.log.snapshot.last_included_index
-    has_installed_it = isinstance(message, InstallSnapshot) and old.commit_index < index == new.commit_index
-    if has_installed_it:
-        yield from wrong_data(message.src, getattr(message, "line", "{}"), index, before.ghosts.committed)
+    has_installed_one = before.servers[new.id].commit_index < index == new.commit_index
+    if not has_installed_one or index < message.snapshot.last_included_index:
+        return
+    for violation in wrong_data(message.src, getattr(message, "line", "{}"), index, before.ghosts.committed):
+        if after_another_line(before, new.id).servers[new.id].commit_index < index:
+            yield violation
 
 
 def _after_message_of_leader(message: Message, new: State, done: Transition) -> Iterator[Violation]:
     is_from_its_leader = message.term == new.current_term and not new.is_leader
     if is_from_its_leader and not done.timer_reset:
         reason = f'{new.id} heard from its leader, {message.src}, but did not say "reset_timer": true.'
+        if isinstance(message, InstallSnapshot):
+            reason += " The lab's protocol requires that for every snapshot, even one that the follower does not need."
         yield Violation(_HEARTBEATS, reason, (new.id, message.src))
 
 
@@ -87,7 +104,9 @@ def _after_heartbeat(leader: State, done: Transition) -> Iterator[Violation]:
         yield Violation(_HEARTBEATS, reason, (leader.id, *left_out))
 
 
-def _after_compaction(old: State, new: State, committed: Log) -> Iterator[Violation]:
+def _after_compaction(without: World, new: State) -> Iterator[Violation]:
+    """Compare a server's state after `compact` with a world `without` that line."""
+    old, committed = without.servers[new.id], without.ghosts.committed
     index = new.log.snapshot.last_included_index
     term = new.log.snapshot.last_included_term
     if not committed.matches(index, term):

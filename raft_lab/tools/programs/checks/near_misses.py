@@ -8,25 +8,28 @@ from collections.abc import Iterator
 
 from raft_lab.raft import AppendEntries, Leader, Log, Message, State, messages as rpc
 from raft_lab.raft.state import Candidate
-from raft_lab.sim import Violation, World, actions
+from raft_lab.sim import Transition, Violation, World
+from raft_lab.sim.ghosts import ballot_of
+from raft_lab.tools.programs.checks.causes import after_another_line
+from raft_lab.tools.programs.lines.protocol import REPLIES
+from raft_lab.tools.programs.lines.states import term_of
 
 OLD_MESSAGES = "Old Messages Change Nothing"
 UP_TO_DATE = "Votes Go to Up-to-Date Logs"
 ENTRIES_STAY = "The Leader's Entries Stay"
 TRUE_MATCH = "The Match Index Is True"
 
-_REPLIES = (rpc.RequestVoteReply, rpc.AppendEntriesReply, rpc.InstallSnapshotReply)
 
-
-def near_misses(before: World, message: Message, after: World) -> Iterator[Violation]:
+def near_misses(before: World, message: Message, done: Transition) -> Iterator[Violation]:
     """Yield the rules that a program broke when it read a message from another server."""
+    after = done.world
     old = before.servers[message.dst]
     new = after.servers[message.dst]
-    if message.term < old.current_term and (effect := _effect_of_old_message(before, message, new)):
+    if term_of(message) < old.current_term and (effect := _effect_of_old_message(before, message, new)):
         reason = f"{new.id} is in term {old.current_term}, but after {message.src}'s message of term {message.term}, "
         reason += f"{effect}. That message may be about entries or votes that are gone."
         yield Violation(OLD_MESSAGES, reason, (new.id, message.src))
-    yield from _vote_for_older_log(old, new, after)
+    yield from _vote_for_older_log(old, new, done)
     yield from _deleted_entry_of_leader(old, new)
     yield from _false_match_index(new, after)
 
@@ -34,27 +37,41 @@ def near_misses(before: World, message: Message, after: World) -> Iterator[Viola
 def _effect_of_old_message(before: World, message: Message, new: State) -> str:
     """Return what a message of an earlier term has changed, as the end of a sentence, or ''."""
     old = before.servers[new.id]
-    if isinstance(message, AppendEntries) and not new.is_leader and _end_of(new.log) != _end_of(old.log):
-        return "it changes its log"
-    if not isinstance(message, _REPLIES) or not new.is_leader:
+    if not _difference(old, new, message):
         return ""
-    if not old.is_leader:
+    if new.is_leader and isinstance(old.role, Candidate) and old.configuration.has_quorum(old.role.votes):
+        return ""  # it had won already, but counts its votes only now
+    return _difference(after_another_line(before, new.id).servers[new.id], new, message)
+
+
+def _difference(without: State, new: State, message: Message) -> str:
+    """Compare a server's state after an old message with one `without` that message. Return what is wrong, or ''."""
+    if isinstance(message, AppendEntries) and not new.is_leader and _end_of(new.log) != _end_of(without.log):
+        return "it changes its log"
+    if not isinstance(message, REPLIES) or not new.is_leader:
+        return ""
+    if not without.is_leader:
         return "it becomes leader"
-    if _match_index(new, message.src) > _match_index(old, message.src):
+    if _match_index(new, message.src) > _match_index(without, message.src):
         return f"it believes that {message.src} has entry {_match_index(new, message.src)}"
-    if new.commit_index > old.commit_index:
-        # Some leaders count the confirmations only later. Then any other line would have had the same effect.
-        after_heartbeat = actions.Heartbeat(new.id).perform(before).world.servers[new.id]
-        if new.commit_index > after_heartbeat.commit_index:
-            return f"it commits entry {new.commit_index}"
+    if new.commit_index > without.commit_index:
+        return f"it commits entry {new.commit_index}"
     return ""
 
 
-def _vote_for_older_log(old: State, new: State, world: World) -> Iterator[Violation]:
+def _has_just_voted(old: State, new: State, sent: tuple[Message, ...]) -> bool:
+    """Return whether a server has certainly cast a vote. The same name as before counts only together with a yes."""
+    if ballot_of(new) is None or (new.current_term, new.voted_for) == (old.current_term, ballot_of(old)):
+        return False
+    says_yes = any(isinstance(message, rpc.RequestVoteReply) and message.vote_granted for message in sent)
+    return says_yes or new.voted_for != old.voted_for
+
+
+def _vote_for_older_log(old: State, new: State, done: Transition) -> Iterator[Violation]:
     """Compare the real logs, not what the request says. A candidate's log does not change during its election."""
-    has_just_voted = (new.current_term, new.voted_for) != (old.current_term, old.voted_for)
+    world = done.world
     candidate = world.servers.get(new.voted_for or "")
-    if not has_just_voted or candidate is None or candidate.current_term != new.current_term:
+    if not _has_just_voted(old, new, done.sent) or candidate is None or candidate.current_term != new.current_term:
         return
     if new.current_term in world.ghosts.leader_of:  # the election is over, so a "candidate" is in a pre-vote
         return

@@ -19,6 +19,9 @@ from raft_lab.tools.programs.lines.states import Configurations, configurations_
 from raft_lab.tools.programs.processes.process import JsonMessage
 from raft_lab.tools.replay.readers.json_lines import NAMES
 
+_REQUESTS = (rpc.RequestVote, rpc.AppendEntries, rpc.InstallSnapshot)
+REPLIES = (rpc.RequestVoteReply, rpc.AppendEntriesReply, rpc.InstallSnapshotReply)
+
 
 def _with_line(kind: Any) -> Any:
     """Return a subclass of a kind of messages that has the same name and one more field, `line`."""
@@ -33,6 +36,9 @@ def _with_line(kind: Any) -> Any:
     if kind is RecordedMessage:  # it may be a snapshot, whose members only the sender's log tells us
         class_body["__annotations__"] = {"line": str, "configurations": Configurations}
         class_body["configurations"] = field(default=(), metadata=LATER)
+    if kind in REPLIES:  # `request_term` is 0 unless the request has a later term than the reply; see `term_of`
+        class_body["__annotations__"] = {"line": str, "request_term": int}
+        class_body["request_term"] = field(default=0, metadata=LATER)
     return metaclass(kind.__name__, (kind,), class_body)
 
 
@@ -77,7 +83,12 @@ def message_of(written: JsonMessage, sender: State, received: Message | None) ->
         content = _reply_content(kind, _says_yes(body, fields), sender, received)
     else:
         content = _request_content(kind, fields, sender)
-    return KINDS[kind](sender.id, written["dest"], fields.get(NAMES["term"], 0), **content, line=line)
+    term = fields.get(NAMES["term"], 0)
+    if isinstance(received, _REQUESTS) and received.term > term:
+        is_its_reply = issubclass(KINDS[kind], REPLIES) and written["dest"] == received.src
+        if is_its_reply:
+            content["request_term"] = received.term
+    return KINDS[kind](sender.id, written["dest"], term, **content, line=line)
 
 
 def _kind_of(body: dict[str, Any], fields: Fields) -> str:

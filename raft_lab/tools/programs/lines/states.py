@@ -3,6 +3,7 @@
 import functools
 import json
 import marshal
+from dataclasses import replace
 from typing import Any
 
 from raft_lab.base.values import FrozenMap
@@ -28,6 +29,7 @@ _SNAPSHOT_INDEX = "snapshotindex lastincludedindex snapindex lastsnapshotindex b
 _SNAPSHOT_TERM = "snapshotterm lastincludedterm snapterm lastsnapshotterm baseterm"
 _COMMAND_FIELDS = ("command", "cmd", "op", "data", "value")
 _MARSHAL_VERSION = 2  # later versions do not always give equal bytes for equal values
+_WAITING_SNAPSHOTS = "snapshots not yet installed"  # a key of `State.extra`; its value is `Configurations`
 _NO_NUMBER = -1  # the default for a field that should be a whole number, but is something else
 
 
@@ -47,7 +49,7 @@ def state_of(done: Fields, old: State, received: Message | None, extra: FrozenMa
     if vote_is_number and not old.id.isdecimal():
         raise Failed('wrote a `done` whose "vote" is a number. Write the name of the server, such as "S2", or null')
     vote = server_name(printable(done.get(NAMES["vote"], "").strip()))
-    log = _log(done, old.log, received)
+    log = _log(done, old, received)
     # Figure 2, followed to the letter, can lower commitIndex for a moment, which does no harm.
     commit = max(commit, old.commit_index, log.snapshot.last_included_index)
     return State(old.id, term, vote, log, commit, commit, role=_role(done, old, term, received), extra=extra)
@@ -58,6 +60,11 @@ def state_again(done: Fields, old: State, received: Message | None, extra: Froze
     role = old.role if old.is_leader else _role(done, old, old.current_term, received)
     commit = old.commit_index
     return State(old.id, old.current_term, old.voted_for, old.log, commit, commit, role=role, extra=extra)
+
+
+def term_of(message: Message) -> int:
+    """Return the term to which a message belongs. A reply is never older than its request, whatever it says."""
+    return max(message.term, getattr(message, "request_term", 0))
 
 
 # Roles
@@ -88,7 +95,7 @@ def _pre_votes(candidate: str, earlier: Role | None, received: Message | None) -
 
 def _votes(candidate: str, earlier: Role | None, term: int, received: Message | None) -> frozenset[str]:
     votes = earlier.votes if isinstance(earlier, Candidate) else frozenset({candidate})
-    if isinstance(received, rpc.RequestVoteReply) and received.vote_granted and received.term == term:
+    if isinstance(received, rpc.RequestVoteReply) and received.vote_granted and term_of(received) == term:
         return votes | {received.src}
     return votes
 
@@ -115,7 +122,7 @@ def _known_leader(earlier: Role | None, term: int, received: Message | None) -> 
 # Logs
 
 
-def _log(done: Fields, old: Log, received: Message | None) -> Log:
+def _log(done: Fields, old: State, received: Message | None) -> Log:
     """Return the log that a `done` describes, in one of two ways.
 
     Either "log" lists all entries after the snapshot. Or "entries" lists only a new end, which replaces the old log
@@ -124,7 +131,7 @@ def _log(done: Fields, old: Log, received: Message | None) -> Log:
     if done.has(NAMES["log"]):
         first_index, entries = _whole_log(done)
     else:
-        first_index, entries = _new_end(done, old)
+        first_index, entries = _new_end(done, old.log)
     log = _with_snapshot(old, done.get(_SNAPSHOT_INDEX, 0), done.get(_SNAPSHOT_TERM, 0), received)
     return with_end(log, first_index, entries)
 
@@ -167,12 +174,14 @@ def _check_entries(done: Fields, entries: list[Entry]) -> None:
         raise Failed('wrote a `done` whose "log" is not a list of entries such as {"term": 1, "command": …}')
 
 
-def _with_snapshot(log: Log, index: int, term: int, received: Message | None) -> Log:
-    """Return the log with a snapshot that ends at this entry."""
-    old = log.snapshot
+def _with_snapshot(state: State, index: int, term: int, received: Message | None) -> Log:
+    """Return a server's log with a snapshot that ends at this entry."""
+    log, old = state.log, state.log.snapshot
     if (index, term) == (old.last_included_index, old.last_included_term):
         return log
-    snapshot = Snapshot(_members_of_snapshot(log, index, term, received), index, term)
+    waiting = dict(state.extra.get(_WAITING_SNAPSHOTS, ()))
+    members = waiting[index] if index in waiting else _members_of_snapshot(log, index, term, received)
+    snapshot = Snapshot(members, index, term)
     if index < old.last_included_index:  # the log's entries would leave a gap after this older snapshot
         return Log(snapshot)
     return Log(snapshot, log.after(index))
@@ -192,6 +201,17 @@ def _members_of_snapshot(log: Log, index: int, term: int, received: Message | No
     of_sender: Configurations = getattr(received, "configurations", ())  # only messages of unknown types have them
     covered = [configuration for since, configuration in of_sender if since <= index]
     return covered[-1] if covered else log.configuration_at(index)
+
+
+def with_waiting_snapshots(old: State, new: State, received: Message | None) -> State:
+    """Return the state with the members of the snapshots that the server has received, but may install only later."""
+    offered = dict(old.extra.get(_WAITING_SNAPSHOTS, ()))
+    if isinstance(received, rpc.InstallSnapshot) and received.term == new.current_term:
+        index, members = received.snapshot.last_included_index, received.snapshot.configuration
+        if index > new.commit_index and members != new.log.configuration_at(index):
+            offered[index] = members
+    waiting = tuple((index, members) for index, members in offered.items() if index > new.commit_index)
+    return replace(new, extra=new.extra.with_item(_WAITING_SNAPSHOTS, waiting)) if waiting else new
 
 
 def configurations_in(log: Log) -> Configurations:

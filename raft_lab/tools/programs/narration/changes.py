@@ -4,10 +4,12 @@ from collections.abc import Iterator
 
 from raft_lab.raft import Configuration, Log, Noop, State, messages as rpc
 from raft_lab.raft.state import Candidate, Follower, Leader, PreCandidate
+from raft_lab.sim import actions
+from raft_lab.sim.ghosts import ballot_of
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.wording import Entries, shortened
-from raft_lab.sim.recording import RecordedMessage
 from raft_lab.sim.state_diff import StateDiff
+from raft_lab.tools.programs.lines.states import term_of
 from raft_lab.tools.programs.narration import wire
 from raft_lab.tools.programs.narration.events import is_placed
 from raft_lab.tools.programs.narration.phrases import Phrase, listed
@@ -70,31 +72,21 @@ def _end_of_role(diff: StateDiff) -> Iterator[Phrase]:
 
 def _vote(step: ServerStep) -> Iterator[Phrase]:
     old, new, diff = step.old, step.new, step.diff
-    if diff.vote_cast is None:
+    earlier_ballot = None if diff.changes_term else ballot_of(old)
+    if new.voted_for is None:
         if diff.withdraws_vote:
             yield Phrase("votes_twice", f"clears its vote for {_candidate(old)}", f" in term {new.current_term}")
         elif diff.starts_election:
             yield Phrase("campaigns", "reports no vote for itself")
-    elif diff.withdraws_vote:
+    elif ballot_of(new) is None:
+        if new.voted_for != old.voted_for:
+            yield Phrase("receives", f'sets "vote" to {_candidate(new)}')
+        elif diff.changes_term:
+            yield Phrase("votes", f"still reports a vote for {_candidate(new)}")
+    elif earlier_ballot is None:
+        yield Phrase("campaigns" if new.voted_for == new.id else "votes", f"votes for {_candidate(new)}")
+    elif earlier_ballot != new.voted_for:
         yield Phrase("votes_twice", f"changes its vote from {_candidate(old)} to {_candidate(new)}")
-    elif diff.vote_cast == old.voted_for:
-        yield _same_vote_in_new_term(step)
-    else:
-        yield _new_vote(new)
-
-
-def _new_vote(state: State) -> Phrase:
-    return Phrase("campaigns" if state.voted_for == state.id else "votes", f"votes for {_candidate(state)}")
-
-
-def _same_vote_in_new_term(step: ServerStep) -> Phrase:
-    """Tell a new vote for the same candidate from an old vote that was not cleared."""
-    new, message = step.new, step.message
-    is_campaigning = new.voted_for == new.id and not isinstance(new.role, Follower)
-    has_asked = message is not None and message.src == new.voted_for
-    if is_campaigning or (has_asked and isinstance(message, rpc.RequestVote | RecordedMessage)):
-        return _new_vote(new)
-    return Phrase("votes", f"still reports a vote for {_candidate(new)}")
 
 
 def _victory(step: ServerStep) -> Iterator[Phrase]:
@@ -117,7 +109,7 @@ def votes_received(step: ServerStep) -> frozenset[str]:
     votes: set[str] = set()
     if isinstance(step.old.role, Candidate) and not step.diff.changes_term:
         votes |= step.old.role.votes - {step.name}
-    if isinstance(message, rpc.RequestVoteReply) and message.vote_granted and message.term == term:
+    if isinstance(message, rpc.RequestVoteReply) and message.vote_granted and term_of(message) == term:
         votes.add(message.src)
     if step.new.voted_for == step.name:
         votes.add(step.name)
@@ -129,7 +121,7 @@ def _votes_given(step: ServerStep) -> frozenset[str]:
     world, term = step.done.world, step.new.current_term
     first_votes = {name for name in world.servers if world.ghosts.votes.get((name, term)) == step.name}
     in_that_term = [state for state in world.servers.values() if state.current_term == term]
-    return frozenset(first_votes | {state.id for state in in_that_term if state.voted_for == step.name})
+    return frozenset(first_votes | {state.id for state in in_that_term if ballot_of(state) == step.name})
 
 
 def _is_a_majority(log: Log, servers: frozenset[str]) -> bool:
@@ -151,11 +143,11 @@ def _snapshot(step: ServerStep) -> Iterator[Phrase]:
         return
     snapshot = step.new.log.snapshot
     end = f" up to entry {snapshot.last_included_index} of term {snapshot.last_included_term}"
-    if step.message is None:
+    if isinstance(step.action, actions.Compact) and snapshot.last_included_index <= step.old.log.last_index:
         yield Phrase("compacts", "takes a snapshot", end)
     elif isinstance(step.message, rpc.InstallSnapshot):
         yield Phrase("takes_snapshot", "installs a snapshot", end)
-    else:  # it may have made this snapshot itself, or have got it in a message that we cannot read
+    else:  # it may have made this snapshot itself, or have got it earlier, or in a message that we cannot read
         yield Phrase("compacts", "now has a snapshot", end)
 
 
@@ -164,7 +156,7 @@ def _entries(step: ServerStep) -> Iterator[Phrase]:
     first_changed = max(step.diff.first_changed_index, old.first_index, new.first_index)  # `_snapshot` tells the rest
     if first_changed <= old.last_index:
         deleted = f"deletes {Entries(first_changed, old.last_index)}"
-        if _fits_the_log(step):
+        if _fits_the_log(step) and not _has_new_snapshot(step):
             yield Phrase(
                 "deletes_needlessly", deleted, ", although nothing in the leader's message contradicts its log"
             )

@@ -3,6 +3,7 @@
 from raft_lab.raft import Message, messages as rpc
 from raft_lab.sim import Action, World, actions
 from raft_lab.sim.narration.wording import Entries, entries_text, message_name, shortened
+from raft_lab.tools.programs.lines.states import term_of
 from raft_lab.tools.programs.narration import wire
 from raft_lab.tools.programs.narration.phrases import listed
 
@@ -33,7 +34,7 @@ def event_in_words(before: World, action: Action) -> str:
 def _arrival(before: World, message: Message) -> str:
     what = _message_in_words(before, message)
     term = before.servers[message.dst].current_term
-    if 0 < message.term < term:
+    if 0 < term_of(message) < term:
         return f"{message.dst} is already in term {term} when it receives {what}."
     return f"{message.dst} receives {what}."
 
@@ -44,6 +45,8 @@ def _message_in_words(world: World, message: Message) -> str:
         case rpc.RequestVote() | rpc.PreVote():
             return f"{message_name(message)} for term {term}"
         case rpc.RequestVoteReply() | rpc.PreVoteReply() if wire.agrees(message):
+            if term_of(message) != term:
+                return f"{message_name(message)} for term {term_of(message)} (the reply says term {term})"
             return f"{message_name(message)} for term {term}"
         case rpc.RequestVoteReply() | rpc.PreVoteReply() | rpc.AppendEntriesReply() | rpc.InstallSnapshotReply():
             details = [f"term {term}", *wire.quoted_numbers(message)]

@@ -6,9 +6,11 @@ from raft_lab.base.words import names
 from raft_lab.raft import Accepted, Applied, Candidate, Message, State, messages as rpc
 from raft_lab.sim import actions
 from raft_lab.sim.external import REFUSED
+from raft_lab.sim.ghosts import ballot_of
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.wording import shortened
 from raft_lab.sim.recording import RecordedMessage
+from raft_lab.tools.programs.lines.states import term_of
 from raft_lab.tools.programs.narration import wire
 from raft_lab.tools.programs.narration.changes import first_conflict, vote_and_log, votes_received
 from raft_lab.tools.programs.narration.events import is_placed
@@ -62,7 +64,7 @@ def _on_a_message(step: ServerStep, message: Message) -> Iterator[str]:
     match message:
         case rpc.RequestVote() | rpc.PreVote() if message.term >= step.old.current_term:
             yield from _on_a_vote_request(step, message)
-        case rpc.RequestVoteReply(vote_granted=True) if message.term == term:
+        case rpc.RequestVoteReply(vote_granted=True) if term_of(message) == term:
             yield from _on_a_vote(step, message)
         case rpc.AppendEntries():
             yield from _on_an_append_request(step, message)
@@ -110,7 +112,11 @@ def _on_a_vote_request(step: ServerStep, request: rpc.RequestVote | rpc.PreVote)
             yield f"Its `done` does not show a vote for {request.src}."
     elif is_real and vote not in (None, request.src) and step.new.current_term == request.term:
         if step.old.current_term == request.term:  # otherwise, the vote is told as a change
-            yield f"Its vote in term {request.term} is for {'itself' if vote == step.name else shortened(str(vote))}."
+            name = "itself" if vote == step.name else shortened(str(vote))
+            if ballot_of(step.new):
+                yield f"Its vote in term {request.term} is for {name}."
+            else:
+                yield f'Its "vote" names {name}.'
     else:
         yield from logs or _lacks(request)
 
@@ -131,7 +137,7 @@ def _on_a_newer_log(step: ServerStep, request: rpc.RequestVote | rpc.PreVote) ->
 
 def _on_a_vote(step: ServerStep, vote: rpc.RequestVoteReply) -> Iterator[str]:
     old_role = step.old.role
-    if not isinstance(old_role, Candidate) or step.old.current_term != vote.term:
+    if not isinstance(old_role, Candidate) or step.old.current_term != term_of(vote):
         return
     if vote.src in old_role.votes:
         yield f"{vote.src}'s vote had already arrived once."

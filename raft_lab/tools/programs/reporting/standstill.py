@@ -12,6 +12,7 @@ from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.raft import State
 from raft_lab.sim import Action, actions
 from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.tape import ViolationKind
 from raft_lab.tools.programs.narration.steps import explain
 
 _MAX_CHANGES = 4  # how many steps are shown from before the repetition
@@ -76,6 +77,9 @@ def standstill_after(run: Counterexample) -> Standstill | None:
         return None
     moments = _moments(run, recovery.actions, healthy)
     states = [stepper.world.servers[name] for name in sorted(healthy)]
+    if recovery.violation and recovery.violation.kind is ViolationKind.NOT_APPENDED:  # nobody needs to be stuck
+        requests = [moment for moment in moments if isinstance(moment.step.action, actions.Propose)]
+        return Standstill(recovery.actions, requests[-1:], [], states, frozenset(), "")
     stuck_servers, stuck = _who_is_stuck(states, run.violation.invariant)
     late_patterns = Counter(moment.pattern for moment in moments[len(moments) // 2 :])
     repeating = {pattern for pattern, count in late_patterns.items() if count > 1}

@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from raft_lab.base.words import names
 from raft_lab.raft import Accepted
 from raft_lab.sim import World, actions as act
+from raft_lab.sim.ghosts import ballot_of
 from raft_lab.tools.programs.scenarios.stage import Condition, NotReached, Stage
 
 CAMPAIGNS = 2  # a candidate that is behind in terms needs one campaign to learn that, and one to win
@@ -51,7 +52,7 @@ class Director(Stage):
         def have_voted() -> bool:
             ballot = self.state(candidate).current_term, candidate
             states = [self.state(voter) for voter in voters]
-            return all((state.current_term, state.voted_for) == ballot for state in states)
+            return all((state.current_term, ballot_of(state)) == ballot for state in states)
 
         self.become_candidate(candidate)
         if not (self.exchange([candidate, *voters], have_voted) or self._campaign_until(candidate, voters, have_voted)):
@@ -65,7 +66,7 @@ class Director(Stage):
 
     def _campaigns_after(self, server: str, term: int) -> bool:
         state = self.state(server)
-        return state.current_term > term and state.voted_for == server
+        return state.current_term > term and ballot_of(state) == server
 
     def _campaign_until(self, candidate: str, voters: Sequence[str], goal: Condition) -> bool:
         group = [candidate, *voters]

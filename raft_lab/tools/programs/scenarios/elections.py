@@ -91,14 +91,20 @@ def three_candidates(director: Director) -> None:
         director.become_candidate(loser)
     director.elect(S1, by=[S4, S5])
     director.heartbeat(S1)
-
-    def losers_follow() -> bool:
-        return not any(isinstance(director.state(loser).role, Candidate) for loser in (S2, S3))
-
-    reason = "A server stays a candidate, although it hears from the leader of its term."
-    insist(director, losers_follow, director.running, Violation(STAYS_IN_OFFICE, reason))
+    for loser in (S2, S3):
+        _expect_to_follow(director, loser)
     director.echo(*director.running)
     director.exchange(director.running)
+
+
+def _expect_to_follow(director: Director, loser: str) -> None:
+    """Check that a candidate gives up when it keeps hearing from the winner. It need not do so at once."""
+
+    def follows() -> bool:
+        return not isinstance(director.state(loser).role, Candidate)
+
+    reason = f"{loser} hears from the leader of its term, but stays a candidate. It must become a follower (§5.2)."
+    insist(director, follows, director.running, Violation(STAYS_IN_OFFICE, reason, (loser,)))
 
 
 @PLAYBOOK.add("An old leader returns", servers=5)

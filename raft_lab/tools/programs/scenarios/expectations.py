@@ -51,7 +51,7 @@ def insist(
         director: the director.
         goal: what the page requires to happen.
         group: the servers that hear each other.
-        violation: what to report if it does not happen.
+        violation: what to report if it does not happen. If it has `servers`, the run ends with a step of theirs.
         urge: what to do before each heartbeat, such as to repeat a refused request. It gets the leader's name.
     """
     patience = director.patience(GENEROUS_HEARTBEATS)
@@ -69,6 +69,9 @@ def insist(
                 shown = len(director.actions)
     if not can_make_progress(director.world, frozenset(group)):
         raise NotReached(f"{names(group)} are no majority")
+    own_steps = [number for number in range(shown) if director.actions[number].actor in violation.servers]
+    if own_steps:  # the report quotes the lines of the last step
+        shown = own_steps[-1] + 1
     del director.actions[shown:]
     waited = f"The lab waited for {patience} heartbeats without faults. The run ends after the first two."
     raise WentWrong(replace(violation, reason=f"{violation.reason} {waited}"))

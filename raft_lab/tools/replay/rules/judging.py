@@ -11,6 +11,7 @@ from raft_lab.sim import Step, Violation
 from raft_lab.sim.recording import COMMIT_RULE, MAJORITY, Record
 from raft_lab.sim.violations import broken_by
 from raft_lab.tools.replay.observation import Observation, Source
+from raft_lab.tools.replay.rules.ballots import Ballots
 from raft_lab.tools.replay.rules.proof import USE_ONE_CLOCK, OrderOfLines, is_complete
 from raft_lab.tools.replay.rules.restarts import NOT_YET_LOADED, Extents, Restarts, may_not_be_loaded
 from raft_lab.tools.replay.rules.states import next_state
@@ -70,7 +71,9 @@ class Judge:
         restarts: what the servers had before they restarted.
     """
 
-    def __init__(self, lines: Sequence[Observation], servers: Sequence[str], knows_size: bool) -> None:
+    def __init__(self, ballots: Ballots, servers: Sequence[str], knows_size: bool) -> None:
+        lines = ballots.lines
+        self._ballots = ballots
         self.doubts: list[Doubt] = []
         self.restarts = Restarts()
         self._knows_size = knows_size
@@ -203,7 +206,7 @@ class Judge:
             return _TWO_INSTANCES.format(violation=violation, server="a server")
         if is_about_majority and not self._knows_size:
             return _MORE_SERVERS.format(violation=violation, count=len(self._lines_to_come))
-        return ""
+        return self._ballots.question_about(violation, line, step)
 
     def _next_state_after(self, line: Observation) -> Observation | None:
         """Return the server's next line that shows its state, after the line that is being judged."""

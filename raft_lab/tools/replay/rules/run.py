@@ -12,6 +12,7 @@ from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.recording import Arrive, Record, RecordedMessage
 from raft_lab.sim.world import World
 from raft_lab.tools.replay.observation import LoggedRole, MessageId, Observation, ReplayError
+from raft_lab.tools.replay.rules.ballots import Ballots
 from raft_lab.tools.replay.rules.checkable import behaviour_of, in_natural_order
 from raft_lab.tools.replay.rules.judging import Doubt, Judge
 from raft_lab.tools.replay.rules.knowledge import Knowledge
@@ -33,8 +34,9 @@ def run_of(lines: list[Observation]) -> tuple[Cluster, list[Doubt]]:
                 "leaves out fields whose names begin with a small letter.)"
             )
     _check_steps(_fewest_steps(lines))  # building the steps takes much longer than counting them
-    builder = _RunBuilder(lines)
-    for _, simultaneous in groupby(lines, key=lambda line: line.time_us):
+    ballots = Ballots(lines)
+    builder = _RunBuilder(ballots)
+    for _, simultaneous in groupby(ballots.lines, key=lambda line: line.time_us):
         builder.add_simultaneous(simultaneous)
     return builder.cluster, builder.judge.doubts
 
@@ -70,7 +72,8 @@ def _fewest_steps(lines: Iterable[Observation]) -> int:
 class _RunBuilder:
     """Adds lines to a cluster as recorded steps."""
 
-    def __init__(self, lines: list[Observation]) -> None:
+    def __init__(self, ballots: Ballots) -> None:
+        lines = ballots.lines
         got_votes = {line.reported.vote for line in lines if line.reported.vote}
         servers = in_natural_order({line.server for line in lines} | got_votes)
         members = next((line.reported.members for line in lines if line.reported.members), frozenset[str]())
@@ -81,7 +84,7 @@ class _RunBuilder:
         states = {name: State(name, 0, None, empty_log) for name in servers}
         world = World(FrozenMap(states), Ghosts(empty_log), behaviour=behaviour_of(lines, servers, members, size))
         self.cluster = Cluster.at(world, origin="run = replay(…)  # these states were recorded")
-        self.judge = Judge(lines, servers, knows_size=size > 0)
+        self.judge = Judge(ballots, servers, knows_size=size > 0)
 
         self._begin_us = lines[0].sort_time_us
         self._with_own_lines = {line.server for line in lines if not line.is_hearsay}

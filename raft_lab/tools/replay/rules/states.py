@@ -42,6 +42,10 @@ def next_state(old: State, reported: ReportedState, world: World, follows_restar
     if reported.log is not None and reported.commit_index is None and (restarts or follows_restart):
         commit_index = min(commit_index, log.last_index)  # no line claims that lost entries are still committed
 
+    # Figure 2, followed to the letter, can lower commitIndex. That does no harm while the entries stay.
+    lowers_commit = commit_index < old.commit_index and not (restarts or follows_restart)
+    if lowers_commit and reported.is_from_own_program and log.same_prefix(old.log, old.commit_index):
+        commit_index = old.commit_index
     commit_index = max(commit_index, snapshot_index, log.snapshot.last_included_index)
     last_applied = min(old.last_applied, commit_index) if reported.last_applied is None else reported.last_applied
     new = replace(

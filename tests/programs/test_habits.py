@@ -1,0 +1,142 @@
+"""Safe habits of students' programs pass. If a habit breaks a rule of the protocol, the verdict names that rule."""
+
+import sys
+from pathlib import Path
+
+import pytest
+
+from raft_lab import Cluster, program
+from raft_lab.tools.programs.levels import LEVELS, attempt
+from raft_lab.tools.programs.scenarios.catalog import play, scenarios_of
+
+SCENARIOS = {scenario.name: scenario for level in LEVELS for scenario in scenarios_of(level)}
+COMBINATIONS = {  # habits that fit together, with the level at which they always run
+    "vote-is-leader refusal-keeps-old-vote reply-has-earlier-term two-phase-snapshot": 5,
+    "loser-clears-own-vote reply-has-earlier-term long-timeouts": 1,
+    "no-no-op only-heartbeats applies-later commits-at-heartbeat resets-timer-often vote-has-own-term": 3,
+    "commit-goes-back indexes-go-back truncates-at-refusal retries-at-once sends-whole-tail": 2,
+}
+
+
+def with_habits(habits, mistake="-"):
+    return program(sys.executable, "-S", Path(__file__).with_name("raft_with_habits.py"), mistake, *habits.split())
+
+
+def combinations_and_levels():
+    for habits, usual_level in COMBINATIONS.items():
+        yield pytest.param(habits, usual_level, 1, marks=pytest.mark.slow)
+        for level in LEVELS:
+            yield pytest.param(habits, level.number, 5, marks=pytest.mark.repetition)
+
+
+@pytest.mark.parametrize(("habits", "level", "runs"), list(combinations_and_levels()))
+def test_safe_habits_pass(habits, level, runs):
+    done = attempt(with_habits(habits), LEVELS[level - 1], runs=runs)
+    assert done.passed, str(done)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("habit", "scenario", "rule", "quoted_line"),
+    [
+        ("queues-requests", "Entries replicate", "did not append a write at once", '"type": "write"'),
+        ("loser-stays-candidate", "Three candidates in one term", "must become a follower", '"role": "candidate"'),
+        ("saves-term-before-sending", "A crash after a vote", "save its term before each `done`", '"type": "init"'),
+        ("old-snapshot-resets-no-timer", "An old snapshot arrives late", "for every snapshot", '"install_snapshot"'),
+    ],
+)
+def test_a_broken_rule_of_the_protocol_is_named(habit, scenario, rule, quoted_line):
+    run = play(SCENARIOS[scenario], with_habits(habit), shorten=False).counterexample
+    assert rule in run.violation.reason
+    report = " ".join(str(run).split())
+    assert quoted_line in report
+    assert "stuck" not in report
+
+
+@pytest.mark.parametrize(
+    ("habit", "mistake", "scenario", "rule"),
+    [
+        ("vote-is-leader", "votes-twice", "A split vote", "Votes Stay"),
+        ("loser-clears-own-vote", "heartbeat-clears-vote", "Three candidates in one term", "Votes Stay"),
+        ("reply-has-earlier-term", "counts-old-votes", "Late and repeated votes", "Old Messages Change Nothing"),
+        ("refusal-keeps-old-vote", "ignores-logs", "An outdated server campaigns", "Votes Go to Up-to-Date Logs"),
+    ],
+)
+def test_a_habit_does_not_hide_a_similar_mistake(habit, mistake, scenario, rule):
+    run = play(SCENARIOS[scenario], with_habits(habit, mistake), shorten=False).counterexample
+    assert run.violation.invariant == rule
+
+
+def deliver(cluster, *links):
+    """Deliver the latest message on each link. "12" is the link from S1 to S2."""
+    for src, dst in links:
+        cluster.deliver([m for m in cluster.messages if (m.src, m.dst) == (f"S{src}", f"S{dst}")][-1])
+
+
+def after_two_candidates(habit):
+    """S2 has voted for S1, but hears that S3 has won."""
+    cluster = Cluster(5, server=with_habits(habit))
+    cluster.timeout("S1")
+    cluster.timeout("S3")
+    deliver(cluster, "12", "34", "35", "43", "53", "32")
+    return cluster
+
+
+def test_noting_the_leader_is_no_vote():
+    cluster = after_two_candidates("vote-is-leader")
+    assert not cluster.violations
+    assert 'S2 sets "vote" to S3' in str(cluster.now.sentence)
+
+
+def test_a_refusal_is_no_vote():
+    cluster = after_two_candidates("refusal-keeps-old-vote")
+    cluster.timeout("S1")
+    deliver(cluster, "12")
+    assert not cluster.violations
+    assert "still reports a vote for S1" in str(cluster.now.sentence)
+
+
+def test_a_reply_belongs_to_the_term_of_its_request():
+    cluster = Cluster(3, server=with_habits("reply-has-earlier-term"))
+    cluster.timeout("S1")
+    deliver(cluster, "12", "21")
+    assert not cluster.violations
+    assert "for term 1 (the reply says term 0). S1 becomes leader of term 1 with votes" in str(cluster.now.sentence)
+
+
+def test_a_run_with_habits_can_be_saved(tmp_path):
+    cluster = after_two_candidates("vote-is-leader reply-has-earlier-term")
+    cluster.save(tmp_path / "run.json")
+    assert Cluster.load(tmp_path / "run.json").world.servers == cluster.world.servers
+
+
+def with_snapshots_for_s3(count):
+    """S3 gets some snapshots, and has not installed the last one yet."""
+    cluster = Cluster(3, server=with_habits("two-phase-snapshot"))
+    cluster.timeout("S1")
+    cluster.deliver_all()
+    cluster.heartbeat("S1")
+    cluster.deliver_all()
+    for value in range(1, count + 1):
+        cluster.propose(f"set x {value}")
+        deliver(cluster, "12", "21")
+        cluster.compact("S1")
+        cluster.heartbeat("S1")
+        deliver(cluster, "13")
+    return cluster
+
+
+def test_a_snapshot_is_not_compared_with_the_data_of_the_next():
+    assert not with_snapshots_for_s3(count=2).violations
+
+
+def test_compact_is_not_blamed_for_a_snapshot_that_arrived_earlier():
+    cluster = with_snapshots_for_s3(count=1)
+    cluster.compact("S3")
+    assert not cluster.violations
+    assert "S3 now has a snapshot up to entry 2" in str(cluster.now.sentence)
+
+
+@pytest.mark.slow
+def test_a_snapshot_that_is_installed_later_keeps_its_members():
+    assert play(SCENARIOS["A new server gets a snapshot"], with_habits("two-phase-snapshot"), shorten=False).passed

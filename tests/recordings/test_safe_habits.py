@@ -1,0 +1,69 @@
+"""`replay` accepts safe habits of a user's own Raft, and asks if the lines do not show whether a vote matters."""
+
+import json
+
+import pytest
+
+from raft_lab import replay
+
+CAMPAIGNS = ["S1 1 candidate S1", "S2 1 candidate S2"]
+S1_WINS = [*CAMPAIGNS, "S3 1 follower S1", "S1 1 leader S1"]
+
+
+def findings(folder, states, one_file=True):
+    """Replay states such as "S3 1 follower S1": server, term, role and vote. Return the broken rules and the report."""
+    for number, state in enumerate(states, start=1):
+        server, term, role, vote = state.split()
+        line = {"time": 20 * number, "server": server, "term": int(term), "role": role, "log": []}
+        with (folder / f"{'all' if one_file else server}.log").open("a", encoding="utf-8") as file:
+            print(json.dumps({**line, "vote": None if vote == "-" else vote}), file=file)
+    run = replay(sorted(folder.iterdir()))
+    return {problem.invariant for problem in run.violations}, " ".join(str(run).split())
+
+
+@pytest.mark.parametrize("one_file", [True, False])
+@pytest.mark.parametrize(
+    "then",
+    [
+        pytest.param(["S2 1 follower S1"], id="a loser notes the leader"),
+        pytest.param(["S4 1 follower S2", "S4 1 follower S1"], id="a loser's voter notes the leader"),
+        pytest.param(["S2 1 follower -"], id="a loser clears its own vote"),
+        pytest.param(
+            ["S2 2 candidate S2", "S1 2 follower S1", "S3 2 follower S1", "S3 2 follower S2", "S2 2 leader S2"],
+            id="an old vote stays until the next",
+        ),
+    ],
+)
+def test_a_name_that_nobody_can_count_is_no_vote(tmp_path, then, one_file):
+    _, report = findings(tmp_path, [*S1_WINS, *then], one_file)
+    assert "is broken" not in report
+
+
+@pytest.mark.parametrize(
+    "states",
+    [
+        pytest.param([*S1_WINS, "S3 1 follower S2"], id="for the loser"),
+        pytest.param([*S1_WINS, "S3 1 follower -"], id="for nobody"),
+        pytest.param([*CAMPAIGNS, "S3 1 follower S2", "S3 1 follower S1", "S1 1 leader S1"], id="for the later winner"),
+    ],
+)
+def test_a_changed_vote_is_still_proven(tmp_path, states):
+    broken, _ = findings(tmp_path, states)
+    assert "Votes Stay" in broken
+
+
+@pytest.mark.parametrize("rest", [[], ["S1 1 candidate S1", "S1 1 leader S1"]], ids=["no log", "another clock"])
+def test_it_is_a_question_if_the_time_of_the_victory_is_unknown(tmp_path, rest):
+    broken, report = findings(tmp_path, ["S2 1 candidate S2", "S4 1 follower S2", "S4 1 follower S1", *rest], False)
+    assert not broken
+    assert "Had S1 already won term 1?" in report
+
+
+@pytest.mark.parametrize(
+    ("change", "is_safe"), [({}, True), ({"applied": 1}, False), ({"log": [[1, "a"]]}, False)], ids=str
+)
+def test_only_the_commit_index_may_go_back(tmp_path, change, is_safe):
+    first = {"time": 1, "server": "S2", "term": 1, "log": [[1, "a"], [1, "b"]], "commit": 2, "applied": 2}
+    second = {**first, "time": 2, "commit": 1, **change}
+    (tmp_path / "run.log").write_text(f"{json.dumps(first)}\n{json.dumps(second)}\n", encoding="utf-8")
+    assert (not replay(tmp_path / "run.log").violations) is is_safe
