@@ -127,8 +127,8 @@ def test_a_verdict_on_majorities_needs_the_number_of_servers(replayed):
 @pytest.mark.parametrize(
     ("lines", "first", "last"),
     [
-        ([{"term": 1, "vote": 0}, {"term": 2, "vote": 0}, {"vote": None}, {"vote": 1}], 2, 4),
-        ([{"term": 1, "log": [1, 1]}, {"commit": 2}, {"commit": 1}], 2, 3),
+        ([{"term": 1, "vote": 0}, {"term": 2, "vote": 0, "role": "leader"}, {"vote": None}, {"vote": 1}], 2, 4),
+        ([{"term": 1, "log": [1, 1]}, {"commit": 2}, {"commit": 1, "log": [1]}], 2, 3),
         ([{"term": 1, "log": [1, 1], "applied": 2, "commit": 2}, {"vote": 1}, {"term": 1, "applied": 1}], 1, 3),
     ],
     ids=["vote", "commit", "applied"],

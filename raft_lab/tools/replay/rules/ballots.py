@@ -46,6 +46,8 @@ class Ballots:
 
     def _note_role(self, line: Observation, term: int) -> None:
         role = line.reported.role
+        if role is None and line.reported.vote == line.server:  # some logs have no roles
+            role = LoggedRole.CANDIDATE
         if role is None:
             return
         known = self._terms.get(line.server, range(term, term + 1))
