@@ -15,7 +15,7 @@ _PAIR = re.compile(r"((?:[\w-]+\.log, )?)lines (\d+) (?:and|to) (\d+)")
 _QUOTATION = re.compile(
     rf"(?P<mark>[! ]) (?P<place>line \d+(?:, {_TIME})?)  +(?P<words>.*?)(?: \((?P<repeats>\d+ such .*)\))?"
 )
-_NAME = r"(?:(?:[Tt]he server|\S+) in +)?[^\s,;]+(?: \(old id\)| from line \d+| \S+ +\|)?"
+_NAME = r"(?:(?:the server|a server|\S+) in +)?[^\s,;]+(?: \(old id\)| from line \d+| \S+ +\|)?"
 _PLACEHOLDERS = {
     "<place>": rf"(?:[\w-]+\.log, )?line \d+(?:, {_TIME})?",
     "<time>": _TIME,
@@ -190,6 +190,12 @@ class _Checker:
         reigns = {(int(term), member) for member in self._whole.members_in(names)}
         assert len(reigns & self._whole.reigns) == 2, "did not lead"
 
+    def votes(self, term: str, voter: str, *candidates: str) -> None:
+        self.lost_data()
+        for line, candidate in zip(self._cited, candidates, strict=True):
+            assert self._whole.members_in(f"{voter} {candidate}") <= self._whole.members_in(line.words), "wrong vote"
+            assert re.search(rf"term:? {term}\b", line.message), "wrong term"
+
     def trouble(self) -> None:
         assert self._has_mark, "no line is marked"
 
@@ -215,6 +221,9 @@ _FORMS: dict[str, Callable[..., None] | None] = {
     r"✗ Terms Only Grow is broken: (<name>) went back from term (\d+) to term (\d+)\. \(.*?\)": _Checker.term_went_back,
     r"✗ Election Safety is broken: (<names>) both became leader of term (\d+)\. \(.*?\)": _Checker.two_leaders,
     r'Trouble: nothing that was read shows that the lines marked "!" are harmless': _Checker.trouble,
+    r"✗ One Vote is broken: In term (\d+), (<name>) voted for (<name>) and then for (<name>) \(.*?\)": _Checker.votes,
+    r"\? Are these logs from one cluster, which was not restored in between\? If so, Election Safety is broken: "
+    r"they name both (<names>) as the leader of term (\d+)\. \(.*?\)": _Checker.two_leaders,
     r"Read ([\d,]+) lines? of (?:\S+\.log|\d files)": _Checker.extent,
     r"Servers seem to begin again without their earlier state \(<place>\)": _Checker.lost_data,
     r"A start without saved state follows the lines of a running server \(<place>\)": _Checker.blank_start,
@@ -235,6 +244,9 @@ _ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations
     r"No line of <name> about Raft was recognized after <place>, long before a line about the leader of term \d+",
     r"No line in [\w., -]+ describes a Raft server's role or term in a format that raft-lab knows; see \S+",
     r"(?:The lines that were read break|This run breaks) no rule of Raft \(3 rules checked\)",
+    r", but these logs show other problems",
+    r"! No leader is known for \d+ s after <place>: servers ask for votes in \d+ lines?",
+    r"Logs of other servers may show one",
     r"\d+ (?:errors?|warnings?)(?: and \d+ warnings?)? (?:is|are) unexplained",
     r"No line of (?:\S+|\d files) could be used",
 )

@@ -14,6 +14,7 @@ from recordings.hashicorp_samples import samples
 from repetitions import batches
 
 EXCERPTS = int(os.environ.get("RAFT_LAB_VARIANTS", "3000"))
+ONCE_FALSE = (195, 729, 1023, 1394)  # these seeds have found bugs
 
 
 def report_on(excerpt: Excerpt, folder: Path) -> str:
@@ -24,7 +25,7 @@ def report_on(excerpt: Excerpt, folder: Path) -> str:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seeds", batches(EXCERPTS, size=len(RECORDINGS)))
+@pytest.mark.parametrize("seeds", [ONCE_FALSE, *batches(EXCERPTS, size=len(RECORDINGS))])
 def test_every_statement_about_an_excerpt_is_true_for_the_whole(seeds, tmp_path):
     for seed in seeds:
         excerpt = excerpt_for(seed)

@@ -78,6 +78,7 @@ def with_lines(logs: list[list[str]], *lines: str) -> list[list[str]]:
         (CONSUL, consul(".raft: added peer, starting replication: peer=dora"), "dora"),
         (CONSUL, consul(': Adding LAN server: server="d (Addr: tcp/10.7.0.4:8300) (DC: x)"'), "10.7.0.4:8300"),
         (CONSUL, consul_json("says hello", peer={"Suffrage": 0, "ID": "d", "Address": "[fd::4]:83"}), "[fd::4]:83"),
+        (CONSUL, consul('.raft: says hello: servers="[{Suffrage:Voter ID:d. Address:d.:83}]"'), "d.:83"),
         (OWN, "S1 sends a heartbeat to S4", "S4"),
         (OWN, json.dumps({"time": 900, "server": 2, "term": 2, "leader": 4}), "S4"),
     ],
@@ -98,6 +99,7 @@ def test_any_line_can_name_a_member_without_a_log(logs, line, member, replayed):
         (CONSUL, consul(".serf.lan: serf: EventMemberJoin: web-7 10.7.0.77")),
         (CONSUL, consul(".http: Request finished: method=GET url=/v1/kv/draft from=10.7.0.77:51234")),
         (CONSUL, consul(': Adding LAN server: server="b (Addr: tcp/10.7.0.2:8300) (DC: x)"')),
+        (CONSUL, consul(".raft: voting for self: term=2 id=anna") + "\n" + consul(".raft: vote granted: from=anna")),
         (OWN, json.dumps({"time": 900, "server": 1, "term": 1, "leader": -1, "command": "book seat S4"})),
     ],
 )
@@ -132,6 +134,13 @@ def test_a_line_can_imply_more_members_without_their_ids(logs, line, replayed):
 def test_a_single_log_is_enough_only_if_it_lists_the_members(log, members, replayed):
     assert replayed(log).verdict == "unknown"
     assert replayed([members, *log]).verdict == "clear"
+
+
+def test_a_server_that_only_names_itself_has_no_log_yet(replayed):
+    servers = " ".join(f"{{Suffrage:Voter ID:n{number} Address:10.7.0.{number}:8300}}" for number in (1, 2, 3))
+    start = consul(f'.raft: initial configuration: servers="[{servers}]"')
+    logs = [[start, *CONSUL[0]], CONSUL[1], [consul('.raft: creating Raft: config=LocalID:"n3"')]]
+    assert replayed([f"n{number}  | {line}" for number, log in enumerate(logs) for line in log]).verdict == "unknown"
 
 
 def test_a_flood_of_names_takes_bounded_memory():

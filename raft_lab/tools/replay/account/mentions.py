@@ -27,8 +27,8 @@ _NAME = r"(?P<name>[\w.:\[\]-]{0,255}\w)"
 _ADDRESS = r"(?P<address>[\w.:\[\]%-]{1,255}:\d+)"
 _IN_LIBRARY = re.compile(r"raft(?:: |\"|\.autopilot)")
 _LIBRARY_MENTIONS = (
-    rf"ID[:=]{_NAME} Address[:=]{_ADDRESS}",
-    rf"\{{(?:Voter|Nonvoter|Staging) {_NAME} {_ADDRESS}",
+    rf"ID[:=](?P<name>\S{{1,255}}) Address[:=]{_ADDRESS}",
+    rf"\{{(?:Voter|Nonvoter|Staging) (?P<name>\S{{1,255}}) {_ADDRESS}",
     rf"leader(?:-addr|-address)?={_ADDRESS} (?:last-)?leader-id={_NAME}",
     rf"(?:peer|from|[Ll]eader|leader-addr|leader-address|server-addr|candidate|fallback| to)(?:=|:? ){_ADDRESS}",
     rf"(?: peer=| from=|server-id=|leader-id=|Added peer |Failed to contact (?!quorum)){_NAME}",
@@ -44,7 +44,7 @@ _LIBRARY_PATTERNS = [re.compile(pattern) for pattern in _LIBRARY_MENTIONS]
 _PROGRAM_PATTERNS = [re.compile(pattern) for pattern in _PROGRAM_MENTIONS]
 _PROGRAM_WORDS = re.compile("dding (?:LAN )?server|New leader elected|server health|expected number of peers")
 _FOUNDERS = re.compile(r"expected number of peers.{0,200}(?:peers=|bootstrap: )(\S+:\d+)")
-_WRITERS_NAME = re.compile(rf"(?:Node at |local-address=|LocalID:){_NAME}")
+_WRITERS_NAME = re.compile(rf"(?:Node at |local-address=|LocalID:|voting for self.{{0,200}} id=){_NAME}")
 _VOTES_NEEDED = re.compile(r"[Vv]otes.{0,100}needed(?:=|: )(\d{1,3})\b")
 _SPLIT_ADDRESS = re.compile(r"\{IP=(\S{1,50}) Port=(\d+) Zone=\}")
 
@@ -117,7 +117,9 @@ class Mentions:
             self.sizes.setdefault(len({pair.partition("=")[0] for pair in founders[1].split(",")}), source)
 
     def _add_hashicorp(self, text: str, patterns: list[re.Pattern[str]], source: Source) -> None:
-        self.has_list = self.has_list or "[{Suffrage:" in text
+        if listed := text.count("{Suffrage:"):
+            self.has_list = True
+            self.sizes.setdefault(listed, source)
         if max(len(self.named[Family.HASHICORP]), len(self.writers)) >= MAX_NAMES:
             return
         for pattern in patterns:

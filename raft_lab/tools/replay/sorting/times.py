@@ -208,6 +208,12 @@ def date_of(time_us: int | None) -> datetime:
 
 def is_newest_first(times_us: Sequence[int]) -> bool:
     """Return whether these times go back more often than forward."""
-    steps_back = sum(second < first for first, second in pairwise(times_us))
-    steps_forward = sum(second > first for first, second in pairwise(times_us))
+    # etcd 3.4 writes some lines with whole seconds, between others with fractions. Such a step shows no direction.
+    steps = [pair for pair in pairwise(times_us) if not _is_rounded_from(min(pair), max(pair))]
+    steps_back = sum(second < first for first, second in steps)
+    steps_forward = sum(second > first for first, second in steps)
     return steps_back > steps_forward
+
+
+def _is_rounded_from(rounded_us: int, precise_us: int) -> bool:
+    return 0 < rounded_us == precise_us - precise_us % SECOND_US
