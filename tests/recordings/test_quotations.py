@@ -147,6 +147,16 @@ def test_a_rare_warning_survives_a_flood_of_errors(report):
     assert len(text.splitlines()) < 70
 
 
+def test_many_hosts_do_not_make_a_report_long(report):
+    text = report(LEADS, *(journal(f"host-{number}", "07:00:00", "[ERR] the fan is slow") for number in range(50)))
+    assert f"Not quoted: {50 - text.count('the fan')} more lines like those above" in text
+    assert len(text.splitlines()) < 40
+
+
+def test_an_error_without_words_is_still_cited(report):
+    assert "! line 2, 09:00:01  …" in report(LEADS, zap(1, "error", ""))
+
+
 def test_the_coverage_lists_what_is_not_quoted(report, tmp_path, capsys):
     advice = "simple token is not cryptographically signed"
     assert advice not in report(LEADS, *[zap(1, "warn", advice)] * 70)

@@ -91,7 +91,7 @@ class Candidate(NamedTuple):
 
     def as_quotation(self, weight: Weight) -> Quotation:
         """Return a quotation of this line alone."""
-        words = self.message.words
+        words = self.message.words or "…"  # a line of JSON may have only a level
         line = QuotedLine(self.source, self.time, shortened(words), weight, duration_in(words))
         peers = (peer,) if (peer := peer_in(words)) else ()
         member = writer_in(words, self.message.fields)

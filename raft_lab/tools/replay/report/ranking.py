@@ -10,6 +10,7 @@ from raft_lab.tools.replay.report.notes import note_for
 from raft_lab.tools.replay.report.writers import Entry
 
 MAX_ROWS = 40  # of quotations, without their headings
+_MAX_WRITERS = 12  # each needs a row for its heading
 _MAX_ROWS_WITH_CONTEXT = 18  # lines that are neither trouble nor unexplained fill a report only this far
 
 _CITED = Weight.TROUBLE + 1
@@ -27,7 +28,7 @@ def chosen(entries: Sequence[Entry], rows_of: Callable[[Entry], int], *, is_clea
             room = _MAX_ROWS_WITH_CONTEXT if _importance(entry) >= _CITED else 0
         else:
             room = MAX_ROWS if is_excerpt else _room_for(entry, score, shown)
-        if rows + rows_of(entry) <= room:
+        if rows + rows_of(entry) <= room and len({each.writer for each in (*shown, entry)}) <= _MAX_WRITERS:
             shown.append(entry)
             rows += rows_of(entry)
     return shown
