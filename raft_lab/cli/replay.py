@@ -29,7 +29,7 @@ signs in the report:
   ✓ all clear
   ✗ the logs prove that a rule is broken
   ? a question that decides whether a rule is broken
-  ! another problem, or a warning that nothing explains or settles
+  ! another problem, or an unexplained warning
 
 exit codes:
   {_NO_RULE_BROKEN}    no line proves a broken rule; there may be other problems

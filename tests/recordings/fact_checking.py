@@ -135,8 +135,8 @@ class _Checker:
                 check(self, *match.groups())
             paragraph = paragraph[match.end() :].lstrip(".;: ")
 
-    def leader(self, term: str, name: str) -> None:
-        leaders = {leader for number, leader in self._whole.reigns if term in (str(number), "not given")}
+    def leader(self, term: str | None, name: str) -> None:
+        leaders = {leader for number, leader in self._whole.reigns if term in (str(number), None)}
         named = self._whole.members_in(name) or {self._cited[0].member}
         assert named <= leaders, "did not lead"
         for line in self._cited:
@@ -170,6 +170,13 @@ class _Checker:
         assert [line.term for line in self._cited] == [int(low), int(high)], "wrong term"
 
     # --- The account and the verdict ---
+
+    def same_member(self, member: str, name: str) -> None:
+        assert self._whole.members_in(member) == self._whole.members_in(name) != set(), "another member"
+
+    def last_line(self, name: str) -> None:
+        own = [line for line in self._excerpt.lines if line.member in self._whole.members_in(name)]
+        assert self._cited == own[-1:], "not its last line"
 
     def extent(self, count: str) -> None:
         assert int(count.replace(",", "")) == len(self._excerpt.lines), "wrong number of lines"
@@ -209,18 +216,20 @@ class _Checker:
 
 
 _FORMS: dict[str, Callable[..., None] | None] = {
-    r"Term (\d+|not given): (<name>) led \(<place>(?:; also named in <place>)?\)": _Checker.leader,
+    r"(?:Term (\d+)|Unknown term): (<name>) led \(<place>(?:; also named in <place>)?\)": _Checker.leader,
     r"(<name>) logged at (<time>) that it had lost its leader, "
     r"and (about )?([\d.]+) s later that it had one \(.*?\)": _Checker.wait,
     r"(<name>) logged requests for votes(?: to (<names>))?"
     r"(?: (?:from|at) (<time>))?(?: to (<time>))? \(.*?\)": _Checker.requests,
     r"The term in the lines of (<name>) rose from (\d+) to (\d+) \(.*?\)": _Checker.rise,
+    r"([\da-f.:]{10,}) is (<name>)\.": _Checker.same_member,
+    r"The last line that was read from (<name>) is <place>": _Checker.last_line,
     r'In general: "(.*?)" (.*)': _Checker.note,
     r"✓ No rule of Raft was broken\. These logs are enough to check 3 rules": _Checker.all_clear,
     r"✓ No trouble was found in these logs": _Checker.all_clear,
     r"✗ Terms Only Grow is broken: (<name>) went back from term (\d+) to term (\d+)\. \(.*?\)": _Checker.term_went_back,
     r"✗ Election Safety is broken: (<names>) both became leader of term (\d+)\. \(.*?\)": _Checker.two_leaders,
-    r'Trouble: nothing that was read shows that the lines marked "!" are harmless': _Checker.trouble,
+    r'This is not an all-clear: the lines marked "!" point to trouble': _Checker.trouble,
     r"✗ One Vote is broken: In term (\d+), (<name>) voted for (<name>) and then for (<name>) \(.*?\)": _Checker.votes,
     r"\? Are these logs from one cluster, which was not restored in between\? If so, Election Safety is broken: "
     r"they name both (<names>) as the leader of term (\d+)\. \(.*?\)": _Checker.two_leaders,

@@ -24,7 +24,7 @@ def report(folder: Path, **logs: list[str]) -> str:
 def test_a_successor_shows_that_heartbeats_were_missing(tmp_path):
     leads = f'entering leader state: leader="Node at {NEW} [Leader]"'
     said = report(tmp_path, new=[TIMES_OUT, CAMPAIGNS, leads])
-    assert said.startswith(f"Term not given: {OLD} led (line 1, Feb 01 09:00:05). Term 7: {NEW} led (line 3,")
+    assert said.startswith(f"Unknown term: {OLD} led (line 1, Feb 01 09:00:05). Term 7: {NEW} led (line 3,")
     assert TIMES_OUT in said
 
 

@@ -45,7 +45,7 @@ def leaders(run: Replay) -> dict[int, str]:
 
 
 def printed_leaders(run: Replay) -> list[tuple[str, str]]:
-    return re.findall(r"Term (\d+|not given): (\S+) led", summary(run))
+    return re.findall(r"(?:Term (\d+)|Unknown term): (\S+) led", summary(run))
 
 
 def true_leaders(sample: Sample) -> list[tuple[str, str]]:

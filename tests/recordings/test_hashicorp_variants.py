@@ -44,7 +44,7 @@ def false_claims(run: Replay, sample: Sample) -> Iterator[str]:
         for term, leader, _ in part.reigns():
             if leaders.get(term) not in servers_meant_by(leader):
                 yield f"Term {term}: {leader} led"
-    for term, leader in re.findall(r"(?m)^Term (\d+|not given): (.+) led", report):
+    for term, leader in re.findall(r"(?m)^(?:Term (\d+)|Unknown term): (.+) led", report):
         right = [leaders.get(int(term))] if term.isdigit() else leaders.values()
         if servers_meant_by(leader).isdisjoint(right):
             yield f"Term {term}: {leader} led"

@@ -54,7 +54,7 @@ def refuses(clock: str, leader: str) -> str:
 )
 def test_a_leader_that_is_named_in_passing_is_listed(message, tmp_path):
     said = report(tmp_path, consul("00:01", message), campaigns("30:00", ONE, 4))
-    assert said.startswith(f"Term not given: {TWO} led (line 1, Mar 04 10:00:01).")
+    assert said.startswith(f"Unknown term: {TWO} led (line 1, Mar 04 10:00:01).")
 
 
 def test_a_leader_that_is_named_for_a_long_time_has_its_first_and_last_line(tmp_path):
@@ -66,7 +66,7 @@ def test_leaders_with_and_without_a_term_are_in_order(tmp_path):
     lines = [campaigns("00:01", ONE, 4), leads("00:01", ONE), refuses("05:00", ONE), refuses("10:00", TWO)]
     assert report(tmp_path, *lines, campaigns("20:00", ONE, 6), leads("20:00", ONE)).startswith(
         f"Term 4: {ONE} led (line 2, Mar 04 10:00:01). "
-        f"Term not given: {TWO} led (line 4, Mar 04 10:10:00). "
+        f"Unknown term: {TWO} led (line 4, Mar 04 10:10:00). "
         f"Term 6: {ONE} led (line 6, Mar 04 10:20:00)."
     )
 

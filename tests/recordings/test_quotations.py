@@ -137,6 +137,11 @@ def test_with_several_files_the_heading_names_the_file(report, tmp_path):
     assert f"\n{B} in b.log\n  line 1, " in text
 
 
+def test_a_member_that_only_others_mention_gets_its_name_and_its_last_line():
+    text = str(replay(ENDINGS / "leader-killed.3.5-json.log.gz"))
+    assert "\nbbb69094d22ccbd6 is etcd-2. The last line that was read from etcd-2 is line 164, " in text
+
+
 # --- The choice ---
 
 
@@ -180,7 +185,7 @@ def test_any_line_of_a_short_excerpt_is_quoted_except_for_a_stack_trace(report):
 def test_a_healthy_cluster_needs_no_quotation():
     leaders, account = str(replay(ENDINGS / "quiet.3.5-json.log.gz")).split("\n\n")
     assert leaders.startswith("Term 2: etcd-2 led (line 143, ")
-    assert "routine or settled warnings (see --coverage).\n✓" in account
+    assert "routine or temporary warnings (see --coverage).\n✓" in account
 
 
 def test_a_rolling_restart_shows_the_shutdown_of_each_old_leader():

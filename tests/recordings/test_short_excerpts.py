@@ -41,7 +41,7 @@ def test_a_member_that_steps_down_was_the_leader(tmp_path: Path):
         etcd("01.100", f"{OLD} became follower at term 7"),
         etcd("04.200", f"raft.node: {OLD} elected leader {NEW} at term 8"),
     )
-    assert said.startswith(f"Term not given: {OLD} led (line 1, Mar 04 10:00:01). Term 8: {NEW} led (line 3,")
+    assert said.startswith(f"Unknown term: {OLD} led (line 1, Mar 04 10:00:01). Term 8: {NEW} led (line 3,")
     assert "since quorum is not active" in said
 
 
@@ -55,7 +55,7 @@ def test_a_symptom_at_the_end_of_a_very_long_line_is_found(tmp_path: Path):
     line = etcd("01.100", "request failed", request="rejected connection " * 10_000, error="etcdserver: no space")
     said = report(tmp_path, line)
     assert "etcdserver: no space" in said
-    assert "Trouble: " in said
+    assert "point to trouble" in said
 
 
 def test_a_short_id_may_follow_a_column_of_a_log_viewer(tmp_path: Path):

@@ -108,7 +108,7 @@ def _refusal(coverage: Coverage, ledger: Ledger) -> ReplayError:
     else:
         problem += "'s role or term in a format that raft-lab knows; see lessons/manual/your-own-raft.md"
     entries = entries_in(ledger, lines=[], unsettled=(), cited=())
-    quoted = quotations_of(entries, Citer({}, only_file=files[0] if len(files) == 1 else ""))
+    quoted = quotations_of(entries, ledger.transcript, Citer({}, only_file=files[0] if len(files) == 1 else ""))
     account = [problem, *coverage._account(lists_unused=False)]
     left_out = [f"Not quoted: {quoted.left_out}."] if quoted.left_out else []
     return ReplayError(joined(account, quoted.rows, prose(quoted.notes), left_out))

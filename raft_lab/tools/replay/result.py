@@ -160,7 +160,9 @@ class Replay:
         unsettled = {line.source.place for run in runs for line in run._incidents.unsettled}
         cited = {line.source.place for run in runs for line in (*run._lines_of_proof(), *turning_points(run._lines))}
         entries = entries_in(ledger, all_lines, unsettled, cited)
-        self._quotations = quotations_of(entries, self._citer(), is_clear=self.verdict is Verdict.CLEAR)
+        self._quotations = quotations_of(
+            entries, ledger.transcript, self._citer(), is_clear=self.verdict is Verdict.CLEAR
+        )
 
     def _all_runs(self) -> Iterator["Replay"]:
         yield self

@@ -58,6 +58,7 @@ class FileAccount:
         self._traces = Traces()
         self._lost_state: Source | None = None
         self._follows_failed_test = False
+        self._ends: dict[str, tuple[Source, Part]] = {}  # the latest line of each stream
         self._last_lines: deque[Part] = deque(maxlen=_LINES_FOR_END)
 
     def add_damaged(self, source: Source) -> None:
@@ -70,6 +71,8 @@ class FileAccount:
         self._tally.lines += 1
         line = _innermost(parts[0])
         self._last_lines.append(line)
+        self._ends.pop(stream, None)  # this keeps the streams in the order of their latest lines
+        self._ends[stream] = (source, parts[0])
         if outcome is not Outcome.SKIPPED:
             self._tally.taken.add(hash(line.text.rstrip()))
         text = without_prefixes(line.text)
@@ -124,6 +127,9 @@ class FileAccount:
         """Count a traceback that has not reached its exception, and record when the file ends."""
         times = map(_time_of_line, reversed(self._last_lines))
         self._tally.ends_us = next(filter(None, times), None)
+        for stream, (source, line) in self._ends.items():
+            end = self._candidate(source, stream, line, _without_level(line))
+            self._ledger.transcript.ends[end.origin] = end.as_quotation(Weight.NONE).shown
         if self._traces.unfinished:
             source, complaint = self._traces.unfinished
             self._ledger.add_complaint(source, complaint)

@@ -4,7 +4,7 @@ Lines with the same origin and wording form a `Quotation`, which keeps only a fe
 """
 
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import NamedTuple
 
@@ -13,8 +13,10 @@ from raft_lab.tools.replay.account.levels import Level, error_in
 from raft_lab.tools.replay.account.messages import duration_in, peer_in, shortened, split_header, wording_of, writer_in
 from raft_lab.tools.replay.account.origins import Origin
 from raft_lab.tools.replay.account.weights import Weight, is_stack_frame, weight_of_words
-from raft_lab.tools.replay.observation import Source
+from raft_lab.tools.replay.observation import LogLine, Source
 from raft_lab.tools.replay.readers.wrappers import Part, without_prefixes
+from raft_lab.tools.replay.sorting.settling import settle_times
+from raft_lab.tools.replay.sorting.times import time_of
 
 MAX_EXCERPT_LINES = 60  # any line of such a short file may be quoted
 MAX_PEERS = 4  # that a quotation lists
@@ -106,11 +108,13 @@ class Transcript:
 
     Attributes:
         accepted: the lines that readers have accepted. Their writers and weights are known only at the end.
+        ends: the last line of each origin, as far as it is known.
         others: all other candidates, by their origin, writer, level and wording.
     """
 
     def __init__(self, has_note: Callable[[str], object] = lambda _: False) -> None:
         self.accepted: list[Candidate] = []
+        self.ends: dict[Origin, QuotedLine] = {}
         self.others: dict[tuple[Origin, str, Level, str], Quotation] = {}
         self._has_note = has_note
         self._sizes: Counter[tuple[Level, Weight]] = Counter()
@@ -157,3 +161,10 @@ def time_in(line: Part) -> str:
     bare = without_prefixes(line.text)
     header = line.text.removesuffix(bare) + split_header(bare)[0]
     return header[:_MAX_TIME_CHARS] if CLOCK.search(header) else ""
+
+
+def with_times(lines: Iterable[QuotedLine]) -> dict[Source, Source]:
+    """Return, for the source of each line, the same source with the time that the line shows."""
+    timed = {line.source: LogLine("", {}, line.source, time_of(line.time), line.source.file) for line in lines}
+    settle_times(timed.values())
+    return {source: line.source for source, line in timed.items()}

@@ -90,10 +90,7 @@ class Evidence(Value):
         if self.has_pause:
             return [f"{self._about_rules}, but these logs show other problems:"]
         if self.has_incident:
-            return [
-                f"{self._about_rules}.",
-                'Trouble: nothing that was read shows that the lines marked "!" are harmless.',
-            ]
+            return [f"{self._about_rules}.", 'This is not an all-clear: the lines marked "!" point to trouble.']
         if self.gaps:
             return [f"This is not an all-clear: {'; '.join(self.gaps)}.", f"{self._about_rules}."]
         return [f"{self._about_rules}."]

@@ -1,9 +1,12 @@
 """Name members and cite lines in the report's own sentences. Quotations keep the words of the log."""
 
+import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from raft_lab.tools.replay.observation import Source
+
+_SAME_TIME = re.compile(r"\(line (\d+), ([^;()]+); line (\d+), \2\)")
 
 
 class Citer(NamedTuple):
@@ -42,6 +45,7 @@ class Citer(NamedTuple):
         text = "\n".join(paragraphs)
         if self.only_file:
             text = text.replace(f"{self.only_file}, line ", "line ")
+            text = _SAME_TIME.sub(r"(lines \1 and \3, \2)", text)
         for member, name in self.names.items():
             text = text.replace(member, name)
         return text.split("\n")

@@ -1,23 +1,21 @@
 """Print the log's own words under their writers, each with its line and its time."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from math import ceil
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.account.messages import term_in
-from raft_lab.tools.replay.account.transcript import MAX_PEERS, Quotation, QuotedLine
+from raft_lab.tools.replay.account.transcript import MAX_PEERS, Quotation, QuotedLine, Transcript, with_times
 from raft_lab.tools.replay.account.weights import Weight
-from raft_lab.tools.replay.observation import LogLine, Source
 from raft_lab.tools.replay.report.citing import Citer
-from raft_lab.tools.replay.report.layout import WIDTH, wrapped
+from raft_lab.tools.replay.report.layout import WIDTH, prose, wrapped
+from raft_lab.tools.replay.report.legend import legend
 from raft_lab.tools.replay.report.notes import note_paragraphs
 from raft_lab.tools.replay.report.ranking import chosen
 from raft_lab.tools.replay.report.writers import Entry, Writer, headings_of
-from raft_lab.tools.replay.sorting.settling import settle_times
-from raft_lab.tools.replay.sorting.times import time_of
 
 MAX_LISTED = 200  # kinds of lines that --coverage adds
 _USUAL_MARGIN = 30  # columns that a row loses to its line, its time and the wrapping
@@ -27,7 +25,7 @@ class Quotations(NamedTuple):
     """What a report quotes.
 
     Attributes:
-        rows: the headings and the quotations.
+        rows: the headings, the quotations and the legend.
         notes: the general notes about their words.
         left_out: a phrase that counts the warnings and errors that are not quoted, or ''.
         other_rows: the candidates that did not fit, for `--coverage`.
@@ -39,7 +37,9 @@ class Quotations(NamedTuple):
     other_rows: Sequence[str] = ()
 
 
-def quotations_of(entries: Sequence[Entry], citer: Citer, *, is_clear: bool = False) -> Quotations:
+def quotations_of(
+    entries: Sequence[Entry], transcript: Transcript, citer: Citer, *, is_clear: bool = False
+) -> Quotations:
     """Choose among the entries, and print them."""
     shown = chosen(entries, _rows_needed, is_clear=is_clear)
     shown_ids = set(map(id, shown))
@@ -50,7 +50,8 @@ def quotations_of(entries: Sequence[Entry], citer: Citer, *, is_clear: bool = Fa
     if len(others) > MAX_LISTED:
         other_rows.append(f"… and {counted(len(others) - MAX_LISTED, 'more kind')}.")
     notes = [] if is_clear else note_paragraphs(_words_to_explain(shown))
-    return Quotations(list(_Table(shown).rows(headings)), notes, _about_left_out(others, shown), other_rows)
+    rows = [*_Table(shown).rows(headings), *prose(legend(shown, entries, transcript.ends, citer))]
+    return Quotations(rows, notes, _about_left_out(others, shown), other_rows)
 
 
 def _rows_needed(entry: Entry) -> int:
@@ -80,7 +81,7 @@ def _about_left_out(left_out: Sequence[Entry], shown: Sequence[Entry]) -> str:
     if repeats := sum(quotation.count for quotation in open_ones if quotation.wording in shown_kinds):
         parts.append(f"{counted(repeats, 'more line')} like those above")
     if settled:
-        parts.append(counted(sum(quotation.count for quotation in settled), "routine or settled warning"))
+        parts.append(counted(sum(quotation.count for quotation in settled), "routine or temporary warning"))
     return ", and ".join(parts)
 
 
@@ -94,7 +95,7 @@ class _Table:
     def __init__(self, entries: Sequence[Entry]) -> None:
         self._entries = sorted(entries, key=lambda entry: entry.quotation.shown.source.place)
         quotations = [entry.quotation for entry in self._entries]
-        self._timed = _with_times(line for each in quotations for line in (each.first, each.shown, each.last))
+        self._timed = with_times(line for each in quotations for line in (each.first, each.shown, each.last))
         days = {f"{source.time:%m%d}" for source in self._timed.values() if source.time and source.style.has_date}
         self._has_dates = len(days) > 1
         self._width = max((len(self._place(each.shown)) for each in quotations), default=0)
@@ -140,10 +141,3 @@ def _about_peers(peers: Sequence[str]) -> str:
     if len(peers) > MAX_PEERS:
         return f", about {peers[0]}, {peers[1]} and others"
     return f", about {names(peers)}" if len(peers) > 1 else ""
-
-
-def _with_times(lines: Iterable[QuotedLine]) -> dict[Source, Source]:
-    """Return, for the source of each line, the same source with the time that the line shows."""
-    timed = {line.source: LogLine("", {}, line.source, time_of(line.time), line.source.file) for line in lines}
-    settle_times(timed.values())
-    return {source: line.source for source, line in timed.items()}
