@@ -160,8 +160,8 @@ class _Checker:
         _check_time(last_time or first_time, last)
         for line in self._cited:
             assert re.search("candidate|Vote request to|requestVote|starting election", line.message), "no request"
-        lines = self._whole.lines
-        between = [line for line in lines[lines.index(first) : lines.index(last) + 1] if line.member == first.member]
+        start, end = sorted(map(self._whole.lines.index, self._cited))
+        between = [line for line in self._whole.lines[start : end + 1] if line.member == first.member]
         asked = " ".join(line.message.partition("Vote request to")[2] for line in between)
         assert self._whole.members_in(voters or "") <= self._whole.members_in(asked), "wrong voter"
 

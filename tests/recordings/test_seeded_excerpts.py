@@ -14,7 +14,7 @@ from recordings.hashicorp_samples import samples
 from repetitions import batches
 
 EXCERPTS = int(os.environ.get("RAFT_LAB_VARIANTS", "3000"))
-ONCE_FALSE = (195, 729, 1023, 1394)  # these seeds have found bugs
+ONCE_FALSE = (195, 729, 1023, 2120)  # these seeds have found bugs
 
 
 def report_on(excerpt: Excerpt, folder: Path) -> str:

@@ -10,7 +10,7 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.recordings import Replay
-from raft_lab.tools.replay.sorting.times import date_of, time_of
+from raft_lab.tools.replay.sorting.times import date_of, is_newest_first, time_of
 
 
 def led(folder: Path, *times: object) -> Replay:
@@ -120,3 +120,8 @@ def test_summer_time_changes_no_duration(before, after, assumed, tmp_path):
     run = replay(tmp_path)
     assert seconds_of(run) == {"S1": 2}
     assert f"We assumed that summer time {assumed} at s1.log, line 2" in str(run)
+
+
+def test_a_line_with_whole_seconds_does_not_make_a_log_look_reversed():
+    assert not is_newest_first([30_360_000, 30_000_000])
+    assert is_newest_first([31_360_000, 30_000_000])

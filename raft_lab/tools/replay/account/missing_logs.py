@@ -3,12 +3,13 @@
 Each clause is about the input, and never about the cluster.
 """
 
+import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from raft_lab.base.words import names
 from raft_lab.tools.replay.account.mentions import Family, Mentions
-from raft_lab.tools.replay.members import is_anonymous, is_hashicorp_server, is_member, is_member_id
+from raft_lab.tools.replay.members import is_anonymous, is_hashicorp_server, is_member
 from raft_lab.tools.replay.observation import LoggedRole, Observation, Source
 from raft_lab.tools.replay.rules.checkable import in_natural_order
 from raft_lab.tools.replay.sorting.settling import time_after
@@ -16,6 +17,7 @@ from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
 
 _MAX_MEMBERS_NAMED = 5
 _USUAL_SIZE = 3
+_HEXADECIMAL = re.compile("[0-9a-f]+")  # other programs with etcd's library have ids as short as 1
 _MINUTE_US = 60_000_000
 _HEARS_OF_LEADER_US = 10_000_000  # a running member hears of a new leader much sooner
 _MAX_SILENCE_US = 30 * _MINUTE_US  # a healthy member may write nothing for a while
@@ -165,7 +167,7 @@ def _family_of(line: Observation) -> Family | None:
         return Family.OWN if line.server.startswith("S") else None
     if is_hashicorp_server(line.writer):
         return Family.HASHICORP
-    return Family.ETCD if is_member_id(line.writer) else None
+    return Family.ETCD if line.written and _HEXADECIMAL.fullmatch(line.writer) else None
 
 
 def _with_logs(lines: Sequence[Observation]) -> set[str]:

@@ -107,9 +107,10 @@ def _about_mentions(mentions: list[Observation], citer: Citer) -> _Sentence:
 
 
 def _name(leader: str, line: Observation, citer: Citer) -> str:
-    if line.written and leader == line.written.stream:  # several servers may write to this stream
+    name = line.certain_writer if leader == line.writer else leader
+    if line.written and name == line.written.stream:  # several servers may write to this stream
         return f"a server in {line.source.file}"
-    return citer.member(line.certain_writer if leader == line.writer else leader)
+    return citer.member(name)
 
 
 def _led(term: int, leader: str, where: str) -> str:
