@@ -233,6 +233,7 @@ _FORMS: dict[str, Callable[..., None] | None] = {
     r"✗ One Vote is broken: In term (\d+), (<name>) voted for (<name>) and then for (<name>) \(.*?\)": _Checker.votes,
     r"\? Are these logs from one cluster, which was not restored in between\? If so, Election Safety is broken: "
     r"they name both (<names>) as the leader of term (\d+)\. \(.*?\)": _Checker.two_leaders,
+    r"[✗?] Another run in these logs (?:breaks|may break) a rule of Raft: from <place> to <place>": _Checker.lost_data,
     r"Read ([\d,]+) lines? of (?:\S+\.log|\d files)": _Checker.extent,
     r"Servers seem to begin again without their earlier state \(<place>\)": _Checker.lost_data,
     r"A start without saved state follows the lines of a running server \(<place>\)": _Checker.blank_start,
@@ -255,6 +256,7 @@ _ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations
     r"(?:The lines that were read break|This run breaks) no rule of Raft \(3 rules checked\)",
     r", but these logs show other problems",
     r"! No leader is known for \d+ s after <place>: servers ask for votes in \d+ lines?",
+    r"Not read: \S+ it is empty",
     r"Logs of other servers may show one",
     r"\d+ (?:errors?|warnings?)(?: and \d+ warnings?)? (?:is|are) unexplained",
     r"No line of (?:\S+|\d files) could be used",

@@ -1,6 +1,5 @@
 """Every statement about an excerpt is still true for the whole recording."""
 
-import os
 import re
 from pathlib import Path
 
@@ -13,8 +12,8 @@ from recordings.fact_checking import false_statements
 from recordings.hashicorp_samples import samples
 from repetitions import batches
 
-EXCERPTS = int(os.environ.get("RAFT_LAB_VARIANTS", "3000"))
-ONCE_FALSE = (195, 729, 1023, 2120)  # these seeds have found bugs
+EXCERPTS = 3000
+ONCE_FALSE = (195, 729, 1023, 2120, 3011, 3706, 4818, 5276, 6673)  # these seeds have found bugs
 
 
 def report_on(excerpt: Excerpt, folder: Path) -> str:

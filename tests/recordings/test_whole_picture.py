@@ -128,7 +128,7 @@ def test_a_line_can_imply_more_members_without_their_ids(logs, line, replayed):
     ("log", "members"),
     [
         (ETCD[0], etcd(f"raft: {A} switched to configuration voters=({int(A, 16)})", second=0)),
-        ([etcd("raft: 1 became leader at term 2")], etcd("raft: 1 switched to configuration voters=(1)", second=0)),
+        ([etcd("1 became leader at term 2")], etcd("1 switched to configuration voters=(1)", second=0)),
         (CONSUL[0], consul('.raft: initial configuration: servers="[{Suffrage:Voter ID:a Address:10.7.0.1:8300}]"')),
     ],
 )

@@ -74,9 +74,12 @@ def _unambiguous_names(names_by_id: dict[str, str], lifetimes: dict[str, _Lifeti
 def _stated_names(lines: Sequence[Observation]) -> dict[str, str]:
     """Return the names that members call themselves."""
     names = {}
-    for line in lines:
+    last_with_id = {line.writer: index for index, line in enumerate(lines) if line.server}
+    for index, line in enumerate(lines):
         clue = line.symptoms.get(SymptomKind.NAMED)
-        if clue and clue.detail != _NO_NAME:
+        # An id from before a start may be another member's, if their lines were pasted together.
+        has_only_old_id = SymptomKind.BEGINS in line.symptoms and index > last_with_id.get(line.writer, index)
+        if clue and clue.detail != _NO_NAME and not has_only_old_id:
             names[clue.member or line.writer] = clue.detail
     return names
 

@@ -78,7 +78,8 @@ def _in_written_order(log: list[EtcdLine], writer: str) -> list[EtcdLine]:
     # etcd logs "became follower" just before the start that causes it.
     for index in range(1, len(lines)):
         before, line = lines[index - 1], lines[index]
-        if line.kind is LineKind.STARTS and before.parts.get("role") == "follower" and before.term == line.term:
+        is_same_step = before.term == line.term and (line.time_us or 0) - (before.time_us or 0) <= _SAME_TIME_US
+        if line.kind is LineKind.STARTS and before.parts.get("role") == "follower" and is_same_step:
             lines[index - 1], lines[index] = line, before
     return lines
 

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from raft_lab.base.words import names
+from raft_lab.tools.replay.members import is_anonymous
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.report.citing import Citer
 from raft_lab.tools.replay.sorting.times import SECOND_US
@@ -39,7 +40,9 @@ def calculations(lines: Sequence[Observation], citer: Citer) -> list[str]:
 
     spans = [*_longest(_waits(logs, citer)), *_longest(_campaigns(logs, with_leader, citer))]
     spans.sort(key=lambda span: span.first.sort_time_us)
-    return [span.sentence for span in spans] + _rise_of_term(logs, with_leader, citer)
+    return [span.sentence for span in spans if _have_one_writer(span.first, span.last)] + _rise_of_term(
+        logs, with_leader, citer
+    )
 
 
 def _logs_without_shutdowns(lines: Sequence[Observation]) -> list[_Log]:
@@ -55,6 +58,12 @@ def _logs_without_shutdowns(lines: Sequence[Observation]) -> list[_Log]:
         if SymptomKind.STOPS in line.symptoms:
             stopped_us[line.writer] = line.sort_time_us
     return list(by_writer.values())
+
+
+def _have_one_writer(earlier: Observation, later: Observation) -> bool:
+    """Return False if lines that name no writer are out of order. They may have been pasted from several logs."""
+    is_out_of_order = earlier.source.file == later.source.file and earlier.source.line > later.source.line
+    return not (is_out_of_order and is_anonymous(earlier.certain_writer))
 
 
 def _longest(spans: list[_Span]) -> list[_Span]:
@@ -172,7 +181,10 @@ def _voter_asked(line: Observation) -> str:
 
 
 def _about_requests(requests: _Log, citer: Citer) -> str:
-    first, last = requests[0].source, requests[-1].source
+    sources = [line.source for line in requests]
+    if len({source.file for source in sources}) == 1:  # the cited range must contain them all, even at equal times
+        sources.sort(key=lambda source: source.line)
+    first, last = sorted((sources[0], sources[-1]), key=lambda source: source.time_us or 0)
     sentence = f"{_subject(requests[0], citer)} logged requests for votes"
     voters = sorted({citer.member(voter) for voter in map(_voter_asked, requests) if voter})
     if 0 < len(voters) <= _MAX_VOTERS_NAMED:
@@ -199,7 +211,7 @@ def _rise_of_term(logs: list[_Log], with_leader: _Log, citer: Citer) -> list[str
     first, last = max(rises, key=lambda rise: _stated_term(rise[1]) - _stated_term(rise[0]))
     low, high = _stated_term(first), _stated_term(last)
     terms_with_leader = {line.reported.term for line in with_leader if low < line.reported.term_or(0) <= high}
-    if high - low - len(terms_with_leader) <= _USUAL_ATTEMPTS:
+    if high - low - len(terms_with_leader) <= _USUAL_ATTEMPTS or not _have_one_writer(first, last):
         return []
     member, where = citer.member(first.certain_writer), citer.lines(first.source, last.source)
     return [f"The term in the lines of {member} rose from {low:,} to {high:,} ({where})."]
