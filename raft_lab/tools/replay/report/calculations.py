@@ -40,9 +40,8 @@ def calculations(lines: Sequence[Observation], citer: Citer) -> list[str]:
 
     spans = [*_longest(_waits(logs, citer)), *_longest(_campaigns(logs, with_leader, citer))]
     spans.sort(key=lambda span: span.first.sort_time_us)
-    return [span.sentence for span in spans if _have_one_writer(span.first, span.last)] + _rise_of_term(
-        logs, with_leader, citer
-    )
+    sentences = [span.sentence for span in spans if _have_one_writer(span.first, span.last)]
+    return sentences + _rise_of_term(logs, with_leader, citer)
 
 
 def _logs_without_shutdowns(lines: Sequence[Observation]) -> list[_Log]:
