@@ -144,4 +144,5 @@ class WithHabits(Raft):
             self.data, self.sessions = dict(new["data"]), dict(new["sessions"])
 
 
-serve(WithHabits())
+if __name__ == "__main__":
+    serve(WithHabits())

@@ -45,7 +45,14 @@ def too_few_votes(change: Change, after: World) -> Reasons:
     if any(quorums.can_elect(configuration, voters) for configuration in deciding):
         return
     listed = ", ".join(voters) or "nobody"
-    if quorums.elect is None:
+    lacks_only_own_vote = quorums.can_elect(leader.configuration, {leader.id, *voters})
+    if lacks_only_own_vote and ServerTraits(change.behaviour).reports_own_state:
+        yield Reason(
+            f"{leader.id} leads term {term} with votes from {listed}, but has not reported a vote for itself. "
+            'The lab\'s protocol requires a candidate to write its own name in "vote" (§5.2).',
+            [leader.id, *voters],
+        )
+    elif quorums.elect is None:
         yield Reason(
             f"{leader.id} leads term {term} without a majority: it has votes from {listed}.", [leader.id, *voters]
         )

@@ -14,6 +14,7 @@ from raft_lab.sim.invariants.reading import (
 )
 from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
 from raft_lab.sim.tape import ViolationKind
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
@@ -85,11 +86,22 @@ def _lost_committed_entries(change: Change) -> Reasons:
 def commit_rule(change: Change, after: World) -> Reasons:
     """A leader commits an entry if a majority stores it and it is of its own term, or if every server stores it."""
     leader, log, last = change.new, change.new.log, change.new.commit_index
-    if not commits_as_leader(change):
+    if not commits_as_leader(change) or _may_have_learned_of_commit(change):
         return
     if log.term(last) != leader.current_term and not _all_voters_store(after, leader, last):
         yield f"{leader.id} committed entry {last} of term {log.term(last)}, but it leads term {leader.current_term}."
     yield from too_few_copies(change, after, has_on_disk)
+
+
+def _may_have_learned_of_commit(change: Change) -> bool:
+    """Return whether a leader only repeats a commit of an earlier term, and a follower may have told it so.
+
+    Our own replies have no commit index, but those of a program or a recording can have any field.
+    """
+    traits, leader = ServerTraits(change.behaviour), change.new
+    if not (traits.reports_own_state or traits.is_read_from_logs):
+        return False
+    return leader.commit_index <= change.ghosts.committed_by_term(leader.current_term - 1)
 
 
 def _all_voters_store(world: World, leader: State, index: int) -> bool:

@@ -33,8 +33,10 @@ class Director(Stage):
     # Elections
 
     def time_out(self, server: str) -> None:
-        """Let a server's election timer run out."""
-        self.perform(act.Timeout(server))
+        """Let a server's election timer run out. If it sends nothing, try once more: some programs pause first."""
+        timeout = act.Timeout(server)
+        if not self.perform(timeout).sent and self.is_possible(timeout):
+            self.perform(timeout)
 
     def elect(self, candidate: str, by: Sequence[str] | None = None) -> None:
         """Let a server win an election among these voters, or all. No voter hears from it as leader yet."""
@@ -221,6 +223,8 @@ class Director(Stage):
         for server in servers:
             before = self.state(server).log.first_index
             self.perform(act.Compact(server))
+            if self.state(server).log.first_index == before:  # it may finish the snapshot with its next line
+                self.perform(act.Compact(server))
             if self.state(server).log.first_index == before:
                 raise NotReached(f"{server} did not take a snapshot")
 

@@ -46,6 +46,16 @@ def outdated_candidates(director: Director) -> None:
     expect_progress(director, [S1, S3])
 
 
+@PLAYBOOK.add("A loser campaigns again", servers=5)
+def loser_campaigns_again(director: Director) -> None:
+    """A server votes for the loser of an election, gets entries from the winner, and must then refuse the loser."""
+    director.collect_votes(S1, [S2])
+    director.elect(S3, by=[S4, S5])
+    director.write(S3)
+    director.commit(S3, on=[S2, S4])
+    director.campaign(S1, [S2, S5])
+
+
 @PLAYBOOK.add("Late requests and replies")
 def late_messages(director: Director) -> None:
     """Old requests reach a follower that has more entries by now, and old replies reach a leader that has more."""
