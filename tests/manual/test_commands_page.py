@@ -29,6 +29,12 @@ def test_lease_is_told_that_a_leader_releases_its_lease(capsys: pytest.CaptureFi
     assert "Given: ReleaseOnCancel is on." in capsys.readouterr().out
 
 
+def test_lease_is_told_the_timeout_of_a_request(capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["lease", "137/107/26", "--release-on-cancel", "--request-timeout", "13s"]) == 0
+    given = [line for line in capsys.readouterr().out.splitlines() if "Given:" in line]
+    assert any("13 s" in line for line in given)
+
+
 def test_site_builds_the_chosen_lessons(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     """The build itself takes minutes; `tests/website/test_notebook.py` makes one."""
     calls = []
