@@ -29,7 +29,9 @@ def about_leaders(reigns: Sequence[tuple[int, str, str]], lines: Sequence[Observ
         lines: the lines of the run, in order. They may also name leaders without their terms.
         citer: names the members and the lines.
     """
-    without_terms = sorted(_about_mentions(mentions, citer) for mentions in _mentions_without_term(lines))
+    groups = _mentions_without_term(lines)
+    groups.sort(key=lambda mentions: (mentions[0].sort_time_us, mentions[0].source.line))
+    without_terms = [_about_mentions(mentions, citer) for mentions in groups]
     in_order = merge(_about_reigns(reigns, lines, citer), without_terms, key=lambda sentence: sentence.time_us)
     sentences = [sentence.text for sentence in in_order]
 
