@@ -18,6 +18,7 @@ _OLD_NEWS_US = 15_000_000  # for this long after an election, members may still 
 
 class _Sentence(NamedTuple):
     time_us: int
+    line_number: int  # decides the order if the times are equal
     text: str
 
 
@@ -29,10 +30,8 @@ def about_leaders(reigns: Sequence[tuple[int, str, str]], lines: Sequence[Observ
         lines: the lines of the run, in order. They may also name leaders without their terms.
         citer: names the members and the lines.
     """
-    groups = _mentions_without_term(lines)
-    groups.sort(key=lambda mentions: (mentions[0].sort_time_us, mentions[0].source.line))
-    without_terms = [_about_mentions(mentions, citer) for mentions in groups]
-    in_order = merge(_about_reigns(reigns, lines, citer), without_terms, key=lambda sentence: sentence.time_us)
+    without_terms = sorted(_about_mentions(mentions, citer) for mentions in _mentions_without_term(lines))
+    in_order = merge(_about_reigns(reigns, lines, citer), without_terms)
     sentences = [sentence.text for sentence in in_order]
 
     is_own_program = any(line.reported.is_from_own_program for line in lines)
@@ -50,9 +49,10 @@ def _about_reigns(
     by_source = {str(line.source): line for line in lines if line.reported.role is LoggedRole.LEADER}
     for term, leader, source in reigns:
         if line := by_source.get(source):
-            yield _Sentence(line.sort_time_us, _led(term, _name(leader, line, citer), citer.line_and_time(line.source)))
+            text = _led(term, _name(leader, line, citer), citer.line_and_time(line.source))
+            yield _Sentence(line.sort_time_us, line.source.line, text)
         else:  # the run was not built from lines
-            yield _Sentence(0, _led(term, citer.member(leader), source))
+            yield _Sentence(0, 0, _led(term, citer.member(leader), source))
 
 
 def _mentions_without_term(lines: Sequence[Observation]) -> list[list[Observation]]:
@@ -105,7 +105,7 @@ def _about_mentions(mentions: list[Observation], citer: Citer) -> _Sentence:
     where = citer.line_and_time(first.source)
     if not _are_close(first, last):
         where += f"; also named in {citer.line_and_time(last.source)}"
-    return _Sentence(first.sort_time_us, _led(0, _name(_leader_in(first), first, citer), where))
+    return _Sentence(first.sort_time_us, first.source.line, _led(0, _name(_leader_in(first), first, citer), where))
 
 
 def _name(leader: str, line: Observation, citer: Citer) -> str:
