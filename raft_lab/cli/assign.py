@@ -69,7 +69,7 @@ def add_command(commands: Commands) -> None:
         "--partial-credit", action="store_true", help="a program that fails a level earns up to half of its points"
     )
     parser.add_argument(
-        "--quiz", action="store_true", help="instead of lessons, make a quiz in which each student has other puzzles"
+        "--quiz", action="store_true", help="instead of lessons, make a quiz with different puzzles for each student"
     )
     parser.add_argument(
         "--sheet",

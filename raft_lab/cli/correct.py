@@ -1,4 +1,4 @@
-"""`raft-lab correct`: give one student other points for one task."""
+"""`raft-lab correct`: change one student's points for one task."""
 
 import argparse
 from pathlib import Path
@@ -8,7 +8,7 @@ from raft_lab.base.words import printable
 from raft_lab.cli.argument_types import Commands
 
 _DESCRIPTION = """\
-Give one student other points for one task, and update the tables and pages. These points are final: no late penalty
+Change one student's points for one task, and update the tables and pages. These points are final: no late penalty
 changes them. They replace an earlier correction for the same student and task.
 
 The correction is saved in the folder's assignment.toml, so it still applies when you grade again. To take it back,
