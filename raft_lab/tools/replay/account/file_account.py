@@ -26,7 +26,7 @@ from raft_lab.tools.replay.account.weights import Weight
 from raft_lab.tools.replay.files.logs import Log
 from raft_lab.tools.replay.observation import Source
 from raft_lab.tools.replay.readers.json_lines import fields_of
-from raft_lab.tools.replay.readers.lease_lines import Kind, lease_line
+from raft_lab.tools.replay.readers.lease_lines import lease_line
 from raft_lab.tools.replay.readers.wrappers import Part, without_prefixes
 from raft_lab.tools.replay.sorting.times import time_of
 
@@ -69,7 +69,7 @@ class FileAccount:
     def add(self, source: Source, stream: str, parts: Sequence[Part], outcome: Outcome) -> None:
         """Count a line, which consists of these parts."""
         self._tally.lines += 1
-        line = _innermost(parts[0])
+        line = parts[0].innermost
         self._last_lines.append(line)
         self._ends.pop(stream, None)  # this keeps the streams in the order of their latest lines
         self._ends[stream] = (source, parts[0])
@@ -141,7 +141,7 @@ class FileAccount:
         if line is None:
             return complaint
         self._ledger.mentions_lease = True
-        if line.kind not in (Kind.GAVE_UP, Kind.REPORTED_LOSS):
+        if not line.kind.is_loss:
             return complaint
         self._ledger.has_lost_lease = True
         return complaint or Complaint(Level.ERROR, text, {})
@@ -155,7 +155,7 @@ class FileAccount:
     ) -> Complaint | None:
         """Count a line if it was meant for us but is damaged, or if it sounds like trouble. Return that alarm."""
         alarm = None
-        part = _innermost(line)
+        part = line.innermost
         if hint := hints.lost_in(part):
             self._add_lost_state(source, hint)
         elif outcome is Outcome.STATE:
@@ -179,12 +179,6 @@ def _without_level(line: Part) -> Complaint:
 
 def _time_of_line(line: Part) -> int | None:
     return time_of(fields_of(line.data).get("time", line.text))
-
-
-def _innermost(part: Part) -> Part:
-    while part.inner:
-        part = part.inner[0]
-    return part
 
 
 def _most_serious(*complaints: Complaint | None) -> Complaint | None:
@@ -237,7 +231,7 @@ def _stated(part: Part) -> Complaint | None:
     if inner and _is_log_line(inner):
         return inner
     if part.data and (level := level_of_fields(part.data)) is not None:
-        return Complaint(level, _innermost(part).text if part.inner else message_in(part.data), part.data)
+        return Complaint(level, part.innermost.text if part.inner else message_in(part.data), part.data)
     text = without_prefixes(part.text)
     level = level_of_text(text[: text.find("{")] if part.data else text)
     if level is None:

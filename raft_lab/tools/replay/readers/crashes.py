@@ -3,8 +3,9 @@
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import NamedTuple
 
+from raft_lab.tools.replay.account.complaints import CLOCK
+from raft_lab.tools.replay.account.origins import Origin, origin_of
 from raft_lab.tools.replay.observation import LogLine, Source
 from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind
 from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, HashicorpLine
@@ -12,20 +13,10 @@ from raft_lab.tools.replay.readers.wrappers import Part
 from raft_lab.tools.replay.symptoms import IN_ANY_PROGRAM, SymptomKind
 
 _MAX_TRACE_LINES = 60  # lines; the goroutine that has crashed comes first
-_PROGRAM_FIELDS = ("CONTAINER_NAME", "SYSLOG_IDENTIFIER", "_COMM")  # of journald
-_SYSLOG_PROGRAM = re.compile(r"(?:[A-Z][a-z]{2} +\d+ |\d{4}-\d\d-\d\dT)\d\d:\S+ [\w.-]+ ([\w.@/-]+)(?:\[\d+\])?: ")
-_CLOCK = re.compile(r"\d\d:\d\d:\d\d")
 _FRAME = re.compile(r"(?:^|[\s\"])([a-z][\w.-]{0,60}\.[a-z]{2,6}/[\w./%-]{1,200})\.[\w(]\S{0,200}\(")
 """A call in a stack trace of Go, with its package. The standard library and `main` do not match."""
 _SERVER_PACKAGE = re.compile(r"(?:etcd\.io|coreos)/etcd/(?!client|api|pkg)|(?:etcd\.io|hashicorp)/raft")
 _RELATED_PACKAGE = re.compile("etcd|raft|bolt|hashicorp|k3s|k0s")
-
-
-class _Origin(NamedTuple):
-    """Where a line comes from: its stream, and the program that syslog or journald names."""
-
-    stream: str
-    program: str
 
 
 @dataclass
@@ -33,7 +24,7 @@ class _Crash:
     """A crash, with the packages in its stack trace. `follows_json` is about the last line with a time before it."""
 
     line: LogLine
-    origin: _Origin
+    origin: Origin
     follows_json: bool
     packages: str = ""
 
@@ -43,21 +34,19 @@ class Crashes:
 
     def __init__(self) -> None:
         self._crashes: list[_Crash] = []
-        self._servers: set[tuple[_Origin, bool]] = set()  # the origins of lines about Raft, and whether they are JSON
+        self._servers: set[tuple[Origin, bool]] = set()  # the origins of lines about Raft, and whether they are JSON
         self._follows_json = False
 
     def add(self, parts: Sequence[Part], source: Source, accepted: Sequence[LogLine]) -> None:
         """Take the next line, and what the readers have accepted of it."""
-        inner = parts[0]
-        while inner.inner:
-            inner = inner.inner[0]
+        inner = parts[0].innermost
         for line in accepted:
-            origin = _Origin(line.stream, _program_of(parts[0]))
+            origin = origin_of(parts[0], file=line.stream, prefix="")
             if _is_only_a_crash(line):
                 self._crashes.append(_Crash(line, origin, self._follows_json))
             elif _is_from_server(line):
                 self._servers.add((origin, bool(inner.data)))
-        if inner.data or _CLOCK.search(inner.text):
+        if inner.data or CLOCK.search(inner.text):
             self._follows_json = bool(inner.data)
         if self._crashes:
             latest = self._crashes[-1]
@@ -77,14 +66,6 @@ class Crashes:
             # `kubectl logs --all-containers` joins logs without any heading. Only a change of format shows that.
             return (crash.origin, crash.follows_json) in self._servers
         return any((crash.origin, is_json) in self._servers for is_json in (True, False))
-
-
-def _program_of(line: Part) -> str:
-    for name in _PROGRAM_FIELDS:
-        if name in line.data:
-            return str(line.data[name])
-    match = _SYSLOG_PROGRAM.match(line.text)
-    return match[1] if match else ""
 
 
 def _is_only_a_crash(line: LogLine) -> bool:

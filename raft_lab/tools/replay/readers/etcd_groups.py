@@ -1,13 +1,14 @@
 """Tell apart the Raft groups of a program that runs several. Each group has its own terms and its own leader."""
 
 import re
-from collections import defaultdict
 from collections.abc import Sequence
 from itertools import combinations, pairwise
 
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.members import is_member_id
 from raft_lab.tools.replay.observation import ReplayError
 from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind
+from raft_lab.tools.replay.sorting.joined_files import by_stream
 
 MAX_GROUPS = 20
 _FIELDS = ("channel", "region_id", "group", "group_id", "shard", "shard_id", "range")
@@ -24,9 +25,7 @@ def by_group(lines: Sequence[EtcdLine]) -> dict[str, list[EtcdLine]]:
     Raises:
         ReplayError: there are too many groups, or the lines seem to mix groups that they do not name.
     """
-    groups: dict[str, list[EtcdLine]] = defaultdict(list)
-    for line in lines:
-        groups[_group_of(line)].append(line)
+    groups = grouped(lines, _group_of)
     if len(groups.keys() - {""}) > MAX_GROUPS:
         raise ReplayError(f"these logs name more than {MAX_GROUPS} Raft groups, which is the limit. {_REMEDY}")
     if starts := _starts_of_different_groups(groups.get("", [])):
@@ -49,10 +48,7 @@ def _group_of(line: EtcdLine) -> str:
 
 def _starts_of_different_groups(lines: Sequence[EtcdLine]) -> tuple[EtcdLine, EtcdLine] | None:
     """Return two starts in one stream that cannot belong to one group. etcd itself has long ids, and one group."""
-    starts: dict[str, list[EtcdLine]] = defaultdict(list)
-    for line in lines:
-        if line.kind is LineKind.STARTS and not is_member_id(line.member):
-            starts[line.stream].append(line)
+    starts = by_stream(line for line in lines if line.kind is LineKind.STARTS and not is_member_id(line.member))
     for in_stream in starts.values():
         for first, second in pairwise(in_stream):
             if _is_too_soon_for_restart(first, second):

@@ -5,6 +5,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from raft_lab.tools.replay.readers.hashicorp_lines import Event, HashicorpLine
+from raft_lab.tools.replay.sorting.joined_files import by_stream
 
 _NUMERIC = re.compile(r"(?<![\w.])(?:\d{1,3}(?:\.\d{1,3}){3}|\[[\da-f:]{2,39}\]):\d+")
 _EVERYWHERE = ("0.0.0.0:", "[::]:")
@@ -39,12 +40,10 @@ def use_host_names(lines: Sequence[HashicorpLine]) -> None:
 
 def _links(lines: Sequence[HashicorpLine], ids: dict[str, str]) -> Iterator[tuple[str, str]]:
     """Yield pairs of addresses that belong to the same server. `ids` has the id of each server with a host name."""
-    streams: dict[str, list[HashicorpLine]] = defaultdict(list)
     for line in lines:
-        streams[line.stream].append(line)
         if line.leader and (leaders_id := _LEADERS_ID.search(line.text)):
             yield from ((line.leader, name) for name, server_id in ids.items() if server_id == leaders_id[1])
-    for stream in streams.values():
+    for stream in by_stream(lines).values():
         own_addresses = {line.own_address for line in stream} - {""}
         if len(own_addresses) == 1 and (name := _own_host_name(stream, ids)):
             yield own_addresses.pop(), name

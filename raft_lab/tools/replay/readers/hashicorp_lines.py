@@ -177,7 +177,7 @@ class HashicorpLine(LogLine):
         return [Peer(**match.groupdict()) for match in _LISTED.finditer(self.text)]
 
 
-def recognize(line: LogLine) -> HashicorpLine | None:
+def parse(line: LogLine) -> HashicorpLine | None:
     """Return the line with its event, or None if it reports none."""
     if "@message" in line.fields:
         text = _as_text(line)

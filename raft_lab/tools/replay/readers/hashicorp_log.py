@@ -1,17 +1,16 @@
 """Read the log of hashicorp/raft, which Consul, Nomad and Vault use. This works for its versions 0.x and 1.x."""
 
 import re
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, groupby, pairwise
 
 from raft_lab.tools.replay.observation import NOTHING, Clue, LoggedRole, LogLine, MessageId, Observation, ReportedState
 from raft_lab.tools.replay.readers.hashicorp_aliases import use_host_names
-from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, Event, HashicorpLine, recognize
+from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, Event, HashicorpLine, parse
 from raft_lab.tools.replay.readers.hashicorp_names import Names, Streams
 from raft_lab.tools.replay.readers.hashicorp_warnings import HARMLESS, Situation
-from raft_lab.tools.replay.sorting.joined_files import oldest_first, separate_writers
+from raft_lab.tools.replay.sorting.joined_files import by_stream, oldest_first, separate_writers
 from raft_lab.tools.replay.sorting.order import by_clock
 from raft_lab.tools.replay.symptoms import SymptomKind
 
@@ -25,11 +24,6 @@ _ABOUT_PRE_VOTES = (Event.ABOUT_PRE_VOTE, Event.WINS_PRE_VOTE)
 _BEFORE_VICTORY = (Event.STARTS, Event.TIMES_OUT, Event.CAMPAIGNS, Event.WINS_PRE_VOTE, Event.WINS)
 
 _Symptoms = dict[SymptomKind, Clue]
-
-
-def parse(line: LogLine) -> HashicorpLine | None:
-    """Return the line with its event if it may matter, or else None."""
-    return recognize(line)
 
 
 def claim_panics(own_lines: Sequence[LogLine], other_lines: Sequence[LogLine]) -> tuple[list[LogLine], list[LogLine]]:
@@ -61,7 +55,7 @@ def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Observation]]:
         for line, is_explained in zip(stream, situation.explains(stream), strict=True):
             if situation.repeats_a_victory(line):
                 continue
-            observation = log.read_without_news(line) if is_explained else log.read(line)
+            observation = log.observe(line) if is_explained else log.read(line)
             if observation:
                 results.append(observation)
         _name_leaders_that_step_down(results)
@@ -81,7 +75,7 @@ def _name_leaders_that_step_down(log: list[Observation]) -> None:
 def _streams_of_servers(lines: Sequence[HashicorpLine]) -> Streams:
     """Return the lines of each stream in order. Leave out agents that run no Raft, such as Nomad's clients."""
     _mark_temporary_rafts(lines)
-    streams = _by_stream(separate_writers(lines, lambda line: line.own_address, may_move=True))
+    streams = by_stream(separate_writers(lines, lambda line: line.own_address, may_move=True))
     in_order = {name: list(_with_victories_last(by_clock(stream))) for name, stream in streams.items()}
     _mark_temporary_rafts(list(chain.from_iterable(in_order.values())))  # its lines may have been in different parts
     return {
@@ -105,17 +99,10 @@ def _with_victories_last(stream: Sequence[HashicorpLine]) -> Iterator[HashicorpL
         yield from lines
 
 
-def _by_stream(lines: Sequence[HashicorpLine]) -> Streams:
-    streams: dict[str, list[HashicorpLine]] = defaultdict(list)
-    for line in lines:
-        streams[line.stream].append(line)
-    return streams
-
-
 def _mark_temporary_rafts(lines: Sequence[HashicorpLine]) -> None:
     """Make the Raft that Vault runs during its initialization a part of that event. Its end is no crash."""
     since_start: dict[str, list[HashicorpLine]] = {}
-    for line in chain.from_iterable(map(oldest_first, _by_stream(lines).values())):
+    for line in chain.from_iterable(map(oldest_first, by_stream(lines).values())):
         if line.event is Event.STARTS:
             since_start[line.stream] = [line]
         elif line.event is Event.INITIALIZES:
@@ -155,10 +142,6 @@ class _HashicorpLog:
         self._highest_terms: dict[tuple[str, int], int] = {}  # by server and run
         self._run = 0
 
-    def read_without_news(self, line: HashicorpLine) -> Observation:
-        """Return only that a line was understood."""
-        return self._observe(line)
-
     def read(self, line: HashicorpLine) -> Observation | None:
         """Return what a line says, or None if it says nothing that we understand."""
         match line.event:
@@ -168,7 +151,7 @@ class _HashicorpLog:
                 return self._read_candidate(line)
             case Event.WINS_PRE_VOTE if line.term and self._names.has_one_writer(line.stream):
                 self._last_with_votes = line
-                return self._observe(line, ReportedState(term=line.term, role=LoggedRole.CANDIDATE))
+                return self.observe(line, ReportedState(term=line.term, role=LoggedRole.CANDIDATE))
             case Event.GETS_VOTE | Event.WINS if line.term is not None:
                 self._last_with_votes = line
                 return None
@@ -177,13 +160,14 @@ class _HashicorpLog:
             case Event.ADDS_PEER if self._may_have_won(line):
                 return self._read_leader_without_victory(line)
             case Event.KEEPS_LEADER | Event.HEARS_OF_LEADER:
-                return replace(self._observe(line), stays_unexplained=True)
+                return replace(self.observe(line), stays_unexplained=True)
         symptoms = self._symptoms_in(line)
-        return self._observe(line, symptoms=symptoms) if symptoms else None
+        return self.observe(line, symptoms=symptoms) if symptoms else None
 
-    def _observe(
+    def observe(
         self, line: HashicorpLine, reported: ReportedState = NOTHING, symptoms: _Symptoms | None = None
     ) -> Observation:
+        """Return what a line shows. Without a state or symptoms, this says only that the line was understood."""
         writer = self._names.of_writer(line)
         reported = self._without_old_term(writer, reported)
         mentions_leader = line.event in (Event.KEEPS_LEADER, Event.HEARS_OF_LEADER)
@@ -214,14 +198,14 @@ class _HashicorpLog:
         server = self._names.of_writer(line)
         leader = self._names.of_leader(line)
         if leader:
-            symptoms = {SymptomKind.LEADS: Clue(detail=leader)}
+            symptoms = {SymptomKind.LEADS: Clue()}
         elif server in self._leaders:
             symptoms = {SymptomKind.LEADERLESS: Clue(detail=server)}
         else:
             symptoms = {SymptomKind.SETTLES: Clue()}
         self._leaders.discard(server)
         self._is_follower = True
-        return self._observe(line, ReportedState(role=LoggedRole.FOLLOWER, leader=leader or None), symptoms)
+        return self.observe(line, ReportedState(role=LoggedRole.FOLLOWER, leader=leader or None), symptoms)
 
     def _read_candidate(self, line: HashicorpLine) -> Observation:
         server, term = self._names.of_writer(line), line.term
@@ -237,15 +221,15 @@ class _HashicorpLog:
             else:
                 self._run += 1  # it began again without its data, as `consul agent -dev` always does
         if not term:
-            return self._observe(line, ReportedState(asks_for_votes=True), symptoms)
+            return self.observe(line, ReportedState(asks_for_votes=True), symptoms)
 
         self._campaigns[server] = line
         self._has_started_since_campaign = False
         if self._uses_pre_vote:  # the line names the term that the server will begin if it wins the pre-vote
-            return self._observe(
+            return self.observe(
                 line, ReportedState(term=term - 1, role=LoggedRole.FOLLOWER, asks_for_votes=True), symptoms
             )
-        return self._observe(line, ReportedState(term=term, role=LoggedRole.CANDIDATE, asks_for_votes=True), symptoms)
+        return self.observe(line, ReportedState(term=term, role=LoggedRole.CANDIDATE, asks_for_votes=True), symptoms)
 
     def _read_leader(self, line: HashicorpLine) -> Observation:
         """Return that a server leads: in which term, if the recent lines agree on one, and otherwise without a term."""
@@ -256,9 +240,9 @@ class _HashicorpLog:
         self._last_with_votes = None
         term = terms.pop() if len(terms) == 1 else None
         if term:
-            observation = self._observe(line, ReportedState(term=term, role=LoggedRole.LEADER))
+            observation = self.observe(line, ReportedState(term=term, role=LoggedRole.LEADER))
         else:
-            observation = self._observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue(detail=server)})
+            observation = self.observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue()})
         observation.symptoms[SymptomKind.FOLLOWED] = Clue(server)
         observation.sent = (MessageId("leads", server, term=term or 0, run=self._run),)
         return observation
@@ -271,7 +255,7 @@ class _HashicorpLog:
         """Return that a server leads, because only a leader adds peers. The line about its victory is missing."""
         server = self._names.of_writer(line)
         self._leaders.add(server)
-        return self._observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue(detail=server)})
+        return self.observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue()})
 
     # --- Symptoms ---
 

@@ -5,12 +5,12 @@ helps to join the logs, but the report prints it only if the writer can have no 
 """
 
 import re
-from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain, pairwise, permutations
 
 from raft_lab.tools.replay.account.origins import label_in
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.readers.hashicorp_lines import Event, HashicorpLine, Peer
 
 # The parts of a name such as "the server in a.log" or "[::]:8300 in a.log"
@@ -112,6 +112,7 @@ class Names:
         """Yield the addresses that a stream gives its writer, each with the line of the latest start before it."""
         is_stated = any(line.own_address for line in lines)
         others = {self._address_of(peer) for line in lines for peer in _peers_in(line)}
+        meetings = grouped((line for line in lines if line.event is Event.MEETS), lambda line: line.time_us)
         start, has_met_itself = None, True
         for line in lines:
             if line.event is Event.STARTS:
@@ -120,7 +121,8 @@ class Names:
                 yield start, line.own_address
             elif line.event is Event.MEETS and not has_met_itself and not is_stated:
                 has_met_itself = True  # the first member that the gossip protocol finds is the server itself
-                met = {self._address_in_gossip(meeting) for meeting in _simultaneous_meetings(line, lines)} - others
+                simultaneous = [line] if line.time_us is None else meetings[line.time_us]
+                met = {self._address_in_gossip(meeting) for meeting in simultaneous} - others
                 if len(met) == 1 and (address := met.pop()):  # lines may be missing, or have changed places
                     yield start, address
 
@@ -227,15 +229,6 @@ def _has_simultaneous_starts(lines: Sequence[HashicorpLine]) -> bool:
 def _overlap(first: Sequence[HashicorpLine], second: Sequence[HashicorpLine]) -> bool:
     """Return whether each of two streams begins before the other one ends."""
     return (first[0].time_us or 0) < (second[-1].time_us or 0) and (second[0].time_us or 0) < (first[-1].time_us or 0)
-
-
-def _simultaneous_meetings(first: HashicorpLine, lines: Sequence[HashicorpLine]) -> list[HashicorpLine]:
-    """Return the lines about members of the gossip protocol that have the same time as this one."""
-    if first.time_us is None:
-        return [first]
-    begin = bisect_left(lines, first.time_us, key=lambda line: line.time_us or 0)
-    end = bisect_right(lines, first.time_us, key=lambda line: line.time_us or 0)
-    return [first, *(line for line in lines[begin:end] if line.event is Event.MEETS)]
 
 
 def _peers_in(line: HashicorpLine) -> list[Peer]:

@@ -54,6 +54,11 @@ class Part(NamedTuple):
     writer: str = ""
     outside: tuple[str, ...] = ()
 
+    @property
+    def innermost(self) -> "Part":
+        """The line inside all wrappers."""
+        return self.inner[0].innermost if self.inner else self
+
 
 def parts_of(text: str, depth: int = 0) -> tuple[Part, ...]:
     """Return a part for each JSON object in a line, or else one for the whole line."""

@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable
 from itertools import chain, pairwise
 
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 
 Logs = list[list[Observation]]
@@ -22,17 +23,15 @@ def clusters_in(logs: Logs) -> list[Logs]:
     for line in chain.from_iterable(logs):
         for member in _members_in(line):
             groups.join(member, line.writer)
-    if _have_rival_leaders(logs, groups) or _do_terms_go_backwards(logs, groups):
+    about_leaders = [line for line in chain.from_iterable(logs) if line.reported.role is LoggedRole.LEADER]
+    if _have_rival_leaders(about_leaders, groups) or _do_terms_go_backwards(about_leaders, groups):
         return _split(logs, lambda line: groups.representative(line.writer))
     return [logs]
 
 
 def _split(logs: Logs, group_of: Callable[[Observation], str]) -> list[Logs]:
     """Return the logs of each group, the latest first. Logs that show no server's state are added to the latest."""
-    by_group: dict[str, Logs] = defaultdict(list)
-    for log in logs:
-        if log:
-            by_group[group_of(log[0])].append(log)
+    by_group = grouped(filter(None, logs), lambda log: group_of(log[0]))
     clusters = []
     without_states: Logs = []
     for group in by_group.values():
@@ -72,26 +71,19 @@ def _members_in(line: Observation) -> list[str]:
     return [member for member in members if member]
 
 
-def _have_rival_leaders(logs: Logs, groups: _Groups) -> bool:
+def _have_rival_leaders(about_leaders: list[Observation], groups: _Groups) -> bool:
     """Return whether two groups have a leader in the same term."""
     groups_with_leader: dict[tuple[int, int], set[str]] = defaultdict(set)  # by run and term
-    for line in chain.from_iterable(logs):
-        if line.reported.role is LoggedRole.LEADER and line.reported.term is not None:
+    for line in about_leaders:
+        if line.reported.term is not None:
             groups_with_leader[line.run, line.reported.term].add(groups.representative(line.server))
     return any(len(rivals) > 1 for rivals in groups_with_leader.values())
 
 
-def _do_terms_go_backwards(logs: Logs, groups: _Groups) -> bool:
+def _do_terms_go_backwards(about_leaders: list[Observation], groups: _Groups) -> bool:
     """Return whether a file shows that one group elects a leader after another group has done so in a higher term."""
-    elections: dict[tuple[str, int], list[Observation]] = defaultdict(list)  # by file and run
-    for line in chain.from_iterable(logs):
-        if (
-            line.reported.role is LoggedRole.LEADER
-            and line.reported.term
-            and line.sent
-            and not line.reported.is_from_own_program
-        ):
-            elections[line.source.file, line.run].append(line)
+    victories = (line for line in about_leaders if line.written and line.sent and line.reported.term)
+    elections = grouped(victories, lambda line: (line.source.file, line.run))
     return any(
         later.reported.term_or(0) < earlier.reported.term_or(0)
         and groups.representative(later.server) != groups.representative(earlier.server)

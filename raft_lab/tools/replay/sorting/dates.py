@@ -1,13 +1,13 @@
 """Decide what dates leave open, from all lines together: the order of day and month, a missing year, a missing day."""
 
-from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 from statistics import median_low
 
-from raft_lab.tools.replay.observation import Guess, LogLine, Observation
-from raft_lab.tools.replay.sorting.guesses import add_guess, files_of
+from raft_lab.tools.replay.grouping import grouped
+from raft_lab.tools.replay.observation import LogLine, Observation
+from raft_lab.tools.replay.sorting.guesses import add_guess
 from raft_lab.tools.replay.sorting.times import DAY_US, HOUR_US, PLAIN, Clock, Day, date_of
 
 _USE_FULL_DATES = "Times with a full date, such as 2026-03-14T15:09:26Z, would settle it."
@@ -34,17 +34,13 @@ class Timed:
 
 def by_file(lines: Iterable[Timed]) -> list[list[Timed]]:
     """Return the lines of each file, in the order of their numbers."""
-    files: dict[str, list[Timed]] = defaultdict(list)
-    for timed in lines:
-        files[timed.line.source.file].append(timed)
+    files = grouped(lines, lambda timed: timed.line.source.file)
     return [sorted(file, key=lambda timed: timed.line.source.line) for file in files.values()]
 
 
 def assume(lines: Sequence[Timed], assumed: str, remedy: str = "") -> None:
     """Record a guess about these lines. In `assumed`, {files} stands for the names of their files."""
-    guess = Guess(assumed.replace("{files}", files_of(timed.line for timed in lines)), remedy)
-    for timed in lines:
-        add_guess(timed.line, guess)
+    add_guess([timed.line for timed in lines], assumed, remedy)
 
 
 def settle_dates(lines: Sequence[Timed], unix_times_us: Sequence[int]) -> None:
@@ -104,10 +100,7 @@ def _smaller_groups(lines: Sequence[Timed]) -> list[list[Timed]]:
     files = by_file(lines)
     if len(files) > 1:
         return files
-    groups: dict[tuple[str, ...], list[Timed]] = defaultdict(list)
-    for timed in lines:
-        groups[tuple(timed.clock.days)].append(timed)
-    return list(groups.values())
+    return list(grouped(lines, lambda timed: tuple(timed.clock.days)).values())
 
 
 def _span_us(times_us: Sequence[int]) -> int:

@@ -1,6 +1,6 @@
 """Keep what was assumed about times with the lines that it concerns, and list it for the report."""
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 
 from raft_lab.base.words import names
 from raft_lab.tools.replay.observation import Guess, LogLine, Observation
@@ -9,18 +9,16 @@ _MAX_FILES_NAMED = 3
 _MAX_ASSUMPTIONS = 4
 
 
-def add_guess(line: Observation | LogLine, guess: Guess) -> None:
-    """Record that a line's time rests on a guess."""
-    line.source = line.source._replace(guesses=(*line.source.guesses, guess))
+def add_guess(lines: Sequence[Observation | LogLine], assumed: str, remedy: str = "") -> None:
+    """Record that the times of these lines rest on a guess. In `assumed`, {files} stands for their files' names."""
+    guess = Guess(assumed.replace("{files}", _files_of(lines)), remedy)
+    for line in lines:
+        line.source = line.source._replace(guesses=(*line.source.guesses, guess))
 
 
-def files_of(lines: Iterable[Observation | LogLine]) -> str:
+def _files_of(lines: Iterable[Observation | LogLine]) -> str:
     """Name the files that have these lines."""
-    return _a_few({line.source.file for line in lines})
-
-
-def _a_few(files: Collection[str]) -> str:
-    listed = sorted(files)
+    listed = sorted({line.source.file for line in lines})
     if len(listed) > _MAX_FILES_NAMED + 1:
         listed[_MAX_FILES_NAMED:] = [f"{len(listed) - _MAX_FILES_NAMED} more files"]
     return names(listed)
@@ -36,6 +34,6 @@ def assumptions_in(lines: Sequence[Observation]) -> list[str]:
     clocks = {line.clock for line in about_servers}
     with_times = {line.clock for line in about_servers if line.source.time_us is not None}
     if len(clocks) > 1 and clocks != with_times:
-        files = files_of(line for line in about_servers if line.clock not in with_times)
+        files = _files_of(line for line in about_servers if line.clock not in with_times)
         assumptions.append(f"We found no times in {files}, so the order between the servers is a guess.")
     return assumptions

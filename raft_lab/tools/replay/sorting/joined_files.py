@@ -5,6 +5,7 @@ from collections.abc import Callable, Hashable, Iterable, Sequence
 from itertools import chain, groupby, pairwise
 from typing import TypeVar
 
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.observation import LogLine, Observation
 from raft_lab.tools.replay.sorting.times import SECOND_US, is_newest_first
 
@@ -82,11 +83,11 @@ def separate_writers(
         writer_of: returns the server that a line names as its writer, or '' if it names none.
         may_move: whether a writer's name is its address, which can change within its log.
     """
-    for stream in _by_stream(lines):
+    for stream in by_stream(lines).values():
         _rename_parts(_parts_by_time(oldest_first(stream)), writer_of, may_move)
 
     by_writer: dict[str, list[list[_Text]]] = defaultdict(list)
-    for stream in _by_stream(lines):
+    for stream in by_stream(lines).values():
         writers = _writers(stream, writer_of)
         by_writer[writers[0] if len(writers) == 1 else stream[0].stream].append(stream)
     originals: set[int] = set()
@@ -99,11 +100,9 @@ def _content(line: LogLine) -> Hashable:
     return line.text, repr(line.fields)
 
 
-def _by_stream(lines: Iterable[_Text]) -> list[list[_Text]]:
-    streams: dict[str, list[_Text]] = defaultdict(list)
-    for line in lines:
-        streams[line.stream].append(line)
-    return list(streams.values())
+def by_stream(lines: Iterable[_Text]) -> dict[str, list[_Text]]:
+    """Return the lines of each stream."""
+    return grouped(lines, lambda line: line.stream)
 
 
 def _writers(lines: Iterable[_Text], writer_of: Callable[[_Text], str]) -> list[str]:

@@ -6,7 +6,7 @@ from heapq import merge
 from itertools import accumulate, chain, pairwise
 from typing import NamedTuple, TypeVar
 
-from raft_lab.tools.replay.observation import Guess, LogLine, MessageId, Observation
+from raft_lab.tools.replay.observation import LogLine, MessageId, Observation
 from raft_lab.tools.replay.sorting.guesses import add_guess
 from raft_lab.tools.replay.sorting.times import HOUR_US, SECOND_US, is_date, is_newest_first
 
@@ -211,12 +211,11 @@ def _note_late_clock(log: list[Observation], offset_us: int) -> None:
     """Record that a clock was set forward, if that changes a duration by more than whole seconds can explain."""
     if offset_us < _NOTABLE_OFFSET_US or any(line.source.time_us is None for line in log if line.received):
         return
-    guess = Guess(
+    assumed = (
         f"The clock of {log[0].clock} is at least {offset_us // SECOND_US:,} s behind: by its times, messages arrived "
         "before they were sent. We corrected that for order and durations, and print the times as written."
     )
-    for line in log:
-        add_guess(line, guess)
+    add_guess(log, assumed)
 
 
 class _Delivery(NamedTuple):

@@ -3,9 +3,9 @@
 from collections.abc import Iterable, Sequence
 from datetime import UTC
 
-from raft_lab.tools.replay.observation import Guess, LogLine, Observation, Source, TimeStyle
+from raft_lab.tools.replay.observation import LogLine, Observation, Source, TimeStyle
 from raft_lab.tools.replay.sorting.dates import Timed, settle_dates
-from raft_lab.tools.replay.sorting.guesses import add_guess, files_of
+from raft_lab.tools.replay.sorting.guesses import add_guess
 from raft_lab.tools.replay.sorting.times import DAY_US, HOUR_US, SECOND_US, Clock, WrittenTime, date_of
 from raft_lab.tools.replay.sorting.units import Numbered, settle_units
 from raft_lab.tools.replay.sorting.zones import settle_zones, zone_of
@@ -59,14 +59,10 @@ def _align_times_since_start(lines: Sequence[Observation | LogLine]) -> None:
     if not dates_us or not since_start:
         return
     shift_us = min(dates_us) - min(line.time_us or 0 for line in since_start)
-    guess = Guess(
-        f"Times in {files_of(since_start)} count from a start, but others are dates. "
-        "We assumed that they begin together.",
-        "The same kind of time in all lines would settle it.",
-    )
+    assumed = "Times in {files} count from a start, but others are dates. We assumed that they begin together."
+    add_guess(since_start, assumed, remedy="The same kind of time in all lines would settle it.")
     for line in since_start:
         line.time_us = (line.time_us or 0) + shift_us
-        add_guess(line, guess)
 
 
 def time_after(source: Source, written: int) -> int:

@@ -6,8 +6,8 @@ from itertools import pairwise
 from statistics import median_high, median_low
 from typing import NamedTuple
 
-from raft_lab.tools.replay.observation import Guess, LogLine, Observation, TimeStyle
-from raft_lab.tools.replay.sorting.guesses import add_guess, files_of
+from raft_lab.tools.replay.observation import LogLine, Observation, TimeStyle
+from raft_lab.tools.replay.sorting.guesses import add_guess
 from raft_lab.tools.replay.sorting.times import date_of, in_microseconds, unix_unit_ns
 
 _SECOND_NS, _MILLISECOND_NS, _MICROSECOND_NS = 1_000_000_000, 1_000_000, 1000
@@ -79,10 +79,8 @@ def _read_as_times_since_start(lines: Sequence[Numbered]) -> None:
         line.time_us = in_microseconds(number - begin, unit_ns)
 
     if units_ns != [_MILLISECOND_NS]:
-        files = files_of(line for line, _ in lines)
-        guess = Guess(f"The times in {files} have no unit. Durations assume that they are {_UNIT_NAMES[unit_ns]}.")
-        for line, _ in lines:
-            add_guess(line, guess)
+        assumed = f"The times in {{files}} have no unit. Durations assume that they are {_UNIT_NAMES[unit_ns]}."
+        add_guess([line for line, _ in lines], assumed)
 
 
 def _term_lengths(lines: Sequence[Numbered]) -> list[float]:
