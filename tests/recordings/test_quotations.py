@@ -32,15 +32,6 @@ QUIET = [zap(1, "info", "compacted the store")] * 70  # with these lines, a log 
 FLOOD = [zap(2, "error", f"the job has broken off: {''.join(name)}") for name in product("stuvwxyz", repeat=3)]
 
 
-@pytest.fixture
-def report(tmp_path):
-    def report_about(*lines: str) -> str:
-        (tmp_path / "a.log").write_text("\n".join(lines) + "\n", encoding="utf-8")
-        return str(replay(tmp_path))
-
-    return report_about
-
-
 # --- The words ---
 
 

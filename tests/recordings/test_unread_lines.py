@@ -6,8 +6,6 @@ import json
 
 import pytest
 
-from raft_lab import replay
-
 MEMBER = "abcdef0123456789"
 ADDRESS = "10.4.0.1:7000"
 
@@ -39,15 +37,6 @@ def library_runs(minute: int, term: int) -> list[str]:
         f'03Z [INFO]  raft: entering leader state: leader="Node at {ADDRESS} [Leader]"',
     ]
     return [f"2026-02-01T09:{minute:02}:{line}" for line in lines]
-
-
-@pytest.fixture
-def report(tmp_path):
-    def report_about(*lines: str) -> str:
-        (tmp_path / "a.log").write_text("\n".join(lines) + "\n", encoding="utf-8")
-        return str(replay(tmp_path))
-
-    return report_about
 
 
 @pytest.mark.parametrize("words", ["closed etcd server", "got signal 15", "Shutting down", "the store has stopped"])

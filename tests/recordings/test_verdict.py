@@ -3,6 +3,7 @@
 import json
 import random
 import string
+from typing import ClassVar
 
 import pytest
 
@@ -10,7 +11,6 @@ from raft_lab import replay
 from raft_lab.recordings import Replay, ReplayError, Verdict
 from raft_lab.tools.replay.account.messages import MAX_QUOTE_CHARS
 from raft_lab.tools.replay.readers import reading
-from raft_lab.tools.replay.readers.harmless import Harmless
 from recordings.marked_lines import marked
 
 A, B, C = "aaaaaaaaaaaaaaa1", "bbbbbbbbbbbbbbb2", "ccccccccccccccc3"
@@ -99,7 +99,7 @@ def test_a_quote_is_short_and_has_no_control_characters(replayed):
 
 
 class FussyReader:
-    HARMLESS = (Harmless("tea is cold", "servers drink no tea"),)
+    HARMLESS: ClassVar = {"tea is cold": "servers drink no tea"}
 
     def parse(self, line):
         return line if "taken" in line.text else None

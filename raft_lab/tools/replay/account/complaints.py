@@ -28,12 +28,6 @@ class Complaint(NamedTuple):
     prefix: str = ""
 
     @property
-    def searchable(self) -> str:
-        """The text in which the patterns of harmless warnings are searched."""
-        details = {name: value for name, value in self.fields.items() if name not in _COMMON_FIELDS}
-        return f"{self.text} {compact(details)}" if details else self.text
-
-    @property
     def words(self) -> str:
         """The message and its fields, without the time and the level."""
         return with_fields(split_header(self.text)[1], self.fields)
@@ -46,3 +40,9 @@ class Complaint(NamedTuple):
         if not CLOCK.search(text):
             text = self.prefix + text
         return printable(shortened(" ".join(text.split())))
+
+
+def searchable(message: str, fields: dict[str, Any]) -> str:
+    """Return the text for the readers' patterns: a message, followed by a space and its fields as compact JSON."""
+    details = {name: value for name, value in fields.items() if name not in _COMMON_FIELDS}
+    return f"{message} {compact(details)}" if details else message

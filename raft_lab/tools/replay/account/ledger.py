@@ -1,11 +1,11 @@
 """Put each line into one class while the logs are read: used, harmless, unexplained, damaged or other."""
 
 import re
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
-from raft_lab.tools.replay.account.complaints import Complaint
+from raft_lab.tools.replay.account.complaints import Complaint, searchable
 from raft_lab.tools.replay.account.coverage import Coverage, FileCoverage, Wording
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.account.mentions import Mentions
@@ -13,7 +13,6 @@ from raft_lab.tools.replay.account.messages import wording_of
 from raft_lab.tools.replay.account.transcript import Transcript
 from raft_lab.tools.replay.files.logs import Unread
 from raft_lab.tools.replay.observation import Observation, Place, Source
-from raft_lab.tools.replay.readers.harmless import Harmless
 
 _MAX_WORDINGS = 1000  # for each level, so that a flood of warnings leaves room for a fatal error
 _MAX_HARMLESS_LINE_CHARS = 5000  # patterns are slow on longer lines
@@ -40,7 +39,7 @@ class Ledger:
     """Counts the lines of all files. It keeps one example of each wording, and the complaints that readers have taken.
 
     Args:
-        harmless: the warnings that do not count as unexplained.
+        harmless: patterns for the warnings that do not count as unexplained.
         transcript: where the lines that the report may quote are kept.
 
     Attributes:
@@ -51,19 +50,18 @@ class Ledger:
         has_lost_lease: whether such a line reports the loss of the lease.
     """
 
-    def __init__(self, harmless: Iterable[Harmless] = (), transcript: Transcript | None = None) -> None:
+    def __init__(self, harmless: Iterable[str] = (), transcript: Transcript | None = None) -> None:
         self.transcript = transcript or Transcript()
         self.taken_in_vain: set[Place] = set()
         self.files: dict[str, FileTally] = defaultdict(FileTally)
         self.mentions = Mentions()
         self.mentions_lease = False
         self.has_lost_lease = False
-        self._harmless = [re.compile(warning.pattern) for warning in harmless]
+        self._harmless = [re.compile(pattern) for pattern in harmless]
         self._taken: list[tuple[Source, Complaint]] = []
         self._alarms: list[tuple[Source, Complaint]] = []
         self._ignored: set[Place] = set()  # taken lines that stay unexplained
-        self._counts: dict[Level, Counter[str]] = defaultdict(Counter)
-        self._examples: dict[tuple[Level, str], tuple[str, Source]] = {}
+        self._wordings: dict[Level, dict[str, Wording]] = defaultdict(dict)
 
     def add_damaged(self, source: Source, hint: str) -> None:
         """Count a line that looks important, but cannot be read."""
@@ -95,19 +93,18 @@ class Ledger:
             file.harmless += 1
             return False
         file.unexplained += 1
-        counts, wording = self._counts[complaint.level], wording_of(complaint.words)
-        if wording in counts:
-            counts[wording] += 1
-        elif len(counts) < _MAX_WORDINGS:
-            counts[wording] = 1
-            self._examples[complaint.level, wording] = (complaint.quote, source)
+        wordings, key = self._wordings[complaint.level], wording_of(complaint.words)
+        if key in wordings:
+            wordings[key] = replace(wordings[key], count=wordings[key].count + 1)
+        elif len(wordings) < _MAX_WORDINGS:
+            wordings[key] = Wording(complaint.level, 1, complaint.quote, source)
         return True
 
     def is_harmless(self, complaint: Complaint) -> bool:
         """Return whether healthy servers write this warning, too."""
         if complaint.level is Level.FATAL:
             return False
-        text = complaint.searchable
+        text = searchable(complaint.text, complaint.fields)
         return len(text) <= _MAX_HARMLESS_LINE_CHARS and any(pattern.search(text) for pattern in self._harmless)
 
     def close(self, used: Iterable[Observation], ignored: Iterable[Observation], unread: Sequence[Unread]) -> Coverage:
@@ -128,11 +125,7 @@ class Ledger:
         for source, complaint in self._alarms:
             if source.file not in gave_nothing:
                 self.add_complaint(source, complaint)
-        wordings = [
-            Wording(level, count, *self._examples[level, wording])
-            for level, counts in self._counts.items()
-            for wording, count in counts.items()
-        ]
+        wordings = [wording for of_level in self._wordings.values() for wording in of_level.values()]
         wordings.sort(key=lambda wording: (-wording.level, -wording.count, wording.source.file, wording.source.line))
         files = [_coverage_of(name, file, gave_nothing=name in gave_nothing) for name, file in self.files.items()]
         return Coverage(tuple(files), tuple(unread), tuple(wordings), has_own_program)

@@ -4,15 +4,14 @@ from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 
-from raft_lab.tools.replay.readers.harmless import Harmless
 from raft_lab.tools.replay.readers.hashicorp_lines import Event, HashicorpLine
 from raft_lab.tools.replay.readers.hashicorp_names import Names, Streams
 
-HARMLESS = (
-    Harmless(r"cluster listener is already started", "Vault starts this listener early when it joins a cluster."),
-    Harmless(r"WARNING: mTLS is not configured - Nomad", "Nomad advises this at each start; Raft works without TLS."),
-    Harmless(r"serf: Shutdown without a Leave", "A server that is shut down stays a member, so that it can return."),
-)
+HARMLESS = {
+    r"cluster listener is already started": "Vault starts this listener early when it joins a cluster.",
+    r"WARNING: mTLS is not configured - Nomad": "Nomad advises this at each start; Raft works without TLS.",
+    r"serf: Shutdown without a Leave": "A server that is shut down stays a member, so that it can return.",
+}
 
 _NEAR_US = 15_000_000  # requests wait up to 10 s for an answer before they fail
 _HAVE_SIDE_EFFECTS = (Event.TIMES_OUT, Event.CAMPAIGNS, Event.FAILS, Event.MISSES, Event.STEPS_DOWN)

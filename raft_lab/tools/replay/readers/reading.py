@@ -15,7 +15,6 @@ from raft_lab.tools.replay.files.logs import Log
 from raft_lab.tools.replay.observation import LogLine, Observation, Source
 from raft_lab.tools.replay.readers import etcd_log, hashicorp_log
 from raft_lab.tools.replay.readers.crashes import Crashes
-from raft_lab.tools.replay.readers.harmless import Harmless
 from raft_lab.tools.replay.readers.json_lines import fields_of, read_fields, read_trace
 from raft_lab.tools.replay.readers.symptom_patterns import PROGRAM_ERROR
 from raft_lab.tools.replay.readers.wrappers import Part, parts_of, without_prefixes
@@ -29,7 +28,8 @@ from raft_lab.tools.replay.sorting.times import time_of
 class Reader(Protocol):
     """A module that reads the log of one program, which writes its lines for people.
 
-    It may also have the attribute `HARMLESS`: a `Harmless` for each warning that healthy servers write, too.
+    It may also have the attribute `HARMLESS`: a pattern for each warning that healthy servers write, too, with the
+    reason why it is harmless. Keep a pattern narrow: it hides what it matches in a line's `searchable` text.
     """
 
     def parse(self, line: LogLine) -> LogLine | None:
@@ -43,7 +43,7 @@ READERS: tuple[Reader, ...] = (hashicorp_log, etcd_log)
 """The first reader that accepts a line gets it."""
 
 MAX_LINE_CHARS = 10_000_000
-_CTRL_C = Harmless(r"^KeyboardInterrupt\s*$", "The user has stopped a Python program with Ctrl-C.")
+_CTRL_C = r"^KeyboardInterrupt\s*$"  # the user has stopped a Python program
 
 
 class _Accepted(NamedTuple):
@@ -57,8 +57,8 @@ class _DamagedError(Exception):
     """A line looks important, but cannot be read."""
 
 
-def harmless_warnings() -> list[Harmless]:
-    """Return the harmless warnings of all readers."""
+def harmless_warnings() -> list[str]:
+    """Return the patterns for the harmless warnings of all readers."""
     return [_CTRL_C, *(warning for reader in READERS for warning in getattr(reader, "HARMLESS", ()))]
 
 

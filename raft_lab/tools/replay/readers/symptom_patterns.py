@@ -1,9 +1,9 @@
 """Recognize symptoms in the lines of etcd 3.1 to 3.7, as text and as JSON, and in those of k3s around them."""
 
-import json
 import re
 from typing import NamedTuple
 
+from raft_lab.tools.replay.account.complaints import searchable
 from raft_lab.tools.replay.members import MEMBER_ID
 from raft_lab.tools.replay.observation import Clue, LogLine
 from raft_lab.tools.replay.readers.json_lines import fields_of, read_fields
@@ -173,7 +173,6 @@ _WORDINGS = {
 }
 _GROUP = re.compile(r"(?<!\\)\((?:\\.|\[.*?\]|[^()\\\[])*\)")
 _SEARCHED_AT_EACH_END = 3_000  # characters; the middle of a longer line is a request, and searching it is slow
-_COMMON_FIELDS = ("level", "ts", "logger", "caller", "msg")  # every line of JSON has them
 
 
 class _SymptomPattern(NamedTuple):
@@ -215,10 +214,7 @@ def symptoms_in(line: LogLine) -> dict[SymptomKind, Clue]:
 
 def _searchable_text(line: LogLine) -> str:
     """Return a line's message, followed by its other fields as compact JSON. Fatal lines contain the word FATAL."""
-    text = line.text
-    details = {name: value for name, value in line.fields.items() if name not in _COMMON_FIELDS}
-    if details:
-        text += " " + json.dumps(details, ensure_ascii=False, separators=(",", ":"))
+    text = searchable(line.text, line.fields)
     if line.fields.get("level") in ("fatal", "panic"):
         text = f"FATAL {line.fields.get('caller')} {text}"
     if len(text) > 2 * _SEARCHED_AT_EACH_END:
