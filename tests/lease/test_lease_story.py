@@ -233,3 +233,54 @@ def test_a_report_counts_each_loss_once_and_names_what_it_leaves_out(tmp_path):
     assert "Not shown: 13 more quotations" in text
     assert "no lines about leader election in other.log" in text
     assert "Not read: empty.log" in text
+
+
+@pytest.mark.parametrize("link", ["[{0}]({0})", "<{0}>", "<{0}|{0}>", "`{0}`"])
+def test_a_url_that_became_a_link_still_shows_its_timeout(link):
+    url = link.format("https://192.0.2.1/x/leases/billing?timeout=7s")
+    assert read(log(("09:31:12", f'{FAILED}Get "{url}": EOF')))[1].request_timeout == 7
+
+
+@pytest.mark.parametrize("as_json", [False, True])
+@pytest.mark.parametrize(("file", "found"), [("/etc/shop.yaml", {}), ("", {"lease_duration": "from the log"})])
+def test_logged_flags_do_not_count_beside_a_configuration_file(file, found, as_json):
+    lines = [f'FLAG: --config="{file}"', "FLAG: --leader-elect-lease-duration=15s", TOOK]
+    if as_json:
+        lines = [json.dumps({"msg": line}) for line in lines]
+    assert read("\n".join(lines))[2] == found
+
+
+def test_valid_durations_are_not_refused_because_of_an_assumed_one():
+    assert "no verdict on the settings without RenewDeadline" in str(lease_report(lease_duration=15, retry_period=10))
+
+
+def test_a_throttled_request_for_a_lease_is_not_hidden_among_others():
+    waited = "Waited for 3s due to client-side throttling, request: GET:https://192.0.2.1/namespaces/shop/"
+    lines = [("09:31:10", waited + path) for path in ("pods/a", "leases/billing", "pods/b")]
+    assert f"{waited}leases/billing" in told(log(*lines, ("09:31:12", GAVE_UP)))
+
+
+@pytest.mark.parametrize(
+    ("line", "right", "wrong"),
+    [
+        (f"{FAILED}client rate limiter Wait returned an error: context canceled", "called off", "queue"),
+        (f"{FAILED}rpc error: code = Canceled desc = context canceled", "gRPC", "program itself"),
+        (f'{FAILED}failed calling webhook "policy": context canceled', "asks before", "program itself"),
+        (f"{FAILED}context canceled (Client.Timeout exceeded while awaiting headers)", "time limit", "program itself"),
+        ("error received after stop sequence was engaged: leader election lost", "already stopping", "many programs"),
+    ],
+)
+def test_the_rest_of_an_error_changes_what_its_words_mean(line, right, wrong):
+    text = told(log(("09:31:10", line)))
+    assert right in text
+    assert wrong not in text
+
+
+def test_the_programs_own_errors_get_no_notes_about_the_api_server():
+    lines = ["the till is being terminated", "error: smoking is forbidden", "Throttling request took 2s", GAVE_UP]
+    text = told("\n".join(lines))
+
+    assert "smoking is forbidden" in text
+    assert "namespace" not in text
+    assert "denied" not in text
+    assert "QPS" in text

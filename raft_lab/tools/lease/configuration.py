@@ -9,6 +9,7 @@ from raft_lab.tools.lease.durations import mentioned_in, named_in
 _COMMENT = re.compile(r"(?:^|\s)(?:#|//).*")
 _RELEASE = re.compile(r"""release[-_]?on[-_]?cancel["']?(?: ?:?= *|: *)["']?(true|false)\b""", re.IGNORECASE)
 _NO_ELECTION = re.compile(r"""--leader-elect="?false""")
+_CONFIG_FILE = re.compile(r'FLAG: --config=[\\"]*[\w./]')
 _ABOUT_THE_ELECTION = re.compile(
     r"leader[-_ ]?elect(?!ion\.go)|renew[-_ ]?deadline|^\s*(leaseDuration|retryPeriod):", re.IGNORECASE
 )
@@ -43,6 +44,11 @@ def logged_in(line: str) -> list[tuple[str, float]]:
     """Return the durations that a line of a log gives for the election. Tokens and nodes have leases, too."""
     named = named_in(line)
     return named if named and _ABOUT_THE_ELECTION.search(line) else []
+
+
+def names_config_file(line: str) -> bool:
+    """Return whether a line logs a file for --config. kube-scheduler logs its flags' defaults even if it uses one."""
+    return _CONFIG_FILE.search(line) is not None
 
 
 def _settings_in(line: str) -> list[tuple[str, float | bool]]:

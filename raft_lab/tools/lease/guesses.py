@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from raft_lab.base.words import names
-from raft_lab.kube.election.elector import BadConfig
+from raft_lab.kube.election.elector import JITTER_FACTOR, BadConfig
 from raft_lab.kube.election.settings import Settings, check_durations
 from raft_lab.tools.lease.durations import NAMES, written
 
@@ -43,6 +43,9 @@ def _guesses(known: Mapping[str, Any], logged_timeout: float) -> Iterator[tuple[
     for setting, usual in zip(NAMES, _KUBERNETES, strict=True):
         if setting in known:
             yield from _scaled(known[setting] / usual, f"this {NAMES[setting]}")
+    if "lease_duration" in known and "retry_period" in known:  # they may leave no room for the usual RenewDeadline
+        lease, retry = known["lease_duration"], known["retry_period"]
+        yield (lease, (lease + JITTER_FACTOR * retry) / 2, retry), "the middle of the range that client-go allows"
 
 
 def _scaled(factor: float, to: str) -> Iterator[tuple[Sequence[float], str]]:

@@ -5,16 +5,13 @@ from collections.abc import Iterable
 
 _MAX_NOTES = 4
 _NAMES = re.compile(r'https?://[^\s"]*|[\w.-]+/[\w.-]+')  # a URL or the name of a lease may contain any word
+_THROTTLING = r"client-side throttling|Throttling request"
 _NOTES = {
-    r"client-side throttling|Throttling request": (
+    _THROTTLING: (
         "means that the program's own rate limiter (QPS and Burst) delayed a request. "
-        "If the elector shares that limiter, its renewals wait in the same queue."
+        "Other requests delay the elector only if it shares their limiter. By default, controller-runtime's does not."
     ),
-    r"rate limiter Wait|rate: Wait": (
-        "means that the client did not send a request: its rate limiter had a queue, or the request had no time left."
-    ),
-    r"context canceled": "means that the program itself called off the work, for example because it was shutting down.",
-    # These errors quote another connection's error, so they come before the patterns for connections.
+    # These errors can quote another connection's error, so they come before the more general patterns.
     r"failed calling webhook|admission webhook": (
         "refers to a service that the API server asks before it accepts a write."
     ),
@@ -22,6 +19,12 @@ _NOTES = {
     r"proxyconnect": "refers to the connection to a proxy, such as the one in HTTPS_PROXY.",
     r"etcdserver(?=: )": "marks an error of etcd, the API server's store. `raft-lab replay` reads etcd's logs.",
     r"rpc error": "marks the error of a gRPC call, such as one from the API server to its store.",
+    r"context canceled(?! \(Client\.Timeout)": (
+        "usually means that the program itself called off the work, for example because it was shutting down."
+    ),
+    r"rate limiter Wait|rate: Wait": (
+        "means that the client did not send a request: its rate limiter had a queue, or the request had no time left."
+    ),
     r"is being terminated": "means that a namespace is being deleted.",
     r"connection refused|actively refused": (
         "means that nothing listens at that address, or that a firewall rejects the connection."
@@ -43,15 +46,22 @@ _NOTES = {
     r"timed out waiting for the condition": (
         "means that a loop of retries ended without success. Older electors also write it in an orderly stop."
     ),
+    r"after stop sequence was engaged": (
+        "means that controller-runtime was already stopping. It reports a lost election then, even on standby."
+    ),
     r"[Ll]eader ?election lost": "is what many programs write whenever their elector ends, even in an orderly stop.",
 }
 """The first pattern that matches a quotation chooses its note, which begins with the matching words."""
 
 
-def notes_for(quotes: Iterable[str]) -> tuple[str, ...]:
-    """Return the most specific notes for some quotations, each only once."""
+def notes_for(of_elector: Iterable[str], nearby: Iterable[str]) -> tuple[str, ...]:
+    """Return the most specific notes for some quotations, each only once.
+
+    A nearby line gets a note only for throttling. In the program's own errors, the other words may mean anything.
+    """
+    throttled = [quote for quote in nearby if re.search(_THROTTLING, quote)]
     words_for: dict[str, str] = {}
-    for quote in quotes:
+    for quote in (*of_elector, *throttled):
         without_names = _NAMES.sub("…", quote)
         for pattern in _NOTES:
             if found := re.search(pattern, without_names):

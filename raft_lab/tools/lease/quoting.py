@@ -39,7 +39,10 @@ def message_of(text: str) -> Message:
     if level is None:
         level = alarm_in_text(words) or Level.INFO
     quote = _URL.sub(lambda url: shortened(url[0], _MAX_URL_CHARS), words)
-    return Message(level, printable(shortened(quote, _MAX_QUOTE_CHARS)), wording_of(words))
+    wording = wording_of(words)
+    if "/leases/" in words:  # a wording has no URLs, but other requests must not hide those for a Lease
+        wording += " /leases/"
+    return Message(level, printable(shortened(quote, _MAX_QUOTE_CHARS)), wording)
 
 
 def _is_json(part: Part) -> bool:

@@ -13,7 +13,7 @@ from raft_lab.kube.pasted.documents import Pasted
 from raft_lab.kube.pasted.objects import HOW_TO_PRINT, MAX_TEXT_CHARS, PastedLock, locks_among, locks_in, parts_in
 from raft_lab.kube.pasted.texts import is_text
 from raft_lab.kube.records import BadRecord
-from raft_lab.tools.lease.configuration import configuration_in, logged_in
+from raft_lab.tools.lease.configuration import configuration_in, logged_in, names_config_file
 from raft_lab.tools.lease.durations import NAMES, listed_in, seconds_of, written
 from raft_lab.tools.lease.guesses import completed
 from raft_lab.tools.lease.pod_logs import ElectorLog, Numbered, split_by_pod
@@ -28,7 +28,10 @@ CALLED = NAMES | {
 }
 """The six settings that matter, as fields of `Settings` and in words."""
 _MAX_NAMES = 8  # of Leases in a message
-_URL_OF_A_LOCK = re.compile(r'https?://\S{1,700}?/(?:leases|endpoints|configmaps)/[a-z0-9.-]+(\?[\w=&.]*)?(?:"|: )')
+_URL_OF_A_LOCK = re.compile(
+    r"https?://\S{1,700}?/(?:leases|endpoints|configmaps)/[a-z0-9.-]+(\?[\w=&.]*)?"
+    r'(?:["`>)\]]|: )'  # this shows that it was not cut off. Markdown and chats put it in brackets.
+)
 
 
 class Origin(StrEnum):
@@ -130,12 +133,13 @@ class Sources:
         named: dict[tuple[str, str, float], None] = {}
         beginning: list[str] = []
         length = line_count = 0
-        has_lines_of_etcd = False
+        has_lines_of_etcd = has_config_file = False
         for number, text in log.lines():
             if line := lease_line(text):
                 lines.append(Numbered(number, line))
             line_count += 1
             has_lines_of_etcd = has_lines_of_etcd or "etcdserver/" in text  # the folder of etcd's source files
+            has_config_file = has_config_file or names_config_file(text)
             named |= dict.fromkeys((writer_of(text), *setting) for setting in logged_in(text))
             if length <= MAX_TEXT_CHARS:
                 beginning.append(text.rstrip("\r\n"))
@@ -148,6 +152,9 @@ class Sources:
         if not lines:
             return self._read_parts(log.name, parts_in(whole))
 
+        if named and has_config_file:
+            self.remarks.append(f"The durations in {log.name} are not used, because its --config file may set others.")
+            named.clear()
         leases = frozenset(line.lease for _, line in lines if line.lease)
         writers = {line.writer for _, line in lines}
         for writer, setting, seconds in named:

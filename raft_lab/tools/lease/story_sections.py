@@ -11,6 +11,7 @@ _MAX_STORIES = 4
 _MAX_EVENTS = 8  # of one lease
 _MAX_EVENTS_AFTER_LOSS = 2
 _MAX_NEARBY = 6
+_NEARBY = "Other lines nearby"
 _PREVIOUS_LOG = "In general, `kubectl logs --previous POD` prints the log from before a container's restart."
 
 
@@ -22,7 +23,11 @@ def story_sections(stories: tuple[Story, ...]) -> list[Section]:
         with_loss = sum(story.has_loss for story in others)
         sections.append(Section(f"Not shown: {len(others):,} more of the pods or logs, {with_loss:,} with a loss."))
 
-    notes = notes_for(line.words for section in sections for group in section.quotations for line in group.lines)
+    groups = [group for section in sections for group in section.quotations]
+    notes = notes_for(
+        of_elector=(line.words for group in groups if group.title != _NEARBY for line in group.lines),
+        nearby=(line.words for group in groups if group.title == _NEARBY for line in group.lines),
+    )
     if ordered and not ordered[0].has_loss:
         notes += (_PREVIOUS_LOG,)
     return [*sections, Section("", notes)] if notes else sections
@@ -30,7 +35,7 @@ def story_sections(stories: tuple[Story, ...]) -> list[Section]:
 
 def _section(story: Story, *, is_one_of_several: bool) -> Section:
     shown = {title: _around_last_loss(events) for title, events in _by_lease(story).items()}
-    shown["Other lines nearby"] = sorted(story.nearby[:_MAX_NEARBY])
+    shown[_NEARBY] = sorted(story.nearby[:_MAX_NEARBY])
     quotations = tuple(Quotations(title, tuple(map(_quotation, events))) for title, events in shown.items() if events)
     account = story.coverage
     if left_out := len(story.events) + len(story.nearby) - sum(map(len, shown.values())):

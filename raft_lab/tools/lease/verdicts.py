@@ -206,7 +206,7 @@ def _overlap_section(settings: Settings, assumed: list[str], overlaps: Mapping[s
     heading = f"Two pods can work at once after {joined(harmful, 'or')}." if harmful else "Can two pods work at once?"
     if undecided:
         heading += f" There is no verdict for {joined(undecided, 'or')}."
-    notes = ("The examples use assumed settings.",) if assumed and undecided else ()
+    notes = ("The calculations use assumed settings.",) if assumed else ()
     return Section(heading, rows=tuple(rows), notes=notes)
 
 
