@@ -87,7 +87,7 @@ def check_calculation(calculation, quoted, lines):
         loss = lines[int(delay[2]) - 1]
         assert (loss.pod, loss.lease, quoted.second - loss.second) == (quoted.pod, quoted.lease, float(delay[1]))
         return
-    repeats = r"(\d+) such lines, up to line (\d+), Apr 12 ([\d:]+)(?:; their longest wait is (\S+) s, in line (\d+))?"
+    repeats = r"(\d+) such lines, up to line (\d+), Apr 12 ([\d:]+)(?:; the longest time is (\S+)s, in line (\d+))?"
     count, last, clock, wait, longest = re.fullmatch(repeats, calculation).groups()
     similar = like(quoted, lines[lines.index(quoted) : int(last)])
     assert (len(similar), similar[-1].clock) == (int(count), clock)

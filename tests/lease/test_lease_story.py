@@ -55,13 +55,19 @@ def test_real_logs_give_the_time_and_the_errors(file, when, quoted):
     assert quoted in told(LOGS / f"{file}.log")
 
 
+@pytest.mark.parametrize("words", ['"Waited before sending request" delay="{}"', "a slow query took {}"])
+def test_repeated_lines_keep_their_longest_time(words):
+    lines = [("09:31:10", words.format(duration)) for duration in ("900ms", "4.5s", "2s")]
+    assert "the longest time is 4.5s, in line 2" in told(log(*lines, ("09:31:12", GAVE_UP)))
+
+
 def test_throttling_is_quoted_with_its_longest_wait():
     messages = [*(f"Waited for {wait} due to client-side throttling" for wait in ("2s", "1m1.52s", "900ms")), GAVE_UP]
     lines = [{"level": "INFO", "time": "2026-04-12T09:31:12Z", "message": message} for message in messages]
     text = told("\n".join(map(json.dumps, lines)))
 
     assert "Waited for 2s due to client-side throttling (3 such lines" in text
-    assert "their longest wait is 61.5 s, in line 2" in text
+    assert "the longest time is 1m1.52s, in line 2" in text
     assert '"}' not in text
 
 

@@ -5,12 +5,10 @@ The log is read a second time for those lines, so that only a few of them have t
 
 import re
 from collections import defaultdict
-from contextlib import suppress
 from dataclasses import dataclass
 from typing import NamedTuple
 
 from raft_lab.kube.election.elector import SECOND
-from raft_lab.tools.lease.durations import seconds_of
 from raft_lab.tools.lease.quoting import Message, message_of
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.files.logs import Log
@@ -32,7 +30,6 @@ _TELLING = re.compile(
 )
 """Words that make a line worth quoting even at the level info."""
 _STACK_TRACE = re.compile(r"goroutine \d+ \[|(?:created by )?\S+/\S+(?:\(.*\)| \+0x\w+| in goroutine \d+)?$")
-_WAIT = re.compile(r'(?:Waited for |request took |\bdelay"?[=:] ?"?)(\d[\d.hms]*s)\b')
 
 
 class Numbered(NamedTuple):
@@ -52,7 +49,7 @@ class Similar:
         message: its words.
         count: how many lines were added.
         last: the number and the time of the last one.
-        longest_wait: the longest wait that one of them reports, in seconds, and that line's number.
+        longest: the longest duration that one of them reports, in seconds and as written, and that line's number.
     """
 
     number: int
@@ -60,15 +57,14 @@ class Similar:
     message: Message
     count: int = 0
     last: tuple[int, str] = (0, "")
-    longest_wait: tuple[float, int] = (0, 0)
+    longest: tuple[float, str, int] = (0, "", 0)
 
-    def add(self, number: int, time: str, text: str) -> None:
+    def add(self, number: int, time: str, message: Message) -> None:
         """Count a line, which may be the first one."""
         self.count += 1
         self.last = (number, time)
-        if wait := _WAIT.search(text):
-            with suppress(ValueError):  # the line is damaged
-                self.longest_wait = max(self.longest_wait, (seconds_of(wait[1]), number))
+        if message.duration:
+            self.longest = max(self.longest, (*message.duration, number))
 
 
 class ElectorLog(NamedTuple):
@@ -146,7 +142,7 @@ class _Surroundings:
         if rank is None or (not time and _STACK_TRACE.match(message.quote)):
             return
         groups = self._by_rank[rank]
-        groups.setdefault(message.wording, Similar(number, time, message)).add(number, time, text)
+        groups.setdefault(message.wording, Similar(number, time, message)).add(number, time, message)
         if len(groups) > _MAX_WORDINGS:
             del groups[max(groups, key=lambda wording: self._distance(groups[wording]))]
 

@@ -7,21 +7,26 @@ from raft_lab.base.words import printable
 from raft_lab.tools.replay.account.alarms import alarm_in_text
 from raft_lab.tools.replay.account.complaints import Complaint
 from raft_lab.tools.replay.account.levels import Level, level_of_fields, level_of_text
-from raft_lab.tools.replay.account.messages import message_in, shortened, split_header, wording_of
+from raft_lab.tools.replay.account.messages import duration_in, message_in, shortened, split_header, wording_of
 from raft_lab.tools.replay.readers.lease_lines import without_writer
 from raft_lab.tools.replay.readers.wrappers import Part, parts_of, without_prefixes
 
 _MAX_QUOTE_CHARS = 400  # the API server's errors are long
 _MAX_URL_CHARS = 70
 _URL = re.compile(r'https?://[^\s"]+')
+_WAITED = re.compile(r'Waited for |\bdelay"?[=:] ?"?')  # client-go's words for "took"
 
 
 class Message(NamedTuple):
-    """How serious a line is, its words as the report shows them, and what they have in common with similar lines."""
+    """How serious a line is, its words as the report shows them, and what they have in common with similar lines.
+
+    If the line says how long something took, `duration` has that in seconds and as it was written.
+    """
 
     level: Level
     quote: str
     wording: str
+    duration: tuple[float, str] | None
 
 
 def message_of(text: str) -> Message:
@@ -42,7 +47,8 @@ def message_of(text: str) -> Message:
     wording = wording_of(words)
     if "/leases/" in words:  # a wording has no URLs, but other requests must not hide those for a Lease
         wording += " /leases/"
-    return Message(level, printable(shortened(quote, _MAX_QUOTE_CHARS)), wording)
+    duration = duration_in(_WAITED.sub("took ", words))
+    return Message(level, printable(shortened(quote, _MAX_QUOTE_CHARS)), wording, duration)
 
 
 def _is_json(part: Part) -> bool:

@@ -119,7 +119,7 @@ def _grouped(lines: list[Numbered]) -> list[tuple[Numbered, Similar]]:
         if key not in current:
             current[key] = Similar(number, line.time, message)
             groups.append((numbered, current[key]))
-        current[key].add(number, line.time, line.text)
+        current[key].add(number, line.time, message)
     return groups
 
 
@@ -127,9 +127,9 @@ def _quoted(similar: Similar) -> Event:
     calculation = ""
     if similar.count > 1:
         calculation = f"{similar.count:,} such lines, up to {cited(*similar.last)}"
-        wait_s, number = similar.longest_wait
-        if wait_s:
-            calculation += f"; their longest wait is {wait_s:.1f} s, in line {number}"
+        _, duration, number = similar.longest
+        if duration:
+            calculation += f"; the longest time is {duration}, in line {number}"
     quote = similar.message.quote
     return Event(similar.number, similar.time, "", f"line {similar.number}: {quote}", quote, calculation)
 
