@@ -59,9 +59,9 @@ EXPIRED = "x509: certificate has expired or is not yet valid: current time 2026-
          zap(1, "discovery failed", error=f"member {A} has already been bootstrapped")],
         [text(1, "I | etcdserver: the data-dir used by this member must be removed."),
          zap(1, "server error", error="the member has been permanently removed from the cluster")],
-        [text(1, "W | etcdserver: alarm raised memberID:9170322876376151002 alarm:NOSPACE "),
+        [text(1, "W | etcdserver: alarm raised memberID:1234567890123456789 alarm:NOSPACE "),
          zap(1, "alarm raised", alarm="NOSPACE", **{"from": A})],
-        [text(1, "E | rafthttp: request cluster ID mismatch (got 8873e806ab344a8 want cdf818194e3a8c32)"),
+        [text(1, "E | rafthttp: request cluster ID mismatch (got aaaa1111aaaa111 want bbbb2222bbbb2222)"),
          zap(1, "request sent was ignored by remote peer due to cluster ID mismatch", remote_peer_id=A)],
         [text(1, f"W | rafthttp: the clock difference against peer {A} is too high [1m10.4s > 1s]"),
          zap(1, "prober found high clock drift", remote_peer_id=A, clock_drift="1m10.4s", rtt="1ms")],
@@ -152,7 +152,7 @@ def test_trouble_is_not_over_because_others_have_a_leader(incidents):
 @pytest.mark.parametrize(
     "error",
     [
-        "{ClusterID:80e34fd0 Members:[]}: member count is unequal",
+        "{ClusterID:cccc3333 Members:[]}: member count is unequal",
         "walpb: crc mismatch",
         "listen tcp 10.0.0.4:2380: bind: address already in use",
     ],
