@@ -22,7 +22,7 @@ READING_COMMANDS = {
     "ip address show",
     "journalctl -k",
     "lslocks",
-    "openssl verify -CAfile CA_FILE FILE",
+    "openssl verify -CAfile CA_FILE -untrusted FILE FILE",
     "openssl x509 -noout -dates -in FILE",
     "openssl x509 -noout -ext extendedKeyUsage -in FILE",
     "openssl x509 -noout -ext subjectAltName -in FILE",
@@ -46,6 +46,14 @@ def test_explanations_hide_no_command_or_repair_in_their_prose():
 def test_only_faults_that_the_log_names_have_a_repair():
     repaired = {note.name for note in NOTES if note.repair}
     assert repaired == {"log_too_short", "already_bootstrapped", "other_cluster", "disk_full", "quota"}
+
+
+@pytest.mark.parametrize(
+    "phrase", ["Was the raft log corrupted", "has already been bootstrapped", "cluster ID mismatch"]
+)
+def test_a_replaced_member_is_told_to_join_the_existing_cluster(phrase):
+    # With its old flags, the member would compute its old id again, which the others reject.
+    assert "--initial-cluster-state=existing" in note_for(phrase).repair
 
 
 def test_no_note_suggests_a_disaster_recovery():
@@ -78,6 +86,9 @@ def test_the_lessons_exist():
         ("rejected connection error=tls: first record does not look like a TLS handshake", "not_tls"),
         ("raft: failed to contact quorum of nodes, stepping down", "steps_down"),
         ("publish error: etcdserver: request timed out", "cannot_publish"),
+        ("dial tcp: lookup node-7 on 10.9.8.7:53: read: connection refused", "unknown_name"),
+        ('"10.9.8.7" does not match any of DNSNames ["node-7"] (lookup node-7: no such host)', "certificate_lookup"),
+        ("the member has been permanently removed from the cluster", "believes_removed"),
     ],
 )
 def test_the_most_specific_note_wins(quotation, name):
@@ -91,6 +102,9 @@ def test_the_most_specific_note_wins(quotation, name):
         "GET /health?exclude=NOSPACE failed",
         "could not read the key /registry/pods/nospace",
         "inotify_add_watch /var/lib/pods: no space left on device",
+        "inotify_init: too many open files",
+        "open raft.db: too many open files in system",
+        "container stopped: ExitCode=2 OOMKilled=false",
         "panic: runtime error: index out of range [4] with length 4",
         "expiration: failed to renew lease: lease_id=database/creds/shop",
         "etcdserver: request timed out, leader transfer took too long",
