@@ -7,6 +7,7 @@
     grading/   a class's submissions and grades, and the sandbox in which answers run
     website/   the site on which lessons run in a browser
     archives/  the readers of zip and tar files, which the other tools share
+    layout/    how the reports of `replay` and `lease` look, in a terminal and in a notebook
 
 These paths are private. Users import `raft_lab.serve` and the other `PUBLIC_PATHS` of `_moved.py`.
 """

@@ -11,7 +11,6 @@ from typing import NamedTuple
 import pytest
 
 from raft_lab.kube import lease_report
-from raft_lab.tools.lease import layout
 
 TOOK = "successfully acquired lease {lease}"
 GAVE_UP = "failed to renew lease {lease}: context deadline exceeded"
@@ -121,7 +120,7 @@ def check(report, lines):
 
 @pytest.mark.parametrize("seeds", [range(25), pytest.param(range(25, 500), marks=pytest.mark.repetition)])
 def test_a_report_on_an_excerpt_says_only_what_its_lines_say(seeds, monkeypatch):
-    monkeypatch.setattr(layout, "_WIDTH", 1000)  # so that no sentence is wrapped
+    monkeypatch.setattr("raft_lab.tools.layout.text.MAX_WIDTH", 1000)  # so that no sentence is wrapped
     monkeypatch.setattr("raft_lab.tools.lease.report._overlaps", lambda *_: {})  # these searches are slow
     for seed in seeds:
         lines = excerpt_of(random.Random(seed))

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from raft_lab.kube import lease_report
-from raft_lab.tools.lease.layout import as_text
+from raft_lab.tools.layout.text import as_text
 from raft_lab.tools.lease.sources import Sources
 from raft_lab.tools.lease.story import story_of
 from raft_lab.tools.lease.story_sections import story_sections

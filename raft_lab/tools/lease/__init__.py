@@ -5,7 +5,7 @@
 to show, and `notes` explains it.
 
 For the settings, `figures` computes outages and takeovers, `report` adds the answers of `can_two_work`, and `verdicts`
-says which of them hold without assumptions. `layout` prints it all.
+says which of them hold without assumptions. `tools/layout/` prints it all.
 """
 
 import lazy_loader

@@ -8,10 +8,12 @@ from raft_lab.base.values import Value
 from raft_lab.base.words import names
 from raft_lab.kube.election.settings import Settings
 from raft_lab.kube.search.answer import ElectionAnswer, FaultCounts, can_two_work
+from raft_lab.tools.layout.card import as_html
+from raft_lab.tools.layout.sections import Section
+from raft_lab.tools.layout.text import as_text
 from raft_lab.tools.lease import figures
 from raft_lab.tools.lease.durations import NAMES, seconds_of
 from raft_lab.tools.lease.figures import Outage, Takeover
-from raft_lab.tools.lease.layout import Section, as_html, as_text
 from raft_lab.tools.lease.sources import CALLED, Origin, Sources
 from raft_lab.tools.lease.story import Story, story_of
 from raft_lab.tools.lease.story_sections import story_sections

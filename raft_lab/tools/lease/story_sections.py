@@ -3,7 +3,7 @@
 from collections import defaultdict
 
 from raft_lab.base.words import counted
-from raft_lab.tools.lease.layout import Quotation, Quotations, Section
+from raft_lab.tools.layout.sections import Quotation, Quotations, Section
 from raft_lab.tools.lease.notes import notes_for
 from raft_lab.tools.lease.story import MAX_LEASES, Event, Story, cited
 
@@ -11,7 +11,7 @@ _MAX_STORIES = 4
 _MAX_EVENTS = 8  # of one lease
 _MAX_EVENTS_AFTER_LOSS = 2
 _MAX_NEARBY = 6
-_NEARBY = "Other lines nearby"
+_NEARBY = "Other lines nearby:"
 _PREVIOUS_LOG = "In general, `kubectl logs --previous POD` prints the log from before a container's restart."
 
 
@@ -54,8 +54,8 @@ def _by_lease(story: Story) -> dict[str, list[Event]]:
     unnamed = events_of.pop("", [])
     lost = [event.lease for event in reversed(story.events) if event.is_loss and event.lease]
     leases = list(dict.fromkeys([*lost, *events_of]))[:MAX_LEASES]
-    titled = {f"Lines about {lease}": events_of[lease] for lease in leases}
-    return titled | {"Lines without a lease's full name": unnamed}
+    titled = {f"Lines about {lease}:": events_of[lease] for lease in leases}
+    return titled | {"Lines without a lease's full name:": unnamed}
 
 
 def _around_last_loss(events: list[Event]) -> list[Event]:

@@ -12,10 +12,10 @@ from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.election.settings import Settings
 from raft_lab.kube.search.answer import ElectionAnswer, FaultCounts
 from raft_lab.kube.search.assumptions import joined
+from raft_lab.tools.layout.sections import Bar, Row, Section, Stretch
 from raft_lab.tools.lease import figures
 from raft_lab.tools.lease.durations import NAMES, written
 from raft_lab.tools.lease.figures import Takeover
-from raft_lab.tools.lease.layout import Bar, Row, Section, Stretch
 from raft_lab.tools.lease.sources import CALLED, Origin
 
 STOP, ONE_CUT, TWO_CUTS, _PAUSE = "an orderly stop", "one network cut", "two network cuts", "a long pause"

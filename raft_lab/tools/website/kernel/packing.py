@@ -58,6 +58,7 @@ LOADED_LATER = (
     "kube/",
     "tools/archives/",
     "tools/replay/",
+    "tools/layout/",
     "tools/lease/",
     "tools/grading/",
     "view/elections/",
