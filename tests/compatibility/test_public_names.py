@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from compatibility.public_names import added, lost, read, refused
+from compatibility.reachable import reachable
 
 LISTS = sorted(Path(__file__).with_name("names").glob("*.txt"))
 INTERNAL = (
@@ -36,6 +37,12 @@ INTERNAL = (
 def test_no_public_name_or_argument_has_gone(listing: Path) -> None:
     sentences = lost(listing.read_text(encoding="utf-8"))
     assert [sentence for sentence in sentences if not sentence.startswith(INTERNAL)] == []
+
+
+@pytest.mark.slow
+def test_reports_on_logs_keep_their_attributes() -> None:
+    promised = Path(__file__).with_name("reachable-d5bcf69a.txt").read_text(encoding="utf-8").split()
+    assert set(promised) - reachable() == set()
 
 
 @pytest.mark.parametrize(
