@@ -79,6 +79,8 @@ def with_lines(logs: list[list[str]], *lines: str) -> list[list[str]]:
         (CONSUL, consul(': Adding LAN server: server="d (Addr: tcp/10.7.0.4:8300) (DC: x)"'), "10.7.0.4:8300"),
         (CONSUL, consul_json("says hello", peer={"Suffrage": 0, "ID": "d", "Address": "[fd::4]:83"}), "[fd::4]:83"),
         (CONSUL, consul('.raft: says hello: servers="[{Suffrage:Voter ID:d. Address:d.:83}]"'), "d.:83"),
+        (CONSUL, consul(".raft.autopilot: Promoting server: id=d address=10.7.0.4:8300 name=d"), "10.7.0.4:8300"),
+        (OWN, json.dumps({"time": 900, "server": 2, "members": [1, 2, 3, 4]}), "S4"),
         (OWN, "S1 sends a heartbeat to S4", "S4"),
         (OWN, json.dumps({"time": 900, "server": 2, "term": 2, "leader": 4}), "S4"),
     ],
@@ -192,3 +194,34 @@ def test_a_member_that_stops_and_comes_back_empty_gets_no_all_clear(replayed):
 
     restart = consul(".raft: initial configuration: index=0 servers=[]").replace(":02.", ":09.")
     assert "start without saved state" in words_of(replayed(*CONSUL[:2], [*CONSUL[2], restart]))
+
+
+def test_a_line_with_only_the_size_of_the_cluster_counts(replayed):
+    size = json.dumps({"time": 900, "server": 2, "servers": 5})
+    assert "only 3 of 5 servers" in words_of(replayed(*with_lines(OWN, size)))
+
+
+@pytest.mark.parametrize(("writer", "verdict"), [(0, "clear"), (1, "trouble")])
+def test_only_the_member_that_lost_a_connection_can_report_it_restored(writer, verdict, replayed):
+    logs = with_lines(ETCD, etcd(f"rafthttp: peer {C} became inactive (message send to peer failed)"))
+    logs[writer] = [*logs[writer], etcd(f"rafthttp: peer {C} became active", second=6)]
+    assert replayed(*logs).verdict == verdict
+
+
+SHUTDOWN = "pkg/osutil: received terminated signal, shutting down..."
+
+
+def test_a_restarted_member_must_find_a_leader(replayed):
+    start = f"raft: newRaft {C} [peers: [], term: 2, commit: 7, applied: 0, lastindex: 7, lastterm: 2]"
+    log = [*ETCD[2], etcd(SHUTDOWN), etcd(start, second=5)]
+    assert "no leader was recognized for a member after its start (3.log, line 3" in words_of(replayed(*ETCD[:2], log))
+
+    log.append(etcd(f"raft: raft.node: {C} elected leader {A} at term 2", second=6))
+    assert replayed(*ETCD[:2], log).verdict == "clear"
+
+
+def test_shutdowns_explain_an_election_only_if_the_candidate_shuts_down_too(replayed):
+    stopped = [[*log, etcd(SHUTDOWN)] for log in ETCD[:2]]
+    candidate = [*ETCD[2], etcd(f"raft: {C} is starting a new election at term 2", second=5)]
+    assert replayed(*stopped, candidate).verdict == "trouble"
+    assert replayed(*stopped, [*candidate, etcd(SHUTDOWN, second=20)]).verdict == "clear"

@@ -30,7 +30,7 @@ _LIBRARY_MENTIONS = (
     rf"ID[:=](?P<name>\S{{1,255}}) Address[:=]{_ADDRESS}",
     rf"\{{(?:Voter|Nonvoter|Staging) (?P<name>\S{{1,255}}) {_ADDRESS}",
     rf"leader(?:-addr|-address)?={_ADDRESS} (?:last-)?leader-id={_NAME}",
-    rf"(?:peer|from|[Ll]eader|leader-addr|leader-address|server-addr|candidate|fallback| to)(?:=|:? ){_ADDRESS}",
+    rf"(?:peer|from|[Ll]eader|leader-addr(?:ess)?|server-addr|candidate|fallback| address| to)(?:=|:? ){_ADDRESS}",
     rf"(?: peer=| from=|server-id=|leader-id=|Added peer |Failed to contact (?!quorum)){_NAME}",
 )
 _PROGRAM_MENTIONS = (

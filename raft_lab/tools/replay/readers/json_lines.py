@@ -87,7 +87,8 @@ def read_fields(fields: dict[str, Any], source: Source, time_us: int | None) -> 
         return None
     if fields.get("killed") is True and not is_down:
         return None  # a killed instance still writes, while its successor may already run
-    if not restarts and not is_down and _ABOUT_RAFT.isdisjoint(fields):
+    members, cluster_size = _members(fields.get("members")), number_in(fields.get("servers"))
+    if not (restarts or is_down or members or cluster_size) and _ABOUT_RAFT.isdisjoint(fields):
         return None
 
     role = _role(fields.get("role"))
@@ -99,8 +100,8 @@ def read_fields(fields: dict[str, Any], source: Source, time_us: int | None) -> 
         log=_logged_entries(server, fields),
         commit_index=number_in(fields.get("commit")),
         last_applied=number_in(fields.get("applied")),
-        members=_members(fields.get("members")),
-        cluster_size=number_in(fields.get("servers")),
+        members=members,
+        cluster_size=cluster_size,
         restarts=restarts,
         is_down=is_down,
         is_alive=fields.get("killed") is False,

@@ -110,9 +110,10 @@ def _starts_without_data(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:
                 yield symptom._replace(kind=SymptomKind.FAULT)
 
 
-def _joint_shutdowns(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:
+def _joint_shutdowns(symptoms: Sequence[Symptom]) -> Iterator[Symptom]:
     """Mark the shutdowns of a whole cluster. If most logs end with a shutdown but not all, yield a fault for each."""
-    members: set[str] = set()
+    starting = {symptom.member for symptom in symptoms if symptom.kind is SymptomKind.STARTS}
+    members = set(filter(is_member, {symptom.line.writer for symptom in symptoms})) - starting
     shutdowns: dict[str | int, Symptom] = {}  # by member, or by position if the line does not show whose it is
     for symptom in symptoms:
         if symptom.kind is SymptomKind.STARTS:

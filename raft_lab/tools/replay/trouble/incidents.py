@@ -8,12 +8,14 @@ from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
+from operator import attrgetter
 
 from raft_lab.tools.replay.members import is_hashicorp_server, is_member, names_of
 from raft_lab.tools.replay.observation import Observation
 from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
 from raft_lab.tools.replay.trouble.collecting import Symptom, symptoms_of, while_running
 from raft_lab.tools.replay.trouble.pairs import (
+    HAS_LEADER,
     SIDE_EFFECTS,
     TROUBLE,
     USUAL_COUNTS,
@@ -24,7 +26,9 @@ from raft_lab.tools.replay.trouble.pairs import (
 )
 
 _PARTNERS = TROUBLE | SIDE_EFFECTS
+_STAGES = {SymptomKind.STARTS, SymptomKind.ELECTED, SymptomKind.GONE, *HAS_LEADER, *FINAL_SYMPTOMS}
 _SAME_DELAY_US = 100_000  # a leader writes a line about each follower; the lines about one delay are this close
+_position = attrgetter("position")
 
 
 class Incidents:
@@ -58,6 +62,9 @@ class Incidents:
         if len(restarts := _starts_without_shutdown(symptoms)) > 1:
             count, first = len(restarts), restarts[0].source
             self.gaps.append(f"no shutdown was recognized before {count:,} restarts (the first is {first})")
+        latest = {symptom.member: symptom for symptom in symptoms if symptom.kind in _STAGES}
+        if starts := [symptom.line for symptom in latest.values() if symptom.kind is SymptomKind.STARTS]:
+            self.gaps.append(f"no leader was recognized for a member after its start ({starts[0].source})")
 
 
 def is_known_program(lines: Iterable[Observation]) -> bool:
@@ -100,7 +107,7 @@ class _Pairing:
     def _next(self, symptom: Symptom, partner: Partner) -> Symptom | None:
         nearest = []
         for kind in partner.kinds:
-            candidates = self._index[kind, partner.scope, _subject(symptom, partner.scope)]
+            candidates = self._candidates(symptom, partner, kind)
             index = bisect_right(candidates, symptom.position, key=_position)
             nearest += candidates[index : index + 1]
         return min(nearest, key=_position, default=None)
@@ -110,20 +117,24 @@ class _Pairing:
             return None  # without times, an earlier line may be days old
         nearest = []
         for kind in (*partner.kinds, *partner.until):
-            candidates = self._index[kind, partner.scope, _subject(symptom, partner.scope)]
+            candidates = self._candidates(symptom, partner, kind)
             if index := bisect_left(candidates, symptom.position, key=_position):
                 nearest.append(candidates[index - 1])
         latest = max(nearest, key=_position, default=None)
         return latest if latest and latest.kind in partner.kinds else None
 
-
-def _position(symptom: Symptom) -> int:
-    return symptom.position
+    def _candidates(self, symptom: Symptom, partner: Partner, kind: SymptomKind) -> list[Symptom]:
+        """Return the related symptoms of a kind. A member that reaches a peer settles only its own failures."""
+        is_reconnection = kind is SymptomKind.REACHED and kind in partner.kinds and symptom.kind in TROUBLE
+        scope = Scope.CONNECTION if is_reconnection else partner.scope
+        return self._index[kind, scope, _subject(symptom, scope)]
 
 
 def _subject(symptom: Symptom, scope: Scope) -> str:
     if scope is Scope.MEMBER:
         return symptom.member
+    if scope is Scope.CONNECTION:
+        return f"{symptom.line.writer} to {symptom.member}"
     return symptom.line.source.file if scope is Scope.FILE else ""
 
 

@@ -16,6 +16,7 @@ class Scope(Enum):
     """What the two lines of a pair must have in common."""
 
     MEMBER = auto()
+    CONNECTION = auto()  # the member that they are about, and their writer
     FILE = auto()
     CLUSTER = auto()
 
@@ -54,13 +55,13 @@ _IS_BACK = (Kind.STARTS, Kind.FOLLOWED, Kind.REACHED)
 _LEAVES = (Kind.STOPS, Kind.REMOVED, Kind.GONE)
 _GOES_AWAY = (*_LEAVES, Kind.FATAL, Kind.EXITED, Kind.UNREACHED, Kind.PROBE_FAILS)
 _COMES = (*_IS_BACK, Kind.BEGINS, Kind.ADDRESS)
-_HAS_LEADER = (Kind.LEADS, Kind.FOLLOWED, Kind.SETTLES)
+HAS_LEADER = (Kind.LEADS, Kind.FOLLOWED, Kind.SETTLES)
 
 _WAS_REMOVED = Earlier((Kind.GONE,), until=(Kind.FOLLOWED,))  # unlike etcd's ids, an address can join again
 _SHUT_DOWN_TOGETHER = Earlier(
     (Kind.ALL_STOP,), within_s=MAX_CLUSTER_SHUTDOWN_S, scope=Scope.CLUSTER, until=(Kind.STARTS,)
 )
-_END_OF_ELECTION = (Later((*_HAS_LEADER, *_LEAVES), within_s=5), _SHUT_DOWN_TOGETHER)
+_END_OF_ELECTION = (Later((*HAS_LEADER, *_LEAVES), within_s=5), _SHUT_DOWN_TOGETHER)
 _END_OF_ABSENCE = (
     _WAS_REMOVED,
     Earlier(_LEAVES, until=_IS_BACK),
