@@ -55,7 +55,7 @@ def test_a_symptom_at_the_end_of_a_very_long_line_is_found(tmp_path: Path):
     line = etcd("01.100", "request failed", request="rejected connection " * 10_000, error="etcdserver: no space")
     said = report(tmp_path, line)
     assert "etcdserver: no space" in said
-    assert "point to trouble" in said
+    assert "can mean trouble" in said
 
 
 def test_a_short_id_may_follow_a_column_of_a_log_viewer(tmp_path: Path):

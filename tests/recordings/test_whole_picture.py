@@ -225,3 +225,8 @@ def test_shutdowns_explain_an_election_only_if_the_candidate_shuts_down_too(repl
     candidate = [*ETCD[2], etcd(f"raft: {C} is starting a new election at term 2", second=5)]
     assert replayed(*stopped, candidate).verdict == "trouble"
     assert replayed(*stopped, [*candidate, etcd(SHUTDOWN, second=20)]).verdict == "clear"
+
+
+def test_an_id_may_end_in_a_dot(replayed):
+    reached = consul('.raft: pipelining replication: peer="{Voter b.lan. 10.7.0.2:8300}"')
+    assert replayed(*with_lines(CONSUL, consul(".raft: vote granted: from=b.lan."), reached)).verdict == "clear"

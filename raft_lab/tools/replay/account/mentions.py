@@ -23,7 +23,7 @@ _ETCD_LIST = re.compile(r"configuration (?P<decimal>voters=\(\d[^\"]*)|\[peers: 
 _ETCD_FOUNDERS = re.compile(r'initial(?: cluster = |-cluster": ?")([^\s"]+)')
 
 # The patterns for hashicorp/raft are compared with the result of `_flattened`.
-_NAME = r"(?P<name>[\w.:\[\]-]{0,255}\w)"
+_NAME = r"(?P<name>[\w.:\[\]-]{0,255}\w[.-]?)"
 _ADDRESS = r"(?P<address>[\w.:\[\]%-]{1,255}:\d+)"
 _IN_LIBRARY = re.compile(r"raft(?:: |\"|\.autopilot)")
 _LIBRARY_MENTIONS = (

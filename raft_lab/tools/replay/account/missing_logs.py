@@ -238,6 +238,4 @@ def _listed(members: Collection[str]) -> str:
 
 def _in_words(span_us: int) -> str:
     minutes = span_us // _MINUTE_US
-    if minutes < 2:
-        return f"{span_us // 1_000_000} seconds"
     return f"{minutes} minutes" if minutes < 120 else f"{minutes // 60:,} hours"

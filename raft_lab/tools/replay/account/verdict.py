@@ -90,7 +90,7 @@ class Evidence(Value):
         if self.has_pause:
             return [f"{self._about_rules}, but these logs show other problems:"]
         if self.has_incident:
-            return [f"{self._about_rules}.", 'This is not an all-clear: the lines marked "!" point to trouble.']
+            return [f"{self._about_rules}.", 'This is not an all-clear: the lines marked "!" can mean trouble.']
         if self.gaps:
             return [f"This is not an all-clear: {'; '.join(self.gaps)}.", f"{self._about_rules}."]
         return [f"{self._about_rules}."]
@@ -99,7 +99,7 @@ class Evidence(Value):
     def _about_rules(self) -> str:
         """The clause for a run that breaks no rule. It claims no more than was read."""
         if not self.rules_checked:
-            return "No server's term was recognized, so no rule of Raft was checked"
+            return "Too little was recognized, so no rule of Raft was checked"
         if self.gaps or self.has_incident:
             claim = "The lines that were read break no rule of Raft"
         elif self.elsewhere is Verdict.CLEAR:
