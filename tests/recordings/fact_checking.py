@@ -100,8 +100,10 @@ class _Checker:
             self._check_repeats(line, repeats)
 
     def _check_repeats(self, shown: Line, repeats: str) -> None:
-        form = r"(\d+) such lines(?:, about (<names>))?(?:; the (?:first|last) is <place>(?:, with term \d+)?)+"
-        match = _pattern(form + r"(?:; the longest time is (\S+), in <place>)?").fullmatch(repeats)
+        form = r"(\d+) such lines(?:, about ([^;]+))?(?:; the (?:first|last)(?: in the file)? is <place>"
+        match = _pattern(form + r"(?:, with term \d+)?)+(?:; the longest time is (\S+), in <place>)?").fullmatch(
+            repeats
+        )
         assert match, "unknown form"
         count, peers, longest = match.groups()
         log, cited = self._file(self.heading), self._lines_cited(repeats, self.heading)
@@ -111,7 +113,7 @@ class _Checker:
         alike = [line for line in between if line.member in writers and _gist(line) == _gist(shown)]
         assert set(cited) <= set(alike), "another message, error or writer"
         assert int(count) <= len(alike), "too many lines"
-        for peer in re.split(", | and ", peers or ""):
+        for peer in re.split(", and about |, | and |…", peers or ""):
             assert peer == "others" or any(peer in line.words for line in alike), "wrong peer"
         for number, term in re.findall(r"line (\d+)[^;]*, with term (\d+)", repeats):
             assert re.search(rf"term\W+{term}\b", log[int(number) - 1].words), "wrong term"

@@ -9,6 +9,7 @@ import pytest
 from raft_lab import cli, replay
 from raft_lab.recordings import ReplayError
 from raft_lab.tools.replay.account.messages import MAX_QUOTE_CHARS, shortened, split_header, wording_of
+from raft_lab.tools.replay.report.citing import Citer
 
 A, B, C = "a1a1a1a1a1a1a1a1", "b2b2b2b2b2b2b2b2", "c3c3c3c3c3c3c3c3"
 ENDINGS = Path(__file__).with_name("etcd_endings")
@@ -66,6 +67,8 @@ def test_a_long_line_keeps_the_cause_at_its_end():
     [
         ('failed error="{}"', "EOF", "canceled"),
         ('failed cause="{}"', "no such host", "bad certificate"),
+        ("timed out: last-leader={}", "kv-1:8201", ""),
+        ('following leader="{}"', "ash", ""),
         ("exited, status={}", "1/FAILURE", "2/INVALIDARGUMENT"),
         ("unexpected response code: {}", "403", "500"),
         (f"{'a step has failed: ' * 30}{{}}", "connection refused", "no route to host"),
@@ -87,6 +90,49 @@ def test_repeats_do_not_hide_another_leader_or_term(report):
     assert f"at term 3 (2 such lines, about {B} and {C}; the first is line 1, 09:00:02, with term 2)" in unwrapped(
         report(*lines)
     )
+
+
+@pytest.mark.parametrize(
+    ("form", "first", "second"),
+    [
+        ("'{}' and 'kv-1' disagree", "kv-0", "kv-2"),
+        ("odd vote: {}", B, "0"),
+        ("kv-0 now obeys {}", "kv-1", "kv-0"),
+        ('slow disk host="{}"', "ash", "elm"),
+        ("no answer from 10.7.0.2:8300, whose leader is {}", "10.7.0.3:8300", "10.7.0.4:8300"),
+        ("cannot open {}: gone", "/data/wal", "/data/snap"),
+    ],
+)
+def test_a_count_lists_the_names_that_differ_but_no_quantities(report, form, first, second):
+    lines = [
+        zap(1, "warn", form.format(name), size=size, wait=f"{size}ms") for size, name in enumerate((first, second))
+    ]
+    assert f"(2 such lines, about {first} and {second}; the last" in unwrapped(report(LEADS, *lines))
+
+
+def test_many_clients_do_not_hide_a_second_server(report):
+    lines = [zap(1, "warn", f"app-{number} was sent to kv-{number // 9}") for number in range(10)]
+    assert "about app-0, app-1 and others, and about kv-0 and kv-1;" in unwrapped(report(LEADS, *lines))
+
+
+@pytest.mark.parametrize("form", ["Slow SQL (total time: {}): SELECT", "the difference is too high [{} > 1s]"])
+def test_a_count_does_not_hide_the_longest_time(report, form):
+    lines = [zap(1, "warn", form.format(time)) for time in ("1.1s", "8.5s", "2s")]
+    assert "the longest time is 8.5s, in line 3" in unwrapped(report(LEADS, *lines))
+
+
+def test_the_last_line_of_an_unordered_log_is_only_the_last_in_the_file(report):
+    assert "the last in the file is line 3, 09:00:04" in report(LEADS, zap(9, "warn", "odd"), zap(4, "warn", "odd"))
+
+
+def test_an_empty_field_is_quoted_and_a_cut_one_is_marked(report):
+    assert "odd leader= …\n" in report(LEADS, zap(1, "warn", "odd", leader="", stacktrace="main.run"))
+
+
+def test_a_name_replaces_only_a_whole_id_outside_the_name_of_a_file():
+    citer = Citer({"10.7.0.1:83": "ash", A: B, B: "elm"})
+    sentence = f"{A} asked 10.7.0.1:8300 ({A}.log, line 1) and 10.7.0.1:83."
+    assert citer.restyled([sentence]) == [f"{B} asked 10.7.0.1:8300 ({A}.log, line 1) and ash."]
 
 
 def test_a_time_within_a_message_is_not_the_time_of_its_line(report):
@@ -115,6 +161,13 @@ def test_each_writer_has_only_its_own_peers(report):
     ) in report(fails("ash", 2), fails("elm", 4), fails("ash", 3))
 
 
+def test_coloured_prefixes_name_the_writers(report):
+    lines = [f"\x1b[33m{name}  |\x1b[0m 2026-08-14T07:00:00.000Z [WARN]  odd" for name in ("kv_1", "kv_2")]
+    assert "kv_1\n! line 2, 07:00:00  odd\nkv_2\n! line 3, 07:00:00  odd\n" in report(LEADS, *lines).replace(
+        "Aug 14 ", ""
+    )
+
+
 def test_pasted_logs_have_only_the_writers_that_their_lines_state(report):
     text = report(LEADS, zap(1, "warn", "odd", local_member_id=B), zap(2, "warn", "strange"))
     assert f"\n{B}\n! line 2, 09:00:01  odd\n" in text
@@ -141,6 +194,17 @@ def test_a_rare_warning_survives_a_flood_of_errors(report):
     assert "the battery is low" in text
     assert f"Not quoted: {len(FLOOD) - text.count('broken off')} more kinds" in text
     assert len(text.splitlines()) < 70
+
+
+@pytest.mark.parametrize("words", [f"removed member {B}", "no known peers, aborting election", "got signal 15"])
+def test_a_change_without_a_warning_survives_a_flood_of_errors(report, words):
+    errors = [zap(2, "error", "".join(name)) for name in product("stuvwxyz", repeat=2)]
+    assert words in report(LEADS, *errors, zap(3, "info", words))
+
+
+def test_warnings_beyond_the_limit_on_kinds_are_counted(report, monkeypatch):
+    monkeypatch.setattr("raft_lab.tools.replay.account.transcript._MAX_QUOTATIONS", 3)
+    assert "Not quoted: 7 warnings beyond the limit on kinds" in report(LEADS, *FLOOD[:10])
 
 
 def test_many_hosts_do_not_make_a_report_long(report):

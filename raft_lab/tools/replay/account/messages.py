@@ -3,6 +3,7 @@
 import json
 import re
 from collections.abc import Mapping
+from itertools import islice
 
 from raft_lab.tools.replay.account.levels import COLOUR, LEVEL_WORD, error_in
 from raft_lab.tools.replay.members import is_member_id
@@ -11,15 +12,13 @@ MAX_QUOTE_CHARS = 280
 _MAX_VALUE_CHARS = 120  # of a field other than the error
 _MAX_FIELDS = 20  # a line with more fields lists settings
 _MAX_SEARCHED_CHARS = 2000
+_MAX_BLANKS = 60  # in a wording
+_MAX_NAME_CHARS = 60
 
 _MESSAGE_FIELDS = ("msg", "@message", "message", "MESSAGE", "log", "event")
-_NOT_QUOTED = frozenset(
-    (
-        *_MESSAGE_FIELDS,
-        *("ts", "@timestamp", "timestamp", "level", "@level", "logger", "caller", "@caller", "@module"),
-        *("stacktrace", "stream", "local-member-id", "cluster-id", "round-tripper-name", "stream-reader-type"),
-    )
-)
+_HEADER_FIELDS = ("ts", "@timestamp", "timestamp", "level", "@level", "logger", "caller", "@caller", "@module")
+_CUT_FIELDS = ("stacktrace", "cluster-id", "round-tripper-name", "stream-reader-type")
+_NOT_QUOTED = frozenset((*_MESSAGE_FIELDS, *_HEADER_FIELDS, *_CUT_FIELDS, "stream", "local-member-id"))
 _TELLING_SETTINGS = ("name", "member-initialized", "force-new-cluster", "initial-cluster-state")
 
 _CLOCK = r"\d\d?:\d\d:\d\d(?:[.,]\d+)?(?: ?[AP]M)?(?:Z| UTC| ?[+-]\d\d:?\d\d)?"
@@ -37,23 +36,23 @@ _HEADER = re.compile(
 )
 _VARIES = re.compile(
     r"(\b(?:status|code|errno|signal|Code)[ =:]+\d\S*)"  # This number tells errors apart, so it stays.
-    r"|(?<!msg=)(?<!error=)(?<!err=)(?<!reason=)(?<!\"error\":)(?<=[=:])\"[^\" ]*\"(?!\w)"  # a name in a field
     r"|\brequest(?: content)?[= ]\"(?:key|header):.*?(?=\berror[=:]| took too long|$)"  # what a client asked etcd for
-    r"|(?<![\w.:@%+-])[a-zA-Z_.:@%+-]*+[\d/][\w.:/@%+-]*"  # a word with a digit or a slash, such as an id or a path
+    r"|(?<!msg=)(?<!error=)(?<!err=)(?<!reason=)(?<!\"error\":)(?<=[=:])\"(?P<field>[^\" ]+)\"(?!\w)"
+    r"|(?<![\w.:@%+-])(?P<word>[a-zA-Z_.:@%+-]*+[\d/][\w.:/@%+-]*)"  # It has a digit or a slash, like an id or a path.
 )
-_PEER = re.compile(
-    r"(?:\b(?:from|remote-addr)[ =]\"?(\d+\.\d+\.\d+\.\d+):\d{5}"  # each connection comes from another port
-    r"|\{(?:Voter|Nonvoter) \S+ ([\w.:-]{1,80})\}"
-    r"|\b(?i:peer|member|leader|to|from|with|for|contact|read|dial|write|(?:peer|remote-member|server)-id|address)"
-    r"(?:[ =]|\":)\"?([0-9a-f]{14,16}|[0-9a-f-]{36}|\d+\.\d+\.\d+\.\d+(?::\d+)?))(?![\w.…]|:\d)"
+QUANTITY = re.compile(
+    r"[+-]?\d{1,13}(?:\.\d+)?"  # a longer number may be an id
+    r"|(?:[\d.]+(?:[nuµm]?s|[hm%]|[kKMG]i?B))+"
+    rf"|\d{{4}}[-/]\d\d[-/]\d\d(?:T.*)?|{_CLOCK}"
 )
+_SOURCE_PORT = re.compile(r"(\b(?:from:?|remote-addr|(?:tcp|udp)(?= \S+->))[ =]\"?[\d.]+):\d{5}\b")
 _WRITERS_ID = re.compile(
     r"(?:raft: )?(?:raft\.node: |newRaft )?([0-9a-f]{14,16}) (?:\[|became|received|switched|elected|lost|no leader)"
 )
 _TERM = re.compile(r"\bterm[ =:]+(\d+)")
 _DURATION = re.compile(
-    r"\b(?:took[ =]|too long \(|duration of |exceeded-duration=|timeout for |(?<!backoff) time=|contact \S+ in )"
-    r"(\d[\w.]{0,30}s)\b"
+    r"\b(?:took[ =]|too long \(|duration of |exceeded-duration=|timeout for |(?<!backoff) time=|contact \S+ in "
+    r"|total time: |is too high \[|clock-drift=)(\d[\w.]{0,30}s)\b"
 )
 _DURATION_PART = re.compile(r"(\d+(?:\.\d+)?)(h|ms|m|s|[µu]s|ns)")
 _SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "µs": 1e-6, "us": 1e-6, "ns": 1e-9}
@@ -79,7 +78,7 @@ def split_header(text: str) -> tuple[str, str]:
 def with_fields(message: str, fields: Mapping[str, object]) -> str:
     """Return a message followed by its fields, as `name=value`. The error comes last, where no cut reaches it."""
     error = error_in(fields)
-    quoted = {name: value for name, value in fields.items() if _is_quoted(name, value)}
+    quoted = {name: value for name, value in fields.items() if _is_quoted(name)}
     if "@timestamp" not in fields and "ts" not in fields:
         quoted.pop("time", None)  # otherwise, it is a duration
     errors = {name: value for name, value in quoted.items() if error and (value == error or name == "error")}
@@ -87,12 +86,14 @@ def with_fields(message: str, fields: Mapping[str, object]) -> str:
     if len(details) > _MAX_FIELDS:
         details = ["…", *(_field(name, quoted[name], _MAX_VALUE_CHARS) for name in _TELLING_SETTINGS if name in quoted)]
     details += (_field(name, value, _MAX_SEARCHED_CHARS) for name, value in errors.items())
+    if any(name in fields for name in _CUT_FIELDS):
+        details.append("…")
     return " ".join(shortened(" ".join((message, *details)), _MAX_SEARCHED_CHARS).split())
 
 
-def _is_quoted(name: str, value: object) -> bool:
+def _is_quoted(name: str) -> bool:
     is_from_journald = name.isupper() and len(name) > 1
-    return name not in _NOT_QUOTED and not is_from_journald and value not in ("", {}, [], None)
+    return name not in _NOT_QUOTED and not is_from_journald
 
 
 def _field(name: str, value: object, max_chars: int) -> str:
@@ -119,14 +120,15 @@ def shortened(text: str, max_chars: int = MAX_QUOTE_CHARS) -> str:
 
 
 def wording_of(words: str) -> str:
-    """Return what a line has in common with others of its kind: its words without numbers, ids and addresses."""
-    return " ".join(_VARIES.sub(r"\1 ", words).split())
+    """Return what a line has in common with others of its kind: its words, with a blank for each number or name."""
+    return " ".join(_VARIES.sub(r"\1_", words, count=_MAX_BLANKS).split())
 
 
-def peer_in(words: str) -> str:
-    """Return the id or the address that a line is about, or '' if it names none."""
-    match = _PEER.search(words)
-    return match[match.lastindex or 0] if match else ""
+def values_in(words: str) -> list[str]:
+    """Return what fills each blank of a line's wording."""
+    words = _SOURCE_PORT.sub(r"\1", words)  # each connection comes from another port
+    matches = islice(_VARIES.finditer(words), _MAX_BLANKS)
+    return [shortened(match["field"] or (match["word"] or "").strip(".:-"), _MAX_NAME_CHARS) for match in matches]
 
 
 def term_in(words: str) -> str:

@@ -10,7 +10,15 @@ from typing import NamedTuple
 
 from raft_lab.tools.replay.account.complaints import CLOCK, Complaint
 from raft_lab.tools.replay.account.levels import Level, error_in
-from raft_lab.tools.replay.account.messages import duration_in, peer_in, shortened, split_header, wording_of, writer_in
+from raft_lab.tools.replay.account.messages import (
+    QUANTITY,
+    duration_in,
+    shortened,
+    split_header,
+    values_in,
+    wording_of,
+    writer_in,
+)
 from raft_lab.tools.replay.account.origins import Origin
 from raft_lab.tools.replay.account.weights import Weight, is_stack_frame, weight_of_words
 from raft_lab.tools.replay.observation import LogLine, Source
@@ -19,7 +27,7 @@ from raft_lab.tools.replay.sorting.settling import settle_times
 from raft_lab.tools.replay.sorting.times import time_of
 
 MAX_EXCERPT_LINES = 60  # any line of such a short file may be quoted
-MAX_PEERS = 4  # that a quotation lists
+MAX_NAMES = 5  # that a quotation lists for one blank of its wording
 _MAX_QUOTATIONS = 5000  # for each level and weight, so that a flood of warnings leaves room for a fatal error
 _MAX_CACHED_WEIGHTS = 10_000
 _MAX_WEIGHED_CHARS = 400
@@ -47,7 +55,7 @@ class QuotedLine(NamedTuple):
 
 @dataclass(slots=True)
 class Quotation:
-    """Lines of one origin that differ only in their numbers, ids and addresses.
+    """Lines of one origin that differ only in their numbers and names. The report lists the names that differ.
 
     Attributes:
         origin: where they come from.
@@ -58,7 +66,7 @@ class Quotation:
         first: the first of them in the file.
         last: the last of them.
         longest: the line with the longest duration.
-        peers: the ids or addresses that they are about. The list ends after one more than `MAX_PEERS`.
+        values: what fills each blank of the wording. Each list ends after one more than `MAX_NAMES`.
         count: how many lines there are.
     """
 
@@ -70,7 +78,7 @@ class Quotation:
     first: QuotedLine
     last: QuotedLine
     longest: QuotedLine
-    peers: tuple[str, ...]
+    values: list[tuple[str, ...]]
     count: int = 1
 
     def absorb(self, other: "Quotation") -> None:
@@ -80,7 +88,14 @@ class Quotation:
         self.first = min(self.first, other.first, key=lambda line: line.source.line)
         self.last = max(self.last, other.last, key=lambda line: line.source.line)
         self.longest = max(self.longest, other.longest, key=lambda line: line.duration or ())
-        self.peers = tuple(dict.fromkeys(self.peers + other.peers))[: MAX_PEERS + 1]
+        blanks = zip(self.values, other.values, strict=False)  # a line may have a "_" of its own
+        self.values = [tuple(dict.fromkeys(own + more))[: MAX_NAMES + 1] for own, more in blanks]
+
+    @property
+    def differences(self) -> list[tuple[str, ...]]:
+        """The names in which the lines differ, for each blank. Two blanks with the same names count once."""
+        differing = (values for values in self.values if len(values) > 1 and not all(map(QUANTITY.fullmatch, values)))
+        return list({frozenset(names): names for names in differing}.values())
 
 
 class Candidate(NamedTuple):
@@ -95,9 +110,9 @@ class Candidate(NamedTuple):
         """Return a quotation of this line alone."""
         words = self.message.words or "…"  # a line of JSON may have only a level
         line = QuotedLine(self.source, self.time, shortened(words), weight, duration_in(words))
-        peers = (peer,) if (peer := peer_in(words)) else ()
+        values: list[tuple[str, ...]] = [(value,) for value in values_in(words)]
         member = writer_in(words, self.message.fields)
-        return Quotation(self.origin, member, self.message.level, wording_of(words), line, line, line, line, peers)
+        return Quotation(self.origin, member, self.message.level, wording_of(words), line, line, line, line, values)
 
 
 class Transcript:
@@ -110,12 +125,14 @@ class Transcript:
         accepted: the lines that readers have accepted. Their writers and weights are known only at the end.
         ends: the last line of each origin, as far as it is known.
         others: all other candidates, by their origin, writer, level and wording.
+        dropped: the number of warnings and errors that were not kept, because there were too many kinds.
     """
 
     def __init__(self, has_note: Callable[[str], object] = lambda _: False) -> None:
         self.accepted: list[Candidate] = []
         self.ends: dict[Origin, QuotedLine] = {}
         self.others: dict[tuple[Origin, str, Level, str], Quotation] = {}
+        self.dropped = 0
         self._has_note = has_note
         self._sizes: Counter[tuple[Level, Weight]] = Counter()
         self._weights: dict[bytes, Weight] = {}
@@ -129,6 +146,8 @@ class Transcript:
         elif self._sizes[new.level, weight] < _MAX_QUOTATIONS:
             self._sizes[new.level, weight] += 1
             self.others[key] = new
+        elif new.level:
+            self.dropped += 1
 
     def weight_of(self, message: Complaint, source: Source) -> Weight:
         """Return the weight of a line that is no warning."""

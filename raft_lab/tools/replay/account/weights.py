@@ -24,7 +24,7 @@ class Weight(IntEnum):
 _WORDS = {
     Weight.CHANGE: re.compile(
         r"\b(?:lost leader|leadership lost|starts to transfer leadership|step(?:ped|ping) down|newer term|forcing"
-        r"|(?:received|caught|got) (?:\w+ )?signal|shutdown triggered|starting leave"
+        r"|(?:received|caught|got) (?:\w+ )?signal|shutdown triggered|starting leave|(?:starting|aborting) election"
         r"|remov(?:ed|ing) member|removing server by|been (?:\w+ )?removed)"
     ),
     Weight.FAILURE: re.compile(

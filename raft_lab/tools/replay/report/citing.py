@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from raft_lab.tools.replay.observation import Source
 
-_SAME_TIME = re.compile(r"\(line (\d+), ([^;()]+); line (\d+), \2\)")
+_WORD_START, _WORD_END = r"(?<![\w./-])", r"(?![\w/-]|\.\w|, line )"  # the name of a file may contain an id
 
 
 class Citer(NamedTuple):
@@ -29,7 +29,7 @@ class Citer(NamedTuple):
         return f"{self._file(source)}line {source.line}"
 
     def line_and_time(self, source: Source) -> str:
-        """Return `line 12, Mar 10 09:22:24`, or as much of that as the line shows."""
+        """Return `line 12, Feb 01 09:00:04`, or as much of that as the line shows."""
         return f"{self.line(source)}, {source.date_and_time}" if source.time else self.line(source)
 
     def lines(self, first: Source, last: Source, joint: str = "and") -> str:
@@ -45,9 +45,9 @@ class Citer(NamedTuple):
         text = "\n".join(paragraphs)
         if self.only_file:
             text = text.replace(f"{self.only_file}, line ", "line ")
-            text = _SAME_TIME.sub(r"(lines \1 and \3, \2)", text)
-        for member, name in self.names.items():
-            text = text.replace(member, name)
+        if self.names:
+            members = "|".join(map(re.escape, sorted(self.names, key=len, reverse=True)))
+            text = re.sub(f"{_WORD_START}(?:{members}){_WORD_END}", lambda match: self.names[match[0]], text)
         return text.split("\n")
 
     def _file(self, source: Source) -> str:

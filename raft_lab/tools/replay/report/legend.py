@@ -16,7 +16,8 @@ def legend(
     shown: Sequence[Entry], entries: Sequence[Entry], ends: Mapping[Origin, QuotedLine], citer: Citer
 ) -> Iterator[str]:
     """Yield a paragraph for each such member. `ends` has the last line of each origin."""
-    words = " ".join(word for entry in shown for word in (entry.quotation.shown.words, *entry.quotation.peers))
+    listed = [name for entry in shown for names in entry.quotation.differences for name in names]
+    words = " ".join([entry.quotation.shown.words for entry in shown] + listed)
     known = {*citer.names, *(entry.writer.member for entry in entries)}
     without_heading = known - {"", *(entry.writer.member for entry in shown)}
     mentioned = sorted(member for member in without_heading if re.search(rf"\b{re.escape(member)}\b", words))

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from raft_lab.base.words import counted, names
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.account.messages import term_in
-from raft_lab.tools.replay.account.transcript import MAX_PEERS, Quotation, QuotedLine, Transcript, with_times
+from raft_lab.tools.replay.account.transcript import MAX_NAMES, Quotation, QuotedLine, Transcript, with_times
 from raft_lab.tools.replay.account.weights import Weight
 from raft_lab.tools.replay.report.citing import Citer
 from raft_lab.tools.replay.report.layout import WIDTH, prose, wrapped
@@ -18,6 +18,7 @@ from raft_lab.tools.replay.report.ranking import chosen
 from raft_lab.tools.replay.report.writers import Entry, Writer, headings_of
 
 MAX_LISTED = 200  # kinds of lines that --coverage adds
+_MAX_DIFFERENCES = 3  # lists of names after one count
 _USUAL_MARGIN = 30  # columns that a row loses to its line, its time and the wrapping
 
 
@@ -51,12 +52,13 @@ def quotations_of(
         other_rows.append(f"… and {counted(len(others) - MAX_LISTED, 'more kind')}.")
     notes = [] if is_clear else note_paragraphs(_words_to_explain(shown))
     rows = [*_Table(shown).rows(headings), *prose(legend(shown, entries, transcript.ends, citer))]
-    return Quotations(rows, notes, _about_left_out(others, shown), other_rows)
+    return Quotations(rows, notes, _about_left_out(others, shown, transcript.dropped), other_rows)
 
 
 def _rows_needed(entry: Entry) -> int:
-    rows = ceil(len(entry.quotation.shown.words) / (WIDTH - _USUAL_MARGIN))
-    return rows + 1 if entry.quotation.count > 1 else rows
+    quotation, width = entry.quotation, WIDTH - _USUAL_MARGIN
+    rows = ceil(len(quotation.shown.words) / width)
+    return rows + 1 + round(len(_about_names(quotation)) / width) if quotation.count > 1 else rows
 
 
 def _words_to_explain(shown: Sequence[Entry]) -> list[str]:
@@ -71,7 +73,7 @@ def _may_matter(quotation: Quotation) -> bool:
     return quotation.shown.weight > Weight.SETTLED or quotation.level is Level.FATAL
 
 
-def _about_left_out(left_out: Sequence[Entry], shown: Sequence[Entry]) -> str:
+def _about_left_out(left_out: Sequence[Entry], shown: Sequence[Entry], dropped: int) -> str:
     shown_kinds = {entry.quotation.wording for entry in shown}
     open_ones = [entry.quotation for entry in left_out if _is_open(entry.quotation)]
     settled = [entry.quotation for entry in left_out if entry.quotation.level and not _is_open(entry.quotation)]
@@ -80,6 +82,8 @@ def _about_left_out(left_out: Sequence[Entry], shown: Sequence[Entry]) -> str:
         parts.append(f"{counted(len(kinds), 'more kind')} of warning or trouble")
     if repeats := sum(quotation.count for quotation in open_ones if quotation.wording in shown_kinds):
         parts.append(f"{counted(repeats, 'more line')} like those above")
+    if dropped:
+        parts.append(f"{counted(dropped, 'warning')} beyond the limit on kinds")
     if settled:
         parts.append(counted(sum(quotation.count for quotation in settled), "routine or temporary warning"))
     return ", and ".join(parts)
@@ -122,10 +126,12 @@ class _Table:
         return f"line {source.line}, {source.date_and_time if self._has_dates else source.time_of_day}"
 
     def _about_repeats(self, quotation: Quotation) -> str:
-        clauses = [f"{quotation.count:,} such lines{_about_peers(quotation.peers)}"]
+        clauses = [f"{quotation.count:,} such lines{_about_names(quotation)}"]
+        times = [self._timed[line.source].time_us or 0 for line in (quotation.first, quotation.shown, quotation.last)]
+        order = "" if times == sorted(times) else " in the file"
         for which, line in (("first", quotation.first), ("last", quotation.last)):
             if line != quotation.shown:
-                clauses.append(f"the {which} is {self._place(line)}{_about_other_term(line, quotation.shown)}")
+                clauses.append(f"the {which}{order} is {self._place(line)}{_about_other_term(line, quotation.shown)}")
         longest = quotation.longest
         if longest.duration and longest.duration != quotation.shown.duration:
             clauses.append(f"the longest time is {longest.duration[1]}, in line {longest.source.line}")
@@ -137,7 +143,8 @@ def _about_other_term(line: QuotedLine, shown: QuotedLine) -> str:
     return f", with term {term}" if term and term != term_in(shown.words) else ""
 
 
-def _about_peers(peers: Sequence[str]) -> str:
-    if len(peers) > MAX_PEERS:
-        return f", about {peers[0]}, {peers[1]} and others"
-    return f", about {names(peers)}" if len(peers) > 1 else ""
+def _about_names(quotation: Quotation) -> str:
+    lists = [names(each if len(each) <= MAX_NAMES else (*each[:2], "others")) for each in quotation.differences]
+    if len(lists) > _MAX_DIFFERENCES:
+        lists[_MAX_DIFFERENCES:] = ["others"]
+    return ", about " + ", and about ".join(lists) if lists else ""

@@ -1,17 +1,18 @@
-"""Choose the quotations that fit into a report. Their counts do not matter, so a rare line survives a flood."""
+"""Choose the quotations that fit into a report. A high count is no advantage, so a rare line survives a flood."""
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.account.transcript import MAX_EXCERPT_LINES
-from raft_lab.tools.replay.account.weights import Weight
+from raft_lab.tools.replay.account.weights import Weight, weight_of_words
 from raft_lab.tools.replay.report.notes import note_for
 from raft_lab.tools.replay.report.writers import Entry
 
 MAX_ROWS = 40  # of quotations, without their headings
 _MAX_WRITERS = 12  # each needs a row for its heading
 _MAX_ROWS_WITH_CONTEXT = 18  # lines that are neither trouble nor unexplained fill a report only this far
+_MAX_CHANGES = 3  # kinds of lines about a shutdown, a removal or an election that come before unexplained warnings
 
 _CITED = Weight.TROUBLE + 1
 _DECISIVE = Weight.TROUBLE + 2
@@ -36,7 +37,7 @@ def chosen(entries: Sequence[Entry], rows_of: Callable[[Entry], int], *, is_clea
 
 def _room_for(entry: Entry, score: float, shown: Sequence[Entry]) -> int:
     """Return up to how many rows this entry may fill the report about a long log."""
-    if _importance(entry) < Weight.UNEXPLAINED:
+    if max(score, _importance(entry)) < Weight.UNEXPLAINED:
         return _MAX_ROWS_WITH_CONTEXT if score >= Weight.LEADER else 0
     is_new = all(other.quotation.wording != entry.quotation.wording for other in shown)
     return MAX_ROWS if is_new or score >= Weight.CHANGE else _MAX_ROWS_WITH_CONTEXT
@@ -45,12 +46,23 @@ def _room_for(entry: Entry, score: float, shown: Sequence[Entry]) -> int:
 def _scored(entries: Sequence[Entry]) -> Iterator[tuple[float, Entry]]:
     """Yield each entry with its importance, less a penalty for each better entry that begins or ends like it."""
     seen: Counter[tuple[str, ...]] = Counter()
+    changes = 0
     for entry in sorted(entries, key=_importance, reverse=True):
-        words = entry.quotation.wording.split()
+        words = entry.quotation.wording.replace("_", " ").removesuffix("…").split()
         traits = (tuple(words[:_WORDS_COMPARED]), tuple(words[-_WORDS_COMPARED:]), tuple(words))
         penalty = sum(seen[trait] for trait in traits) / 2
+        importance = _importance(entry)
+        if int(importance) == Weight.CHANGE and tuple(words) not in seen and changes < _MAX_CHANGES:
+            changes += 1
+            importance, penalty = Weight.TROUBLE, 0
         seen.update(traits)
-        yield _importance(entry) - (penalty / 3 if entry.is_cited else penalty), entry
+        yield importance - (penalty / 3 if entry.is_cited or _is_single_change(entry) else penalty), entry
+
+
+def _is_single_change(entry: Entry) -> bool:
+    """Return whether an entry is one line of trouble such as a step-down. Another member's is no mere repeat of it."""
+    line = entry.quotation.shown
+    return entry.quotation.count == 1 and line.weight is Weight.TROUBLE and weight_of_words(line.words) is Weight.CHANGE
 
 
 def _importance(entry: Entry) -> float:
