@@ -16,6 +16,7 @@ RECORDINGS = sorted(Path(__file__).parent.glob("*/*.log.gz"))
 
 _TIME = re.compile(r"(\d{4})[-/](\d\d)[-/](\d\d)[ T](\d\d:\d\d:\d\d(?:\.\d+)?)")
 _OWN_ID = re.compile(r"(?:newRaft |local-member-id=|starting member )([0-9a-f]{12,16})")
+_UUID_AND_ADDRESS = re.compile(r"([0-9a-f-]{36})\W+(?:(?:Address|server-addr)\W+)?192\.0\.2\.1?(\d)\b")
 _WARNING = r'"@?level":"(warn|error|fatal|panic)|\[(WARN|ERROR)\]| [WEC] \| |WARN:|panic'
 _SEARCHES = (_WARNING, _WARNING, "raft", "(?i)leader", "term", "(?i)elect|vote", "(?i)fail|error", "(?i)info| I ")
 
@@ -67,11 +68,14 @@ class Recording:
         reigns: each term that had a leader, with that leader.
     """
 
-    def __init__(self, path: Path) -> None:
-        self.scenario = path.name.partition(".")[0]
-        self.lines = [Line(*row.split("  | ", 1)) for row in gzip.decompress(path.read_bytes()).decode().splitlines()]
+    def __init__(self, scenario: str, lines: list[Line]) -> None:
+        self.scenario = scenario
+        self.lines = lines
         self.members = sorted({line.member for line in self.lines})
         self._owners = {own_id: line.member for line in self.lines for own_id in _OWN_ID.findall(line.words)}
+        self._owners |= {str(int(own_id, 16)): member for own_id, member in self._owners.items()}  # in lists of voters
+        for line in self.lines:
+            self._owners |= {uuid: f"srv{number}" for uuid, number in _UUID_AND_ADDRESS.findall(line.words)}
         self.reigns = set()
         campaigns = {}
         for line in self.lines:
@@ -89,7 +93,8 @@ class Recording:
 
 @cache
 def recording_at(path: Path) -> Recording:
-    return Recording(path)
+    rows = gzip.decompress(path.read_bytes()).decode().splitlines()
+    return Recording(path.name.partition(".")[0], [Line(*row.split("  | ", 1)) for row in rows])
 
 
 @dataclass(frozen=True)
@@ -113,8 +118,11 @@ class Excerpt:
 
 def excerpt_for(seed: int) -> Excerpt:
     """Return a random excerpt. The recordings take turns."""
-    random = Random(seed)
-    whole = recording_at(RECORDINGS[seed % len(RECORDINGS)])
+    return excerpt_of(recording_at(RECORDINGS[seed % len(RECORDINGS)]), Random(seed))
+
+
+def excerpt_of(whole: Recording, random: Random) -> Excerpt:
+    """Choose some members, cut their lines, and put the rest into files."""
     lines: list[Line] = []
     while not any(line.text.strip() for line in lines):
         members = random.sample(whole.members, random.choice([1, 1, 2, len(whole.members), len(whole.members)]))

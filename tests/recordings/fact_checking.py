@@ -81,6 +81,9 @@ class _Checker:
         return named[0]
 
     def _check_writer(self, name: str, lines: list[Line]) -> None:
+        if name in self._excerpt.files:  # this claims no writer
+            assert set(lines) <= set(self._excerpt.files[name]), "wrong file"
+            return
         writers = {line.member for line in lines}
         assert len(writers | self._whole.members_in(name)) == 1, f"wrong writer ({name})"
 
@@ -141,6 +144,8 @@ class _Checker:
         leaders = {leader for number, leader in self._whole.reigns if term in (str(number), None)}
         named = self._whole.members_in(name) or {self._cited[0].member}
         assert named <= leaders, "did not lead"
+        is_vague = re.match("a server in |the server in ", name)
+        assert is_vague or self._whole.members_in(name) or name in self._cited[0].words, "unknown member"
         for line in self._cited:
             assert named <= {line.member} | self._whole.members_in(line.words), "the line is about another member"
 
@@ -205,6 +210,15 @@ class _Checker:
             assert self._whole.members_in(f"{voter} {candidate}") <= self._whole.members_in(line.words), "wrong vote"
             assert re.search(rf"term:? {term}\b", line.message), "wrong term"
 
+    def missing_logs(self, named: str | None) -> None:
+        [line] = self._cited
+        assert self._whole.members_in(named or "") <= self._whole.members_in(line.words), "not named in that line"
+
+    def no_leader(self, count: str) -> None:
+        requests = [line for line in self._excerpt.lines if re.search("(?i)candidate|election", line.message)]
+        assert self._cited[0] in requests, "no request"
+        assert int(count) <= len(requests), "too many lines"
+
     def trouble(self) -> None:
         assert self._has_mark, "no line is marked"
 
@@ -221,7 +235,9 @@ _FORMS: dict[str, Callable[..., None] | None] = {
     r"(?:Term (\d+)|Unknown term): (<name>) led \(<place>(?:; also named in <place>)?\)": _Checker.leader,
     r"(<name>) logged at (<time>) that it had lost its leader, "
     r"and (about )?([\d.]+) s later that it had one \(.*?\)": _Checker.wait,
-    r"(<name>) logged requests for votes(?: to (<names>))?"
+    r"(\S+\.log) shows the loss of a leader at (<time>), "
+    r"and (about )?([\d.]+) s later a leader \(.*?\)": _Checker.wait,
+    r"(<name>) (?:logged|shows) requests for votes(?: to (<names>))?"
     r"(?: (?:from|at) (<time>))?(?: to (<time>))? \(.*?\)": _Checker.requests,
     r"The term in the lines of (<name>) rose from (\d+) to (\d+) \(.*?\)": _Checker.rise,
     r"([\da-f.:]{10,}) is (<name>)\.": _Checker.same_member,
@@ -240,6 +256,9 @@ _FORMS: dict[str, Callable[..., None] | None] = {
     r"Servers seem to begin again without their earlier state \(<place>\)": _Checker.lost_data,
     r"A start without saved state follows the lines of a running server \(<place>\)": _Checker.blank_start,
     r"These logs also contain another run, from <place> to <place>": _Checker.lost_data,
+    r"No log was recognized(?: in this run)? for (?:\d+ members|<names>) "
+    r"\((?:(<name>) is )?named in <place>\)": _Checker.missing_logs,
+    r"! No leader is known for \d+ s after <place>: servers ask for votes in (\d+) lines?": _Checker.no_leader,
 }
 _ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations are checked.
     r"Not quoted: \d[^.]+",
@@ -250,7 +269,6 @@ _ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations
     r"No leader was recognized for a member after its start \(<place>\)",
     r"No shutdown was recognized before \d+ restarts \(the first is <place>\)",
     r"Not used: \S+ (?:None of its \d+ lines|It has 1 line, and nothing in it) describes a Raft server",
-    r"No log was recognized(?: in this run)? for (?:\d+ members|<names>) \((?:<name> is )?named in <place>\)",
     r"No role of <names> was recognized",
     r"No list of members was recognized, so logs may be missing",
     r"One line implies more members than have recognized logs \(<place>\)",
@@ -258,7 +276,6 @@ _ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations
     r"No line in [\w., -]+ describes a Raft server's role or term in a format that raft-lab knows; see \S+",
     r"(?:The lines that were read break|This run breaks) no rule of Raft \(3 rules checked\)",
     r", but these logs show other problems",
-    r"! No leader is known for \d+ s after <place>: servers ask for votes in \d+ lines?",
     r"Not read: \S+ it is empty",
     r"Logs of other servers may show one",
     r"\d+ (?:errors?|warnings?)(?: and \d+ warnings?)? (?:is|are) unexplained",

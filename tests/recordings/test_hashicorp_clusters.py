@@ -114,7 +114,7 @@ def only(pattern: str) -> Callable[[list[str]], Iterable[str]]:
 
 def test_logs_that_never_name_their_writers_still_show_their_requests_for_votes(tmp_path: Path):
     run = replay_changed(SAMPLES["majority-lost.nomad-json"], tmp_path, only("entering|timeout|failed to make|won"))
-    assert "The server in srv3.log logged requests for votes" in words(run)
+    assert "srv3.log shows requests for votes" in words(run)
     assert run.verdict == "trouble"
 
 

@@ -96,7 +96,7 @@ def test_a_guessed_address_is_not_printed(tmp_path):
         consul("00:02", "serf: EventMemberJoin: db2 10.9.0.2"),
         consul("00:03", "entering leader state: leader={}"),
     ]
-    assert "the server in node.log led" in report(tmp_path, *lines)
+    assert "a server in node.log led" in report(tmp_path, *lines)
     assert f"{TWO} led" in report(tmp_path, *lines, consul("00:03", "added peer, starting replication: peer=a"))
 
 

@@ -1,6 +1,7 @@
 """Every statement about an excerpt is still true for the whole recording."""
 
 import re
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -13,7 +14,8 @@ from recordings.hashicorp_samples import samples
 from repetitions import batches
 
 EXCERPTS = 3000
-ONCE_FALSE = (195, 729, 1023, 2120, 3011, 3706, 4818, 5276, 6673)  # these seeds have found bugs
+# These seeds have found bugs.
+ONCE_FALSE = (5, 195, 729, 781, 1023, 2120, 3011, 3706, 4640, 4818, 4891, 5276, 5553, 6673)
 
 
 def report_on(excerpt: Excerpt, folder: Path) -> str:
@@ -23,6 +25,18 @@ def report_on(excerpt: Excerpt, folder: Path) -> str:
         return str(refusal)
 
 
+@cache
+def rules_broken_in(recording: Path) -> set[str]:
+    whole = replay(recording)
+    return {problem.invariant for run in (whole, *whole.others) for problem in run.violations}
+
+
+def rules_broken_only_in(report: str, seed: int) -> list[str]:
+    """Return the rules that get a ✗ in the report on an excerpt, but not in its whole recording."""
+    recording = RECORDINGS[seed % len(RECORDINGS)]
+    return [rule for rule in re.findall("✗ (.*?) is broken", report) if rule not in rules_broken_in(recording)]
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("seeds", [ONCE_FALSE, *batches(EXCERPTS, size=len(RECORDINGS))])
 def test_every_statement_about_an_excerpt_is_true_for_the_whole(seeds, tmp_path):
@@ -30,6 +44,7 @@ def test_every_statement_about_an_excerpt_is_true_for_the_whole(seeds, tmp_path)
         excerpt = excerpt_for(seed)
         report = report_on(excerpt, tmp_path)
         assert false_statements(report, excerpt) == [], f"seed {seed}, saved in {tmp_path}:\n{report}"
+        assert rules_broken_only_in(report, seed) == [], f"seed {seed}:\n{report}"
 
 
 def test_the_raw_lines_show_the_leaders_that_the_servers_named_when_they_were_asked():
@@ -52,6 +67,7 @@ def lone_leader(tmp_path_factory: pytest.TempPathFactory) -> tuple[Excerpt, str]
     ("true", "false", "reason"),
     [
         (r"Term 2:", "Term 3:", "did not lead"),
+        (r"Term 2: \S+", "Term 2: stranger", "unknown member"),
         (r"(?m)^(srv\d) \(\S+\)$", r"\1 (192.0.2.9:8300)", "wrong writer"),
         (r"(line \d+), \d\d:", r"\1, 07:", "wrong time"),
         (r"stepping down", "shutting down", "not the words of that line"),

@@ -125,6 +125,22 @@ def test_a_later_election_in_a_lower_term_is_from_another_cluster(replayed):
     assert "Are they another cluster?" in str(run)
 
 
+@pytest.mark.parametrize(
+    ("changes", "is_old_version"),
+    [([f"changed leader from {A} to {B}"], True), ([f"lost leader {A}", f"elected leader {B}"], False)],
+)
+def test_old_versions_mistake_the_sender_of_a_reply_for_the_leader(replayed, changes, is_old_version):
+    run = replayed(
+        LEADS,
+        zap(f"{A} [term: 2] received a MsgAppResp message with higher term from {B} [term: 6]", 5),
+        zap(f"{A} became follower at term 6", 5),
+        *(zap(f"raft.node: {A} {change} at term 6", 5) for change in changes),
+        zap(f"{A} became candidate at term 7", 8),
+        zap(f"raft.node: {A} lost leader {B} at term 7", 8),
+    )
+    assert (f"{B} led" in str(run)) is not is_old_version
+
+
 def test_times_have_dates_if_the_logs_span_several_days(replayed):
     next_day = zap(f"{A} became leader at term 3").replace("02-01", "02-02")
     assert "line 2, Feb 02 09:00:01" in str(replayed(LEADS, next_day)).partition("\n\n")[2]

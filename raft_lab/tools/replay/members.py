@@ -72,15 +72,20 @@ def _unambiguous_names(names_by_id: dict[str, str], lifetimes: dict[str, _Lifeti
 
 
 def _stated_names(lines: Sequence[Observation]) -> dict[str, str]:
-    """Return the names that members call themselves."""
+    """Return the names that members call themselves.
+
+    A name without an id may be another member's, if their lines were pasted together. So a name from the beginning of
+    a start counts only if the next line with an id belongs to a start, too.
+    """
     names = {}
-    last_with_id = {line.writer: index for index, line in enumerate(lines) if line.server}
-    for index, line in enumerate(lines):
+    starting: dict[str, str] = {}
+    for line in lines:
         clue = line.symptoms.get(SymptomKind.NAMED)
-        # An id from before a start may be another member's, if their lines were pasted together.
-        has_only_old_id = SymptomKind.BEGINS in line.symptoms and index > last_with_id.get(line.writer, index)
-        if clue and clue.detail != _NO_NAME and not has_only_old_id:
-            names[clue.member or line.writer] = clue.detail
+        if clue and clue.detail != _NO_NAME:
+            found = starting if SymptomKind.BEGINS in line.symptoms else names
+            found[clue.member or line.writer] = clue.detail
+        elif line.server and (name := starting.pop(line.writer, "")) and SymptomKind.STARTS in line.symptoms:
+            names[line.writer] = name
     return names
 
 

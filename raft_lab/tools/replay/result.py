@@ -181,14 +181,6 @@ class Replay:
             run._names = self._names
             run._member_logs.all_lines = all_lines
             run._missing_logs = run._member_logs.gaps({})
-            run._forget_leaders_of([other for other in (self, *runs) if other is not run])
-
-    def _forget_leaders_of(self, other_runs: list["Replay"]) -> None:
-        """Drop hearsay about another run's leader. A member that has kept its data can hear of such a leader."""
-        elsewhere = {(term, leader) for run in other_runs for term, leader, _ in run.reigns()}
-        for first, second in self._rival_reigns():
-            for reign in elsewhere.intersection((first[:2], second[:2])):
-                self._heard_of.pop(reign, None)
 
     def _rival_reigns(self) -> list[tuple[_Reign, _Reign]]:
         """Return the pairs of different leaders in the same term."""

@@ -52,8 +52,28 @@ def _read_group(lines: Sequence[EtcdLine]) -> Iterator[list[Observation]]:
     lines = separate_writers(lines, lambda line: line.member)
     logs = _logs_by_member(lines)
     heard_of = _what_others_heard(lines)
-    for member, log in logs.items():
-        yield _MemberLog(member, heard_of[member]).read(_in_written_order(log, member))
+    victories = {(line.member, line.term) for line in lines if line.parts.get("role") == "leader"}
+    logs = {member: _in_written_order(log, member) for member, log in logs.items()}
+    read = [_MemberLog(member, heard_of[member], victories).read(log) for member, log in logs.items()]
+    if any(map(_follows_two_leaders_of_one_term, read)):  # then those that began again are no separate cluster
+        read = [
+            _MemberLog(member, heard_of[member], victories, is_one_run=True).read(log) for member, log in logs.items()
+        ]
+    yield from read
+
+
+def _follows_two_leaders_of_one_term(log: list[Observation]) -> bool:
+    """Return whether a member restarts with its term, and then accepts another leader of that term than before."""
+    leader = start = None
+    for line in log:
+        if line.reported.restarts:
+            start = line
+        elif any(message.name == _LEADS for message in (*line.sent, *line.received)):
+            is_same_term = leader and start and leader.reported.term == start.reported.term == line.reported.term
+            if leader and is_same_term and leader.run == line.run and leader.server != line.server:
+                return True
+            leader, start = line, None
+    return False
 
 
 def _logs_by_member(lines: Sequence[EtcdLine]) -> dict[str, list[EtcdLine]]:
@@ -145,7 +165,16 @@ _NO_CHANGE = _TermChange(0, 0, 0)
 class _MemberLog:
     """Reads the log of one member."""
 
-    def __init__(self, member: str, heard_by_others: _HeardByOthers) -> None:
+    def __init__(
+        self,
+        member: str,
+        heard_by_others: _HeardByOthers,
+        victories: set[tuple[str, int | None]],
+        *,
+        is_one_run: bool = False,
+    ) -> None:
+        self._victories = victories
+        self._is_one_run = is_one_run
         self._member = member
         self._heard_by_others = heard_by_others
         self._observations: list[Observation] = []
@@ -153,6 +182,8 @@ class _MemberLog:
         self._term = 0
         self._term_began_us = 0
         self._last_change = _NO_CHANGE
+        self._higher_reply: EtcdLine | None = None  # the latest reply that raised its term
+        self._supposed_leader = ""  # old versions at once call the sender of such a reply their leader
         self._rejected_in: int | None = None  # the last term in which another member refused to vote for it
         self._starts_without_data = False  # whether its log has said so since its last start
 
@@ -187,7 +218,7 @@ class _MemberLog:
         has_run_before = any(
             observation.reported and observation.run == self._run for observation in self._observations
         )
-        begins_new_run = has_run_before and _begins_new_cluster(start, next_lines)
+        begins_new_run = has_run_before and not self._is_one_run and _begins_new_cluster(start, next_lines)
         symptoms = {SymptomKind.STARTS: Clue()}
         if begins_new_run:
             self._run += 1
@@ -322,12 +353,19 @@ class _MemberLog:
         senders_term = int(line.parts["other_term"])
         self._last_change = _TermChange(own_term, senders_term, line.time_us or 0)
         symptoms = {SymptomKind.OUTBID: Clue()}
+        if line.parts["message"] in ("MsgAppResp", "MsgHeartbeatResp", "MsgVoteResp"):
+            self._higher_reply = line
         if line.parts["message"] == "MsgVote":
             reported = ReportedState(term=senders_term, role=LoggedRole.CANDIDATE, vote=sender)
             return self._about(sender, line, reported, symptoms=symptoms, is_hearsay=True)
         return self._about(sender, line, symptoms=symptoms)
 
-    def _read_new_leader(self, line: EtcdLine, term: int) -> Observation:
+    def _read_new_leader(self, line: EtcdLine, term: int) -> Observation | None:
+        reply, has_won = self._higher_reply, (line.other, term) in self._victories
+        if reply and (reply.other, int(reply.parts["other_term"])) == (line.other, term) and not has_won:
+            self._supposed_leader = line.other
+            return None
+        self._supposed_leader = ""
         self._last_change = _NO_CHANGE
         news = self._message(_LEADS, line.other, _EVERYONE, term)
         return self._about(line.other, line, _leads(term), received=news, is_hearsay=True)
@@ -338,6 +376,9 @@ class _MemberLog:
         If the member has just changed to that term, we know the term before, and so the term in which the leader led.
         """
         leader = line.other
+        self._higher_reply = None  # only newer versions lose their leader after such a reply
+        if leader == self._supposed_leader:
+            return self._about(leader, line, symptoms={SymptomKind.LEADERLESS: Clue()})
         symptoms = {SymptomKind.LEADERLESS: Clue(detail=leader)}
         change = self._last_change
         if change.new_term == line.term and (line.time_us or 0) - change.time_us <= _SAME_TIME_US:

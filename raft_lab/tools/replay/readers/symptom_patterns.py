@@ -144,7 +144,7 @@ _WORDINGS = {
         r"systemd\[1\]: Stopping (?:k3s\.service|Lightweight Kubernetes)",
     ],
     SymptomKind.HANDOVER: [r"MEMBER \[term \d+\] starts to transfer leadership"],
-    SymptomKind.BEGINS: [r"etcd Version: ", r"starting an etcd server"],
+    SymptomKind.BEGINS: [r"etcd Version: ", r"starting an etcd server", r"embed: name = "],
     SymptomKind.BLANK: [r'"member-initialized":false'],
     SymptomKind.NAMED: [
         r'published local member.*"local-member-id":"MEMBER".*Name:(?P<detail>\S+) ClientURLs:',

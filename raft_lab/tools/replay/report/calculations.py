@@ -82,9 +82,8 @@ def _begins_attempt(line: Observation) -> bool:
 
 
 def _subject(line: Observation, citer: Citer) -> str:
-    """Name a line's writer at the beginning of a sentence."""
-    name = citer.member(line.certain_writer)
-    return f"The {name.removeprefix('the ')}" if name.startswith("the ") else name
+    """Name a line's writer, or else only its file: the lines of several servers may have been pasted into it."""
+    return line.source.file if is_anonymous(line.certain_writer) else citer.member(line.certain_writer)
 
 
 # --- From the loss of a leader to the next one ---
@@ -115,6 +114,11 @@ def _waits_in(log: _Log) -> Iterator[tuple[Observation, Observation]]:
 
 
 def _about_wait(loss: Observation, found: Observation, citer: Citer) -> str:
+    if is_anonymous(loss.certain_writer):
+        return (
+            f"{_subject(loss, citer)} shows the loss of a leader at {loss.source.time_of_day}, "
+            f"and {_how_much_later(loss, found)} a leader ({citer.lines(loss.source, found.source)})."
+        )
     return (
         f"{_subject(loss, citer)} logged at {loss.source.time_of_day} that it had lost its leader, "
         f"and {_how_much_later(loss, found)} that it had one ({citer.lines(loss.source, found.source)})."
@@ -184,7 +188,8 @@ def _about_requests(requests: _Log, citer: Citer) -> str:
     if len({source.file for source in sources}) == 1:  # the cited range must contain them all, even at equal times
         sources.sort(key=lambda source: source.line)
     first, last = sorted((sources[0], sources[-1]), key=lambda source: source.time_us or 0)
-    sentence = f"{_subject(requests[0], citer)} logged requests for votes"
+    verb = "shows" if is_anonymous(requests[0].certain_writer) else "logged"
+    sentence = f"{_subject(requests[0], citer)} {verb} requests for votes"
     voters = sorted({citer.member(voter) for voter in map(_voter_asked, requests) if voter})
     if 0 < len(voters) <= _MAX_VOTERS_NAMED:
         sentence += f" to {names(voters)}"
@@ -212,7 +217,7 @@ def _rise_of_term(logs: list[_Log], with_leader: _Log, citer: Citer) -> list[str
     terms_with_leader = {line.reported.term for line in with_leader if low < line.reported.term_or(0) <= high}
     if high - low - len(terms_with_leader) <= _USUAL_ATTEMPTS or not _have_one_writer(first, last):
         return []
-    member, where = citer.member(first.certain_writer), citer.lines(first.source, last.source)
+    member, where = _subject(first, citer), citer.lines(first.source, last.source)
     return [f"The term in the lines of {member} rose from {low:,} to {high:,} ({where})."]
 
 

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from raft_lab.base.words import counted
 from raft_lab.tools.replay.members import is_member_id
 from raft_lab.tools.replay.observation import LoggedRole, Observation
+from raft_lab.tools.replay.readers.hashicorp_names import NO_ADDRESS
 from raft_lab.tools.replay.report.citing import Citer
 from raft_lab.tools.replay.symptoms import SymptomKind
 
@@ -110,7 +111,7 @@ def _about_mentions(mentions: list[Observation], citer: Citer) -> _Sentence:
 
 def _name(leader: str, line: Observation, citer: Citer) -> str:
     name = line.certain_writer if leader == line.writer else leader
-    if line.written and name == line.written.stream:  # several servers may write to this stream
+    if name.startswith(NO_ADDRESS) or (line.written and name == line.written.stream):  # several may write to it
         return f"a server in {line.source.file}"
     return citer.member(name)
 

@@ -12,6 +12,7 @@ from raft_lab.sim.recording import COMMIT_RULE, MAJORITY, Record
 from raft_lab.sim.violations import broken_by
 from raft_lab.tools.replay.observation import Observation, Source
 from raft_lab.tools.replay.rules.ballots import Ballots
+from raft_lab.tools.replay.rules.holes import line_after_hole, may_lack_restart, needs_all_lines
 from raft_lab.tools.replay.rules.proof import USE_ONE_CLOCK, OrderOfLines, is_complete
 from raft_lab.tools.replay.rules.restarts import NOT_YET_LOADED, Extents, Restarts, may_not_be_loaded
 from raft_lab.tools.replay.rules.states import next_state
@@ -30,8 +31,8 @@ _MORE_SERVERS = (
 )
 _LATE_LINE = (
     "{violation.invariant} may be broken: {violation.reason} But {source}, which was written at almost the same time, "
-    "would make it right. Does your program send its messages before it writes its lines? If not, the rule is broken. "
-    "If so, write first."
+    "would make it right. Does your program send its messages before it writes its lines? If so, write first. If not, "
+    "and no line is missing, the rule is broken."
 )
 _OTHER_CLOCK = (
     "Was {source} really written after this line? If so, {violation.invariant} is broken: {violation.reason} But the "
@@ -41,6 +42,11 @@ _LOST_LINE = (
     "Did the damaged line ({source}) show a change? If not, {violation.invariant} is broken: {violation.reason} "
     "To settle it, repair the logging and run again."
 )
+_HOLE = (
+    "Do these logs show every change, in order? If so, {violation.invariant} is broken: {violation.reason} But lines "
+    "seem to be missing before {source}. To settle it, log every change, and replay the whole logs."
+)
+_RESTART = "Did {server} restart before this line? If not, {violation.invariant} is broken: {violation.reason}"
 _COMMITTED_STAYS = "Committed Stays"
 _NEEDS_NO_OTHER_LINES = ("Election Safety", "Log Matching", "Leader Completeness")
 _TOO_MANY_ORDERS = "Do the servers' clocks agree? If so, {violation.invariant} is broken: {violation.reason} {remedy}"
@@ -81,6 +87,7 @@ class Judge:
         self._extents = Extents()
         self._lines_tried = 0
         self._after_damage = [line for line in lines if line.after_damage]
+        self._after_hole = line_after_hole(lines)
         self._judged: set[Violation] = set()
         self._lines_to_come = {name: deque(line for line in lines if line.server == name) for name in servers}
 
@@ -189,6 +196,8 @@ class Judge:
 
         If the explanation is a second instance of a server, give up judging: no later line can be trusted.
         """
+        if self._after_hole and needs_all_lines(violation, line.server):
+            return _HOLE.format(violation=violation, source=self._after_hole)
         is_about_majority = violation.invariant in (MAJORITY, COMMIT_RULE)
         if is_about_majority and (question := self._question_about_late_lines(violation, line, step)):
             return question
@@ -206,6 +215,8 @@ class Judge:
             return _TWO_INSTANCES.format(violation=violation, server="a server")
         if is_about_majority and not self._knows_size:
             return _MORE_SERVERS.format(violation=violation, count=len(self._lines_to_come))
+        if step.parent and may_lack_restart(violation, line, step.parent.world.servers[line.server]):
+            return _RESTART.format(violation=violation, server=line.server)
         return self._ballots.question_about(violation, line, step)
 
     def _next_state_after(self, line: Observation) -> Observation | None:

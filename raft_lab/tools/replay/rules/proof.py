@@ -39,8 +39,8 @@ _OTHER_CLOCK = (
     "servers' clocks may differ. {remedy}"
 )
 _ONE_CLOCK = (
-    "This assumes that the servers in one file share a clock. If you merged the logs of several machines, replay the "
-    "original files."
+    "This assumes that no line is missing, and that the servers in one file share a clock. If you merged the logs of "
+    "several machines, replay the original files."
 )
 _SMALLEST_SET_BACK_US = 2 * SECOND_US  # whole seconds and threads explain smaller steps
 USE_ONE_CLOCK = "To settle it, let all servers write to one file, in the order of events."
@@ -136,7 +136,9 @@ def assumptions_of_proof(invariant: str, lines: Sequence[Observation]) -> list[s
     """Return what the lines cannot show, although the proof that this rule is broken may rely on it."""
     own_lines = [line for line in lines if line.reported and not line.is_hearsay]
     shares_clock = len({line.clock for line in own_lines}) < len({line.server for line in own_lines})
-    return [_ONE_CLOCK] if shares_clock and invariant in _COMPARE_WITH_OTHER_SERVERS else []
+    if invariant not in _COMPARE_WITH_OTHER_SERVERS:
+        return []
+    return [_ONE_CLOCK if shares_clock else "This assumes that no line is missing."]
 
 
 def _state_in(line: Observation) -> Hashable:
