@@ -15,7 +15,7 @@ from repetitions import batches
 
 EXCERPTS = 3000
 # These seeds have found bugs.
-ONCE_FALSE = (5, 195, 729, 781, 1023, 2120, 3011, 3706, 4640, 4818, 4891, 5276, 5553, 6673)
+ONCE_FALSE = (5, 195, 729, 781, 1023, 1080, 2120, 3011, 3706, 4640, 4818, 4891, 5276, 5553, 6673)
 
 
 def report_on(excerpt: Excerpt, folder: Path) -> str:

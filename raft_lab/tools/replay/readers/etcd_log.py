@@ -178,6 +178,7 @@ class _MemberLog:
         self._member = member
         self._heard_by_others = heard_by_others
         self._observations: list[Observation] = []
+        self._stops: list[EtcdLine] = []
         self._run = 0  # grows when the member begins again without its data
         self._term = 0
         self._term_began_us = 0
@@ -189,6 +190,7 @@ class _MemberLog:
 
     def read(self, lines: list[EtcdLine]) -> list[Observation]:
         """Return what the lines say. They are in the order in which they were written."""
+        self._stops = [line for line in lines if SymptomKind.STOPS in line.symptoms]
         for index, line in enumerate(lines):
             if line.kind is LineKind.STARTS:
                 self._read_start(line, next_lines=lines[index + 1 : index + 3])
@@ -244,12 +246,9 @@ class _MemberLog:
         if self._starts_without_data:
             return True  # it has lost its whole disk
         # Only these lines are certainly from before the start. Other lines may be from the new process.
-        old_lines = (
-            observation
-            for observation in self._observations
-            if observation.reported or SymptomKind.STOPS in observation.symptoms
-        )
-        ran_until_us = max((observation.sort_time_us for observation in old_lines), default=0)
+        states_us = [observation.sort_time_us for observation in self._observations if observation.reported]
+        stops_us = [stop.time_us or 0 for stop in self._stops if _is_before(stop, start)]
+        ran_until_us = max(states_us + stops_us, default=0)
         if ran_until_us - self._term_began_us >= _SAVED_AFTER_US:
             return True
         # Otherwise, another member must have heard of such a term before the start.
@@ -418,6 +417,14 @@ class _MemberLog:
             writer=self._member,
             run=self._run,
         )
+
+
+def _is_before(stop: EtcdLine, start: EtcdLine) -> bool:
+    """Return whether a shutdown comes before a start, whose line may have whole seconds only."""
+    stop_us, start_us = stop.time_us or 0, start.time_us or 0
+    if stop_us - stop_us % _SAME_TIME_US == start_us:
+        return stop.source.file == start.source.file and stop.source.line < start.source.line
+    return stop_us < start_us
 
 
 def _leads(term: int) -> ReportedState:
