@@ -32,7 +32,8 @@ def sampled(*runs: str, usually: str = "") -> pytest.MarkDecorator:
 
 def with_names(text: str) -> str:
     """Replace addresses, old and new, and the names of logs with the names of their servers."""
-    return re.sub(r"192\.0\.2\.1?([123]):\d+|[Tt]he server in srv(\d)\.log", r"srv\1\2", text)
+    text = re.sub(r"(srv\d)\.log shows requests", r"\1 logged requests", text)
+    return re.sub(r"192\.0\.2\.1?([123]):\d+|(?:(?:a|the) server in |(?<=lines of ))srv(\d)\.log", r"srv\1\2", text)
 
 
 def summary(run: Replay) -> str:

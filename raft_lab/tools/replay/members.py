@@ -77,7 +77,7 @@ def _stated_names(lines: Sequence[Observation]) -> dict[str, str]:
     A name without an id may be another member's, if their lines were pasted together. So a name from the beginning of
     a start counts only if the next line with an id belongs to a start, too.
     """
-    names = {}
+    names: dict[str, str] = {}
     starting: dict[str, str] = {}
     for line in lines:
         clue = line.symptoms.get(SymptomKind.NAMED)

@@ -64,15 +64,16 @@ def _read_group(lines: Sequence[EtcdLine]) -> Iterator[list[Observation]]:
 
 def _follows_two_leaders_of_one_term(log: list[Observation]) -> bool:
     """Return whether a member restarts with its term, and then accepts another leader of that term than before."""
-    leader = start = None
+    leader: Observation | None = None
+    term_at_start = None
     for line in log:
         if line.reported.restarts:
-            start = line
+            term_at_start = line.reported.term
         elif any(message.name == _LEADS for message in (*line.sent, *line.received)):
-            is_same_term = leader and start and leader.reported.term == start.reported.term == line.reported.term
-            if leader and is_same_term and leader.run == line.run and leader.server != line.server:
+            is_rival = leader is not None and leader.run == line.run and leader.server != line.server
+            if leader and is_rival and leader.reported.term == term_at_start == line.reported.term:
                 return True
-            leader, start = line, None
+            leader, term_at_start = line, None
     return False
 
 
