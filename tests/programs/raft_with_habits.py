@@ -1,9 +1,12 @@
 """The Raft of `raft.py`, with habits of students' programs: `python raft_with_habits.py MISTAKE HABIT …`.
 
 Write "-" for no mistake. The habits are model-labelled as safe, and each comment gives the argument.
+You can also name habits of `raft_with_public_habits.py`, but you cannot mix them with those of this file.
 """
 
 import sys
+
+from raft_with_public_habits import PUBLIC_HABITS
 
 from raft import Raft, serve
 
@@ -144,5 +147,10 @@ class WithHabits(Raft):
             self.data, self.sessions = dict(new["data"]), dict(new["sessions"])
 
 
+def with_public_habits():
+    """Return a Raft with the public habits of the command line. An earlier one sees each message first."""
+    return type("WithPublicHabits", tuple(PUBLIC_HABITS[name] for name in sys.argv[2:]), {})()
+
+
 if __name__ == "__main__":
-    serve(WithHabits())
+    serve(WithHabits() if HABITS.isdisjoint(PUBLIC_HABITS) else with_public_habits())

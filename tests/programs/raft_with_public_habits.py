@@ -1,12 +1,10 @@
-"""The Raft of `raft.py`, with habits from public solutions: `python raft_with_public_habits.py MISTAKE HABIT …`.
+"""Habits from public solutions, which `raft_with_habits.py` can switch on.
 
-Write "-" for no mistake. Each class is one habit, in our own code. Its docstring says why the habit is safe, and names
-GitHub repositories that have it. Both are model-labelled, and say nothing about the rest of those repositories.
+Each class is one habit, in our own code. Its docstring says why the habit is safe, and names GitHub repositories that
+have it. Both are model-labelled, and say nothing about the rest of those repositories.
 """
 
-import sys
-
-from raft import Raft, serve
+from raft import Raft
 
 
 class NoVoteForItself(Raft):
@@ -246,7 +244,7 @@ class InstallsAppliedSnapshot(Raft):
             self.log, self.snapshot = self.log[new["index"] - base :], new
 
 
-HABITS = {
+PUBLIC_HABITS = {
     "no-vote-for-itself": NoVoteForItself,
     "starts-with-vote": StartsWithVote,
     "concedes": Concedes,
@@ -262,10 +260,3 @@ HABITS = {
     "compacts-later": CompactsLater,
     "installs-applied-snapshot": InstallsAppliedSnapshot,
 }
-
-
-class WithHabits(*(HABITS[name] for name in sys.argv[2:])):
-    """The habits of the command line. An earlier one sees each message first."""
-
-
-serve(WithHabits())

@@ -63,6 +63,44 @@ class LearnsCommitFromMatch(WithHabits):
             self.apply()
 
 
+class RestartClearsOwnVote(WithHabits):
+    """A server that restarts clears its vote for itself. If it had won, it can now help to elect a second leader."""
+
+    def on_init(self, src, m):
+        super().on_init(src, m)
+        if self.vote == self.id:
+            self.vote = None
+
+
+class RefusalOverwritesVote(WithHabits):
+    """A server notes even a candidate that it refuses. If the request arrives again, it grants a second vote."""
+
+    def on_request_vote(self, src, m):
+        super().on_request_vote(src, m)
+        if m["term"] == self.term and self.role == "follower":
+            self.vote = src
+
+
+class SendsLatestData(WithHabits):
+    """A leader sends its present data under the index of its older snapshot, so the follower applies entries twice."""
+
+    def send(self, dest, **body):
+        if body["type"] == "install_snapshot":
+            body["snapshot"] = {**self.snapshot, "data": self.data}
+        super().send(dest, **body)
+
+
+class CommitsPreviousTerm(WithHabits):
+    """A leader assumes that the term before its own has committed every entry of that term that a follower confirms."""
+
+    def on_append_entries_res(self, src, m):
+        super().on_append_entries_res(src, m)
+        index = self.match.get(src, 0)
+        if self.role == "leader" and index > self.commit and self.term_at(index) == self.term - 1:
+            self.commit = index
+            self.apply()
+
+
 MISTAKES = {
     "notes-old-leader": NotesOldLeader,
     "trusts-leftover-vote": TrustsLeftoverVote,
@@ -70,6 +108,10 @@ MISTAKES = {
     "clears-own-vote-too-early": ClearsOwnVoteTooEarly,
     "late-snapshot-drops-tail": LateSnapshotDropsTail,
     "learns-commit-from-match": LearnsCommitFromMatch,
+    "restart-clears-own-vote": RestartClearsOwnVote,
+    "refusal-overwrites-vote": RefusalOverwritesVote,
+    "sends-latest-data": SendsLatestData,
+    "commits-previous-term": CommitsPreviousTerm,
 }
 
 serve(MISTAKES[BUG]())

@@ -15,11 +15,18 @@ COMBINATIONS = {  # habits that fit together, with the level at which they alway
     "loser-clears-own-vote reply-has-earlier-term long-timeouts": 1,
     "no-no-op only-heartbeats applies-later commits-at-heartbeat resets-timer-often vote-has-own-term": 3,
     "commit-goes-back indexes-go-back truncates-at-refusal retries-at-once sends-whole-tail": 2,
+    "wins-later starts-with-vote concedes steps-down-in-own-term": 1,
+    "optimistic-match-index learns-commit-from-followers bare-heartbeats leader-recomputes-commit": 3,
+    "candidate-rests compacts-later commit-below-snapshot refusal-without-term installs-applied-snapshot": 5,
 }
 
 
-def with_habits(habits, mistake="-"):
-    return program(sys.executable, "-S", Path(__file__).with_name("raft_with_habits.py"), mistake, *habits.split())
+def with_habits(habits, mistake="-", file="raft_with_habits.py"):
+    return program(sys.executable, "-S", Path(__file__).with_name(file), mistake, *habits.split())
+
+
+def violation_in(scenario, server):
+    return play(SCENARIOS[scenario], server, shorten=False).counterexample.violation
 
 
 def combinations_and_levels():
@@ -33,6 +40,24 @@ def combinations_and_levels():
 def test_safe_habits_pass(habits, level, runs):
     done = attempt(with_habits(habits), LEVELS[level - 1], runs=runs)
     assert done.passed, str(done)
+
+
+@pytest.mark.parametrize(
+    ("habit", "scenario"),
+    [
+        ("learns-commit-from-followers", "A crash after a heartbeat"),
+        ("candidate-rests", "An old leader returns"),
+        ("compacts-later", "A snapshot is passed on"),
+        ("wins-later", "Figure 7"),
+    ],
+)
+def test_a_scenario_is_played_to_its_end(habit, scenario):
+    assert play(SCENARIOS[scenario], with_habits(habit), shorten=False).passed
+
+
+def test_the_verdict_names_the_rule_that_a_candidate_reports_its_own_vote():
+    violation = violation_in("A leader stays and is replaced", with_habits("no-vote-for-itself"))
+    assert 'requires a candidate to write its own name in "vote"' in violation.reason
 
 
 @pytest.mark.slow
@@ -60,11 +85,31 @@ def test_a_broken_rule_of_the_protocol_is_named(habit, scenario, rule, quoted_li
         ("loser-clears-own-vote", "heartbeat-clears-vote", "Three candidates in one term", "Votes Stay"),
         ("reply-has-earlier-term", "counts-old-votes", "Late and repeated votes", "Old Messages Change Nothing"),
         ("refusal-keeps-old-vote", "ignores-logs", "An outdated server campaigns", "Votes Go to Up-to-Date Logs"),
+        ("learns-commit-from-followers", "commits-old-terms", "Figure 8", "Commit Rule"),
+        ("compacts-later", "snapshot-has-own-term", "A snapshot below entries that are lost", "Snapshot Is the Prefix"),
     ],
 )
 def test_a_habit_does_not_hide_a_similar_mistake(habit, mistake, scenario, rule):
-    run = play(SCENARIOS[scenario], with_habits(habit, mistake), shorten=False).counterexample
-    assert run.violation.invariant == rule
+    assert violation_in(scenario, with_habits(habit, mistake)).invariant == rule
+
+
+@pytest.mark.parametrize(
+    ("habit", "mistake", "scenario", "rule"),
+    [
+        ("vote-is-leader", "notes-old-leader", "A leader stays and is replaced", "Votes Stay"),
+        ("refusal-keeps-old-vote", "trusts-leftover-vote", "A loser campaigns again", "Votes Go to Up-to-Date Logs"),
+        ("reply-has-earlier-term", "allows-for-earlier-term", "Late and repeated votes", "Old Messages Change Nothing"),
+        ("loser-clears-own-vote", "clears-own-vote-too-early", "A split vote", "Votes Stay"),
+        ("two-phase-snapshot", "late-snapshot-drops-tail", "A snapshot of what the follower has", "Committed Stays"),
+        ("", "learns-commit-from-match", "Figure 8", "Commit Rule"),
+        ("loser-clears-own-vote", "restart-clears-own-vote", "All servers restart", "Votes Stay"),
+        ("refusal-keeps-old-vote", "refusal-overwrites-vote", "A split vote", "Votes Stay"),
+        ("two-phase-snapshot", "sends-latest-data", "A snapshot that is sent later", "Linearizability"),
+        ("no-no-op", "commits-previous-term", "An old entry below a new one", "Commit Rule"),
+    ],
+)
+def test_an_unsafe_form_of_a_habit_fails(habit, mistake, scenario, rule):
+    assert violation_in(scenario, with_habits(habit, mistake, "raft_with_unsafe_habits.py")).invariant == rule
 
 
 def deliver(cluster, *links):

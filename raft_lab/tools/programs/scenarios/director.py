@@ -9,7 +9,7 @@ import itertools
 from collections.abc import Sequence
 
 from raft_lab.base.words import names
-from raft_lab.raft import Accepted
+from raft_lab.raft import Accepted, Candidate
 from raft_lab.sim import World, actions as act
 from raft_lab.sim.ghosts import ballot_of
 from raft_lab.tools.programs.scenarios.stage import Condition, NotReached, Stage
@@ -75,13 +75,18 @@ class Director(Stage):
         if self.state(candidate).is_leader:
             self.depose(candidate, by=self._with_latest_term(voters))
         for attempt in range(2 * CAMPAIGNS):
-            if attempt == CAMPAIGNS:
+            if attempt == CAMPAIGNS and not self._has_enough_votes(candidate):
                 self._forget_the_leader(voters)
             self.hold_back()
             self.time_out(candidate)
             if self.exchange(group, goal):
                 return True
         return False
+
+    def _has_enough_votes(self, candidate: str) -> bool:
+        """Return whether a candidate has got the votes of a majority. It may count them only with its next line."""
+        state = self.state(candidate)
+        return isinstance(state.role, Candidate) and state.configuration.has_quorum(state.role.votes)
 
     def _forget_the_leader(self, voters: Sequence[str]) -> None:
         """Let the voters' own timers run out. A program that protects its leader refuses to vote until then."""
