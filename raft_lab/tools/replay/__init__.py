@@ -14,8 +14,9 @@
 4. `rules/` makes a step from each line, and decides whether the step breaks a rule of Raft.
 5. `trouble/` finds the lines that show trouble, and has the hints for a user's own Raft.
 6. `account/` counts what was not read or explained, and decides the verdict.
+7. `report/` writes the leaders, calculations, quotations and general notes.
 
-`result.py` prints all of this.
+`result.py` joins these parts.
 """
 
 import lazy_loader

@@ -1,11 +1,10 @@
 """Recognize the members of a cluster, and find their names. Most lines of etcd's log contain only ids."""
 
 import re
-from collections import defaultdict
 from collections.abc import Sequence
 from itertools import pairwise
-from typing import NamedTuple
 
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.observation import Observation
 from raft_lab.tools.replay.readers.hashicorp_names import IN_LOG, NO_ADDRESS
 from raft_lab.tools.replay.symptoms import SymptomKind
@@ -36,35 +35,22 @@ def is_member(name: str) -> bool:
     return is_member_id(name) or is_hashicorp_server(name)
 
 
-class _Lifetime(NamedTuple):
-    """The times of the first and the last line that a member wrote."""
-
-    first_us: int
-    last_us: int
-
-
-_NO_LINES = _Lifetime(0, 0)
-
-
 def names_of(lines: Sequence[Observation]) -> dict[str, str]:
     """Return the names of etcd's members by their ids."""
     known = _names_by_address(lines) | _stated_names(lines)
     of_ids = {member: name for member, name in known.items() if is_member_id(member)}
-    return _unambiguous_names(of_ids, _lifetimes(lines))
+    return _unambiguous_names(of_ids, grouped(lines, lambda line: line.writer))
 
 
-def _unambiguous_names(names_by_id: dict[str, str], lifetimes: dict[str, _Lifetime]) -> dict[str, str]:
+def _unambiguous_names(names_by_id: dict[str, str], logs: dict[str, list[Observation]]) -> dict[str, str]:
     """Return the names by id. If ids share a name, mark the old ones, or leave out all if they run at the same time."""
-    oldest_first = sorted(names_by_id, key=lambda member: lifetimes.get(member, _NO_LINES))
-    ids_by_name: dict[str, list[str]] = defaultdict(list)
-    for member in oldest_first:
-        ids_by_name[names_by_id[member]].append(member)
-
+    oldest_first = sorted(names_by_id, key=lambda member: logs[member][0].sort_time_us if member in logs else 0)
     names: dict[str, str] = {}
-    for name, ids in ids_by_name.items():
+    for name, ids in grouped(oldest_first, lambda member: names_by_id[member]).items():
         # A member that joins again gets a new id. But ids that run at the same time are different members, which their
         # common name cannot tell apart.
-        if _run_one_after_another(ids, lifetimes):
+        successors = pairwise(logs[member] for member in ids if member in logs)
+        if all(old[-1].sort_time_us <= new[0].sort_time_us for old, new in successors):
             *old_ids, current_id = ids
             names.update(dict.fromkeys(old_ids, f"{name} (old id)"))
             names[current_id] = name
@@ -101,14 +87,3 @@ def _names_by_address(lines: Sequence[Observation]) -> dict[str, str]:
                 name, _, address = pair.partition("=")
                 name_at[address] = name
     return {id_at[address]: name for address, name in name_at.items() if address in id_at}
-
-
-def _lifetimes(lines: Sequence[Observation]) -> dict[str, _Lifetime]:
-    first_us = {line.writer: line.sort_time_us for line in reversed(lines)}  # backwards, so that the first time stays
-    last_us = {line.writer: line.sort_time_us for line in lines}
-    return {writer: _Lifetime(first_us[writer], last_us[writer]) for writer in first_us}
-
-
-def _run_one_after_another(ids: list[str], lifetimes: dict[str, _Lifetime]) -> bool:
-    with_lines = [lifetimes[member] for member in ids if member in lifetimes]
-    return all(earlier.last_us <= later.first_us for earlier, later in pairwise(with_lines))

@@ -34,6 +34,9 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
     and lines of JSON from your own Raft (see `lessons/manual/your-own-raft.md`). It accounts for all other lines, too:
     while a file is unread or a warning is unexplained, the report gives no all-clear.
 
+    The report says who led when. For etcd and the other products, it also quotes the lines that matter, and explains
+    their words in general. It does not conclude what caused an incident.
+
     The clocks of the servers may differ. Messages and elections that appear in several files show by how much. If the
     logs contain several tests, you get one that broke a rule, or else one that failed, or else the last of those with
     the worst verdict.
@@ -78,7 +81,9 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
     ignored = [line for line in lines if line.error and line.error not in report and id(line) not in trouble]
     ignored += [line for run in (result, *result.others) for line in run._ignored]
     ignored += [line for line in lines if line.stays_unexplained]
-    result._add_coverage(ledger.close(lines, ignored, unread))
+    coverage = ledger.close(lines, ignored, unread)
+    for run in result._all_runs():  # an unread line may belong to any of them
+        run.coverage = coverage
     result._add_quotations(ledger, lines)
     return result
 

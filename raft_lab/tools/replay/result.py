@@ -46,9 +46,9 @@ class Replay:
     Args:
         about: the lines of this run that describe a server, in order.
         seen: all lines of this run.
-        all_runs: the lines in which to look for incidents. They may include earlier runs.
+        all_runs: the lines in which to look for trouble. They may include earlier runs.
         cluster: a cluster whose steps were recorded.
-        incidents: what went wrong in it.
+        incidents: the lines that show trouble in it.
         heard_of: leaders that only other servers have mentioned: the source of a line, by term and leader.
 
     Attributes:
@@ -110,7 +110,6 @@ class Replay:
         self._assumptions: list[str] = []
         self._pauses: list[str] = []
         self._member_logs = MemberLogs([])
-        self._missing_logs: list[str] = []
         self._has_lost_lease = False
         self._lines: list[Observation] = []
         self._quotations = Quotations()
@@ -129,7 +128,6 @@ class Replay:
         self._group = about[0].group
         self._doubts = doubts
         self._member_logs = MemberLogs(seen)
-        self._missing_logs = self._member_logs.gaps({})
         self._assumptions = assumptions_in(seen)
         if self.violations:
             self._assumptions += assumptions_of_proof(self.violations[0].invariant, about)
@@ -138,19 +136,12 @@ class Replay:
 
     def _add_ledger(self, ledger: Ledger, all_lines: list[Observation]) -> None:
         """Add what only the whole input shows: whom it names, when each file ends, and whether a lease was lost."""
-        file_ends_us = {name: file.ends_us for name, file in ledger.files.items() if file.ends_us}
+        self._member_logs.file_ends_us = {name: file.ends_us for name, file in ledger.files.items() if file.ends_us}
         self._member_logs.all_lines = all_lines
         self._member_logs.mentions = ledger.mentions
-        self._missing_logs = self._member_logs.gaps(file_ends_us)
         for other in self._other_clusters:
             other._add_ledger(ledger, all_lines)
         self._has_lost_lease = ledger.has_lost_lease
-
-    def _add_coverage(self, coverage: Coverage) -> None:
-        """Give the account to all runs: an unread line may belong to any of them."""
-        self.coverage = coverage
-        for other in self.others:
-            other._add_coverage(coverage)
 
     def _add_quotations(self, ledger: Ledger, all_lines: list[Observation]) -> None:
         """Choose the quotations, once for all runs. The choice depends on the verdict, so this comes last."""
@@ -177,21 +168,17 @@ class Replay:
     def _add_earlier_runs(self, runs: list["Replay"], all_lines: list[Observation]) -> None:
         """Add the runs before the servers began again without their data. `all_lines` are those of all runs."""
         self.others += runs
-        for run in (self, *runs) if runs else ():
+        for run in (self, *runs):
             run._names = self._names
             run._member_logs.all_lines = all_lines
-            run._missing_logs = run._member_logs.gaps({})
-
-    def _rival_reigns(self) -> list[tuple[_Reign, _Reign]]:
-        """Return the pairs of different leaders in the same term."""
-        return [(first, second) for first, second in pairwise(self.reigns()) if first[0] == second[0] != 0]
 
     def _questions(self) -> list[str]:
         """Return the questions about rules. There is none about a rule that is certainly broken elsewhere."""
         broken = {problem.invariant for problem in self.violations}
         questions = [str(doubt) for doubt in self._doubts if doubt.invariant not in broken]
         if not broken and not questions:  # so one of any two rivals is known only from the lines of other servers
-            questions = [_about_rivals(first, second) for first, second in self._rival_reigns()]
+            neighbours = pairwise(self.reigns())
+            questions = [_about_rivals(first, second) for first, second in neighbours if first[0] == second[0] != 0]
         return questions
 
     def _add_other_cluster(self, other: "Replay") -> None:
@@ -210,7 +197,7 @@ class Replay:
     def _evidence(self, around: Verdict = Verdict.CLEAR) -> Evidence:
         """Collect what the verdict depends on. `around` is the verdict of a report that contains this one."""
         incidents = self._incidents
-        gaps = [*self.coverage._gaps(), *self._missing_logs, *incidents.gaps]
+        gaps = [*self.coverage._gaps(), *self._member_logs.gaps(), *incidents.gaps]
         if not gaps and not self.reigns() and not any(line.reported.leader for line in self._lines):
             gaps.append("no election of a leader was recognized")
         other_runs = [*self._other_tests, *((f"from {other._extent}", other.verdict) for other in self.others)]
@@ -267,7 +254,7 @@ class Replay:
         return most_up_to_date.configuration.voters
 
     def reigns(self) -> list[tuple[int, str, str]]:
-        """Return the term, the server and the log line for each time that a server became leader."""
+        """Return the term, the server and the log line for each leader that the logs show."""
         own_lines: Reigns = {}
         for step in self.cluster.tape.steps[1:]:
             assert isinstance(step.action, Record | Arrive)
@@ -285,7 +272,7 @@ class Replay:
         account = list(self.coverage._account())
         if self._has_lost_lease:
             account.append("`raft-lab lease FILE` explains the lost lease.")
-        if self._is_own_program or not self._lines:
+        if self._is_own_program:
             return layout.about_own_program(runs, [*self.coverage._about_unexplained(), *account])
         quoted = self._quotations
         extent = self.coverage._extent()
@@ -315,7 +302,7 @@ class Replay:
         timeline = [*about_leaders(self.reigns(), self._lines, citer), *calculations(self._lines, citer)]
         proof = self._proof()
         conclusion = [] if proof else [*evidence.conclusion(), *self._pauses, *self._notes()]
-        conclusion += evidence.about_gaps(self._missing_logs)
+        conclusion += evidence.about_gaps(self._member_logs.gaps())
         introduction = citer.restyled([heading, group, self.test])
         return layout.RunParts(introduction, citer.restyled(proof), timeline, citer.restyled(conclusion))
 

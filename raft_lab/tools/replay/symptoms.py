@@ -17,7 +17,6 @@ class SymptomKind(StrEnum):
     ERROR = auto()  # the program printed a panic or an exception
     CLIENT_FAILS = auto()  # a request timed out, or a part of Kubernetes lost its lease
     BACKWARDS = auto()  # it started with an older term than it had saved
-    FORCED = auto()  # it started with --force-new-cluster
     DISK_FULL = auto()  # its disk is full
     FULL = auto()  # the database has reached its size limit
     DISARMED = auto()  # the alarm about that was switched off
@@ -37,7 +36,6 @@ class SymptomKind(StrEnum):
     CLOSES = auto()  # it wrote a warning that is expected during its shutdown
     FATAL = auto()  # it stops with an error
     EXITED = auto()  # systemd, the kernel or k3s says that its process has failed
-    GAP = auto()  # its term went down, so lines are missing or out of order
 
     # Connections
     UNREACHED = auto()  # a message to it failed
@@ -51,7 +49,7 @@ class SymptomKind(StrEnum):
     TIMES_OUT = auto()  # it has waited in vain for a leader, or for votes
     TRIES = auto()  # it starts an election
     UNANSWERED = auto()  # it asks the member in the detail for a vote
-    HEARS = auto()  # it received an answer or a request from the member in the detail
+    HEARS = auto()  # it received a message about a vote. This only shows that the log is from etcd, and whose it is.
     LOST = auto()  # others refused to vote for it
     DISTURBS = auto()  # it was refused a vote, and ignores a leader because its own term is higher now
     BEHIND = auto()  # a member with a newer log refused to vote for it

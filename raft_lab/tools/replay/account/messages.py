@@ -150,4 +150,9 @@ def duration_in(words: str) -> tuple[float, str] | None:
     match = _DURATION.search(words)
     if match is None or _DURATION_PART.sub("", match[1]):
         return None
-    return sum(float(number) * _SECONDS[unit] for number, unit in _DURATION_PART.findall(match[1])), match[1]
+    return seconds_in(match[1]), match[1]
+
+
+def seconds_in(duration: str) -> float:
+    """Return the length of a duration that Go has written, such as `1m2.5s`."""
+    return sum(float(number) * _SECONDS[unit] for number, unit in _DURATION_PART.findall(duration))

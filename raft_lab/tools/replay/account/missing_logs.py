@@ -4,23 +4,23 @@ Each clause is about the input, and never about the cluster.
 """
 
 import re
-from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from raft_lab.base.words import names
 from raft_lab.tools.replay.account.mentions import Family, Mentions
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.members import is_anonymous, is_hashicorp_server, is_member
 from raft_lab.tools.replay.observation import LoggedRole, Observation, Source
 from raft_lab.tools.replay.rules.checkable import in_natural_order
 from raft_lab.tools.replay.sorting.settling import time_after
+from raft_lab.tools.replay.sorting.times import MINUTE_US
 from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
 
 _MAX_MEMBERS_NAMED = 5
 _USUAL_SIZE = 3
 _HEXADECIMAL = re.compile("[0-9a-f]+")  # other programs with etcd's library have ids as short as 1
-_MINUTE_US = 60_000_000
 _HEARS_OF_LEADER_US = 10_000_000  # a running member hears of a new leader much sooner
-_MAX_SILENCE_US = 30 * _MINUTE_US  # a healthy member may write nothing for a while
+_MAX_SILENCE_US = 30 * MINUTE_US  # a healthy member may write nothing for a while
 
 
 class MemberLogs:
@@ -32,6 +32,7 @@ class MemberLogs:
     Attributes:
         all_lines: the lines of all runs in the same logs.
         mentions: the members that any line of these logs names, even one that no reader understands.
+        file_ends_us: the time of the last line of each file, whether that line is about Raft or not.
         new_start: a line in which the servers begin again, although no test begins there.
         unfinished_test: the name of this run, if it is a test whose result is missing.
     """
@@ -39,25 +40,20 @@ class MemberLogs:
     def __init__(self, lines: Sequence[Observation]) -> None:
         self.all_lines = lines
         self.mentions = Mentions()
+        self.file_ends_us: dict[str, int] = {}
         self.new_start: Source | None = None
         self.unfinished_test = ""
         self._lines = lines
-        self._own_lines: dict[str, list[Observation]] = defaultdict(list)
-        for line in lines:
-            self._own_lines[line.writer or line.server].append(line)
+        self._own_lines = grouped(lines, lambda line: line.writer or line.server)
         self._servers = {line.server for line in lines if line.reported}
         self._families = set(filter(None, map(_family_of, lines)))
         self._removed = _removed(lines)
         with_logs = (self._servers - self._removed) & self._own_lines.keys()
         self._running = [member for member in in_natural_order(with_logs) if not _has_stopped(self._own_lines[member])]
 
-    def gaps(self, file_ends_us: Mapping[str, int]) -> list[str]:
-        """Return a clause for each way in which the lines cover only a part of the cluster.
-
-        Args:
-            file_ends_us: the time of the last line of each file, whether that line is about Raft or not.
-        """
-        early_ends = dict(self._before_last_election()) | dict(self._before_other_files(file_ends_us))
+    def gaps(self) -> list[str]:
+        """Return a clause for each way in which the lines cover only a part of the cluster."""
+        early_ends = dict(self._before_last_election()) | dict(self._before_other_files())
         if len(early_ends) > _MAX_MEMBERS_NAMED:
             early_ends = {"": f"the logs of {len(early_ends)} members end early"}
         unfinished = [f"{self.unfinished_test} has no result"] if self.unfinished_test else []
@@ -149,13 +145,15 @@ class MemberLogs:
         in_file = (line for line in self._lines if line.clock == last.clock)
         return any(line.reported.is_from_own_program and line.server != last.server for line in in_file)
 
-    def _before_other_files(self, file_ends_us: Mapping[str, int]) -> Iterator[tuple[str, str]]:
+    def _before_other_files(self) -> Iterator[tuple[str, str]]:
         """Yield each member whose files end long before those of another member, and a clause about it."""
         ends_us = {}
         for member in self._servers & self._own_lines.keys():
             last_lines = {line.source.file: line.source for line in self._own_lines[member] if line.source.time}
-            if last_lines and last_lines.keys() <= file_ends_us.keys():
-                ends_us[member] = max(time_after(source, file_ends_us[file]) for file, source in last_lines.items())
+            if last_lines and last_lines.keys() <= self.file_ends_us.keys():
+                ends_us[member] = max(
+                    time_after(source, self.file_ends_us[file]) for file, source in last_lines.items()
+                )
         for member in self._running:
             early_us = max(ends_us.values()) - ends_us[member] if member in ends_us else 0
             if early_us > _MAX_SILENCE_US:
@@ -237,5 +235,5 @@ def _listed(members: Collection[str]) -> str:
 
 
 def _in_words(span_us: int) -> str:
-    minutes = span_us // _MINUTE_US
+    minutes = span_us // MINUTE_US
     return f"{minutes} minutes" if minutes < 120 else f"{minutes // 60:,} hours"

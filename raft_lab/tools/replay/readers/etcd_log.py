@@ -5,6 +5,7 @@ from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.members import is_member_id
 from raft_lab.tools.replay.observation import (
     NOTHING,
@@ -84,12 +85,7 @@ def _logs_by_member(lines: Sequence[EtcdLine]) -> dict[str, list[EtcdLine]]:
         if line.member:
             writers[line.stream].add(line.member)
     only_writer = {stream: members.pop() for stream, members in writers.items() if len(members) == 1}
-
-    logs: dict[str, list[EtcdLine]] = defaultdict(list)
-    for line in lines:
-        writer = line.member or only_writer.get(line.stream, line.stream)
-        logs[writer].append(line)
-    return logs
+    return grouped(lines, lambda line: line.member or only_writer.get(line.stream, line.stream))
 
 
 def _in_written_order(log: list[EtcdLine], writer: str) -> list[EtcdLine]:
@@ -198,9 +194,7 @@ class _MemberLog:
             elif observation := self._read_line(line):
                 if line.term is not None and line.term < self._term:
                     # The lines about a restart are missing, or the clock was set back. So this line proves nothing.
-                    observation = replace(
-                        observation, server=self._member, reported=NOTHING, symptoms={SymptomKind.GAP: Clue()}
-                    )
+                    observation = replace(observation, server=self._member, reported=NOTHING, symptoms={})
                 self._observations.append(observation)
             if line.term is not None and line.term > self._term:
                 self._enter_term(line.term, line)

@@ -5,7 +5,6 @@ That etcd logs the real member's id, but its elections and its removals of membe
 """
 
 from collections.abc import Sequence
-from dataclasses import replace
 
 from raft_lab.tools.replay.readers.etcd_lines import EtcdLine, LineKind, is_on_copy_of_data
 from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
@@ -21,7 +20,8 @@ def without_temporary_etcd(lines: Sequence[EtcdLine]) -> list[EtcdLine]:
         if line.kind is LineKind.CLOSED:
             starts.pop(line.stream, None)
         elif SymptomKind.BEGINS in line.symptoms and is_on_copy_of_data(line):
-            starts[line.stream] = [_without_forcing(line)]
+            line.symptoms.pop(SymptomKind.FAULT, None)  # --force-new-cluster does no harm to a copy
+            starts[line.stream] = [line]
         elif SymptomKind.BEGINS in line.symptoms:
             starts.pop(line.stream, None)
             kept.append(line)
@@ -33,12 +33,6 @@ def without_temporary_etcd(lines: Sequence[EtcdLine]) -> list[EtcdLine]:
             kept += [*starts[line.stream], line]
             starts[line.stream].clear()
     return kept
-
-
-def _without_forcing(start: EtcdLine) -> EtcdLine:
-    return replace(
-        start, symptoms={kind: clue for kind, clue in start.symptoms.items() if kind is not SymptomKind.FORCED}
-    )
 
 
 def _is_from_other_member(line: EtcdLine, starts: list[EtcdLine]) -> bool:

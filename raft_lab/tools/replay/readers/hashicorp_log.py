@@ -157,8 +157,8 @@ class _HashicorpLog:
                 return None
             case Event.LEADS:
                 return self._read_leader(line)
-            case Event.ADDS_PEER if self._may_have_won(line):
-                return self._read_leader_without_victory(line)
+            case Event.ADDS_PEER if self._may_have_won(line):  # only a leader adds peers
+                return self._leads(line, term=None)
             case Event.KEEPS_LEADER | Event.HEARS_OF_LEADER:
                 return replace(self.observe(line), stays_unexplained=True)
         symptoms = self._symptoms_in(line)
@@ -234,28 +234,25 @@ class _HashicorpLog:
     def _read_leader(self, line: HashicorpLine) -> Observation:
         """Return that a server leads: in which term, if the recent lines agree on one, and otherwise without a term."""
         server = self._names.of_writer(line)
-        self._leaders.add(server)
         earlier_lines = (self._campaigns.get(server), self._last_with_votes)
         terms = {earlier.term for earlier in earlier_lines if earlier and _is_same_election(earlier, line)}
         self._last_with_votes = None
         term = terms.pop() if len(terms) == 1 else None
-        if term:
-            observation = self.observe(line, ReportedState(term=term, role=LoggedRole.LEADER))
-        else:
-            observation = self.observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue()})
+        observation = self._leads(line, term)
         observation.symptoms[SymptomKind.FOLLOWED] = Clue(server)
         observation.sent = (MessageId("leads", server, term=term or 0, run=self._run),)
         return observation
 
+    def _leads(self, line: HashicorpLine, term: int | None) -> Observation:
+        server = self._names.of_writer(line)
+        self._leaders.add(server)
+        if term:
+            return self.observe(line, ReportedState(term=term, role=LoggedRole.LEADER))
+        return self.observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue()})
+
     def _may_have_won(self, line: HashicorpLine) -> bool:
         """Return whether a victory of a line's writer may be missing. Lines after a follower's may be another log."""
         return self._names.has_one_writer(line.stream) and not self._leaders and not self._is_follower
-
-    def _read_leader_without_victory(self, line: HashicorpLine) -> Observation:
-        """Return that a server leads, because only a leader adds peers. The line about its victory is missing."""
-        server = self._names.of_writer(line)
-        self._leaders.add(server)
-        return self.observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue()})
 
     # --- Symptoms ---
 

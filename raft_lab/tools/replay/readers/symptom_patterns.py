@@ -39,6 +39,9 @@ _WORDINGS = {
         r"found different hash values from remote peer",
         r"same compact revision then hashes must match",
         # Membership
+        r'"force-new-cluster":true',
+        r"force new cluster",
+        r"forcing restart (?:of )?member",
         r"cluster ID mismatch",
         r"learner is not ready",
         r"can only promote a learner member which is in sync",
@@ -68,7 +71,6 @@ _WORDINGS = {
         r"etcdserver: no space\b(?! left)",
         r"database space exceeded",
     ],
-    SymptomKind.FORCED: [r'"force-new-cluster":true', r"force new cluster", r"forcing restart (?:of )?member"],
     SymptomKind.DISK_FULL: [rf"{_FATAL}.*no space left on device", r"member/(?:wal|snap)\S*: no space left on device"],
     SymptomKind.FATAL: [
         r"member MEMBER has already been bootstrapped",
@@ -167,8 +169,8 @@ _WORDINGS = {
     SymptomKind.GONE: [r"removed member MEMBER from", r'removed member.*"removed-remote-peer-id":"MEMBER'],
     SymptomKind.DISARMED: [r"alarm disarmed.*NOSPACE"],
     SymptomKind.HEARS: [
-        r"received MsgPreVoteResp (?:rejection )?from (?P<detail>[0-9a-f]{6,16})",
-        r"ignored Msg(?:Pre)?Vote from (?P<detail>[0-9a-f]{6,16})",
+        r"received MsgPreVoteResp (?:rejection )?from [0-9a-f]{6}",
+        r"ignored Msg(?:Pre)?Vote from [0-9a-f]{6}",
     ],
 }
 _GROUP = re.compile(r"(?<!\\)\((?:\\.|\[.*?\]|[^()\\\[])*\)")

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Sequence
 from raft_lab.base.words import names
 from raft_lab.sim.recording import COMMIT_RULE, MAJORITY, Recorded, recorded
 from raft_lab.tools.replay.observation import Observation
+from raft_lab.tools.replay.sorting.times import SECOND_US
 
-_SECOND_US = 1_000_000
 _NUMBERED_SERVER = re.compile(r"S\d{1,9}")
 
 
@@ -78,7 +78,7 @@ def _gaps_in_numbering(servers: Sequence[str]) -> list[str]:
 def times_show_order(lines: Sequence[Observation]) -> bool:
     """Return whether the times show the order of lines in different files. Whole seconds, or no times, do not."""
     clocks = {line.clock for line in lines}
-    return len(clocks) < 2 or any(line.sort_time_us % _SECOND_US for line in lines)
+    return len(clocks) < 2 or any(line.sort_time_us % SECOND_US for line in lines)
 
 
 def in_natural_order(servers: Iterable[str]) -> list[str]:

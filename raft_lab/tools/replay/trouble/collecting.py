@@ -1,9 +1,9 @@
 """List the symptoms in the lines of a run, each with the member that it is about."""
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from raft_lab.tools.replay.account.messages import seconds_in
 from raft_lab.tools.replay.members import is_member
 from raft_lab.tools.replay.observation import Clue, LoggedRole, Observation
 from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, START_SYMPTOMS, VOTE_REQUEST, SymptomKind
@@ -12,8 +12,6 @@ MAX_CLUSTER_SHUTDOWN_S = 60  # from the first member's shutdown to the last one'
 _MAX_SHUTDOWN_US = 30_000_000  # of one member
 _MAX_USUAL_DELAY_S = {SymptomKind.SLOW: 1, SymptomKind.LATE: 0.2}
 _SHORTEST_PAUSE_S = 2
-_DURATION_PART = re.compile(r"(\d+(?:\.\d+)?)(ms|µs|ns|s|m|h)")
-_SECONDS_PER_UNIT = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "µs": 1e-6, "ns": 1e-9}
 
 
 class Symptom(NamedTuple):
@@ -77,7 +75,7 @@ def _graded(kind: SymptomKind, clue: Clue) -> SymptomKind:
     """Return a more serious kind for a delay that is longer than those of a healthy cluster."""
     if kind not in _MAX_USUAL_DELAY_S:
         return kind
-    seconds = sum(float(number) * _SECONDS_PER_UNIT[unit] for number, unit in _DURATION_PART.findall(clue.detail))
+    seconds = seconds_in(clue.detail)
     if kind is SymptomKind.LATE and seconds > _SHORTEST_PAUSE_S:
         return SymptomKind.PAUSED
     return kind if 0 < seconds < _MAX_USUAL_DELAY_S[kind] else SymptomKind.FAULT

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 from operator import attrgetter
 
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.members import is_hashicorp_server, is_member, names_of
 from raft_lab.tools.replay.observation import Observation
 from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
@@ -140,10 +141,8 @@ def _subject(symptom: Symptom, scope: Scope) -> str:
 
 def _unusual(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:
     """Yield the symptoms of trouble that a member shows more often than a healthy one does."""
-    groups: dict[tuple[SymptomKind, str], list[Symptom]] = defaultdict(list)
-    for symptom in symptoms:
-        if symptom.kind in TROUBLE:
-            groups[symptom.kind, symptom.member].append(symptom)
+    trouble = (symptom for symptom in symptoms if symptom.kind in TROUBLE)
+    groups = grouped(trouble, lambda symptom: (symptom.kind, symptom.member))
     for (kind, _), group in groups.items():
         count = len(group)
         if kind in (SymptomKind.LATE, SymptomKind.PAUSED):

@@ -14,45 +14,36 @@ _MANY_ELECTIONS = 10  # of one server, to which no other server reacts
 
 def lost_majority(lines: Sequence[Observation]) -> Iterator[str]:
     """Yield a hint if most servers have stopped, or may have. The lines are in the order of their times."""
-    own_lines = [line for line in lines if line.server and line.reported.is_from_own_program and not line.is_hearsay]
-    if hint := _about_stopped_servers(own_lines) or _about_silent_servers(own_lines):
+    own_lines = [line for line in lines if line.reported.is_from_own_program]
+    members = next((line.reported.members for line in reversed(own_lines) if line.reported.members), frozenset[str]())
+    named = {line.server for line in own_lines}
+    size = len(members) or max(len(named), *(line.reported.cluster_size or 0 for line in own_lines), 3)
+    of_members = [line for line in own_lines if line.server in (members or named)]
+    if hint := _about_stopped_servers(of_members, size) or _about_silent_servers(own_lines, size):
         yield f"! {hint}"
 
 
-def _cluster_size(lines: Sequence[Observation]) -> int:
-    members = next((line.reported.members for line in reversed(lines) if line.reported.members), None)
-    if members:
-        return len(members)
-    named = {line.server for line in lines}
-    return max(len(named), *(line.reported.cluster_size or 0 for line in lines), 3)
-
-
-def _about_stopped_servers(lines: Sequence[Observation]) -> str:
+def _about_stopped_servers(lines: Sequence[Observation], size: int) -> str:
     """Say that at least half of the logs end with a stop. It is no problem if all do, as at the end of a test."""
-    last_lines = {line.server: line for line in lines}
     stops: dict[str, Observation] = {}  # in the order in which the servers stopped
     for line in lines:
         if line.reported.is_down:
             stops.setdefault(line.server, line)
         else:
             stops.pop(line.server, None)
-    if members := next((line.reported.members for line in reversed(lines) if line.reported.members), None):
-        last_lines = {server: line for server, line in last_lines.items() if server in members}
-        stops = {server: line for server, line in stops.items() if server in members}
-    size = _cluster_size(lines)
     can_be_spared = (size - 1) // 2
-    if len(stops) <= can_be_spared or len(stops) == len(last_lines):
+    if len(stops) <= can_be_spared or all(line.server in stops for line in lines):
         return ""
     last = list(stops.values())[-1].source
     return f"The logs of {names(sorted(stops))} end with a crash or a stop (last: {last}). Does a majority still run?"
 
 
-def _about_silent_servers(lines: Sequence[Observation]) -> str:
+def _about_silent_servers(lines: Sequence[Observation], size: int) -> str:
     """Say that a minority asks for votes until the logs end, while the other servers write nothing."""
     last_lines = {line.server: line for line in lines}
     candidates = sorted(server for server, line in last_lines.items() if _asks_for_votes(line))
     silent = sorted(last_lines.keys() - candidates)
-    if not candidates or not silent or len(candidates) > _cluster_size(lines) / 2:
+    if not candidates or not silent or len(candidates) > size / 2:
         return ""
     last_of_others = max(index for index, line in enumerate(lines) if line.server not in candidates)
     requests = [line for line in lines[last_of_others + 1 :] if _asks_for_votes(line)]
@@ -68,5 +59,4 @@ def _about_silent_servers(lines: Sequence[Observation]) -> str:
 
 
 def _asks_for_votes(line: Observation) -> bool:
-    reported = line.reported
-    return not reported.is_down and (reported.role is LoggedRole.CANDIDATE or reported.asks_for_votes)
+    return line.reported.role is LoggedRole.CANDIDATE and not line.reported.is_down

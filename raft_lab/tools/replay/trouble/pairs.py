@@ -76,7 +76,6 @@ TROUBLE: dict[Kind, tuple[Partner, ...]] = {
     Kind.FATAL: (),
     Kind.EXITED: (),
     Kind.ERROR: (),
-    Kind.FORCED: (),
     Kind.DISK_FULL: (),
     Kind.REMOVED: (),
     Kind.CLIENT_FAILS: (),
