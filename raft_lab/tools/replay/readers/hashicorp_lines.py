@@ -40,7 +40,6 @@ class Event(Enum):
     JOINS = auto()
     HEARS_OF_LEADER = auto()  # Consul's gossip protocol has brought the name of a new leader
     STOPS = auto()
-    PANICS = auto()
     INITIALIZES = auto()  # Vault sets up its storage, for which it has just run a temporary Raft
 
     # Warnings that are harmless in some situations. `hashicorp_warnings.py` knows in which.
@@ -103,7 +102,7 @@ _PROGRAM_WORDINGS = {
     ),
     Event.CORRECTS_GOSSIP: "Refuting an? (?:alive|suspect) message|Failed to re-join any previously known node",
 }
-PROGRAM_EVENTS = frozenset((*_PROGRAM_WORDINGS, Event.PANICS))
+PROGRAM_EVENTS = frozenset(_PROGRAM_WORDINGS)
 """Agents that are no servers write these lines, too."""
 
 _PATTERNS = {event: re.compile(wording) for event, wording in (_LIBRARY_WORDINGS | _PROGRAM_WORDINGS).items()}

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, groupby, pairwise
 
-from raft_lab.tools.replay.observation import NOTHING, Clue, LoggedRole, LogLine, MessageId, Observation, ReportedState
+from raft_lab.tools.replay.observation import NOTHING, Clue, LoggedRole, MessageId, Observation, ReportedState
 from raft_lab.tools.replay.readers.hashicorp_aliases import use_host_names
 from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, Event, HashicorpLine, parse
 from raft_lab.tools.replay.readers.hashicorp_names import Names, Streams
@@ -14,33 +14,15 @@ from raft_lab.tools.replay.sorting.joined_files import by_stream, oldest_first, 
 from raft_lab.tools.replay.sorting.order import by_clock
 from raft_lab.tools.replay.symptoms import SymptomKind
 
-__all__ = ["HARMLESS", "claim_panics", "parse", "read_logs"]
+__all__ = ["HARMLESS", "parse", "read_logs"]
 
 _ELECTION_TIMEOUT_US = 1_000_000  # the minimum in Consul, Nomad and Vault
 _MAX_LEAVE_US = 3_000_000
-_PANIC = re.compile("(?:panic|fatal error): .{1,200}")
 _TEMPORARY_ADDRESS = re.compile(r'storage\.raft: entering \w+ state: \w+="Node at [^\s:]+ \[')  # it has no port
 _ABOUT_PRE_VOTES = (Event.ABOUT_PRE_VOTE, Event.WINS_PRE_VOTE)
 _BEFORE_VICTORY = (Event.STARTS, Event.TIMES_OUT, Event.CAMPAIGNS, Event.WINS_PRE_VOTE, Event.WINS)
 
 _Symptoms = dict[SymptomKind, Clue]
-
-
-def claim_panics(own_lines: Sequence[LogLine], other_lines: Sequence[LogLine]) -> tuple[list[LogLine], list[LogLine]]:
-    """Return both lists, with the panics of our servers moved to the first. A panic looks the same in every program."""
-    streams = {
-        line.stream for line in own_lines if isinstance(line, HashicorpLine) and line.event not in PROGRAM_EVENTS
-    }
-    own, others = list(own_lines), []
-    for line in other_lines:
-        if line.stream in streams and _PANIC.match(line.text):
-            own.append(HashicorpLine(line.text, {}, line.source, line.time_us, line.stream, Event.PANICS))
-        else:
-            others.append(line)
-    if len(own) > len(own_lines):  # a panic has no time, so only its place shows when it happened
-        files = list(dict.fromkeys(line.source.file for line in own))
-        own.sort(key=lambda line: (files.index(line.source.file), line.source.line))
-    return own, others
 
 
 def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Observation]]:
@@ -268,8 +250,6 @@ class _HashicorpLog:
                 return {SymptomKind.STOPS: Clue()}
             case Event.TIMES_OUT | Event.TRIES_AGAIN:
                 return self._symptoms_of_timeout(line)
-            case Event.PANICS:
-                return {SymptomKind.ERROR: Clue(detail=_PANIC.findall(line.text)[0].strip())}
             case Event.STEPS_DOWN:
                 return {SymptomKind.CUT_OFF: Clue()}
             case Event.MAY_NOT_VOTE:

@@ -77,9 +77,6 @@ def read_logs(files: Iterable[Log], ledger: Ledger | None = None) -> list[list[O
     # The report about a user's own program quotes each crash without saying whose it is.
     if not any(line.reported or line.test_marker for line in chain(*by_file.values())):
         by_reader[etcd_log] = crashes.without_foreign(by_reader[etcd_log])
-    by_reader[hashicorp_log], by_reader[etcd_log] = hashicorp_log.claim_panics(
-        by_reader[hashicorp_log], by_reader[etcd_log]
-    )
     settle_times(chain(*by_file.values(), *by_reader.values()))
 
     logs = own_logs(by_file.values())
