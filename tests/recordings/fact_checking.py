@@ -160,17 +160,13 @@ class _Checker:
         error_s = abs((found.time - lost.time).total_seconds() - float(seconds))
         assert error_s <= (0.5 if about else 0.051), "wrong duration"
 
-    def requests(self, name: str, voters: str | None, first_time: str | None, last_time: str | None) -> None:
+    def attempts(self, name: str, first_time: str | None, last_time: str | None) -> None:
         first, last = self._cited
         self._check_writer(name, self._cited)
         _check_time(first_time, first)
         _check_time(last_time or first_time, last)
         for line in self._cited:
-            assert re.search("candidate|Vote request to|requestVote|starting election", line.message), "no request"
-        start, end = sorted(map(self._whole.lines.index, self._cited))
-        between = [line for line in self._whole.lines[start : end + 1] if line.member == first.member]
-        asked = " ".join(line.message.partition("Vote request to")[2] for line in between)
-        assert self._whole.members_in(voters or "") <= self._whole.members_in(asked), "wrong voter"
+            assert re.search("candidate|requestVote|starting election", line.message), "no attempt"
 
     def rise(self, name: str, low: str, high: str) -> None:
         self._check_writer(name, self._cited)
@@ -216,7 +212,7 @@ class _Checker:
 
     def no_leader(self, count: str) -> None:
         requests = [line for line in self._excerpt.lines if re.search("(?i)candidate|election", line.message)]
-        assert self._cited[0] in requests, "no request"
+        assert self._cited[0] in requests, "no attempt"
         assert int(count) <= len(requests), "too many lines"
 
     def trouble(self) -> None:
@@ -237,8 +233,8 @@ _FORMS: dict[str, Callable[..., None] | None] = {
     r"and (about )?([\d.]+) s later that it had one \(.*?\)": _Checker.wait,
     r"(\S+\.log) shows the loss of a leader at (<time>), "
     r"and (about )?([\d.]+) s later a leader \(.*?\)": _Checker.wait,
-    r"(<name>) (?:logged|shows) requests for votes(?: to (<names>))?"
-    r"(?: (?:from|at) (<time>))?(?: to (<time>))? \(.*?\)": _Checker.requests,
+    r"(<name>) (?:logged|shows) attempts to get elected"
+    r"(?: (?:from|at) (<time>))?(?: to (<time>))? \(.*?\)": _Checker.attempts,
     r"The term in the lines of (<name>) rose from (\d+) to (\d+) \(.*?\)": _Checker.rise,
     r"([\da-f.:]{10,}) is (<name>)\.": _Checker.same_member,
     r"The last line that was read from (<name>) is <place>": _Checker.last_line,

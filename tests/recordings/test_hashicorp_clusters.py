@@ -32,7 +32,7 @@ def sampled(*runs: str, usually: str = "") -> pytest.MarkDecorator:
 
 def with_names(text: str) -> str:
     """Replace addresses, old and new, and the names of logs with the names of their servers."""
-    text = re.sub(r"(srv\d)\.log shows requests", r"\1 logged requests", text)
+    text = re.sub(r"(srv\d)\.log shows attempts", r"\1 logged attempts", text)
     return re.sub(r"192\.0\.2\.1?([123]):\d+|(?:(?:a|the) server in |(?<=lines of ))srv(\d)\.log", r"srv\1\2", text)
 
 
@@ -65,8 +65,8 @@ def test_the_report_agrees_with_the_servers(sample: Sample, tmp_path: Path):
 
 
 @sampled(*WITHOUT_MAJORITY, "majority-regained")
-def test_without_a_majority_the_report_begins_with_the_requests_for_votes(sample: Sample, tmp_path: Path):
-    candidates = re.findall(r"(srv\d) logged requests for votes from", summary(replay(sample.write(tmp_path))))
+def test_without_a_majority_the_report_begins_with_the_candidacies(sample: Sample, tmp_path: Path):
+    candidates = re.findall(r"(srv\d) logged attempts to get elected from", summary(replay(sample.write(tmp_path))))
     assert set(candidates) - set(sample.down_at_end)
 
 
@@ -91,7 +91,7 @@ def test_more_logs_never_give_a_worse_answer(sample: Sample, tmp_path: Path):
         assert leaders(run).items() <= sample.leaders.items()
         assert run.verdict != "clear" or len(some) == len(files)
         if not some.isdisjoint(running) and sample.name.startswith(WITHOUT_MAJORITY):
-            assert "logged requests for votes" in summary(run)
+            assert "logged attempts to get elected" in summary(run)
         if sample.name.startswith(("healthy", "shutdown")):
             assert run.verdict != "trouble"
         if any(path.stem == sample.leader_at_end for path in some):
@@ -113,9 +113,9 @@ def only(pattern: str) -> Callable[[list[str]], Iterable[str]]:
     return lambda lines: (line for line in lines if re.search(pattern, line))
 
 
-def test_logs_that_never_name_their_writers_still_show_their_requests_for_votes(tmp_path: Path):
+def test_logs_that_never_name_their_writers_still_show_their_candidacies(tmp_path: Path):
     run = replay_changed(SAMPLES["majority-lost.nomad-json"], tmp_path, only("entering|timeout|failed to make|won"))
-    assert "srv3.log shows requests for votes" in words(run)
+    assert "srv3.log shows attempts to get elected" in words(run)
     assert run.verdict == "trouble"
 
 
@@ -133,7 +133,7 @@ def without_times(lines: list[str]) -> list[str]:
 
 def test_without_times_nothing_is_said_about_durations(tmp_path: Path):
     run = replay_changed(SAMPLES["majority-lost.vault-text"], tmp_path, without_times)
-    assert "logged requests for votes (" in summary(run)
+    assert "logged attempts to get elected (" in summary(run)
     assert "later" not in summary(run)
 
 

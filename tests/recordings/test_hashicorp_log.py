@@ -120,7 +120,7 @@ def test_a_server_that_never_wins(tmp_path):
     much_later = election("50:00", A, 99)[0]
     run = replayed(tmp_path, *lines, much_later)
     assert run.verdict == "trouble"
-    assert f"{A} logged requests for votes from 10:00:10 to 10:50:00 (lines 1 to 6)." in words(run)
+    assert f"{A} logged attempts to get elected from 10:00:10 to 10:50:00 (lines 1 to 6)." in words(run)
 
 
 REFUSED = f"dial tcp {B}: connect: connection refused"

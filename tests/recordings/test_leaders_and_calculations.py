@@ -143,27 +143,28 @@ def pre_votes(*clocks: str) -> list[str]:
     return [etcd(clock, message) for clock in clocks for message in (f"{A} became pre-candidate at term 7", *requests)]
 
 
-def test_requests_for_votes_name_their_receivers(tmp_path):
+def test_pre_votes_are_not_called_votes(tmp_path):
     said = report(tmp_path, *pre_votes("00:01.100", "00:03.100"))
-    assert f"{A} logged requests for votes to {B} and {C} from 10:00:01 to 10:00:03 (lines 1 to 6)." in said
+    assert f"{A} logged attempts to get elected from 10:00:01 to 10:00:03 (lines 1 to 4)." in said
+    assert f"sent MsgPreVote request to {B} at term 7 (4 such lines, about {B} and {C};" in said
 
 
-def test_an_ordinary_election_is_no_part_of_later_requests(tmp_path):
+def test_an_ordinary_election_is_no_part_of_later_attempts(tmp_path):
     said = report(
         tmp_path,
         *pre_votes("00:01.100"),
         etcd("00:02.100", f"raft.node: {A} elected leader {C} at term 7"),
-        *pre_votes("09:00.100"),
+        *pre_votes("09:00.100", "09:00.900"),
     )
-    assert said.count("logged requests") == 1
-    assert "at 10:09:00 (lines 5 to 7)." in said
+    assert said.count("logged attempts") == 1
+    assert "at 10:09:00 (lines 5 to 8)." in said
 
 
 @pytest.mark.parametrize(("minute", "is_told"), [("00", False), ("30", True)])
-def test_requests_during_a_shutdown_are_left_out(minute, is_told, tmp_path):
+def test_attempts_during_a_shutdown_are_left_out(minute, is_told, tmp_path):
     stops = etcd("00:00.100", "received signal; shutting down")
     said = report(tmp_path, stops, *pre_votes(f"{minute}:01.100", f"{minute}:03.100", f"{minute}:05.100"))
-    assert ("logged requests" in said) == is_told
+    assert ("logged attempts" in said) == is_told
 
 
 def test_terms_show_more_than_a_count_of_lines(tmp_path):

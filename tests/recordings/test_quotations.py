@@ -168,6 +168,13 @@ def test_coloured_prefixes_name_the_writers(report):
     )
 
 
+def test_a_pod_and_its_container_name_the_writer(report):
+    fields = {"@level": "error", "@message": "failed to heartbeat to", "@module": "raft", "peer": "kv-1:8201"}
+    text = report(f"kv-0 vault {json.dumps(fields)}")
+    assert text.startswith("kv-0 vault\n! line 1")
+    assert "a.log kv-0" not in unwrapped(text)
+
+
 def test_pasted_logs_have_only_the_writers_that_their_lines_state(report):
     text = report(LEADS, zap(1, "warn", "odd", local_member_id=B), zap(2, "warn", "strange"))
     assert f"\n{B}\n! line 2, 09:00:01  odd\n" in text
@@ -196,8 +203,8 @@ def test_a_rare_warning_survives_a_flood_of_errors(report):
     assert len(text.splitlines()) < 70
 
 
-@pytest.mark.parametrize("words", [f"removed member {B}", "no known peers, aborting election", "got signal 15"])
-def test_a_change_without_a_warning_survives_a_flood_of_errors(report, words):
+@pytest.mark.parametrize("words", [f"removed member {B}", "aborting election", "cannot join: no such host"])
+def test_a_clue_without_a_warning_survives_a_flood_of_errors(report, words):
     errors = [zap(2, "error", "".join(name)) for name in product("stuvwxyz", repeat=2)]
     assert words in report(LEADS, *errors, zap(3, "info", words))
 

@@ -74,7 +74,7 @@ def lone_leader(tmp_path_factory: pytest.TempPathFactory) -> tuple[Excerpt, str]
         (r", stepping down", "", "not the words of that line"),
         (r"(\d+) such lines", r"1\1 such lines", "too many lines"),
         (r"rose from \d+", "rose from 1", "wrong term"),
-        (r"requests for votes", "requests for votes to 192.0.2.9:8300", "wrong voter"),
+        (r"such lines, about ", "such lines, about 192.0.2.9:8300, ", "wrong peer"),
         (r"Read \d+", "Read 1", "wrong number of lines"),
         (r"(?m)^!", " ", "no line is marked"),
         (r"\Z", "\nThe cluster had no majority.", "unknown form"),

@@ -91,7 +91,7 @@ def test_a_campaign_that_is_listed_after_its_victory_breaks_no_rule(tmp_path: Pa
         '2025-03-04T10:00:01Z [INFO]  raft: entering candidate state: node="Node at 10.9.0.1:8300 [Candidate]" term=5',
     )
     assert "Term 5: 10.9.0.1:8300 led" in said
-    assert "requests for votes" not in said
+    assert "attempts to get elected" not in said
     assert "✗" not in said
 
 

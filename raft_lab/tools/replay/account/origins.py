@@ -13,7 +13,8 @@ _SYSLOG = re.compile(
     r"(?:[A-Z][a-z]{2} +\d+ |\d{4}-\d\d-\d\dT(?=\S+ \S+ (?:\S+\]|kernel): ))\d\d:\S+ "
     r"(?![A-Z]+ )(?P<host>[\w.-]+) (?P<program>[\w.@/-]+)(?:\[\d+\])?: "
 )
-_NAME_IN_PREFIX = re.compile(r"\[?(\w[\w./@-]+)\]?:? *(?:\|.*)?|\"\{(.+)\}\",")
+_POD_AND_CONTAINER = r"[a-z]\w*-[\w-]+ [a-z][\w-]*"  # as stern writes them
+_NAME_IN_PREFIX = re.compile(rf"\[?(\w[\w./@-]+|{_POD_AND_CONTAINER})\]?:? *(?:\|.*)?" r"|\"\{(.+)\}\",")
 
 
 class Origin(NamedTuple):

@@ -8,15 +8,13 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from raft_lab.base.words import names
 from raft_lab.tools.replay.members import is_anonymous
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.report.citing import Citer
 from raft_lab.tools.replay.sorting.times import SECOND_US
-from raft_lab.tools.replay.symptoms import VOTE_REQUEST, SymptomKind
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 MAX_OF_EACH_KIND = 3
-_MAX_VOTERS_NAMED = 6
 _MAX_SILENCE_US = 60 * SECOND_US  # a member without a leader asks for votes more often than this
 _MAX_SHUTDOWN_US = 30 * SECOND_US  # after that, the line about the next start is probably missing
 _NOTABLE_WAIT_US = SECOND_US  # a shorter wait would mislead: the timeout before it took longer, and has no line
@@ -140,59 +138,49 @@ def _how_much_later(first: Observation, last: Observation) -> str:
     return f"{seconds:.1f} s later"
 
 
-# --- Requests for votes ---
+# --- Attempts to get elected ---
 
 
 def _campaigns(logs: list[_Log], with_leader: _Log, citer: Citer) -> list[_Span]:
-    """Return the series of requests for votes that are unusually long, or that no leader or shutdown follows."""
+    """Return the series of attempts that are unusually long, or that no leader or shutdown follows."""
     spans = []
     for log in logs:
         shutdowns = [line for line in log if SymptomKind.STOPS in line.symptoms]
         endings = with_leader[-1:] + shutdowns[-1:]
-        for requests in _series_of_requests(log):
-            first, last = requests[0], requests[-1]
+        for candidacies in _series_of_candidacies(log):
+            first, last = candidacies[0], candidacies[-1]
             is_open = all(ending.sort_time_us < first.sort_time_us for ending in endings)
-            if first is not last and (is_open or _count_attempts(requests) > _USUAL_ATTEMPTS):
-                spans.append(_Span(first, last, _about_requests(requests, citer)))
+            if _count_attempts(candidacies) > (1 if is_open else _USUAL_ATTEMPTS):
+                spans.append(_Span(first, last, _about_candidacies(candidacies, citer)))
     return spans
 
 
-def _series_of_requests(log: _Log) -> list[_Log]:
-    """Return a member's lines about its requests for votes, split wherever it starts or has had a leader."""
+def _series_of_candidacies(log: _Log) -> list[_Log]:
+    """Return the lines in which a member begins an attempt, split wherever it starts or has had a leader."""
     series: list[_Log] = [[]]
     for line in log:
         has_had_leader = _shows_present_leader(line) or line.mentioned_leader
-        # hashicorp/raft may name a leader only when it times out. etcd logs the loss after its first requests.
+        # hashicorp/raft may name a leader only when it times out. etcd logs the loss after its first attempt.
         misses_leader = {SymptomKind.LEADERLESS, SymptomKind.TIMES_OUT} <= line.symptoms.keys()
         if has_had_leader or misses_leader or SymptomKind.STARTS in line.symptoms:
             series.append([])
-        elif _begins_attempt(line) or _voter_asked(line):
+        elif _begins_attempt(line):
             series[-1].append(line)
-    return [requests for requests in series if requests]
+    return [candidacies for candidacies in series if candidacies]
 
 
-def _count_attempts(requests: _Log) -> int:
-    """Count the rounds of requests. A pre-vote and the election that follows it are one attempt."""
-    return sum(line.reported.asks_for_votes for line in requests) or sum(map(_begins_attempt, requests))
+def _count_attempts(candidacies: _Log) -> int:
+    """Count the attempts. A pre-vote and the election that follows it are one attempt."""
+    return sum(line.reported.asks_for_votes for line in candidacies) or len(candidacies)
 
 
-def _voter_asked(line: Observation) -> str:
-    """Return the member that a line's writer asks for a vote or a pre-vote, or '' if there is none."""
-    if pre_vote := line.symptoms.get(SymptomKind.UNANSWERED):
-        return pre_vote.detail
-    return next((message.receiver for message in line.sent if message.name == VOTE_REQUEST), "")
-
-
-def _about_requests(requests: _Log, citer: Citer) -> str:
-    sources = [line.source for line in requests]
+def _about_candidacies(candidacies: _Log, citer: Citer) -> str:
+    sources = [line.source for line in candidacies]
     if len({source.file for source in sources}) == 1:  # the cited range must contain them all, even at equal times
         sources.sort(key=lambda source: source.line)
     first, last = sorted((sources[0], sources[-1]), key=lambda source: source.time_us or 0)
-    verb = "shows" if is_anonymous(requests[0].certain_writer) else "logged"
-    sentence = f"{_subject(requests[0], citer)} {verb} requests for votes"
-    voters = sorted({citer.member(voter) for voter in map(_voter_asked, requests) if voter})
-    if 0 < len(voters) <= _MAX_VOTERS_NAMED:
-        sentence += f" to {names(voters)}"
+    verb = "shows" if is_anonymous(candidacies[0].certain_writer) else "logged"
+    sentence = f"{_subject(candidacies[0], citer)} {verb} attempts to get elected"
     if first.time and last.time:
         if first.time.date() != last.time.date():
             sentence += f" from {first.date_and_time} to {last.date_and_time}"

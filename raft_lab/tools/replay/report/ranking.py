@@ -12,7 +12,7 @@ from raft_lab.tools.replay.report.writers import Entry
 MAX_ROWS = 40  # of quotations, without their headings
 _MAX_WRITERS = 12  # each needs a row for its heading
 _MAX_ROWS_WITH_CONTEXT = 18  # lines that are neither trouble nor unexplained fill a report only this far
-_MAX_CHANGES = 3  # kinds of lines about a shutdown, a removal or an election that come before unexplained warnings
+_MAX_CLUES = 3  # kinds of each weight that come before the unexplained warnings
 
 _CITED = Weight.TROUBLE + 1
 _DECISIVE = Weight.TROUBLE + 2
@@ -46,14 +46,15 @@ def _room_for(entry: Entry, score: float, shown: Sequence[Entry]) -> int:
 def _scored(entries: Sequence[Entry]) -> Iterator[tuple[float, Entry]]:
     """Yield each entry with its importance, less a penalty for each better entry that begins or ends like it."""
     seen: Counter[tuple[str, ...]] = Counter()
-    changes = 0
+    clues: Counter[int] = Counter()
     for entry in sorted(entries, key=_importance, reverse=True):
         words = entry.quotation.wording.replace("_", " ").removesuffix("…").split()
         traits = (tuple(words[:_WORDS_COMPARED]), tuple(words[-_WORDS_COMPARED:]), tuple(words))
         penalty = sum(seen[trait] for trait in traits) / 2
         importance = _importance(entry)
-        if int(importance) == Weight.CHANGE and tuple(words) not in seen and changes < _MAX_CHANGES:
-            changes += 1
+        is_clue = Weight.FAILURE < importance < Weight.UNEXPLAINED  # a change, or a failure that a note explains
+        if is_clue and tuple(words) not in seen and clues[int(importance)] < _MAX_CLUES:
+            clues[int(importance)] += 1
             importance, penalty = Weight.TROUBLE, 0
         seen.update(traits)
         yield importance - (penalty / 3 if entry.is_cited or _is_single_change(entry) else penalty), entry
