@@ -88,13 +88,20 @@ def test_it_is_a_question_if_a_candidates_log_does_not_show_whether_it_lost(tmp_
 
 
 @pytest.mark.parametrize(
-    ("change", "is_safe"), [({}, True), ({"applied": 1}, False), ({"log": [[1, "a"]]}, False)], ids=str
+    ("change", "verdict"),
+    [
+        ({}, "unknown"),  # no rule is broken, but these two lines are too few for an all-clear
+        ({"log": [[1, "a"]]}, "broken"),
+        ({"commit": 2, "applied": 1}, "broken"),
+        ({"applied": 1}, "question"),  # if both indexes fall, an excerpt may lack the line of a restart
+    ],
+    ids=str,
 )
-def test_only_the_commit_index_may_go_back(tmp_path, change, is_safe):
+def test_only_the_commit_index_may_go_back(tmp_path, change, verdict):
     first = {"time": 1, "server": "S2", "term": 1, "log": [[1, "a"], [1, "b"]], "commit": 2, "applied": 2}
     second = {**first, "time": 2, "commit": 1, **change}
     (tmp_path / "run.log").write_text(f"{json.dumps(first)}\n{json.dumps(second)}\n", encoding="utf-8")
-    assert (not replay(tmp_path / "run.log").violations) is is_safe
+    assert replay(tmp_path / "run.log").verdict == verdict
 
 
 @pytest.mark.parametrize(("committed_in_term_1", "broken_rules"), [(1, []), (0, ["Commit Rule"])])
