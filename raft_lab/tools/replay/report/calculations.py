@@ -4,19 +4,19 @@ Each sentence is about two lines of one member, and cites both. So it needs only
 any other lines of the cluster. All other lines only decide whether the sentence is worth its room.
 """
 
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.members import is_anonymous
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.report.citing import Citer
 from raft_lab.tools.replay.sorting.times import SECOND_US
 from raft_lab.tools.replay.symptoms import SymptomKind
+from raft_lab.tools.replay.trouble.collecting import while_running
 
 MAX_OF_EACH_KIND = 3
 _MAX_SILENCE_US = 60 * SECOND_US  # a member without a leader asks for votes more often than this
-_MAX_SHUTDOWN_US = 30 * SECOND_US  # after that, the line about the next start is probably missing
 _NOTABLE_WAIT_US = SECOND_US  # a shorter wait would mislead: the timeout before it took longer, and has no line
 _USUAL_ATTEMPTS = 2  # a healthy cluster may need a second election, after a split vote
 
@@ -33,28 +33,14 @@ class _Span(NamedTuple):
 
 def calculations(lines: Sequence[Observation], citer: Citer) -> list[str]:
     """Return the calculations about the lines of one run, which are in order. A healthy cluster usually has none."""
-    logs = _logs_without_shutdowns(lines)
+    with_writers = (line for line in while_running(lines) if line.has_known_writer)
+    logs = list(grouped(with_writers, lambda line: line.writer).values())
     with_leader = [line for line in lines if _shows_present_leader(line)]
 
     spans = [*_longest(_waits(logs, citer)), *_longest(_campaigns(logs, with_leader, citer))]
     spans.sort(key=lambda span: span.first.sort_time_us)
     sentences = [span.sentence for span in spans if _have_one_writer(span.first, span.last)]
     return sentences + _rise_of_term(logs, with_leader, citer)
-
-
-def _logs_without_shutdowns(lines: Sequence[Observation]) -> list[_Log]:
-    """Return the lines of each member, except those after it was told to stop: then it is normal to lose the leader."""
-    by_writer: dict[str, _Log] = defaultdict(list)
-    stopped_us: dict[str, int] = {}
-    for line in lines:
-        if SymptomKind.STARTS in line.symptoms:
-            stopped_us.pop(line.writer, None)
-        is_stopping = line.writer in stopped_us and line.sort_time_us - stopped_us[line.writer] < _MAX_SHUTDOWN_US
-        if line.has_known_writer and not is_stopping:
-            by_writer[line.writer].append(line)
-        if SymptomKind.STOPS in line.symptoms:
-            stopped_us[line.writer] = line.sort_time_us
-    return list(by_writer.values())
 
 
 def _have_one_writer(earlier: Observation, later: Observation) -> bool:
