@@ -86,6 +86,7 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _report(options: argparse.Namespace) -> "Replay":
+    from raft_lab.tools.layout.text import as_text
     from raft_lab.tools.replay.replaying import replay
 
     # With `replay -o *.log`, the first log would be taken for the output.
@@ -95,8 +96,8 @@ def _report(options: argparse.Namespace) -> "Replay":
     say(str(result))
     if options.coverage:
         say(f"\n{result.coverage}")
-        if rows := result._quotations.other_rows:
-            say("\n".join(("", "Not quoted in the report:", *rows)))
+        if others := as_text([result._quotations.others]):
+            say(f"\nNot quoted in the report:\n{others}")
     if options.output:
         page = result.lab().save_html(options.output)
         say(f"The page is {page}.")

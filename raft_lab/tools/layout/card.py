@@ -57,7 +57,8 @@ def as_html(sections: Iterable[Section]) -> str:
             *(_div(_SMALL, _escaped(note)) for note in section.notes),
         ]
         parts.append(_div(f"padding:8px 0;border-top:{_LINE if parts else 'none'}", "".join(content)))
-    return _div(_FRAME, "".join(parts))
+    # Without this class, Jupyter would take the text between two dollar signs for a formula.
+    return f'<div class="mathjax_ignore" style="{_FRAME}">{"".join(parts)}</div>'
 
 
 def _div(style: str, content: str) -> str:

@@ -5,6 +5,8 @@ from dataclasses import replace
 from itertools import chain
 from os import PathLike
 
+from raft_lab.tools.layout.sections import Section
+from raft_lab.tools.layout.text import as_text
 from raft_lab.tools.replay.account.coverage import Coverage
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.transcript import Transcript
@@ -13,7 +15,7 @@ from raft_lab.tools.replay.files.finding import logs_in
 from raft_lab.tools.replay.observation import NOBODY, Observation, ReplayError, ReportedState
 from raft_lab.tools.replay.readers.reading import harmless_warnings, read_logs
 from raft_lab.tools.replay.report.citing import Citer
-from raft_lab.tools.replay.report.layout import joined, prose
+from raft_lab.tools.replay.report.layout import unwrapped
 from raft_lab.tools.replay.report.notes import note_for
 from raft_lab.tools.replay.report.quotations import quotations_of
 from raft_lab.tools.replay.report.writers import entries_in
@@ -109,14 +111,15 @@ def _refusal(coverage: Coverage, ledger: Ledger) -> ReplayError:
     listed = ", ".join(files) if len(files) <= _MAX_ITEMS_LISTED else f"these {len(files):,} files"
     problem = f"no line in {listed} describes a Raft server"
     if ledger.mentions_lease:
-        problem += ". These lines are from a Kubernetes controller, and `raft-lab lease FILE` explains its lease."
+        problem += ". These lines are from a Kubernetes controller, and `raft-lab lease FILE` reads them."
     else:
         problem += "'s role or term in a format that raft-lab knows; see lessons/manual/your-own-raft.md"
     entries = entries_in(ledger, lines=[], unsettled=(), cited=())
     quoted = quotations_of(entries, ledger.transcript, Citer({}, only_file=files[0] if len(files) == 1 else ""))
     account = [problem, *coverage._account(lists_unused=False)]
     left_out = [f"Not quoted: {quoted.left_out}."] if quoted.left_out else []
-    return ReplayError(joined(account, quoted.rows, prose(quoted.notes), left_out))
+    quotations = as_text([*quoted.sections, Section(sentences=left_out)])
+    return ReplayError(f"{unwrapped(account)}\n\n{quotations}".rstrip())
 
 
 # --- Logs with several tests ---

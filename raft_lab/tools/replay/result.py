@@ -6,6 +6,9 @@ from typing import TYPE_CHECKING, Any, Unpack, cast, overload
 
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.recording import Arrive, Record, Recorded
+from raft_lab.tools.layout.card import as_html
+from raft_lab.tools.layout.sections import Section
+from raft_lab.tools.layout.text import as_text
 from raft_lab.tools.replay.account.coverage import Coverage
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.missing_logs import MemberLogs
@@ -244,6 +247,7 @@ class Replay:
         is_withheld = self.verdict is not Verdict.CLEAR
         lab.options = {**lab.options, "names": self._names, "withholds_all_clear": is_withheld}
         lab.account = str(self)
+        lab._html_of_account = {lab.account: self._repr_html_()}
         return lab
 
     @property
@@ -267,20 +271,31 @@ class Replay:
     # --- The report ---
 
     def __str__(self) -> str:
-        evidence = self._evidence()
-        runs = [self._parts(evidence, evidence.about_other_runs), *self._parts_of_other_runs(evidence.verdict)]
-        account = list(self.coverage._account())
-        if self._has_lost_lease:
-            account.append("`raft-lab lease FILE` explains the lost lease.")
         if self._is_own_program:
-            return layout.about_own_program(runs, [*self.coverage._about_unexplained(), *account])
+            account = [*self.coverage._about_unexplained(), *self._account()]
+            return layout.about_own_program(self._parts_of_all_runs(), account)
+        return as_text(self._sections())
+
+    __repr__ = __str__
+
+    def _repr_html_(self) -> str | None:
+        return None if self._is_own_program else as_html(self._sections())
+
+    def _sections(self) -> list[Section]:
         quoted = self._quotations
         extent = self.coverage._extent()
         if quoted.left_out:
             extent += f" Not quoted: {quoted.left_out} (see --coverage)."
-        return layout.about_product(runs, quoted.rows, quoted.notes, [extent, *account])
+        return layout.about_product(self._parts_of_all_runs(), quoted.sections, [extent, *self._account()])
 
-    __repr__ = __str__
+    def _account(self) -> Iterator[str]:
+        yield from self.coverage._account()
+        if self._has_lost_lease:
+            yield "`raft-lab lease FILE` quotes the lines about the lost lease."
+
+    def _parts_of_all_runs(self) -> list[layout.RunParts]:
+        evidence = self._evidence()
+        return [self._parts(evidence, evidence.about_other_runs), *self._parts_of_other_runs(evidence.verdict)]
 
     @property
     def _is_own_program(self) -> bool:

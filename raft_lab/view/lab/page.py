@@ -80,6 +80,7 @@ def save(
     *,
     title: str = "",
     account: str = "",
+    account_html: str | None = None,
     show: Sequence[str] | None = None,
     speed: float | None = None,
     names: Mapping[str, str] | None = None,
@@ -92,6 +93,7 @@ def save(
         cluster: the cluster whose run it is.
         title: the title of the page and of the lab.
         account: a text to show above the lab.
+        account_html: the same as HTML, if it has a layout of its own. The caller must escape any text in it.
         show: the parts that the lab opens with; if None, the lab's script chooses.
         speed: the initial speed of Play; if None, the lab's script chooses.
         names: what to call the servers, by their ids. Runs that were read from logs have such names.
@@ -101,7 +103,9 @@ def save(
         TraceError: if the page cannot be written.
     """
     body = body_of_one_run(picture.text(cluster))
-    if account:
+    if account_html:
+        body = f'<div style="max-width: 1040px; margin: auto">{account_html}<br>{body}</div>'
+    elif account:
         body = f"{_as_preformatted(account)}\n{body}"
     given = {"show": show, "speed": speed, "names": names, "withholds_all_clear": withholds_all_clear or None}
     options: Json = {name: value for name, value in given.items() if value is not None}

@@ -1,17 +1,18 @@
-"""Print the log's own words under their writers, each with its line and its time."""
+"""Put the log's own words under their writers, each with its line and its time."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from math import ceil
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
+from raft_lab.tools.layout import sections as layout
+from raft_lab.tools.layout.text import MAX_WIDTH
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.account.messages import term_in
 from raft_lab.tools.replay.account.transcript import MAX_NAMES, Quotation, QuotedLine, Transcript, with_times
 from raft_lab.tools.replay.account.weights import Weight
 from raft_lab.tools.replay.report.citing import Citer
-from raft_lab.tools.replay.report.layout import WIDTH, prose, wrapped
 from raft_lab.tools.replay.report.legend import legend
 from raft_lab.tools.replay.report.notes import note_paragraphs
 from raft_lab.tools.replay.report.ranking import chosen
@@ -26,37 +27,37 @@ class Quotations(NamedTuple):
     """What a report quotes.
 
     Attributes:
-        rows: the headings, the quotations and the legend.
-        notes: the general notes about their words.
+        sections: the quotations with their legend, and the general notes about their words.
         left_out: a phrase that counts the warnings and errors that are not quoted, or ''.
-        other_rows: the candidates that did not fit, for `--coverage`.
+        others: the candidates that did not fit, for `--coverage`.
     """
 
-    rows: Sequence[str] = ()
-    notes: Sequence[str] = ()
+    sections: Sequence[layout.Section] = ()
     left_out: str = ""
-    other_rows: Sequence[str] = ()
+    others: layout.Section = layout.Section()
 
 
 def quotations_of(
     entries: Sequence[Entry], transcript: Transcript, citer: Citer, *, is_clear: bool = False
 ) -> Quotations:
-    """Choose among the entries, and print them."""
+    """Choose among the entries, and arrange them."""
     shown = chosen(entries, _rows_needed, is_clear=is_clear)
     shown_ids = set(map(id, shown))
     others = [entry for entry in entries if id(entry) not in shown_ids]
     others.sort(key=lambda entry: (not entry.quotation.level, -entry.quotation.shown.weight, -entry.quotation.level))
     headings = headings_of((entry.writer for entry in entries), citer)
-    other_rows = list(_Table(others[:MAX_LISTED]).rows(headings))
-    if len(others) > MAX_LISTED:
-        other_rows.append(f"… and {counted(len(others) - MAX_LISTED, 'more kind')}.")
+    unlisted = [f"… and {counted(len(others) - MAX_LISTED, 'more kind')}."] if len(others) > MAX_LISTED else []
+    table = _Table(shown).section(headings, below=legend(shown, entries, transcript.ends, citer))
     notes = [] if is_clear else note_paragraphs(_words_to_explain(shown))
-    rows = [*_Table(shown).rows(headings), *prose(legend(shown, entries, transcript.ends, citer))]
-    return Quotations(rows, notes, _about_left_out(others, shown, transcript.dropped), other_rows)
+    return Quotations(
+        sections=(table, layout.Section(sentences=notes)),
+        left_out=_about_left_out(others, shown, transcript.dropped),
+        others=_Table(others[:MAX_LISTED]).section(headings, below=unlisted),
+    )
 
 
 def _rows_needed(entry: Entry) -> int:
-    quotation, width = entry.quotation, WIDTH - _USUAL_MARGIN
+    quotation, width = entry.quotation, MAX_WIDTH - _USUAL_MARGIN
     rows = ceil(len(quotation.shown.words) / width)
     return rows + 1 + round(len(_about_names(quotation)) / width) if quotation.count > 1 else rows
 
@@ -94,7 +95,7 @@ def _is_open(quotation: Quotation) -> bool:
 
 
 class _Table:
-    """Prints entries in two columns. The times have dates only if the entries span several days."""
+    """Words the places and the counts of entries. The times have dates only if the entries span several days."""
 
     def __init__(self, entries: Sequence[Entry]) -> None:
         self._entries = sorted(entries, key=lambda entry: entry.quotation.shown.source.place)
@@ -102,22 +103,18 @@ class _Table:
         self._timed = with_times(line for each in quotations for line in (each.first, each.shown, each.last))
         days = {f"{source.time:%m%d}" for source in self._timed.values() if source.time and source.style.has_date}
         self._has_dates = len(days) > 1
-        self._width = max((len(self._place(each.shown)) for each in quotations), default=0)
 
-    def rows(self, headings: dict[Writer, str]) -> Iterator[str]:
-        """Yield each writer's heading, and its quotations in the order of the file."""
-        by_heading: dict[str, list[Quotation]] = defaultdict(list)
+    def section(self, headings: dict[Writer, str], below: Iterable[str]) -> layout.Section:
+        """Return each writer's heading, and its quotations in the order of the file."""
+        rows_of: dict[str, list[layout.Quotation]] = defaultdict(list)
         for entry in self._entries:
-            by_heading[headings[entry.writer]].append(entry.quotation)
-        for heading, quotations in sorted(by_heading.items()):
-            yield heading
-            for quotation in quotations:
-                mark = "!" if _is_open(quotation) else " "
-                margin = f"{mark} {self._place(quotation.shown):{self._width}}  "
-                indent = " " * len(margin)
-                yield from wrapped(quotation.shown.words, margin, indent)
-                if quotation.count > 1:
-                    yield from wrapped(f"({self._about_repeats(quotation)})", indent, indent)
+            rows_of[headings[entry.writer]].append(self._row(entry.quotation))
+        groups = [layout.Quotations(heading, tuple(rows)) for heading, rows in sorted(rows_of.items())]
+        return layout.Section(quotations=groups, notes=list(below))
+
+    def _row(self, quotation: Quotation) -> layout.Quotation:
+        repeats = self._about_repeats(quotation) if quotation.count > 1 else ""
+        return layout.Quotation(self._place(quotation.shown), quotation.shown.words, repeats, _is_open(quotation))
 
     def _place(self, line: QuotedLine) -> str:
         source = self._timed[line.source]

@@ -1,0 +1,53 @@
+"""A report says the same in a file, in a narrow terminal, in a notebook and on its page."""
+
+import html
+import re
+import sys
+from pathlib import Path
+
+from raft_lab import replay
+
+WIPED = Path(__file__).with_name("etcd_clusters") / "wiped.3.5-json.log.gz"
+
+
+def words_of(text):
+    return re.findall(r"\w+|[!✗✓?]", text)
+
+
+def test_a_report_fits_a_terminal_of_80_columns(monkeypatch):
+    run = replay(WIPED)
+    monkeypatch.setenv("COLUMNS", "80")
+    in_a_file = str(run)
+    monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
+    in_a_terminal = str(run)
+
+    assert max(map(len, in_a_terminal.splitlines())) <= 80 < max(map(len, in_a_file.splitlines()))
+    assert in_a_terminal.split() == in_a_file.split()
+
+
+def test_the_card_has_the_words_and_signs_of_the_text():
+    run = replay(WIPED)
+    card = html.unescape(re.sub("<[^>]+>", " ", run._repr_html_()))
+    assert words_of(card) == words_of(str(run))
+
+
+def test_the_card_shows_markup_in_a_log_as_text(tmp_path):
+    (tmp_path / "a&b.log").write_text(
+        "2024/02/01 09:00:01 [INFO] raft: Node at 10.0.0.1:8300 [Candidate] entering Candidate state in term 3\n"
+        "2024/02/01 09:00:02 [ERR] agent: the proxy answered <h1>Bad Gateway</h1>\n"
+    )
+    card = replay(tmp_path)._repr_html_()
+    assert "&lt;h1&gt;Bad Gateway" in card
+    assert "a&amp;b.log" in card
+    assert "a&b.log" not in card
+
+
+def test_the_page_shows_the_card_until_the_user_replaces_the_account(tmp_path):
+    run = replay(WIPED)
+    lab = run.lab()
+    assert run._repr_html_() in lab.save_html(tmp_path / "card.html").read_text(encoding="utf-8")
+
+    lab.account = "Our outage on Monday"
+    page = lab.save_html(tmp_path / "own.html").read_text(encoding="utf-8")
+    assert "Our outage on Monday" in page
+    assert run._repr_html_() not in page
