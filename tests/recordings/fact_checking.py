@@ -267,6 +267,7 @@ _ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations
     r"Not used: \S+ (?:None of its \d+ lines|It has 1 line, and nothing in it) describes a Raft server",
     r"No role of <names> was recognized",
     r"No list of members was recognized, so logs may be missing",
+    r"The writers of these lines were not recognized, so logs may be missing",
     r"One line implies more members than have recognized logs \(<place>\)",
     r"No line of <name> about Raft was recognized after <place>, long before a line about the leader of term \d+",
     r"No line in [\w., -]+ describes a Raft server's role or term in a format that raft-lab knows; see \S+",

@@ -97,7 +97,9 @@ def test_a_guessed_address_is_not_printed(tmp_path):
         consul("00:03", "entering leader state: leader={}"),
     ]
     assert "a server in node.log led" in report(tmp_path, *lines)
-    assert f"{TWO} led" in report(tmp_path, *lines, consul("00:03", "added peer, starting replication: peer=a"))
+    assert f"(has lines of {TWO})" in report(
+        tmp_path, *lines, consul("00:03", "added peer, starting replication: peer=a")
+    )
 
 
 def test_a_leaders_lines_that_are_pasted_after_a_followers_do_not_make_it_lead(tmp_path):

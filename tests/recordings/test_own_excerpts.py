@@ -15,7 +15,7 @@ from repetitions import batches
 
 RUNS = 12
 EXCERPTS = 240
-ONCE_FALSE = (68,)
+ONCE_FALSE = (68, 50724, 50988)
 
 
 @cache

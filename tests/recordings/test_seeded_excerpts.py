@@ -15,7 +15,28 @@ from repetitions import batches
 
 EXCERPTS = 3000
 # These seeds have found bugs.
-ONCE_FALSE = (5, 195, 729, 781, 1023, 1080, 2120, 3011, 3706, 4640, 4818, 4891, 5276, 5553, 6673)
+ONCE_FALSE = (
+    5,
+    195,
+    729,
+    781,
+    1023,
+    1080,
+    2120,
+    3011,
+    3706,
+    4640,
+    4818,
+    4891,
+    5276,
+    5553,
+    6673,
+    100185,
+    102521,
+    102599,
+    103269,
+    104461,
+)
 
 
 def report_on(excerpt: Excerpt, folder: Path) -> str:

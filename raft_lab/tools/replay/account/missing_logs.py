@@ -110,6 +110,8 @@ class MemberLogs:
             yield f"one line implies more members than have recognized logs ({self.mentions.sizes[implied]})"
         elif is_product and count < _USUAL_SIZE and not self.mentions.has_list:
             yield "no list of members was recognized, so logs may be missing"
+        elif not is_product and any(line.written and line.server == line.written.stream for line in self._lines):
+            yield "the writers of these lines were not recognized, so logs may be missing"
 
     def _new_starts(self) -> Iterator[str]:
         """Yield a clause if servers begin again with nothing. They may have forgotten their terms and votes."""

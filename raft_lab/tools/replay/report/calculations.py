@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from raft_lab.tools.replay.grouping import grouped
-from raft_lab.tools.replay.members import is_anonymous
+from raft_lab.tools.replay.members import is_anonymous, is_hashicorp_server
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.report.citing import Citer
 from raft_lab.tools.replay.sorting.times import SECOND_US
@@ -46,7 +46,8 @@ def calculations(lines: Sequence[Observation], citer: Citer) -> list[str]:
 def _have_one_writer(earlier: Observation, later: Observation) -> bool:
     """Return False if lines that name no writer are out of order. They may have been pasted from several logs."""
     is_out_of_order = earlier.source.file == later.source.file and earlier.source.line > later.source.line
-    return not (is_out_of_order and is_anonymous(earlier.certain_writer))
+    is_inferred = is_hashicorp_server(earlier.writer) and not (earlier.writer_label and later.writer_label)
+    return not (is_out_of_order and (is_inferred or is_anonymous(earlier.certain_writer)))
 
 
 def _longest(spans: list[_Span]) -> list[_Span]:

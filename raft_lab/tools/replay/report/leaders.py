@@ -6,7 +6,7 @@ from heapq import merge
 from typing import NamedTuple
 
 from raft_lab.base.words import counted
-from raft_lab.tools.replay.members import is_member_id
+from raft_lab.tools.replay.members import is_hashicorp_server, is_member_id
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.readers.hashicorp_names import NO_ADDRESS
 from raft_lab.tools.replay.report.citing import Citer
@@ -111,7 +111,11 @@ def _about_mentions(mentions: list[Observation], citer: Citer) -> _Sentence:
 
 def _name(leader: str, line: Observation, citer: Citer) -> str:
     name = line.certain_writer if leader == line.writer else leader
-    if name.startswith(NO_ADDRESS) or (line.written and name == line.written.stream):  # several may write to it
+    stream = line.written.stream if line.written else None
+    is_stated = line.writer_label or line.mentioned_leader
+    is_inferred = leader == line.writer and is_hashicorp_server(leader) and not is_stated
+    if name.startswith(NO_ADDRESS) or name == stream or (is_inferred and stream == citer.only_file):
+        # The lines of several servers may have been pasted together.
         return f"a server in {line.source.file}"
     return citer.member(name)
 

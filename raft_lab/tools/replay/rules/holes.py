@@ -40,7 +40,8 @@ def _after_missing_elections(lines: Sequence[Observation]) -> Iterator[Source]:
     for line in lines:
         if term := line.reported.term:
             lacks_election = line.reported.role is LoggedRole.LEADER or term not in with_candidate
-            if term > terms.get(line.server, term) and line.reported.role and lacks_election:
+            term_before = terms.get(line.server) or max(terms.values(), default=term)
+            if term > term_before and line.reported.role and lacks_election:
                 yield line.source
             terms[line.server] = term
 
