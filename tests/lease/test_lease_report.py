@@ -167,7 +167,7 @@ def test_of_a_list_with_different_durations_one_lease_must_be_chosen():
         ((float("nan"),), ValueError, "not a duration"),
         ((True,), ValueError, "not a duration"),
         (("25h",), ValueError, "24 hours"),
-        (("fifteen",), BadRecord, "no durations, no Lease and no lines about leader election"),
+        (("fifteen",), BadRecord, "No settings, no Lease and no lines of a leader elector"),
         (("",), BadRecord, "Pass durations such as 15 10 2"),
     ],
 )

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from raft_lab.kube import lease_report
+from raft_lab.kube.records import BadRecord
 from raft_lab.tools.layout.text import as_text
 from raft_lab.tools.lease.sources import Sources
 from raft_lab.tools.lease.story import story_of
@@ -237,7 +238,7 @@ def test_a_report_counts_each_loss_once_and_names_what_it_leaves_out(tmp_path):
 
     assert "(line 20, the last of 7 such lines)" in text
     assert "Not shown: 13 more quotations" in text
-    assert "no lines about leader election in other.log" in text
+    assert "no lines of a leader elector were recognized in other.log" in text
     assert "Not read: empty.log" in text
 
 
@@ -290,3 +291,15 @@ def test_the_programs_own_errors_get_no_notes_about_the_api_server():
     assert "namespace" not in text
     assert "denied" not in text
     assert "QPS" in text
+
+
+def test_a_log_without_the_electors_lines_still_shows_its_longest_wait_for_a_lease(tmp_path):
+    waited = "Waited for {} due to client-side throttling, request: GET:https://192.0.2.1/{}"
+    waits = [("9s", "pods/a"), ("3.5s", "leases/billing"), ("1.2s", "leases/billing")]
+    given = log(*(("09:31:10", waited.format(*wait)) for wait in waits))
+    with pytest.raises(BadRecord, match=r"Line 2 of .* says: Waited for 3\.5s .*\s+In general, .*rate limiter"):
+        lease_report(given)
+
+    (tmp_path / "a.log").write_text(given, encoding="utf-8")
+    (tmp_path / "b.log").write_text(log(("09:31:12", TOOK)), encoding="utf-8")
+    assert "Waited for 3.5s" in " ".join(str(lease_report(tmp_path)).split())

@@ -8,7 +8,9 @@ from collections import defaultdict
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from raft_lab.base.words import printable
 from raft_lab.kube.election.elector import SECOND
+from raft_lab.tools.lease.notes import notes_for
 from raft_lab.tools.lease.quoting import Message, message_of
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.files.logs import Log
@@ -111,6 +113,21 @@ def split_by_pod(whole: ElectorLog, file: Log) -> list[ElectorLog]:
         called = (pod or "an unnamed pod") if has_several_pods else ""
         logs.append(whole._replace(lines=lines, pod=called, nearby=surroundings[pod].ranked()))
     return logs
+
+
+def about_throttling(file: Log) -> list[str]:
+    """Quote and explain the longest wait in a log without the elector's lines. Requests for a Lease come first."""
+    lines = ((number, text, message_of(text)) for number, text in file.lines() if _THROTTLING.search(text))
+    waits = (
+        ("/leases/" in text, message.duration, number, message.quote)
+        for number, text, message in lines
+        if message.duration
+    )
+    longest = max(waits, default=None)
+    if longest is None:
+        return []
+    _, _, number, quote = longest
+    return [f"Line {number} of {printable(file.name)} says: {quote}", *notes_for(of_elector=(), nearby=[quote])]
 
 
 def _is_newest_first(lines: list[Numbered]) -> bool:

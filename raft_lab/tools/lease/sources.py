@@ -16,7 +16,7 @@ from raft_lab.kube.records import BadRecord
 from raft_lab.tools.lease.configuration import configuration_in, logged_in, names_config_file
 from raft_lab.tools.lease.durations import NAMES, listed_in, seconds_of, written
 from raft_lab.tools.lease.guesses import completed
-from raft_lab.tools.lease.pod_logs import ElectorLog, Numbered, split_by_pod
+from raft_lab.tools.lease.pod_logs import ElectorLog, Numbered, about_throttling, split_by_pod
 from raft_lab.tools.lease.texts import PASTED, texts_in
 from raft_lab.tools.replay.files.logs import Log
 from raft_lab.tools.replay.readers.lease_lines import Kind, lease_line, writer_of
@@ -119,13 +119,16 @@ class Sources:
 
     def _read_texts(self, given: object) -> None:
         texts, unread = texts_in(given)
-        useless = [text.name for text in texts if not self._read_text(text)]
+        useless = [text for text in texts if not self._read_text(text)]
         problems = [f"Not read: {file}" for file in unread if not file.is_harmless]
         if useless:
-            problems.append(f"There are no durations, no Lease and no lines about leader election in {_some(useless)}.")
+            listed = _some([text.name for text in useless])
+            problems.append(f"No settings, no Lease and no lines of a leader elector were recognized in {listed}.")
+        throttling: list[str] = next(filter(None, map(about_throttling, useless)), [])
         if len(useless) == len(texts):
-            raise BadRecord(" ".join([*problems, f"Pass durations such as 15 10 2, a log, or a Lease. {HOW_TO_PRINT}"]))
-        self.remarks += problems
+            refusal = " ".join([*problems, f"Pass durations such as 15 10 2, a log, or a Lease. {HOW_TO_PRINT}"])
+            raise BadRecord("\n\n".join([refusal, *throttling]))
+        self.remarks += problems + throttling
 
     def _read_text(self, log: Log) -> bool:
         """Read a log, a manifest, flags or Kubernetes objects. Return whether anything in it matters."""
