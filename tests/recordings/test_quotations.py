@@ -247,7 +247,7 @@ def test_any_line_of_a_short_excerpt_is_quoted_except_for_a_stack_trace(report):
 def test_a_healthy_cluster_needs_no_quotation():
     leaders, account = str(replay(ENDINGS / "quiet.3.5-json.log.gz")).split("\n\n")
     assert leaders.startswith("Term 2: etcd-2 led (line 143, ")
-    assert "routine or temporary warnings (see --coverage).\n✓" in account
+    assert "lower-priority warnings (see --coverage).\n✓" in account
 
 
 def test_a_rolling_restart_shows_the_shutdown_of_each_old_leader():
@@ -331,3 +331,36 @@ def test_servers_that_all_forget_their_term_get_no_all_clear(report):
 
     assert "✓" in report(*election(0, "ash"))
     assert "✓" not in report(*election(0, "ash"), *election(500, "elm"))
+
+
+# --- Lines that are easy to miss or to misread ---
+
+IGNORES = f"{B} [term: 6] ignored a MsgHeartbeat message with lower term from {A} [term: 2]"
+
+
+@pytest.mark.parametrize("message", [IGNORES, f"{B} no leader at term 6; dropping proposal"])
+def test_an_info_line_of_a_member_without_a_leader_survives_a_flood(report, message):
+    assert message in unwrapped(report(LEADS, *FLOOD, zap(3, "info", message)))
+
+
+def test_a_count_names_no_term_if_the_line_has_two(report):
+    text = report(zap(3, "info", IGNORES), zap(4, "info", IGNORES.replace("term: 6", "term: 7")))
+    assert "(2 such lines; the last is line 2, 09:00:04)" in text
+
+
+def test_a_member_that_refuses_to_start_is_not_asked_for_its_own_log(report):
+    text = report(journal("db-1", "09:00:00", f"member {A} has already been bootstrapped", "etcd"))
+    assert "not an all-clear" in text
+    assert "No log was recognized" not in text
+
+
+def test_a_candidate_is_taken_neither_for_a_missing_member_nor_for_a_leader(report):
+    messages = [
+        '[INFO]  raft: entering candidate state: node="Node at 192.0.2.1:8300 [Candidate]" term=4',
+        "[DEBUG] raft: vote granted: from=oak term=4 tally=1",
+        '[ERROR] raft: failed to make requestVote RPC: target="{Voter elm 192.0.2.2:8300}" error=EOF',
+        "[DEBUG] raft: lost leadership because received a requestVote with a newer term",
+    ]
+    text = unwrapped(report(*(f"2026-02-01T09:00:00.000Z {message}" for message in messages)))
+    assert "No log was recognized for 192.0.2.2:8300 (named" in text
+    assert "the writer may never have led" in text

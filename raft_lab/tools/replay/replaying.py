@@ -113,7 +113,7 @@ def _refusal(coverage: Coverage, ledger: Ledger) -> ReplayError:
     if ledger.mentions_lease:
         problem += ". These lines are from a Kubernetes controller, and `raft-lab lease FILE` reads them."
     else:
-        problem += "'s role or term in a format that raft-lab knows; see lessons/manual/your-own-raft.md"
+        problem += "'s role or term in a format that raft-lab knows; see lessons/manual/logs.md"
     entries = entries_in(ledger, lines=[], unsettled=(), cited=())
     quoted = quotations_of(entries, ledger.transcript, Citer({}, only_file=files[0] if len(files) == 1 else ""))
     account = [problem, *coverage._account(lists_unused=False)]

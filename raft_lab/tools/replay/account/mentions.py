@@ -65,7 +65,7 @@ class Mentions:
 
     Attributes:
         named: for each family, the first line that has each id, address or name.
-        writers: the addresses and ids that servers of hashicorp/raft give as their own.
+        writers: the addresses and ids that servers give as their own, in lines that may have no state.
         has_list: whether a line lists all members.
         sizes: numbers of members that the cluster has had at least, each with a line that implies it.
     """
@@ -105,6 +105,8 @@ class Mentions:
             is_new = member not in self.named[Family.ETCD] and not member.isdigit()
             if is_new and _BEFORE_ETCD_ID.search(text, max(0, start - 20), start):
                 self._note(Family.ETCD, [member], source)
+            if text.startswith(" has already been bootstrapped", match.end()) and len(self.writers) < MAX_NAMES:
+                self.writers.add(member)
         if listed := _ETCD_LIST.search(text):
             self.has_list = True
             if listed["hex"]:

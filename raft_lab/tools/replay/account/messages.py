@@ -132,9 +132,9 @@ def values_in(words: str) -> list[str]:
 
 
 def term_in(words: str) -> str:
-    """Return the first term that a line names, or '' if it names none."""
-    match = _TERM.search(words)
-    return match[1] if match else ""
+    """Return the term that a line names, or '' if it names none or several."""
+    terms = set(_TERM.findall(words))
+    return terms.pop() if len(terms) == 1 else ""
 
 
 def writer_in(words: str, fields: Mapping[str, object]) -> str:

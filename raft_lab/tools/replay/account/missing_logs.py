@@ -77,6 +77,8 @@ class MemberLogs:
         here = mentions.with_aliases(_with_logs(self._lines) | mentions.writers)
         missing |= {member: source for member, source in _participants(self._lines).items() if member not in here}
         if missing and not self._may_be_anonymous(set(missing)):
+            # Beside addresses, an id without one may be another name for one of them, or for a writer.
+            missing = {member: source for member, source in missing.items() if ":" in member} or missing
             first = in_natural_order(missing)[0]
             where = "" if _with_logs(self.all_lines).isdisjoint(missing) else " in this run"
             named = "named" if len(missing) == 1 else f"{first} is named"

@@ -36,7 +36,7 @@ _WORDS = {
         r"\b(?:(?:became|elected|changed|new|entering|a) leader|leader is|leadership acquired)\b"
     ),
     Weight.ROUTINE: re.compile(
-        r"leader|candidate|follower|election\b(?![ -]t)|vote|higher term|lower term|quorum|member|configuration|newraft"
+        r"leader|candidate|follower|election\b(?![ -]t)|vote|higher term|quorum|member|configuration|newraft"
         r"|became (?:in)?active|shut(?:ting)? ?down|exit|(?:start|stopp|clos)(?:ing|ed) (?:\w+ ){0,2}(?:server|agent)"
         r"|restart|restor|bootstrap|join|snapshot|defrag|sealed|add(?:ed|ing) (?:\w+ )?(?:server|peer)"
         r"|remov|recover|stopped"

@@ -86,7 +86,7 @@ def _about_left_out(left_out: Sequence[Entry], shown: Sequence[Entry], dropped: 
     if dropped:
         parts.append(f"{counted(dropped, 'warning')} beyond the limit on kinds")
     if settled:
-        parts.append(counted(sum(quotation.count for quotation in settled), "routine or temporary warning"))
+        parts.append(counted(sum(quotation.count for quotation in settled), "lower-priority warning"))
     return ", and ".join(parts)
 
 

@@ -83,11 +83,13 @@ def _with_writers(
     """Yield all candidates, each with its writer."""
     transcript = ledger.transcript
     writers = _Writers(transcript, lines)
-    weights = {line.source.place: Weight.ROUTINE for line in lines if _is_in_timeline(line)}
-    weights |= {line.source.place: Weight.CHANGE for line in lines if line.reported.restarts}
+    in_timeline = {line.source.place for line in lines if _is_in_timeline(line)}
+    weights = {line.source.place: Weight.CHANGE for line in lines if line.reported.restarts}
     weights |= dict.fromkeys(ledger.taken_in_vain, Weight.UNEXPLAINED) | dict.fromkeys(unsettled, Weight.TROUBLE)
     for candidate in transcript.accepted:
         weight = weights.get(candidate.source.place) or _weight_of(candidate, transcript)
+        if candidate.source.place in in_timeline and weight < Weight.FAILURE:
+            weight = Weight.ROUTINE
         quotation = candidate.as_quotation(weight)
         yield writers.of(quotation), quotation
     for quotation in transcript.others.values():
@@ -95,7 +97,7 @@ def _with_writers(
 
 
 def _is_in_timeline(line: Observation) -> bool:
-    """Return whether a line says no more than who leads, which the report lists anyway."""
+    """Return whether a line gives the readers no more than who leads, which the report lists anyway."""
     return line.reported.role is LoggedRole.LEADER and not line.symptoms
 
 
