@@ -5,7 +5,10 @@ import re
 import sys
 from pathlib import Path
 
+import pytest
+
 from raft_lab import replay
+from raft_lab.kube import lease_report
 
 WIPED = Path(__file__).with_name("etcd_clusters") / "wiped.3.5-json.log.gz"
 
@@ -14,15 +17,25 @@ def words_of(text):
     return re.findall(r"\w+|[!✗✓?]", text)
 
 
-def test_a_report_fits_a_terminal_of_80_columns(monkeypatch):
+@pytest.mark.parametrize("columns", [60, 80])
+def test_a_report_fits_a_narrow_terminal(monkeypatch, columns):
     run = replay(WIPED)
-    monkeypatch.setenv("COLUMNS", "80")
+    monkeypatch.setenv("COLUMNS", str(columns))
     in_a_file = str(run)
     monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
     in_a_terminal = str(run)
 
-    assert max(map(len, in_a_terminal.splitlines())) <= 80 < max(map(len, in_a_file.splitlines()))
+    assert max(map(len, in_a_terminal.splitlines())) <= columns < max(map(len, in_a_file.splitlines()))
     assert in_a_terminal.split() == in_a_file.split()
+
+
+def test_a_text_goes_below_its_label_if_there_is_little_room_beside_it(monkeypatch):
+    monkeypatch.setenv("COLUMNS", "60")
+    monkeypatch.setattr(sys.stdout, "isatty", lambda: True)
+    report = str(lease_report("2025-02-01T09:00:01Z failed to renew lease shop/mail: context canceled\n", "15/10/2"))
+
+    assert "09:00:01Z\n      failed to renew lease shop/mail: context canceled\n" in report
+    assert re.search(r"a long pause +Yes\n      After", report)
 
 
 def test_the_card_has_the_words_and_signs_of_the_text():

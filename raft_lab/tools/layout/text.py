@@ -10,7 +10,9 @@ from raft_lab.base.words import printable
 from raft_lab.tools.layout.sections import Section
 
 MAX_WIDTH = 120  # characters
-_MIN_WIDTH = 70  # less would leave no room beside the place of a quotation
+_MIN_WIDTH = 40
+_MIN_ROOM = 36  # with less room beside its label, a text goes below it
+_MARGIN_BELOW_LABEL = " " * 6
 
 _UNBREAKABLE = re.compile(
     r"`[^`]{1,66}`"  # a command
@@ -44,6 +46,9 @@ def _quoted_lines(section: Section, indent: str) -> Iterator[str]:
         for quotation in quotations:
             mark = "!" if quotation.is_trouble else " "
             margin = f"{indent}{mark} {quotation.place:{width}}  "
+            if _width() - len(margin) < _MIN_ROOM:
+                yield margin.rstrip()
+                margin = _MARGIN_BELOW_LABEL
             blank_margin = " " * len(margin)
             yield from _wrapped(printable(quotation.words), margin, blank_margin)
             if quotation.calculation:
@@ -56,6 +61,9 @@ def _aligned(rows: list[tuple[str, ...]]) -> Iterator[str]:
     for *cells, last in rows:
         padded = [cell.ljust(width + 2) for cell, width in zip(cells, widths, strict=False) if width]
         margin = "  " + "".join(padded)
+        if _width() - len(margin) < min(_MIN_ROOM, widths[-1]):
+            yield margin.rstrip()
+            margin = _MARGIN_BELOW_LABEL
         yield from _prose(last, margin, " " * len(margin))
 
 

@@ -8,7 +8,7 @@ from raft_lab.kube.pasted.objects import MAX_TEXT_CHARS, PastedLock, locks_in_te
 from raft_lab.kube.pasted.texts import lines_in, names_a_file
 from raft_lab.kube.records import BadRecord
 from raft_lab.tools.replay.files.finding import logs_in
-from raft_lab.tools.replay.files.logs import Line, Log, Unread
+from raft_lab.tools.replay.files.logs import Line, Log, Unread, plain_lines
 
 PASTED = "the text"  # what messages call a text that is not from a file
 
@@ -24,7 +24,8 @@ def texts_in(given: object) -> tuple[list[Log], list[Unread]]:
         if str(given) != "-" and not Path(given).exists():
             raise BadRecord(f"there is no file {str(given)!r}")
         return logs_in([given])
-    return [Log(PASTED, PASTED, partial(_numbered, lines_in(given)))], []
+    lines = partial(_numbered, lines_in(given))
+    return [Log(PASTED, PASTED, partial(plain_lines, lines))], []
 
 
 def locks_in_files(given: object) -> list[PastedLock]:

@@ -12,7 +12,7 @@ from raft_lab.tools.replay.files.copies import originals_of_copies
 from raft_lab.tools.replay.files.cut_off_lines import without_cut_off_numbers
 from raft_lab.tools.replay.files.folders import files_under
 from raft_lab.tools.replay.files.indented_json import with_json_joined
-from raft_lab.tools.replay.files.logs import Line, Log, Unread
+from raft_lab.tools.replay.files.logs import Line, Log, Unread, plain_lines
 from raft_lab.tools.replay.files.names import numbered, short_names
 from raft_lab.tools.replay.files.rotation import series_in
 from raft_lab.tools.replay.files.texts import Text
@@ -66,7 +66,7 @@ def _read_all(paths: list[Path]) -> list[Text | Gap]:
 
 
 def _lines_of(text: Text) -> Iterator[Line]:
-    return without_cut_off_numbers(with_json_joined(text.lines()))
+    return without_cut_off_numbers(with_json_joined(plain_lines(text.lines)))
 
 
 def _why_nothing_was_read(unread: list[Unread]) -> str:

@@ -1,8 +1,11 @@
 """What the files give to the readers: logs, and an account of everything that gave no text."""
 
+import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import NamedTuple
+
+_COLOUR = re.compile(r"\x1b(?:\[[\d;]*[mK]|\(B)")
 
 
 class Line(NamedTuple):
@@ -10,6 +13,17 @@ class Line(NamedTuple):
 
     number: int
     text: str
+
+
+def plain_lines(lines: Callable[[], Iterator[Line]]) -> Iterator[Line]:
+    """Undo what terminals, web pages and mails add: colours, non-breaking spaces, and a margin that all lines have."""
+    texts = (line.text for line in lines() if line.text.strip("> \t\xa0"))
+    first = next(texts, "")
+    margin = first.removesuffix(first.lstrip("> \t\xa0"))
+    if margin and not all(text.startswith(margin) for text in texts):
+        margin = ""
+    for number, text in lines():
+        yield Line(number, _COLOUR.sub("", text.removeprefix(margin)).replace("\xa0", " "))
 
 
 @dataclass(frozen=True)

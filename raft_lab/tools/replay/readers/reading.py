@@ -11,7 +11,6 @@ from typing import Any, NamedTuple, Protocol
 
 from raft_lab.tools.replay.account.file_account import FileAccount, Outcome
 from raft_lab.tools.replay.account.ledger import Ledger
-from raft_lab.tools.replay.account.levels import COLOUR
 from raft_lab.tools.replay.files.logs import Log
 from raft_lab.tools.replay.observation import LogLine, Observation, Source
 from raft_lab.tools.replay.readers import etcd_log, hashicorp_log
@@ -91,8 +90,7 @@ def read_logs(files: Iterable[Log], ledger: Ledger | None = None) -> list[list[O
 def _read_file(file: Log, ledger: Ledger, crashes: Crashes) -> Iterator[Observation | _Accepted]:
     streams = Streams(file.series)
     account = FileAccount(file, ledger)
-    for number, written in file.lines():
-        text = COLOUR.sub("", written) if written.startswith("\x1b") else written  # Docker Compose colours its prefixes
+    for number, text in file.lines():
         source, stream = Source(file.name, number), streams.of(text)
         if len(text) > MAX_LINE_CHARS:
             account.add_damaged(source)
