@@ -103,10 +103,11 @@ class _Checker:
             self._check_repeats(line, repeats)
 
     def _check_repeats(self, shown: Line, repeats: str) -> None:
-        form = r"(\d+) such lines(?:, about ([^;]+))?(?:; the (?:first|last)(?: in the file)? is <place>"
-        match = _pattern(form + r"(?:, with term \d+)?)+(?:; the longest time is (\S+), in <place>)?").fullmatch(
-            repeats
-        )
+        match = _pattern(
+            r"(\d+) such lines(?:, about ([^;]+))?"
+            r"(?:; the (?:first|last)(?: in the file)? is <place>(?:, with term \d+)?)+"
+            r"(?:; the longest time is (\S+), in <place>)?"
+        ).fullmatch(repeats)
         assert match, "unknown form"
         count, peers, longest = match.groups()
         log, cited = self._file(self.heading), self._lines_cited(repeats, self.heading)

@@ -70,8 +70,10 @@ def _stated_names(lines: Sequence[Observation]) -> dict[str, str]:
         if clue and clue.detail != _NO_NAME:
             found = starting if SymptomKind.BEGINS in line.symptoms else names
             found[clue.member or line.writer] = clue.detail
-        elif line.server and (name := starting.pop(line.writer, "")) and SymptomKind.STARTS in line.symptoms:
-            names[line.writer] = name
+        elif line.server:
+            name = starting.pop(line.writer, "")
+            if name and SymptomKind.STARTS in line.symptoms:
+                names[line.writer] = name
     return names
 
 

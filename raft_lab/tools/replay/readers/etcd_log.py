@@ -55,12 +55,31 @@ def _read_group(lines: Sequence[EtcdLine]) -> Iterator[list[Observation]]:
     heard_of = _what_others_heard(lines)
     victories = {(line.member, line.term) for line in lines if line.parts.get("role") == "leader"}
     logs = {member: _in_written_order(log, member) for member, log in logs.items()}
-    read = [_MemberLog(member, heard_of[member], victories).read(log) for member, log in logs.items()]
-    if any(map(_follows_two_leaders_of_one_term, read)):  # then those that began again are no separate cluster
-        read = [
-            _MemberLog(member, heard_of[member], victories, is_one_run=True).read(log) for member, log in logs.items()
-        ]
-    yield from read
+
+    def read(member: str, first_run: int = 0, *, is_one_run: bool = False) -> list[Observation]:
+        return _MemberLog(member, heard_of[member], victories, first_run, is_one_run=is_one_run).read(logs[member])
+
+    # Only all logs together show to which run a line belongs, so some must be read again.
+    drafts = {member: read(member) for member in logs}
+    if any(map(_follows_two_leaders_of_one_term, drafts.values())):  # those that began again are no separate cluster
+        yield from (read(member, is_one_run=True) for member in logs)
+        return
+    ends_us = max(map(_ends_of_runs_us, drafts.values()), key=len, default=[])
+    for member, draft in drafts.items():
+        first_run = _count_missed_runs(draft, ends_us)
+        yield read(member, first_run) if first_run else draft
+
+
+def _ends_of_runs_us(log: list[Observation]) -> list[int]:
+    """Return the time of the last state in each run of a member."""
+    return list({line.run: line.sort_time_us for line in log if line.reported}.values())
+
+
+def _count_missed_runs(log: list[Observation], ends_us: list[int]) -> int:
+    """Count the runs of another member that had ended before this log shows its first state."""
+    begins_us = next((line.sort_time_us for line in log if line.reported), 0)
+    surplus = len(ends_us) - len(_ends_of_runs_us(log))
+    return sum(end_us < begins_us for end_us in ends_us[:surplus])
 
 
 def _follows_two_leaders_of_one_term(log: list[Observation]) -> bool:
@@ -71,9 +90,10 @@ def _follows_two_leaders_of_one_term(log: list[Observation]) -> bool:
         if line.reported.restarts:
             term_at_start = line.reported.term
         elif any(message.name == _LEADS for message in (*line.sent, *line.received)):
-            is_rival = leader is not None and leader.run == line.run and leader.server != line.server
-            if leader and is_rival and leader.reported.term == term_at_start == line.reported.term:
-                return True
+            if leader and leader.run == line.run and leader.server != line.server:
+                has_kept_term = term_at_start == leader.reported.term
+                if has_kept_term and line.reported.term == term_at_start:
+                    return True
             leader, term_at_start = line, None
     return False
 
@@ -160,15 +180,20 @@ _NO_CHANGE = _TermChange(0, 0, 0)
 
 
 class _MemberLog:
-    """Reads the log of one member."""
+    """Reads the log of one member.
+
+    `victories` has each member and term for which a log says "became leader". With `is_one_run`, a start without data
+    does not begin a new run.
+    """
 
     def __init__(
         self,
         member: str,
         heard_by_others: _HeardByOthers,
         victories: set[tuple[str, int | None]],
+        first_run: int,
         *,
-        is_one_run: bool = False,
+        is_one_run: bool,
     ) -> None:
         self._victories = victories
         self._is_one_run = is_one_run
@@ -176,7 +201,7 @@ class _MemberLog:
         self._heard_by_others = heard_by_others
         self._observations: list[Observation] = []
         self._stops: list[EtcdLine] = []
-        self._run = 0  # grows when the member begins again without its data
+        self._run = first_run  # grows when the member begins again without its data
         self._term = 0
         self._term_began_us = 0
         self._last_change = _NO_CHANGE
@@ -241,9 +266,9 @@ class _MemberLog:
         if self._starts_without_data:
             return True  # it has lost its whole disk
         # Only these lines are certainly from before the start. Other lines may be from the new process.
-        states_us = [observation.sort_time_us for observation in self._observations if observation.reported]
-        stops_us = [stop.time_us or 0 for stop in self._stops if _is_before(stop, start)]
-        ran_until_us = max(states_us + stops_us, default=0)
+        states = [observation for observation in self._observations if observation.reported]
+        stops = [stop for stop in self._stops if states and _is_before(stop, start, earlier=states[-1])]
+        ran_until_us = max([state.sort_time_us for state in states] + [stop.time_us or 0 for stop in stops], default=0)
         if ran_until_us - self._term_began_us >= _SAVED_AFTER_US:
             return True
         # Otherwise, another member must have heard of such a term before the start.
@@ -414,11 +439,12 @@ class _MemberLog:
         )
 
 
-def _is_before(stop: EtcdLine, start: EtcdLine) -> bool:
+def _is_before(stop: EtcdLine, start: EtcdLine, earlier: Observation) -> bool:
     """Return whether a shutdown comes before a start, whose line may have whole seconds only."""
     stop_us, start_us = stop.time_us or 0, start.time_us or 0
     if stop_us - stop_us % _SAME_TIME_US == start_us:
-        return stop.source.file == start.source.file and stop.source.line < start.source.line
+        first, last = sorted((earlier.source.line, start.source.line))  # the file may have its newest line first
+        return earlier.source.file == stop.source.file == start.source.file and first < stop.source.line < last
     return stop_us < start_us
 
 
@@ -432,9 +458,9 @@ def _begins_new_cluster(start: EtcdLine, next_lines: list[EtcdLine]) -> bool:
     peers = start.parts["peers"]
     if start.term == 1 and peers and int(start.parts["commit"]) == len(peers.split(",")):
         return True
-    # A founding member has an empty log, and moves to term 1 at once.
+    # A founding member has an empty log, and moves to term 1 at once. Lines of one second may have changed places.
     has_empty_log = start.parts["last_index"] == "0"
-    return has_empty_log and any(line.kind is LineKind.BECAME and line.term == 1 for line in next_lines)
+    return has_empty_log and any(line.term == 1 for line in next_lines)
 
 
 def _is_refused_for_its_log(refusal: EtcdLine) -> bool:

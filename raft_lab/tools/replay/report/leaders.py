@@ -48,7 +48,8 @@ def _about_reigns(
     reigns: Sequence[tuple[int, str, str]], lines: Sequence[Observation], citer: Citer
 ) -> Iterator[_Sentence]:
     by_source = {str(line.source): line for line in lines if line.reported.role is LoggedRole.LEADER}
-    for term, leader, source in reigns:
+    positions = {source: position for position, source in enumerate(by_source)}  # for two leaders of one term
+    for term, leader, source in sorted(reigns, key=lambda reign: (reign[0], positions.get(reign[2], 0))):
         if line := by_source.get(source):
             text = _led(term, _name(leader, line, citer), citer.line_and_time(line.source))
             yield _Sentence(line.sort_time_us, line.source.line, text)
@@ -110,12 +111,12 @@ def _about_mentions(mentions: list[Observation], citer: Citer) -> _Sentence:
 
 
 def _name(leader: str, line: Observation, citer: Citer) -> str:
+    """Name a leader, or only its file if the lines of several servers may have been pasted into that."""
     name = line.certain_writer if leader == line.writer else leader
     stream = line.written.stream if line.written else None
     is_stated = line.writer_label or line.mentioned_leader
     is_inferred = leader == line.writer and is_hashicorp_server(leader) and not is_stated
     if name.startswith(NO_ADDRESS) or name == stream or (is_inferred and stream == citer.only_file):
-        # The lines of several servers may have been pasted together.
         return f"a server in {line.source.file}"
     return citer.member(name)
 

@@ -57,7 +57,9 @@ def _scored(entries: Sequence[Entry]) -> Iterator[tuple[float, Entry]]:
             clues[int(importance)] += 1
             importance, penalty = Weight.TROUBLE, 0
         seen.update(traits)
-        yield importance - (penalty / 3 if entry.is_cited or _is_single_change(entry) else penalty), entry
+        if entry.is_cited or _is_single_change(entry):
+            penalty /= 3
+        yield importance - penalty, entry
 
 
 def _is_single_change(entry: Entry) -> bool:
