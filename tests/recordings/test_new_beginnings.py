@@ -67,3 +67,12 @@ def test_a_wiped_majority_is_no_new_cluster_if_the_old_leader_follows_it():
     run = replay(RECORDINGS / "majority-wiped.3.5-json.log.gz")
     assert {"Terms Only Grow", "Election Safety"} <= {problem.invariant for problem in run.violations}
     assert str(run).index("Term 2: etcd-0 led") < str(run).index("Term 2: etcd-1 led")
+
+
+def test_it_is_a_question_if_one_log_lacks_the_restore(report, tmp_path):
+    restored = raft(1, *founds(B)) + raft(30, *is_restored(B)) + raft(32, *wins(B, A))
+    (tmp_path / "b.log").write_text("\n".join(restored), encoding="utf-8")
+    restart = raft(50, *starts(A, term=2, index=9)) + raft(51, f"raft.node: {A} elected leader {B} at term 2")
+    text = report(*raft(1, *founds(A)), *raft(3, *wins(A, B)), *restart)
+    assert "✗" not in text
+    assert "which was not restored in between?" in text

@@ -61,7 +61,7 @@ def _read_group(lines: Sequence[EtcdLine]) -> Iterator[list[Observation]]:
 
     # Only all logs together show to which run a line belongs, so some must be read again.
     drafts = {member: read(member) for member in logs}
-    if any(map(_follows_two_leaders_of_one_term, drafts.values())):  # those that began again are no separate cluster
+    if any(map(_follows_two_leaders_of_one_term, drafts.values())):  # wiped members are then no separate cluster
         yield from (read(member, is_one_run=True) for member in logs)
         return
     ends_us = max(map(_ends_of_runs_us, drafts.values()), key=len, default=[])
@@ -183,7 +183,7 @@ class _MemberLog:
     """Reads the log of one member.
 
     `victories` has each member and term for which a log says "became leader". With `is_one_run`, a start without data
-    does not begin a new run.
+    does not begin a new run, but a restore still does.
     """
 
     def __init__(
@@ -240,7 +240,8 @@ class _MemberLog:
         has_run_before = any(
             observation.reported and observation.run == self._run for observation in self._observations
         )
-        begins_new_run = has_run_before and not self._is_one_run and _begins_new_cluster(start, next_lines)
+        is_wiped = self._is_one_run and start.term == 0
+        begins_new_run = has_run_before and not is_wiped and _begins_new_cluster(start, next_lines)
         symptoms = {SymptomKind.STARTS: Clue()}
         if begins_new_run:
             self._run += 1
