@@ -38,3 +38,16 @@ def test_a_copy_in_a_file_gives_the_same_report(tmp_path, report, lines, copy):
 @pytest.mark.parametrize("copy", COPIES.values(), ids=COPIES)
 def test_a_pasted_copy_gives_the_same_lease_report(copy):
     assert str(lease_report("\n".join(map(copy, CONTROLLER)))) == str(lease_report("\n".join(CONTROLLER)))
+
+
+def test_the_line_numbers_of_grep_are_not_taken_for_writers(tmp_path):
+    log = tmp_path / "a.log"
+    log.write_text("\n".join(ETCD))
+    expected = str(replay(log))
+    log.write_text(f"9:{ETCD[0]}\n14:{ETCD[1]}\n")
+    assert str(replay(log)) == expected
+
+
+def test_rising_hours_are_not_taken_for_line_numbers():
+    report = lease_report("09:12:04 successfully acquired lease shop/mail\n10:30:10 failed to renew lease shop/mail\n")
+    assert "at 10:30:10" in str(report)

@@ -152,6 +152,11 @@ class Sources:
         if listed := listed_in(whole):
             self._add_listed(listed)
             return True
+        if not lines and len(whole) > MAX_TEXT_CHARS:
+            raise BadRecord(
+                f"no line about leader election was recognized in {printable(log.name)}, and it is too long for a "
+                f"Lease or a manifest: it has more than {MAX_TEXT_CHARS:,} characters"
+            )
         if not lines:
             return self._read_parts(log.name, parts_in(whole))
 

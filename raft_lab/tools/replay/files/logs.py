@@ -3,9 +3,11 @@
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from itertools import pairwise
 from typing import NamedTuple
 
 _COLOUR = re.compile(r"\x1b(?:\[[\d;]*[mK]|\(B)")
+_NUMBER = re.compile(r"\d{1,9}(?=:(?!\d\d\b| ))")  # as `grep -n` writes it, and not the beginning of a time
 
 
 class Line(NamedTuple):
@@ -16,14 +18,23 @@ class Line(NamedTuple):
 
 
 def plain_lines(lines: Callable[[], Iterator[Line]]) -> Iterator[Line]:
-    """Undo what terminals, web pages and mails add: colours, non-breaking spaces, and a margin that all lines have."""
+    """Undo what copying adds: colours, non-breaking spaces, and a margin or a line number that all lines have."""
     texts = (line.text for line in lines() if line.text.strip("> \t\xa0"))
     first = next(texts, "")
     margin = first.removesuffix(first.lstrip("> \t\xa0"))
     if margin and not all(text.startswith(margin) for text in texts):
         margin = ""
+    is_numbered = _is_numbered(lines())
     for number, text in lines():
-        yield Line(number, _COLOUR.sub("", text.removeprefix(margin)).replace("\xa0", " "))
+        bare = text.partition(":")[2] if is_numbered else text.removeprefix(margin)
+        yield Line(number, _COLOUR.sub("", bare).replace("\xa0", " "))
+
+
+def _is_numbered(lines: Iterator[Line]) -> bool:
+    """Return whether all lines begin with rising numbers. Readers would take each of them for another writer."""
+    numbers = (_NUMBER.match(line.text) for line in lines)
+    rises = (bool(earlier and later and int(earlier[0]) < int(later[0])) for earlier, later in pairwise(numbers))
+    return next(rises, False) and all(rises)
 
 
 @dataclass(frozen=True)
