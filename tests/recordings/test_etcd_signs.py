@@ -146,20 +146,33 @@ EXITED = "k3s.service: Main process exited, code=exited, status=1/FAILURE"
     [
         [*ELECTED, zap(5, "failed to commit tx", "fatal", error="input/output error")],
         [*ELECTED, '2026-02-01T09:00:05.000Z\tfatal\tbackend/batch_tx.go:1\tfailed to commit tx\t{"error": "EIO"}'],
-        [*ELECTED, "panic: freepages: failed to get all reachable pages"],
-        [*ELECTED, stops(4), "panic: close of closed channel"],
-        [*ELECTED, "fatal error: runtime: out of memory"],
         [*K3S_ELECTED, k3s(5, EXITED, "systemd[1]")],
         [*K3S_ELECTED, k3s(5, "Out of memory: Killed process 911 (k3s-server) total-vm:1kB", "kernel")],
         [*K3S_ELECTED, k3s(5, 'time="2026-02-01T09:00:05Z" level=fatal msg="starting kubernetes: no cluster"')],
         [*map(k0s, ELECTED), k0s(zap(5, "failed to read WAL", "fatal", error="walpb: crc mismatch"))],
     ],
-    ids=["fatal", "console", "panic", "panic in a shutdown", "runtime", "systemd", "kernel", "k3s", "k0s"],
+    ids=["fatal", "console", "systemd", "kernel", "k3s", "k0s"],
 )
 def test_the_death_of_a_member_is_trouble(lines, alone):
     run = alone(*lines)
     assert marked(run).startswith(f"! line {len(lines)}")
     assert run.verdict == "trouble"
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        [*ELECTED, "panic: freepages: failed to get all reachable pages"],
+        [*ELECTED, stops(4), "panic: close of closed channel"],
+        [*ELECTED, "fatal error: runtime: out of memory"],
+    ],
+    ids=["panic", "panic in a shutdown", "runtime"],
+)
+def test_a_bare_panic_is_marked_and_unexplained(lines, alone):
+    run = alone(*lines)
+    assert marked(run).startswith(f"! line {len(lines)}")
+    assert [wording.text for wording in run.coverage.unexplained] == lines[-1:]
+    assert run.verdict == "unknown"
 
 
 def test_a_panic_is_quoted_once(alone):

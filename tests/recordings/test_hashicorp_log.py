@@ -222,7 +222,7 @@ def test_an_earlier_crash_does_not_hide_that_a_server_is_dead_again(tmp_path):
 
 def test_a_leader_that_panics_is_quoted(tmp_path):
     run = replayed(tmp_path, *election("00:01", A, 4), "panic: failed to save current term: no space left on device")
-    assert run.verdict == "trouble"
+    assert run.verdict == "unknown"
     assert "panic: failed to save current term: no space left on device" in marked(run)
     assert "etcdctl" not in str(run)
 

@@ -68,8 +68,7 @@ def test_each_crash_of_a_loop_counts_once(report):
     assert "! line 3, 09:00:20 a page is missing (3 such lines; the last is line 9, 09:02:21)" in " ".join(text.split())
 
 
-def test_a_panic_of_the_library_is_quoted_under_its_server(report):
+def test_a_panic_of_the_library_is_quoted_apart_from_its_server(report):
     text = report(*library_runs(0, term=2), "panic: an entry is missing", *library_runs(5, term=3))
     assert f"a.log (has lines of {ADDRESS})" in text
-    assert "Other lines" not in text
-    assert "! line 6 panic: an entry is missing" in " ".join(text.split())
+    assert "Other lines in a.log ! line 6 panic: an entry is missing" in " ".join(text.split())

@@ -80,10 +80,10 @@ def test_the_panic_of_another_program_is_only_quoted(replayed, bundle):
         [LEADS, "==> stderr <==", PANIC, "go.etcd.io/etcd/server/v3/etcdserver.(*EtcdServer).run(0x1)"],
     ],
 )
-def test_a_panic_belongs_to_a_member_if_its_stream_or_its_trace_shows_that(replayed, lines):
+def test_a_bare_panic_is_quoted_under_its_stream_and_names_no_member(replayed, lines):
     run = replayed(*lines)
-    assert run.verdict == "trouble"
-    assert heading_above(PANIC, run) in (f"all.log (has lines of {A})", f"box ({A})", f"etcd-1 ({A})", "stderr")
+    assert run.verdict == "unknown"
+    assert heading_above(PANIC, run) in ("Other lines in all.log", "box", "etcd-1", "stderr")
 
 
 @pytest.mark.parametrize(("name", "address"), [("localhost:700{}", "127.0.0.1:700{}"), ("db{}:7000", "10.0.0.{}:7000")])

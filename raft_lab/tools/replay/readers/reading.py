@@ -14,7 +14,6 @@ from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.files.logs import Log
 from raft_lab.tools.replay.observation import LogLine, Observation, Source
 from raft_lab.tools.replay.readers import etcd_log, hashicorp_log
-from raft_lab.tools.replay.readers.crashes import Crashes
 from raft_lab.tools.replay.readers.json_lines import fields_of, read_fields, read_trace
 from raft_lab.tools.replay.readers.symptom_patterns import PROGRAM_ERROR
 from raft_lab.tools.replay.readers.wrappers import Part, parts_of, without_prefixes
@@ -23,6 +22,7 @@ from raft_lab.tools.replay.sorting.separate_runs import marker_in
 from raft_lab.tools.replay.sorting.settling import settle_times
 from raft_lab.tools.replay.sorting.streams import Streams
 from raft_lab.tools.replay.sorting.times import time_of
+from raft_lab.tools.replay.symptoms import SymptomKind
 
 
 class Reader(Protocol):
@@ -66,16 +66,12 @@ def read_logs(files: Iterable[Log], ledger: Ledger | None = None) -> list[list[O
     """Return what the lines of the files say: a list for each clock, in the order in which they were written."""
     by_file: dict[str, list[Observation]] = defaultdict(list)
     by_reader: dict[Reader, list[LogLine]] = {reader: [] for reader in READERS}
-    crashes = Crashes()
     for file in files:
-        for result in _read_file(file, ledger or Ledger(), crashes):
+        for result in _read_file(file, ledger or Ledger()):
             if isinstance(result, Observation):
                 by_file[file.series].append(result)
             else:
                 by_reader[result.reader].append(result.line)
-    # The report about a user's own program quotes each crash without saying whose it is.
-    if not any(line.reported or line.test_marker for line in chain(*by_file.values())):
-        by_reader[etcd_log] = crashes.without_foreign(by_reader[etcd_log])
     settle_times(chain(*by_file.values(), *by_reader.values()))
 
     logs = own_logs(by_file.values())
@@ -84,10 +80,18 @@ def read_logs(files: Iterable[Log], ledger: Ledger | None = None) -> list[list[O
     accepted = {line.source.place: line for line in chain(*by_reader.values())}
     for observation in chain(*logs):
         observation.written = accepted.get(observation.source.place)
-    return logs
+    if any(line.reported or line.test_marker for line in chain(*by_file.values())):
+        return logs  # a crash of the user's own program ends a test, and gets a hint
+    without_crashes = ([line for line in log if not _is_bare_crash(line)] for log in logs)
+    return [log for log in without_crashes if log]
 
 
-def _read_file(file: Log, ledger: Ledger, crashes: Crashes) -> Iterator[Observation | _Accepted]:
+def _is_bare_crash(line: Observation) -> bool:
+    """Return whether a line reports a crash as any program in a bundle could. It is only quoted, as unexplained."""
+    return line.symptoms.keys() == {SymptomKind.ERROR} and line.written is not None and not line.written.fields
+
+
+def _read_file(file: Log, ledger: Ledger) -> Iterator[Observation | _Accepted]:
     streams = Streams(file.series)
     account = FileAccount(file, ledger)
     for number, text in file.lines():
@@ -102,7 +106,6 @@ def _read_file(file: Log, ledger: Ledger, crashes: Crashes) -> Iterator[Observat
             account.add_damaged(source)
             continue
         account.add(source, stream, parts, _outcome_of(results))
-        crashes.add(parts, source, [result.line for result in results if isinstance(result, _Accepted)])
         for result in results:
             if isinstance(result, Observation) and result.reported.is_from_own_program:
                 lost = account.pop_lost_state()

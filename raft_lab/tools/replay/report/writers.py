@@ -125,9 +125,8 @@ class _Writers:
     def __init__(self, transcript: Transcript, lines: Sequence[Observation]) -> None:
         self._member_at = {line.source.place: _id_or_address(line.certain_writer) for line in lines}
         self._members: dict[Origin, set[str]] = defaultdict(set)
-        crashes = {line.source.place for line in lines if line.error and not line.has_known_writer}
         for source, origin, _, _ in transcript.accepted:
-            if source.place in self._member_at and source.place not in crashes:  # a crash never names its writer
+            if source.place in self._member_at:
                 self._members[origin].add(self._member_at[source.place])
         for members in self._members.values():
             if not any(members):  # beside a known member, a writer without a name may be a second one

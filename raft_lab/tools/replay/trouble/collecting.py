@@ -45,23 +45,17 @@ def while_running(lines: Iterable[Observation]) -> Iterator[Observation]:
     for line in lines:
         if not START_SYMPTOMS.isdisjoint(line.symptoms):
             stopped_us.pop(line.writer, None)
-        if not FINAL_SYMPTOMS.isdisjoint(line.symptoms) or _is_panic(line):
+        if not FINAL_SYMPTOMS.isdisjoint(line.symptoms):
             stopped_us[line.writer] = line.sort_time_us
             yield line
         elif line.writer not in stopped_us or line.sort_time_us - stopped_us[line.writer] > _MAX_SHUTDOWN_US:
             yield line
 
 
-def _is_panic(line: Observation) -> bool:
-    return line.error.startswith(("panic: ", "fatal error: "))
-
-
 def _shown_by(line: Observation) -> Iterator[tuple[SymptomKind, str]]:
     """Yield the kind and the member of each symptom: those that the reader has found, and those in its messages."""
     for kind, clue in line.symptoms.items():
         yield _graded(kind, clue), clue.member or line.writer
-    if _is_panic(line):
-        yield SymptomKind.FATAL, line.writer
     if any(message.name == VOTE_REQUEST for message in line.sent):
         yield SymptomKind.UNANSWERED, line.writer
     if line.reported.role is LoggedRole.LEADER and (line.sent or line.received):  # the news of an election
