@@ -211,11 +211,6 @@ class _Checker:
         [line] = self._cited
         assert self._whole.members_in(named or "") <= self._whole.members_in(line.words), "not named in that line"
 
-    def no_leader(self, count: str) -> None:
-        requests = [line for line in self._excerpt.lines if re.search("(?i)candidate|election", line.message)]
-        assert self._cited[0] in requests, "no attempt"
-        assert int(count) <= len(requests), "too many lines"
-
     def trouble(self) -> None:
         assert self._has_mark, "no line is marked"
 
@@ -255,7 +250,6 @@ _FORMS: dict[str, Callable[..., None] | None] = {
     r"These logs also contain another run, from <place> to <place>": _Checker.lost_data,
     r"No log was recognized(?: in this run)? for (?:\d+ members|<names>) "
     r"\((?:(<name>) is )?named in <place>\)": _Checker.missing_logs,
-    r"! No leader is known for \d+ s after <place>: servers ask for votes in (\d+) lines?": _Checker.no_leader,
 }
 _ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations are checked.
     r"Not quoted: \d[^.]+",
@@ -264,6 +258,7 @@ _ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations
     r"Too little was recognized, so no rule of Raft was checked",
     r"No election of a leader was recognized",
     r"No leader was recognized for a member after its start \(<place>\)",
+    r"No leader was recognized for a member soon after its candidacy \(<place>\)",
     r"No shutdown was recognized before \d+ restarts \(the first is <place>\)",
     r"Not used: \S+ (?:None of its \d+ lines|It has 1 line, and nothing in it) describes a Raft server",
     r"No role of <names> was recognized",

@@ -24,6 +24,7 @@ from raft_lab.tools.replay.sorting.clusters import clusters_in
 from raft_lab.tools.replay.sorting.order import in_order
 from raft_lab.tools.replay.sorting.separate_runs import Outcome, TestRun, runs_in, tests_in, unexplained_start
 from raft_lab.tools.replay.symptoms import IN_ANY_PROGRAM
+from raft_lab.tools.replay.trouble.progress import first_errors
 
 MAX_SERVERS = 100
 _MAX_ITEMS_LISTED = 5
@@ -78,9 +79,9 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
 
     result = _replay_logs(logs)
     result._add_ledger(ledger, lines)
-    report = "\n".join(pause for run in result._all_runs() for pause in run._pauses)
+    in_hints = {error for run in result._all_runs() if run._pauses for error in first_errors(run._lines)}
     trouble = {id(line) for run in result._all_runs() for line in run._incidents.unsettled}
-    ignored = [line for line in lines if line.error and line.error not in report and id(line) not in trouble]
+    ignored = [line for line in lines if line.error and line.error not in in_hints and id(line) not in trouble]
     ignored += [line for run in (result, *result.others) for line in run._ignored]
     ignored += [line for line in lines if line.stays_unexplained]
     coverage = ledger.close(lines, ignored, unread)

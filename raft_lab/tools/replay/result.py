@@ -26,7 +26,7 @@ from raft_lab.tools.replay.rules.problems import problems_in
 from raft_lab.tools.replay.rules.proof import assumptions_of_proof
 from raft_lab.tools.replay.rules.run import run_of
 from raft_lab.tools.replay.sorting.guesses import assumptions_in
-from raft_lab.tools.replay.trouble.incidents import Incidents, is_known_program
+from raft_lab.tools.replay.trouble.incidents import Incidents, is_own_program
 from raft_lab.tools.replay.trouble.progress import pauses
 
 if TYPE_CHECKING:
@@ -134,8 +134,7 @@ class Replay:
         self._assumptions = assumptions_in(seen)
         if self.violations:
             self._assumptions += assumptions_of_proof(self.violations[0].invariant, about)
-        if not is_known_program(seen):
-            self._pauses = list(pauses(seen))
+        self._pauses = list(pauses(seen))
 
     def _add_ledger(self, ledger: Ledger, all_lines: list[Observation]) -> None:
         """Add what only the whole input shows: whom it names, when each file ends, and whether a lease was lost."""
@@ -302,8 +301,7 @@ class Replay:
         """Whether the states in all runs are lines of JSON, and none is from a product that writes for people."""
         if not self._lines:
             return True  # a run that was already built has nothing to quote
-        states = [line for run in self._all_runs() for line in run._lines if line.reported]
-        return bool(states) and not any(line.written for line in states)
+        return is_own_program(line for run in self._all_runs() for line in run._lines)
 
     def _citer(self) -> Citer:
         names = {member: name for run in self._all_runs() for member, name in run._names.items()}

@@ -48,6 +48,7 @@ class SymptomKind(StrEnum):
     LEADERLESS = auto()  # it has lost its leader, which is the detail
     TIMES_OUT = auto()  # it has waited in vain for a leader, or for votes
     TRIES = auto()  # it starts an election
+    CAMPAIGNS = auto()  # a line shows it as a candidate, even if the start of its election is missing
     UNANSWERED = auto()  # it asks the member in the detail for a vote
     HEARS = auto()  # it received a message about a vote. This only shows that the log is from etcd, and whose it is.
     LOST = auto()  # others refused to vote for it

@@ -12,6 +12,7 @@ MAX_CLUSTER_SHUTDOWN_S = 60  # from the first member's shutdown to the last one'
 _MAX_SHUTDOWN_US = 30_000_000  # of one member
 _MAX_USUAL_DELAY_S = {SymptomKind.SLOW: 1, SymptomKind.LATE: 0.2}
 _SHORTEST_PAUSE_S = 2
+MANY_ELECTIONS = 20  # in a row without a leader; a working Raft rarely needs more than three
 
 
 class Symptom(NamedTuple):
@@ -36,6 +37,7 @@ def symptoms_of(lines: Sequence[Observation]) -> list[Symptom]:
         Symptom(kind, member, line, position) for position, line in enumerate(lines) for kind, member in _shown_by(line)
     ]
     symptoms += [*_changes_of_leader(symptoms), *_starts_without_data(symptoms), *_joint_shutdowns(symptoms)]
+    symptoms += list(_many_elections(symptoms))
     return sorted(symptoms, key=lambda symptom: symptom.position)
 
 
@@ -56,6 +58,8 @@ def _shown_by(line: Observation) -> Iterator[tuple[SymptomKind, str]]:
     """Yield the kind and the member of each symptom: those that the reader has found, and those in its messages."""
     for kind, clue in line.symptoms.items():
         yield _graded(kind, clue), clue.member or line.writer
+    if line.reported.role is LoggedRole.CANDIDATE or line.reported.asks_for_votes:
+        yield SymptomKind.CAMPAIGNS, line.server
     if any(message.name == VOTE_REQUEST for message in line.sent):
         yield SymptomKind.UNANSWERED, line.writer
     if line.reported.role is LoggedRole.LEADER and (line.sent or line.received):  # the news of an election
@@ -79,12 +83,25 @@ def _changes_of_leader(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:
     """Yield a symptom about the old leader for the first line of each later election."""
     latest: dict[int, Symptom] = {}  # by run, because terms begin again in each
     for new in symptoms:
-        if new.kind is SymptomKind.ELECTED:
+        # With short ids such as 1, we recognize too few of the lines that would settle a change.
+        if new.kind is SymptomKind.ELECTED and is_member(new.member):
             old = latest.setdefault(new.line.run, new)
             term = new.line.reported.term
             if new is not old and (term is None or term > old.line.reported.term_or(0)):
                 latest[new.line.run] = new
                 yield new._replace(kind=SymptomKind.REPLACED, member=old.member)
+
+
+def _many_elections(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:
+    """Yield a fault if candidates appear in many terms in a row, however quickly."""
+    terms: set[int | None] = set()
+    for symptom in symptoms:
+        if symptom.kind is SymptomKind.LEADS:
+            terms.clear()
+        elif symptom.kind is SymptomKind.CAMPAIGNS:
+            terms.add(symptom.line.reported.term)
+            if len(terms) == MANY_ELECTIONS:
+                yield symptom._replace(kind=SymptomKind.FAULT)
 
 
 def _starts_without_data(symptoms: Iterable[Symptom]) -> Iterator[Symptom]:

@@ -11,12 +11,13 @@ from itertools import pairwise
 from operator import attrgetter
 
 from raft_lab.tools.replay.grouping import grouped
-from raft_lab.tools.replay.members import is_hashicorp_server, is_member, names_of
+from raft_lab.tools.replay.members import is_member, names_of
 from raft_lab.tools.replay.observation import Observation
 from raft_lab.tools.replay.symptoms import FINAL_SYMPTOMS, SymptomKind
 from raft_lab.tools.replay.trouble.collecting import Symptom, symptoms_of, while_running
 from raft_lab.tools.replay.trouble.pairs import (
     HAS_LEADER,
+    LEFT_OPEN,
     SIDE_EFFECTS,
     TROUBLE,
     USUAL_COUNTS,
@@ -26,7 +27,7 @@ from raft_lab.tools.replay.trouble.pairs import (
     Scope,
 )
 
-_PARTNERS = TROUBLE | SIDE_EFFECTS
+_PARTNERS = TROUBLE | SIDE_EFFECTS | LEFT_OPEN
 _STAGES = {SymptomKind.STARTS, SymptomKind.ELECTED, SymptomKind.GONE, *HAS_LEADER, *FINAL_SYMPTOMS}
 _SAME_DELAY_US = 100_000  # a leader writes a line about each follower; the lines about one delay are this close
 _position = attrgetter("position")
@@ -47,8 +48,8 @@ class Incidents:
 
     def __init__(self, lines: Sequence[Observation]) -> None:
         self.names = names_of(lines)
-        is_known = is_known_program(lines)
-        judged = [line for line in while_running(lines) if is_known or _is_of_hashicorp(line)]
+        is_own = is_own_program(lines)
+        judged = [] if is_own else [line for line in while_running(lines) if line.written]
         symptoms = symptoms_of(judged)
         pairing = _Pairing(symptoms)
         unpaired = [symptom for symptom in symptoms if symptom.kind in _PARTNERS and not pairing.settle(symptom)]
@@ -57,7 +58,7 @@ class Incidents:
         side_effects = {symptom.position for symptom in unpaired if symptom.kind in SIDE_EFFECTS}
         self.unsettled = [judged[position] for position in sorted(trouble)]
         self.ignored = [judged[position] for position in sorted(side_effects - trouble)]
-        usual = USUAL_IN_SHUTDOWN if is_known else {SymptomKind.ERROR}  # `progress.py` reports other programs' errors
+        usual = {SymptomKind.ERROR} if is_own else USUAL_IN_SHUTDOWN  # `progress.py` reports an own program's errors
         self.ignored += _not_judged(lines, judged, warnings=_PARTNERS.keys() - usual)
         self.gaps = []
         if len(restarts := _starts_without_shutdown(symptoms)) > 1:
@@ -66,23 +67,22 @@ class Incidents:
         latest = {symptom.member: symptom for symptom in symptoms if symptom.kind in _STAGES}
         if starts := [symptom.line for symptom in latest.values() if symptom.kind is SymptomKind.STARTS]:
             self.gaps.append(f"no leader was recognized for a member after its start ({starts[0].source})")
+        if attempts := [symptom.line for symptom in unpaired if symptom.kind is SymptomKind.CAMPAIGNS]:
+            self.gaps.append(f"no leader was recognized for a member soon after its candidacy ({attempts[0].source})")
 
 
-def is_known_program(lines: Iterable[Observation]) -> bool:
-    """Return whether the servers are those of etcd or hashicorp/raft. Other programs may use the same words."""
-    return all(line.written and is_member(line.server) for line in lines if line.reported)
+def is_own_program(lines: Iterable[Observation]) -> bool:
+    """Return whether these lines show states in JSON, and none from a product that writes for people."""
+    states = [line for line in lines if line.reported]
+    return bool(states) and not any(line.written for line in states)
 
 
 def _not_judged(
     lines: Iterable[Observation], judged: Iterable[Observation], warnings: set[SymptomKind]
 ) -> list[Observation]:
-    """Return the lines with these warnings that are from other programs, or from the time of a shutdown."""
+    """Return the lines with these warnings that are from the user's own Raft, or from the time of a shutdown."""
     judged_ids = set(map(id, judged))
     return [line for line in lines if id(line) not in judged_ids and not warnings.isdisjoint(line.symptoms)]
-
-
-def _is_of_hashicorp(line: Observation) -> bool:
-    return line.written is not None and is_hashicorp_server(line.writer)
 
 
 class _Pairing:

@@ -129,6 +129,9 @@ SIDE_EFFECTS: dict[Kind, tuple[Partner, ...]] = {
 }
 """Warnings that are no trouble themselves. Without a partner, they count as unexplained."""
 
+LEFT_OPEN = {Kind.CAMPAIGNS: _END_OF_ELECTION}
+"""Without a partner, these lines prevent an all-clear, but get no "!"."""
+
 USUAL_IN_SHUTDOWN = frozenset(
     (Kind.UNREACHED, Kind.PROBE_FAILS, Kind.NO_CONNECTION, Kind.CLOSES, Kind.CUT_OFF, Kind.LEADERLESS, Kind.TIMES_OUT)
 )

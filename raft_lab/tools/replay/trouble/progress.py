@@ -8,17 +8,14 @@ A hint states what the lines show. It names a cause only as a question.
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from enum import Enum, auto
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
 from raft_lab.tools.replay.observation import LoggedRole, Observation
-from raft_lab.tools.replay.symptoms import SymptomKind
+from raft_lab.tools.replay.trouble.collecting import MANY_ELECTIONS
 from raft_lab.tools.replay.trouble.lost_majority import lost_majority
 
 _LONG_US = 5_000_000
-_MISSING_LINES_US = 60_000_000  # candidates of etcd and Consul write more often than this, unless lines are missing
-_MANY_ELECTIONS = 20  # in a row without a leader; a working Raft rarely needs more than three
 _SHORTEST_TIMEOUT_US = 100_000  # usual election timeouts are longer
 _MAX_ERRORS = 3
 _SMALLEST_CLUSTER = 3
@@ -26,45 +23,38 @@ _ASK_ABOUT_DEADLOCK = "is there a deadlock, such as a lock that is held during a
 
 
 def pauses(lines: Sequence[Observation]) -> Iterator[str]:
-    """Yield the hints. The lines are in the order of their times."""
+    """Yield the hints, which rest only on states in JSON. The lines are in the order of their times."""
+    own_lines = [line for line in lines if line.error or not line.written]
+    if not any(line.reported for line in own_lines):
+        return
     yield from _errors(lines)
-    yield from lost_majority(lines)
-    outages = list(_outages(lines))
+    yield from lost_majority(own_lines)
+    outages = list(_outages(own_lines))
     if len(outages) == 1:
         yield f"! {outages[0].description}"
     elif outages:
         yield f"! {max(outages).description} This was the longest of {len(outages)} such times in these logs."
 
 
+def first_errors(lines: Sequence[Observation]) -> dict[str, Observation]:
+    """Return the few errors of the program that get a hint, each with the first line that has it."""
+    first_lines: dict[str, Observation] = {}
+    for line in sorted(lines, key=lambda line: line.source.line):
+        if line.error and len(first_lines) < _MAX_ERRORS:
+            first_lines.setdefault(line.error, line)
+    return first_lines
+
+
 def _errors(lines: Sequence[Observation]) -> Iterator[str]:
     """Describe a few errors of the program, each with the first line that has it."""
     by_number = sorted(lines, key=lambda line: line.source.line)
     last_about_raft = {line.source.file: line.source.line for line in by_number if line.reported}
-    first_lines: dict[str, Observation] = {}
-    for line in by_number:
-        if line.error:
-            first_lines.setdefault(line.error, line)
-    for error, line in list(first_lines.items())[:_MAX_ERRORS]:
+    for error, line in first_errors(lines).items():
         sentence = error if error.endswith((".", "?", "!")) else f"{error}."
         if line.source.line > last_about_raft.get(line.source.file, 0):
             yield f"! {line.source}: {sentence} After that, we recognize no line about Raft in this file."
         else:
             yield f"! {line.source}: {sentence}"
-
-
-class _Activity(Enum):
-    FOLLOWS = auto()
-    ASKS = auto()  # for votes, in a program that can do so without beginning a new term
-    IS_CANDIDATE = auto()
-    LEADS = auto()
-
-
-_ACTIVITY_OF_ROLE = {
-    None: _Activity.FOLLOWS,
-    LoggedRole.FOLLOWER: _Activity.FOLLOWS,
-    LoggedRole.CANDIDATE: _Activity.IS_CANDIDATE,
-    LoggedRole.LEADER: _Activity.LEADS,
-}
 
 
 class _Servers:
@@ -81,7 +71,7 @@ class _Servers:
     """
 
     def __init__(self, lines: Sequence[Observation]) -> None:
-        self.with_logs = {line.server for line in lines if line.reported and not line.is_hearsay}
+        self.with_logs = {line.server for line in lines if line.reported}
         self.named = {line.server for line in lines}
         self.named |= {line.reported.vote for line in lines if line.reported.vote}  # also servers that only get votes
         self.named.update(*(line.reported.members for line in lines if line.reported.members))
@@ -91,59 +81,46 @@ class _Servers:
         self.votes: defaultdict[int, dict[str, str]] = defaultdict(dict)
         self.commit_index = 0
         self.has_leader = False
-        self._activities: dict[str, _Activity] = {}
+        self._roles: dict[str, LoggedRole] = {}
 
     def candidates(self) -> list[str]:
         """Return the servers that are waiting for votes."""
-        waiting = (_Activity.ASKS, _Activity.IS_CANDIDATE)
-        return [server for server, activity in self._activities.items() if activity in waiting]
+        return [server for server, role in self._roles.items() if role is LoggedRole.CANDIDATE]
 
     def add(self, line: Observation) -> None:
         """Take the next line."""
         reported, server = line.reported, line.server
-        if not reported or (SymptomKind.LEADERLESS in line.symptoms and reported.role is not LoggedRole.FOLLOWER):
-            return  # a line about a lost leader names it as the leader, but only of the past
-        if line.is_hearsay and server in self.with_logs:
-            return  # its own log is more up to date
-        if reported.leader:  # the line does not name the term, so assume the latest one
-            self.terms[reported.leader] = max(self.terms.values(), default=0)
-            self._note_leader(reported.leader)
-        self._update_activity_and_term(line)
-        if self._activities.get(server) is _Activity.LEADS:
+        if not reported:
+            return
+        self._update_role_and_term(line)
+        if self._roles.get(server) is LoggedRole.LEADER:
             self._note_leader(server)
         if reported.vote:
             self.votes[self.terms[server]][server] = reported.vote
         self.commit_index = max(self.commit_index, reported.commit_index_or(0))
-        self.has_leader = any(map(self._is_accepted_leader, self._activities))
+        self.has_leader = any(map(self._is_accepted_leader, self._roles))
 
-    def _update_activity_and_term(self, line: Observation) -> None:
+    def _update_role_and_term(self, line: Observation) -> None:
         reported, server = line.reported, line.server
         term = reported.term_or(self.terms[server])
-        if reported.asks_for_votes:
-            self._activities[server] = _Activity.ASKS
-        elif reported.restarts or reported.is_down:
-            self._activities[server] = _Activity.FOLLOWS
+        if reported.restarts or reported.is_down:
+            self._roles[server] = LoggedRole.FOLLOWER
         elif reported.role is not None or term != self.terms[server]:
-            self._activities[server] = _ACTIVITY_OF_ROLE[reported.role]
+            self._roles[server] = reported.role or LoggedRole.FOLLOWER
         self.terms[server] = term
 
     def _note_leader(self, leader: str) -> None:
         """Record a leader. Candidates of its term or of older ones have lost, even if they do not say so."""
         for candidate in self.candidates():
             if self.terms[candidate] <= self.terms[leader]:
-                self._activities[candidate] = _Activity.FOLLOWS
-        self._activities[leader] = _Activity.LEADS
+                self._roles[candidate] = LoggedRole.FOLLOWER
 
     def _is_accepted_leader(self, server: str) -> bool:
-        """Return whether a server leads, and no majority of the servers with logs is looking for another leader."""
-        if self._activities[server] is not _Activity.LEADS:
+        """Return whether a server leads, and no majority of the servers with logs is in a later term."""
+        if self._roles[server] is not LoggedRole.LEADER:
             return False
-        looking_for_another = [
-            other
-            for other in self.with_logs
-            if self._activities.get(other) is _Activity.ASKS or self.terms[other] > self.terms[server]
-        ]
-        return len(looking_for_another) <= len(self.with_logs) / 2
+        in_later_terms = [other for other in self.with_logs if self.terms[other] > self.terms[server]]
+        return len(in_later_terms) <= len(self.with_logs) / 2
 
 
 class _Silence(NamedTuple):
@@ -162,20 +139,13 @@ class _LeaderlessTime:
         begin: its first line.
         end: the last line before which a server was still waiting for votes.
         terms: the terms of its elections.
-        requests: how often servers asked for votes, in programs that can do so several times in one term.
         longest_silence: the longest time between two of its lines.
     """
 
     begin: Observation
     end: Observation
     terms: set[int] = field(default_factory=set)
-    requests: int = 0
     longest_silence: _Silence = field(default=_Silence(0, "", ""))
-
-    @property
-    def elections(self) -> int:
-        """The number of requests for votes if the program logs them, and otherwise the number of terms."""
-        return self.requests or len(self.terms)
 
     @property
     def length_us(self) -> int:
@@ -187,12 +157,6 @@ class _LeaderlessTime:
         self.longest_silence = max(self.longest_silence, silence)
         self.end = line
 
-    def count_election(self, line: Observation, term: int) -> None:
-        """Record a line in which a server asks for votes."""
-        self.terms.add(term)
-        if line.reported.asks_for_votes:
-            self.requests += 1
-
 
 def _leaderless_times(lines: Sequence[Observation], servers: _Servers) -> Iterator[_LeaderlessTime]:
     """Add each line to `servers`, and yield each time without a leader when it ends."""
@@ -201,8 +165,7 @@ def _leaderless_times(lines: Sequence[Observation], servers: _Servers) -> Iterat
     for line in lines:
         # First, the time since the previous line: it counts only if a candidate was waiting all along.
         if current:
-            candidates = servers.candidates()
-            if candidates and not _are_lines_missing(previous, line):
+            if candidates := servers.candidates():
                 current.extend(previous, line, candidates[0])
             elif _between_us(current.end, line) >= _LONG_US:  # there may have been a leader since then
                 yield current
@@ -216,17 +179,12 @@ def _leaderless_times(lines: Sequence[Observation], servers: _Servers) -> Iterat
             if current:
                 yield current
             current = None
-        elif line.reported.role is LoggedRole.CANDIDATE or line.reported.asks_for_votes:
+        elif line.reported.role is LoggedRole.CANDIDATE:
             current = current or _LeaderlessTime(line, line)
-            current.count_election(line, servers.terms[line.server])
+            current.terms.add(servers.terms[line.server])
         previous = line
     if current:
         yield current
-
-
-def _are_lines_missing(previous: Observation, line: Observation) -> bool:
-    """Return whether a gap is too long for a candidate of etcd or Consul. A user's own program may really be stuck."""
-    return not line.reported.is_from_own_program and _between_us(previous, line) >= _MISSING_LINES_US
 
 
 class _Outage(NamedTuple):
@@ -243,7 +201,7 @@ def _outages(lines: Sequence[Observation]) -> Iterator[_Outage]:
     test_failed = any("FAIL" in line.test_marker or "timed out" in line.error for line in lines)
     has_all_logs = len(servers.with_logs) == servers.size
     for time in _leaderless_times(lines, servers):  # `servers` then knows the votes up to the end of this time
-        if time.length_us >= _LONG_US or time.elections >= _MANY_ELECTIONS:
+        if time.length_us >= _LONG_US or len(time.terms) >= MANY_ELECTIONS:
             yield _Outage(time.length_us, " ".join(_describe(time, servers)))
         elif test_failed and has_all_logs and not had_leader:
             description = f"The test failed, and no leader is known after {time.begin.source}: {_ASK_ABOUT_DEADLOCK}"
@@ -253,8 +211,6 @@ def _outages(lines: Sequence[Observation]) -> Iterator[_Outage]:
 def _describe(time: _LeaderlessTime, servers: _Servers) -> Iterator[str]:
     """Yield sentences about a time without a leader, and questions about its cause."""
     elections = f"the lines show candidates in {counted(len(time.terms), 'term')}"
-    if time.requests:  # a pre-vote begins no term
-        elections = f"servers ask for votes in {counted(time.requests, 'line')}"
     if split_votes := _split_votes(time, servers):
         elections += f", and {split_votes}"
     if time.length_us:
@@ -264,8 +220,8 @@ def _describe(time: _LeaderlessTime, servers: _Servers) -> Iterator[str]:
     if winner := _winner(time, servers):
         yield winner
 
-    are_elections_hasty = 0 < time.length_us < time.elections * _SHORTEST_TIMEOUT_US
-    if time.elections >= _MANY_ELECTIONS and are_elections_hasty:
+    are_elections_hasty = 0 < time.length_us < len(time.terms) * _SHORTEST_TIMEOUT_US
+    if len(time.terms) >= MANY_ELECTIONS and are_elections_hasty:
         yield "Is the election timeout shorter than a round trip?"
     silence = time.longest_silence
     if time.begin.reported.is_from_own_program and silence.length_us >= _LONG_US:
@@ -302,7 +258,7 @@ def _split_votes(time: _LeaderlessTime, servers: _Servers) -> str:
     if not results:
         return ""
     [(most_common, _)] = results.most_common(1)
-    if results.total() == time.elections:
+    if results.total() == len(time.terms):
         return f"the logged votes are split each time ({most_common})"
     return f"the logged votes are split in {counted(results.total(), 'term')} ({most_common})"
 
