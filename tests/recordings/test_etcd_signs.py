@@ -287,7 +287,7 @@ def test_a_lost_leader_must_be_found_within_five_seconds(second, verdict, cluste
     assert cluster(c=[raft(C, 10, f"lost leader {A} at term 2"), finds(C, second)]).verdict == verdict
 
 
-@pytest.mark.parametrize(("second", "verdict"), [(1.1, "clear"), (30, "trouble")])
+@pytest.mark.parametrize(("second", "verdict"), [(1.1, "clear"), (30, "unknown")])
 def test_a_request_for_a_vote_may_be_refused_just_after_the_election(second, verdict, cluster):
     refusal = f"[logterm: 2, index: 9, vote: 0] rejected MsgVote from {A} [logterm: 1, index: 8] at term 2"
     assert cluster(c=[raft(C, second, refusal)]).verdict == verdict

@@ -53,7 +53,6 @@ class SymptomKind(StrEnum):
     HEARS = auto()  # it received a message about a vote. This only shows that the log is from etcd, and whose it is.
     LOST = auto()  # others refused to vote for it
     DISTURBS = auto()  # it was refused a vote, and ignores a leader because its own term is higher now
-    BEHIND = auto()  # a member with a newer log refused to vote for it
     ELECTED = auto()  # it has become leader
     LEADS = auto()  # it learns who has become leader
     SETTLES = auto()  # it is a follower now, and does not say whether it has a leader

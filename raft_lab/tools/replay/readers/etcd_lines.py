@@ -54,11 +54,7 @@ _WORDINGS = {
         rf"{_MEMBER} \[term: {_TERM}\] \w+ a (?P<message>Msg\w+) message with (?P<higher_or_lower>\w+) term "
         rf"from {_OTHER} \[term: (?P<other_term>\d+)\]"
     ),
-    LineKind.REFUSED_VOTE: (
-        rf"{_MEMBER} \[logterm: (?P<log_term>\d+), index: (?P<index>\d+), vote: (?P<vote>\w+)\] "
-        rf"rejected (?:Msg(?:Pre)?Vote|vote) from {_OTHER} "
-        rf"\[logterm: (?P<other_log_term>\d+), index: (?P<other_index>\d+)\] at term {_TERM}"
-    ),
+    LineKind.REFUSED_VOTE: rf"{_MEMBER} \[.*\] rejected (?:Msg(?:Pre)?Vote|vote) from {_OTHER} .*at term {_TERM}",
     LineKind.STARTS: (
         rf"newRaft {_MEMBER} \[peers: \[(?P<peers>.*)\], term: {_TERM}, commit: (?P<commit>\d+), applied: \d+, "
         r"lastindex: (?P<last_index>\d+)"

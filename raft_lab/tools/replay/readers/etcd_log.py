@@ -352,7 +352,7 @@ class _MemberLog:
             vote = self._message(_VOTE, member, other, term)
             return self._about(member, line, ReportedState(term=term, vote=other), received=request, sent=vote)
         refusal = self._message(_REFUSAL, member, other, term)
-        symptoms = {SymptomKind.BEHIND: Clue(other)} if _is_refused_for_its_log(line) else {}
+        symptoms = {SymptomKind.CAMPAIGNS: Clue(other)}
         return self._about(member, line, symptoms=symptoms, received=request, sent=refusal)
 
     def _read_message_from_leader(self, line: EtcdLine) -> Observation:
@@ -462,11 +462,3 @@ def _begins_new_cluster(start: EtcdLine, next_lines: list[EtcdLine]) -> bool:
     # A founding member has an empty log, and moves to term 1 at once. Lines of one second may have changed places.
     has_empty_log = start.parts["last_index"] == "0"
     return has_empty_log and any(line.term == 1 for line in next_lines)
-
-
-def _is_refused_for_its_log(refusal: EtcdLine) -> bool:
-    """Return whether the voter had not voted yet, and refused because the candidate's log was behind its own."""
-    parts = refusal.parts
-    voters_log = (int(parts["log_term"]), int(parts["index"]))
-    candidates_log = (int(parts["other_log_term"]), int(parts["other_index"]))
-    return parts["vote"] == "0" and candidates_log < voters_log

@@ -95,10 +95,6 @@ TROUBLE: dict[Kind, tuple[Partner, ...]] = {
     Kind.TRIES: _END_OF_ELECTION,
     Kind.UNANSWERED: (*_END_OF_ELECTION, Earlier((Kind.LEADS,), within_s=0)),  # equal times may be in any order
     Kind.TIMES_OUT: _END_OF_ELECTION,
-    Kind.BEHIND: (  # a request for a vote may arrive after the election
-        Later((Kind.LEADS, Kind.ELECTED)),
-        Earlier((Kind.LEADS, Kind.ELECTED), within_s=5, until=(Kind.TRIES,)),
-    ),
     Kind.DISTURBS: (Later((Kind.ELECTED,)), Earlier((Kind.ELECTED,), until=(Kind.REPLACED,))),
     Kind.LOST: (Later((Kind.ELECTED,)),),
     Kind.REPLACED: (  # some line about the old leader must go with a change of leader
@@ -129,7 +125,12 @@ SIDE_EFFECTS: dict[Kind, tuple[Partner, ...]] = {
 }
 """Warnings that are no trouble themselves. Without a partner, they count as unexplained."""
 
-LEFT_OPEN = {Kind.CAMPAIGNS: _END_OF_ELECTION}
+LEFT_OPEN = {
+    Kind.CAMPAIGNS: (
+        *_END_OF_ELECTION,
+        Earlier((Kind.LEADS,), within_s=5, until=(Kind.TRIES,)),  # a request for a vote may arrive after the election
+    )
+}
 """Without a partner, these lines prevent an all-clear, but get no "!"."""
 
 USUAL_IN_SHUTDOWN = frozenset(
