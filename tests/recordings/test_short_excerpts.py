@@ -95,12 +95,13 @@ def test_a_campaign_that_is_listed_after_its_victory_breaks_no_rule(tmp_path: Pa
     assert "✗" not in said
 
 
-def test_a_server_that_adds_a_peer_leads_even_if_its_victory_is_missing(tmp_path: Path):
+def test_adding_a_peer_is_quoted_and_names_no_leader(tmp_path: Path):
     said = report(
         tmp_path,
         '2025-03-04T10:00:01Z [INFO]  raft: entering candidate state: node="Node at 10.9.0.1:8300 [Candidate]" term=5',
         "2025-03-04T10:00:02Z [INFO]  raft: added peer, starting replication: peer=5f1c",
     )
-    assert "a server in node.log led (line 2," in said
+    assert " led " not in said
+    assert "added peer, starting replication" in said
     assert "node.log (has lines of 10.9.0.1:8300)" in said
     assert "no leader" not in said.lower()

@@ -118,7 +118,6 @@ class _HashicorpLog:
         self._campaigns: dict[str, HashicorpLine] = {}  # the latest one of each server that names a term
         self._last_with_votes: HashicorpLine | None = None  # lines about votes do not name the candidate
         self._leaders: set[str] = set()  # those of the stream's writers that lead
-        self._is_follower = False
         self._has_started_since_campaign = False
         self._first_failures: dict[str, HashicorpLine] = {}  # by server, since it last confirmed entries
         self._highest_terms: dict[tuple[str, int], int] = {}  # by server and run
@@ -139,8 +138,6 @@ class _HashicorpLog:
                 return None
             case Event.LEADS:
                 return self._read_leader(line)
-            case Event.ADDS_PEER if self._may_have_won(line):  # only a leader adds peers
-                return self._leads(line, term=None)
             case Event.KEEPS_LEADER | Event.HEARS_OF_LEADER:
                 return replace(self.observe(line), stays_unexplained=True)
         symptoms = self._symptoms_in(line)
@@ -186,14 +183,12 @@ class _HashicorpLog:
         else:
             symptoms = {SymptomKind.SETTLES: Clue()}
         self._leaders.discard(server)
-        self._is_follower = True
         return self.observe(line, ReportedState(role=LoggedRole.FOLLOWER, leader=leader or None), symptoms)
 
     def _read_candidate(self, line: HashicorpLine) -> Observation:
         server, term = self._names.of_writer(line), line.term
         symptoms = {SymptomKind.TRIES: Clue()}
         self._leaders.discard(server)
-        self._is_follower = False
         previous = self._campaigns.pop(server, None)
         if term and previous and term < (previous.term or 0):
             if line.time_us is not None and line.time_us == previous.time_us:
@@ -220,21 +215,14 @@ class _HashicorpLog:
         terms = {earlier.term for earlier in earlier_lines if earlier and _is_same_election(earlier, line)}
         self._last_with_votes = None
         term = terms.pop() if len(terms) == 1 else None
-        observation = self._leads(line, term)
+        self._leaders.add(server)
+        if term:
+            observation = self.observe(line, ReportedState(term=term, role=LoggedRole.LEADER))
+        else:
+            observation = self.observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue()})
         observation.symptoms[SymptomKind.FOLLOWED] = Clue(server)
         observation.sent = (MessageId("leads", server, term=term or 0, run=self._run),)
         return observation
-
-    def _leads(self, line: HashicorpLine, term: int | None) -> Observation:
-        server = self._names.of_writer(line)
-        self._leaders.add(server)
-        if term:
-            return self.observe(line, ReportedState(term=term, role=LoggedRole.LEADER))
-        return self.observe(line, ReportedState(leader=server), {SymptomKind.LEADS: Clue()})
-
-    def _may_have_won(self, line: HashicorpLine) -> bool:
-        """Return whether a victory of a line's writer may be missing. Lines after a follower's may be another log."""
-        return self._names.has_one_writer(line.stream) and not self._leaders and not self._is_follower
 
     # --- Symptoms ---
 
