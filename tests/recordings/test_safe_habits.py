@@ -93,6 +93,7 @@ def test_it_is_a_question_if_a_candidates_log_does_not_show_whether_it_lost(tmp_
         ({}, "unknown"),  # no rule is broken, but these two lines are too few for an all-clear
         ({"log": [[1, "a"]]}, "broken"),
         ({"commit": 2, "applied": 1}, "broken"),
+        ({"commit": 0}, "unknown"),
         ({"applied": 1}, "question"),  # if both indexes fall, an excerpt may lack the line of a restart
     ],
     ids=str,

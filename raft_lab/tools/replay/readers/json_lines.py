@@ -22,7 +22,7 @@ from raft_lab.tools.replay.observation import (
 NAMES: dict[str, str] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
 """For each field that we know, the spellings that programs use, separated by spaces."""
 _SPELLINGS = {name: spellings.split() for name, spellings in NAMES.items()}
-_ABOUT_RAFT = {"term", "role", "vote", "log", "entries", "commit", "sent", "received"}
+_ABOUT_RAFT = {"term", "role", "vote", "log", "entries", "commit", "applied", "sent", "received"}
 
 ROLE = re.compile(r"(?i)(?<!not)(?<!non[- ])(?<!for )(?<!team )(lead|cand|foll)")
 """Finds the role in words such as "Leader", "STATE_FOLLOWER" or "leading", but not in "waiting for leader"."""

@@ -215,7 +215,7 @@ class Judge:
             return _TWO_INSTANCES.format(violation=violation, server="a server")
         if is_about_majority and not self._knows_size:
             return _MORE_SERVERS.format(violation=violation, count=len(self._lines_to_come))
-        if step.parent and may_lack_restart(violation, line, step.parent.world.servers[line.server]):
+        if may_lack_restart(violation, line, step, has_hole=self._after_hole is not None):
             return _RESTART.format(violation=violation, server=line.server)
         return self._ballots.question_about(violation, line, step)
 

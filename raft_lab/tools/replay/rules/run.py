@@ -88,6 +88,9 @@ class _RunBuilder:
 
         self._begin_us = lines[0].sort_time_us
         self._with_own_lines = {line.server for line in lines if not line.is_hearsay}
+        self._with_logged_restarts = {
+            line.server for line in lines if line.reported.restarts and line.reported.last_applied is not None
+        }
         self._knowledge = Knowledge(servers, self._with_own_lines)
         self._in_flight: dict[MessageId, RecordedMessage] = {}
         self._not_yet_sent: set[MessageId] = set()
@@ -193,13 +196,14 @@ class _RunBuilder:
         if self.judge.expects_sound_log(line.server):
             check_log(old, line, follows_restart)
 
-        new, restarts = next_state(old, line.reported, world, follows_restart)
+        was_down = old.id in world.crashed
+        logs_restarts = line.server in self._with_logged_restarts and not was_down
+        new, restarts = next_state(old, line.reported, world, follows_restart, logs_restarts)
         sent = tuple(
             RecordedMessage(line.server, self._receivers[message], new.current_term, message.name)
             for message in self._messages_that_arrive(line)
         )
         is_down = line.reported.is_down
-        was_down = old.id in world.crashed
         if new == old and is_down == was_down and not restarts and not sent:
             return None
         changes = changes_in_words(old, new)

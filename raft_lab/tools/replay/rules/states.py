@@ -28,17 +28,22 @@ class _NextLog(NamedTuple):
     snapshot_index: int = 0  # where the line says that a snapshot ends; 0 if it says nothing about one
 
 
-def next_state(old: State, reported: ReportedState, world: World, follows_restart: bool = False) -> NextState:
+def next_state(
+    old: State, reported: ReportedState, world: World, follows_restart: bool = False, logs_restarts: bool = False
+) -> NextState:
     """Return a server's state after a line. What the line does not mention stays as it was, as far as Raft allows.
 
     `follows_restart` says that the server has restarted in an earlier line, and has not shown its log since.
+    `logs_restarts` says that the line would mention a restart, so lower indexes alone are no sign of one.
     """
     term = reported.term_or(old.current_term)
     commit_index = reported.commit_index_or(old.commit_index)
     log, snapshot_index = _next_log(old, reported, commit_index, world)
     # The commit index is not on disk. A restart sets it back to 0, or to the end of the snapshot.
     has_forgotten_commits = commit_index < old.commit_index and commit_index in (0, snapshot_index)
-    restarts = reported.restarts or has_forgotten_commits
+    still_runs = (logs_restarts and not follows_restart) or (reported.last_applied or 0) > commit_index
+    may_only_lower_commit = has_forgotten_commits and still_runs and log.same_prefix(old.log, old.commit_index)
+    restarts = reported.restarts or (has_forgotten_commits and not may_only_lower_commit)
     if reported.log is not None and reported.commit_index is None and (restarts or follows_restart):
         commit_index = min(commit_index, log.last_index)  # no line claims that lost entries are still committed
 
@@ -87,14 +92,15 @@ def _next_log(old: State, reported: ReportedState, commit_index: int, world: Wor
     if reported.log is not None:
         if reported.log.keeps_earlier and reported.log.first_index <= old.log.last_index + 1:
             return _NextLog(with_end(old.log, reported.log.first_index, reported.log.entries))
-        return _whole_log(old.log, reported.log, commit_index, world)
+        in_new_term = replace(old, current_term=reported.term_or(old.current_term))
+        return _whole_log(in_new_term, reported.log, commit_index, world)
     if reported.last_index is not None:  # the entries are unknown, so a snapshot takes their place
         members = Configuration(reported.members or old.configuration.voters)
         return _NextLog(Log(Snapshot(members, reported.last_index)))
     return _NextLog(old.log)
 
 
-def _whole_log(old: Log, logged: LoggedEntries, commit_index: int, world: World) -> _NextLog:
+def _whole_log(old: State, logged: LoggedEntries, commit_index: int, world: World) -> _NextLog:
     """Return the log that has these entries after a snapshot, and the index at which the snapshot ends."""
     first_index, entries = logged.first_index, logged.entries
     if first_index > 1 and entries and _stands_for_snapshot(entries[0], first_index, commit_index, world):
@@ -118,12 +124,16 @@ def _stands_for_snapshot(entry: Entry, index: int, commit_index: int, world: Wor
     return index <= commit_index  # no log has this entry, but a snapshot contains only committed ones
 
 
-def _log_in_snapshot(own: Log, index: int, term: int | None, world: World) -> Log:
+def _log_in_snapshot(server: State, index: int, term: int | None, world: World) -> Log:
     """Return a log with the entries of a snapshot that ends at `index`, in `term` if that is known.
 
     A line does not show these entries. But they are committed, so we can take them from a log that we know.
     """
-    for log in _sources_of_committed_entries(own, index, world):
+    own = server.log
+    # If clocks differ, a follower's snapshot can appear before its leader's commit.
+    in_same_term = (other for other in world.servers.values() if other.current_term == server.current_term)
+    of_leader = [other.log for other in in_same_term if isinstance(other.role, Leader)]
+    for log in (*_sources_of_committed_entries(own, index, world), *of_leader):
         reaches_index = log.snapshot.last_included_index <= index <= log.last_index
         if reaches_index and (term is None or term == log.term(index)):
             # Its own later entries stay, so that `with_end` can reuse those that have not changed.
