@@ -82,3 +82,10 @@ def test_a_slow_clock_is_no_sign_of_a_hole(tmp_path):
 def test_a_snapshot_may_appear_before_its_commit(report_after):
     snapshot = {"from": 4, "log": [], "commit": 3, "applied": 3}
     assert "✗" not in report_after(("S1", {"log": [1, 1, 1]}), ("S2", snapshot), ("S1", snapshot))
+
+
+def test_a_question_about_one_rule_does_not_hide_a_question_about_another(report_after):
+    wins_alone = ("S3", {"term": 2, "role": "leader", "vote": "S3", "log": [1, 1]})
+    report = report_after(wins_alone, ("S2", {"commit": 1, "applied": 1}))
+    assert "? Do these logs show every change" in report
+    assert "? Did S2 restart" in report

@@ -13,6 +13,7 @@ from raft_lab.tools.replay.account.coverage import Coverage
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.missing_logs import MemberLogs
 from raft_lab.tools.replay.account.verdict import Evidence, Verdict, worst
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.report import layout
 from raft_lab.tools.replay.report.calculations import calculations
@@ -175,12 +176,13 @@ class Replay:
             run._member_logs.all_lines = all_lines
 
     def _questions(self) -> list[str]:
-        """Return the questions about rules. There is none about a rule that is certainly broken elsewhere."""
+        """Return the first question about each rule that is not certainly broken elsewhere."""
         broken = {problem.invariant for problem in self.violations}
-        questions = [str(doubt) for doubt in self._doubts if doubt.invariant not in broken]
+        doubts_by_rule = grouped(self._doubts, lambda doubt: doubt.invariant)
+        questions = [str(doubts[0]) for rule, doubts in doubts_by_rule.items() if rule not in broken]
         if not broken and not questions:  # so one of any two rivals is known only from the lines of other servers
-            neighbours = pairwise(self.reigns())
-            questions = [_about_rivals(first, second) for first, second in neighbours if first[0] == second[0] != 0]
+            rivals = [(first, second) for first, second in pairwise(self.reigns()) if first[0] == second[0] != 0]
+            return [_about_rivals(*rivals[0])] if rivals else []
         return questions
 
     def _add_other_cluster(self, other: "Replay") -> None:
@@ -320,15 +322,14 @@ class Replay:
         return layout.RunParts(introduction, citer.restyled(proof), timeline, citer.restyled(conclusion))
 
     def _proof(self) -> list[str]:
-        """Return the broken rule or the question, with what it assumes and the other problems. It may be empty."""
-        doubt = next(iter(self._questions()), "")  # the report asks only the first question
-        question = [f"? {doubt}"] if doubt else []
-        notes = self._notes(doubt)
+        """Return the broken rule or the questions, with what it assumes and the other problems. It may be empty."""
+        questions = [f"? {question}" for question in self._questions()]
+        notes = self._notes(" ".join(questions))
         if len(self.violations) > 1:
             notes.append(f"  Problems after this one: {len(self.violations) - 1}. run.violations lists them all.")
         if self.violations:
-            return [f"✗ {self.violations[0]}", *notes, *self._pauses, *question]
-        return [*question, *notes, *self._pauses] if doubt else []
+            return [f"✗ {self.violations[0]}", *notes, *self._pauses, *questions[:1]]
+        return [*questions, *notes, *self._pauses] if questions else []
 
     def _notes(self, doubt: str = "") -> list[str]:
         """Return what was assumed to check the rules, unless this question already says it."""
