@@ -220,6 +220,11 @@ def test_words_in_a_stack_trace_are_not_quoted():
     assert "PollUntil" not in told(f"{error}\n{GAVE_UP}")
 
 
+@pytest.mark.parametrize("frame", ["goroutine 7 [select]:", "shop/till.(*Drawer).Shutdown()"])
+def test_a_stack_trace_with_timestamps_is_not_quoted(frame):
+    assert frame not in told(f"2026-02-01T09:00:00.1Z {GAVE_UP}\n2026-02-01T09:00:00.2Z {frame}")
+
+
 def test_a_stop_is_no_loss_and_the_programs_own_words_prove_none():
     canceled = "failed to renew lease shop/billing: context canceled"
     stopped, _, _ = read(log(("07:00:18", TOOK), ("09:31:12", canceled), ("09:31:12", "leader election lost")))

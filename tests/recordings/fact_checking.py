@@ -13,7 +13,8 @@ _TIME = r"(?:[A-Z][a-z]{2} \d\d )?\d\d:\d\d:\d\d(?: UTC)?"
 _PLACE = re.compile(rf"(?<!\.log from )(?:(?P<file>[\w-]+\.log), )?line (?P<number>\d+)(?:, (?P<time>{_TIME}))?")
 _PAIR = re.compile(r"((?:[\w-]+\.log, )?)lines (\d+) (?:and|to) (\d+)")
 _QUOTATION = re.compile(
-    rf"(?P<mark>[! ]) (?P<place>line \d+(?:, {_TIME})?)  +(?P<words>.*?)(?: \((?P<repeats>\d+ such .*)\))?"
+    rf"(?P<mark>[! ]) (?P<place>line \d+(?:, {_TIME})?)  +(?P<words>.*?)"
+    r"(?: \((?P<repeats>(?:logged as fatal|\d+ such ).*)\))?"
 )
 _NAME = r"(?:(?:the server|a server|\S+) in +)?[^\s,;]+(?: \(old id\)| from line \d+| \S+ +\|)?"
 _PLACEHOLDERS = {
@@ -99,6 +100,9 @@ class _Checker:
         [line] = self._lines_cited(place, self.heading)
         self._check_writer(self.heading, [line])
         assert _is_quotation_of(line, words), "not the words of that line"
+        if repeats and repeats.startswith("logged as fatal"):
+            assert re.search(r"(?i:fatal|panic|crit)| C \| ", line.text), "wrong level"
+            repeats = repeats.partition("; ")[2]
         if repeats:
             self._check_repeats(line, repeats)
 

@@ -220,6 +220,30 @@ def test_many_hosts_do_not_make_a_report_long(report):
     assert len(text.splitlines()) < 40
 
 
+@pytest.mark.parametrize(
+    ("line", "is_fatal"),
+    [
+        (zap(5, "fatal", "the shelf is gone"), True),
+        (zap(5, "panic", "the shelf is gone"), True),
+        ("2026-02-01 09:00:05.000000 C | etcdmain: the shelf is gone", True),
+        (zap(5, "error", "the shelf is gone"), False),
+        ("--- FAIL: the shelf is gone", False),
+    ],
+)
+def test_a_quotation_says_if_its_line_has_a_fatal_level(report, line, is_fatal):
+    assert ("the shelf is gone (logged as fatal)" in unwrapped(report(LEADS, line))) == is_fatal
+
+
+def test_a_cited_line_does_not_count_as_left_out(report, monkeypatch):
+    monkeypatch.setattr("raft_lab.tools.replay.report.ranking.MAX_ROWS", 1)
+    monkeypatch.setattr("raft_lab.tools.replay.report.quotations._rows_needed", lambda _: 1)
+    late = "failed to send out heartbeat on time (exceeded the 100ms timeout for 900ms)"
+    warnings = [zap(second, "warn", late, local_member_id=A) for second in range(2, 9)]
+    text = unwrapped(report(LEADS, *warnings, zap(9, "info", f"{A} became leader at term 3")))
+    assert "line 8, 09:00:08" in text
+    assert " 6 more lines like those above" in text
+
+
 def test_an_error_without_words_is_still_cited(report):
     assert "! line 2, 09:00:01  …" in report(LEADS, zap(1, "error", ""))
 

@@ -31,7 +31,7 @@ _TELLING = re.compile(
     re.IGNORECASE,
 )
 """Words that make a line worth quoting even at the level info."""
-_STACK_TRACE = re.compile(r"goroutine \d+ \[|(?:created by )?\S+/\S+(?:\(.*\)| \+0x\w+| in goroutine \d+)?$")
+_STACK_TRACE = re.compile(r"goroutine \d+ \[|(?:created by )?[\w.-]*/\S+(?:\(.*\)| \+0x\w+| in goroutine \d+)?$")
 
 
 class Numbered(NamedTuple):
@@ -156,7 +156,7 @@ class _Surroundings:
             return
         message = message_of(text)
         rank = _rank(message)
-        if rank is None or (not time and _STACK_TRACE.match(message.quote)):
+        if rank is None or _STACK_TRACE.match(message.quote):
             return
         groups = self._by_rank[rank]
         groups.setdefault(message.wording, Similar(number, time, message)).add(number, time, message)

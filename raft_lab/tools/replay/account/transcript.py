@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from raft_lab.tools.replay.account.complaints import CLOCK, Complaint
-from raft_lab.tools.replay.account.levels import Level, error_in
+from raft_lab.tools.replay.account.levels import Level, error_in, level_of_fields, level_of_text
 from raft_lab.tools.replay.account.messages import (
     QUANTITY,
     duration_in,
@@ -44,6 +44,7 @@ class QuotedLine(NamedTuple):
         words: its message and its fields, shortened.
         weight: why it may be quoted.
         duration: how long something took, in seconds and as the line writes it, if it says so.
+        has_fatal_level: whether its header, which is not quoted, has a level such as fatal, panic or critical.
     """
 
     source: Source
@@ -51,6 +52,7 @@ class QuotedLine(NamedTuple):
     words: str
     weight: Weight
     duration: tuple[float, str] | None
+    has_fatal_level: bool
 
 
 @dataclass(slots=True)
@@ -108,11 +110,13 @@ class Candidate(NamedTuple):
 
     def as_quotation(self, weight: Weight) -> Quotation:
         """Return a quotation of this line alone."""
+        level, text, fields, _ = self.message
         words = self.message.words or "…"  # a line of JSON may have only a level
-        line = QuotedLine(self.source, self.time, shortened(words), weight, duration_in(words))
+        is_fatal = level is Level.FATAL and level in (level_of_fields(fields), level_of_text(split_header(text)[0]))
+        line = QuotedLine(self.source, self.time, shortened(words), weight, duration_in(words), is_fatal)
         values: list[tuple[str, ...]] = [(value,) for value in values_in(words)]
-        member = writer_in(words, self.message.fields)
-        return Quotation(self.origin, member, self.message.level, wording_of(words), line, line, line, line, values)
+        member = writer_in(words, fields)
+        return Quotation(self.origin, member, level, wording_of(words), line, line, line, line, values)
 
 
 class Transcript:

@@ -1,6 +1,6 @@
 """Put the log's own words under their writers, each with its line and its time."""
 
-from collections import defaultdict
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from math import ceil
 from typing import NamedTuple
@@ -12,6 +12,7 @@ from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.account.messages import term_in
 from raft_lab.tools.replay.account.transcript import MAX_NAMES, Quotation, QuotedLine, Transcript, with_times
 from raft_lab.tools.replay.account.weights import Weight
+from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.report.citing import Citer
 from raft_lab.tools.replay.report.legend import legend
 from raft_lab.tools.replay.report.notes import note_paragraphs
@@ -59,35 +60,38 @@ def quotations_of(
 def _rows_needed(entry: Entry) -> int:
     quotation, width = entry.quotation, MAX_WIDTH - _USUAL_MARGIN
     rows = ceil(len(quotation.shown.words) / width)
-    return rows + 1 + round(len(_about_names(quotation)) / width) if quotation.count > 1 else rows
+    has_remarks = quotation.count > 1 or quotation.shown.has_fatal_level
+    return rows + 1 + round(len(_about_names(quotation)) / width) if has_remarks else rows
 
 
 def _words_to_explain(shown: Sequence[Entry]) -> list[str]:
     """Return the words that may get a note. Advice about a settled warning would distract from an open one."""
     quotations = [entry.quotation for entry in shown]
     if any(map(_is_open, quotations)):
-        quotations = [quotation for quotation in quotations if _may_matter(quotation)]
+        quotations = [each for each in quotations if each.shown.weight > Weight.SETTLED or each.level is Level.FATAL]
     return [quotation.shown.words for quotation in quotations]
 
 
-def _may_matter(quotation: Quotation) -> bool:
-    return quotation.shown.weight > Weight.SETTLED or quotation.level is Level.FATAL
-
-
 def _about_left_out(left_out: Sequence[Entry], shown: Sequence[Entry], dropped: int) -> str:
-    shown_kinds = {entry.quotation.wording for entry in shown}
-    open_ones = [entry.quotation for entry in left_out if _is_open(entry.quotation)]
-    settled = [entry.quotation for entry in left_out if entry.quotation.level and not _is_open(entry.quotation)]
-    parts = []
-    if kinds := {quotation.wording for quotation in open_ones} - shown_kinds:
-        parts.append(f"{counted(len(kinds), 'more kind')} of warning or trouble")
-    if repeats := sum(quotation.count for quotation in open_ones if quotation.wording in shown_kinds):
-        parts.append(f"{counted(repeats, 'more line')} like those above")
-    if dropped:
-        parts.append(f"{counted(dropped, 'warning')} beyond the limit on kinds")
-    if settled:
-        parts.append(counted(sum(quotation.count for quotation in settled), "lower-priority warning"))
-    return ", and ".join(parts)
+    """Count the lines that are neither quoted nor counted beside a quotation. A cited line is in two entries."""
+    shown_wordings = {entry.quotation.wording for entry in shown}
+    new_wordings = {entry.quotation.wording for entry in left_out if _is_open(entry.quotation)} - shown_wordings
+    repeats = 0
+    minor: Counter[str] = Counter()
+    for kind, entries in grouped(left_out, lambda entry: entry.kind).items():
+        whole = max((entry.quotation for entry in entries), key=lambda quotation: quotation.count)
+        count = max(0, whole.count - sum(entry.quotation.count for entry in shown if entry.kind == kind))
+        if _is_open(whole) and whole.wording in shown_wordings:
+            repeats += count
+        elif whole.level and not _is_open(whole):
+            minor["warning" if whole.level is Level.WARNING else "error"] += count
+    parts = {
+        f"{counted(len(new_wordings), 'more kind')} of warning or trouble": len(new_wordings),
+        f"{counted(repeats, 'more line')} like those above": repeats,
+        f"{counted(dropped, 'warning')} beyond the limit on kinds": dropped,
+        **{counted(count, f"lower-priority {noun}"): count for noun, count in sorted(minor.items())},
+    }
+    return ", and ".join(phrase for phrase, count in parts.items() if count)
 
 
 def _is_open(quotation: Quotation) -> bool:
@@ -106,15 +110,15 @@ class _Table:
 
     def section(self, headings: dict[Writer, str], below: Iterable[str]) -> layout.Section:
         """Return each writer's heading, and its quotations in the order of the file."""
-        rows_of: dict[str, list[layout.Quotation]] = defaultdict(list)
-        for entry in self._entries:
-            rows_of[headings[entry.writer]].append(self._row(entry.quotation))
-        groups = [layout.Quotations(heading, tuple(rows)) for heading, rows in sorted(rows_of.items())]
+        by_heading = grouped(self._entries, lambda entry: headings[entry.writer])
+        groups = [layout.Quotations(title, tuple(map(self._row, by_heading[title]))) for title in sorted(by_heading)]
         return layout.Section(quotations=groups, notes=list(below))
 
-    def _row(self, quotation: Quotation) -> layout.Quotation:
-        repeats = self._about_repeats(quotation) if quotation.count > 1 else ""
-        return layout.Quotation(self._place(quotation.shown), quotation.shown.words, repeats, _is_open(quotation))
+    def _row(self, entry: Entry) -> layout.Quotation:
+        quotation, line = entry.quotation, entry.quotation.shown
+        remarks = ["logged as fatal"] if line.has_fatal_level else []
+        remarks += self._about_repeats(quotation) if quotation.count > 1 else []
+        return layout.Quotation(self._place(line), line.words, "; ".join(remarks), _is_open(quotation))
 
     def _place(self, line: QuotedLine) -> str:
         source = self._timed[line.source]
@@ -122,22 +126,19 @@ class _Table:
             return f"line {source.line}"
         return f"line {source.line}, {source.date_and_time if self._has_dates else source.time_of_day}"
 
-    def _about_repeats(self, quotation: Quotation) -> str:
+    def _about_repeats(self, quotation: Quotation) -> list[str]:
         clauses = [f"{quotation.count:,} such lines{_about_names(quotation)}"]
         times = [self._timed[line.source].time_us or 0 for line in (quotation.first, quotation.shown, quotation.last)]
         order = "" if times == sorted(times) else " in the file"
         for which, line in (("first", quotation.first), ("last", quotation.last)):
             if line != quotation.shown:
-                clauses.append(f"the {which}{order} is {self._place(line)}{_about_other_term(line, quotation.shown)}")
+                term = term_in(line.words)
+                other_term = f", with term {term}" if term and term != term_in(quotation.shown.words) else ""
+                clauses.append(f"the {which}{order} is {self._place(line)}{other_term}")
         longest = quotation.longest
         if longest.duration and longest.duration != quotation.shown.duration:
             clauses.append(f"the longest time is {longest.duration[1]}, in line {longest.source.line}")
-        return "; ".join(clauses)
-
-
-def _about_other_term(line: QuotedLine, shown: QuotedLine) -> str:
-    term = term_in(line.words)
-    return f", with term {term}" if term and term != term_in(shown.words) else ""
+        return clauses
 
 
 def _about_names(quotation: Quotation) -> str:

@@ -32,12 +32,14 @@ class Entry(NamedTuple):
     Attributes:
         writer: who wrote its lines.
         quotation: the lines.
+        kind: what they share. A cited line has the same kind as the entry that counts it.
         is_cited: whether the line that it shows is a part of a proof, or came just before a change of leader.
         is_in_shutdown: whether its lines follow the writer's last shutdown, in which many things fail.
     """
 
     writer: Writer
     quotation: Quotation
+    kind: tuple[Writer, Level, str]
     is_cited: bool
     is_in_shutdown: bool = False
 
@@ -55,8 +57,9 @@ def entries_in(
     """
     kinds: dict[tuple[Writer, Level, str], Quotation] = {}
     cited_kinds: dict[tuple[Writer, Level, str], list[Quotation]] = defaultdict(list)
-    for writer, quotation in _with_writers(ledger, lines, unsettled):
-        key = (writer, quotation.level, quotation.wording)
+    writers = _Writers(ledger.transcript, lines)
+    for quotation in _weighed(ledger, lines, unsettled):
+        key = (writers.of(quotation), quotation.level, quotation.wording)
         if quotation.shown.source.place in cited:
             cited_kinds[key].append(quotation)
         if key in kinds:
@@ -69,36 +72,27 @@ def entries_in(
     for key, kind in kinds.items():
         writer, singles = key[0], cited_kinds.get(key, [])
         is_cited = any(single.shown == kind.shown for single in singles)
-        entries += [Entry(writer, single, is_cited=True) for single in singles if single.shown != kind.shown]
+        entries += [Entry(writer, single, key, is_cited=True) for single in singles if single.shown != kind.shown]
         is_excerpt = ledger.files[kind.origin.file].lines <= MAX_EXCERPT_LINES
         if is_cited or kind.shown.weight >= (Weight.OTHER if is_excerpt else Weight.ROUTINE):
             is_in_shutdown = kind.first.source.line > shutdowns.get(kind.origin, math.inf)
-            entries.append(Entry(writer, kind, is_cited, is_in_shutdown))
+            entries.append(Entry(writer, kind, key, is_cited, is_in_shutdown))
     return entries
 
 
-def _with_writers(
-    ledger: Ledger, lines: Sequence[Observation], unsettled: Collection[Place]
-) -> Iterator[tuple[Writer, Quotation]]:
-    """Yield all candidates, each with its writer."""
+def _weighed(ledger: Ledger, lines: Sequence[Observation], unsettled: Collection[Place]) -> Iterator[Quotation]:
+    """Yield all candidates, each with its final weight."""
     transcript = ledger.transcript
-    writers = _Writers(transcript, lines)
-    in_timeline = {line.source.place for line in lines if _is_in_timeline(line)}
+    # These lines give the readers no more than who leads, which the report lists anyway.
+    in_timeline = {line.source.place for line in lines if line.reported.role is LoggedRole.LEADER and not line.symptoms}
     weights = {line.source.place: Weight.CHANGE for line in lines if line.reported.restarts}
     weights |= dict.fromkeys(ledger.taken_in_vain, Weight.UNEXPLAINED) | dict.fromkeys(unsettled, Weight.TROUBLE)
     for candidate in transcript.accepted:
         weight = weights.get(candidate.source.place) or _weight_of(candidate, transcript)
         if candidate.source.place in in_timeline and weight < Weight.FAILURE:
             weight = Weight.ROUTINE
-        quotation = candidate.as_quotation(weight)
-        yield writers.of(quotation), quotation
-    for quotation in transcript.others.values():
-        yield writers.of(quotation), quotation
-
-
-def _is_in_timeline(line: Observation) -> bool:
-    """Return whether a line gives the readers no more than who leads, which the report lists anyway."""
-    return line.reported.role is LoggedRole.LEADER and not line.symptoms
+        yield candidate.as_quotation(weight)
+    yield from transcript.others.values()
 
 
 def _weight_of(accepted: Candidate, transcript: Transcript) -> Weight:
