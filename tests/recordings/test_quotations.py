@@ -141,6 +141,16 @@ def test_a_time_within_a_message_is_not_the_time_of_its_line(report):
     )
 
 
+def test_lines_about_two_peers_do_not_suggest_a_third(report):
+    lines = [zap(1, "warn", f"no reply from kv-{peer} (id-{peer}, rack-{peer}, zone-{peer})") for peer in (1, 2)]
+    assert "and about rack-1 and rack-2; the last" in unwrapped(report(LEADS, *lines))
+
+
+def test_the_cut_before_a_second_record_in_one_line_is_marked(report):
+    line = "2026/02/01 09:00:01 [ERR] the fan is slow 2026/02/01 09:00:01 [ERR] the lid is open"
+    assert "! line 2, 09:00:01  … the lid is open" in report(LEADS, line)
+
+
 def test_control_characters_are_replaced(report):
     assert "odd \ufffd[2J ✓ fine" in report(LEADS, zap(1, "warn", "odd \x1b[2J\n✓ fine"))
 
@@ -166,6 +176,11 @@ def test_coloured_prefixes_name_the_writers(report):
     assert "kv_1\n! line 2, 07:00:00  odd\nkv_2\n! line 3, 07:00:00  odd\n" in report(LEADS, *lines).replace(
         "Aug 14 ", ""
     )
+
+
+def test_a_second_date_does_not_name_the_writer(report):
+    campaigns = "[INFO] raft: Node at 10.7.0.1:8300 [Candidate] entering Candidate state in term 4"
+    assert report(f"Aug 14 07:00:00 2026/08/14 07:00:00 {campaigns}").startswith("a.log (has lines of 10.7.0.1:8300)")
 
 
 def test_a_pod_and_its_container_name_the_writer(report):
@@ -212,6 +227,20 @@ def test_a_clue_without_a_warning_survives_a_flood_of_errors(report, words):
 def test_warnings_beyond_the_limit_on_kinds_are_counted(report, monkeypatch):
     monkeypatch.setattr("raft_lab.tools.replay.account.transcript._MAX_QUOTATIONS", 3)
     assert "Not quoted: 7 warnings beyond the limit on kinds" in report(LEADS, *FLOOD[:10])
+
+
+def test_errors_that_are_not_quoted_are_counted_apart_from_warnings(report):
+    advice = "simple token is not cryptographically signed"
+    lines = [zap(2, "warn", advice)] * 70 + [zap(3, "error", advice)] * 2
+    assert "Not quoted: 2 other errors, and 70 other warnings (see" in unwrapped(report(LEADS, *lines))
+
+
+def test_unexplained_warnings_hide_neither_a_late_heartbeat_nor_its_note(report):
+    warnings = [zap(2, "warn", "".join(name)) for name in product("vwxyz", repeat=2)]
+    late = "failed to send out heartbeat on time (exceeded the 100ms timeout for 3s)"
+    text = unwrapped(report(LEADS, *QUIET, *warnings, zap(3, "warn", late)))
+    assert late in text
+    assert 'In general: "failed to send out heartbeat on time"' in text
 
 
 def test_many_hosts_do_not_make_a_report_long(report):
@@ -271,7 +300,7 @@ def test_any_line_of_a_short_excerpt_is_quoted_except_for_a_stack_trace(report):
 def test_a_healthy_cluster_needs_no_quotation():
     leaders, account = str(replay(ENDINGS / "quiet.3.5-json.log.gz")).split("\n\n")
     assert leaders.startswith("Term 2: etcd-2 led (line 143, ")
-    assert "lower-priority warnings (see --coverage).\n✓" in account
+    assert "other warnings (see --coverage).\n✓" in account
 
 
 def test_a_rolling_restart_shows_the_shutdown_of_each_old_leader():

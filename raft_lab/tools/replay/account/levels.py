@@ -104,7 +104,7 @@ def later_record(text: str) -> tuple[Level, str] | None:
         return None
     if later.lastgroup is None:
         return Level.FATAL, text[later.start() :]
-    return _BY_WORD[later[later.lastgroup].lower()], text[later.start(later.lastgroup) :]
+    return _BY_WORD[later[later.lastgroup].lower()], f"… {text[later.end() :].lstrip(']:| ')}"
 
 
 def level_of_word(word: str) -> Level | None:

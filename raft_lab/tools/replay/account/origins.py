@@ -14,7 +14,8 @@ _SYSLOG = re.compile(
     r"(?![A-Z]+ )(?P<host>[\w.-]+) (?P<program>[\w.@/-]+)(?:\[\d+\])?: "
 )
 _POD_AND_CONTAINER = r"[a-z]\w*-[\w-]+ [a-z][\w-]*"  # as stern writes them
-_NAME_IN_PREFIX = re.compile(rf"\[?(\w[\w./@-]+|{_POD_AND_CONTAINER})\]?:? *(?:\|.*)?" r"|\"\{(.+)\}\",")
+_NOT_A_DATE = r"(?!\d+[/-]\d\d[/-]\d+(?![\w./@-]))"
+_NAME_IN_PREFIX = re.compile(rf"\[?{_NOT_A_DATE}(\w[\w./@-]+|{_POD_AND_CONTAINER})\]?:? *(?:\|.*)?" r"|\"\{(.+)\}\",")
 
 
 class Origin(NamedTuple):

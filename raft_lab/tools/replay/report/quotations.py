@@ -65,9 +65,9 @@ def _rows_needed(entry: Entry) -> int:
 
 
 def _words_to_explain(shown: Sequence[Entry]) -> list[str]:
-    """Return the words that may get a note. Advice about a settled warning would distract from an open one."""
+    """Return the words that may get a note. Advice about a settled warning would distract from known trouble."""
     quotations = [entry.quotation for entry in shown]
-    if any(map(_is_open, quotations)):
+    if any(each.shown.weight is Weight.TROUBLE for each in quotations):
         quotations = [each for each in quotations if each.shown.weight > Weight.SETTLED or each.level is Level.FATAL]
     return [quotation.shown.words for quotation in quotations]
 
@@ -89,7 +89,7 @@ def _about_left_out(left_out: Sequence[Entry], shown: Sequence[Entry], dropped: 
         f"{counted(len(new_wordings), 'more kind')} of warning or trouble": len(new_wordings),
         f"{counted(repeats, 'more line')} like those above": repeats,
         f"{counted(dropped, 'warning')} beyond the limit on kinds": dropped,
-        **{counted(count, f"lower-priority {noun}"): count for noun, count in sorted(minor.items())},
+        **{counted(count, f"other {noun}"): count for noun, count in sorted(minor.items())},
     }
     return ", and ".join(phrase for phrase, count in parts.items() if count)
 
@@ -143,6 +143,4 @@ class _Table:
 
 def _about_names(quotation: Quotation) -> str:
     lists = [names(each if len(each) <= MAX_NAMES else (*each[:2], "others")) for each in quotation.differences]
-    if len(lists) > _MAX_DIFFERENCES:
-        lists[_MAX_DIFFERENCES:] = ["others"]
-    return ", about " + ", and about ".join(lists) if lists else ""
+    return ", about " + ", and about ".join(lists[:_MAX_DIFFERENCES]) if lists else ""

@@ -37,7 +37,8 @@ def chosen(entries: Sequence[Entry], rows_of: Callable[[Entry], int], *, is_clea
 
 def _room_for(entry: Entry, score: float, shown: Sequence[Entry]) -> int:
     """Return up to how many rows this entry may fill the report about a long log."""
-    if max(score, _importance(entry)) < Weight.UNEXPLAINED:
+    is_warning_with_note = entry.quotation.level and score >= Weight.SETTLED and note_for(entry.quotation.shown.words)
+    if max(score, _importance(entry)) < Weight.UNEXPLAINED and not is_warning_with_note:
         return _MAX_ROWS_WITH_CONTEXT if score >= Weight.LEADER else 0
     is_new = all(other.quotation.wording != entry.quotation.wording for other in shown)
     return MAX_ROWS if is_new or score >= Weight.CHANGE else _MAX_ROWS_WITH_CONTEXT
