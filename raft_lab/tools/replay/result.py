@@ -176,10 +176,11 @@ class Replay:
             run._member_logs.all_lines = all_lines
 
     def _questions(self) -> list[str]:
-        """Return the first question about each rule that is not certainly broken elsewhere."""
+        """Return the first question about each rule that is not certainly broken, and only one for each line."""
         broken = {problem.invariant for problem in self.violations}
         doubts_by_rule = grouped(self._doubts, lambda doubt: doubt.invariant)
-        questions = [str(doubts[0]) for rule, doubts in doubts_by_rule.items() if rule not in broken]
+        firsts = [doubts[0] for rule, doubts in doubts_by_rule.items() if rule not in broken]
+        questions = [str(doubts[0]) for doubts in grouped(firsts, lambda doubt: doubt.source).values()]
         if not broken and not questions:  # so one of any two rivals is known only from the lines of other servers
             rivals = [(first, second) for first, second in pairwise(self.reigns()) if first[0] == second[0] != 0]
             return [_about_rivals(*rivals[0])] if rivals else []
