@@ -24,12 +24,12 @@ OF_THE_ELECTOR = [
 ]
 OTHERS = ["Waited for {wait}s due to client-side throttling", "the till is jammed", "the cache is cold"]
 ABOUT_THE_INPUT = re.compile(
-    r"Read \d+ lines? in the text, and used \d+ about the election( from pod-.)?\.( Not shown: .*)?"
+    r"This report uses \d+ lines? about the election( from pod-.)? in the text\.( Not shown: .*)?"
     r"|There is no verdict on the settings without .*|For a verdict, pass .*|The input names .*"
     r"|From the log: ReleaseOnCancel is on and requests time out after 7 s\."
 )
 LOSS = re.compile(
-    r"The program gave up renewing (\S+) at \S+ \d+ (\S+) \(line (\d+)(?:, the last of (\d+) such lines)?\)\."
+    r"The program gave up renewing (\S+) at \S+ \d+ (\S+) \(line (\d+)(?:, one of at least (\d+) such lines)?\)\."
 )
 
 
@@ -86,8 +86,8 @@ def check_calculation(calculation, quoted, lines):
         loss = lines[int(delay[2]) - 1]
         assert (loss.pod, loss.lease, quoted.second - loss.second) == (quoted.pod, quoted.lease, float(delay[1]))
         return
-    repeats = r"(\d+) such lines, up to line (\d+), Apr 12 ([\d:]+)(?:; the longest time is (\S+)s, in line (\d+))?"
-    count, last, clock, wait, longest = re.fullmatch(repeats, calculation).groups()
+    repeats = r"(\d+) such lines, up to line (\d+), Apr 12 ([\d:]+)(?:; line (\d+) reports (\S+)s)?"
+    count, last, clock, longest, wait = re.fullmatch(repeats, calculation).groups()
     similar = like(quoted, lines[lines.index(quoted) : int(last)])
     assert (len(similar), similar[-1].clock) == (int(count), clock)
     if wait:
@@ -103,7 +103,7 @@ def check(report, lines):
             pod = found[1] or next(line.pod for line in lines if line.template in OF_THE_ELECTOR)
             allowed = {"", max(leases)}
             check_summary(found[2], pod, lines)
-        elif found := re.fullmatch(r"Lines about (\S+):|Lines without .*:|Other lines nearby:", sentence):
+        elif found := re.fullmatch(r"Lines about (\S+):|Other lines (?:about an election|nearby):", sentence):
             allowed = {found[1] or ""}
         elif found := re.fullmatch(r"line (\d+), Apr 12 (\S+) +(.*)", sentence):
             quoted = lines[int(found[1]) - 1]

@@ -59,7 +59,7 @@ def test_real_logs_give_the_time_and_the_errors(file, when, quoted):
 @pytest.mark.parametrize("words", ['"Waited before sending request" delay="{}"', "a slow query took {}"])
 def test_repeated_lines_keep_their_longest_time(words):
     lines = [("09:31:10", words.format(duration)) for duration in ("900ms", "4.5s", "2s")]
-    assert "the longest time is 4.5s, in line 2" in told(log(*lines, ("09:31:12", GAVE_UP)))
+    assert "line 2 reports 4.5s" in told(log(*lines, ("09:31:12", GAVE_UP)))
 
 
 def test_throttling_is_quoted_with_its_longest_wait():
@@ -68,7 +68,7 @@ def test_throttling_is_quoted_with_its_longest_wait():
     text = told("\n".join(map(json.dumps, lines)))
 
     assert "Waited for 2s due to client-side throttling (3 such lines" in text
-    assert "the longest time is 1m1.52s, in line 2" in text
+    assert "line 2 reports 1m1.52s" in text
     assert '"}' not in text
 
 
@@ -193,7 +193,7 @@ def test_the_error_of_another_lease_is_kept_apart():
 def test_a_log_of_k3s_points_to_the_lines_of_etcd():
     of_etcd = '{"level":"warn","caller":"etcdserver/util.go:170","msg":"apply request took too long"}'
     coverage = read(f"{of_etcd}\n{log(('09:31:12', GAVE_UP))}")[0].coverage
-    assert "Read 2 lines in the text, and used 1" in coverage
+    assert "This report uses 1 line about the election" in coverage
     assert "raft-lab replay" in coverage
 
 
@@ -241,7 +241,7 @@ def test_a_report_counts_each_loss_once_and_names_what_it_leaves_out(tmp_path):
     (tmp_path / "empty.log").touch()
     text = " ".join(str(lease_report(tmp_path)).split())
 
-    assert "(line 20, the last of 7 such lines)" in text
+    assert "(line 20, one of at least 7 such lines)" in text
     assert "Not shown: 13 more quotations" in text
     assert "no lines of a leader elector were recognized in other.log" in text
     assert "Not read: empty.log" in text

@@ -14,7 +14,7 @@ _PLACE = re.compile(rf"(?<!\.log from )(?:(?P<file>[\w-]+\.log), )?line (?P<numb
 _PAIR = re.compile(r"((?:[\w-]+\.log, )?)lines (\d+) (?:and|to) (\d+)")
 _QUOTATION = re.compile(
     rf"(?P<mark>[! ]) (?P<place>line \d+(?:, {_TIME})?)  +(?P<words>.*?)"
-    r"(?: \((?P<repeats>(?:logged as fatal|\d+ such ).*)\))?"
+    r"(?: \((?P<repeats>(?:at a level such as fatal or panic|\d+ such ).*)\))?"
 )
 _NAME = r"(?:(?:the server|a server|\S+) in +)?[^\s,;]+(?: \(old id\)| from line \d+| \S+ +\|)?"
 _PLACEHOLDERS = {
@@ -93,6 +93,8 @@ class _Checker:
     def begin_section(self, heading: str) -> None:
         self.heading, _, some_writers = heading.partition(" (has lines of ")
         assert self._whole.members_in(some_writers) <= {line.member for line in self._excerpt.lines}, "wrong writer"
+        if len(self._excerpt.files) > 1 or "labelled" in heading:  # in our recordings, each of these has one writer
+            self.heading = heading
 
     def quotation(self, mark: str, place: str, words: str, repeats: str | None) -> None:
         self._quoted.append(words)
@@ -100,7 +102,7 @@ class _Checker:
         [line] = self._lines_cited(place, self.heading)
         self._check_writer(self.heading, [line])
         assert _is_quotation_of(line, words), "not the words of that line"
-        if repeats and repeats.startswith("logged as fatal"):
+        if repeats and repeats.startswith("at a level such as fatal or panic"):
             assert re.search(r"(?i:fatal|panic|crit)| C \| ", line.text), "wrong level"
             repeats = repeats.partition("; ")[2]
         if repeats:
@@ -108,9 +110,9 @@ class _Checker:
 
     def _check_repeats(self, shown: Line, repeats: str) -> None:
         match = _pattern(
-            r"(\d+) such lines(?:, about ([^;]+))?"
+            r"(\d+) such lines(?:, variously with ([^;]+))?"
             r"(?:; the (?:first|last)(?: in the file)? is <place>(?:, with term \d+)?)+"
-            r"(?:; the longest time is (\S+), in <place>)?"
+            r"(?:; <place> reports (\S+))?"
         ).fullmatch(repeats)
         assert match, "unknown form"
         count, peers, longest = match.groups()
@@ -121,7 +123,7 @@ class _Checker:
         alike = [line for line in between if line.member in writers and _gist(line) == _gist(shown)]
         assert set(cited) <= set(alike), "another message, error or writer"
         assert int(count) <= len(alike), "too many lines"
-        for peer in re.split(", and about |, | and |…", peers or ""):
+        for peer in re.split(", and with |, | and |…", peers or ""):
             assert peer == "others" or any(peer in line.words for line in alike), "wrong peer"
         for number, term in re.findall(r"line (\d+)[^;]*, with term (\d+)", repeats):
             assert re.search(rf"term\W+{term}\b", log[int(number) - 1].words), "wrong term"
@@ -186,8 +188,8 @@ class _Checker:
         own = [line for line in self._excerpt.lines if line.member in self._whole.members_in(name)]
         assert self._cited == own[-1:], "not its last line"
 
-    def extent(self, count: str) -> None:
-        assert int(count.replace(",", "")) == len(self._excerpt.lines), "wrong number of lines"
+    def extent(self, count: str | None) -> None:
+        assert int(count or 1) == sum(map(bool, self._excerpt.files.values())), "wrong number of files"
 
     def lost_data(self) -> None:
         assert re.search(_WITH_LOST_DATA, self._whole.scenario), "no member lost its data"
@@ -237,7 +239,7 @@ _FORMS: dict[str, Callable[..., None] | None] = {
     r"(?: (?:from|at) (<time>))?(?: to (<time>))? \(.*?\)": _Checker.attempts,
     r"The term in the lines of (<name>) rose from (\d+) to (\d+) \(.*?\)": _Checker.rise,
     r"([\da-f.:]{10,}) is (<name>)\.": _Checker.same_member,
-    r"The last line that was read from (<name>) is <place>": _Checker.last_line,
+    r"The last line that was attributed to (<name>) is <place>": _Checker.last_line,
     r'In general: "(.*?)" (.*)': _Checker.note,
     r"✓ No rule of Raft was broken\. These logs are enough to check 3 rules": _Checker.all_clear,
     r"✓ No trouble was found in these logs": _Checker.all_clear,
@@ -248,15 +250,15 @@ _FORMS: dict[str, Callable[..., None] | None] = {
     r"\? Are these logs from one cluster, which was not restored in between\? If so, Election Safety is broken: "
     r"they name both (<names>) as the leader of term (\d+)\. \(.*?\)": _Checker.two_leaders,
     r"[✗?] Another run in these logs (?:breaks|may break) a rule of Raft: from <place> to <place>": _Checker.lost_data,
-    r"Read ([\d,]+) lines? of (?:\S+\.log|\d files)": _Checker.extent,
+    r"This report is about (?:\S+\.log|(\d) files)": _Checker.extent,
     r"Servers seem to begin again without their earlier state \(<place>\)": _Checker.lost_data,
     r"A start without saved state follows the lines of a running server \(<place>\)": _Checker.blank_start,
-    r"These logs also contain another run, from <place> to <place>": _Checker.lost_data,
+    r"These logs seem to contain another run, from <place> to <place>": _Checker.lost_data,
     r"No log was recognized(?: in this run)? for (?:\d+ members|<names>) "
     r"\((?:(<name>) is )?named in <place>\)": _Checker.missing_logs,
 }
 _ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations are checked.
-    r"Not quoted: \d[^.]+",
+    r"Some lines (?:that can mean trouble )?are not quoted(?: \(see --coverage\))?",
     r"Problems after this one: \d+\. run\.violations lists them all",
     r"This is not an all-clear",
     r"Too little was recognized, so no rule of Raft was checked",
@@ -264,14 +266,14 @@ _ABOUT_THE_INPUT = (  # More lines cannot make these false. Only their citations
     r"No leader was recognized for a member after its start \(<place>\)",
     r"No leader was recognized for a member soon after its candidacy \(<place>\)",
     r"No shutdown was recognized before \d+ restarts \(the first is <place>\)",
-    r"Not used: \S+ (?:None of its \d+ lines|It has 1 line, and nothing in it) describes a Raft server",
+    r"Not used: \S+ No Raft server was recognized in it",
     r"No role of <names> was recognized",
     r"No list of members was recognized, so logs may be missing",
     r"The writers of these lines were not recognized, so logs may be missing",
     r"One line implies more members than have recognized logs \(<place>\)",
     r"No line of <name> about Raft was recognized after <place>, long before a line about the leader of term \d+",
-    r"No line in [\w., -]+ describes a Raft server's role or term in a format that raft-lab knows; see \S+",
-    r"(?:The lines that were read break|This run breaks) no rule of Raft \(3 rules checked\)",
+    r"No Raft server's role or term was recognized in [\w., -]+; see \S+",
+    r"No broken rule of Raft was found(?: in this run)? \(3 rules checked\)",
     r", but these logs show other problems",
     r"Not read: \S+ it is empty",
     r"Logs of other servers may show one",

@@ -85,7 +85,7 @@ def test_consuls_news_of_a_leader_counts_unless_it_repeats_a_victory(tmp_path):
 
 def test_a_long_list_of_leaders_keeps_both_ends(tmp_path):
     said = report(tmp_path, *(etcd(f"{term}:00.100", f"{A} became leader at term {term}") for term in range(10, 40)))
-    assert f"Term 14: {A} led (line 5, Mar 04 10:14:00). … 20 more terms … Term 35: {A} led" in said
+    assert f"Term 14: {A} led (line 5, Mar 04 10:14:00). … 20 more … Term 35: {A} led" in said
 
 
 def test_a_guessed_address_is_not_printed(tmp_path):
@@ -148,7 +148,7 @@ def pre_votes(*clocks: str) -> list[str]:
 def test_pre_votes_are_not_called_votes(tmp_path):
     said = report(tmp_path, *pre_votes("00:01.100", "00:03.100"))
     assert f"{A} logged attempts to get elected from 10:00:01 to 10:00:03 (lines 1 to 4)." in said
-    assert f"sent MsgPreVote request to {B} at term 7 (4 such lines, about {B} and {C};" in said
+    assert f"sent MsgPreVote request to {B} at term 7 (4 such lines, variously with {B} and {C};" in said
 
 
 def test_an_ordinary_election_is_no_part_of_later_attempts(tmp_path):

@@ -49,5 +49,5 @@ def test_a_role_that_is_only_a_word_is_refused_and_not_ignored():
 
 def test_the_output_of_tests_without_any_server_gets_no_verdict(tmp_path):
     (tmp_path / "out.log").write_text("=== RUN   TestElection\n--- FAIL: TestElection (5.1s)\n")
-    with pytest.raises(ReplayError, match=r"no line in out\.log describes a Raft server"):
+    with pytest.raises(ReplayError, match=r"no Raft server's role or term was recognized in out\.log"):
         replay(tmp_path)

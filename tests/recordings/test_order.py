@@ -105,7 +105,7 @@ def test_a_lost_vote_is_proven_only_if_the_order_of_the_files_is(first, second, 
     ("lines", "said"),
     [
         ([(0, 1), (500, 2), (900, 3), (0, 1, "restart"), (400, 2)], "✗ Terms Only Grow"),
-        ([(500, 3), (900, 4), (0, 1, "restart"), (400, 2)], "break no rule"),
+        ([(500, 3), (900, 4), (0, 1, "restart"), (400, 2)], "No broken rule"),
         ([(None, 1), (None, 2), (None, 3), (None, 2), (None, 3)], "? Was run.log, line 3 written before this line?"),
         ([(None, 1), (None, 3), (None, 2, "restart")], "✗ Terms Only Grow"),
         ([("10:05:00", 2), ("10:05:01", 3), ("10:00:00", 3), ("10:00:01", 4)], "? Was the clock set back"),

@@ -92,16 +92,22 @@ ALONE = [
 @pytest.mark.parametrize(
     ("lines", "said"),
     [
-        (ALONE, "have no lines from S3"),
-        ([{"server": name, **told(0, "follower", None, [])} for name in (0, 3, 4)], "have no lines from S1 and S2"),
-        (ALONE[::2], "name only S1"),
-        ([{"server": name, "servers": 5, "vote": None, "log": []} for name in (1, 2, 3)], "name only S1, S2 and S3"),
+        (ALONE, "No lines were recognized from S3"),
+        (
+            [{"server": name, **told(0, "follower", None, [])} for name in (0, 3, 4)],
+            "No lines were recognized from S1 and S2",
+        ),
+        (ALONE[::2], "These logs name only S1"),
+        (
+            [{"server": name, "servers": 5, "vote": None, "log": []} for name in (1, 2, 3)],
+            "These logs name only S1, S2 and S3",
+        ),
     ],
 )
 def test_without_a_servers_log_majorities_are_unknown(lines, said, replayed):
     run = replayed(*lines)
     assert run.violations == []
-    assert f"These logs {said}. Majorities were not checked" in str(run)
+    assert f"{said}. Majorities were not checked" in str(run)
 
 
 def test_what_is_in_a_snapshot_may_be_unknown(replayed):
@@ -154,7 +160,7 @@ def test_a_line_may_come_a_moment_too_late(replayed):
     ("killed", "said"),
     [
         ({}, "? Do two instances of S1 run at once? If not, Terms Only Grow is broken"),
-        ({"killed": True}, "The lines that were read break no rule of Raft"),
+        ({"killed": True}, "No broken rule of Raft was found"),
         ({"killed": False}, "✗ Terms Only Grow is broken"),
     ],
 )

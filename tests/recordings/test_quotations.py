@@ -29,6 +29,7 @@ def unwrapped(text: str) -> str:
 
 
 LEADS = zap(0, "info", f"{A} became leader at term 2")
+TROUBLE_LEFT_OUT = "Some lines that can mean trouble are not quoted"
 QUIET = [zap(1, "info", "compacted the store")] * 70  # with these lines, a log is no longer a short excerpt
 FLOOD = [zap(2, "error", f"the job has broken off: {''.join(name)}") for name in product("stuvwxyz", repeat=3)]
 
@@ -82,13 +83,14 @@ def test_different_errors_have_different_wordings(form, first, second):
 def test_repeats_are_counted_with_their_longest_time(report):
     requests = {"9.5s": 'key:"/a" limit:5 ', "1m2.5s": 'key:"/b" count_only:true ', "3s": 'key:"c" '}
     slow = [zap(7, "warn", "apply request took too long", took=took, request=key) for took, key in requests.items()]
-    assert "(3 such lines; the last is line 4, 09:00:07; the longest time is 1m2.5s, in line 3)" in report(LEADS, *slow)
+    assert "(3 such lines; the last is line 4, 09:00:07; line 3 reports 1m2.5s)" in report(LEADS, *slow)
 
 
 def test_repeats_do_not_hide_another_leader_or_term(report):
     lines = [zap(term, "info", f"raft.node: {A} elected leader {who} at term {term}") for term, who in ((2, B), (3, C))]
-    assert f"at term 3 (2 such lines, about {B} and {C}; the first is line 1, 09:00:02, with term 2)" in unwrapped(
-        report(*lines)
+    assert (
+        f"at term 3 (2 such lines, variously with {B} and {C}; the first is line 1, 09:00:02, with term 2)"
+        in unwrapped(report(*lines))
     )
 
 
@@ -107,18 +109,18 @@ def test_a_count_lists_the_names_that_differ_but_no_quantities(report, form, fir
     lines = [
         zap(1, "warn", form.format(name), size=size, wait=f"{size}ms") for size, name in enumerate((first, second))
     ]
-    assert f"(2 such lines, about {first} and {second}; the last" in unwrapped(report(LEADS, *lines))
+    assert f"(2 such lines, variously with {first} and {second}; the last" in unwrapped(report(LEADS, *lines))
 
 
 def test_many_clients_do_not_hide_a_second_server(report):
     lines = [zap(1, "warn", f"app-{number} was sent to kv-{number // 9}") for number in range(10)]
-    assert "about app-0, app-1 and others, and about kv-0 and kv-1;" in unwrapped(report(LEADS, *lines))
+    assert "with app-0, app-1 and others, and with kv-0 and kv-1;" in unwrapped(report(LEADS, *lines))
 
 
 @pytest.mark.parametrize("form", ["Slow SQL (total time: {}): SELECT", "the difference is too high [{} > 1s]"])
 def test_a_count_does_not_hide_the_longest_time(report, form):
     lines = [zap(1, "warn", form.format(time)) for time in ("1.1s", "8.5s", "2s")]
-    assert "the longest time is 8.5s, in line 3" in unwrapped(report(LEADS, *lines))
+    assert "line 3 reports 8.5s" in unwrapped(report(LEADS, *lines))
 
 
 def test_the_last_line_of_an_unordered_log_is_only_the_last_in_the_file(report):
@@ -143,12 +145,21 @@ def test_a_time_within_a_message_is_not_the_time_of_its_line(report):
 
 def test_lines_about_two_peers_do_not_suggest_a_third(report):
     lines = [zap(1, "warn", f"no reply from kv-{peer} (id-{peer}, rack-{peer}, zone-{peer})") for peer in (1, 2)]
-    assert "and about rack-1 and rack-2; the last" in unwrapped(report(LEADS, *lines))
+    assert "and with rack-1 and rack-2; the last" in unwrapped(report(LEADS, *lines))
 
 
 def test_the_cut_before_a_second_record_in_one_line_is_marked(report):
     line = "2026/02/01 09:00:01 [ERR] the fan is slow 2026/02/01 09:00:01 [ERR] the lid is open"
     assert "! line 2, 09:00:01  … the lid is open" in report(LEADS, line)
+
+
+@pytest.mark.parametrize("beginning", ["2026/02/01 09:00:01 [INFO] the fan is ", zap(1, "info", "the fan is on")])
+def test_the_cut_before_a_crash_within_a_line_is_marked(report, beginning):
+    assert "  … fatal error: no stack" in report(LEADS, f"{beginning}fatal error: no stack")
+
+
+def test_the_cut_of_a_second_message_field_is_marked(report):
+    assert "odd …\n" in report(LEADS, zap(1, "warn", "odd", event="the lid is open"))
 
 
 def test_control_characters_are_replaced(report):
@@ -163,19 +174,19 @@ def test_each_writer_has_only_its_own_peers(report):
         return journal(host, "07:00:00", f"[ERR] raft: Failed to heartbeat to 10.7.0.{peer}:8300: EOF")
 
     assert (
-        "ash\n"
+        'a.log, labelled "ash"\n'
         "! line 1, 07:00:00  raft: Failed to heartbeat to 10.7.0.2:8300: EOF\n"
-        "                    (2 such lines, about 10.7.0.2:8300 and 10.7.0.3:8300; the last is line 3, 07:00:00)\n"
-        "elm\n"
+        "                    (2 such lines, variously with 10.7.0.2:8300 and 10.7.0.3:8300; "
+        "the last is line 3, 07:00:00)\n"
+        'a.log, labelled "elm"\n'
         "! line 2, 07:00:00  raft: Failed to heartbeat to 10.7.0.4:8300: EOF\n\n"
     ) in report(fails("ash", 2), fails("elm", 4), fails("ash", 3))
 
 
 def test_coloured_prefixes_name_the_writers(report):
     lines = [f"\x1b[33m{name}  |\x1b[0m 2026-08-14T07:00:00.000Z [WARN]  odd" for name in ("kv_1", "kv_2")]
-    assert "kv_1\n! line 2, 07:00:00  odd\nkv_2\n! line 3, 07:00:00  odd\n" in report(LEADS, *lines).replace(
-        "Aug 14 ", ""
-    )
+    text = report(LEADS, *lines).replace("Aug 14 ", "")
+    assert '"kv_1"\n! line 2, 07:00:00  odd\na.log, labelled "kv_2"\n! line 3, 07:00:00  odd\n' in text
 
 
 def test_a_second_date_does_not_name_the_writer(report):
@@ -186,13 +197,13 @@ def test_a_second_date_does_not_name_the_writer(report):
 def test_a_pod_and_its_container_name_the_writer(report):
     fields = {"@level": "error", "@message": "failed to heartbeat to", "@module": "raft", "peer": "kv-1:8201"}
     text = report(f"kv-0 vault {json.dumps(fields)}")
-    assert text.startswith("kv-0 vault\n! line 1")
+    assert text.startswith('a.log, labelled "kv-0 vault"\n! line 1')
     assert "a.log kv-0" not in unwrapped(text)
 
 
 def test_pasted_logs_have_only_the_writers_that_their_lines_state(report):
     text = report(LEADS, zap(1, "warn", "odd", local_member_id=B), zap(2, "warn", "strange"))
-    assert f"\n{B}\n! line 2, 09:00:01  odd\n" in text
+    assert f"\n{B} in a.log\n! line 2, 09:00:01  odd\n" in text
     assert "\nOther lines in a.log\n! line 3, 09:00:02  strange\n" in text
 
 
@@ -200,12 +211,12 @@ def test_with_several_files_the_heading_names_the_file(report, tmp_path):
     (tmp_path / "b.log").write_text(zap(1, "info", f"raft.node: {B} elected leader {A} at term 2"))
     text = report(LEADS, zap(1, "warn", "odd"))
     assert f"{A} led (a.log, line 1, " in text
-    assert f"\n{B} in b.log\n  line 1, " in text
+    assert f"\nb.log (has lines of {B})\n  line 1, " in text
 
 
 def test_a_member_that_only_others_mention_gets_its_name_and_its_last_line():
     text = str(replay(ENDINGS / "leader-killed.3.5-json.log.gz"))
-    assert "\nbbb69094d22ccbd6 is etcd-2. The last line that was read from etcd-2 is line 164, " in text
+    assert "\nbbb69094d22ccbd6 is etcd-2. The last line that was attributed to etcd-2 is line 164, " in text
 
 
 # --- The choice ---
@@ -214,7 +225,7 @@ def test_a_member_that_only_others_mention_gets_its_name_and_its_last_line():
 def test_a_rare_warning_survives_a_flood_of_errors(report):
     text = report(LEADS, *FLOOD, zap(3, "warn", "the battery is low"))
     assert "the battery is low" in text
-    assert f"Not quoted: {len(FLOOD) - text.count('broken off')} more kinds" in text
+    assert TROUBLE_LEFT_OUT in text
     assert len(text.splitlines()) < 70
 
 
@@ -224,15 +235,15 @@ def test_a_clue_without_a_warning_survives_a_flood_of_errors(report, words):
     assert words in report(LEADS, *errors, zap(3, "info", words))
 
 
-def test_warnings_beyond_the_limit_on_kinds_are_counted(report, monkeypatch):
+def test_warnings_beyond_the_limit_on_kinds_are_mentioned(report, monkeypatch):
     monkeypatch.setattr("raft_lab.tools.replay.account.transcript._MAX_QUOTATIONS", 3)
-    assert "Not quoted: 7 warnings beyond the limit on kinds" in report(LEADS, *FLOOD[:10])
+    assert TROUBLE_LEFT_OUT in report(LEADS, *FLOOD[:10])
 
 
-def test_errors_that_are_not_quoted_are_counted_apart_from_warnings(report):
+def test_harmless_lines_that_are_not_quoted_are_not_called_trouble(report):
     advice = "simple token is not cryptographically signed"
     lines = [zap(2, "warn", advice)] * 70 + [zap(3, "error", advice)] * 2
-    assert "Not quoted: 2 other errors, and 70 other warnings (see" in unwrapped(report(LEADS, *lines))
+    assert "Some lines are not quoted (see" in unwrapped(report(LEADS, *lines))
 
 
 def test_unexplained_warnings_hide_neither_a_late_heartbeat_nor_its_note(report):
@@ -245,7 +256,7 @@ def test_unexplained_warnings_hide_neither_a_late_heartbeat_nor_its_note(report)
 
 def test_many_hosts_do_not_make_a_report_long(report):
     text = report(LEADS, *(journal(f"host-{number}", "07:00:00", "[ERR] the fan is slow") for number in range(50)))
-    assert f"Not quoted: {50 - text.count('the fan')} more lines like those above" in text
+    assert TROUBLE_LEFT_OUT in text
     assert len(text.splitlines()) < 40
 
 
@@ -260,17 +271,17 @@ def test_many_hosts_do_not_make_a_report_long(report):
     ],
 )
 def test_a_quotation_says_if_its_line_has_a_fatal_level(report, line, is_fatal):
-    assert ("the shelf is gone (logged as fatal)" in unwrapped(report(LEADS, line))) == is_fatal
+    assert ("the shelf is gone (at a level such as fatal or panic)" in unwrapped(report(LEADS, line))) == is_fatal
 
 
-def test_a_cited_line_does_not_count_as_left_out(report, monkeypatch):
+def test_a_cited_line_does_not_hide_that_its_repeats_are_left_out(report, monkeypatch):
     monkeypatch.setattr("raft_lab.tools.replay.report.ranking.MAX_ROWS", 1)
     monkeypatch.setattr("raft_lab.tools.replay.report.quotations._rows_needed", lambda _: 1)
     late = "failed to send out heartbeat on time (exceeded the 100ms timeout for 900ms)"
     warnings = [zap(second, "warn", late, local_member_id=A) for second in range(2, 9)]
     text = unwrapped(report(LEADS, *warnings, zap(9, "info", f"{A} became leader at term 3")))
     assert "line 8, 09:00:08" in text
-    assert " 6 more lines like those above" in text
+    assert TROUBLE_LEFT_OUT in text
 
 
 def test_an_error_without_words_is_still_cited(report):
@@ -300,7 +311,7 @@ def test_any_line_of_a_short_excerpt_is_quoted_except_for_a_stack_trace(report):
 def test_a_healthy_cluster_needs_no_quotation():
     leaders, account = str(replay(ENDINGS / "quiet.3.5-json.log.gz")).split("\n\n")
     assert leaders.startswith("Term 2: etcd-2 led (line 143, ")
-    assert "other warnings (see --coverage).\n✓" in account
+    assert "Some lines are not quoted (see --coverage).\n✓" in account
 
 
 def test_a_rolling_restart_shows_the_shutdown_of_each_old_leader():
@@ -311,9 +322,9 @@ def test_a_rolling_restart_shows_the_shutdown_of_each_old_leader():
 
 
 def test_a_refusal_has_quotations_and_notes(report):
-    with pytest.raises(ReplayError, match=r"no line in a\.log describes a Raft server") as refusal:
+    with pytest.raises(ReplayError, match=r"no Raft server's role or term was recognized in a\.log") as refusal:
         report(journal("ash", "07:00:00", "failed to call home: no route to host", program="backup"))
-    assert "ash\n! line 1, 07:00:00  failed to call home: no route to host\n\nIn general" in str(refusal.value)
+    assert '"ash"\n! line 1, 07:00:00  failed to call home: no route to host\n\nIn general' in str(refusal.value)
 
 
 # --- Excerpts that invite a false conclusion ---
@@ -330,7 +341,7 @@ def test_a_server_that_is_cut_off_does_not_hide_the_leader(report):
     )
     assert "10.7.0.3:8300 led" in text
     assert "from 15 to 9,015 (lines 1 and 3)" in unwrapped(text)
-    assert f"elm line 2, 07:00:00 {refuses} (2 such lines" in unwrapped(text.replace("!", ""))
+    assert f'"elm" line 2, 07:00:00 {refuses} (2 such lines' in unwrapped(text.replace("!", ""))
 
 
 def test_a_refused_certificate_is_an_answer(report):
@@ -357,7 +368,7 @@ def test_plain_http_on_a_tls_port_gets_no_advice_about_dates(report):
     clients = ("10.7.0.2:41000", "10.7.0.2:41002", "10.7.0.3:52000")
     lines = [journal("ash", "07:00:00", f'rejected connection from "{client}" {error}', "etcd") for client in clients]
     text = unwrapped(report(*lines))
-    assert f"{error} (3 such lines, about 10.7.0.2 and 10.7.0.3;" in text
+    assert f"{error} (3 such lines, variously with 10.7.0.2 and 10.7.0.3;" in text
     assert "expected TLS" in text
     assert "dates" not in text
 

@@ -279,7 +279,7 @@ def test_a_state_trace_of_etcds_raft_ends_with_its_members(tmp_path):
 
 
 def test_what_cannot_be_replayed_is_named(tmp_path):
-    with pytest.raises(ReplayError, match=r"no line in notes\.txt describes a Raft server"):
+    with pytest.raises(ReplayError, match=r"no Raft server's role or term was recognized in notes\.txt"):
         replay(written(tmp_path / "notes.txt", "milk", "eggs"))
     with pytest.raises(ReplayError, match="line 1: the role is '2'; write leader, candidate or follower"):
         replay(written(tmp_path / "numbers.log", {**LEADS, "role": 2}))

@@ -79,7 +79,7 @@ def test_a_server_that_never_names_its_role_still_has_a_log(tmp_path: Path):
 
 
 def test_a_refusal_does_not_deny_that_lines_are_from_raft(tmp_path: Path):
-    with pytest.raises(ReplayError, match="role or term in a format that raft-lab knows"):
+    with pytest.raises(ReplayError, match="role or term was recognized"):
         report(tmp_path, "2025-03-04T10:00:01.100Z [INFO]  raft: copied to local snapshot: bytes=4096")
 
 

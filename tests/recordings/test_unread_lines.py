@@ -65,7 +65,8 @@ def test_a_library_in_an_unknown_program_shows_a_restart_and_no_kill(report):
 def test_each_crash_of_a_loop_counts_once(report):
     text = report(*leads(1), *panics(20), starts(80), *panics(81), starts(140), *panics(141))
     assert text.count("a page is missing") == 1
-    quotation = "! line 3, 09:00:20 a page is missing (logged as fatal; 3 such lines; the last is line 9, 09:02:21)"
+    remarks = "at a level such as fatal or panic; 3 such lines; the last is line 9, 09:02:21"
+    quotation = f"! line 3, 09:00:20 a page is missing ({remarks})"
     assert quotation in " ".join(text.split())
 
 

@@ -123,7 +123,7 @@ def test_harmless_warnings_do_not_count_but_those_that_a_reader_drops_do(replaye
         ("{Server:3 Term:1 Role:leader}", "Write them with json.Marshal."),
         ("{ server: 3, term: 1, role: 'leader' }", "their names need double quotes."),
         ('{"term": 1, "role": "leader"}', "Each line must name its server"),
-        ("hello", "describes a Raft server."),
+        ("hello", "No Raft server was recognized in it."),
     ],
 )
 def test_a_file_that_gave_nothing_is_named(line, hint, replayed):
@@ -189,7 +189,7 @@ def test_a_log_that_ends_much_earlier_limits_the_verdict(replayed):
     logs = elected(A, B, C)
     for name in "ab":
         logs[name].append(etcd("12:00:00", "mvcc: finished scheduled compaction"))
-    assert f"the log of {C} ends 3 hours before" in str(replayed(**logs))
+    assert f"the log of {C} seems to end 3 hours before" in str(replayed(**logs))
     logs["c"].append(etcd("11:55:00", "mvcc: finished scheduled compaction"))
     assert replayed(**logs).verdict == "clear"
 
@@ -244,7 +244,7 @@ def test_a_panic_in_a_test_without_servers_is_quoted(replayed):
 
 
 def test_logs_without_raft_get_their_errors_quoted(replayed):
-    with pytest.raises(ReplayError, match=r"(?s)no line in shop\.log describes.*! line 2  the disk is gone"):
+    with pytest.raises(ReplayError, match=r"(?s)was recognized in shop\.log.*! line 2  the disk is gone"):
         replayed(shop=["INFO ready", "ERROR the disk is gone"])
 
 

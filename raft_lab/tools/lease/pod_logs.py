@@ -75,8 +75,7 @@ class ElectorLog(NamedTuple):
     Attributes:
         name: the name of the log.
         lines: the elector's lines. `split_by_pod` puts the oldest first.
-        length: how many lines the log has in all.
-        has_lines_of_etcd: whether some of those are from etcd.
+        has_lines_of_etcd: whether some lines of the log are from etcd.
         leases: all leases that the elector's lines name, even those that the user has not chosen.
         pod: whose lines these are, if the log names several pods.
         nearby: the pod's other lines that are worth quoting, the most telling ones first.
@@ -84,7 +83,6 @@ class ElectorLog(NamedTuple):
 
     name: str
     lines: list[Numbered]
-    length: int
     has_lines_of_etcd: bool
     leases: frozenset[str]
     pod: str = ""

@@ -135,12 +135,11 @@ class Sources:
         lines: list[Numbered] = []
         named: dict[tuple[str, str, float], None] = {}
         beginning: list[str] = []
-        length = line_count = 0
+        length = 0
         has_lines_of_etcd = has_config_file = False
         for number, text in log.lines():
             if line := lease_line(text):
                 lines.append(Numbered(number, line))
-            line_count += 1
             has_lines_of_etcd = has_lines_of_etcd or "etcdserver/" in text  # the folder of etcd's source files
             has_config_file = has_config_file or names_config_file(text)
             named |= dict.fromkeys((writer_of(text), *setting) for setting in logged_in(text))
@@ -168,7 +167,7 @@ class Sources:
         for writer, setting, seconds in named:
             if writer in writers and len(leases) <= 1:  # a flag does not say which lease it is for
                 self.add(setting, seconds, Origin.LOG)
-        self._read_log(ElectorLog(log.name, lines, line_count, has_lines_of_etcd, leases), log)
+        self._read_log(ElectorLog(log.name, lines, has_lines_of_etcd, leases), log)
         if re.search(r"holderIdentity|Holder Identity", whole):  # a Lease was pasted beside the log
             with suppress(BadRecord):  # or the log only quotes one
                 self.locks += locks_among(parts_in(whole))
@@ -205,7 +204,7 @@ class Sources:
         chosen = [numbered for numbered in lines if not numbered.line.lease or self._is_chosen(numbered.line.lease)]
         leases = sorted(log.leases)
         if leases and not any(map(self._is_chosen, leases)):
-            raise BadRecord(f"{log.name} does not mention the lease {self.name!r}, only {_some(leases)}")
+            raise BadRecord(f"the lease {self.name!r} was not recognized in {log.name}, only {_some(leases)}")
         self.logs += split_by_pod(log._replace(lines=chosen), file)
         for _, line in chosen:
             if not line.lease and len(leases) > 1:

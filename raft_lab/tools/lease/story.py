@@ -129,7 +129,7 @@ def _quoted(similar: Similar) -> Event:
         calculation = f"{similar.count:,} such lines, up to {cited(*similar.last)}"
         _, duration, number = similar.longest
         if duration:
-            calculation += f"; the longest time is {duration}, in line {number}"
+            calculation += f"; line {number} reports {duration}"
     quote = similar.message.quote
     return Event(similar.number, similar.time, "", f"line {similar.number}: {quote}", quote, calculation)
 
@@ -177,16 +177,14 @@ def _summary(losses: list[Numbered]) -> str:
     for what, lines in list(lines_saying.items())[:MAX_LEASES]:
         number, line = lines[0]
         when = f" at {line.time}" if line.time else ""
-        repeats = f", the last of {len(lines):,} such lines" if len(lines) > 1 else ""
+        repeats = f", one of at least {len(lines):,} such lines" if len(lines) > 1 else ""
         sentences.append(f"The program {what}{when} (line {number}{repeats}).")
     return " ".join(reversed(sentences)) or "No line was recognized as the loss of a lease."
 
 
 def _coverage(log: ElectorLog) -> str:
     whose = f" from {log.pod}" if log.pod else ""
-    sentence = (
-        f"Read {counted(log.length, 'line')} in {log.name}, and used {len(log.lines):,} about the election{whose}."
-    )
+    sentence = f"This report uses {counted(len(log.lines), 'line')} about the election{whose} in {log.name}."
     if not log.lines[0].line.writer:
         sentence += " The report assumes that one pod wrote them."
     if log.lines[0].number > log.lines[-1].number:

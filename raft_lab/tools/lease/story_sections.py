@@ -21,7 +21,9 @@ def story_sections(stories: tuple[Story, ...]) -> list[Section]:
     sections = [_section(story, is_one_of_several=len(stories) > 1) for story in ordered[:_MAX_STORIES]]
     if others := ordered[_MAX_STORIES:]:
         with_loss = sum(story.has_loss for story in others)
-        sections.append(Section(f"Not shown: {len(others):,} more of the pods or logs, {with_loss:,} with a loss."))
+        sections.append(
+            Section(f"Not shown: {len(others):,} more of the pods or logs, at least {with_loss:,} with a loss.")
+        )
 
     groups = [group for section in sections for group in section.quotations]
     notes = notes_for(
@@ -55,7 +57,7 @@ def _by_lease(story: Story) -> dict[str, list[Event]]:
     lost = [event.lease for event in reversed(story.events) if event.is_loss and event.lease]
     leases = list(dict.fromkeys([*lost, *events_of]))[:MAX_LEASES]
     titled = {f"Lines about {lease}:": events_of[lease] for lease in leases}
-    return titled | {"Lines without a lease's full name:": unnamed}
+    return titled | {"Other lines about an election:": unnamed}
 
 
 def _around_last_loss(events: list[Event]) -> list[Event]:

@@ -53,7 +53,7 @@ def replay(*files: str | PathLike[str] | Iterable[str | PathLike[str]]) -> Repla
         word, and its `coverage` says what became of each file and line.
 
     Raises:
-        ReplayError: an argument is not the name of a file, no file can be read, no line describes a Raft server, the
+        ReplayError: an argument is not the name of a file, no file can be read, no Raft server is recognized, the
             roles or log entries in the lines are unclear, the lines mix Raft groups that they do not name, or the logs
             have more than 20 groups, 100 servers or 100,000 steps.
 
@@ -107,18 +107,16 @@ def _replay_logs(logs: list[list[Observation]]) -> Replay:
 
 
 def _refusal(coverage: Coverage, ledger: Ledger) -> ReplayError:
-    """Return the error for logs without any line about a Raft server. It quotes their warnings and errors."""
+    """Return the error for logs in which no Raft server is recognized. It quotes their warnings and errors."""
     files = [file.name for file in coverage.files]
     listed = ", ".join(files) if len(files) <= _MAX_ITEMS_LISTED else f"these {len(files):,} files"
-    problem = f"no line in {listed} describes a Raft server"
+    problem = f"no Raft server's role or term was recognized in {listed}; see lessons/manual/logs.md"
     if ledger.mentions_lease:
-        problem += ". These lines are from a Kubernetes controller, and `raft-lab lease FILE` reads them."
-    else:
-        problem += "'s role or term in a format that raft-lab knows; see lessons/manual/logs.md"
+        problem += ". For lines about a Kubernetes lease, use `raft-lab lease FILE`."
     entries = entries_in(ledger, lines=[], unsettled=(), cited=())
     quoted = quotations_of(entries, ledger.transcript, Citer({}, only_file=files[0] if len(files) == 1 else ""))
     account = [problem, *coverage._account(lists_unused=False)]
-    left_out = [f"Not quoted: {quoted.left_out}."] if quoted.left_out else []
+    left_out = [f"{quoted.left_out}."] if quoted.left_out else []
     quotations = as_text([*quoted.sections, Section(sentences=left_out)])
     return ReplayError(f"{unwrapped(account)}\n\n{quotations}".rstrip())
 
@@ -231,7 +229,7 @@ def _shows_raft_state(reported: ReportedState) -> bool:
 def _check_lines(about_servers: list[Observation]) -> None:
     """Raise a `ReplayError` if the lines do not look like the log of a Raft cluster."""
     if not about_servers:
-        raise ReplayError("no line of this run describes a Raft server; see lessons/manual/your-own-raft.md")
+        raise ReplayError("no Raft server was recognized in this run; see lessons/manual/your-own-raft.md")
     count = len({line.server for line in about_servers})
     if count > MAX_SERVERS:
         raise ReplayError(f"these logs name {count:,} servers; the limit is {MAX_SERVERS}. Are they Raft logs?")

@@ -287,7 +287,7 @@ class Replay:
         quoted = self._quotations
         extent = self.coverage._extent()
         if quoted.left_out:
-            extent += f" Not quoted: {quoted.left_out} (see --coverage)."
+            extent += f" {quoted.left_out} (see --coverage)."
         return layout.about_product(self._parts_of_all_runs(), quoted.sections, [extent, *self._account()])
 
     def _account(self) -> Iterator[str]:
@@ -338,11 +338,11 @@ class Replay:
 
     def _parts_of_other_runs(self, verdict: Verdict) -> Iterator[layout.RunParts]:
         for other in self.others:
-            heading = f"These logs also contain another run, from {other._extent}."
+            heading = f"These logs seem to contain another run, from {other._extent}."
             if other._group:
                 heading = ""  # its first paragraph names the group
             elif other in self._other_clusters:
-                heading += " Its members never mention those above. Are they another cluster?"
+                heading += " No link between its members and those above was recognized. Are they another cluster?"
             yield other._parts(other._evidence(around=verdict), heading)
             yield from other._parts_of_other_runs(verdict)
 

@@ -131,9 +131,8 @@ class Coverage(Value, repr=False):
         return gaps
 
     def _extent(self) -> str:
-        """Return a sentence that says how much was read."""
-        lines = counted(sum(file.lines for file in self.files), "line")
-        return f"Read {lines} of {_files_in_words([file.name for file in self.files])}." if self.files else ""
+        """Return a sentence that says which files were read."""
+        return f"This report is about {_files_in_words([file.name for file in self.files])}." if self.files else ""
 
     def _about_unexplained(self) -> Iterator[str]:
         """Yield the lines about the warnings and errors of the user's own program."""
@@ -177,12 +176,8 @@ def _worth_quoting(wordings: Sequence[Wording]) -> list[Wording]:
 
 
 def _about_unused(file: FileCoverage) -> str:
-    problem = "could be read" if file.damaged else "describes a Raft server"
-    if file.lines == 1:
-        return f"Not used: {file.name}. It has 1 line, and nothing in it {problem}. {file.hint}".rstrip()
-    if 0 < file.damaged < file.lines:
-        return f"Not used: {file.name}. Damaged lines: {file.damaged:,} of {file.lines:,}. {file.hint}".rstrip()
-    return f"Not used: {file.name}. None of its {file.lines:,} lines {problem}. {file.hint}".rstrip()
+    problem = f"Damaged lines: {file.damaged:,}" if file.damaged else "No Raft server was recognized in it"
+    return f"Not used: {file.name}. {problem}. {file.hint}".rstrip()
 
 
 def _files_in_words(files: Sequence[str]) -> str:

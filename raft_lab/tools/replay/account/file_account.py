@@ -210,7 +210,7 @@ def _glued_complaint(part: Part) -> Complaint | None:
     is_only_json = not part.outside[0].rstrip().rpartition(" ")[2].isalpha()  # not a value within a sentence
     after = " ".join(part.outside[1:]).strip()
     level = level_of_text(after) if after and is_only_json else None
-    return Complaint(level, after, {}) if level else None
+    return Complaint(level, f"… {after}", {}) if level else None
 
 
 def _worst_stated(parts: Sequence[Part], *, may_infer: bool) -> Complaint | None:

@@ -103,7 +103,7 @@ def later_record(text: str) -> tuple[Level, str] | None:
     if later is None:
         return None
     if later.lastgroup is None:
-        return Level.FATAL, text[later.start() :]
+        return Level.FATAL, f"… {text[later.start() :]}"
     return _BY_WORD[later[later.lastgroup].lower()], f"… {text[later.end() :].lstrip(']:| ')}"
 
 

@@ -86,7 +86,7 @@ def with_fields(message: str, fields: Mapping[str, object]) -> str:
     if len(details) > _MAX_FIELDS:
         details = ["…", *(_field(name, quoted[name], _MAX_VALUE_CHARS) for name in _TELLING_SETTINGS if name in quoted)]
     details += (_field(name, value, _MAX_SEARCHED_CHARS) for name, value in errors.items())
-    if any(name in fields for name in _CUT_FIELDS):
+    if any(name in fields for name in _CUT_FIELDS) or len(fields.keys() & _MESSAGE_FIELDS) > 1:
         details.append("…")
     return " ".join(shortened(" ".join((message, *details)), _MAX_SEARCHED_CHARS).split())
 

@@ -55,7 +55,7 @@ class MemberLogs:
         """Return a clause for each way in which the lines cover only a part of the cluster."""
         early_ends = dict(self._before_last_election()) | dict(self._before_other_files())
         if len(early_ends) > _MAX_MEMBERS_NAMED:
-            early_ends = {"": f"the logs of {len(early_ends)} members end early"}
+            early_ends = {"": f"the logs of {len(early_ends)} members seem to end early"}
         unfinished = [f"{self.unfinished_test} has no result"] if self.unfinished_test else []
         without_logs = [*self._without_logs()] or [*self._too_few_logs()]
         return [*without_logs, *self._without_roles(), *early_ends.values(), *self._new_starts(), *unfinished]
@@ -161,7 +161,10 @@ class MemberLogs:
         for member in self._running:
             early_us = max(ends_us.values()) - ends_us[member] if member in ends_us else 0
             if early_us > _MAX_SILENCE_US:
-                yield member, f"the log of {self._name(member)} ends {_in_words(early_us)} before the latest log"
+                yield (
+                    member,
+                    f"the log of {self._name(member)} seems to end {_in_words(early_us)} before the latest log",
+                )
 
 
 def _family_of(line: Observation) -> Family | None:

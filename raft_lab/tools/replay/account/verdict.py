@@ -100,13 +100,8 @@ class Evidence(Value):
         """The clause for a run that breaks no rule. It claims no more than was read."""
         if not self.rules_checked:
             return "Too little was recognized, so no rule of Raft was checked"
-        if self.gaps or self.has_incident:
-            claim = "The lines that were read break no rule of Raft"
-        elif self.elsewhere is Verdict.CLEAR:
-            claim = "No rule of Raft was broken"
-        else:
-            claim = "This run breaks no rule of Raft"
-        return f"{claim} ({self.rules_checked} rules checked)"
+        where = "" if self.elsewhere is Verdict.CLEAR else " in this run"
+        return f"No broken rule of Raft was found{where} ({self.rules_checked} rules checked)"
 
     def about_gaps(self, gaps: Iterable[str]) -> list[str]:
         """Return a sentence for each of these gaps, unless the verdict has already listed them."""

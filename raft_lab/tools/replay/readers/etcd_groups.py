@@ -31,7 +31,7 @@ def by_group(lines: Sequence[EtcdLine]) -> dict[str, list[EtcdLine]]:
     if starts := _starts_of_different_groups(groups.get("", [])):
         raise ReplayError(
             f"these logs seem to mix several Raft groups: one process starts two ({starts[0].source}; "
-            f"{starts[1].source}). The lines do not name their group, so their terms cannot be compared. {_REMEDY}"
+            f"{starts[1].source}). No name of a group was recognized, so their terms cannot be compared. {_REMEDY}"
         )
     return groups
 

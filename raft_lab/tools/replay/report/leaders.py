@@ -5,7 +5,6 @@ from collections.abc import Iterator, Sequence
 from heapq import merge
 from typing import NamedTuple
 
-from raft_lab.base.words import counted
 from raft_lab.tools.replay.members import is_hashicorp_server, is_member_id
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.readers.hashicorp_names import NO_ADDRESS
@@ -39,8 +38,7 @@ def about_leaders(reigns: Sequence[tuple[int, str, str]], lines: Sequence[Observ
     limit = MAX_OWN_LEADERS_LISTED if is_own_program else MAX_LEADERS_LISTED
     if len(sentences) > limit:
         at_each_end = limit // 2
-        left_out = counted(len(sentences) - limit, "more such line" if without_terms else "more term")
-        sentences[at_each_end:-at_each_end] = [f"… {left_out} …"]
+        sentences[at_each_end:-at_each_end] = [f"… {len(sentences) - limit:,} more …"]
     return sentences
 
 

@@ -25,11 +25,10 @@ def legend(
         origins = {entry.writer.origin for entry in entries if entry.writer.member == member}
         log = [entry for entry in entries if entry.writer.origin in origins]
         has_own_log = len({entry.writer for entry in log}) == 1
-        label = log[0].writer.origin.label if has_own_log else ""
-        name = citer.names.get(member) or label or member
+        name = citer.member(member)
         sentences = [f"{member} is {name}."] if name != member else []
         if has_own_log and (end := _end_of(log[0], ends)):
-            sentences.append(f"The last line that was read from {name} is {citer.line_and_time(end)}.")
+            sentences.append(f"The last line that was attributed to {name} is {citer.line_and_time(end)}.")
         yield " ".join(sentences)
 
 

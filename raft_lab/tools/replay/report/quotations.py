@@ -1,11 +1,10 @@
 """Put the log's own words under their writers, each with its line and its time."""
 
-from collections import Counter
 from collections.abc import Iterable, Sequence
 from math import ceil
 from typing import NamedTuple
 
-from raft_lab.base.words import counted, names
+from raft_lab.base.words import names
 from raft_lab.tools.layout import sections as layout
 from raft_lab.tools.layout.text import MAX_WIDTH
 from raft_lab.tools.replay.account.levels import Level
@@ -29,7 +28,7 @@ class Quotations(NamedTuple):
 
     Attributes:
         sections: the quotations with their legend, and the general notes about their words.
-        left_out: a phrase that counts the warnings and errors that are not quoted, or ''.
+        left_out: a clause that says that lines are not quoted, or '' if no warning or trouble is among them.
         others: the candidates that did not fit, for `--coverage`.
     """
 
@@ -47,12 +46,12 @@ def quotations_of(
     others = [entry for entry in entries if id(entry) not in shown_ids]
     others.sort(key=lambda entry: (not entry.quotation.level, -entry.quotation.shown.weight, -entry.quotation.level))
     headings = headings_of((entry.writer for entry in entries), citer)
-    unlisted = [f"… and {counted(len(others) - MAX_LISTED, 'more kind')}."] if len(others) > MAX_LISTED else []
+    unlisted = ["… and more."] if len(others) > MAX_LISTED else []
     table = _Table(shown).section(headings, below=legend(shown, entries, transcript.ends, citer))
     notes = [] if is_clear else note_paragraphs(_words_to_explain(shown))
     return Quotations(
         sections=(table, layout.Section(sentences=notes)),
-        left_out=_about_left_out(others, shown, transcript.dropped),
+        left_out=_about_left_out(others, transcript.dropped),
         others=_Table(others[:MAX_LISTED]).section(headings, below=unlisted),
     )
 
@@ -72,26 +71,10 @@ def _words_to_explain(shown: Sequence[Entry]) -> list[str]:
     return [quotation.shown.words for quotation in quotations]
 
 
-def _about_left_out(left_out: Sequence[Entry], shown: Sequence[Entry], dropped: int) -> str:
-    """Count the lines that are neither quoted nor counted beside a quotation. A cited line is in two entries."""
-    shown_wordings = {entry.quotation.wording for entry in shown}
-    new_wordings = {entry.quotation.wording for entry in left_out if _is_open(entry.quotation)} - shown_wordings
-    repeats = 0
-    minor: Counter[str] = Counter()
-    for kind, entries in grouped(left_out, lambda entry: entry.kind).items():
-        whole = max((entry.quotation for entry in entries), key=lambda quotation: quotation.count)
-        count = max(0, whole.count - sum(entry.quotation.count for entry in shown if entry.kind == kind))
-        if _is_open(whole) and whole.wording in shown_wordings:
-            repeats += count
-        elif whole.level and not _is_open(whole):
-            minor["warning" if whole.level is Level.WARNING else "error"] += count
-    parts = {
-        f"{counted(len(new_wordings), 'more kind')} of warning or trouble": len(new_wordings),
-        f"{counted(repeats, 'more line')} like those above": repeats,
-        f"{counted(dropped, 'warning')} beyond the limit on kinds": dropped,
-        **{counted(count, f"other {noun}"): count for noun, count in sorted(minor.items())},
-    }
-    return ", and ".join(phrase for phrase, count in parts.items() if count)
+def _about_left_out(left_out: Sequence[Entry], dropped: int) -> str:
+    if dropped or any(_is_open(entry.quotation) for entry in left_out):
+        return "Some lines that can mean trouble are not quoted"
+    return "Some lines are not quoted" if any(entry.quotation.level for entry in left_out) else ""
 
 
 def _is_open(quotation: Quotation) -> bool:
@@ -116,7 +99,7 @@ class _Table:
 
     def _row(self, entry: Entry) -> layout.Quotation:
         quotation, line = entry.quotation, entry.quotation.shown
-        remarks = ["logged as fatal"] if line.has_fatal_level else []
+        remarks = ["at a level such as fatal or panic"] if line.has_fatal_level else []
         remarks += self._about_repeats(quotation) if quotation.count > 1 else []
         return layout.Quotation(self._place(line), line.words, "; ".join(remarks), _is_open(quotation))
 
@@ -127,7 +110,8 @@ class _Table:
         return f"line {source.line}, {source.date_and_time if self._has_dates else source.time_of_day}"
 
     def _about_repeats(self, quotation: Quotation) -> list[str]:
-        clauses = [f"{quotation.count:,} such lines{_about_names(quotation)}"]
+        differences = f", variously {_about_names(quotation)}" if quotation.differences else ""
+        clauses = [f"{quotation.count:,} such lines{differences}"]
         times = [self._timed[line.source].time_us or 0 for line in (quotation.first, quotation.shown, quotation.last)]
         order = "" if times == sorted(times) else " in the file"
         for which, line in (("first", quotation.first), ("last", quotation.last)):
@@ -137,10 +121,10 @@ class _Table:
                 clauses.append(f"the {which}{order} is {self._place(line)}{other_term}")
         longest = quotation.longest
         if longest.duration and longest.duration != quotation.shown.duration:
-            clauses.append(f"the longest time is {longest.duration[1]}, in line {longest.source.line}")
+            clauses.append(f"line {longest.source.line} reports {longest.duration[1]}")
         return clauses
 
 
 def _about_names(quotation: Quotation) -> str:
     lists = [names(each if len(each) <= MAX_NAMES else (*each[:2], "others")) for each in quotation.differences]
-    return ", about " + ", and about ".join(lists[:_MAX_DIFFERENCES]) if lists else ""
+    return ", and ".join(f"with {listed}" for listed in lists[:_MAX_DIFFERENCES])

@@ -1,7 +1,7 @@
 """Sort the candidates for quotations by their writers, and weigh them by what the readers have found."""
 
 import math
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
@@ -143,25 +143,24 @@ def _id_or_address(writer: str) -> str:
 
 
 def headings_of(writers: Iterable[Writer], citer: Citer) -> dict[Writer, str]:
-    """Return a heading for each writer, such as `etcd-1 (8e9e05c52164694d) in a.log`."""
+    """Return a heading for each writer, such as `a.log (has lines of etcd-1, 8e9e05c52164694d)`.
+
+    A heading says where its lines are. A label may name no writer, and a file may mix the lines of several members.
+    """
     writers = set(writers)
     has_several_programs = len({writer.origin.program for writer in writers} - {""}) > 1
     files_with_names = {origin.file for origin, member in writers if member or origin.label}
-    members_in_file = {writer.member for writer in writers} - {""}
+    member_counts = Counter(origin for origin, member in writers if member)
     headings = {}
     for writer in writers:
         (file, label, program), member = writer
-        if has_several_programs and program:
-            label = f"{program} on {label}" if label else program
-        aliases = list(dict.fromkeys(filter(None, (label, citer.member(member), member))))
-        if not aliases:
-            headings[writer] = f"Other lines in {file}" if file in files_with_names else file
-            continue
-        if citer.only_file and not label and len(members_in_file) == 1:
-            # Users paste the lines of several members together, and perhaps only one of those has named itself.
-            headings[writer] = f"{file} (has lines of {', '.join(aliases)})"
-            continue
-        name, *others = aliases
-        heading = f"{name} ({', '.join(others)})" if others else name
-        headings[writer] = heading if citer.only_file else f"{heading} in {file}"
+        labels = [f'"{each}"' for each in (label, program if has_several_programs else "") if each]
+        place = f"{file}, labelled {' and '.join(labels)}" if labels else file
+        aliases = ", ".join(dict.fromkeys((citer.member(member), member)))
+        if not member:
+            headings[writer] = f"Other lines in {file}" if file in files_with_names and not labels else place
+        elif member_counts[writer.origin] > 1:  # so each line has named its writer itself
+            headings[writer] = f"{aliases} in {place}"
+        else:
+            headings[writer] = f"{place} (has lines of {aliases})"
     return headings

@@ -50,7 +50,7 @@ def _why_majorities_are_unknown(
         expected.update(_gaps_in_numbering(servers))
     without_lines = expected - {line.server for line in lines if not line.is_hearsay}
     if without_lines:
-        return f"These logs have no lines from {names(in_natural_order(without_lines))}."
+        return f"No lines were recognized from {names(in_natural_order(without_lines))}."
     if _may_lack_servers(len(servers), size):
         return f"These logs name only {names(servers)}."
     if not times_show_order(lines):
