@@ -230,7 +230,8 @@ class _Checker:
 
 
 _FORMS: dict[str, Callable[..., None] | None] = {
-    r"(?:Term (\d+)|Unknown term): (<name>) led \(<place>(?:; also named in <place>)?\)": _Checker.leader,
+    r"(?:Term (\d+)|Unknown term): (<name>) led(?: at some point)? "
+    r"\(<place>(?:; also named in <place>)?\)": _Checker.leader,
     r"(<name>) logged at (<time>) that it had lost its leader, "
     r"and (about )?([\d.]+) s later that it had one \(.*?\)": _Checker.wait,
     r"(\S+\.log) shows the loss of a leader at (<time>), "

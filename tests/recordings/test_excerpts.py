@@ -24,13 +24,15 @@ def report(folder: Path, **logs: list[str]) -> str:
 def test_a_successor_shows_that_heartbeats_were_missing(tmp_path):
     leads = f'entering leader state: leader="Node at {NEW} [Leader]"'
     said = report(tmp_path, new=[TIMES_OUT, CAMPAIGNS, leads])
-    assert said.startswith(f"Unknown term: {OLD} led (line 1, Feb 01 09:00:05). Term 7: {NEW} led (line 3,")
+    assert said.startswith(
+        f"Unknown term: {OLD} led at some point (line 1, Feb 01 09:00:05). Term 7: {NEW} led (line 3,"
+    )
     assert TIMES_OUT in said
 
 
 def test_a_server_that_steps_down_has_led(tmp_path):
     said = report(tmp_path, old=[STEPS_DOWN, FOLLOWS])
-    assert f"{OLD} led (line 1," in said
+    assert f"{OLD} led at some point (line 1," in said
     assert STEPS_DOWN in said
 
 

@@ -86,7 +86,7 @@ def test_without_times_an_old_election_gives_a_leader_no_term():
 
 def test_a_leader_without_a_term_is_listed_after_the_one_before_it(tmp_path):
     run = replayed(tmp_path, *election("00:01", A, 4), election("09:01", B, 5)[-1])
-    assert str(run).splitlines()[1] == f"Unknown term: {B} led (line 5, Mar 02 10:09:01)."
+    assert str(run).splitlines()[1] == f"Unknown term: {B} led at some point (line 5, Mar 02 10:09:01)."
 
 
 def test_with_pre_vote_a_candidate_raises_its_term_only_after_it_has_won_the_pre_vote(tmp_path):

@@ -54,33 +54,33 @@ def refuses(clock: str, leader: str) -> str:
 )
 def test_a_leader_that_is_named_in_passing_is_listed(message, tmp_path):
     said = report(tmp_path, consul("00:01", message), campaigns("30:00", ONE, 4))
-    assert said.startswith(f"Unknown term: {TWO} led (line 1, Mar 04 10:00:01).")
+    assert said.startswith(f"Unknown term: {TWO} led at some point (line 1, Mar 04 10:00:01).")
 
 
 def test_a_leader_that_is_named_for_a_long_time_has_its_first_and_last_line(tmp_path):
     said = report(tmp_path, refuses("00:01", TWO), refuses("10:00", TWO), refuses("20:00", TWO), leads("30:00", ONE))
-    assert f"{TWO} led (line 1, Mar 04 10:00:01; also named in line 3, Mar 04 10:20:00)." in said
+    assert f"{TWO} led at some point (line 1, Mar 04 10:00:01; also named in line 3, Mar 04 10:20:00)." in said
 
 
 def test_leaders_with_and_without_a_term_are_in_order(tmp_path):
     lines = [campaigns("00:01", ONE, 4), leads("00:01", ONE), refuses("05:00", ONE), refuses("10:00", TWO)]
     assert report(tmp_path, *lines, campaigns("20:00", ONE, 6), leads("20:00", ONE)).startswith(
         f"Term 4: {ONE} led (line 2, Mar 04 10:00:01). "
-        f"Unknown term: {TWO} led (line 4, Mar 04 10:10:00). "
+        f"Unknown term: {TWO} led at some point (line 4, Mar 04 10:10:00). "
         f"Term 6: {ONE} led (line 6, Mar 04 10:20:00)."
     )
 
 
 @pytest.mark.parametrize(("clock", "leaders"), [("10:01", 2), ("20:00", 3)])
 def test_the_previous_leader_is_listed_again_only_if_it_is_named_much_later(clock, leaders, tmp_path):
-    assert report(tmp_path, leads("00:01", ONE), leads("10:00", TWO), refuses(clock, ONE)).count(" led (") == leaders
+    assert report(tmp_path, leads("00:01", ONE), leads("10:00", TWO), refuses(clock, ONE)).count(" led ") == leaders
 
 
 def test_consuls_news_of_a_leader_counts_unless_it_repeats_a_victory(tmp_path):
     news = "2025-03-04T10:{}.600Z [INFO]  agent.server: New leader elected: payload={}"
     said = report(tmp_path, leads("00:01", ONE), news.format("00:01", "db1"), news.format("09:00", "db2"))
     assert "db1 led" not in said
-    assert "db2 led (line 3, Mar 04 10:09:00)." in said
+    assert "db2 led at some point (line 3, Mar 04 10:09:00)." in said
 
 
 def test_a_long_list_of_leaders_keeps_both_ends(tmp_path):

@@ -359,7 +359,7 @@ def test_a_leader_that_meets_a_newer_term_is_named(report):
         "2026/08/14 07:00:01 [ERR] raft: peer 10.7.0.2:8300 has newer term, stopping replication",
         "2026/08/14 07:00:01 [INFO] raft: Node at 10.7.0.1:8300 [Follower] entering Follower state",
     )
-    assert "10.7.0.1:8300 led (line 1, " in text
+    assert "10.7.0.1:8300 led at some point (line 1, " in text
     assert "! line 2, 07:00:01  raft: peer 10.7.0.2:8300 has newer term" in text
 
 

@@ -41,7 +41,9 @@ def test_a_member_that_steps_down_was_the_leader(tmp_path: Path):
         etcd("01.100", f"{OLD} became follower at term 7"),
         etcd("04.200", f"raft.node: {OLD} elected leader {NEW} at term 8"),
     )
-    assert said.startswith(f"Unknown term: {OLD} led (line 1, Mar 04 10:00:01). Term 8: {NEW} led (line 3,")
+    assert said.startswith(
+        f"Unknown term: {OLD} led at some point (line 1, Mar 04 10:00:01). Term 8: {NEW} led (line 3,"
+    )
     assert "since quorum is not active" in said
 
 

@@ -121,4 +121,4 @@ def _name(leader: str, line: Observation, citer: Citer) -> str:
 
 def _led(term: int, leader: str, where: str) -> str:
     """Say that a server led. Nobody leads in term 0, so that number stands for a line that leaves out the term."""
-    return f"Term {term}: {leader} led ({where})." if term else f"Unknown term: {leader} led ({where})."
+    return f"Term {term}: {leader} led ({where})." if term else f"Unknown term: {leader} led at some point ({where})."
