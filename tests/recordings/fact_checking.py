@@ -93,7 +93,7 @@ class _Checker:
     def begin_section(self, heading: str) -> None:
         self.heading, _, some_writers = heading.partition(" (has lines of ")
         assert self._whole.members_in(some_writers) <= {line.member for line in self._excerpt.lines}, "wrong writer"
-        if len(self._excerpt.files) > 1 or "labelled" in heading:  # in our recordings, each of these has one writer
+        if len(self._excerpt.files) > 1 or heading.startswith("Label "):  # in our recordings, these have one writer
             self.heading = heading
 
     def quotation(self, mark: str, place: str, words: str, repeats: str | None) -> None:

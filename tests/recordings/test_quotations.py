@@ -174,11 +174,11 @@ def test_each_writer_has_only_its_own_peers(report):
         return journal(host, "07:00:00", f"[ERR] raft: Failed to heartbeat to 10.7.0.{peer}:8300: EOF")
 
     assert (
-        'a.log, labelled "ash"\n'
+        'Label "ash"\n'
         "! line 1, 07:00:00  raft: Failed to heartbeat to 10.7.0.2:8300: EOF\n"
         "                    (2 such lines, variously with 10.7.0.2:8300 and 10.7.0.3:8300; "
         "the last is line 3, 07:00:00)\n"
-        'a.log, labelled "elm"\n'
+        'Label "elm"\n'
         "! line 2, 07:00:00  raft: Failed to heartbeat to 10.7.0.4:8300: EOF\n\n"
     ) in report(fails("ash", 2), fails("elm", 4), fails("ash", 3))
 
@@ -186,7 +186,7 @@ def test_each_writer_has_only_its_own_peers(report):
 def test_coloured_prefixes_name_the_writers(report):
     lines = [f"\x1b[33m{name}  |\x1b[0m 2026-08-14T07:00:00.000Z [WARN]  odd" for name in ("kv_1", "kv_2")]
     text = report(LEADS, *lines).replace("Aug 14 ", "")
-    assert '"kv_1"\n! line 2, 07:00:00  odd\na.log, labelled "kv_2"\n! line 3, 07:00:00  odd\n' in text
+    assert '"kv_1"\n! line 2, 07:00:00  odd\nLabel "kv_2"\n! line 3, 07:00:00  odd\n' in text
 
 
 def test_a_second_date_does_not_name_the_writer(report):
@@ -197,7 +197,7 @@ def test_a_second_date_does_not_name_the_writer(report):
 def test_a_pod_and_its_container_name_the_writer(report):
     fields = {"@level": "error", "@message": "failed to heartbeat to", "@module": "raft", "peer": "kv-1:8201"}
     text = report(f"kv-0 vault {json.dumps(fields)}")
-    assert text.startswith('a.log, labelled "kv-0 vault"\n! line 1')
+    assert text.startswith('Label "kv-0 vault"\n! line 1')
     assert "a.log kv-0" not in unwrapped(text)
 
 
@@ -282,6 +282,11 @@ def test_a_cited_line_does_not_hide_that_its_repeats_are_left_out(report, monkey
     text = unwrapped(report(LEADS, *warnings, zap(9, "info", f"{A} became leader at term 3")))
     assert "line 8, 09:00:08" in text
     assert TROUBLE_LEFT_OUT in text
+
+
+def test_a_report_on_a_long_log_says_that_it_leaves_out_calm_lines(report):
+    assert "Some lines are not quoted" in report(LEADS, *[zap(1, "info", "served a request")] * 70)
+    assert "not quoted" not in report(LEADS)
 
 
 def test_an_error_without_words_is_still_cited(report):

@@ -83,7 +83,7 @@ def test_the_panic_of_another_program_is_only_quoted(replayed, bundle):
 def test_a_bare_panic_is_quoted_under_its_stream_and_names_no_member(replayed, lines):
     run = replayed(*lines)
     assert run.verdict == "unknown"
-    labelled = [f'all.log, labelled "{label}"' for label in ("box", "etcd-1", "stderr")]
+    labelled = [f'Label "{label}"' for label in ("box", "etcd-1", "stderr")]
     assert heading_above(PANIC, run) in ("Other lines in all.log", *labelled)
 
 

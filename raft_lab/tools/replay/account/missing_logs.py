@@ -161,10 +161,8 @@ class MemberLogs:
         for member in self._running:
             early_us = max(ends_us.values()) - ends_us[member] if member in ends_us else 0
             if early_us > _MAX_SILENCE_US:
-                yield (
-                    member,
-                    f"the log of {self._name(member)} seems to end {_in_words(early_us)} before the latest log",
-                )
+                name = self._name(member)
+                yield member, f"the log of {name} seems to end {_in_words(early_us)} before the latest log"
 
 
 def _family_of(line: Observation) -> Family | None:

@@ -9,7 +9,14 @@ from raft_lab.tools.layout import sections as layout
 from raft_lab.tools.layout.text import MAX_WIDTH
 from raft_lab.tools.replay.account.levels import Level
 from raft_lab.tools.replay.account.messages import term_in
-from raft_lab.tools.replay.account.transcript import MAX_NAMES, Quotation, QuotedLine, Transcript, with_times
+from raft_lab.tools.replay.account.transcript import (
+    MAX_EXCERPT_LINES,
+    MAX_NAMES,
+    Quotation,
+    QuotedLine,
+    Transcript,
+    with_times,
+)
 from raft_lab.tools.replay.account.weights import Weight
 from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.report.citing import Citer
@@ -28,7 +35,7 @@ class Quotations(NamedTuple):
 
     Attributes:
         sections: the quotations with their legend, and the general notes about their words.
-        left_out: a clause that says that lines are not quoted, or '' if no warning or trouble is among them.
+        left_out: a clause that says that lines are not quoted. For a short log, it is '' unless some are warnings.
         others: the candidates that did not fit, for `--coverage`.
     """
 
@@ -51,7 +58,7 @@ def quotations_of(
     notes = [] if is_clear else note_paragraphs(_words_to_explain(shown))
     return Quotations(
         sections=(table, layout.Section(sentences=notes)),
-        left_out=_about_left_out(others, transcript.dropped),
+        left_out=_about_left_out(shown, others, transcript),
         others=_Table(others[:MAX_LISTED]).section(headings, below=unlisted),
     )
 
@@ -71,10 +78,12 @@ def _words_to_explain(shown: Sequence[Entry]) -> list[str]:
     return [quotation.shown.words for quotation in quotations]
 
 
-def _about_left_out(left_out: Sequence[Entry], dropped: int) -> str:
-    if dropped or any(_is_open(entry.quotation) for entry in left_out):
+def _about_left_out(shown: Sequence[Entry], left_out: Sequence[Entry], transcript: Transcript) -> str:
+    if transcript.dropped or any(_is_open(entry.quotation) for entry in left_out):
         return "Some lines that can mean trouble are not quoted"
-    return "Some lines are not quoted" if any(entry.quotation.level for entry in left_out) else ""
+    covered = max(MAX_EXCERPT_LINES, sum(entry.quotation.count for entry in shown))
+    has_more_lines = any(end.source.line > covered for end in transcript.ends.values())
+    return "Some lines are not quoted" if has_more_lines or any(entry.quotation.level for entry in left_out) else ""
 
 
 def _is_open(quotation: Quotation) -> bool:

@@ -155,12 +155,14 @@ def headings_of(writers: Iterable[Writer], citer: Citer) -> dict[Writer, str]:
     for writer in writers:
         (file, label, program), member = writer
         labels = [f'"{each}"' for each in (label, program if has_several_programs else "") if each]
-        place = f"{file}, labelled {' and '.join(labels)}" if labels else file
+        place = file
+        if labels:
+            place = f"Label {' and '.join(labels)}" + ("" if citer.only_file else f" in {file}")
         aliases = ", ".join(dict.fromkeys((citer.member(member), member)))
         if not member:
             headings[writer] = f"Other lines in {file}" if file in files_with_names and not labels else place
         elif member_counts[writer.origin] > 1:  # so each line has named its writer itself
-            headings[writer] = f"{aliases} in {place}"
+            headings[writer] = f"{place}: {aliases}" if labels else f"{aliases} in {file}"
         else:
             headings[writer] = f"{place} (has lines of {aliases})"
     return headings
