@@ -32,14 +32,12 @@ class Entry(NamedTuple):
     Attributes:
         writer: who wrote its lines.
         quotation: the lines.
-        kind: what they share. A cited line has the same kind as the entry that counts it.
         is_cited: whether the line that it shows is a part of a proof, or came just before a change of leader.
         is_in_shutdown: whether its lines follow the writer's last shutdown, in which many things fail.
     """
 
     writer: Writer
     quotation: Quotation
-    kind: tuple[Writer, Level, str]
     is_cited: bool
     is_in_shutdown: bool = False
 
@@ -72,11 +70,11 @@ def entries_in(
     for key, kind in kinds.items():
         writer, singles = key[0], cited_kinds.get(key, [])
         is_cited = any(single.shown == kind.shown for single in singles)
-        entries += [Entry(writer, single, key, is_cited=True) for single in singles if single.shown != kind.shown]
+        entries += [Entry(writer, single, is_cited=True) for single in singles if single.shown != kind.shown]
         is_excerpt = ledger.files[kind.origin.file].lines <= MAX_EXCERPT_LINES
         if is_cited or kind.shown.weight >= (Weight.OTHER if is_excerpt else Weight.ROUTINE):
             is_in_shutdown = kind.first.source.line > shutdowns.get(kind.origin, math.inf)
-            entries.append(Entry(writer, kind, key, is_cited, is_in_shutdown))
+            entries.append(Entry(writer, kind, is_cited, is_in_shutdown))
     return entries
 
 
