@@ -67,7 +67,9 @@ def _rows_needed(entry: Entry) -> int:
     quotation, width = entry.quotation, MAX_WIDTH - _USUAL_MARGIN
     rows = ceil(len(quotation.shown.words) / width)
     has_remarks = quotation.count > 1 or quotation.shown.has_fatal_level
-    return rows + 1 + round(len(_about_names(quotation)) / width) if has_remarks else rows
+    if has_remarks:
+        rows += 1 + round(len(_about_names(quotation)) / width)
+    return rows
 
 
 def _words_to_explain(shown: Sequence[Entry]) -> list[str]:
@@ -83,7 +85,8 @@ def _about_left_out(shown: Sequence[Entry], left_out: Sequence[Entry], transcrip
         return "Some lines that can mean trouble are not quoted"
     covered = max(MAX_EXCERPT_LINES, sum(entry.quotation.count for entry in shown))
     has_more_lines = any(end.source.line > covered for end in transcript.ends.values())
-    return "Some lines are not quoted" if has_more_lines or any(entry.quotation.level for entry in left_out) else ""
+    has_more_warnings = any(entry.quotation.level for entry in left_out)
+    return "Some lines are not quoted" if has_more_lines or has_more_warnings else ""
 
 
 def _is_open(quotation: Quotation) -> bool:
@@ -91,7 +94,7 @@ def _is_open(quotation: Quotation) -> bool:
 
 
 class _Table:
-    """Words the places and the counts of entries. The times have dates only if the entries span several days."""
+    """Turns entries into rows. The times have dates only if the entries span several days."""
 
     def __init__(self, entries: Sequence[Entry]) -> None:
         self._entries = sorted(entries, key=lambda entry: entry.quotation.shown.source.place)
@@ -109,7 +112,8 @@ class _Table:
     def _row(self, entry: Entry) -> layout.Quotation:
         quotation, line = entry.quotation, entry.quotation.shown
         remarks = ["at a level such as fatal or panic"] if line.has_fatal_level else []
-        remarks += self._about_repeats(quotation) if quotation.count > 1 else []
+        if quotation.count > 1:
+            remarks += self._about_repeats(quotation)
         return layout.Quotation(self._place(line), line.words, "; ".join(remarks), _is_open(quotation))
 
     def _place(self, line: QuotedLine) -> str:
