@@ -42,6 +42,8 @@ _Reign = tuple[int, str, str]  # the term, the leader and the source of a line
 class Replay:
     r"""A recorded run, as `replay` returns it. Print it for a report, or call `lab()` to step through it.
 
+    In a notebook, the report about etcd or a similar product appears as a card.
+
     You rarely need to make one yourself. There are two ways:
 
     - `Replay(about, seen, all_runs)` takes lines of logs.
@@ -323,7 +325,7 @@ class Replay:
         return layout.RunParts(introduction, citer.restyled(proof), timeline, citer.restyled(conclusion))
 
     def _proof(self) -> list[str]:
-        """Return the broken rule or the questions, with what it assumes and the other problems. It may be empty."""
+        """Return the broken rule or the questions, if any, with their assumptions and the other problems."""
         questions = [f"? {question}" for question in self._questions()]
         notes = self._notes(" ".join(questions))
         if len(self.violations) > 1:
