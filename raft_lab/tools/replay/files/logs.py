@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import NamedTuple
 
-_COLOUR = re.compile(r"\x1b(?:\[[\d;]*[mK]|\(B)")
+RAW_COLOUR = re.compile(r"\x1b(?:\[[\d;]*[mK]|\(B)")
 _NUMBER = re.compile(r"\d{1,9}(?=:(?!\d\d\b| ))")  # as `grep -n` writes it, and not the beginning of a time
 
 
@@ -27,7 +27,7 @@ def plain_lines(lines: Callable[[], Iterator[Line]]) -> Iterator[Line]:
     is_numbered = _is_numbered(lines())
     for number, text in lines():
         bare = text.partition(":")[2] if is_numbered else text.removeprefix(margin)
-        yield Line(number, _COLOUR.sub("", bare).replace("\xa0", " "))
+        yield Line(number, RAW_COLOUR.sub("", bare).replace("\xa0", " "))
 
 
 def _is_numbered(lines: Iterator[Line]) -> bool:

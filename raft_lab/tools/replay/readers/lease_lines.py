@@ -10,6 +10,7 @@ import re
 from enum import Enum, auto
 from typing import NamedTuple
 
+from raft_lab.tools.replay.files.logs import RAW_COLOUR
 from raft_lab.tools.replay.sorting.times import date_of, is_date, time_of
 
 
@@ -88,7 +89,6 @@ _WRITER = re.compile(
     r"|^(?:[A-Z][a-z]{2} +\d\d? [\d:.]+|\d{4}-\S+) ([\w.-]+) ([\w.-]+)\[\d+\]: "  # the journal
 )
 _WRITER_IN_JSON = re.compile(r'"(?:pod_name|_HOSTNAME)": ?"([\w.-]+)"')  # a field "pod" may name any pod
-_COLOUR = re.compile(r"\x1b\[[\d;]*m")
 _MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 _MAX_LINE_CHARS = 4000  # characters of a line that are read. What follows is a stack trace.
 
@@ -99,7 +99,7 @@ def lease_line(written: str) -> LeaseLine | None:
     lowered = text.lower()
     if not ("lease" in lowered or "lock" in lowered or "election lost" in lowered):  # much faster than the pattern
         return None
-    text = re.sub(r'\\+"', '"', _COLOUR.sub("", text)).replace("\\n", " ")  # JSON and logfmt escape these
+    text = re.sub(r'\\+"', '"', RAW_COLOUR.sub("", text)).replace("\\n", " ")  # JSON and logfmt escape these
     wording = _WORDING.search(text)
     if wording is None:
         return None
@@ -122,11 +122,11 @@ def writer_of(text: str) -> str:
 
 def without_writer(text: str) -> str:
     """Return a line without its colours, and without the prefix that names its writer."""
-    return _WRITER.sub("", _COLOUR.sub("", text))
+    return _WRITER.sub("", RAW_COLOUR.sub("", text))
 
 
 def _beginning_of(text: str) -> str:
-    return _COLOUR.sub("", text[:_MAX_LINE_CHARS]).replace("\xa0", " ").replace('\\"', '"')
+    return RAW_COLOUR.sub("", text[:_MAX_LINE_CHARS]).replace("\xa0", " ").replace('\\"', '"')
 
 
 def time_in(text: str) -> tuple[str, int | None]:
