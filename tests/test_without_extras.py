@@ -14,10 +14,11 @@ import pytest
 from packaging.requirements import Requirement
 
 from compatibility.public_names import commands
+from compatibility.releases import release
 from raft_lab import __version__
 
 ROOT = Path(__file__).parents[1]
-SAVED = ROOT / "tests" / "compatibility" / "saved"
+SAVED = release("97d94f2") / "saved"
 Python = Callable[..., subprocess.CompletedProcess[str]]
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name == "nt", reason="the environment is made of symbolic links")]

@@ -1,12 +1,12 @@
 """A class that hands in the lessons of 72fde016, and what of its grades must never change.
 
-python -m compatibility.old_class > compatibility/lessons/72fde016/grades.json     (with that commit installed)
+With that commit installed, `python -m compatibility.old_class` printed the file `lessons/grades.json` of its archive.
 """
 
 import json
 import sys
-from pathlib import Path
 
+from compatibility.releases import release
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assign import BEGIN, split
 from raft_lab.tools.grading.marks.marking import grade_answer
@@ -16,7 +16,7 @@ from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook, read_notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
-FOLDER = Path(__file__).parent / "lessons" / "72fde016"
+FOLDER = release("72fde016") / "lessons"
 DRAFTS = json.loads((FOLDER / "drafts.json").read_text(encoding="utf-8"))
 STUDENTS = ("idle", "idle with nbgrader", "deletes the cell", "shows points", "solves")
 

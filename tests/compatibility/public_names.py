@@ -4,7 +4,7 @@ The list holds the names that each `__init__` exports, the names in modules that
 imports from, the commands, and the names that users type as strings. Arguments are written as in a `def`: `...`
 stands for a default that has no short form, and `data_dir` for a command's `--data-dir`.
 
-`python -m compatibility.public_names EARLIER.txt …` prints the list, without the lines that the earlier lists have.
+`python -m compatibility.public_names` prints the list, without the lines that the lists of earlier releases have.
 """
 
 from __future__ import annotations
@@ -17,7 +17,6 @@ import inspect
 import json
 import pkgutil
 import re
-import sys
 import textwrap
 from collections.abc import Iterable, Iterator
 from enum import EnumType
@@ -30,6 +29,7 @@ from types import ModuleType
 from typing import Any
 
 import raft_lab
+from compatibility.releases import release, releases_with
 from raft_lab._moved import PUBLIC_PATHS
 from raft_lab.base.values import NEVER
 from raft_lab.cli import dispatch
@@ -246,5 +246,6 @@ def refused(old: dict[str, Parameter], new: dict[str, Parameter]) -> Iterator[st
 
 
 if __name__ == "__main__":
-    earlier = [line for file in sys.argv[1:] for line in Path(file).read_text(encoding="utf-8").splitlines()]
+    files = [release(version) / "names.txt" for version in releases_with("names.txt")]
+    earlier = [line for file in files for line in file.read_text(encoding="utf-8").splitlines()]
     print("\n".join(added(listed(), earlier)))

@@ -1,6 +1,6 @@
 """List the attributes that users can reach from the results of `replay` and `lease_report`.
 
-The lists in `names/` miss those of classes that no `__init__` exports, such as a lease report's stories.
+The lists `names.txt` miss those of classes that no `__init__` exports, such as a lease report's stories.
 `python -m compatibility.reachable` prints the list.
 """
 
@@ -18,7 +18,7 @@ RAFT_LOG = """\
 {"time": 2, "server": "S2", "term": 1, "role": "leader"}
 [ERROR] the disk has failed
 """
-NOT_FOLLOWED = ("cluster", "tables", "overlaps", "settings")  # `names/` has their classes, or they need pandas
+NOT_FOLLOWED = ("cluster", "tables", "overlaps", "settings")  # `names.txt` has their classes, or they need pandas
 
 
 def reachable() -> set[str]:

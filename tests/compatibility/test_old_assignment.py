@@ -10,9 +10,10 @@ from pathlib import Path
 import pytest
 
 from compatibility.coursework import command, rows_in
+from compatibility.releases import release
 from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION
 
-SAVED = Path(__file__).with_name("assignment")
+SAVED = release("c3f801fa") / "saved" / "assignment"
 
 
 def edit(file: Path, old: str, new: str) -> None:

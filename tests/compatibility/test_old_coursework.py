@@ -1,4 +1,4 @@
-"""Progress, records, quizzes and own tasks of d5bcf69a still count. `make_coursework.py` says what the files are."""
+"""Progress, records, quizzes and own tasks of earlier releases still count. `make_coursework.py` made the files."""
 
 import json
 import os
@@ -10,17 +10,19 @@ import nbformat
 import pytest
 
 from compatibility.coursework import command, grade, progress_in, rows_in
+from compatibility.releases import release, releases_with
 from grading.own_tasks import kernel_in
 from raft_lab.course import quiz_puzzle
 
-SAVED = Path(__file__).with_name("saved-d5bcf69a")
 SHEET = "students/Ada_raft-quiz.ipynb"
 
 runs_answers = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
 
-def copy_of(name: str, folder: Path) -> Path:
-    return shutil.copytree(SAVED / name, folder / name)
+@pytest.fixture(params=releases_with("saved/progress/*"))
+def saved(request, tmp_path) -> Path:
+    """A copy of what a release has saved."""
+    return shutil.copytree(release(request.param) / "saved", tmp_path / "saved")
 
 
 def points_in(table: Path, tasks: str) -> dict[tuple[str, str], float]:
@@ -39,51 +41,51 @@ def codes_on(sheet: Path) -> list[str]:
 
 
 @pytest.mark.slow
-def test_a_student_keeps_every_tick_and_every_answer(tmp_path):
-    shutil.copytree(SAVED / "progress", tmp_path / "my_raft")
-    then = json.loads((SAVED / "progress.json").read_text(encoding="utf-8"))
+def test_a_student_keeps_every_tick_and_every_answer(saved, tmp_path):
+    shutil.copytree(saved / "progress", tmp_path / "my_raft")
+    then = json.loads((saved / "progress.json").read_text(encoding="utf-8"))
     assert progress_in(tmp_path, list(then["answers"])) == then
 
 
 @pytest.mark.slow
 @runs_answers
 @pytest.mark.parametrize("tasks", ["stale-read,may-write", "up-to-date"])
-def test_recorded_answers_earn_the_same_points(tasks, tmp_path):
-    assert_same_grades(copy_of("records", tmp_path), tasks)
+def test_recorded_answers_earn_the_same_points(tasks, saved):
+    assert_same_grades(saved / "records", tasks)
 
 
-def test_a_quiz_gets_the_same_grades(tmp_path):
-    folder, tasks = copy_of("quiz", tmp_path), "quiz-puzzle-1,quiz-puzzle-2,quiz-puzzle-3"
+def test_a_quiz_gets_the_same_grades(saved):
+    folder, tasks = saved / "quiz", "quiz-puzzle-1,quiz-puzzle-2,quiz-puzzle-3"
     assert points_in(grade(folder, "today.csv"), tasks) == points_in(folder / "grades.csv", tasks)
 
 
-def test_the_key_of_a_quiz_still_solves_its_sheet():
-    for code, row in zip(codes_on(SAVED / "quiz" / SHEET), rows_in(SAVED / "quiz/key.csv"), strict=True):
+def test_the_key_of_a_quiz_still_solves_its_sheet(saved):
+    for code, row in zip(codes_on(saved / "quiz" / SHEET), rows_in(saved / "quiz/key.csv"), strict=True):
         assert quiz_puzzle(code=code, moves=row["a solution"]).play.won
 
 
 @pytest.mark.slow
-def test_the_secret_of_a_quiz_gives_the_same_puzzles(tmp_path):
+def test_the_secret_of_a_quiz_gives_the_same_puzzles(saved, tmp_path):
     for name in ("secret.txt", "class.csv"):
-        shutil.copy(SAVED / "quiz" / name, tmp_path)
+        shutil.copy(saved / "quiz" / name, tmp_path)
     command(tmp_path, "assign", ".", "--quiz", "--roster", "class.csv")
-    assert codes_on(tmp_path / SHEET) == codes_on(SAVED / "quiz" / SHEET) != []
+    assert codes_on(tmp_path / SHEET) == codes_on(saved / "quiz" / SHEET) != []
 
 
 @runs_answers
 @pytest.mark.parametrize(
     "tasks", ["majority,rivals,four-servers,on-disk", pytest.param("campaign", marks=pytest.mark.slow)]
 )
-def test_own_tasks_get_the_same_grades_even_if_options_have_moved(tasks, tmp_path):
-    folder = copy_of("own-tasks", tmp_path)
+def test_own_tasks_get_the_same_grades_even_if_options_have_moved(tasks, saved):
+    folder = saved / "own-tasks"
     file = folder / "my_tasks.py"
     before, after = file.read_text(encoding="utf-8").split('["None", "One", "Two"]')
     file.write_text(f'{before}["None", "Two", "One"]{after}', encoding="utf-8")  # Ben's letter would now be right
     assert_same_grades(folder, tasks)
 
 
-def test_a_module_of_checks_still_accepts_and_records_a_right_answer(tmp_path):
-    folder = copy_of("own-tasks", tmp_path)
+def test_a_module_of_checks_still_accepts_and_records_a_right_answer(saved):
+    folder = saved / "own-tasks"
     book = nbformat.read(folder / "submissions/ada/homework-1.ipynb", as_version=4)
     with kernel_in(folder / "students") as kernel:
         for cell in book.cells:

@@ -8,27 +8,27 @@ from pathlib import Path
 import nbformat
 import pytest
 
+from compatibility.releases import RELEASES, release
 from lessons.running import run
 
-LESSONS = Path(__file__).parent / "lessons"
-ANSWERS = json.loads((LESSONS / "answers.json").read_text(encoding="utf-8"))
+
+def lessons_of(version: str) -> list:
+    """Return a release's lessons for `parametrize`. Those of the latest release always run, the others at night."""
+    marks = pytest.mark.slow if version == RELEASES[-1] else pytest.mark.repetition
+    files = sorted(release(version).glob("lessons/*.ipynb"))
+    return [pytest.param(file, id=f"{version}-{file.stem}", marks=marks) for file in files]
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("path", sorted(LESSONS.glob("*.ipynb")), ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", [lesson for version in RELEASES for lesson in lessons_of(version)])
 def test_an_old_lesson_runs_and_its_answers_earn_their_points(path: Path, tmp_path: Path) -> None:
     book = nbformat.read(path, as_version=4)
+    answers_file = path.with_name("answers.json")  # only the first release has its answers outside the notebooks
+    answers = json.loads(answers_file.read_text(encoding="utf-8")) if answers_file.exists() else {}
     for cell in book.cells:
-        if cell.id in ANSWERS:
-            cell.source = "\n".join(ANSWERS[cell.id][:-1])  # the last line checks what the next cell checks again
+        if cell.id in answers:
+            cell.source = "\n".join(answers[cell.id][:-1])  # the last line checks what the next cell checks again
 
     run_and_count_points(book, tmp_path)
-
-
-@pytest.mark.repetition
-@pytest.mark.parametrize("path", sorted(LESSONS.glob("*/*.ipynb")), ids=lambda path: f"{path.parent.name}-{path.stem}")
-def test_a_later_lesson_runs_and_its_solutions_earn_their_points(path: Path, tmp_path: Path) -> None:
-    run_and_count_points(nbformat.read(path, as_version=4), tmp_path)
 
 
 def run_and_count_points(book: nbformat.NotebookNode, folder: Path) -> None:

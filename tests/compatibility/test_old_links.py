@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from compatibility.facts import server
+from compatibility.releases import release, releases_with
 from raft_lab import Cluster
 from raft_lab.game import LEVELS, Play
 from raft_lab.game.links import read_link
@@ -13,10 +14,17 @@ from raft_lab.sim.saved.limits import OF_LINKS
 from raft_lab.tools.website.kernel.links import open_link
 
 OLD_LINKS = json.loads(Path(__file__).with_name("links.json").read_text(encoding="utf-8"))
-SAVED = Path(__file__).with_name("saved-d5bcf69a") / "links"
-RUNS = json.loads((SAVED / "playground.json").read_text(encoding="utf-8"))
-STARTS = json.loads((SAVED / "starts.json").read_text(encoding="utf-8"))
-WINS = json.loads((SAVED / "game.json").read_text(encoding="utf-8"))
+
+
+def saved(name: str) -> list:
+    """Return the content of this file in each release that has links."""
+    files = (release(version) / "saved" / "links" / name for version in releases_with("saved/links/*"))
+    return [json.loads(file.read_text(encoding="utf-8")) for file in files]
+
+
+RUNS = {old["link"]: pytest.param(old, id=name) for runs in saved("playground.json") for name, old in runs.items()}
+STARTS = sorted({name for names in saved("starts.json") for name in names})
+WINS = {link: old for wins in saved("game.json") for link, old in wins.items()}
 
 
 def summary_of(cluster: Cluster) -> list[str]:
@@ -33,7 +41,7 @@ def test_an_old_link_opens_the_same_run(old):
     assert (summary_of(cluster), cluster.differs) == (old["servers"], "")
 
 
-@pytest.mark.parametrize("old", RUNS.values(), ids=RUNS)
+@pytest.mark.parametrize("old", RUNS.values())
 def test_a_whole_address_leads_to_the_same_servers_and_time(old):
     cluster = Cluster.from_share(old["link"], limits=OF_LINKS)
     assert [server(state) for state in cluster.world.servers.values()] == old["servers"]

@@ -1,14 +1,14 @@
-"""Saved runs of Paxos and of flexible quorums still open. Add files to `relatives/`, and never change one."""
+"""Saved runs of Paxos and of flexible quorums still open."""
 
 import json
-from pathlib import Path
 
 import pytest
 
 from compatibility.facts import facts
+from compatibility.releases import release
 from raft_lab import Cluster
 
-FOLDER = Path(__file__).with_name("relatives")
+FOLDER = release("1.0.0") / "saved" / "relatives"
 SHARED = json.loads((FOLDER / "shared.json").read_text(encoding="utf-8"))
 
 

@@ -1,14 +1,13 @@
-"""Today's scripts read what a browser has kept for the site and the game of d5bcf69a."""
+"""Today's scripts read what a browser has kept for the site and the game of earlier releases."""
 
 import json
-from pathlib import Path
 
 import pytest
 
+from compatibility.releases import release, releases_with
 from compatibility.scripts import page_with_scripts
 from lessons.cells import LESSONS
 
-SAVED = Path(__file__).with_name("saved-d5bcf69a") / "browser"
 READ_GAME = """async (storage) => {
   Object.assign(localStorage, storage);
   const { Memory } = await import("./view/static/game/memory.js");
@@ -44,15 +43,17 @@ def page(browser):
         yield page
 
 
-def saved(name: str) -> dict:
-    return json.loads((SAVED / name).read_text(encoding="utf-8"))
+@pytest.fixture(params=releases_with("saved/browser/*"))
+def saved(request):
+    """A function that reads one of the files that a release's scripts have stored."""
+    return lambda name: json.loads((release(request.param) / "saved" / "browser" / name).read_bytes())
 
 
-def test_the_game_remembers_best_results_and_tips(page):
+def test_the_game_remembers_best_results_and_tips(page, saved):
     assert page.evaluate(READ_GAME, saved("game.json")) == {"best": [4, None, 6], "seen": ["send"]}
 
 
-def test_the_site_finds_every_item_of_a_readers_work(page):
+def test_the_site_finds_every_item_of_a_readers_work(page, saved):
     storage, items = saved("site.json"), {}
     for key, text in storage.items():
         if key.startswith("raft-lab-work-1 "):
@@ -61,7 +62,7 @@ def test_the_site_finds_every_item_of_a_readers_work(page):
     assert page.evaluate(READ_WORK, storage) == {"items": items, "ticks": 1}
 
 
-def test_a_copy_of_a_lesson_gets_corrections_and_keeps_the_readers_cell(page):
+def test_a_copy_of_a_lesson_gets_corrections_and_keeps_the_readers_cell(page, saved):
     copy = saved("copy.ipynb")
     copy["cells"][1]["source"] = "mine"
     assert page.evaluate(UPDATE_COPY, copy) == ["corrected", "mine"]
@@ -69,7 +70,7 @@ def test_a_copy_of_a_lesson_gets_corrections_and_keeps_the_readers_cell(page):
 
 @pytest.mark.parametrize("number", [1, 2, 3])
 def test_a_copy_of_version_1_becomes_todays_lesson_and_keeps_the_readers_experiment(page, number):
-    files = Path(__file__).parent / "lessons/1.0.0" / LESSONS[number].name, LESSONS[number]
+    files = release("1.0.0") / "lessons" / LESSONS[number].name, LESSONS[number]
     earlier, lesson = (json.loads(file.read_bytes()) for file in files)
     sources = page.evaluate(UPDATE_EDITION, [earlier, lesson, f"l{number}-own-run"])
     sources.remove("mine")

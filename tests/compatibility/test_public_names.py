@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
 from compatibility.public_names import added, lost, read, refused
 from compatibility.reachable import reachable
+from compatibility.releases import release, releases_with
 
-LISTS = sorted(Path(__file__).with_name("names").glob("*.txt"))
 INTERNAL = (
     # Behind the exercises of lesson 08, which are still there
     *("raft_lab.course.breaking.FindTheStep", "raft_lab.course.breaking.HideABug", "raft_lab.course.breaking.Suspect"),
@@ -33,16 +31,18 @@ INTERNAL = (
 """Beginnings of sentences about names that may go: no page has ever told users of them."""
 
 
-@pytest.mark.parametrize("listing", LISTS, ids=lambda path: path.stem)
-def test_no_public_name_or_argument_has_gone(listing: Path) -> None:
-    sentences = lost(listing.read_text(encoding="utf-8"))
+@pytest.mark.parametrize("version", releases_with("names.txt"))
+def test_no_public_name_or_argument_has_gone(version: str) -> None:
+    sentences = lost((release(version) / "names.txt").read_text(encoding="utf-8"))
     assert [sentence for sentence in sentences if not sentence.startswith(INTERNAL)] == []
 
 
 @pytest.mark.slow
 def test_reports_on_logs_keep_their_attributes() -> None:
-    promised = Path(__file__).with_name("reachable-d5bcf69a.txt").read_text(encoding="utf-8").split()
-    assert set(promised) - reachable() == set()
+    lists = [release(version) / "reachable.txt" for version in releases_with("reachable.txt")]
+    promised = {path for file in lists for path in file.read_text(encoding="utf-8").split()}
+    assert promised
+    assert promised - reachable() == set()
 
 
 @pytest.mark.parametrize(

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from compatibility.facts import Counting, facts, history_facts, stored
+from compatibility.releases import RELEASES, release
 from raft_lab import Cluster, History, Model, check_linearizable
 from raft_lab.kube import Electors
 from raft_lab.kv import KVServer, etcd
@@ -18,10 +19,9 @@ from raft_lab.tools.grading.reporting.reports import write_reports
 from raft_lab.tools.grading.results import Result, Results
 from raft_lab.tools.serve.journal import Journal
 
-SAVED = Path(__file__).parent / "saved"
+VERSIONS = [release(name) / "saved" for name in RELEASES]
+SAVED = VERSIONS[0]
 RUNS = sorted(path for path in (SAVED / "runs").glob("*.json") if path.stem != "shared")
-LATER = ("96031e0", "fb2dd5f", "72fde016", "1.0.0", "d5bcf69a")
-VERSIONS = [SAVED, *(SAVED.with_name(f"saved-{name}") for name in LATER)]  # the oldest comes first
 
 
 def saved(version: Path, name: str) -> Path:
@@ -33,7 +33,7 @@ def saved(version: Path, name: str) -> Path:
 def each_version_with(pattern: str) -> pytest.MarkDecorator:
     """Repeat a test for each version that has saved something else than those before it."""
     versions = [version for version in VERSIONS if any(version.glob(pattern))]
-    return pytest.mark.parametrize("version", versions, ids=lambda version: version.name)
+    return pytest.mark.parametrize("version", versions, ids=short)
 
 
 def all_runs() -> list[tuple[Path, str]]:
@@ -55,7 +55,8 @@ def lines_of(version: Path) -> dict[str, str]:
 
 
 def short(value: Path | str) -> str:
-    return Path(value).name
+    """Name a version after its release."""
+    return value.parent.name if isinstance(value, Path) else value
 
 
 @pytest.mark.parametrize(("version", "name"), all_runs(), ids=short)

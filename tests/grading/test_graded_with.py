@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from compatibility.releases import release
 from grading.handed_in import hand_in
 from grading.quizzes import SECRET
 from raft_lab import RaftLabError, __version__
@@ -20,7 +21,7 @@ from raft_lab.tools.grading.reporting.reports import class_page, student_page
 from raft_lab.tools.grading.results import Result, Results
 from raft_lab.tools.grading.submissions.submission import Submission
 
-OLD_RESULT = Path(__file__).parents[1] / "compatibility" / "saved" / "grades" / "results" / "bob.json"
+OLD_RESULT = release("97d94f2") / "saved" / "grades" / "results" / "bob.json"
 SENTENCE = f"Graded with raft_lab {__version__}."
 on_posix = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 

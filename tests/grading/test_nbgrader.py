@@ -17,6 +17,7 @@ import nbformat
 import pytest
 
 import needs
+from compatibility.releases import release
 from course.answer_cells import between
 from raft_lab import RaftLabError
 from raft_lab.course.lessons.graded import GRADED
@@ -26,7 +27,7 @@ pytestmark = pytest.mark.external
 
 
 LESSONS = Path(__file__).parents[2] / "lessons"
-EARLIER_EDITION = Path(__file__).parents[1] / "compatibility" / "lessons" / "72fde016"
+EARLIER_EDITION = release("72fde016") / "lessons"
 WITH_EXERCISES = list(dict.fromkeys(graded.lesson for graded in GRADED.values()))
 STUB = "# YOUR CODE HERE\nraise NotImplementedError()"
 

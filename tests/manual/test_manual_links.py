@@ -22,7 +22,7 @@ PLACEHOLDER = re.compile(r"NN|NAME|VERSION|COURSE|SITE|my_raft")
 MOVED = ("for-instructors", "write-your-own-raft", "your-own-raft", "your-own-tasks")
 SIGNPOSTS = [f"lessons/{name}.md" for name in MOVED]
 SIGNPOSTS += [f"lessons/manual/{page.name}" for page in MANUAL.glob("reference/*.md")]
-NOT_OURS = {"my_raft", ".ipynb_checkpoints", "__pycache__", "node_modules", "compatibility"}
+NOT_OURS = {"my_raft", ".ipynb_checkpoints", "__pycache__", "node_modules"}
 
 
 def files(folders: str, suffixes: str) -> list[Path]:
@@ -39,7 +39,7 @@ TEXTS = [*sorted(ROOT.glob("*.md")), *files("lessons raft_lab tests binder .gith
 PAGES = [path for path in TEXTS if not path.is_relative_to(TEMPLATES)]
 
 
-@pytest.mark.parametrize("page", [*PAGES, COMPATIBILITY], ids=name_of)
+@pytest.mark.parametrize("page", PAGES, ids=name_of)
 def test_the_links_of_a_page_lead_somewhere(page: Path) -> None:
     assert broken_links(page, ROOT, LESSONS if page.parent == OLD_LESSONS else None) == []
 

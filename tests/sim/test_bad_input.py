@@ -3,10 +3,10 @@
 import hashlib
 import json
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
+from compatibility.releases import release
 from raft_lab import (
     ActionRefused,
     Cluster,
@@ -500,7 +500,7 @@ def test_a_changed_state_machine_is_told(tmp_path):
 
 
 def test_an_old_run_of_actions_opens_as_far_as_it_can_be_repeated(monkeypatch):
-    path = Path(__file__).parents[1] / "compatibility" / "saved" / "runs" / "rules.json"
+    path = release("97d94f2") / "saved" / "runs" / "rules.json"
     whole = Cluster.load(path)
     assert not whole.differs
     monkeypatch.setattr(Server, "may_vote_for", lambda self, candidate: False)
