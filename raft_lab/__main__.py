@@ -6,6 +6,7 @@ which runs the tests. This file also works with versions of Python that are too 
 
 import argparse
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -33,6 +34,7 @@ def installed(checkout: Path, extra: str = "serve") -> str:
     if was_moved or not _is_usable(python):
         _create_environment(folder)
     _install(checkout, extra, python)
+    _make_path_file_relative(checkout)
     record.write_text(_record_of(checkout, extra), encoding="utf-8")
     return python
 
@@ -51,19 +53,50 @@ def _is_usable(python: str) -> bool:
 
 def _create_environment(folder: Path) -> None:
     """Replace what is in `folder` with a new virtual environment. Stop if that fails."""
+    uv = shutil.which("uv")
+    if uv:  # it needs no package python3-venv, and it can fetch a newer Python
+        shutil.rmtree(folder, ignore_errors=True)
+        python = sys.executable if sys.version_info >= OLDEST_PYTHON else ">={}.{}".format(*OLDEST_PYTHON)
+        if _call(uv, "venv", "--quiet", "--python", python, str(folder)) == 0:
+            return
     check_python()
     if _call(sys.executable, "-m", "venv", "--clear", str(folder)) != 0:
         sys.exit(1)
 
 
 def _install(checkout: Path, extra: str, python: str) -> None:
-    """Install the checkout into the environment of `python`. Stop if that fails."""
-    sys.stderr.write(f"Installing {EXTRAS[extra]} into the folder .venv. This takes a few minutes.\n")
-    _call(python, "-m", "ensurepip", stdout=subprocess.DEVNULL)  # uv creates environments without pip
+    """Install the checkout into the environment of `python`, with uv if it is there. Stop if that fails."""
+    sys.stderr.write(f"Installing {EXTRAS[extra]} into the folder .venv. This is needed only once.\n")
     has_grpc = "ARM64" not in sys.version  # on Windows, grpcio has no package for this processor
     requirement = str(checkout) if extra == "serve" and not has_grpc else f"{checkout}[{extra}]"
-    if _call(python, "-m", "pip", "install", "-q", "-e", requirement) != 0:
+    uv = shutil.which("uv")
+    if uv:
+        if _call(uv, "pip", "install", "--python", python, "pip", "-e", requirement) == 0:  # `%pip` needs pip
+            return
+        sys.stderr.write("uv has failed, so now pip tries.\n")  # a proxy or a mirror may be set up only for pip
+    _call(python, "-m", "ensurepip", stdout=subprocess.DEVNULL)  # uv creates environments without pip
+    # Python compiles the few modules that are used. Compiling all of them would double the wait.
+    if _call(python, "-m", "pip", "install", "--no-compile", "-e", requirement) != 0:
         sys.exit(1)
+
+
+def _make_path_file_relative(checkout: Path) -> None:
+    """Take the checkout's name out of the `.pth` file that leads Python there.
+
+    Before version 3.13, Python on Windows reads that file in the local code page, and fails at an accent.
+    """
+    for pattern in ("Lib/site-packages/*raft_lab.pth", "lib/*/site-packages/*raft_lab.pth"):
+        for file in (checkout / ".venv").glob(pattern):
+            file.write_text(f"{os.path.relpath(checkout, file.parent)}\n", encoding="utf-8")
+
+
+def _prepare_variables(checkout: Path) -> None:
+    """Set the environment variables for the command, and for the kernels that it starts."""
+    # iCloud Drive hides the files in `.venv`, and Python skips a hidden `.pth` file.
+    other_folders = os.environ.get("PYTHONPATH")
+    os.environ["PYTHONPATH"] = f"{checkout}{os.pathsep}{other_folders}" if other_folders else str(checkout)
+    # Containers often forbid bytecode files. Each kernel would then compile pandas and plotly again.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
 
 
 def check_python() -> None:
@@ -115,6 +148,7 @@ def main() -> int:
             command = [installed(checkout), "-P", "-m", "raft_lab", name, *arguments]
     except KeyboardInterrupt:
         sys.exit("The installation was interrupted. To go on, run the same command again.")
+    _prepare_variables(checkout)
     if os.name == "posix":
         os.execv(command[0], command)  # noqa: S606  the Python of our own environment
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the command

@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+import os
+import shutil
+import subprocess
 import sys
+import venv
 from pathlib import Path
 
 import pytest
@@ -11,30 +15,37 @@ import raft_lab.__main__ as first_command
 
 
 class Checkout:
-    """A folder in which the commands for installing do what pip and venv would do."""
+    """A folder in which the commands for installing do what venv, pip and uv would do."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.done: list[str] = []
         self.requirement = ""
-        self.pip_works = True
+        self.has_uv = False
+        self.failing: set[str] = set()
         self.python_is_usable = True
         (folder / "pyproject.toml").write_text("dependencies = []", encoding="utf-8")
+
+    def which(self, program: str) -> str | None:
+        return program if self.has_uv else None
 
     def call(self, *command: str, **options: object) -> int:
         if "-c" in command:
             return int(not self.python_is_usable)
         if command[2] == "ensurepip":
             return 0
-        self.done.append(command[2])
-        if command[2] == "venv":
+        tool = f"uv {command[1]}" if command[0] == "uv" else command[2]
+        self.done.append(tool)
+        if tool in self.failing:
+            return 1
+        if tool.endswith("venv"):
             self.python_is_usable = True
             for python in ("Scripts/python.exe", "bin/python"):
                 (self.folder / ".venv" / python).parent.mkdir(parents=True, exist_ok=True)
                 (self.folder / ".venv" / python).touch()
-            return 0
-        self.requirement = command[-1]
-        return int(not self.pip_works)
+        else:
+            self.requirement = command[-1]
+        return 0
 
     def install(self, extra: str = "serve") -> list[str]:
         """Return what was done."""
@@ -47,7 +58,60 @@ class Checkout:
 def checkout(tmp_path, monkeypatch):
     checkout = Checkout(tmp_path)
     monkeypatch.setattr(first_command, "_call", checkout.call)
+    monkeypatch.setattr(first_command.shutil, "which", checkout.which)
     return checkout
+
+
+@pytest.fixture
+def installed_checkout(tmp_path):
+    """A real environment as pip leaves it, in a checkout whose command only says where it is."""
+    checkout = tmp_path / "Ángel Müller"  # the UTF-8 of "Á" has a byte that the code page 1252 lacks
+    (checkout / "raft_lab" / "cli").mkdir(parents=True)
+    (checkout / "pyproject.toml").touch()
+    (checkout / "raft_lab" / "cli" / "dispatch.py").write_text("def main(): print('started')", encoding="utf-8")
+    shutil.copy(first_command.__file__, checkout / "raft_lab")
+    venv.create(checkout / ".venv", symlinks=os.name == "posix")
+    (packages,) = checkout.glob(".venv/[lL]ib/**/site-packages")
+    (packages / "_raft_lab.pth").write_text(str(checkout), encoding="utf-8")
+    return checkout
+
+
+def test_it_starts_where_python_skips_the_path_file(installed_checkout, monkeypatch):
+    """iCloud Drive hides that file."""
+    monkeypatch.setattr(first_command, "_install", lambda *_: None)
+    monkeypatch.delenv("PYTHONPATH", raising=False)
+    first_command.installed(installed_checkout)
+    next(installed_checkout.rglob("*.pth")).unlink()
+
+    output = subprocess.check_output([sys.executable, "raft_lab", "lessons"], cwd=installed_checkout, text=True)
+
+    assert output == "started\n"
+
+
+def test_the_path_file_works_in_every_code_page(installed_checkout, monkeypatch):
+    """Editors start their kernels without our variables, so they depend on it."""
+    monkeypatch.setattr(first_command, "_install", lambda *_: None)
+    python = first_command.installed(installed_checkout)
+
+    assert next(installed_checkout.rglob("*.pth")).read_bytes().isascii()
+    assert subprocess.check_output([python, "-I", "-m", "raft_lab"], text=True) == "started\n"
+
+
+def test_it_uses_uv_if_that_is_there(checkout):
+    checkout.has_uv = True
+    assert checkout.install() == ["uv venv", "uv pip"]
+    assert checkout.requirement == f"{checkout.folder}[serve]"
+
+
+def test_if_uv_fails_python_itself_installs(checkout):
+    checkout.has_uv, checkout.failing = True, {"uv venv", "uv pip"}
+    assert checkout.install() == ["uv venv", "venv", "uv pip", "pip"]
+
+
+def test_with_uv_an_old_python_is_enough(checkout, monkeypatch):
+    checkout.has_uv = True
+    monkeypatch.setattr(sys, "version_info", (3, 9, 18, "final", 0))
+    assert checkout.install() == ["uv venv", "uv pip"]
 
 
 def test_it_installs_once_and_again_if_the_requirements_change(checkout):
@@ -58,10 +122,10 @@ def test_it_installs_once_and_again_if_the_requirements_change(checkout):
 
 
 def test_it_installs_again_after_a_failure(checkout):
-    checkout.pip_works = False
+    checkout.failing = {"pip"}
     with pytest.raises(SystemExit):
         checkout.install()
-    checkout.pip_works = True
+    checkout.failing = set()
     assert checkout.install() == ["pip"]
 
 
