@@ -1,11 +1,16 @@
 """Plotly figures that everyone can read. This module imports plotly, so import it late."""
 
+import json
+import os
+import sys
+import uuid
 from collections.abc import Sequence
 from importlib import metadata
 from typing import Any
 
 import plotly.graph_objects as go
 import plotly.io
+from IPython.core.getipython import get_ipython
 from IPython.display import display
 from plotly.colors import qualitative  # type: ignore[attr-defined]  # the stubs lack it
 
@@ -14,8 +19,9 @@ from raft_lab.view.plain_charts import LINE_COLOURS
 _CHART = "application/vnd.plotly.v1+json"
 _DEFAULT_OF_PLOTLY_5 = "plotly_mimetype+notebook"
 """The second of these renderers adds almost 5 MB of scripts to the notebook, which JupyterLab does not use."""
+_WITHOUT_SCRIPT = "On an exported page, this chart needs JavaScript and the internet."
 _NOT_DRAWN = """\
-This chart cannot be drawn here. It needs JupyterLab with the extension of plotly.
+This chart cannot be drawn here. JupyterLab needs the extension of plotly for it.
 Install plotly in the environment of Jupyter itself, or run this line in a cell:
 
     from raft_lab.view.extensions import copy_extensions; copy_extensions()
@@ -31,16 +37,19 @@ _PATTERNS = ("", "/", ".", "x", "-", "|", "+")
 
 
 class Figure(go.Figure):
-    """A plotly figure with a text for notebooks that cannot draw it. Without one, they show nothing at all."""
+    """A plotly figure that a notebook shows without delay, and that survives an export.
+
+    Its output has three forms: plotly's own for JupyterLab, HTML for exported pages, and a text for all other places.
+    """
 
     def _repr_mimebundle_(self, *arguments: Any, **options: Any) -> dict[str, Any]:
-        renderers: Any = plotly.io.renderers
         bundle: dict[str, Any]
-        if renderers.default == _DEFAULT_OF_PLOTLY_5 and metadata.version("plotly").startswith("5."):
-            bundle = renderers["plotly_mimetype"].to_mimebundle(self.to_dict())
+        if _is_for_jupyter():
+            bundle = {_CHART: json.loads(self.to_json(validate=False, remove_uids=False))}
         else:
             bundle = super()._repr_mimebundle_(*arguments, **options)  # type: ignore[misc]
         if _CHART in bundle:
+            bundle.setdefault("text/html", _as_html(self))
             bundle.setdefault("text/plain", _NOT_DRAWN)
         return bundle
 
@@ -50,6 +59,34 @@ class Figure(go.Figure):
             display(bundle, raw=True)  # type: ignore[no-untyped-call]
         else:  # plotly draws in another way, as on Colab
             super()._ipython_display_()  # type: ignore[misc]
+
+    def show(self, *arguments: Any, **options: Any) -> None:
+        """Show the figure, as at the end of a cell. With arguments, do what `plotly.io.show` does."""
+        if arguments or options or not _is_for_jupyter():
+            super().show(*arguments, **options)
+        else:
+            self._ipython_display_()
+
+
+def _is_for_jupyter() -> bool:
+    """Return whether this is a usual Jupyter kernel, whose user has not chosen one of plotly's renderers.
+
+    Do not load the renderers to find that out: they import nbformat, and with it a parser that takes seconds.
+    """
+    if "plotly.io._renderers" in sys.modules:
+        return plotly.io.renderers.default == _DEFAULT_OF_PLOTLY_5 and metadata.version("plotly").startswith("5.")
+    shell = get_ipython()  # type: ignore[no-untyped-call]
+    return type(shell).__module__.startswith("ipykernel.") and not os.environ.get("PLOTLY_RENDERER")
+
+
+def _as_html(figure: Any) -> str:
+    """Return HTML that fetches plotly's script and draws the figure. Until it has, a note says what is missing."""
+    name = f"chart-{uuid.uuid4().hex}"
+    remove_note = f'document.getElementById("{name}-note").remove();'
+    chart = figure.to_html(
+        full_html=False, include_plotlyjs="cdn", auto_play=False, div_id=name, post_script=remove_note, validate=False
+    )
+    return f'<pre id="{name}-note" style="white-space: pre-wrap">{_WITHOUT_SCRIPT}\n\n{_NOT_DRAWN}</pre>{chart}'
 
 
 def restyle_groups(figure: Any) -> None:

@@ -52,6 +52,7 @@ def students_cell() -> str:
 
 def test_labs_and_charts_say_what_to_do_and_appear_after_the_students_cell(browser: Browser, hub: Jupyter) -> None:
     page = browser.new_page(viewport={"width": 1400, "height": 1600}, reduced_motion="reduce")
+    page.route("https://cdn.plot.ly/*", lambda route: route.abort())  # without its extension, a chart tries that
     notebook = Notebook(page, hub, write_notebook(hub.root / "hub.ipynb", LAB, CHART, students_cell()))
     notebook.run_all()
     expect(notebook.cell("cell-0")).to_contain_text("This is only a preview.")

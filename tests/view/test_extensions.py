@@ -85,8 +85,9 @@ def test_every_chart_has_a_text_for_pages_that_cannot_draw_it(monkeypatch: pytes
     for chart in (cluster.timeline(), commit_latency(cluster), elections_by_spread([150], trials=1).figure):
         shown = chart._repr_mimebundle_()
         assert isinstance(chart, go.Figure)
-        assert shown.keys() == {"application/vnd.plotly.v1+json", "text/plain"}
+        assert shown.keys() == {"application/vnd.plotly.v1+json", "text/html", "text/plain"}
         assert "copy_extensions()" in shown["text/plain"]
+        assert "copy_extensions()" in shown["text/html"]  # JupyterLab prefers this to the text
 
 
 def test_on_colab_a_chart_is_drawn_in_the_way_of_colab(monkeypatch: pytest.MonkeyPatch) -> None:
