@@ -11,6 +11,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
+from raft_lab.view.script_cache import cached_script
+
 STATIC = Path(__file__).parent / "static"
 
 _PLACE_OF_STYLES = '{ scope: "rl-unstyled", rules: "" }'  # in frame/styles.js
@@ -79,6 +81,9 @@ class Script:
     @cached_property
     def packed(self) -> str:
         """A small module that unpacks the compressed `bundle`. Each widget in a saved notebook contains it."""
+        return cached_script(self.entry, self._pack)
+
+    def _pack(self) -> str:
         code = zlib.compress(bundle(self.entry).encode(), zlib.Z_BEST_COMPRESSION)
         name = f"{self.entry} {zlib.crc32(code):08x}"
         return f"{_HEADING}{self.entry}\n" + _UNPACKING.format(name=name, packed=base64.b64encode(code).decode())

@@ -1,0 +1,50 @@
+"""A new kernel takes the widgets' scripts from the cache folder, unless something has changed."""
+
+import platformdirs
+import pytest
+
+from raft_lab.view import assets, script_cache
+
+ENTRY = "quiz/quiz.js"
+
+
+@pytest.fixture(autouse=True)
+def cache(tmp_path, monkeypatch):
+    monkeypatch.setattr(platformdirs, "user_cache_path", lambda *_, **__: tmp_path)
+    return tmp_path / "scripts"
+
+
+def script_made_from(source, monkeypatch):
+    """Return what a new kernel gets if bundling the files would give this source."""
+    monkeypatch.setattr(assets, "bundle", lambda entry: source)
+    return str(assets.Script(ENTRY))
+
+
+def test_the_second_kernel_does_not_bundle(monkeypatch):
+    assert script_made_from("first", monkeypatch) == script_made_from("second", monkeypatch)
+
+
+@pytest.mark.parametrize("name", ["static/frame/frame.css", "static/quiz/quiz.js", "bundler/styles.py", "assets.py"])
+def test_after_a_change_to_a_source_it_bundles_again(name, tmp_path, monkeypatch):
+    file = tmp_path / "view" / name
+    file.parent.mkdir(parents=True)
+    monkeypatch.setattr(script_cache, "_VIEW", tmp_path / "view")
+    monkeypatch.setattr(script_cache, "_hash_of_sources", script_cache._hash_of_sources.__wrapped__)
+    file.write_text("old", encoding="utf-8")
+    first = script_made_from("first", monkeypatch)
+
+    file.write_text("new", encoding="utf-8")
+
+    assert script_made_from("second", monkeypatch) != first
+
+
+@pytest.mark.parametrize("damage", [lambda data: data[:-20], lambda data: b"", lambda data: b"\xff" + data])
+def test_a_damaged_file_is_replaced(damage, cache, monkeypatch):
+    whole = script_made_from("first", monkeypatch)
+    (cache / ENTRY).write_bytes(damage((cache / ENTRY).read_bytes()))
+    assert script_made_from("first", monkeypatch) == whole
+
+
+def test_a_folder_that_cannot_be_written_does_no_harm(cache, monkeypatch):
+    cache.write_text("a file in its place", encoding="utf-8")
+    assert script_made_from("first", monkeypatch) != script_made_from("second", monkeypatch)
