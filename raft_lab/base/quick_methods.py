@@ -8,7 +8,8 @@ import inspect
 from dataclasses import MISSING, fields
 from typing import Any
 
-_ENGINE = "raft_lab.raft."  # other classes are created too rarely to make up for compiling a second `__init__`
+_ENGINE = ("raft_lab.raft.", "raft_lab.sim.flights", "raft_lab.sim.schedule", "raft_lab.sim.tape", "raft_lab.sim.world")
+"""Every step creates values of these modules. Others are too rare to make up for compiling a second `__init__`."""
 
 
 def use_quick_methods(cls: Any) -> None:

@@ -6,8 +6,10 @@ numbers elsewhere as they were.
 """
 
 import hashlib
-from collections.abc import Iterable, Mapping, Sequence
+import math
+from collections.abc import Iterable, Sequence
 from dataclasses import field, replace
+from operator import attrgetter
 from typing import Any, NamedTuple
 
 from raft_lab.base.values import FrozenMap, ShownValue, Value
@@ -24,21 +26,21 @@ DRAWS = 1 << 64  # how many numbers can be drawn
 
 def draw(*key: object) -> int:
     """Return a number from 0 to 2**64 - 1 that depends only on `key`."""
-    text = "/".join(str(part) for part in key)
+    text = "/".join(map(str, key))
     return int.from_bytes(hashlib.blake2b(text.encode(), digest_size=8).digest(), "big")
 
 
 class Draws:
     """Random numbers that depend only on a seed, on their purpose, and on how many were drawn for it before."""
 
-    def __init__(self, seed: int, drawn: Mapping[str, int] | None = None) -> None:
+    def __init__(self, seed: int, drawn: FrozenMap[str, int] | None = None) -> None:
         self.seed = seed
-        self.drawn = dict(drawn or {})
+        self.drawn = drawn or FrozenMap()
 
     def draw(self, purpose: str) -> int:
         """Return the next number for this purpose."""
         count = self.drawn.get(purpose, 0)
-        self.drawn[purpose] = count + 1
+        self.drawn = self.drawn.with_item(purpose, count + 1)
         return draw(self.seed, purpose, count)
 
     def between(self, purpose: str, low: int, high: int) -> int:
@@ -106,7 +108,7 @@ class Schedule(ShownValue):
     @classmethod
     def begin(cls, world: World, seed: int, timing: Timing, now_us: int = 0) -> "Schedule":
         """Return the schedule of a world that starts at `now_us`."""
-        draft = _Draft(cls(seed, timing, now_us))
+        draft = _Draft(cls(seed, timing), now_us)
         for message, copies in world.network.items():
             draft.send([message] * copies)
         for name in world.servers:
@@ -115,16 +117,15 @@ class Schedule(ShownValue):
 
     def follow(self, before: World, action: act.Action, done: Transition, now_us: int) -> "Schedule":
         """Return the schedule after `action` at `now_us`, which turned `before` into `done.world`."""
-        draft = _Draft(replace(self, now_us=now_us))
+        draft = _Draft(self, now_us)
         draft.change_network(action)
         draft.send(done.sent)
         after = done.world
+        # To save time, skip the servers whose timers cannot have changed.
+        concerns_all = action.verb in TIMERS or after.crashed is not before.crashed
         for name, state in after.servers.items():
-            restarted = _restarted_timers(name, action, done)
-            # To save time, skip the servers whose timers cannot have changed.
-            has_changed = state is not before.servers.get(name) or after.crashed is not before.crashed
-            if has_changed or restarted or action.verb in TIMERS:
-                draft.update_timers(after, name, restarted)
+            if concerns_all or name == done.timer_reset or state is not before.servers.get(name):
+                draft.update_timers(after, name, _restarted_timers(name, action, done))
         return draft.done(after)
 
     def latency_us(self, src: str, dst: str) -> int | None:
@@ -139,6 +140,8 @@ class Schedule(ShownValue):
     def first_flight(self, message: Message) -> Flight:
         """Return the copy of `message` that will arrive first. The message must be in flight."""
         flights = on_link(self.flights, message.src, message.dst)
+        if len(flights) == 1:  # as usual; comparing messages takes time
+            return flights[0]
         return min((flight for flight in flights if flight.message == message), key=_order_of_arrival)
 
     def next(self, world: World) -> Due | None:
@@ -158,16 +161,18 @@ class Schedule(ShownValue):
         flights = self.flights
         if world.paused:
             flights = on_open_links(flights, lambda _, dst: dst not in world.paused)
-        moving = (flight for flight in flights if not flight.held)
-        return min(moving, key=_order_of_arrival, default=None)
+        first = min(flights, key=_order_of_arrival, default=None)
+        return None if first is None or first.held else first
 
     def _next_timer(self, world: World) -> TimerName | None:
-        running = ((server, kind) for server, kind in self.timers if server not in world.paused)
-        return min(running, key=lambda name: self.timers[name].due_us, default=None)
+        first, first_us = None, math.inf
+        for name, timer in self.timers.items():
+            if timer.due_us < first_us and name[0] not in world.paused:
+                first, first_us = name, timer.due_us
+        return first
 
 
-def _order_of_arrival(flight: Flight) -> tuple[bool, int, int]:
-    return flight.held, flight.due_us, flight.serial
+_order_of_arrival = attrgetter("held", "due_us", "serial")
 
 
 def _fate(flight: Flight, world: World) -> act.Action:
@@ -188,14 +193,18 @@ def _restarted_timers(server: str, action: act.Action, done: Transition) -> tupl
 
 
 class _Draft(Draws):
-    """A working copy of a schedule. Its methods change it, and `done` turns it into a `Schedule` again."""
+    """A working copy of a schedule. Its methods change it, and `done` turns it into a `Schedule` again.
 
-    def __init__(self, schedule: Schedule) -> None:
+    A map is copied only when it changes, so the new schedule shares the others with the old one.
+    """
+
+    def __init__(self, schedule: Schedule, now_us: int) -> None:
         super().__init__(schedule.seed, schedule.drawn)
         self.old = schedule
+        self.now_us = now_us
         self.flights = schedule.flights
         self.sent: list[Flight] = []
-        self.timers = dict(schedule.timers)
+        self.timers = schedule.timers
         self.serials = schedule.serials
         self.latencies = schedule.latencies
 
@@ -204,17 +213,17 @@ class _Draft(Draws):
         return Schedule(
             seed=self.old.seed,
             timing=self.old.timing,
-            now_us=self.old.now_us,
+            now_us=self.now_us,
             flights=with_sent(self.flights, self.sent, len(world.servers)),
-            timers=FrozenMap(self.timers),
-            drawn=FrozenMap(self.drawn),
+            timers=self.timers,
+            drawn=self.drawn,
             serials=self.serials,
             latencies=self.latencies,
         )
 
     def change_network(self, action: act.Action) -> None:
         """Note what an action does to the messages in flight or to a link."""
-        now_us = self.old.now_us
+        now_us = self.now_us
         match action:
             case act.Deliver(message) | act.Drop(message):
                 self.flights = with_replaced(self.flights, self.old.first_flight(message), None)
@@ -245,7 +254,7 @@ class _Draft(Draws):
 
     def send(self, messages: Iterable[Message], may_fail: bool = True) -> None:
         """Put messages in flight, and decide when they arrive and whether they get lost or duplicated."""
-        timing, now_us = self.old.timing, self.old.now_us
+        timing, now_us = self.old.timing, self.now_us
         for message in messages:
             link = f"{message.src}>{message.dst}"
             due_us = now_us + self._travel_time_us(message, link)
@@ -265,12 +274,15 @@ class _Draft(Draws):
     def update_timers(self, world: World, server: str, restarted: tuple[str, ...]) -> None:
         """Start the timers that a server needs now, begin the `restarted` ones again, and stop the others."""
         needed = () if server in world.crashed else world.behaviour.timers(world.servers[server])
-        now_us = self.old.now_us
         for kind in _ON_TIMER:
+            name = (server, kind)
+            is_running = name in self.timers
             if kind not in needed:
-                self.timers.pop((server, kind), None)
-            elif kind in restarted or (server, kind) not in self.timers:
-                self.timers[server, kind] = Timer(now_us, now_us + self._duration_us(server, kind))
+                if is_running:
+                    self.timers = self.timers.without(name)
+            elif kind in restarted or not is_running:
+                timer = Timer(self.now_us, self.now_us + self._duration_us(server, kind))
+                self.timers = self.timers.with_item(name, timer)
 
     def _duration_us(self, server: str, kind: str) -> int:
         """Return how long a new timer runs. All but the disk depend on the speed of the server's clock."""

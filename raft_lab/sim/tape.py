@@ -5,7 +5,7 @@ Only a cluster that runs for hours deletes its oldest steps (`let_go`). The othe
 
 import itertools
 import textwrap
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import field, replace
 from enum import StrEnum, auto
 from typing import TYPE_CHECKING, Any
@@ -167,6 +167,34 @@ class Step(Value, _WeaklyReferable):
     __hash__ = object.__hash__
 
 
+FindViolations = Callable[[Step], tuple[Violation, ...]]
+
+
+class _FoundWhenRead:
+    """Lets a step be created with a `FindViolations` in place of its violations. The first reader calls it.
+
+    Worlds are values, so the result is the same at any time. Most steps of an experiment are never asked.
+    """
+
+    def __init__(self, slot: Any) -> None:
+        self._slot = slot
+
+    def __get__(self, step: Step | None, _owner: type) -> Any:
+        if step is None:
+            return self._slot
+        violations = self._slot.__get__(step)
+        if callable(violations):
+            violations = violations(step)
+            self._slot.__set__(step, violations)
+        return violations
+
+    def __set__(self, step: Step, violations: tuple[Violation, ...] | FindViolations) -> None:
+        self._slot.__set__(step, violations)
+
+
+Step.violations = _FoundWhenRead(Step.violations)  # type: ignore[misc,assignment]
+
+
 class Tape:
     """A tree of steps.
 
@@ -227,6 +255,8 @@ class Tape:
         all_keep_their_parent = all(step.parent is not None and step.parent.id >= start.id for step in after_start)
         if not all_keep_their_parent:
             return False
+        for step in kept:
+            _ = step.violations  # find them now, because that can need what is deleted below
         for by_step in (self._children, self._latest, self.names):
             for number in range(self.first, start.id):
                 by_step.pop(number, None)

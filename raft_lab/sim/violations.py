@@ -25,7 +25,7 @@ __all__ = ["INVARIANTS", "broken_by", "broken_in", "by_scope", "check_promised",
 def broken_by(before: World, action: Action, done: Transition, also: Collection[str] = ()) -> list[Violation]:
     """Return the invariants that an action broke. Check only those that it can have affected.
 
-    A cluster does this after every step, and lists the results in `cluster.violations`.
+    A cluster does this for every step, and lists the results in `cluster.violations`.
 
     Args:
         before: the world before the action.
@@ -39,8 +39,12 @@ def broken_by(before: World, action: Action, done: Transition, also: Collection[
         >>> broken_by(step.parent.world, step.action, step.transition)
         []
     """
+    return broken_among(promised_by_scope(done.world.behaviour, also), before, action, done)
+
+
+def broken_among(scopes: ByScope, before: World, action: Action, done: Transition) -> list[Violation]:
+    """Return those of the given invariants that an action broke."""
     after = done.world
-    scopes = promised_by_scope(after.behaviour, also)
     violations: list[Violation] = []
     if _concerns_servers(before, done):
         changed = [state for state in after.servers.values() if state is not before.servers.get(state.id)]

@@ -63,6 +63,18 @@ def test_one_that_holds_changes_nothing():
     assert (after.states, after.transitions, after.counterexample) == (before.states, before.transitions, None)
 
 
+def test_it_is_not_asked_about_earlier_steps_even_if_those_are_read_later():
+    cluster = Cluster(3)
+    cluster.timeout("S1")
+    earlier = cluster.timeout("S1")
+    invariant("One Term", at_most_one_term)
+    later = cluster.timeout("S1")
+    INVARIANTS.pop()
+
+    assert earlier.violations == ()
+    assert [violation.invariant for violation in later.violations] == ["One Term"]
+
+
 def test_a_name_can_be_used_again_but_not_one_of_raft():
     invariant("Mine", lambda world: False)
     invariant("Mine", lambda world: True)

@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 from pickle import PicklingError
 
+from raft_lab.base.cell_progress import hide_progress
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import FrozenMap
 from raft_lab.check.fuzz.arguments import (
@@ -148,6 +149,8 @@ def random_runs(
     results: list[RunResult] = []
     failed = 0
     interrupted = False
+    if progress:
+        hide_progress()
     bar = tqdm(total=len(seeds), unit="run", disable=not progress, leave=False)
     with bar, closing(_play_all(plan, seeds, executor)) as playing:
         try:

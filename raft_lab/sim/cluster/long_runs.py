@@ -4,6 +4,7 @@ import itertools
 from collections.abc import Iterable, Iterator
 from typing import TypeVar
 
+from raft_lab.base.cell_progress import hide_progress
 from raft_lab.sim.tape import Step
 
 T = TypeVar("T")
@@ -62,6 +63,7 @@ def with_progress(steps: Iterable[T], total: int | None = None) -> Iterator[T]:
         if done == MAX_STEPS_WITHOUT_BAR:
             from tqdm.auto import tqdm
 
+            hide_progress()
             tqdm.monitor_interval = 0  # it would need a thread, which a browser tab does not have
             with tqdm(initial=done, total=total, unit="step", leave=False) as bar:
                 for later_step in itertools.chain([step], remaining):

@@ -3,23 +3,23 @@
 import contextlib
 import threading
 from collections.abc import Callable, Iterator
-from dataclasses import replace
 from typing import Protocol, Self
 
+from raft_lab.base.cell_progress import note_progress
+from raft_lab.base.garbage import collect_seldom_in_a_notebook
 from raft_lab.base.showing import ShownList
 from raft_lab.raft import Message, State
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
+from raft_lab.sim.cluster.checking import is_lease_read, violations_now_or_later
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.schedule import Schedule
-from raft_lab.sim.shop.harms import TOLD_FREE
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.sim.violations import broken_by
-from raft_lab.sim.world import Transition, World
+from raft_lab.sim.world import World
 
 
 class Driver(Protocol):
@@ -70,6 +70,7 @@ class Simulation:
     differs: str = ""
 
     def __init__(self, world: World, schedule: Schedule, origin: str) -> None:
+        collect_seldom_in_a_notebook()
         self.lock = threading.RLock()
         self.tape = Tape(world, schedule)
         self.now = self.tape.start
@@ -118,7 +119,7 @@ class Simulation:
     @property
     def world(self) -> World:
         """The servers, the messages in flight and the broken links at the present step."""
-        return self.now.world
+        return self.now.transition.world
 
     @property
     def schedule(self) -> Schedule:
@@ -297,19 +298,21 @@ class Simulation:
                 raise ActionRefused(refusal)
             if known := self.tape.visited(self.now, action, timed):
                 return self._enter(known)
+            note_progress("steps")
             step = self._after(self.now, action, timed, now_us, len(self.tape))
             return self._enter(self.tape.add(step))
 
     def _refusal(self, action: Action) -> str | None:
         """Return why the action is impossible in this run, or None."""
-        traits = ServerTraits(self.world.behaviour)
+        world = self.world
+        traits = ServerTraits(world.behaviour)
         if traits.is_read_from_logs and not isinstance(action, Arrive | Record):
             return "this run was recorded elsewhere: you can look at every step, but you cannot add new ones"
         if action.verb in traits.unsupported_verbs:
             return f"this program does not support {action.verb}; see lessons/manual/write-your-own-raft.md"
-        if refusal := action.refusal(self.world):
+        if refusal := action.refusal(world):
             return refusal
-        if _is_lease_read(action):
+        if is_lease_read(action):
             return self._why_leases_are_unsafe()
         return None
 
@@ -327,8 +330,8 @@ class Simulation:
         """Compute the step that `action` leads to, without adding it to the tape."""
         done = action.perform(before.world, before.schedule.timing.local(action.actor, now_us))
         schedule = before.schedule.follow(before.world, action, done, now_us)
-        violations = broken_after(before, action, done) if self.checks_invariants else ()
-        return Step(number, before, action, timed, done, schedule, violations)
+        violations = violations_now_or_later(before, action, done) if self.checks_invariants else ()
+        return Step(number, before, action, timed, done, schedule, violations)  # type: ignore[arg-type]  # see `Step`
 
     def _enter(self, step: Step) -> Step:
         """Make `step` the present one."""
@@ -339,33 +342,8 @@ class Simulation:
                 "in the lab, or stop serving first"
             )
         if step is not self.now:
-            with self.as_one_change():
+            with self.lock:
                 self.now = step
+                if self._open_changes == 0:
+                    self.tell()
         return step
-
-
-def broken_after(before: Step, action: Action, done: Transition) -> tuple[Violation, ...]:
-    """Return the invariants that `action` broke."""
-    violations = broken_by(before.world, action, done)
-    if violations and _is_lease_read(action) and any(map(_was_early, before.path())):
-        return _only_harms(violations)  # Raft promises nothing then, but the customer has got a wrong answer
-    return tuple(violations)
-
-
-def _only_harms(violations: list[Violation]) -> tuple[Violation, ...]:
-    """Return the harms to customers, with a note on why the lease has not protected them."""
-    note = "A lease is not safe if a timer runs out early."
-    harms = (violation for violation in violations if violation.invariant == TOLD_FREE)
-    return tuple(replace(harm, reason=f"{harm.reason} {note}") for harm in harms)
-
-
-def _is_lease_read(action: Action) -> bool:
-    return isinstance(action, actions.Read) and action.how == "lease"
-
-
-def _was_early(step: Step) -> bool:
-    """Return whether a user let a timer run out too soon for a server that still trusted its leader."""
-    if step.parent is None or not isinstance(step.action, actions.Timeout | actions.Silence):
-        return False
-    timer = step.parent.schedule.timers.get((step.action.server, "silence"))
-    return timer is not None and step.schedule.now_us < timer.due_us

@@ -91,7 +91,7 @@ def promised_by(behaviour: Behaviour, also: Collection[str] = ()) -> list[Invari
         behaviour: the class.
         also: the names that a search asks for. The invariants of consensus among them are added for any class.
     """
-    return _chosen(_choice_for(behaviour, also))
+    return _chosen(_choice_for(behaviour, also), INVARIANTS)
 
 
 def promised_by_scope(behaviour: Behaviour, also: Collection[str] = ()) -> ByScope:
@@ -100,6 +100,11 @@ def promised_by_scope(behaviour: Behaviour, also: Collection[str] = ()) -> BySco
         _cached_invariants[:] = INVARIANTS
         _chosen_by_scope.cache_clear()
     return _chosen_by_scope(_choice_for(behaviour, also))
+
+
+def standard_by_scope(behaviour: Behaviour) -> ByScope:
+    """Return what `promised_by_scope` returns if nobody has changed the list `INVARIANTS`."""
+    return _standard_by_scope(_choice_for(behaviour, also=()))
 
 
 def not_promised_by(behaviour: Behaviour) -> list[str]:
@@ -161,12 +166,12 @@ def _choice_for(behaviour: Behaviour, also: Collection[str]) -> _Choice:
     return _Choice(promises_of(traits), frozenset(also), traits.sells_tickets, traits.quorums.are_majorities)
 
 
-def _chosen(choice: _Choice) -> list[Invariant]:
+def _chosen(choice: _Choice, listed: Iterable[Invariant]) -> list[Invariant]:
     promises = _names(RAFT_INVARIANTS) if choice.promises is None else choice.promises
     if not choice.has_majorities and _BY_MAJORITY in promises:
         promises = (promises - {_BY_MAJORITY}) | {_BY_QUORUM}
     chosen = [known for known in CONSENSUS_INVARIANTS if known.name in promises | choice.also]
-    for known in INVARIANTS:
+    for known in listed:
         if is_users_own(known):
             chosen.append(known)
         elif known.name in promises:
@@ -180,4 +185,9 @@ def _for_other_quorums(invariant: Invariant) -> Invariant:
 
 @cache
 def _chosen_by_scope(choice: _Choice) -> ByScope:
-    return by_scope(_chosen(choice))
+    return by_scope(_chosen(choice, INVARIANTS))
+
+
+@cache
+def _standard_by_scope(choice: _Choice) -> ByScope:
+    return by_scope(_chosen(choice, RAFT_INVARIANTS))

@@ -6,7 +6,7 @@ from collections import deque
 
 from raft_lab import Cluster
 from raft_lab.sim import Step
-from raft_lab.sim.cluster.simulation import broken_after
+from raft_lab.sim.cluster.checking import broken_after
 
 MAX_CHECK_SECONDS = 0.004  # new requests may have to wait this long
 SHARE_OF_TIME = 0.02  # checks take at most this share of the real time
