@@ -1,6 +1,6 @@
 """Tell a student which earlier cell must run first, instead of failing with a `NameError`."""
 
-import inspect
+import sys
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.errors import RaftLabError
@@ -34,7 +34,7 @@ def needs(*variables: str, made_in: str) -> None:
     """
     if not variables or not all(isinstance(name, str) and name.isidentifier() for name in variables):
         raise TypeError('give the name of each variable in quotes, as in needs("shop", "store", made_in="A heading")')
-    cell = inspect.stack(context=0)[1].frame
+    cell = sys._getframe(1)  # `inspect.stack` would look through all loaded modules
     for variable in variables:
         if variable in cell.f_globals or variable in cell.f_locals:
             continue

@@ -4,7 +4,6 @@ from dataclasses import replace
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
-from raft_lab.base.garbage import seldom_collecting
 from raft_lab.base.words import names
 from raft_lab.course.capstone.evidence import Evidence, evidence_for
 from raft_lab.course.capstone.explanation import explained, failed_at
@@ -59,7 +58,6 @@ class Capstone:
         except HandlerError as error:  # outside of any run, such as in `__init__`
             return CapstoneVerdict(False, str(error), failure_kind=error.kind)
 
-    @seldom_collecting()
     def _judge(self, page: PageAnswer, seed: int) -> CapstoneVerdict:
         defined = page.defines()
         written, obstacle = _runnable_stages(page, stages_written(defined))

@@ -4,6 +4,7 @@ import functools
 from collections.abc import Callable
 from typing import Any, TypeVar, cast
 
+from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.check_modes import is_recording, may_record, without_records
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.progress.answers import remember
@@ -20,6 +21,7 @@ def checks_an_answer(check: Check) -> Check:
     """
 
     @functools.wraps(check)
+    @seldom_collecting()
     def checked(exercise: Any, *arguments: Any, **options: Any) -> Verdict:
         def judge() -> Verdict:
             with without_records(), prints_little():  # a check may call that of its base class

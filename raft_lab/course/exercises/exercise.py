@@ -19,7 +19,7 @@ from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.runs import random_runs
 from raft_lab.check.fuzz.short_search import explore_from
 from raft_lab.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
-from raft_lab.compare.purity import refuse_impure
+from raft_lab.compare.purity import refuse_impure, share_verdict
 from raft_lab.compare.situations.drawn import Drawn, drawn_situations, planned_runs, possible_in
 from raft_lab.compare.situations.situation import Situation
 from raft_lab.compare.situations.small import small_situations
@@ -83,6 +83,12 @@ def opened_by_raft(begin: Callable[..., Cluster]) -> Opening:
         return cluster
 
     return opening
+
+
+def _opened(begin: Opening, answer: type[Server]) -> Cluster:
+    cluster = begin(answer)
+    share_verdict(answer, cluster.world.behaviour)
+    return cluster
 
 
 class Goal(Value):
@@ -272,9 +278,15 @@ class Exercise:
             missed_goal = None if counterexample else self._missed_goal(answer)
         except HandlerError as error:
             return Verdict(False, str(error), layer=SITUATIONS, states=difference.tried, failure_kind=error.kind)
+        if counterexample is None or self._departure_in(counterexample) is None:  # otherwise, the run's step is shown
+            difference = self._easiest_to_read(answer, difference)
         if not (counterexample or missed_goal or difference.about in ("error", "purity") or needs_own_runs(answer)):
             counterexample = harm_after_a_mistake(answer, self._drawn(answer, seed), self.invariants)
         return self._failed(_Mistake(SITUATIONS, difference.tried, difference, counterexample, missed_goal))
+
+    def _easiest_to_read(self, answer: type[Server], found: Difference) -> Difference:
+        """Return the difference to show. Here, the small situations were tried first, so it is the one in hand."""
+        return found
 
     def _failure_in_short_runs(self, answer: type[Server]) -> Verdict | None:
         """Explore, and try the goals. Return the verdict if something goes wrong."""
@@ -326,7 +338,7 @@ class Exercise:
         """
         states = 0
         counterexample = None
-        starts = ((begin(answer), bounds) for begin, bounds in self.stages)
+        starts = ((_opened(begin, answer), bounds) for begin, bounds in self.stages)
         reports = explore_from(starts, invariants=self.invariants)  # it stops at the first counterexample
         for report, (begin, bounds) in zip(reports, self.stages, strict=False):
             if report.failure:
@@ -402,11 +414,16 @@ class Exercise:
 
     def _difference_beside(self, counterexample: Counterexample, smallest: Difference | None) -> Difference | None:
         """Return the difference to show with a run: its first step that breaks the rule, or else the smallest case."""
+        in_the_run = self._departure_in(counterexample)
+        if in_the_run is not None or smallest is None:
+            return in_the_run
+        return replace(smallest, situation=situation_prefix(None) + smallest.situation)
+
+    def _departure_in(self, counterexample: Counterexample) -> Difference | None:
+        """Return the difference in the first step of a run that breaks the rule, or None."""
         for number, step in enumerate(counterexample.cluster().history):
             difference = departure(step) if isinstance(step.action, Deliver) else None
             if difference is not None and difference.kind in self.kinds:
                 situation = situation_prefix(number) + difference.situation
                 return replace(difference, situation=situation, step_number=number)
-        if smallest is None:
-            return None
-        return replace(smallest, situation=situation_prefix(None) + smallest.situation)
+        return None

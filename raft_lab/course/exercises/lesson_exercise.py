@@ -21,6 +21,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.raft import Server
 
 _SAMPLE = 25  # about how many situations from runs are used to check that an answer is pure
+_AS_EASY = 10  # this many drawn situations, the smallest ones, are as easy to read as any
 _SMALLEST, _STRIDE = 60, 10  # a brief check tries the 60 smallest situations, and then every 10th
 
 
@@ -46,14 +47,14 @@ class LessonExercise(Exercise):
             situations[_SMALLEST:] = situations[_SMALLEST::_STRIDE]
         difference, is_exact = compare_in(situations, answer)
         if difference is not None:
-            return self._explained(answer, seed, self._easiest_to_read(answer, difference))
+            return self._explained(answer, seed, difference)
         if is_exact or is_brief():
             return self._passed(situations)
         return self._failure_in_short_runs(answer) or self._passed(situations, "many short runs")
 
     def _easiest_to_read(self, answer: type[Server], found: Difference) -> Difference:
-        """Return a difference in the small situations, unless it is larger. Right answers need not wait for these."""
-        small = None if is_brief() else self.compared(answer)
+        """Return a difference in the small situations, unless it is larger. Finding these takes a second."""
+        small = None if 0 < found.tried <= _AS_EASY else self.compared(answer)
         if small is None or (small.step and found.step and size(small.step) > size(found.step)):
             return found
         return small

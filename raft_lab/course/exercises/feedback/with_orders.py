@@ -15,6 +15,7 @@ from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.report import Finding
 from raft_lab.check.fuzz.runs import random_runs
 from raft_lab.check.fuzz.short_search import explore_from
+from raft_lab.compare.purity import share_verdict
 from raft_lab.sim import actions
 from raft_lab.sim.traits import ServerTraits
 
@@ -47,7 +48,9 @@ def retold(
         bounds: the bounds of that search.
     """
     with contextlib.suppress(RaftLabError):  # the answer may fail where it did not before
-        [report] = explore_from([(begin(_taking_orders(answer)), bounds)], invariants=[found.violation.invariant])
+        cluster = begin(_taking_orders(answer))
+        share_verdict(answer, cluster.world.behaviour)
+        [report] = explore_from([(cluster, bounds)], invariants=[found.violation.invariant])
         again = report.counterexample
         if again is not None and (again.start.servers, again.actions) != (found.start.servers, found.actions):
             # The code in its origin would make other commands with the student's own class.
