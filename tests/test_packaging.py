@@ -172,7 +172,7 @@ def test_binder_pins_what_the_project_asks_for() -> None:
     asked = PROJECT["dependencies"] + PROJECT["optional-dependencies"]["serve"]
     on_binder = {"sys_platform": "linux"}
     wanted = {r.name: r for r in map(Requirement, asked) if r.marker is None or r.marker.evaluate(on_binder)}
-    for in_the_image in ("ipython", "jinja2", "jupyter-core", "jupyterlab", "traitlets"):
+    for in_the_image in ("ipython", "jinja2", "jupyter-core", "jupyterlab", "platformdirs", "traitlets"):
         del wanted[in_the_image]
     assert wanted.keys() <= pins.keys()
     assert [name for name, requirement in wanted.items() if pins[name] not in requirement.specifier] == []

@@ -53,10 +53,9 @@ class _ProgressLine:
 
     def _follow_running_cell(self, now_s: float) -> None:
         shell = sys.modules["IPython"].get_ipython() if "IPython" in sys.modules else None
-        if on_a_page() or not hasattr(shell, "kernel"):
-            return
-        is_in_a_cell = shell.displayhook.exec_result is not None  # type: ignore[union-attr]  # a click is not
-        if is_in_a_cell:
+        is_a_notebook = hasattr(shell, "kernel") and not on_a_page()
+        running_cell = getattr(getattr(shell, "displayhook", None), "exec_result", None)  # None during a click
+        if is_a_notebook and running_cell is not None:
             self.done.clear()
             self._shell, self._begun_s = shell, now_s
             self._shell.events.register("post_run_cell", self._end)
