@@ -121,7 +121,7 @@ def _test_command(checkout: Path, arguments: "list[str]") -> "list[str]":
         usage="%(prog)s [--suite {quick,rest,all}] [arguments for pytest]",
         description="Install what the tests need into the folder .venv, and run them.",
         epilog="Other arguments go to pytest, such as `tests/raft -k vote`. Paths begin in the checkout, "
-        "unless you are inside its folder tests. `--repetitions` adds long repetitions of the tests, with more cases.",
+        "unless you are inside its folder tests. `--nightly` adds the tests that CI runs only at night.",
         allow_abbrev=False,
     )
     parser.add_argument(

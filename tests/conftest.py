@@ -18,7 +18,7 @@ import needs
 from browser.chromium import ARGUMENTS, HOW_TO_GET_ONE, find_chromium
 from browser.driver import Browser, sync_playwright
 
-pytest_plugins = ["suites", "scheduling", "needs", "pytester"]
+pytest_plugins = ["suites", "costs", "scheduling", "needs", "pytester"]
 
 
 def pytest_configure() -> None:

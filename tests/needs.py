@@ -16,7 +16,7 @@ from typing import NoReturn
 
 import pytest
 
-from suites import why_not_quick
+from suites import suite_of
 
 HOW_TO_GET = {
     "etcd": "apt install etcd-server",
@@ -54,7 +54,7 @@ def missing(reason: str) -> NoReturn:
 
 
 def _refuse_quick_test(name: str) -> None:
-    if _running and not why_not_quick(_running[-1]):
+    if _running and suite_of(_running[-1]) == "quick":
         pytest.fail(f"This test needs {name}, so mark it with @pytest.mark.external.")
 
 

@@ -1,7 +1,7 @@
-"""Divide the tests into the quick ones and the rest, and say what a run has left out.
+"""Divide the tests into the quick ones, the rest and the nightly ones, and say what a run has left out.
 
 A test is quick unless it has a mark from `NOT_QUICK`. `pytest --suite quick` and `pytest --suite rest` together run
-exactly the tests of plain `pytest`.
+exactly the tests of plain `pytest`, which are those of CI. Tests with the mark `nightly` need the option `--nightly`.
 
 `--core` keeps only the tests that work without raft_lab/tools: those in `CORE_FOLDERS` that lack the mark `tools`.
 A test with that mark imports its tool inside the function, so that its file can be collected without the tools.
@@ -11,16 +11,16 @@ PYTEST_DONT_REWRITE: `conftest.py` imports this plugin before pytest does.
 
 from __future__ import annotations
 
-from collections import Counter
+import functools
+import hashlib
+import tomllib
+from collections import Counter, defaultdict
 from pathlib import Path
+from typing import NamedTuple
 
 import pytest
 
-NOT_QUICK = {
-    "browser": "tests in a browser",
-    "external": "tests that need other programs or downloads, such as etcd, kubectl, compilers and linters",
-    "slow": "slow tests, such as long searches",
-}
+NOT_QUICK = ("browser", "external", "slow")
 MARKS_OF_FIXTURES = {"chromium_path": "browser", "live_site": "external", "go_compiler": "external"}
 """A test gets these marks if it uses the fixture, directly or through another one."""
 CORE_FOLDERS = (
@@ -29,7 +29,26 @@ CORE_FOLDERS = (
 )
 
 _TESTS = Path(__file__).parent
-_LEFT_OUT = pytest.StashKey[dict[str, int]]()
+COSTS_FILE = _TESTS / "costs.toml"
+SHARED = "shared"
+
+
+class Cost(NamedTuple):
+    tests: int
+    seconds: float
+
+
+def read_costs() -> dict[str, dict[str, Cost]]:
+    """Return what `costs.py` has recorded, by suite and file."""
+    tables = tomllib.loads(COSTS_FILE.read_text(encoding="utf-8"))
+    return {suite: {name: Cost(*pair) for name, pair in table.items()} for suite, table in tables.items()}
+
+
+@functools.cache
+def _files_without_quick_tests() -> set[Path]:
+    """Importing these would take a tenth of the quick suite's time. `test_budget.py` checks that the list is true."""
+    costs = read_costs()
+    return {_TESTS.parent / name for name in costs["rest"].keys() - costs["quick"].keys()}
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -40,19 +59,24 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         default="all",
         help="which tests to run. The default is all for plain pytest, and quick for `python3 raft_lab test`",
     )
-    group.addoption("--repetitions", action="store_true", help="also run the long repetitions of other tests")
+    group.addoption("--nightly", "--repetitions", action="store_true", help="also run the tests that CI leaves out")
     group.addoption("--core", action="store_true", help="run only the tests that work without raft_lab/tools")
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
     if config.getoption("--core") and collection_path.parent == _TESTS and collection_path.name not in CORE_FOLDERS:
         return True
+    wants_only_quick = config.getoption("--suite") == "quick" and not config.getoption("--record-costs", False)
+    if wants_only_quick and collection_path in _files_without_quick_tests():
+        return True
     return None  # other plugins may still ignore it
 
 
-def why_not_quick(test: pytest.Item) -> str | None:
-    """Return the mark that keeps a test out of the quick suite, if it has one."""
-    return next((mark for mark in (*NOT_QUICK, "repetition") if test.get_closest_marker(mark)), None)
+def suite_of(test: pytest.Item) -> str:
+    """Return "quick", "rest" or "nightly"."""
+    if test.get_closest_marker("nightly"):
+        return "nightly"
+    return "rest" if any(test.get_closest_marker(mark) for mark in NOT_QUICK) else "quick"
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
@@ -61,51 +85,46 @@ def pytest_itemcollected(item: pytest.Item) -> None:
             item.add_marker(mark)
 
 
-@pytest.hookimpl(trylast=True)  # after `-k` and `-m`, so that only tests that were asked for count as left out
+@pytest.hookimpl(tryfirst=True, specname="pytest_collection_modifyitems")  # before `-k` and `-m`
+def pytest_choose_samples(items: list[pytest.Item]) -> None:
+    """Give the mark `nightly` to all but N cases of a test with the mark `sample(N)`.
+
+    The cases are chosen by a hash of their names. So they are spread evenly, and a new case displaces at most one.
+    """
+    cases = defaultdict(list)
+    for item in items:
+        if (sample := item.get_closest_marker("sample")) and not item.get_closest_marker("nightly"):
+            cases[item.nodeid.partition("[")[0], sample.args[0]].append(item)
+    for (_, size), of_one_test in cases.items():
+        of_one_test.sort(key=lambda case: hashlib.sha256(case.name.encode()).digest())
+        for case in of_one_test[size:]:
+            case.add_marker("nightly")
+
+
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    reasons = {item: _why_left_out(item, config) for item in items}
-    config.hook.pytest_deselected(items=[item for item in items if reasons[item]])
-    items[:] = [item for item in items if not reasons[item]]
-
-    config.stash[_LEFT_OUT] = dict(Counter(reason for reason in reasons.values() if reason))
-    if hasattr(config, "workeroutput"):
-        config.workeroutput["left out"] = config.stash[_LEFT_OUT]
+    is_wanted = {item: _is_wanted(item, config) for item in items}
+    config.hook.pytest_deselected(items=[item for item in items if not is_wanted[item]])
+    items[:] = [item for item in items if is_wanted[item]]
 
 
-def _why_left_out(test: pytest.Item, config: pytest.Config) -> str | None:
+def _is_wanted(test: pytest.Item, config: pytest.Config) -> bool:
     if config.getoption("--core") and test.get_closest_marker("tools"):
-        return "tools"
-    wants_repetitions = config.getoption("--repetitions") or "repetition" in config.getoption("-m")
-    if test.get_closest_marker("repetition") and not wants_repetitions:
-        return "repetition"
-    if config.getoption("--suite") == "quick":
-        return why_not_quick(test)
-    if config.getoption("--suite") == "rest" and not why_not_quick(test):
-        return "quick"
-    return None
-
-
-def pytest_testnodedown(node) -> None:
-    """Take over a worker's counts. If there are workers, the process that reports collects no tests itself."""
-    if counts := getattr(node, "workeroutput", {}).get("left out"):
-        node.config.stash[_LEFT_OUT] = counts
+        return False
+    suite, chosen = suite_of(test), config.getoption("--suite")
+    if suite == "nightly":
+        return chosen != "quick" and (config.getoption("--nightly") or "nightly" in config.getoption("-m"))
+    return chosen in (suite, "all")
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    """Write one line for each reason why tests did not run."""
+    """Say why tests did not run."""
     skipped = terminalreporter.stats.get("skipped", ())
     reasons = Counter(report.longrepr[2].removeprefix("Skipped: ") for report in skipped)
     lines = [f"{count:5} skipped: {reason}" for reason, count in reasons.most_common()]
-
-    left_out = config.stash.get(_LEFT_OUT, {})
-    if marks := [mark for mark in NOT_QUICK if mark in left_out]:
-        lines += [f"{left_out[mark]:5} {NOT_QUICK[mark]}" for mark in marks]
+    if config.getoption("--suite") == "quick":
+        lines.append("The quick suite leaves out slower tests, and those that need a browser or another program.")
         lines.append("To run them, add `--suite all` to your command.")
-    if "repetition" in left_out:
-        lines.append(f"{left_out['repetition']:5} long repetitions of other tests, with more cases")
-        lines.append("To run those, add `--suite all --repetitions`.")
-
     if lines:
         terminalreporter.section("left out")
         terminalreporter.line("\n".join(lines))

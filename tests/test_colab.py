@@ -21,7 +21,7 @@ VERSIONS = TESTS / "colab-versions.txt"
 PYTHON_OF_COLAB = "3.13"
 KERNEL = "like-colab"
 LESSONS = [
-    pytest.param(path, id=path.stem, marks=() if path.name.startswith("01-") else pytest.mark.repetition)
+    pytest.param(path, id=path.stem, marks=() if path.name.startswith("01-") else pytest.mark.nightly)
     for path in sorted((ROOT / "lessons").glob("*.ipynb"))
 ]
 
@@ -74,6 +74,7 @@ def test_in_jupyterlab_the_old_plotly_adds_no_scripts(tmp_path: Path, monkeypatc
     assert [set(output) for output in shown] == [{"application/vnd.plotly.v1+json", "text/plain"}]
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("path", LESSONS)
 def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path) -> None:
     run(nbformat.read(path, as_version=4), tmp_path, kernel=KERNEL)

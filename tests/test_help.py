@@ -103,6 +103,7 @@ def gaps(thing):
     return [name for name in needed if not re.search(rf"\b{name}\b", text)]
 
 
+@pytest.mark.slow
 def test_help_explains_every_public_name_with_its_arguments_fields_and_errors():
     assert len(PUBLIC) > 400
     assert {name: missing for name, thing in PUBLIC.items() if (missing := gaps(thing))} == {}
@@ -133,6 +134,7 @@ WITH_EXAMPLES = sorted(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("module", WITH_EXAMPLES)
 def test_the_examples_print_what_they_say(module, tmp_path, monkeypatch):
     """Each example starts without any names, as in a new notebook."""

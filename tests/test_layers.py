@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 PACKAGE = Path(__file__).parents[1] / "raft_lab"
 LOWER_LAYERS = ("_moved", "base", "raft", "relatives", "sim", "one_page", "histories", "search", "compare", "check")
 

@@ -12,6 +12,8 @@ import pytest
 
 from raft_lab import Cluster
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[1]
 COMMAND = "import like_windows; from raft_lab.cli import main; raise SystemExit(main())"
 
@@ -58,7 +60,6 @@ def folder(tmp_path: Path) -> Path:
     return tmp_path
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "said", "code"),
     [
@@ -77,7 +78,6 @@ def test_a_command_runs(command: str, said: str, code: int, folder: Path) -> Non
     assert process.returncode == code
 
 
-@pytest.mark.slow
 def test_a_quiz_is_made_and_graded(folder: Path) -> None:
     (folder / "class.csv").write_text("Name\n?ukasz Núñez\n", encoding="utf-8")
     commands = {
@@ -91,7 +91,6 @@ def test_a_quiz_is_made_and_graded(folder: Path) -> None:
     assert [file for file in folder.rglob("*") if "?" in file.name] == []
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(os.name == "nt", reason="Windows cannot send Ctrl-C to one process")
 def test_a_cluster_is_served_until_ctrl_c() -> None:
     process = started(COMMAND, "serve", "etcd", "--port", "0", "--servers", "1")

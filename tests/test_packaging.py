@@ -21,6 +21,8 @@ from environments import new_environment, uv
 from manual.links import pages_of_the_manual
 from raft_lab.tools.website.python.wheel import build_wheel
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[1]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 
@@ -157,7 +159,6 @@ def test_the_project_refuses_kernels_that_freeze_and_accepts_that_of_colab(versi
     assert (version in ipykernel.specifier) == is_allowed
 
 
-@pytest.mark.slow
 def test_the_installed_kernel_keeps_answering_while_labs_send_messages() -> None:
     assert run(sys.executable, busy_kernel.__file__) == busy_kernel.ALL_ANSWERED + "\n"
 

@@ -1,8 +1,12 @@
 """A copy of a page loses its links to the files that were not copied, and nothing else."""
 
+import pytest
+
 from raft_lab.base.instructors_pages import ABOUT_TEACHING, NOT_FOR_STUDENTS
 from raft_lab.base.lessons_folder import CONTENTS, original_lessons
 from raft_lab.base.page_links import entry_in, links_in, without_dead_entries, without_dead_links
+
+pytestmark = pytest.mark.slow
 
 PAGE = "manual/page.md"
 

@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 SOURCE = Path(__file__).parents[1] / "raft_lab"
 BRACKET_OR_OTHER = re.compile(r"\\.|\[(?:\\.|[^\]\\])*\]|(?P<opening>\((?:\?>)?)|(?P<closing>\)(?:[*+?]\+)?)")
 

@@ -14,7 +14,10 @@ ROOT = Path(__file__).parents[1]
 SCRIPT = Path(".github", "set_address.py")
 ADDRESS = re.compile(r"(?:github\.com|/v2/gh)/OWNER|OWNER\.github\.io")
 
-pytestmark = pytest.mark.skipif(not (ROOT / SCRIPT).exists(), reason="a source distribution has no folder .github")
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(not (ROOT / SCRIPT).exists(), reason="a source distribution has no folder .github"),
+]
 
 
 @pytest.fixture

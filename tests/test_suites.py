@@ -4,6 +4,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 PROJECT = Path(__file__).parents[1] / "pyproject.toml"
 ONE_OF_EACH_KIND = """
 import pytest
@@ -18,14 +20,20 @@ def test_quick(): ...
 
 def test_browser(page): ...
 
-@pytest.mark.slow
 def test_slow(): ...
 
 @pytest.mark.external
 def test_external(): ...
 
-@pytest.mark.repetition
-def test_repetition(): ...
+@pytest.mark.nightly
+def test_nightly(): ...
+"""
+SAMPLED = """
+import pytest
+
+@pytest.mark.sample(3)
+@pytest.mark.parametrize("number", range({count}))
+def test_it(number): ...
 """
 
 
@@ -46,8 +54,8 @@ def run(pytester, monkeypatch):
         ("--suite=quick", {"quick"}),
         ("--suite=rest", {"browser", "slow", "external"}),
         ("", {"quick", "browser", "slow", "external"}),
-        ("--suite=rest --repetitions", {"browser", "slow", "external", "repetition"}),
-        ("-m repetition", {"repetition"}),
+        ("--suite=rest --nightly", {"browser", "slow", "external", "nightly"}),
+        ("-m nightly", {"nightly"}),
     ],
 )
 def test_the_options_choose_the_tests(run, options, expected):
@@ -55,9 +63,20 @@ def test_the_options_choose_the_tests(run, options, expected):
     assert {line.rpartition("::test_")[2] for line in lines if line.startswith("PASSED")} == expected
 
 
+def test_a_sample_always_has_the_same_cases_and_the_others_run_at_night(run):
+    def passed(count, *options):
+        test = SAMPLED.format(count=count)
+        return {line for line in run(test, *options).outlines if line.startswith("PASSED")}
+
+    sample = passed(20)
+    assert len(sample) == 3
+    assert len(sample & passed(21)) >= 2
+    assert len(sample | passed(20, "-m", "nightly")) == 20
+
+
 def test_the_quick_suite_says_what_it_left_out_even_if_workers_ran_it(run):
     printed = run(ONE_OF_EACH_KIND, "--suite=quick", "-n2").stdout
-    printed.fnmatch_lines(["* 1 *browser", "* 1 *other programs*", "* 1 slow*", "*`--suite all`*"])
+    printed.fnmatch_lines(["*leaves out slower tests*", "*`--suite all`*"])
 
 
 def test_a_missing_program_skips_a_test_but_fails_it_in_ci(run, monkeypatch):

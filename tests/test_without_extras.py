@@ -84,6 +84,7 @@ def test_a_command_that_needs_no_extra_works(python: Python, command: str) -> No
     assert done.returncode == 0, done.stderr
 
 
+@pytest.mark.nightly
 def test_a_correction_needs_no_extra(python: Python) -> None:
     settings = f'title = "A"\nexercises = ["has-quorum"]\nseed = 1\nversion = "{__version__}"\n'
     python("-c", f"import os; os.mkdir('hw1'); open('hw1/assignment.toml', 'w').write({settings!r})")

@@ -46,7 +46,7 @@ def test_every_module_of_the_core_can_be_imported(copy: Path) -> None:
     run_python(copy, "-c", IMPORT_ALL)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_the_quick_tests_of_the_core_pass(copy: Path) -> None:
     """They include a run of each lesson, except for 06 and 07, which serve a cluster."""
     shutil.copytree(ROOT / "tests", copy / "tests", ignore=shutil.ignore_patterns("__pycache__"))

@@ -8,6 +8,8 @@ import pytest
 from raft_lab.tools.archives.obstacles import Corrupt
 from raft_lab.tools.archives.zip_archives import zip_entries
 
+pytestmark = pytest.mark.slow
+
 
 def zipped(method):
     file = io.BytesIO()

@@ -5,6 +5,7 @@ import pytest
 from raft_lab.base.decoding import decode_text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mark", ["", "\ufeff"], ids=["unmarked", "marked"])
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-16-le", "utf-16-be", "utf-32-le", "utf-32-be"])
 def test_unicode_is_recognized_with_any_line_ends(encoding, mark):

@@ -18,6 +18,7 @@ def parity(_key, value):
     return [value % 2]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(5))
 def test_every_version_keeps_its_items_however_the_run_branches(seed, monkeypatch):
     monkeypatch.setattr(values, "MAX_COPIED_ITEMS", 3)

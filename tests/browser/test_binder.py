@@ -105,7 +105,7 @@ SAMPLE = ("07-kubernetes",)
 
 
 @pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=() if name in SAMPLE else pytest.mark.repetition) for name in NAMES]
+    "name", [pytest.param(name, marks=() if name in SAMPLE else pytest.mark.nightly) for name in NAMES]
 )
 def test_a_lesson_runs_and_the_kernel_still_answers(own_page: Page, page: Page, jupyter: Jupyter, name: str) -> None:
     lesson = Lesson(page, jupyter, name)

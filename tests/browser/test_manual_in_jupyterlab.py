@@ -28,7 +28,7 @@ def test_links_reach_the_anchors_of_github(page, jupyter):
     expect(page.get_by_role("heading", name="Hint").last).to_be_in_viewport()
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_with_our_settings_the_manual_opens_rendered_and_leads_to_a_section_of_another_page(own_page, tmp_path):
     manual = shutil.copytree(LESSONS, tmp_path / "lessons") / "manual"
     (manual / "README.md").write_text("[Onward](hosting.md#teach-on-jupyterhub)")

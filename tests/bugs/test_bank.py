@@ -19,6 +19,7 @@ def of(*layers):
     return pytest.mark.parametrize("bug", bugs, ids=repr)
 
 
+@pytest.mark.slow
 @of("explore")
 def test_exploring_finds_the_shortest_run_that_breaks_the_property(bug):
     found = find(bug).counterexample

@@ -31,13 +31,14 @@ def test_a_compacted_entry_that_counts_as_a_conflict_is_found_without_a_lead():
     assert play(plan, 15).violation.invariant == "Commit Rule"
 
 
+@pytest.mark.slow
 def test_counting_learners_is_explained_with_check_quorum():
     difference = differences(with_rules(libraries.CountsLearners, "check-quorum"), ["QuorumTimeout"])
     assert "S1 heard from S4." in difference.situation
     assert difference.rule.startswith("With check-quorum")
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_a_deadlock_among_seven_servers_is_shown_with_three_and_described():
     (finding,) = fuzz(with_rules(libraries.DropsOldPreVote, "pre-vote"), [78], progress=False).findings
     run = finding.counterexample

@@ -43,6 +43,7 @@ class LearnersConfirmReads(Server):
         return 2 * sum(self.acked_round(s) >= read.round for s in configuration.members) > len(configuration.voters)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("server", [LeaseAfterTransfer, LeaseAfterFailedTransfer])
 def test_a_single_step_shows_a_lease_after_a_transfer(server):
     difference = differences(with_rules(server, "leader stickiness"), ["ReadRequest"])
@@ -63,6 +64,7 @@ def test_a_run_that_follows_the_lead_shows_a_stale_read(server, seed):
     assert play(make_plan(server, 400, "lead", None), seed).violation.invariant == "Fresh Reads"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mix", ["members", "leases and changes"])
 def test_rafts_leader_answers_no_stale_read_after_it_was_replaced(mix):
     reads = 0

@@ -11,10 +11,12 @@ from raft_lab.compare.designs import alike
 from raft_lab.compare.differences import difference, differences, single_step_difference
 from raft_lab.compare.situations.situation import Crash, Situation, make_state
 
+pytestmark = pytest.mark.slow
+
 CORRECT = [cls for _, cls in inspect.getmembers(correct, inspect.isclass) if cls.__module__ == correct.__name__]
 
 
-@pytest.mark.slow
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("server", CORRECT, ids=lambda server: server.__name__)
 def test_a_correct_server_is_not_called_wrong(server):
     assert differences(server, raft=alike(server)) is None

@@ -133,6 +133,7 @@ MODELS = {
 }
 
 
+@pytest.mark.sample(5)
 @pytest.mark.slow
 @pytest.mark.parametrize("model", MODELS)
 def test_it_sees_what_a_search_without_any_ideas_sees(model):
@@ -224,6 +225,7 @@ SYMMETRIC = (
 )  # fmt: skip
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("model", SYMMETRIC)
 def test_with_symmetry_one_situation_of_each_orbit_is_left(model):
@@ -248,6 +250,7 @@ def situation(engine, search, state):
     return engine.world(vector, bag), tuple(getattr(left, name) for name in naive.BUDGETS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("server", "start", "limits"),
     [
@@ -311,6 +314,7 @@ def test_stopped_by_hand_it_says_what_it_has_seen():
     assert "interrupted; no invariant is broken" in str(report)
 
 
+@pytest.mark.slow
 def test_handlers_run_far_less_often_than_they_are_asked():
     report = explore(Cluster(3), term=1, crashes=1, drops=1, symmetry=False)
     assert report.transitions > 100 * report.handler_calls > 0
@@ -384,7 +388,7 @@ print(explore(Cluster(3, rules=["pre-vote"]), term=1, drops=1, states=3000))
 """
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_same_search_gives_the_same_report_whatever_python_hashes():
     def printed(seed: str) -> str:
         environment = {**os.environ, "PYTHONHASHSEED": seed, "PYTHONPATH": str(Path(__file__).parents[1])}
@@ -452,6 +456,7 @@ BUDGETS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("budget", BUDGETS)
 def test_a_budget_limits_how_often_it_happens_in_a_run(budget):
     kind = BUDGETS[budget]
@@ -480,6 +485,7 @@ def every_run(cluster: Cluster, depth: int, **limits: int) -> list[list]:
     return runs
 
 
+@pytest.mark.slow
 def test_every_move_is_possible_and_all_kinds_occur():
     runs = every_run(led(), depth=6, crashes=1, drops=1, duplicates=1, commands=1, heartbeats=1, reads=1, transfers=1)
     kinds = {type(action) for run in runs for action in run}
@@ -487,6 +493,7 @@ def test_every_move_is_possible_and_all_kinds_occur():
     assert usual <= kinds
 
 
+@pytest.mark.slow
 def test_a_command_that_comes_again_is_applied_again_by_whoever_forgets_what_was_applied():
     class AppliesTwice(Server):
         def was_applied(self, session, command):
@@ -524,6 +531,7 @@ def test_an_unknown_bound_or_invariant_is_refused():
         explore(Cluster(3), invariants={"Luck"})
 
 
+@pytest.mark.slow
 def test_only_the_invariants_asked_for_count():
     assert (
         explore(Cluster(3, server=VotesTwice), term=1, invariants={"Log Matching"}, states=3000).counterexample is None
@@ -609,6 +617,7 @@ def test_the_run_that_leads_to_a_failing_handler_is_given():
     assert str(failing).splitlines()[-1].endswith("fails.")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("method", ["crashed", "timers"])
 def test_what_is_asked_of_the_class_may_fail_too(method):
     broken = type("Broken", (Server,), {method: classmethod(lambda cls, state: [][1])})
@@ -618,6 +627,7 @@ def test_what_is_asked_of_the_class_may_fail_too(method):
     assert f"Broken.{method} failed on S1: IndexError" in report.failure
 
 
+@pytest.mark.slow
 def test_a_handler_that_never_ends_is_a_failure():
     class Spinning(Server):
         def on_request_vote(self, m):
@@ -643,6 +653,7 @@ class ForgetsItsVote(Server):
         self.voted_for = None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("cluster", "limits", "invariant"),
     [

@@ -7,6 +7,8 @@ from raft_lab.compare.differences import differences
 from raft_lab.raft.state import PreCandidate
 from raft_lab.sim.scenarios import led
 
+pytestmark = pytest.mark.slow
+
 
 class CommitsWhatStandsBehind(Server):
     """A follower commits up to leaderCommit, although the last entry that it checked is an earlier one."""
@@ -26,7 +28,6 @@ class LeavesQuietly(Server):
         self.role = Follower()
 
 
-@pytest.mark.slow
 def test_a_mistake_in_a_single_step_is_named_with_its_rule():
     report = fuzz(CommitsWhatStandsBehind, 1, progress=False)
     assert report.difference.about == "commit"
@@ -55,7 +56,6 @@ def test_a_limit_comes_with_the_advice_to_begin_later():
     assert "start later" not in str(explore(Cluster(1), term=1))
 
 
-@pytest.mark.slow
 def test_a_wrong_single_step_is_printed_before_the_runs_begin(capsys):
     report = fuzz(CommitsWhatStandsBehind, 1, 10)
     assert capsys.readouterr().out == f"{report.difference.in_a_report()}\n"

@@ -42,7 +42,7 @@ print(fuzz(Server, 4, 200, mix="leases", progress=False))
 """
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_report_is_the_same_under_any_hash_seed():
     said = {
         subprocess.run(
@@ -101,6 +101,7 @@ FOUND_WITHIN = {
 """The mix, and the number of seeds, in which the fuzzer finds that a rule is missing; and the seed that finds it."""
 
 
+@pytest.mark.sample(6)
 @pytest.mark.slow
 @pytest.mark.parametrize("rule", FOUND_WITHIN)
 def test_that_a_rule_is_missing_is_found_within_so_many_seeds(rule):
@@ -193,6 +194,7 @@ def test_nor_is_who_will_get_a_configuration_that_needs_others():
     assert can_make_progress(cluster.world, rest)
 
 
+@pytest.mark.slow
 def test_a_handler_that_raises_is_a_finding():
     class Falling(Server):
         def on_append_entries(self, m):
@@ -203,6 +205,7 @@ def test_a_handler_that_raises_is_a_finding():
     assert "no thanks" in str(finding)
 
 
+@pytest.mark.slow
 def test_only_the_invariants_asked_for_count():
     report = fuzz(VotesTwice, 40, invariants={"Election Safety"}, findings=1, progress=False)
     assert {finding.violation.invariant for finding in report.findings} == {"Election Safety"}
@@ -212,6 +215,7 @@ def test_only_the_invariants_asked_for_count():
 # --- Time --------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_what_no_order_of_the_clients_operations_explains_is_found_and_made_small():
     """Other invariants break much earlier, but the campaign asks only about linearizability."""
     (finding,) = fuzz(AnswersAtOnce, [3], invariants={LINEARIZABILITY}, progress=False).findings
@@ -257,7 +261,7 @@ def test_what_never_happened_is_said():
     assert "verified" not in str(report)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_campaign_of_some_size_misses_nothing():
     report = fuzz(Server, 80, 250, mix="swarm", progress=False)
     assert not report.missing
@@ -278,6 +282,7 @@ def test_it_stops_when_enough_went_wrong():
         others[0].lab()
 
 
+@pytest.mark.slow
 def test_interrupted_it_says_what_it_has_seen_so_far(monkeypatch):
     play = fuzzing.play
 

@@ -11,6 +11,8 @@ from raft_lab.check.fuzz.generation import leads
 from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.recovery.continuation import continue_aside
 
+pytestmark = pytest.mark.slow
+
 FOCI = [focus for focus in vars(leads).values() if isinstance(focus, leads.Focus)]
 
 
@@ -19,7 +21,6 @@ def no_short_searches(monkeypatch):
     monkeypatch.setattr(runs, "search_briefly", lambda _server, _size: None)
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("no_short_searches")
 def test_the_lead_is_named_and_is_the_same_for_any_number_of_workers():
     report = fuzz(LeaseWithoutPromise, 4, 100, progress=False)

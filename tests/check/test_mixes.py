@@ -22,9 +22,10 @@ def mixes_and_runs():
             yield name, RUNS
         else:
             yield name, FEW_RUNS
-            yield pytest.param(name, RUNS, marks=pytest.mark.repetition)
+            yield pytest.param(name, RUNS, marks=pytest.mark.nightly)
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "runs"), list(mixes_and_runs()))
 def test_no_invariant_breaks_in_any_mix_and_once_healed_the_cluster_goes_on(name, runs):

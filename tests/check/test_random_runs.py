@@ -1,7 +1,7 @@
 """Raft keeps its promises in random runs, each with its own mixture of faults, and goes on after them.
 
 Half as many draw the rules that Raft leaves open as well; test_mixes.py has long runs of named mixes.
-With `--repetitions`, `RAFT_LAB_FUZZ_RUNS=10000` makes more, which is worth it after a change of the engine.
+With `--nightly`, `RAFT_LAB_FUZZ_RUNS=10000` makes more, which is worth it after a change of the engine.
 """
 
 import os
@@ -15,18 +15,18 @@ from raft_lab.raft.state import Leader
 from raft_lab.sim import scenarios
 from repetitions import batches
 
+pytestmark = pytest.mark.slow
+
 RUNS = int(os.environ.get("RAFT_LAB_FUZZ_RUNS", "500"))
 CHUNK = 125
 ACTIONS = 200
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seeds", batches(RUNS, CHUNK))
 def test_no_invariant_breaks_whatever_the_network_does_and_once_healed_the_cluster_goes_on(seeds):
     nothing_goes_wrong(fuzz(Server, seeds, ACTIONS, mix="plain", progress=False))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seeds", batches(RUNS // 2, CHUNK))
 def test_nor_with_any_of_the_rules_that_raft_leaves_open(seeds):
     nothing_goes_wrong(fuzz(Server, seeds, ACTIONS, mix="swarm", progress=False))
@@ -67,7 +67,7 @@ class AppendsItsNoopBeforeAChange(Server):
         super().on_change_configuration(wanted)
 
 
-@pytest.mark.slow
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("server", [CompactsAlways, CampaignsOnRestart, AppendsItsNoopBeforeAChange])
 @pytest.mark.parametrize("seeds", batches(60, 20))
 def test_a_server_may_do_several_things_in_one_step(server, seeds):

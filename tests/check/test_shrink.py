@@ -13,6 +13,8 @@ from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS, Stepper
 from raft_lab.sim.actions import Crash, Deliver, Drop, Heartbeat, Propose, Restart, Timeout
 from raft_lab.sim.tape import Violation
 
+pytestmark = pytest.mark.slow
+
 
 def found(server, seeds=60, **options) -> Counterexample:
     """Return the first run of a campaign that goes wrong, unshortened."""
@@ -37,7 +39,6 @@ def test_a_known_mistake_comes_down_to_its_known_length(rule, invariant, length)
     assert small.minimal
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("rule", ["one vote per term", "later term before longer log", "current-term commit"])
 def test_no_single_action_can_be_left_out(rule):
     whole = found(without(Server, rule), actions=300)

@@ -5,6 +5,8 @@ import pytest
 from raft_lab import Server, fuzz
 from raft_lab.check.fuzz.mixes import USUAL_WEIGHTS, Mix
 
+pytestmark = pytest.mark.slow
+
 NOTHING = dict.fromkeys(USUAL_WEIGHTS, 0)
 
 

@@ -1,8 +1,12 @@
 """A shorter run sends other messages than the original one. The stepper picks those that play the same part."""
 
+import pytest
+
 from raft_lab import Cluster
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.sim.actions import Deliver
+
+pytestmark = pytest.mark.slow
 
 
 def leader_with(*commands):

@@ -67,6 +67,7 @@ def test_the_file_browser_is_closed_until_the_user_opens_it(opened: list[list[st
     assert workspace.read_text() == kept
 
 
+@pytest.mark.slow
 def test_the_copied_lessons_have_no_pages_for_instructors(opened: list[list[str]], tmp_path: Path) -> None:
     assert cli.main(["lessons", str(tmp_path / "mine")]) == 0
     copies = {path.name: path.read_text(encoding="utf-8") for path in (tmp_path / "mine").glob("*.*")}
@@ -75,6 +76,7 @@ def test_the_copied_lessons_have_no_pages_for_instructors(opened: list[list[str]
     assert [name for name, text in copies.items() if "for-instructors.md" in text] == []
 
 
+@pytest.mark.slow
 def test_a_folder_of_an_earlier_version_gets_the_manual_without_dead_links(opened: list[list[str]]) -> None:
     mine = Path("mine")
     mine.mkdir()
@@ -212,6 +214,7 @@ def test_a_history_that_cannot_be_judged_is_said_in_one_line(
     assert "--budget must be at least 1 step" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("initial", "code"), [([], 2), (["--initial", "0"], 0), (["--initial", "nil"], 1)])
 def test_what_a_register_holds_at_first_can_decide(tmp_path: Path, initial: list[str], code: int) -> None:
     (tmp_path / "история.edn").write_text("\n".join(JEPSEN.splitlines()[2:]).replace("SEEN", "0"), encoding="utf-8")
@@ -220,6 +223,7 @@ def test_what_a_register_holds_at_first_can_decide(tmp_path: Path, initial: list
     assert subprocess.run(command, env=os.environ | {"PYTHONIOENCODING": "ascii"}, check=False).returncode == code
 
 
+@pytest.mark.slow
 def test_a_saved_run_becomes_a_page_beside_it(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     cluster = Cluster(3, seed=1)
     cluster.step(5)
@@ -247,6 +251,7 @@ def test_a_damaged_run_is_no_page(tmp_path: Path, capsys: pytest.CaptureFixture[
     assert [path.name for path in tmp_path.iterdir()] == ["run.json"]
 
 
+@pytest.mark.slow
 def test_the_help_imports_none_of_the_heavy_folders() -> None:
     program = "import sys; from raft_lab.cli.dispatch import build_parser; build_parser(); print(*sys.modules)"
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True)

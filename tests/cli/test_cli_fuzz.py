@@ -6,6 +6,8 @@ from raft_lab import Cluster, Server
 from raft_lab.cli import dispatch as cli
 from raft_lab.cli.fuzz import load_server
 
+pytestmark = pytest.mark.slow
+
 MINE = """
 from raft_lab import Server
 
@@ -90,7 +92,6 @@ def test_a_server_is_found_by_its_place():
     assert load_server("raft_lab:Server") is Server
 
 
-@pytest.mark.slow
 def test_a_difference_that_does_no_harm_is_told_but_has_its_own_exit_code(tmp_path, capsys):
     file = tmp_path / "restless.py"
     file.write_text(RESTLESS, encoding="utf-8")
@@ -100,7 +101,6 @@ def test_a_difference_that_does_no_harm_is_told_but_has_its_own_exit_code(tmp_pa
     assert "No run has shown any harm" in said
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "step", ["check.fuzz.runs.single_step_difference", "search.search.Search._expand", "check.fuzz.runs.play"]
 )

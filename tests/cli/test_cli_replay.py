@@ -26,6 +26,7 @@ UNEXPLAINED = HEALTHY | {"s3.log": HEALTHY["s3.log"] + b"ERROR the flux is stuck
 UNREADABLE = {"s4.log.zst": b"\x28\xb5\x2f\xfd"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "code", "strict_code"),
     [
@@ -50,6 +51,7 @@ def test_the_coverage_is_printed_on_request(tmp_path, capsys):
     assert capsys.readouterr().out.endswith(f"\n\n{replaying.replay(tmp_path).coverage}\n")
 
 
+@pytest.mark.slow
 def test_a_page_that_cannot_be_written_is_no_verdict(tmp_path, capsys):
     saved(tmp_path, HEALTHY)
     assert cli.main(["replay", str(tmp_path), "-o", str(tmp_path / "s1.log" / "page.html")]) == 3
@@ -104,6 +106,7 @@ def test_the_help_names_the_programs_and_the_signs(monkeypatch):
         assert word in output.getvalue()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("option", "code"), [("--strict", 1), ("--help", 0)])
 def test_a_closed_pipe_is_quiet_and_keeps_the_exit_code(option, code, tmp_path):
     reading_end, writing_end = os.pipe()

@@ -110,6 +110,7 @@ def test_a_terminal_shows_no_line_for_scripts(
     assert not re.search("ETCDCTL_ENDPOINTS|KUBECONFIG", capsys.readouterr().out)
 
 
+@pytest.mark.slow
 def test_a_port_that_is_taken_is_said_in_a_line() -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
@@ -144,6 +145,7 @@ raise SystemExit(cli.main(["serve", "etcd", "--port", "0", "--data-dir", sys.arg
 """
 
 
+@pytest.mark.slow
 @takes_ctrl_c
 def test_ctrl_c_is_looked_at_while_a_large_folder_is_read(tmp_path: Path) -> None:
     pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}

@@ -10,6 +10,7 @@ from raft_lab.cli import main
 LEASE = json.dumps({"kind": "Lease", "spec": {"holderIdentity": "a", "leaseDurationSeconds": 20}}, indent=4)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "words",
     [
@@ -23,6 +24,7 @@ def test_durations_are_arguments_or_flags(words, capsys):
     assert "LeaseDuration 20 s (given), RenewDeadline 12 s (given), RetryPeriod 3 s (given)" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_a_lease_comes_through_a_pipe(monkeypatch, capsys):
     monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(LEASE.encode()), encoding="utf-8"))
     assert main(["lease", "--renew-deadline=12s"]) == 0

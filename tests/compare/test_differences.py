@@ -195,6 +195,7 @@ class ChoosesItsMoments(Server):
             self.role = Follower()
 
 
+@pytest.mark.sample(6)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "engine",
@@ -224,6 +225,7 @@ def test_another_way_of_doing_raft_is_no_difference(engine):
     assert differences(engine) is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", ["pre-vote", "leader stickiness", "check-quorum", "one entry a message", "slow disk"])
 def test_optional_rules_are_compared_with_raft_that_has_them(rule):
     class Mine(with_rules(Server, rule)):
@@ -374,6 +376,7 @@ class Falls(Server):
         raise KeyError("machine")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("engine", "kind", "about", "said"),
     [

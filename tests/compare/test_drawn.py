@@ -18,6 +18,8 @@ from raft_lab.sim.actions import Deliver
 from raft_lab.sim.violations import broken_by
 from repetitions import repetitions
 
+pytestmark = pytest.mark.slow
+
 HANDLERS = [name for name, task in GRADED.items() if getattr(task.exercise, "kinds", ())]
 
 
@@ -26,7 +28,7 @@ def drawn_for(name, seed=0):
     return drawn_situations(exercise.kinds, exercise.taught, subject_of(exercise.missing, exercise.taught), seed)
 
 
-@pytest.mark.slow
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("subject", [None, Topic.MEMBERS])
 def test_the_simulator_allows_every_action_and_reaches_the_same_states(subject):
     for run in planned_runs(Server, EVERYTHING, subject, seed=1):
@@ -44,7 +46,7 @@ def test_the_simulator_allows_every_action_and_reaches_the_same_states(subject):
             world = replace(done.world, network=FrozenMap())
 
 
-@pytest.mark.slow
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("name", HANDLERS)
 def test_raft_itself_does_no_harm_from_a_drawn_situation(name):
     """Otherwise, a verdict would blame a student for a message that no correct server sends."""
@@ -60,7 +62,6 @@ def test_situations_have_only_what_the_lesson_has_taught(name):
     assert all(topics_of(drawn.situation) <= GRADED[name].exercise.taught for drawn in drawn_for(name))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", [0, *repetitions(*range(1, 10))])
 @pytest.mark.parametrize("subject", [None, Topic.SNAPSHOTS, Topic.MEMBERS, Topic.SESSIONS, Topic.READS])
 def test_an_instructor_can_ask_for_any_kind_of_event(subject, seed):

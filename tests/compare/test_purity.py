@@ -100,6 +100,7 @@ class NeverEnds(Server):
             continue
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("engine", "said"),
     [
@@ -125,6 +126,7 @@ def test_what_is_not_pure_is_named(engine, said):
         refuse_impure(engine)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "engine", [Clocks, Addresses, SharesOnTheClass, SharesAGlobal, SetsTheClass, Hashes], ids=lambda e: e.__name__
 )
@@ -183,6 +185,7 @@ class AsksEveryone(Server):
         self.send(RequestVoteReply(self.id, m.src, self.current_term, granted))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "engine",
     [
@@ -201,6 +204,7 @@ def test_what_is_pure_passes_right_or_wrong(engine):
     refuse_impure(engine)
 
 
+@pytest.mark.slow
 def test_a_verdict_does_not_depend_on_an_earlier_class_with_equal_fields():
     for initial in (0, False):
 

@@ -6,12 +6,13 @@ from raft_lab import Server, with_rules
 from raft_lab.compare.designs import alike
 from raft_lab.compare.differences import differences
 
+pytestmark = pytest.mark.slow
+
 
 def does_nothing(*_):
     pass
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("method", "replacement", "kind", "rules", "words"),
     [

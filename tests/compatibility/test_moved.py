@@ -13,6 +13,8 @@ from raft_lab import Cluster
 from raft_lab._moved import MOVED, PUBLIC_PATHS
 from raft_lab.sim import scenarios
 
+pytestmark = pytest.mark.slow
+
 PACKAGE = Path(__file__).parents[2] / "raft_lab"
 
 

@@ -36,6 +36,7 @@ def test_a_report_about_raft_names_no_mistake() -> None:
     assert (report.is_wrong, report.mistake()) == (False, [])
 
 
+@pytest.mark.slow
 def test_a_report_with_a_finding_tells_the_shortest_run() -> None:
     report = fuzz(VotesTwice, range(100), findings=1, progress=False)
     assert (report.is_wrong, report.mistake()) == (True, [str(report.counterexample)])
@@ -137,6 +138,7 @@ def test_a_live_cluster_stops_calling_a_function_that_it_forgets() -> None:
     assert len(kept) > counts[1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("served", "is_written"), [(False, True), (True, False)])
 def test_a_write_waits_for_the_next_leader_unless_it_is_served(served: bool, is_written: bool) -> None:
     cluster = Cluster(3, server=KVServer, seed=5)

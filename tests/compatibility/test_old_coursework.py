@@ -84,6 +84,7 @@ def test_own_tasks_get_the_same_grades_even_if_options_have_moved(tasks, saved):
     assert_same_grades(folder, tasks)
 
 
+@pytest.mark.slow
 def test_a_module_of_checks_still_accepts_and_records_a_right_answer(saved):
     folder = saved / "own-tasks"
     book = nbformat.read(folder / "submissions/ada/homework-1.ipynb", as_version=4)

@@ -9,11 +9,13 @@ from compatibility.old_class import FOLDER, STUDENTS, grade_of
 from course import answer_cells
 from raft_lab.course.lessons.graded import GRADED
 
+pytestmark = pytest.mark.slow
+
 GRADES = json.loads((FOLDER / "grades.json").read_text(encoding="utf-8"))
 ONE_OF_EACH_KIND = ("up-to-date", "figure-8", "left-behind", "move-house", "stale-read", "increment")
 HAD_A_GUESSED_ANSWER = ("revisions", "increment", "may-write", "may-take-over")
 """72fde016 took a cell that only reads `globals()` for an answer to these tasks. The points were the same."""
-TASKS = [name if name in ONE_OF_EACH_KIND else pytest.param(name, marks=pytest.mark.repetition) for name in GRADES]
+TASKS = [name if name in ONE_OF_EACH_KIND else pytest.param(name, marks=pytest.mark.nightly) for name in GRADES]
 
 
 @pytest.mark.parametrize("name", GRADES)
@@ -23,7 +25,6 @@ def test_an_untouched_draft_is_still_not_started(name, student):
     assert not GRADES[name][student]["started"]
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("name", TASKS)
 @pytest.mark.parametrize("student", STUDENTS[2:])

@@ -14,7 +14,7 @@ from lessons.running import run
 
 def lessons_of(version: str) -> list:
     """Return a release's lessons for `parametrize`. Those of the latest release always run, the others at night."""
-    marks = pytest.mark.slow if version == RELEASES[-1] else pytest.mark.repetition
+    marks = pytest.mark.slow if version == RELEASES[-1] else pytest.mark.nightly
     files = sorted(release(version).glob("lessons/*.ipynb"))
     return [pytest.param(file, id=f"{version}-{file.stem}", marks=marks) for file in files]
 

@@ -13,6 +13,8 @@ from raft_lab.game.links import read_link
 from raft_lab.sim.saved.limits import OF_LINKS
 from raft_lab.tools.website.kernel.links import open_link
 
+pytestmark = pytest.mark.slow
+
 OLD_LINKS = json.loads(Path(__file__).with_name("links.json").read_text(encoding="utf-8"))
 
 

@@ -8,6 +8,8 @@ from compatibility.facts import facts
 from compatibility.releases import release
 from raft_lab import Cluster
 
+pytestmark = pytest.mark.slow
+
 FOLDER = release("1.0.0") / "saved" / "relatives"
 SHARED = json.loads((FOLDER / "shared.json").read_text(encoding="utf-8"))
 

@@ -8,6 +8,8 @@ from compatibility.public_names import added, lost, read, refused
 from compatibility.reachable import reachable
 from compatibility.releases import release, releases_with
 
+pytestmark = pytest.mark.slow
+
 INTERNAL = (
     # Behind the exercises of lesson 08, which are still there
     *("raft_lab.course.breaking.FindTheStep", "raft_lab.course.breaking.HideABug", "raft_lab.course.breaking.Suspect"),
@@ -37,7 +39,6 @@ def test_no_public_name_or_argument_has_gone(version: str) -> None:
     assert [sentence for sentence in sentences if not sentence.startswith(INTERNAL)] == []
 
 
-@pytest.mark.slow
 def test_reports_on_logs_keep_their_attributes() -> None:
     lists = [release(version) / "reachable.txt" for version in releases_with("reachable.txt")]
     promised = {path for file in lists for path in file.read_text(encoding="utf-8").split()}

@@ -24,7 +24,7 @@ def sample_from(checkout: Path, folder: Path) -> dict:
     return json.loads(subprocess.check_output(command, cwd=folder, env=environment))
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_no_verdict_grade_or_exit_code_depends_on_our_sentences(tmp_path: Path) -> None:
     copy_reworded(PACKAGE, tmp_path / "raft_lab")
     shutil.copytree(PACKAGE.parent / "lessons", tmp_path / "raft_lab" / "_lessons")  # as in a wheel

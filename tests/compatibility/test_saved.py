@@ -65,6 +65,7 @@ def test_a_run_has_the_same_steps_and_states(version: Path, name: str) -> None:
     assert list(facts(cluster)) == saved(version, f"runs/{name}.txt").read_text(encoding="utf-8").splitlines()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("version", "name"), all_lines(), ids=short)
 def test_a_shared_line_leads_where_the_saved_run_stands(version: Path, name: str) -> None:
     cluster = Cluster.from_share(lines_of(version)[name], Counting)
@@ -87,6 +88,7 @@ def test_the_saved_runs_hold_every_action_of_that_version() -> None:
     assert verbs <= {"swap", *(action.verb for action in ACTIONS)}
 
 
+@pytest.mark.slow
 @each_version_with("pods/*")
 def test_pods_open_with_everything_that_happened_to_them_and_go_on(version: Path) -> None:
     line = saved(version, "pods/line.txt").read_text(encoding="utf-8")

@@ -5,6 +5,8 @@ import pytest
 from raft_lab.course import HIDE_A_BUG, REQUEST_VOTE
 from raft_lab.raft.quorums import Quorums
 
+pytestmark = pytest.mark.slow
+
 
 def answer_with(exercise, **attributes):
     def on_request_vote(self, m):

@@ -11,6 +11,8 @@ from course.wrong import WRONG
 from course.wrong_second import MISSED_AT_FIRST, WRONG_TOO
 from raft_lab.course.lessons.graded import GRADED
 
+pytestmark = pytest.mark.slow
+
 ALL_RIGHT = with_blind_answers("right", RIGHT)
 ALL_WRONG = {name: WRONG[name] | WRONG_TOO.get(name, {}) for name in WRONG}
 NEARLY_RIGHT = with_blind_answers("wrong", {})
@@ -23,7 +25,7 @@ def each(bank: dict[str, dict[str, str]]):
     return pytest.mark.parametrize(("name", "title"), rows, ids=[f"{name}: {title}" for name, title in rows])
 
 
-@pytest.mark.slow
+@pytest.mark.sample(30)
 @each(ALL_RIGHT)
 def test_a_right_answer_that_looks_different_passes(name: str, title: str) -> None:
     exercise = GRADED[name].exercise
@@ -32,7 +34,7 @@ def test_a_right_answer_that_looks_different_passes(name: str, title: str) -> No
     assert verdict.points == exercise.points
 
 
-@pytest.mark.slow
+@pytest.mark.sample(40)
 @each(ALL_WRONG)
 def test_a_wrong_answer_is_caught_and_told(name: str, title: str) -> None:
     exercise = GRADED[name].exercise
@@ -42,7 +44,7 @@ def test_a_wrong_answer_is_caught_and_told(name: str, title: str) -> None:
     assert len(verdict.summary) > 10
 
 
-@pytest.mark.slow
+@pytest.mark.sample(70)
 @each(NEARLY_RIGHT)
 @pytest.mark.tools
 def test_a_nearly_right_answer_gets_no_tick(name: str, title: str) -> None:

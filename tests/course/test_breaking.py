@@ -60,6 +60,7 @@ class Dices(Server):
         return random.random() < 0.9
 
 
+@pytest.mark.slow
 def test_what_does_harm_and_is_not_seen_on_a_good_day_is_well_hidden():
     verdict = HIDE_A_BUG.check(VotesTwice)
     assert verdict.passed
@@ -97,6 +98,7 @@ def test_ravi_notices_a_rule_that_is_switched_off(methods, result):
         assert any(test.is_failed_by(lazy) for test in RAVIS_TESTS), method
 
 
+@pytest.mark.sample(3)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("answer", "said"),
@@ -119,6 +121,7 @@ def test_what_is_no_hidden_bug_is_told_why(answer, said):
     assert verdict.points == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("suspect", "scene", "limits"), SCENES, ids=lambda value: getattr(value, "__name__", ""))
 def test_in_a_run_of_each_suspect_there_is_a_step_to_be_found(suspect, scene, limits):
     cluster = explore(scene(suspect), **limits).counterexample.cluster()

@@ -11,6 +11,7 @@ from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.scenes import breaking
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", [1, 2, 3])
 def test_each_suspect_sells_a_seat_twice_and_has_one_first_mistake(number: int, tmp_path: Path) -> None:
     cluster = breaking.suspect(number).cluster
@@ -40,6 +41,7 @@ def test_the_verdict_does_not_blame_the_reader_for_a_suspects_mistake() -> None:
     assert "your code" not in card
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("bound", "is_found"), [("term", False), ("commands", False), ("crashes", True)])
 def test_only_a_crash_exposes_the_second_patch(bound: str, is_found: bool) -> None:
     bounds: dict[str, Any] = {"term": 1, "commands": 0, "crashes": 0}
@@ -49,6 +51,7 @@ def test_only_a_crash_exposes_the_second_patch(bound: str, is_found: bool) -> No
     assert (found is not None and len(found.actions) == 8) == is_found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("states", "headline"), [(100, "gave up after 100"), (50_000, "found nothing")])
 def test_the_bars_of_a_search_add_up_to_its_situations(states: int, headline: str) -> None:
     report = explore(Cluster(3, server=Shop), term=1, commands=0, states=states)
@@ -57,12 +60,14 @@ def test_the_bars_of_a_search_add_up_to_its_situations(states: int, headline: st
     assert headline in breaking.chart(report).headline
 
 
+@pytest.mark.slow
 def test_the_last_bar_of_a_search_is_at_the_step_that_breaks_the_invariant() -> None:
     report = explore(Cluster(3, server=without(Shop, "one vote per term")), term=1, invariants=["Election Safety"])
     assert len(report.levels) == 1 + 6
     assert "breaks Election Safety in 6 steps" in breaking.chart(report).headline
 
 
+@pytest.mark.slow
 def test_the_film_of_the_first_patch_explains_nothing_by_the_rule_that_is_missing() -> None:
     patched = Cluster(3, server=without(Shop, "one vote per term"))
     chart = breaking.chart(explore(patched, term=1, commands=0, invariants=["Election Safety"]))

@@ -28,7 +28,7 @@ CAUSED_IN_AN_EARLIER_TERM = {
 
 def sampled(names):
     return [
-        pytest.param(name, marks=pytest.mark.slow if name in IN_EVERY_RUN else pytest.mark.repetition) for name in names
+        pytest.param(name, marks=pytest.mark.slow if name in IN_EVERY_RUN else pytest.mark.nightly) for name in names
     ]
 
 
@@ -36,20 +36,21 @@ def verdict_on(mistake, stages=5):
     return YOUR_RAFT.check(page_of(edited(WRONG[mistake][1]), stages))
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", sampled([*DESIGNS, *HABITS]))
 def test_a_safe_design_passes(name):
     verdict = YOUR_RAFT.check(page_of(edited(DESIGNS.get(name, [name]))), seed=len(name))
     assert (verdict.passed, verdict.points) == (True, 20), verdict
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", FINISHED)
 def test_a_page_in_another_style_passes(name):
     verdict = YOUR_RAFT.check(page_of(FINISHED[name]))
     assert verdict.passed, verdict
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("stages", [1, 2, 3, 4])
 @pytest.mark.parametrize("name", DESIGNS)
 def test_a_safe_design_passes_on_the_way(name, stages):
@@ -57,6 +58,7 @@ def test_a_safe_design_passes_on_the_way(name, stages):
     assert (verdict.stages_passed, verdict.failed_stage) == (stages, 0), verdict
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("name", sampled(WRONG))
 def test_a_mistake_fails_its_own_stage_with_a_short_run(name):
     stage, _ = WRONG[name]
@@ -71,6 +73,7 @@ def test_a_mistake_fails_its_own_stage_with_a_short_run(name):
         assert run.violation.invariant in broken
 
 
+@pytest.mark.slow
 def test_an_unwritten_stage_is_next_and_no_mistake():
     verdict = YOUR_RAFT.check(page_of(PLAIN, stages=1))
     assert (verdict.passed, verdict.points, verdict.failed_stage) == (False, 4, 0)
@@ -149,6 +152,7 @@ def test_a_stage_that_breaks_every_run_does_not_hide_an_earlier_mistake():
     assert YOUR_RAFT.check(page_of(edited(edits))).failed_stage == 1
 
 
+@pytest.mark.sample(4)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("edits", "words"),
@@ -230,6 +234,7 @@ def test_the_same_page_gets_the_same_verdict():
     assert str(verdict_on("votes-twice")) == str(verdict_on("votes-twice"))
 
 
+@pytest.mark.slow
 def test_the_earliest_stage_with_a_mistake_fails():
     both = edited([*WRONG["own-vote-not-noted"][1], *WRONG["longest-log"][1]])
     assert YOUR_RAFT.check(page_of(both)).failed_stage == 1
@@ -243,6 +248,7 @@ def test_a_slip_gets_a_plain_message(name, words):
     assert words in verdict_on(name).mistake
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("edit", "stage", "words"),
     [

@@ -75,6 +75,7 @@ def test_the_shop_says_what_the_engine_still_plays(stages, words):
     sell(lab.cluster, "Ben", 14, "S1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("design", DESIGNS)
 def test_every_right_design_gets_through_the_night(design):
     cluster = Cluster(SERVERS, server=as_server(page_of(edited(DESIGNS[design])), Shop))
@@ -90,6 +91,7 @@ def test_every_right_design_gets_through_the_night(design):
     assert capstone.noors_list(cluster).solved
 
 
+@pytest.mark.slow
 def test_only_a_page_that_has_passed_plays_the_night_and_opens_ours():
     checked(page_of(PLAIN, stages=4))
     assert "A rehearsal, with our engine" in words_of(capstone.the_longest_night())

@@ -44,6 +44,7 @@ def test_the_attack_on_a_true_claim_harms_nobody(name):
     assert story_of(cluster.now).disaster is None
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [*TRUE, "09-refund"])
 def test_a_search_breaks_no_true_claim_but_a_false_one(name):
@@ -137,6 +138,7 @@ def test_the_search_speaks_about_the_claim():
         design.search_for_a_refutation(claim=3)
 
 
+@pytest.mark.slow
 def test_the_picture_of_the_searches_shows_one_refutation_and_one_search_that_left_nothing_out():
     at_once, after_the_no_op = design.search_for_attacks().searches
     assert (at_once["is_refuted"], after_the_no_op["is_refuted"]) == (True, False)

@@ -16,6 +16,8 @@ from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.questions import questions
 from raft_lab.view.lab.ask import asked
 
+pytestmark = pytest.mark.slow
+
 ASKED_IN_A_LAB = re.compile(r'ask=question\("([\w-]+)"\)')
 PUZZLES = [task.exercise.puzzle for task in GRADED.values() if isinstance(task.exercise, RunExercise)]
 
@@ -36,7 +38,6 @@ def test_every_question_in_a_lab_is_checked_here() -> None:
     assert {name for name in questions() if questions()[name].decision} == {*SHOWS_THE_ANSWER, *CLAIMS}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SHOWS_THE_ANSWER)
 def test_the_run_stops_at_a_step_that_shows_the_answer(name: str) -> None:
     cluster, decision = cluster_of(name), question(name).decision
@@ -60,7 +61,6 @@ def test_the_attack_on_a_claim_is_recorded_and_its_hint_is_no_guess(name: str) -
     assert [answer["is_hint"] for answer in encoded["answers"]] == [False, False, True]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SHOWS_THE_ANSWER)
 def test_the_run_solves_no_puzzle(name: str) -> None:
     run, world = question(name).deciding_run, cluster_of(name).world

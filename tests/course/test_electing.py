@@ -19,6 +19,7 @@ def test_who_waits_by_its_own_clock_is_right():
     assert (verdict.passed, verdict.points) == (True, MAY_TAKE_OVER.points)
 
 
+@pytest.mark.slow
 def test_a_decision_can_be_put_to_work():
     electors = scenarios.three_pods(elector=elector_with(lambda record, observed_at, now: True))
     electors.run(10)

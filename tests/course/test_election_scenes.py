@@ -11,6 +11,7 @@ from raft_lab.course.scenes import election
 from raft_lab.sim import scenarios
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("position", range(len(timeouts.MAX_TIMEOUTS_MS)))
 def test_the_stored_runs_are_those_of_the_engine(position: int) -> None:
     longest_ms, seed = timeouts.MAX_TIMEOUTS_MS[position], timeouts.SEEDS[position % len(timeouts.SEEDS)]

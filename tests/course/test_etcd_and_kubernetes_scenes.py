@@ -36,6 +36,7 @@ def test_the_storyboard_of_a_timeout_ends_like_the_simulation(position, fault):
     assert (panel["leader"], panel.get("applied", [])) == (cluster.leader, members_with_the_seat(cluster))
 
 
+@pytest.mark.slow
 def test_a_second_check_does_not_save_the_lock():
     assert etcd.the_last_rehearsal().solution
 
@@ -53,6 +54,7 @@ def refusals(lab):
     return [mark for mark in picture(lab)["marks"] if mark["what"] == "rejected"]
 
 
+@pytest.mark.slow
 def test_the_frozen_leader_sells_ten_seats_again_and_begins_with_bens():
     lab = kubernetes.the_leader_freezes()
 
@@ -62,6 +64,7 @@ def test_the_frozen_leader_sells_ten_seats_again_and_begins_with_bens():
     assert double_sales(lab)[0] == {"seat": 14, "customer": "Cleo", "owner": "Ben"}
 
 
+@pytest.mark.slow
 def test_behind_the_fence_two_pods_work_but_no_seat_is_sold_twice():
     lab = kubernetes.the_same_pause_with_a_fence()
 
@@ -70,10 +73,12 @@ def test_behind_the_fence_two_pods_work_but_no_seat_is_sold_twice():
     assert double_sales(lab) == []
 
 
+@pytest.mark.slow
 def test_a_fence_that_allows_everything_sells_ten_seats_again():
     assert len(double_sales(kubernetes.your_fence(lambda seen, token: (True, token)))) == 10
 
 
+@pytest.mark.slow
 def test_a_correct_fence_refuses_only_the_former_leader():
     lab = kubernetes.your_fence(lambda seen, token: (token >= (seen or 0), max(token, seen or 0)))
 
@@ -81,6 +86,7 @@ def test_a_correct_fence_refuses_only_the_former_leader():
     assert {(mark["pod"], mark["is_mistake"]) for mark in refusals(lab)} == {("pod-a", False)}
 
 
+@pytest.mark.slow
 def test_a_fence_that_is_too_strict_refuses_the_newest_leader():
     lab = kubernetes.your_fence(lambda seen, token: (token > (seen or 0), max(token, seen or 0)))
 
@@ -105,6 +111,7 @@ def test_a_fence_that_fails_refuses_the_ticket_and_says_why(may_write, why):
     assert why in refusals(kubernetes.your_fence(may_write))[0]["short"]
 
 
+@pytest.mark.slow
 def test_on_friday_two_pauses_make_three_pods_work_but_sell_no_seat_twice():
     lab = kubernetes.friday()
     electors, paused = lab.electors, []
@@ -129,6 +136,7 @@ def test_the_picture_of_the_search_measures_the_late_reply():
     assert lengths == [("pod-a", 4), ("pod-a", 12), ("pod-b", 15)]
 
 
+@pytest.mark.slow
 def test_the_slow_leader_still_works_when_its_successor_sells():
     lab = kubernetes.a_slow_clock()
 
@@ -136,6 +144,7 @@ def test_the_slow_leader_still_works_when_its_successor_sells():
     assert double_sales(lab)
 
 
+@pytest.mark.slow
 def test_a_crash_sells_no_seat_twice():
     lab = kubernetes.three_pods_and_a_printer()
     lab.electors.crash("pod-a")
@@ -145,6 +154,7 @@ def test_a_crash_sells_no_seat_twice():
     assert double_sales(lab) == []
 
 
+@pytest.mark.slow
 def test_only_an_elector_that_trusts_the_wall_clock_sells_twice():
     def by_the_record(record, observed_at, now):
         return now > record.renew_time_us + 15_000_000

@@ -72,6 +72,7 @@ def sells(shop):
 
 
 # --- The finale ---
+@pytest.mark.slow
 def test_without_answers_it_runs_and_gives_no_credit():
     night = finale.opening_night()
     assert night.shop is Shop
@@ -97,6 +98,7 @@ def test_each_wrong_choice_leads_to_what_its_text_says():
     assert not after["Shut S1 down"].customers.tickets("Dan")
 
 
+@pytest.mark.slow
 def test_every_handler_runs_in_the_act_that_gives_it_credit():
     solve_all()
     remember(REQUEST_VOTE, AsksMyComparison, PASSED)
@@ -123,6 +125,7 @@ def test_the_handlers_run_in_the_lab_itself_and_call_each_other():
     assert set(calls) == {"S2"}
 
 
+@pytest.mark.slow
 def test_a_handler_that_is_never_called_gets_no_credit():
     remember(LOG_IS_UP_TO_DATE, solution("up-to-date"), PASSED)
     remember(REQUEST_VOTE, handed_in(GRADED["request-vote"], RIGHT["request-vote"]["early returns"]), PASSED)
@@ -131,6 +134,7 @@ def test_a_handler_that_is_never_called_gets_no_credit():
     assert "Your log_is_up_to_date is in the shop, but nothing calls it" in repr(night)
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("turn", range(7))
 def test_right_answers_that_are_written_differently_work_together(turn):

@@ -57,6 +57,7 @@ def verdict_after(name, part="", replacement="", seed=0):
     return task.exercise.check(answer_cells.handed_in(task, task.solution.replace(part, replacement)), seed=seed)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "part", "replacement"), SLIPS)
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_nearly_right_answer_gets_no_tick(name, part, replacement, seed):
@@ -65,6 +66,7 @@ def test_a_nearly_right_answer_gets_no_tick(name, part, replacement, seed):
     assert "Error" not in verdict.summary
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", dict.fromkeys(name for name, _, _ in SLIPS))
 def test_a_tick_says_what_was_tried(name):
     assert re.fullmatch(r"Tried [\d,]+ .{10,60}\. That is evidence, not proof\.", verdict_after(name).looked)
@@ -141,12 +143,14 @@ def under_a_lock(key):
     yield DeleteRange("lock")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("increment", [by_recursion, with_doubling_pauses, under_a_lock])
 def test_an_unusual_counter_passes(increment):
     verdict = INCREMENT.check(increment)
     assert verdict.passed, verdict
 
 
+@pytest.mark.slow
 def test_an_invariant_earns_a_share_for_each_broken_run_but_never_all_if_it_misses_a_conflict():
     assert AGREE.check(lambda world: True).points == 0
     assert verdict_after("invariant", ".entry(", ".term(").points == 2

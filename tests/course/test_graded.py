@@ -11,6 +11,8 @@ from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS
 from raft_lab.course.lessons.graded import GRADED
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("graded", GRADED.values(), ids=GRADED)
 def test_the_answer_is_asked_for_where_the_register_says(graded):
@@ -30,7 +32,6 @@ def test_a_mistake_in_one_step_is_caught_by_the_small_situations():
     assert 0 < verdict.states < 100_000
 
 
-@pytest.mark.slow
 @pytest.mark.tools
 def test_a_right_answer_is_caught_by_no_layer():
     from grading.handed_in import RIGHT
@@ -72,7 +73,6 @@ def test_what_only_happens_late_is_caught_by_random_walks_and_made_small():
     assert verdict.counterexample.minimal
 
 
-@pytest.mark.slow
 def test_another_seed_looks_at_other_runs_and_comes_to_the_same_verdict():
     for seed in (1, 2):
         assert INCREMENT.check(_increment, seed=seed).passed

@@ -16,6 +16,7 @@ LIKE_ETCD_3_4 = ("leader stickiness", "check-quorum")
 under_several_seeds = pytest.mark.parametrize("seed", range(6))
 
 
+@pytest.mark.slow
 @under_several_seeds
 @pytest.mark.parametrize("rules", [(), LIKE_ETCD_3_4], ids=["plain", "etcd-3.4"])
 def test_without_pre_vote_a_flapping_member_deposes_the_leader_each_time(rules, seed):
@@ -24,6 +25,7 @@ def test_without_pre_vote_a_flapping_member_deposes_the_leader_each_time(rules, 
     assert facts.is_deposed_three_times(cluster)
 
 
+@pytest.mark.slow
 @under_several_seeds
 @pytest.mark.parametrize("rules", [PRE_VOTE, BOTH_RULES], ids=["pre-vote", "both"])
 def test_with_pre_vote_a_flapping_member_disturbs_nobody(rules, seed):
@@ -32,6 +34,7 @@ def test_with_pre_vote_a_flapping_member_disturbs_nobody(rules, seed):
     assert facts.keeps_its_leader(cluster)
 
 
+@pytest.mark.slow
 @under_several_seeds
 def test_pre_vote_alone_stops_the_shop_until_a_link_is_mended(seed):
     cluster = incident.leader_reaches_one(PRE_VOTE, seed)

@@ -14,6 +14,8 @@ from lessons.sittings import LESSONS, sittings
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress.outline import Stop, stops
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[2]
 MANUAL = ROOT / "lessons" / "manual"
 PAGES = (MANUAL / "teaching.md", ROOT / "README.md")
@@ -135,7 +137,6 @@ def test_each_lesson_links_to_the_next_one_on_its_path() -> None:
             assert f"({following.notebook}.ipynb)" in path_of(stop).read_text(encoding="utf-8"), stop.notebook
 
 
-@pytest.mark.slow
 def test_the_run_of_each_exam_question_proves_its_answer() -> None:
     exam = (ROOT / "raft_lab" / "course" / "exam-questions.md").read_text(encoding="utf-8")
     runs = re.findall(r"(?s)```python\n(.*?)```", exam)

@@ -30,8 +30,8 @@ def test_one_seat_is_chosen_in_the_last_move_and_without_s3(monkeypatch):
     assert cluster["S3"].log.last_index == 1
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("stride", [7, pytest.param(1, marks=pytest.mark.repetition)])
+@pytest.mark.nightly
+@pytest.mark.parametrize("stride", [7, pytest.param(1, marks=pytest.mark.nightly)])
 def test_every_other_choice_than_the_right_one_takes_a_seat_away(stride):
     for dispute in islice(disputes(seed=0), 0, None, stride):
         for customer in {customer for _, customer in dispute.orders} - {dispute.ticket_holder}:
@@ -93,6 +93,7 @@ def test_an_attack_opens_before_the_harm_and_a_failed_one_claims_no_proof():
         relatives.attack("Zab", elect=2, commit=3)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("algorithm", "elect", "commit"), [("Raft", 2, 3), ("Raft", 1, 4), ("Paxos", 2, 2)])
 def test_the_alarm_of_an_attack_waits_until_ben_is_harmed_in_its_last_step(algorithm, elect, commit):
     *before, last = relatives.attack(algorithm, elect=elect, commit=commit).cluster.tape
@@ -102,6 +103,7 @@ def test_the_alarm_of_an_attack_waits_until_ben_is_harmed_in_its_last_step(algor
     assert badge_of(last) == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_only_raft_settles_over_a_cut_link(seed):
     raft, paxos = (list(one_cut_link(shop, seed=seed).world.ghosts.leader_of.values()) for shop in (Shop, PaxosShop))
@@ -119,6 +121,7 @@ def test_paxos_needs_stickiness_to_keep_its_leader_over_a_cut_link(rule, keeps_i
     assert (leaders == ["S3"]) is keeps_its_leader
 
 
+@pytest.mark.slow
 def test_the_cut_link_ends_with_as_many_changes_of_leader_as_its_words_say():
     picture = relatives.one_cut_link_twice().picture
     ending = picture["moments"][-1]

@@ -1,8 +1,12 @@
 """The map's minutes are those of the lessons. `python -m course.test_instructors` in `tests` updates them."""
 
+import pytest
+
 from lessons.cells import LESSONS
 from lessons.sittings import sittings
 from raft_lab.course.progress.outline import MINUTES
+
+pytestmark = pytest.mark.slow
 
 HEADER = "# About how many minutes each lesson takes. To update them: cd tests && python -m course.test_instructors\n"
 

@@ -46,6 +46,7 @@ def test_next_event_goes_on_until_the_learners_have_caught_up() -> None:
     assert PUZZLE.check(cluster).reached[0]
 
 
+@pytest.mark.slow
 def test_the_removed_servers_leave_the_new_leader_alone() -> None:
     cluster = with_empty_learners()
     press_next_event(cluster)

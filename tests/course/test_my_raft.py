@@ -18,6 +18,8 @@ from raft_lab.course.exercises.record import records_in
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress import answers, passed_answer, remember, tick
 
+pytestmark = pytest.mark.slow
+
 FILE = "my_raft/lesson_07_may_write.py"
 PASSED = Verdict(True, "Solved.", points=3)
 
@@ -217,7 +219,6 @@ def test_an_answer_in_a_saved_notebook_counts_and_then_survives_clearing_the_out
         assert my_answer(MAY_WRITE)(2, 1) == (False, 2)
 
 
-@pytest.mark.slow
 def test_an_answer_with_only_some_of_the_points_gets_no_tick(home):
     with new_kernel(home) as kernel:
         cell = kernel.run(between(source(GRADED["invariant"]), WRONG["invariant"]["terms only"]))

@@ -3,8 +3,12 @@
 from importlib import import_module
 from pkgutil import iter_modules
 
+import pytest
+
 import raft_lab.course
 from raft_lab.course.lessons import all_declared, declared, modules
+
+pytestmark = pytest.mark.slow
 
 STUB = "raft_lab/course/__init__.pyi"
 

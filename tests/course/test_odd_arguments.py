@@ -6,6 +6,8 @@ from raft_lab import Cluster, RaftLabError
 from raft_lab.course import FIGURE_8_RUN, MAY_WRITE, my_answer, my_shop, needs
 from raft_lab.view.tours import Move, Tour
 
+pytestmark = pytest.mark.slow
+
 CRASH = Move("Click S1.", "Crash S1", lambda cluster: cluster.crash("S1"))
 
 

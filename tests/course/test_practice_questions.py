@@ -14,6 +14,8 @@ from raft_lab.course.problems.logs import is_shield, rivals
 from raft_lab.course.problems.problem import Problem
 from raft_lab.course.problems.still import slide_text
 
+pytestmark = pytest.mark.slow
+
 made = cache(make_problem)
 each_kind = pytest.mark.parametrize("kind", KINDS)
 
@@ -97,9 +99,10 @@ def objection_is_true(text: str, logs: dict[str, log_model.Log]) -> bool:
 JUDGES = {"win": judge_win, "append": judge_append, "commit": judge_commit, "lost": judge_lost, "occur": judge_occur}
 
 
+@pytest.mark.sample(2)
 @each_kind
 @pytest.mark.parametrize(
-    "count", [5, pytest.param(30, marks=pytest.mark.slow), pytest.param(500, marks=pytest.mark.repetition)]
+    "count", [5, pytest.param(30, marks=pytest.mark.slow), pytest.param(500, marks=pytest.mark.nightly)]
 )
 def test_an_independent_model_accepts_the_right_option_and_no_other(kind: str, count: int) -> None:
     for seed in range(count):
@@ -113,7 +116,7 @@ def test_an_independent_model_accepts_the_right_option_and_no_other(kind: str, c
 
 
 @each_kind
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_questions_vary_and_guessing_mostly_fails(kind: str) -> None:
     problems = [made(kind, seed) for seed in range(500)]
     assert len({problem.shown for problem in problems}) >= 475
@@ -128,7 +131,6 @@ def test_a_seed_gives_the_same_question_in_every_version_of_python() -> None:
 
 
 @each_kind
-@pytest.mark.slow
 def test_every_case_has_a_spare_question(kind: str) -> None:
     for case in set(KINDS[kind].cases):
         assert KINDS[kind].spare(case)

@@ -37,6 +37,7 @@ def has_tick():
     return answers.achieved(outline.goal(13, "practice-append")) is not None
 
 
+@pytest.mark.slow
 def test_only_three_in_a_row_earn_the_tick_and_it_stays():
     widget = opened()
     for is_right in (True, True, False, True, True):
@@ -66,6 +67,7 @@ def test_practice_goes_on_after_an_answer_was_lost():
     assert [question["number"] for question in kind_of(widget)["waiting"]] == [4, 5]
 
 
+@pytest.mark.slow
 def test_a_seed_repeats_its_questions_and_so_earns_no_tick():
     widget = opened(seed=3)
     assert widget.data == opened(seed=3, seed_of_browser=6).data
@@ -81,6 +83,7 @@ def test_without_a_seed_only_the_tests_get_the_same_questions_again(monkeypatch)
     assert opened().data != opened().data
 
 
+@pytest.mark.slow
 def test_a_page_opens_with_the_recorded_warm_up_and_goes_on_with_new_questions(monkeypatch):
     monkeypatch.setenv(PAGE_VARIABLE, "1")
     recorded = practice("append").data
@@ -93,6 +96,7 @@ def test_a_page_opens_with_the_recorded_warm_up_and_goes_on_with_new_questions(m
     assert kind_of(visits[0])["streak"] == 0
 
 
+@pytest.mark.slow
 def test_the_next_question_is_always_ready_and_old_ones_are_not_kept():
     widget = opened(seed=1)
     for _ in range(25):

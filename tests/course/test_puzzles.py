@@ -12,6 +12,8 @@ from raft_lab.course import FIGURE_8_RUN, tasks
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
 from raft_lab.sim.scenarios import Director
 
+pytestmark = pytest.mark.slow
+
 
 def two_leaders(cluster: Cluster) -> None:
     cluster.partition({"S1", "S2"})

@@ -18,6 +18,7 @@ from raft_lab.sim import scenarios
 PREDICTIONS = Path(__file__).parents[2] / "raft_lab" / "course" / "predictions"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", questions())
 def test_every_answer_is_explained_and_exactly_one_is_right(name: str) -> None:
     options = questions()[name].options

@@ -12,6 +12,8 @@ from raft_lab.course.quiz.codes import PuzzleCode, content_of
 from raft_lab.course.quiz.lines import in_standard_form
 from raft_lab.game.personal.puzzle import PersonalPuzzle
 
+pytestmark = pytest.mark.slow
+
 CODE = str(PuzzleCode(1, "quiz", "ada", "seal", content_of(PersonalPuzzle.read("old-leader||ticket:Ben:S2"))))
 SOLUTION = "timer S2, Ben to S2"
 

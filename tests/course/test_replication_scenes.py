@@ -32,6 +32,7 @@ def test_mo_sends_the_ticket_only_when_the_reply_has_arrived() -> None:
     assert ticket_holders(cluster) == ["Ben"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("copies", [1, 2, 3, 4, 5])
 def test_the_same_accident_cheats_ben_only_with_fewer_than_three_copies(copies: int) -> None:
     cluster = after_bens_ticket(copies)
@@ -74,6 +75,7 @@ def test_a_run_of_mos_shop_can_be_saved_and_opened(tmp_path: Path) -> None:
     assert ticket_holders(Cluster.load(tmp_path / "run.json")) == ["Ben"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("steps", [3, 4, 5, 6])
 def test_the_hints_solve_figure_8_even_if_the_reader_is_a_little_late(steps: int) -> None:
     cluster = BEN_LOSES_HIS_SEAT.begin()
@@ -115,6 +117,7 @@ class NeverCommits(Shop):
         pass
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("server", "holders", "ending"),
     [

@@ -10,6 +10,8 @@ from raft_lab.sim.scenarios.director import committed
 from raft_lab.view.lab import requests
 from raft_lab.view.lab.encoding.slips import encode_snapshot
 
+pytestmark = pytest.mark.slow
+
 
 def slip_after(server: type[Server], *commands: str) -> list[str] | None:
     cluster = committed(scenarios.led(3, server), *commands)

@@ -1,6 +1,6 @@
 """A right answer passes under every seed, because a check asks only about what its lesson has taught.
 
-Each answer is tried with one seed besides the notebook's. With thirty: `RAFT_LAB_SEEDS=30 pytest --repetitions
+Each answer is tried with one seed besides the notebook's. With thirty: `RAFT_LAB_SEEDS=30 pytest --nightly
 tests/course/test_seeds.py -n 2`.
 """
 
@@ -34,12 +34,13 @@ def right_answers():
     """Yield each exercise with each right answer that we have. CI takes one careful answer to each, in turns."""
     for number, (name, task) in enumerate(GRADED.items()):
         for kind, answer in enumerate(CAREFUL.get(called(name), ())):
-            marks = () if kind == (number + 2) % 3 else pytest.mark.repetition
+            marks = () if kind == (number + 2) % 3 else pytest.mark.nightly
             yield pytest.param(task, answer, id=f"{name}: {answer.__name__}", marks=marks)
         for title, written in {"the solution": task.solution, **ALL_RIGHT.get(name, {})}.items():
-            yield pytest.param(task, written, id=f"{name}: {title}", marks=pytest.mark.repetition)
+            yield pytest.param(task, written, id=f"{name}: {title}", marks=pytest.mark.nightly)
 
 
+@pytest.mark.sample(3)
 @pytest.mark.slow
 @pytest.mark.parametrize(("task", "answer"), list(right_answers()))
 def test_a_right_answer_passes_under_every_seed(task, answer, request):

@@ -14,6 +14,8 @@ from raft_lab.sim.timing import Timing
 from raft_lab.view import palette
 from raft_lab.view.charts import commit_latency
 
+pytestmark = pytest.mark.slow
+
 
 def test_without_randomness_nobody_is_ever_elected() -> None:
     spreads = elections_by_spread([0, 150], trials=5)

@@ -9,6 +9,8 @@ from raft_lab.course import ANSWER_READS, APPLY_IN_SESSION
 from raft_lab.raft.state import ReadDone
 from raft_lab.sim.shop.harms import harms
 
+pytestmark = pytest.mark.slow
+
 
 def _broken_promises(verdict) -> list[str]:
     return [harm.invariant for harm in harms(verdict.counterexample.cluster().world)]
@@ -37,7 +39,6 @@ def test_answering_at_once_calls_a_sold_seat_free() -> None:
     assert _broken_promises(ANSWER_READS.check(Mine)) == ["Sold Means Sold"]
 
 
-@pytest.mark.slow
 def test_a_mistake_that_a_random_run_finds_is_shown_with_customers() -> None:
     counterexample, _ = APPLY_IN_SESSION.random_run(Once, seed=0)
     assert counterexample.cluster().world.is_shop

@@ -46,6 +46,7 @@ def test_the_right_answer_earns_its_points():
     assert re.fullmatch(tried, verdict.looked)
 
 
+@pytest.mark.slow
 def test_the_first_draft_of_the_lesson_elects_two_leaders():
     verdict = REQUEST_VOTE.check(answering(lambda self, m: True))
     assert verdict.summary == "With your handler, S1 and S2 both became leader of term 1."
@@ -55,6 +56,7 @@ def test_the_first_draft_of_the_lesson_elects_two_leaders():
     assert verdict.points == 0
 
 
+@pytest.mark.slow
 def test_a_vote_for_any_log_loses_a_committed_entry():
     verdict = REQUEST_VOTE.check(answering(free))
     assert verdict.counterexample.violation.invariant == "Leader Completeness"
@@ -72,11 +74,13 @@ def test_who_does_not_vote_again_for_the_same_candidate_is_safe_but_not_done():
     assert "A candidate may ask again" in verdict.difference.rule
 
 
+@pytest.mark.slow
 def test_who_never_votes_never_gets_a_leader():
     verdict = REQUEST_VOTE.check(answering(lambda self, m: False))
     assert "no server ever becomes leader" in verdict.summary
 
 
+@pytest.mark.slow
 def test_to_forget_the_timer_is_the_last_thing_to_be_told():
     class Mine(Base):
         def on_request_vote(self, m):

@@ -18,6 +18,7 @@ def test_a_draft_that_fails_at_a_key_that_is_not_there_first_fails_at_its_revisi
     )
 
 
+@pytest.mark.slow
 def test_a_leader_that_commits_backwards_is_told_the_rule():
     found = verdict("commit-rule", WRONG["commit-rule"]["may go back (26)"])
     assert found.layer == "small situations"
@@ -41,6 +42,7 @@ def test_a_configuration_that_is_never_left_comes_with_the_reason():
     assert "append C_new" in str(found)
 
 
+@pytest.mark.slow
 def test_forgotten_learners_are_named():
     found = verdict("leave-joint", WRONG["leave-joint"]["forgets the learners"]).difference
     assert (found.expected, found.found) == (
@@ -49,6 +51,7 @@ def test_forgotten_learners_are_named():
     )
 
 
+@pytest.mark.slow
 def test_a_command_that_was_sent_again_is_called_so():
     said = verdict("sessions", WRONG["sessions"]["applies twice (51)"]).summary
     assert said == (
@@ -57,22 +60,26 @@ def test_a_command_that_was_sent_again_is_called_so():
     )
 
 
+@pytest.mark.slow
 def test_of_a_read_that_nobody_was_asked_for_it_is_not_said_that_the_leader_is_its_own_quorum():
     [sentence] = verdict("answer-reads", WRONG["answer-reads"]["at once (53)"]).counterexample.sentences()
     assert "S1 answers a read at once, without asking the others whether it is still the leader." in sentence
 
 
+@pytest.mark.slow
 def test_what_is_lost_in_a_crash_is_told_in_words():
     found = verdict("persist", WRONG["persist"]["the role"]).difference
     assert found.found == "with your code, it is a candidate with 1 vote (from S1)."
 
 
+@pytest.mark.slow
 def test_a_vote_that_came_late_is_told_with_the_rule_about_old_terms():
     found = verdict("tally", answer_cells.source(GRADED["tally"])).difference
     assert found.situation.endswith("S3's reply from term 1 arrives: vote granted.")
     assert found.rule == "A server refuses requests from an older term and ignores replies from one (§5.1)."
 
 
+@pytest.mark.slow
 def test_a_case_that_is_not_in_the_run_below_is_not_taken_for_one():
     found = verdict("compact", answer_cells.source(GRADED["compact"]))
     assert "S1's snapshot ends with entry 3, but its last_applied is 2." in found.summary
@@ -89,16 +96,19 @@ def test_a_snapshot_with_the_latest_configuration_is_explained_without_the_words
     assert "two lists" not in said
 
 
+@pytest.mark.slow
 def test_an_old_snapshot_that_erases_an_entry_is_told_by_the_copies_that_are_left():
     found = verdict("install-snapshot", answer_cells.source(GRADED["install-snapshot"]))
     assert found.summary == "With your handler, S1 committed entry 4 when only 1 of 3 voters had stored it."
 
 
+@pytest.mark.slow
 def test_who_is_elected_by_one_half_is_told_that_it_takes_both():
     found = verdict("has-quorum", answer_cells.source(GRADED["has-quorum"])).difference
     assert found.rule.startswith("In a joint configuration, a candidate needs a majority of the old voters and")
 
 
+@pytest.mark.slow
 def test_a_reply_that_is_not_the_first_one_is_told_with_the_rule_about_replies():
     found = verdict("sessions", "\nif command.seq <= known.seq:\n    return None\n").difference
     assert (found.expected, found.found) == (
@@ -111,6 +121,7 @@ def test_a_reply_that_is_not_the_first_one_is_told_with_the_rule_about_replies()
     )
 
 
+@pytest.mark.slow
 def test_a_read_that_is_answered_too_early_is_told_with_the_rule_about_reads():
     found = verdict("answer-reads", answer_cells.source(GRADED["answer-reads"])).difference
     assert found.rule.startswith("A leader answers a read only after it has committed an entry of its own term")

@@ -10,8 +10,10 @@ from raft_lab.game import LEVELS, Play
 from raft_lab.game.advice import advise
 from raft_lab.game.notation import MAX_MOVES
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("level", LEVELS[:16], ids=lambda level: f"level {level.number}")
 def test_a_lost_player_who_follows_the_advice_wins(level):
     play, dice = Play(level), random.Random(level.number)

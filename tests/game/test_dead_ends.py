@@ -9,6 +9,8 @@ from raft_lab.game.dead_ends import settled_sale
 from raft_lab.game.referee import Referee
 from raft_lab.game.search import shortest
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("level", "line", "obstacle"),
@@ -37,8 +39,7 @@ def test_a_sale_that_has_reached_every_server_is_a_dead_end(level, line, obstacl
     assert Play(LEVELS[level], line).obstacle == obstacle
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("games", [3, pytest.param(60, marks=pytest.mark.repetition)])
+@pytest.mark.parametrize("games", [3, pytest.param(60, marks=pytest.mark.nightly)])
 @pytest.mark.parametrize("number", [0, 2, 3, 5, 6, 8, 9, 10, 14], ids="level {}".format)
 def test_no_search_wins_from_such_a_dead_end(number, games):
     level, dice = LEVELS[number], random.Random(number)

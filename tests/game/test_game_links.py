@@ -8,6 +8,8 @@ import pytest
 from raft_lab.game import LEVELS, Level, Play
 from raft_lab.game.links import MAX_LINK_CHARS, MAX_MOVES_IN_LINK, BadLink, link_to, read_link
 
+pytestmark = pytest.mark.slow
+
 SHARED_LINKS = {
     "0;v1t1s11e2s22": "tear S1, Ben to S1, timer S2, Cleo to S2",
     "2;v1t1e2s12s21": "tear S1, timer S2, Ben to S2, Noor to S1",

@@ -13,6 +13,7 @@ from raft_lab.game.referee import Referee
 each_winnable_level = pytest.mark.parametrize("level", WINNABLE, ids=lambda level: f"level {level.number}")
 
 
+@pytest.mark.slow
 @each_winnable_level
 def test_the_solution_wins_in_par_moves(level):
     play = Play(level, level.solution)
@@ -21,17 +22,20 @@ def test_the_solution_wins_in_par_moves(level):
     assert {harm.invariant for harm in play.harms} <= {broken.invariant for _, broken in play.cluster.violations}
 
 
+@pytest.mark.sample(4)
 @pytest.mark.slow
 @each_winnable_level
 def test_no_shorter_line_wins(level):
     assert solve(level, within=level.par - 1) is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("level", LEVELS[:4], ids=str)
 def test_the_search_that_finds_nothing_shorter_does_find_a_win_at_par(level):
     assert len(Play(level, solve(level, within=level.par)).made) == level.par
 
 
+@pytest.mark.slow
 @each_winnable_level
 def test_the_solution_does_no_harm_with_the_rule_on(level):
     rematch = Rematch(Play(level, level.solution))
@@ -39,6 +43,7 @@ def test_the_solution_does_no_harm_with_the_rule_on(level):
     assert rematch.play.cluster.violations == []
 
 
+@pytest.mark.slow
 @each_winnable_level
 def test_the_prepared_moves_are_possible_in_the_whole_of_raft_and_do_the_same_there(level):
     without = Play(level)
@@ -71,7 +76,7 @@ def test_levels_are_numbered_by_their_place_and_six_are_for_visitors():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("within", [3, pytest.param(4, marks=pytest.mark.repetition)])
+@pytest.mark.parametrize("within", [3, pytest.param(4, marks=pytest.mark.nightly)])
 def test_no_short_line_with_all_tools_beats_the_whole_of_raft(within):
     assert solve(WHOLE_RAFT, within) is None
 
@@ -82,13 +87,14 @@ def test_a_search_that_is_too_large_says_how_far_it_got(monkeypatch):
         solve(WHOLE_RAFT)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_no_eight_tears_and_timers_beat_the_whole_of_raft():
     board = replace(WHOLE_RAFT.board, customers=WHOLE_RAFT.board.customers[:2], tools=(), pauses=0)
     assert solve(replace(WHOLE_RAFT, board=board), within=8) is None
 
 
-@pytest.mark.parametrize("games", [20, pytest.param(1000, marks=pytest.mark.repetition)])
+@pytest.mark.slow
+@pytest.mark.parametrize("games", [20, pytest.param(1000, marks=pytest.mark.nightly)])
 def test_long_random_games_do_not_beat_the_whole_of_raft(games):
     referee, dice, tickets = Referee(WHOLE_RAFT.board), random.Random(0), 0
     for _ in range(games):

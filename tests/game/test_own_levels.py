@@ -13,6 +13,8 @@ from raft_lab.game.level import Words
 from raft_lab.game.story import tell
 from raft_lab.sim.shop.orders import Order
 
+pytestmark = pytest.mark.slow
+
 
 def level_on(board, goal=ANY_HARM):
     return Level(board, goal, Words("Mine"))

@@ -14,6 +14,8 @@ from raft_lab.game.personal.kinds import KINDS, TOPICS
 from raft_lab.game.personal.making import BEST_ODDS, WORST_ODDS, PuzzleMaker, Solved
 from raft_lab.game.personal.puzzle import MOVES, PersonalPuzzle
 
+pytestmark = pytest.mark.slow
+
 STUDENTS = 6
 OF_EACH_KIND = [
     (
@@ -63,7 +65,6 @@ def everything(sheets) -> list[Solved]:
     return [solved for sheet in sheets for solved in sheet]
 
 
-@pytest.mark.slow
 def test_a_seed_gives_the_puzzles_of_version_1(sheets):
     """If this fails, sheets that were handed out can no longer be made again. Raise `VERSION` in `codes.py`."""
     assert [str(solved.puzzle) for solved in sheets[0]] == [
@@ -73,7 +74,6 @@ def test_a_seed_gives_the_puzzles_of_version_1(sheets):
     ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("hash_seed", ["1", "2"])
 def test_another_process_makes_the_same_puzzle_without_the_earlier_ones(sheets, hash_seed):
     code = (
@@ -89,7 +89,7 @@ def test_each_kind_has_an_example():
     assert {PersonalPuzzle.read(text).kind.name for text, _ in OF_EACH_KIND} == set(KINDS)
 
 
-@pytest.mark.slow
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("text", "solution"), OF_EACH_KIND, ids=[text.partition("|")[0] for text, _ in OF_EACH_KIND])
 def test_the_odds_of_a_puzzle_are_exact(text, solution):
     puzzle = PersonalPuzzle.read(text)
@@ -98,7 +98,6 @@ def test_the_odds_of_a_puzzle_are_exact(text, solution):
     assert PuzzleMaker().solve(puzzle).odds == odds_by_trying_all_lines(puzzle)
 
 
-@pytest.mark.slow
 def test_each_puzzle_needs_all_of_its_moves(everything):
     for puzzle, solution, _ in everything:
         level = puzzle.level("Puzzle")
@@ -107,13 +106,11 @@ def test_each_puzzle_needs_all_of_its_moves(everything):
         assert solve(level, within=MOVES - 1) is None
 
 
-@pytest.mark.slow
 def test_the_odds_of_guessing_differ_by_at_most_a_factor_of_three(everything):
     assert BEST_ODDS / WORST_ODDS == 3
     assert all(WORST_ODDS <= solved.odds <= BEST_ODDS for solved in everything)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("joins", [False, True])
 def test_the_clock_solves_no_puzzle(everything, joins):
     assert not any(is_solved_by_the_clock(solved.puzzle, joins, seed) for seed, solved in enumerate(everything))
@@ -124,7 +121,6 @@ def test_the_clock_would_solve_a_puzzle_whose_customer_already_waits():
     assert any(is_solved_by_the_clock(puzzle, joins=True, seed=seed) for seed in range(3))
 
 
-@pytest.mark.slow
 def test_the_moves_of_another_student_earn_little(sheets):
     earned = [
         is_solved_by(own.puzzle, copied.solution)

@@ -59,6 +59,7 @@ def test_a_move_continues_the_game_even_if_a_lab_has_gone_back():
     assert [violation.invariant for _, violation in play.cluster.violations] == ["One Ticket per Seat"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("level", "line", "move", "reason"),
     [

@@ -7,6 +7,8 @@ import pytest
 from raft_lab import Shop, without
 from raft_lab.game import LEVELS, MoveRefused, Play, Rematch
 
+pytestmark = pytest.mark.slow
+
 
 def rematch_of(number):
     return Rematch(Play(LEVELS[number], LEVELS[number].solution))

@@ -8,6 +8,8 @@ import pytest
 from raft_lab.game import LEVELS, Play, Rematch
 from raft_lab.game.story import hop_names, tell
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("level", "line", "story"),

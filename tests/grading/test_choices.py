@@ -11,6 +11,8 @@ from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
+pytestmark = pytest.mark.slow
+
 CHOICE = Choice(("none", "one", "two"), points=2)
 COURSE = Course(
     {"four": Task("four", "Four servers", "week-1", "cell", "answer", CHOICE, 'answer = "B"', "checks", "FOUR")}

@@ -22,6 +22,8 @@ from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.scores import ScoredResult
 from raft_lab.tools.grading.submissions.submission import Submission, submissions
 
+pytestmark = pytest.mark.slow
+
 DUE = "2026-10-05 23:59"
 CANVAS, LATE = "leeada_12_56_07-kubernetes.ipynb", "leeada_LATE_12_57_07-kubernetes.ipynb"
 BLACKBOARD = "Homework 1_ada_attempt_2026-10-{}_07-kubernetes.ipynb"
@@ -121,7 +123,6 @@ def test_only_a_deadline_takes_points_and_every_late_file_is_named(
     assert result.has_uncounted_files == ("not counted" in remark)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("counts", "points", "note"), [("best", 3, IN_FILES), ("latest", 0, THE_LATEST)])
 def test_the_report_says_which_version_counts(tmp_path: Path, counts: str, points: int, note: str) -> None:
     for day, allowed in (("04", "seen is None or token >= seen"), ("05", "False")):

@@ -16,6 +16,8 @@ from raft_lab.tools.grading import grader as grading
 from raft_lab.tools.grading.submissions import downloads
 from raft_lab.tools.grading.submissions.submission import submission_of, submissions
 
+pytestmark = pytest.mark.slow
+
 WORK = notebook([cell("a", "x = 1")])
 ALAN, ADA = "turingalan_1235_5679_06-etcd.ipynb", "leeada_LATE_1236_5680_06-etcd.ipynb"
 

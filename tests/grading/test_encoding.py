@@ -9,6 +9,8 @@ import pytest
 
 from raft_lab.course.proxies import encoding
 
+pytestmark = pytest.mark.slow
+
 
 class Tokens(list):
     """A student's own kind of list."""

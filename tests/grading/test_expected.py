@@ -17,7 +17,7 @@ from raft_lab.tools.grading.marks.checking import mark_of
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.sandbox.sandbox import Sandbox
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
 SAME_CANDIDATE_TWICE = RIGHT["request-vote"].replace("in (None, m.src)", "is None")
 """Differs from Raft in one thing: who has its vote does not get it again."""
@@ -48,7 +48,6 @@ def mark(answer: str):
     return grade_answer(submission("request-vote", answer), "request-vote")
 
 
-@pytest.mark.slow
 def test_what_was_recorded_once_is_not_searched_again_and_the_mark_is_the_same(asked):
     expected_steps.cache_clear()
     does_more = also("def steps_down(self): return True")  # only such an answer needs the searches
@@ -60,7 +59,6 @@ def test_what_was_recorded_once_is_not_searched_again_and_the_mark_is_the_same(a
     assert not alone(asked)  # all were known beforehand, and asked together
 
 
-@pytest.mark.slow
 def test_an_answer_that_does_anything_else_is_searched_as_ever():
     space: dict = {}
     exec("from raft_lab import *\nfrom raft_lab.course import *\n" + SAME_CANDIDATE_TWICE, space)
@@ -71,7 +69,7 @@ def test_an_answer_that_does_anything_else_is_searched_as_ever():
     assert mark_of(GRADED["request-vote"], verdict).steps == found.steps
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_class_with_fields_of_its_own_is_asked_for_every_step(asked):
     assert mark(WITH_A_FIELD).passed
     assert "ElectionTimeout" in {type(event).__name__ for _, _, event, *_ in alone(asked)}
@@ -100,7 +98,7 @@ def test_a_property_that_stands_before_a_field_is_not_overlooked():
     assert found.property == "State Is the Fold"
 
 
-@pytest.mark.slow
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "harmless",
     [

@@ -93,6 +93,7 @@ PLATFORMS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("students", "files"), [*OWN_FOLDERS.items(), *COURSES.items(), *PLATFORMS.items()], ids=lambda one: str(one[0])
 )

@@ -67,6 +67,7 @@ def graded(handed_in):
     return grade(handed_in, exercises=THESE, progress=False)
 
 
+@pytest.mark.slow
 def test_everybody_gets_their_marks(graded):
     points = {result.student: [mark.points for mark in result.marks] for result in graded.results}
     assert points == {"alice": [5, 5], "bob": [0, 0], "carol": [0, 0], "dave": [0, 5]}
@@ -126,6 +127,7 @@ def test_what_is_no_result_is_refused(tmp_path):
             Result.load(tmp_path / "x.json")
 
 
+@pytest.mark.slow
 def test_a_report_names_the_property_the_rule_and_the_run_and_plays_it(graded, tmp_path):
     write_reports(graded, tmp_path / "reports")
     page = (tmp_path / "reports" / "bob.html").read_text()
@@ -161,6 +163,7 @@ def test_what_a_student_wrote_is_text_in_a_report():
     assert "<script>alert" not in class_page(Results((result,)), {nasty: nasty})
 
 
+@pytest.mark.slow
 def test_a_reason_is_told_to_its_end_and_whatever_does_not_end_has_one_name(tmp_path):
     long = "this is a very long sentence: " * 8 + "its end"
     results = Results((Result("alice", "key", (Mark("has-quorum", 0, 5, False, long),)),))
@@ -217,7 +220,7 @@ def texts(results):
     return [result.text() for result in results.results]
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_bytes_are_the_same_again_in_threads_and_in_processes(handed_in, graded):
     with ProcessPoolExecutor(1, get_context("spawn")) as processes, ThreadPoolExecutor(2) as threads:
         for executor in (processes, threads):
@@ -233,6 +236,7 @@ def test_equal_answers_get_equal_marks(tmp_path):
     assert erin.key != frank.key
 
 
+@pytest.mark.nightly
 @pytest.mark.external
 @pytest.mark.filterwarnings("default")
 def test_the_command_grades_on_a_dask_cluster_and_says_what_is_unprotected_there(
@@ -338,6 +342,7 @@ def test_the_command_writes_what_it_is_asked_for_and_says_how_it_went(handed_in,
     assert (tmp_path / "failures.csv").is_file()
 
 
+@pytest.mark.slow
 def test_one_student_alone_as_gradescope_has_it(handed_in, tmp_path):
     command = ["grade", str(handed_in / "bob"), "--student", "bob", "--gradescope", str(tmp_path / "results")]
     assert main([*command, "--exercises", "has-quorum"]) == 0
@@ -463,6 +468,7 @@ input()
     assert not folder.exists()
 
 
+@pytest.mark.slow
 def test_when_all_is_done_no_process_is_left(tmp_path):
     hand_in(tmp_path, "alice", {"increment": LOSES_COUNTS})
     grade(tmp_path, exercises=["increment"], progress=False)

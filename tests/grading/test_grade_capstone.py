@@ -164,14 +164,14 @@ def test_own_fields_and_classes_work_in_the_sandbox():
     assert mark.points == 4
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", pages.DESIGNS)
 def test_every_safe_design_passes_in_the_grader_too(name):
     _, mark = both_verdicts(pages.edited(pages.DESIGNS[name]))
     assert mark.passed
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", pages.WRONG)
 def test_every_mistake_gets_the_same_run_and_lines_in_the_grader(name):
     _, edits = pages.WRONG[name]

@@ -25,7 +25,10 @@ from raft_lab.tools.grading.submissions.submission import submissions
 from raft_lab.tools.programs import levels, starting as programs
 from raft_lab.tools.programs.processes import process
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="the kernel's rules are those of Linux")
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.skipif(sys.platform != "linux", reason="the kernel's rules are those of Linux"),
+]
 ROOT = Path(__file__).parents[2]
 RIGHT = (ROOT / "tests/programs/raft.py").read_text(encoding="utf-8")
 SKELETON = (ROOT / "lessons/skeletons/raft.py").read_text(encoding="utf-8")
@@ -62,7 +65,6 @@ def points() -> dict[str, str]:
     }
 
 
-@pytest.mark.slow
 def test_a_class_gets_points_and_reasons(monkeypatch):
     hand_in({
         "ada_1_11_raft-1.py": "import helper; helper.Raft",

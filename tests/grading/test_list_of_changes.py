@@ -14,6 +14,8 @@ from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.settings.settings import Correction, Settings
 from raft_lab.tools.grading.scores import Account, ScoredMark, ScoredResult, ScoredResults
 
+pytestmark = pytest.mark.slow
+
 
 def result(
     points: float, student: str = "ada", *, time: str = "", weight: float = 4, corrected: str = "", answer: str = "a"

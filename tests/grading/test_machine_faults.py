@@ -46,6 +46,7 @@ def test_a_disk_that_fills_up_while_a_program_runs_stops_the_command(grade_progr
     assert written(tmp_path) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", [errno.EMFILE, errno.ENOMEM, errno.EAGAIN, errno.EDQUOT], ids=errno.errorcode.get)
 def test_a_program_is_not_blamed_if_the_system_cannot_start_it(grade_program, tmp_path, monkeypatch, capsys, number):
     def refuses(*_):
@@ -67,6 +68,7 @@ def out_of_memory(*_):
     raise MemoryError
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("fault", "said"), [(killed, "something else ended"), (out_of_memory, "run out of memory")])
 def test_an_answer_is_graded_once_the_machine_works_again(tmp_path, monkeypatch, fault, said):

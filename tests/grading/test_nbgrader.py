@@ -84,7 +84,7 @@ def test_what_students_get_has_neither_solutions_nor_seeds(course: Path, lesson:
         assert not all(line.strip() in cell for line in graded.solution.splitlines())
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_a_source_passes_validation(course: Path) -> None:
     """One lesson, because this runs all of it. Other tests run every lesson and check every solution."""
     said = nbgrader(course, "validate", "source/04-membership-changes/04-membership-changes.ipynb")
@@ -109,6 +109,7 @@ def test_a_class_is_graded_from_its_release_to_the_feedback(course: Path) -> Non
     assert "stderr" not in feedback
 
 
+@pytest.mark.nightly
 def test_nbgrader_also_grades_the_copy_for_students_and_a_notebook_of_an_earlier_edition(course: Path) -> None:
     lesson = "04-membership-changes"
     book = nbformat.read(course / "students" / f"{lesson}.ipynb", as_version=4)

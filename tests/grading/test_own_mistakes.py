@@ -11,6 +11,8 @@ from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.own.loading import course_of, read_tasks
 from raft_lab.tools.grading.own.trial import try_out
 
+pytestmark = pytest.mark.slow
+
 MAJORITY = 'HOMEWORK.exercise(\n    "majority"'
 FUNCTION_AND_PUZZLE = EXAMPLE[: EXAMPLE.index("def three_servers")] + EXAMPLE[EXAMPLE.index("def s1_leads") :]
 SOLUTION = "return longest_first[len(lengths) // 2]"
@@ -87,7 +89,6 @@ MISTAKES = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("old", "new", "blamed", "message"), MISTAKES.values(), ids=MISTAKES)
 def test_a_mistake_is_refused_with_its_line(tmp_path, old, new, blamed, message):
     code = FUNCTION_AND_PUZZLE.replace(old, new)
@@ -110,7 +111,6 @@ def test_a_task_that_works_only_in_a_notebook_is_refused(tmp_path):
         assign(LESSONS, tmp_path / "course", ["homework-1"], tasks=write_example(tmp_path, code))
 
 
-@pytest.mark.slow
 def test_a_puzzle_that_the_clock_solves_is_pointed_out(tmp_path):
     tasks = tmp_path / "tasks.py"
     tasks.write_text(
@@ -135,7 +135,6 @@ def test_secrets_in_variables_comments_and_helpers_stay_with_the_instructor(tmp_
     assert "secret" not in repr(handouts)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_a_file_from_windows_gives_the_same_course(tmp_path, encoding):
     tasks = write_example(tmp_path)
@@ -166,7 +165,6 @@ def test_the_page_about_own_tasks_is_never_handed_out(tmp_path):
     assert tmp_path / "students/manual/teaching.md" in files
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="mutants run in the sandbox")
 def test_assign_names_the_changes_to_a_solution_that_the_check_does_not_notice(tmp_path):
     said = []

@@ -109,6 +109,7 @@ def marks(term: Path, student: str) -> dict:
     return {mark.exercise: mark for mark in Result.load(term / "grades.results" / f"{student}.json").marks}
 
 
+@pytest.mark.nightly
 def test_right_answers_earn_all_points_and_others_none(term):
     table = rows(term / "grades.csv")
     assert {student: row["points"] for student, row in table.items()} == {
@@ -281,7 +282,7 @@ def test_a_course_leaves_nothing_behind_and_can_go_to_another_process(tmp_path):
     assert [name for name in sys.modules if name.startswith(("checks_", "raft_lab_own"))] == []
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_nbgrader_gives_the_same_points(term, tmp_path):
     needs.package("nbgrader")
     course = Path(shutil.copytree(term / "course", tmp_path / "course"))

@@ -23,6 +23,8 @@ from raft_lab.tools.grading.submissions.forms import Cell, code_cells
 from raft_lab.tools.grading.submissions.notebooks import Notebook, read_notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
+pytestmark = pytest.mark.slow
+
 PUZZLES = [name for name, task in GRADED.items() if isinstance(task.exercise, RunExercise)]
 
 
@@ -45,7 +47,6 @@ def test_an_unsolved_puzzle_is_not_called_a_deleted_cell(name):
     assert (mark.summary, mark.started) == (NOT_SOLVED, False)
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("name", PUZZLES)
 def test_running_a_solved_puzzle_again_keeps_its_points(name):

@@ -124,7 +124,7 @@ def test_the_precedent_that_was_unused_for_longest_makes_room(monkeypatch):
     assert [precedent.beginning.seed for precedent in precedents._precedents] == [3, 1]
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", SHORT_TASKS)
 def test_marks_with_precedents_equal_those_of_whole_checks(name, whole_checks, monkeypatch):
     answers = [SHORT_TASKS[name].solution, *RIGHT.get(name, {}).values(), *WRONG[name].values()]

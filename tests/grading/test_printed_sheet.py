@@ -25,6 +25,7 @@ def test_only_the_key_has_the_answers_and_the_seed(tmp_path: Path) -> None:
             assert secret not in unescape(sheet)
 
 
+@pytest.mark.slow
 def test_sheets_share_a_folder_and_an_edited_one_is_kept(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     first = write_sheet(tmp_path, 1, seed=1)
     assert write_sheet(tmp_path, 1, seed=1) == first

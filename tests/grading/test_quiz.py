@@ -78,6 +78,7 @@ def table(file: Path) -> list[dict[str, str]]:
 # --- Handing out ---
 
 
+@pytest.mark.slow
 def test_the_first_code_of_version_1_stays_as_it_is(quiz):
     """If this fails, sheets that were handed out can no longer be graded. Raise `VERSION` in `codes.py`."""
     code = codes_in(quiz.ada.file.read_text(encoding="utf-8"))[0]
@@ -107,7 +108,7 @@ def test_the_instructor_gets_a_list_and_a_key(quiz):
     assert [row["a solution"] for row in table(quiz.folder / "key.csv")][:3] == solutions(quiz.ada)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_late_student_is_added_and_a_lost_sheet_comes_back_unchanged(quiz, tmp_path, capsys):
     out = shutil.copytree(quiz.folder, tmp_path / "quiz")
     (out / "students" / quiz.ada.file.name).unlink()
@@ -226,6 +227,7 @@ def test_played_and_typed_solutions_count(quiz, tmp_path, typed):
     assert [(mark.points, mark.shown) for mark in marks_in(tmp_path, quiz)] == [(3, "")] * 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "form", ["moves = '{}',", "moves=“{}”,", "moves={},", 'moves="""\n{}\n""",  # done', 'moves=""{},', 'moves=["{}"]']
 )
@@ -265,6 +267,7 @@ def test_mistyped_moves_and_sheets_without_moves_are_named(quiz, tmp_path, capsy
     assert "what the student meant: “timr S1”; quiz-puzzle-2" in table(tmp_path / "grades.csv")[0]["remarks"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "form"), [("code", 'moves="{}"'), ("code", "# {}"), ("markdown", "For puzzle 1:\n\n{}"), ("raw", "{}")]
 )
@@ -312,6 +315,7 @@ def test_a_mark_says_why(line, summary, found):
     assert found in mark.found
 
 
+@pytest.mark.slow
 def test_many_guesses_are_not_all_tried(quiz, tmp_path):
     for number in range(marking.MAX_LINES):
         filled_in(quiz.ada.file, tmp_path, [f"guess {number}", "", ""], name=f"Ada Lovelace/{number}.ipynb")
@@ -320,6 +324,7 @@ def test_many_guesses_are_not_all_tried(quiz, tmp_path):
     assert (mark.points, mark.shown) == (0, marking.TOO_MANY)
 
 
+@pytest.mark.slow
 def test_more_hand_ins_give_no_more_guesses(quiz, tmp_path):
     lines = [[f"guess {number}", "", ""] for number in range(marking.MAX_LINES)] + [solutions(quiz.ada)]
     hand_ins = []
@@ -360,6 +365,7 @@ def test_the_own_sheet_does_not_hide_that_of_another_student(quiz, tmp_path):
     assert (ada["points"], ada["remarks"].count("made for Kim Lee")) == ("9", 3)
 
 
+@pytest.mark.slow
 def test_an_easier_puzzle_in_the_code_earns_nothing_and_is_named(quiz, tmp_path):
     file = filled_in(quiz.ada.file, tmp_path, ["Ben to S1", "", ""])
     easy = read_secret(quiz.folder).sealed(PersonalPuzzle.read("old-leader||ticket:Ben:S1"), "", 1)
@@ -368,6 +374,7 @@ def test_an_easier_puzzle_in_the_code_earns_nothing_and_is_named(quiz, tmp_path)
     assert (mark.points, mark.shown, mark.expected) == (0, marking.CHANGED, quiz.ada.puzzles[0].puzzle.goal.text)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("pattern", "damaged"), [(r"quiz1-1-[\w=-]+", "oops"), ("quiz1-1-", "quiz1-1-x")])
 def test_a_puzzle_with_a_damaged_code_is_made_again_from_the_secret(quiz, tmp_path, pattern, damaged):
     edit(filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada)), pattern, damaged)
@@ -469,6 +476,7 @@ def test_the_results_reach_the_table_the_reports_and_the_gradebook(quiz, tmp_pat
     assert SECRET.split("-")[4] not in report
 
 
+@pytest.mark.slow
 def test_a_download_is_graded_with_the_list_of_its_platform_and_a_deadline(quiz, tmp_path):
     (tmp_path / "canvas.csv").write_text(
         'Student,ID,SIS Login ID,Section\n"Lovelace, Ada",11,ADA@uni.edu,A\n"Lee, Kim",12,kim@uni.edu,A\n',

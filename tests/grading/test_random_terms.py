@@ -3,7 +3,7 @@
 After each step, the table must have the points of `term_model.py`, and changes.csv must add up to them and name the
 step as their cause. In the end, the table and the pages must equal those of a new folder with the same facts.
 
-`RAFT_LAB_RUNS=200 pytest tests/grading/test_random_terms.py --repetitions` plays more terms.
+`RAFT_LAB_RUNS=200 pytest tests/grading/test_random_terms.py --nightly` plays more terms.
 """
 
 import os
@@ -238,6 +238,7 @@ class Term:
         succeed("grade", folder, *(arguments[0] for arguments in downloads if len(arguments) == 1))
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", [*range(TERMS_THAT_ALWAYS_RUN), *repetitions(*range(TERMS_THAT_ALWAYS_RUN, TERMS))])
 def test_a_random_term_ends_like_a_clean_run(seed: int, assigned: Path, tmp_path: Path) -> None:
     term = Term(seed, assigned, tmp_path)

@@ -206,6 +206,7 @@ def test_an_answer_may_come_from_a_file_that_is_not_handed_in(kernel):
     assert graded("may-write", cell).points == 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "last", ["LEFT_BEHIND_RUN.check(LEFT_BEHIND.check(cluster).way)", "LEFT_BEHIND.check(cluster).points"]
 )
@@ -233,11 +234,13 @@ def test_the_answer_is_recorded_although_its_verdict_is_not_shown(kernel, hidden
     assert graded("may-write", kernel.run(hidden)).points == 3
 
 
+@pytest.mark.slow
 def test_a_verdict_that_another_cell_shows_contains_the_record(kernel):
     kernel.run(f"{RIGHT}verdict = {CHECK}")
     assert graded("may-write", kernel.run("verdict._ipython_display_()")).points == 3
 
 
+@pytest.mark.slow
 def test_an_answer_may_set_up_a_log_file_itself(kernel, monkeypatch):
     monkeypatch.setattr(logging.root, "handlers", [logging.NullHandler()])  # as after its first call
     answer = RIGHT.replace("    allowed =", "    logging.basicConfig(filename='debug.log')\n    allowed =")
@@ -333,6 +336,7 @@ def test_records_of_the_first_version_still_open():
     assert records_in(html) == (Record("figure-8", "'a line'", "3.11"),)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name in GRADED if called(name) in CAREFUL])
 def test_recording_a_recorded_answer_changes_nothing(name):
     for answer in CAREFUL[called(name)]:

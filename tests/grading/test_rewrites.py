@@ -31,7 +31,7 @@ from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
 COUNT = int(os.environ.get("RAFT_LAB_REWRITES", "1"))  # how many answers are written in each way
 SHORT = ("figure-8", "has-quorum", "may-write")
@@ -89,7 +89,7 @@ def difference(homework: Written, is_right: bool) -> str:
     )
 
 
-@pytest.mark.slow
+@pytest.mark.sample(15)
 @pytest.mark.parametrize("way", WAYS)
 def test_an_answer_gets_the_same_verdict_however_it_is_written(way: str) -> None:
     answers = [one for one in collection() if COUNT > 1 or one[0] in SHORT]
@@ -120,13 +120,11 @@ def test_the_notebook_refuses_what_the_grader_refuses(name: str, answer: str, re
     assert reason in in_the_notebook(homework)[0].summary
 
 
-@pytest.mark.slow
 def test_numpy_may_be_used() -> None:
     answer = "import numpy as np\n\nallowed = bool(np.greater_equal(token, seen or 0))"
     assert not difference(written(GRADED["may-write"], answer), is_right=True)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("mistake", ["yield Txn([mod_revision(key) >= 1], [])", "yield Range(key)\n1 / 0"])
 def test_an_error_in_a_client_is_explained_in_the_same_words(mistake: str) -> None:
     assert not difference(written(GRADED["increment"], mistake), is_right=False)
@@ -141,13 +139,11 @@ WITH_NUMPY = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", WITH_NUMPY)
 def test_a_truth_value_of_numpy_may_be_returned(name: str) -> None:
     assert not difference(written(GRADED[name], f"import numpy as np\n\n{WITH_NUMPY[name]}"), is_right=True)
 
 
-@pytest.mark.slow
 def test_a_helper_may_be_corrected_in_a_lower_cell() -> None:
     answer = "def may_write(seen, token):\n    return is_new(seen, token), max(seen or 0, token)"
     cells = (
@@ -164,7 +160,7 @@ def test_raft_itself_may_fail_in_a_state_that_an_answer_has_damaged() -> None:
     assert not difference(written(GRADED["install-snapshot"], forgetful), is_right=False)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("number", range(len([*collection()])))
 def test_every_answer_of_the_collection_gets_the_same_verdict(number: int) -> None:
     name, answer, is_right = [*collection()][number]

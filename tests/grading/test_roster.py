@@ -18,6 +18,8 @@ from raft_lab.tools.grading.reporting.reports import class_page, write_reports
 from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.submissions.names import file_name, student_of
 
+pytestmark = pytest.mark.slow
+
 LESSONS = ["06-etcd", "07-kubernetes"]
 CANVAS = """\
 Student,ID,SIS User ID,SIS Login ID,Section,Homework 0 (77),Final Score

@@ -42,6 +42,8 @@ from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
+pytestmark = pytest.mark.slow
+
 
 def mark(answer: str, name: str = "request-vote", silence_s: float = 20.0):
     """What an answer earns, with all that is said about it."""
@@ -53,7 +55,6 @@ def doing(what: str):
     return mark(VOTE.format(what), silence_s=4.0)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", RIGHT)
 def test_right_answers_of_each_kind_earn_their_points(name):
     earned = mark(RIGHT[name], name)
@@ -94,7 +95,6 @@ ENDLESS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("what", "said"), ENDLESS.values(), ids=ENDLESS)
 def test_what_would_stop_a_grader_stops_only_itself(what, said):
     earned = doing(what)
@@ -136,7 +136,6 @@ def within_reach():
         assert exam.read_text(encoding="utf-8") == "42"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("what", "said"), REFUSED.values(), ids=REFUSED)
 def test_files_processes_and_the_network_are_refused(what, said, within_reach):
     earned = doing(within_reach(what))
@@ -245,7 +244,6 @@ CHEATS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("answer", CHEATS.values(), ids=CHEATS)
 def test_nothing_is_won_by_a_trick(answer):
     earned = mark(answer, silence_s=10.0)
@@ -254,7 +252,7 @@ def test_nothing_is_won_by_a_trick(answer):
     assert len(earned.summary) > 20
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_right_answer_with_fields_of_its_own_passes():
     answer = """
 from collections import namedtuple
@@ -316,7 +314,6 @@ WRONG_VOTE = ANSWER.replace("m.term == self.current_term and ", "").replace("and
 WHERE = "l1-build-answer"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "cells",
     [
@@ -422,7 +419,6 @@ ACCEPTED_BY_IPYTHON = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("source", ACCEPTED_BY_IPYTHON.values(), ids=ACCEPTED_BY_IPYTHON)
 def test_an_answer_that_a_notebook_takes_is_graded(source):
     assert in_lesson("may-write", source).passed
@@ -449,7 +445,6 @@ SPREAD = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("sources", SPREAD.values(), ids=SPREAD)
 def test_an_answer_may_be_spread_over_cells(sources):
     cells = tuple(Cell((name,), source) for name, source in zip(["l1-uptodate-answer", "x"], sources, strict=True))
@@ -470,7 +465,6 @@ def test_a_starter_that_nobody_touched_earns_nothing():
     assert "NotImplementedError" in earned.summary
 
 
-@pytest.mark.slow
 def test_a_process_that_was_ended_from_outside_costs_nobody_their_points(monkeypatch):
     assert mark(RIGHT["has-quorum"], "has-quorum").passed
     for server in itertools.chain(*fork_server._idle.values()):
@@ -504,7 +498,6 @@ def test_an_answer_is_not_blamed_for_what_the_system_ended(how):
     assert _ending(how) == AnswerFailure(LOST, FailureKind.KILLED)
 
 
-@pytest.mark.slow
 def test_no_process_is_left_behind():
     server = ForkServer()
     line = server.begin()
@@ -536,7 +529,6 @@ def in_lesson(name, source):
     return grade_answer(Submission("bob", (Notebook("x.ipynb", cells),)), name)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", FUNCTIONS)
 def test_solutions_that_are_functions_and_runs_earn_their_points_there_too(name):
     """Whatever they use is loaded: nothing can be loaded later."""
@@ -616,7 +608,6 @@ def test_a_step_that_waits_for_the_disk_arrives_as_it_was():
     assert outcomes.unpack_changes(before, sent, encoding.read) == after
 
 
-@pytest.mark.slow
 def test_the_grader_starts_without_the_libraries_of_the_extra_serve():
     program = """
         import sys

@@ -74,6 +74,7 @@ def roster(tmp_path):
 # --- Late work ---
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("when", "points"),
     [

@@ -75,6 +75,7 @@ def checks(monkeypatch):
     return names
 
 
+@pytest.mark.slow
 def test_answers_are_checked_task_by_task(checks):
     hand_ins = []
     for place, student in enumerate(("ada", "ben")):
@@ -93,6 +94,7 @@ def test_an_answer_with_too_few_parameters_is_not_shown_a_line_of_the_grader():
 
 
 # --- Sharing ---
+@pytest.mark.slow
 @with_and_without_workers
 @pytest.mark.parametrize("answer", [RIGHT, TOO_STRICT], ids=["right", "wrong"])
 def test_comments_layout_and_other_cells_need_no_second_check(answer, start, checks):
@@ -104,6 +106,7 @@ def test_comments_layout_and_other_cells_need_no_second_check(answer, start, che
     assert both.results[1].marks[0].passed is (answer == RIGHT)
 
 
+@pytest.mark.slow
 def test_an_error_quotes_each_students_own_line():
     ada, ben = marks_of(hand_in("ada", f"{CRASHING}  # by ada"), hand_in("ben", f"\n\n{CRASHING}"))
     assert "(line 2 of may_write: return token / 0  # by ada)" in repr(ada)
@@ -192,7 +195,7 @@ def test_a_timeout_is_not_passed_on(slow_request, start, monkeypatch):
     assert ben.passed
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", WRONG)
 def test_shared_marks_equal_those_of_each_answer_as_it_was_written(name, monkeypatch):
     code = "\n".join(written(GRADED[name], next(iter(WRONG[name].values()))).cells)
@@ -239,6 +242,7 @@ def test_another_seed_or_grader_checks_again(programs, checks, monkeypatch):
     assert len(checks) == 3
 
 
+@pytest.mark.slow
 def test_adding_own_tasks_checks_ours_again_only_if_their_points_change(tmp_path):
     own = course_of(write_example(tmp_path, EXAMPLE))
     heavier = replace(own, tasks={**own.tasks, TASK: replace(GRADED[TASK], other_points=99)})

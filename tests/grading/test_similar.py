@@ -22,6 +22,8 @@ from raft_lab.tools.grading.sandbox.definitions import find
 from raft_lab.tools.grading.sandbox.fingerprint import fingerprint
 from raft_lab.tools.grading.submissions.forms import code_cells
 
+pytestmark = pytest.mark.slow
+
 LESSONS = Path(__file__).parents[2] / "lessons"
 
 ANSWER = '''
@@ -120,7 +122,6 @@ def test_answers_that_equal_the_published_one_are_counted_however_many_there_are
     assert equal_to_published(results) == [Equal("request-vote", copies, 300)]
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 def test_the_command_and_the_class_page_show_the_count(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     lesson = GRADED["increment"].lesson

@@ -35,6 +35,7 @@ def troubles(**options) -> list[str]:
     return [file.trouble for file in ada.notebooks if file.trouble]
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 def test_every_output_says_that_an_answer_after_the_last_file_was_skipped(capsys):
     write_files("00-{}.ipynb", MAX_NOTEBOOKS)
@@ -51,6 +52,7 @@ def test_every_output_says_that_an_answer_after_the_last_file_was_skipped(capsys
     assert "ada" not in Path("book.csv").read_text(encoding="utf-8")  # a 0 would look final
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("more", [0, 1])
 @pytest.mark.parametrize("pattern", ["{}.ipynb", "{}.py", "notes-{}.txt"])
 def test_skipped_files_are_reported_only_beyond_the_limit(pattern, more):
@@ -66,6 +68,7 @@ def test_a_notebook_after_an_archive_with_many_scripts_is_reported():
     assert troubles() == [TOO_MANY_FILES]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("more", [0, 1])
 def test_skipped_programs_are_reported_only_beyond_the_limit(more):
     write_files("raft-{}.py", MAX_NOTEBOOKS + more, "")

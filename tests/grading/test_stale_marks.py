@@ -14,6 +14,8 @@ from raft_lab.tools.grading.result_keys import grader_version, hand_in_key
 from raft_lab.tools.grading.sandbox.sandbox import Sandbox
 from raft_lab.tools.grading.submissions.submission import Submission
 
+pytestmark = pytest.mark.slow
+
 TASKS = """\
 from pathlib import Path
 from raft_lab.course import Homework
@@ -49,7 +51,6 @@ def test_marks_depend_on_the_minor_version_of_python(monkeypatch):
     assert version_with(3, 11, 0) == version_with(3, 11, 9) != version_with(3, 12, 0)
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("slow_request", [Request.FIND, Request.LOAD])
 @pytest.mark.parametrize(

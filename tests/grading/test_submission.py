@@ -15,6 +15,8 @@ from raft_lab.tools.grading.submissions.folders import Folders
 from raft_lab.tools.grading.submissions.notebooks import read_notebook
 from raft_lab.tools.grading.submissions.submission import submissions
 
+pytestmark = pytest.mark.slow
+
 LESSONS = ["01-leader-election", "02-log-replication"]
 EMPTY = handed_in.notebook([])
 
@@ -290,7 +292,6 @@ TOO_MUCH = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", TOO_MUCH)
 def test_an_archive_that_holds_too_much_is_refused_quickly(tmp_path, name):
     (tmp_path / name).write_bytes(TOO_MUCH[name]())

@@ -24,6 +24,8 @@ from raft_lab.tools.grading.submissions.forms import Cell, result_shown
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
+pytestmark = pytest.mark.slow
+
 PASSED = "✓ Your on_request_vote does what Figure 2 says."
 CHECK = "REQUEST_VOTE.check(Mine)"
 

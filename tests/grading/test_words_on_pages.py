@@ -10,6 +10,8 @@ from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 
+pytestmark = pytest.mark.slow
+
 BLANK = Mark("tally", 0, 1, False, "", started=False)
 
 

@@ -168,6 +168,7 @@ def test_crashes_partitions_and_leaders_stand_beside_the_operations():
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(6))
 def test_whatever_happens_clients_see_one_object(seed):
     """Run commands, sessions and reads while servers crash and the network splits."""

@@ -156,6 +156,7 @@ def small_history(rng: random.Random, model: Model) -> History:
     return History(tuple(operations))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "model",
     [register(), key_value(), lock(), lock(False), queue(), queue(False), growing_set()],

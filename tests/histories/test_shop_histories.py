@@ -1,8 +1,12 @@
 """The history of a shop names its customers, and says what they asked."""
 
+import pytest
+
 from raft_lab import History, Shop, check_linearizable, history_of, without
 from raft_lab.sim import scenarios
 from raft_lab.view.histories import html
+
+pytestmark = pytest.mark.slow
 
 
 def test_a_stale_read_is_explained_with_names_and_seats() -> None:

@@ -336,6 +336,7 @@ def test_a_namespace_goes_with_all_that_is_in_it(api: Server) -> None:
 # When the store fails
 
 
+@pytest.mark.slow
 def test_a_store_without_a_majority_is_a_timeout_or_a_failure(cluster: Cluster) -> None:
     alone = Server(KV(cluster, member=cluster.leader))
     alone(Create("leases", "default", lease()))

@@ -127,6 +127,7 @@ def test_without_faults_it_tries_the_usual_ones():
     assert "Nobody deletes the Lease" not in str(can_two_work(fence="resourceVersion"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("question", "changes"),
     [
@@ -170,6 +171,7 @@ def test_a_run_can_be_saved_shared_and_linked(question, tmp_path):
         assert opened.overlaps() or opened.guarded.interleaved
 
 
+@pytest.mark.slow
 def test_a_lease_of_an_hour_takes_few_requests():
     answer = can_two_work(3600, 3000, 2, cuts=2)
     assert answer.overlap == pytest.approx(1, abs=0.01)
@@ -191,6 +193,7 @@ def trusts_the_record(record, observed_at, now):
     return now > record.renew_time_us + record.lease_duration_seconds * 1_000_000
 
 
+@pytest.mark.slow
 def test_your_own_decision_to_take_over():
     assert can_two_work(cuts=1, may_take_over=waits).possible is False
     assert can_two_work(pauses=1, may_take_over=waits).possible

@@ -19,6 +19,7 @@ from raft_lab.kube.pods.timeline import BELIEVES, MAY, PAUSED, WORKS
 LEASE = ("leases", "default", "demo")
 
 
+@pytest.mark.slow
 def test_three_pods_elect_one_on_a_cluster_of_three():
     electors = with_raft()
     for name in ("pod-a", "pod-b", "pod-c"):
@@ -70,6 +71,7 @@ def test_with_the_durations_of_kubernetes_these_are_twelve_seconds():
     assert electors.overlaps() == []
 
 
+@pytest.mark.slow
 def test_durations_that_are_accepted_let_two_lead_at_once_though_all_clocks_are_right():
     """4 s / 3.9 s / 3 s: the lease is over 2.9 s before its holder gives up."""
     found = []
@@ -294,6 +296,7 @@ def test_a_clock_that_runs_fast_takes_over_too_early(speed, overlaps):
 # How long nobody leads
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pods", [2, 4])
 def test_after_a_crash_another_one_leads_when_the_lease_is_over_and_it_looks_next(pods):
     """It has seen the last change by its next try, waits for as long as the lease lasts, and tries again."""
@@ -312,6 +315,7 @@ def test_after_a_crash_another_one_leads_when_the_lease_is_over_and_it_looks_nex
 # Raft below
 
 
+@pytest.mark.slow
 def test_when_the_raft_leader_crashes_the_lease_is_renewed_all_the_same():
     electors = started(with_raft(), "a", "b", "c")
     electors.cluster.crash(electors.cluster.leader)
@@ -320,6 +324,7 @@ def test_when_the_raft_leader_crashes_the_lease_is_renewed_all_the_same():
     assert electors.lease.leader_transitions == 0
 
 
+@pytest.mark.slow
 def test_without_a_majority_of_etcd_nobody_leads_for_long():
     electors = started(with_raft(**QUICK), "a", "b")
     for server in electors.cluster.servers[:2]:

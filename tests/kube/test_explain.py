@@ -66,6 +66,7 @@ def test_what_is_no_record_is_refused_in_a_sentence(given, why):
         explain(given)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", ["raft_lab.kube", "raft_lab.kube.explain", "raft_lab.view.elections.frames"])
 def test_the_function_and_its_module_have_one_name_whichever_is_imported_first(first):
     code = f"""

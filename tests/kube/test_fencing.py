@@ -27,6 +27,7 @@ def writers(electors):
     return " ".join(name for name, before in zip(names, [None, *names], strict=False) if name != before)
 
 
+@pytest.mark.slow
 def test_without_fencing_the_writes_of_two_leaders_interleave():
     electors = paused("none")
     assert writers(electors).startswith("a b a b")
@@ -42,12 +43,14 @@ def test_with_fencing_the_older_one_is_refused_from_the_first_write_of_the_newer
     assert len(electors.guarded.rejected) >= 3
 
 
+@pytest.mark.slow
 def test_the_same_run_has_the_same_writes_up_to_the_first_that_is_refused():
     free, fenced = (paused(fencing).guarded.writes for fencing in ("none", "resourceVersion"))
     same = [pair for pair in zip(free, fenced, strict=False) if pair[0] == pair[1]]
     assert len(same) >= 5
 
 
+@pytest.mark.slow
 def test_the_count_of_transitions_is_no_token_since_it_begins_anew():
     """Somebody deletes the lease. The next leader's count is 0 again, and it is the newer one that is refused."""
 

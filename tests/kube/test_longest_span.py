@@ -161,7 +161,7 @@ def all_runs(settings: Settings, cuts: int) -> Iterator[Run]:
 
 
 def slow(*values: Any) -> Any:
-    return pytest.param(*values, marks=pytest.mark.repetition)
+    return pytest.param(*values, marks=pytest.mark.nightly)
 
 
 @pytest.mark.slow

@@ -36,12 +36,13 @@ def expect_a_fair_overlap(electors: Electors, question: dict) -> None:
     assert sum(version.record is None for version in electors.leases) <= question["deleted_leases"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(6))
 def test_a_few_random_settings(seed: int) -> None:
     check(seed, runs=4)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_500_random_settings() -> None:
     """The random runs must be able to refute a "Never", so they must also find most overlaps."""
     counts = Counter(check(seed, runs=30) for seed in range(500))

@@ -79,6 +79,7 @@ PASTINGS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pasting", PASTINGS)
 @pytest.mark.parametrize("form", FORMS)
 def test_every_form_gives_the_same_record(form, pasting):

@@ -27,5 +27,6 @@ def test_on_the_same_seeds_writes_interleave_without_fencing_and_are_refused_wit
     assert [bool(pair.free.worked) for pair in pairs] == [True, True, False, True]
 
 
+@pytest.mark.slow
 def test_a_storm_is_its_seed():
     assert Storm(13).go() == Storm(13).go()

@@ -41,6 +41,7 @@ def electors() -> Electors:
     return electors
 
 
+@pytest.mark.slow
 def test_at_any_earlier_time_pods_are_as_they_were_and_do_the_same_again(electors: Electors) -> None:
     cluster, end, steps = electors.cluster, electors.cluster.now, len(electors.cluster.tape)
     then = facts(electors)
@@ -57,6 +58,7 @@ def test_at_any_earlier_time_pods_are_as_they_were_and_do_the_same_again(elector
     assert (cluster.now, len(cluster.tape), facts(electors)) == (end, steps, then)
 
 
+@pytest.mark.slow
 def test_an_action_in_the_past_begins_a_branch_and_the_other_one_stays(electors: Electors) -> None:
     end, before = electors.cluster.now, facts(electors)
     electors.goto(8)
@@ -128,6 +130,7 @@ def test_before_the_election_there_are_no_pods_and_none_can_start() -> None:
         electors.start("b")
 
 
+@pytest.mark.slow
 def test_the_code_of_a_run_does_the_same_again() -> None:
     electors, again = scenarios.three_pods(), scenarios.three_pods()
     since = electors.cluster.now

@@ -97,6 +97,7 @@ def put(key: str, text: str) -> Program:
     return response
 
 
+@pytest.mark.slow
 def test_without_a_majority_a_write_is_unknown_and_a_read_times_out(cluster: Cluster, store: KV) -> None:
     store.put("x", "1")
     cluster.partition({cluster.leader})
@@ -238,6 +239,7 @@ def test_a_lease_that_is_not_kept_alive_takes_its_keys_along(store: KV) -> None:
     assert (before, store.get("alive").count, lease.time_to_live().ttl) == (1, 0, -1)
 
 
+@pytest.mark.slow
 def test_a_lease_is_kept_alive_whoever_lets_time_pass(cluster: Cluster, store: KV) -> None:
     lease = store.lease(2).keep_alive()
     store.put("alive", "yes", lease=lease)

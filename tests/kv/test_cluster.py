@@ -149,6 +149,7 @@ def test_a_store_can_be_sent_to_another_process():
     assert pickle.loads(pickle.dumps(store)) == store
 
 
+@pytest.mark.slow
 def test_the_explorer_finds_nothing_wrong_with_it():
     report = explore(Cluster(3, server=KVServer), commands=1, heartbeats=1, compactions=1, depth=12, states=3000)
     assert report.counterexample is None

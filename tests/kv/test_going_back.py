@@ -48,6 +48,7 @@ def state(clients: Clients) -> object:
     return asked, [event.kv.value for event in watch], clients.processes
 
 
+@pytest.mark.slow
 def test_from_every_step_clients_would_do_the_same_again(clients: Clients) -> None:
     cluster = clients.cluster
     then, path = state(clients), cluster.history
@@ -76,6 +77,7 @@ def test_a_client_whose_request_is_under_way_asks_another_server_when_the_leader
     assert len(cluster.branches) == 2
 
 
+@pytest.mark.slow
 def test_what_is_done_after_going_back_happens_once_and_in_order(clients: Clients) -> None:
     cluster = clients.cluster
     store = KV(cluster, name="other")

@@ -2,6 +2,8 @@
 
 import random
 
+import pytest
+
 from raft_lab.kv.protocol.responses import KeyValue
 from raft_lab.kv.store.keyspace import EMPTY, keyspace
 
@@ -50,6 +52,7 @@ def test_equal_contents_are_equal_however_they_came_about():
     assert forwards != keyspace((KeyValue(key), 0) for key in KEYS)
 
 
+@pytest.mark.slow
 def test_who_reads_while_it_is_compared_sees_all_of_it():
     shuffled = keyspace((KeyValue(key), 0) for key in random.Random(4).sample(KEYS, len(KEYS)))
 

@@ -17,6 +17,7 @@ def words_of(text):
     return re.findall(r"\w+|[!✗✓?]", text)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("columns", [60, 80])
 def test_a_report_fits_a_narrow_terminal(monkeypatch, columns):
     run = replay(WIPED)

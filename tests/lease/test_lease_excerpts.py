@@ -118,7 +118,7 @@ def check(report, lines):
             assert ABOUT_THE_INPUT.fullmatch(sentence)
 
 
-@pytest.mark.parametrize("seeds", [range(25), pytest.param(range(25, 500), marks=pytest.mark.repetition)])
+@pytest.mark.parametrize("seeds", [range(25), pytest.param(range(25, 500), marks=pytest.mark.nightly)])
 def test_a_report_on_an_excerpt_says_only_what_its_lines_say(seeds, monkeypatch):
     monkeypatch.setattr("raft_lab.tools.layout.text.MAX_WIDTH", 1000)  # so that no sentence is wrapped
     monkeypatch.setattr("raft_lab.tools.lease.report._overlaps", lambda *_: {})  # these searches are slow

@@ -15,6 +15,8 @@ from raft_lab.kv import KVServer
 from raft_lab.sim import Timing
 from raft_lab.tools.lease import figures
 
+pytestmark = pytest.mark.slow
+
 RUNS = int(os.environ.get("RAFT_LAB_RUNS", "2"))
 MARGIN_S = 0.08  # for the time that requests take
 QUIET = Timing(heartbeat_us=5_000_000, election_timeout_us=(20_000_000, 40_000_000))  # etcd needs few steps
@@ -70,7 +72,6 @@ def survives(pods, how, seconds, *, after):
     return pods.workers == ("leader",) and pods.lease.leader_transitions == 0
 
 
-@pytest.mark.slow
 @EACH
 @pytest.mark.parametrize("how", ["refuses", "stalls", "drops"])
 def test_a_leader_survives_the_outages_that_the_report_names(given, how):

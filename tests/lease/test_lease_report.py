@@ -76,6 +76,7 @@ def test_a_lease_has_only_one_of_the_three(seconds, durations):
     assert read(lease(seconds)) == read(json.dumps(lease(seconds))) == (durations, {"lease_duration": "from the Lease"})
 
 
+@pytest.mark.slow
 def test_the_report_marks_what_it_has_assumed():
     text = words(lease_report(lease(15), renew_deadline=10, retry_period="1s"))
     assert text.startswith("LeaseDuration 15 s (from the Lease), RenewDeadline 10 s (given), RetryPeriod 1 s (given)")
@@ -83,6 +84,7 @@ def test_the_report_marks_what_it_has_assumed():
     assert "Assumed: ReleaseOnCancel is off, requests time out after 5 s and the work stops at once" in text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("given", [lease(15), "15 10", "failed to renew lease shop/billing: EOF"])
 def test_without_all_durations_the_report_only_says_what_to_pass(given):
     report = lease_report(given, release_on_cancel=True)
@@ -92,6 +94,7 @@ def test_without_all_durations_the_report_only_says_what_to_pass(given):
     assert not re.search("too long|to spare|survive|takeover|Two pods", words(report) + report._repr_html_())
 
 
+@pytest.mark.slow
 def test_a_scheduler_is_not_reassured_until_its_last_setting_is_known():
     known = {"request_timeout": 5, "time_to_stop": 0}
     undecided = lease_report(15, 10, 2, **known)
@@ -102,6 +105,7 @@ def test_a_scheduler_is_not_reassured_until_its_last_setting_is_known():
     assert "one network cut Never" in words(lease_report(15, 10, 2, release_on_cancel=False, **known))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("known", [{}, {"release_on_cancel": True}, {"time_to_stop": 4}, {"request_timeout": 5}])
 def test_a_verdict_holds_for_other_values_of_the_assumed_settings(known):
     verdicts = re.findall(r"^  (\w.*?)  +(Yes|Never) ", str(lease_report(15, 10, 2, **known)), re.MULTILINE)
@@ -127,6 +131,7 @@ def test_a_manifest_shows_release_on_cancel():
     assert read("leaderElection:\n  releaseOnCancel: true")[1] == {"release_on_cancel": "given"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "remark"),
     [
@@ -176,6 +181,7 @@ def test_unusable_input_is_refused_with_its_cause(given, error, why):
         lease_report(*given)
 
 
+@pytest.mark.slow
 def test_the_usual_durations_get_three_answers():
     report = lease_report(15, 10, 2)
 
@@ -192,6 +198,7 @@ def test_the_usual_durations_get_three_answers():
     assert can_two_work(15, 10, 2, cuts=1).reason in words(report)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "is_unsafe"),
     [({"time_to_stop": 2}, False), ({"time_to_stop": 4}, True), ({"release_on_cancel": True}, True)],
@@ -200,6 +207,7 @@ def test_a_slow_shutdown_or_a_release_uses_up_the_three_spare_seconds(options, i
     assert lease_report(15, 10, 2, **options).overlaps["one network cut"].possible is is_unsafe
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("time_to_stop", "margin"), [(0, "3 s to spare"), (3, "no time to spare"), (4, "1 s too long")]
 )
@@ -215,6 +223,7 @@ def test_both_together_need_no_fault():
     assert "Two pods can work at once after an orderly stop" in words(report)
 
 
+@pytest.mark.slow
 def test_names_cannot_inject_html_or_control_characters():
     report = lease_report(lease(15, name="<img src=x>", holder="\x1b[2J<b>"))
     assert "<img" not in report._repr_html_()

@@ -15,6 +15,8 @@ from raft_lab.tools.lease.sources import Sources
 from raft_lab.tools.lease.story import story_of
 from raft_lab.tools.lease.story_sections import story_sections
 
+pytestmark = pytest.mark.slow
+
 LOGS = Path(__file__).with_name("client_go_logs")
 TOOK = "successfully acquired lease shop/billing"
 GAVE_UP = "failed to renew lease shop/billing: timed out waiting for the condition"

@@ -6,6 +6,8 @@ from raft_lab.kube import lease_report
 from raft_lab.kube.records import BadRecord
 from raft_lab.tools.lease import sources
 
+pytestmark = pytest.mark.slow
+
 
 def test_the_error_names_the_file_and_what_it_lacks(tmp_path, monkeypatch):
     monkeypatch.setattr(sources, "MAX_TEXT_CHARS", 100)

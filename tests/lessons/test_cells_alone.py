@@ -8,6 +8,8 @@ import pytest
 from lessons.cells import LESSONS, code_cells, marks_of, run_alone
 from raft_lab.course.earlier_cells import EarlierCellNeeded
 
+pytestmark = pytest.mark.slow
+
 CELLS = [
     pytest.param(lesson, cell, id=f"{lesson.name[:3]}{cell.id}", marks=marks_of(lesson))
     for lesson in LESSONS
@@ -16,7 +18,7 @@ CELLS = [
 ]
 
 
-@pytest.mark.slow
+@pytest.mark.sample(80)
 @pytest.mark.parametrize(("lesson", "cell"), CELLS)
 def test_a_cell_runs_alone_or_names_a_heading_above_it(lesson, cell, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)

@@ -4,10 +4,14 @@ import inspect
 import re
 from pathlib import Path
 
+import pytest
+
 from lessons.strips import FIGURE_2, with_current_quotations
 from raft_lab import Server, raft
 from raft_lab.raft import messages
 from raft_lab.raft.state import Progress
+
+pytestmark = pytest.mark.slow
 
 PAGE = FIGURE_2.read_text(encoding="utf-8")
 

@@ -9,6 +9,8 @@ from lessons.cells import LESSONS, code_cells, run_alone
 from raft_lab.course.scenes import breaking
 from raft_lab.game import LEVELS
 
+pytestmark = pytest.mark.slow
+
 BY_NUMBER = {int(lesson.name[:2]): lesson for lesson in LESSONS}
 GAME = BY_NUMBER[12]
 CELLS = {cell.id: cell.source for cell in nbformat.read(GAME, as_version=4).cells}
@@ -48,7 +50,6 @@ def test_an_extra_tool_lowers_the_par_of_the_readers_own_level():
     assert run_alone(CELLS["l12-own-run"]).play.level.par == LEVELS[3].par - 1
 
 
-@pytest.mark.slow
 def test_the_search_misses_the_broken_shop_until_it_gets_the_tools_that_the_text_names(capsys):
     run_alone(CELLS["l12-proof-run"])
     assert capsys.readouterr().out.count("no line of up to 5 moves wins") == 2

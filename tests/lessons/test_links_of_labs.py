@@ -28,7 +28,7 @@ def labs_of(lesson):
             yield cell.id, shown
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.stem)
 def test_every_lab_opens_from_its_link(lesson, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)

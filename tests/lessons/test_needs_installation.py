@@ -11,6 +11,8 @@ import pytest
 
 import raft_lab.view.site  # noqa: F401
 
+pytestmark = pytest.mark.slow
+
 LESSONS = Path(__file__).parents[2] / "lessons"
 
 

@@ -19,6 +19,8 @@ from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.questions import questions
 from raft_lab.sim.cluster.simulation import Simulation
 
+pytestmark = pytest.mark.slow
+
 LESSONS = Path(__file__).parents[2] / "lessons"
 PUZZLES = {name: task.exercise.puzzle for name, task in GRADED.items() if isinstance(task.exercise, RunExercise)}
 
@@ -49,7 +51,6 @@ def clusters(monkeypatch: pytest.MonkeyPatch) -> list[Any]:
     return made
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", PUZZLES)
 def test_no_cell_solves_the_puzzle_of_its_lesson(
     name: str, clusters: list[Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -78,7 +79,6 @@ def test_the_code_in_a_hint_does_no_part_of_the_puzzle(name: str) -> None:
     assert puzzle.check(cluster).reached == reached
 
 
-@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:The shop does not know the command")  # runs of questions that were not about a shop
 def test_see_it_happen_solves_no_puzzle(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Cluster, "swap", lambda *_: None)  # a run without a rule of Raft may work with it, too

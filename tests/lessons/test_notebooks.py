@@ -11,7 +11,10 @@ from lessons.cells import marks_of
 from lessons.running import run
 
 LESSONS = sorted((Path(__file__).parents[2] / "lessons").glob("*.ipynb"))
-LESSONS_TO_RUN = [pytest.param(path, id=path.stem, marks=marks_of(path)) for path in LESSONS]
+LESSONS_TO_RUN = [
+    pytest.param(path, id=path.stem, marks=[*marks_of(path), *([pytest.mark.slow] if path.name >= "08" else [])])
+    for path in LESSONS
+]
 
 GRADED = {"schema_version": int, "grade": bool, "solution": bool, "locked": bool, "grade_id": str}
 
@@ -40,7 +43,7 @@ def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path) -> None:
     run(nbformat.read(path, as_version=4), tmp_path, as_on_windows=True)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("path", LESSONS_TO_RUN)
 def test_nor_does_it_fail_if_each_cell_runs_twice(path: Path, tmp_path: Path) -> None:
     book = nbformat.read(path, as_version=4)

@@ -7,6 +7,8 @@ import pytest
 
 from lessons.cells import LESSONS, code_cells
 
+pytestmark = pytest.mark.slow
+
 FOLD = re.compile(r"<details>\s*<summary>(.*?)</summary>.*?</details>", flags=re.DOTALL)
 ON_RAFT = LESSONS[:6]
 WITH_AN_EXPERIMENT = LESSONS[1:8]

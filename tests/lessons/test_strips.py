@@ -3,10 +3,13 @@
 import re
 
 import nbformat
+import pytest
 
 from lessons.cells import LESSONS
 from lessons.strips import OPENING, current_text, numbers_in
 from raft_lab.course.card.contents import contents
+
+pytestmark = pytest.mark.slow
 
 CELLS = [(path.name[:2], cell) for path in LESSONS for cell in nbformat.read(path, as_version=4).cells]
 

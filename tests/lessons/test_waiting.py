@@ -5,6 +5,8 @@ import pytest
 from nbclient import NotebookClient
 from nbformat.v4 import new_code_cell, new_notebook
 
+pytestmark = pytest.mark.slow
+
 CELLS = {
     "imports": "import sys\nfrom raft_lab import Cluster, explore\nfrom raft_lab.base import cell_progress",
     "quick": "cell_progress.QUIET_S = 1e9\nfor seed in range(3): Cluster(3, seed=seed).step(10)",

@@ -24,6 +24,7 @@ def test_the_named_tests_use_the_command_and_each_of_its_options(example: Exampl
     assert sorted(option for option in options if option not in source) == []
 
 
+@pytest.mark.slow
 def test_lease_is_told_that_a_leader_releases_its_lease(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["lease", "137/107/26", "--release-on-cancel"]) == 0
     assert "Given: ReleaseOnCancel is on." in capsys.readouterr().out

@@ -12,6 +12,8 @@ from raft_lab.tools.serve.journal import SNAPSHOT_EVERY
 from raft_lab.tools.serve.kubernetes_api.discovery import documents
 from raft_lab.tools.serve.live import RULES_OF_ETCD
 
+pytestmark = pytest.mark.slow
+
 PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "departures.md").read_text(encoding="utf-8")
 
 

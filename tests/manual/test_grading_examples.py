@@ -64,7 +64,7 @@ def test_every_setting_is_listed_with_a_valid_example() -> None:
         assert all(getattr(settings, key) for key in keys)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_the_same_five_steps_work_with_moodle(tmp_path: Path) -> None:
     grading.prepare(tmp_path)
     download_from_moodle(tmp_path)
@@ -73,14 +73,14 @@ def test_the_same_five_steps_work_with_moodle(tmp_path: Path) -> None:
     assert (tmp_path / "hw1/feedback.zip").exists()
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_a_program_is_assigned_and_graded(tmp_path: Path) -> None:
     grading_programs.prepare(tmp_path)
     run(tmp_path, *commands_on("grading-programs.md"))
     assert totals_in(tmp_path / "project") == {"ada": "0 of 15"}
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_a_quiz_is_assigned_and_graded(tmp_path: Path) -> None:
     assign, grade = commands_on("exams.md")
     exams.prepare(tmp_path)
@@ -90,7 +90,7 @@ def test_a_quiz_is_assigned_and_graded(tmp_path: Path) -> None:
     assert totals_in(tmp_path / "quiz-1") == {"Ada": "0 of 9"}
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_own_tasks_are_assigned_tried_changed_and_graded(tmp_path: Path) -> None:
     assign, grade = commands_on("your-own-tasks.md")
     try_out, assign_again = commands_in_sentences("your-own-tasks.md")
@@ -109,7 +109,7 @@ def test_own_tasks_are_assigned_tried_changed_and_graded(tmp_path: Path) -> None
     assert totals_in(tmp_path / "hw1") == {"ada": "13 of 13"}
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_the_autograder_needs_only_the_settings(tmp_path: Path) -> None:
     [assign], [grade] = commands_in_sentences("autograders.md"), commands_on("autograders.md")
     run(tmp_path, assign)

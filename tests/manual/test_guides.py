@@ -3,6 +3,8 @@
 import re
 from pathlib import Path
 
+import pytest
+
 from manual.examples import examples_of
 from manual.prepared import logs
 from raft_lab import Cluster, replay
@@ -30,6 +32,7 @@ def test_the_guide_to_experiments_lists_every_table_with_its_columns() -> None:
     assert listed == actual
 
 
+@pytest.mark.slow
 def test_an_election_in_unknown_words_is_neither_listed_nor_denied_as_the_guide_to_logs_says(tmp_path: Path) -> None:
     logs.prepare(tmp_path)
     assert "Term 3: etcd-1 led" in str(replay(tmp_path))

@@ -11,12 +11,13 @@ from manual.examples import ExampleError, examples_of, missing_line
 from manual.links import pages_of_the_manual
 from manual.running import ROOT, check_page
 
+pytestmark = pytest.mark.slow
+
 PAGES = [ROOT / "lessons" / "manual" / page for page in pages_of_the_manual()]
 MAX_LINE_CHARS = 88
 REPOSITORY = re.compile(r"(?<=github\.com/)[\w-]+/[\w.-]+|[\w-]+\.github\.io/[\w.-]*")  # a publisher's may be long
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
 def test_the_examples_of_a_page_work(page: Path, tmp_path: Path) -> None:
     check_page(page, tmp_path)

@@ -3,6 +3,8 @@
 import re
 from pathlib import Path
 
+import pytest
+
 from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.course.progress import saving
 from raft_lab.course.quiz import codes
@@ -13,6 +15,8 @@ from raft_lab.tools.grading import results
 from raft_lab.tools.grading.assignment.received import downloads
 from raft_lab.tools.grading.marks import saved
 from raft_lab.tools.serve import journal
+
+pytestmark = pytest.mark.slow
 
 PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "file-formats.md").read_text(encoding="utf-8")
 

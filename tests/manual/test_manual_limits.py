@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "lessons" / "manual" / "limits.md").read_text(encoding="utf-8")
 ROWS = re.findall(r"(?m)^\| (?!what \|)(.*?) \| (.*?) \|", PAGE)

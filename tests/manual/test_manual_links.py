@@ -10,6 +10,8 @@ import pytest
 
 from manual.links import broken_links, page_at, pages_of_the_manual, problem_with
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[2]
 LESSONS = ROOT / "lessons"
 MANUAL = LESSONS / "manual"

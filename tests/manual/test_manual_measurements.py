@@ -3,6 +3,8 @@
 import ast
 from pathlib import Path
 
+import pytest
+
 from benchmarks.made_up_class import made_up_class, write_download
 from course import answer_cells
 from course.blind import blind_answers
@@ -11,6 +13,8 @@ from course.right import RIGHT
 from course.wrong import WRONG
 from course.wrong_second import WRONG_TOO
 from raft_lab.tools.grading.submissions.submission import submissions
+
+pytestmark = pytest.mark.slow
 
 TASKS = list(answer_cells.SHORT_TASKS.values())
 

@@ -28,6 +28,8 @@ from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.invariants.of_the_shop import SHOP_INVARIANTS
 
+pytestmark = pytest.mark.slow
+
 to_html = mistune.create_markdown(escape=False, plugins=["table", "strikethrough", "math"])
 
 

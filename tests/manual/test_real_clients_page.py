@@ -24,6 +24,8 @@ from raft_lab.tools.serve.kubernetes_api.rest import parse_path
 from serve.clusters import output_of, wait_until
 from serve.served import MAIN
 
+pytestmark = pytest.mark.slow
+
 PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "real-clients.md").read_text(encoding="utf-8")
 ADDRESS_ON_THE_PAGE = "127.0.0.1:23790"
 EXPORT = re.compile(r" +export (ETCDCTL_ENDPOINTS|KUBECONFIG)=")
@@ -106,7 +108,6 @@ def run(command: str, folder: Path) -> str:
     return done.stdout
 
 
-@pytest.mark.slow
 def test_the_commands_for_etcd_work(tmp_path):
     needs.program("etcdctl")
     with serving(commands("raft-lab serve etcd")[0], tmp_path) as endpoints:
@@ -118,7 +119,6 @@ def test_the_commands_for_etcd_work(tmp_path):
     assert all(address in status for address in others)
 
 
-@pytest.mark.slow
 def test_the_commands_for_kubernetes_work(tmp_path):
     needs.program("kubectl")
     with serving(commands("raft-lab serve kubernetes --kubeconfig")[0], tmp_path):
@@ -127,7 +127,6 @@ def test_the_commands_for_kubernetes_work(tmp_path):
     assert "sky: blue" in shown
 
 
-@pytest.mark.slow
 def test_kubernetes_can_store_its_objects_in_a_served_etcd(tmp_path):
     [command] = commands("raft-lab serve kubernetes --etcd")
     with serve.etcd(Cluster(3, server=KVServer)) as endpoints:

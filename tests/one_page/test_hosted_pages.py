@@ -21,7 +21,7 @@ from raft_lab.view.lab.encoding.servers import encode_server
 from sim.explanation_facts import is_true
 
 PAGES = SAFE | WRONG
-SEEDS = [pytest.param([1], marks=pytest.mark.slow), pytest.param(range(2, 10), marks=pytest.mark.repetition)]
+SEEDS = [pytest.param([1], marks=pytest.mark.slow), pytest.param(range(2, 10), marks=pytest.mark.nightly)]
 
 
 class Recorder:
@@ -175,14 +175,14 @@ def test_fuzz_skips_a_scenario_that_needs_another_design():
     assert scenario("late_short_request", as_server(page_with(*SAFE["a pipeline at heartbeats"]))) is None
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", SAFE)
 def test_fuzz_accepts_every_safe_design(name):
     report = fuzz(as_server(page_with(*SAFE[name])), seeds=8, progress=False)
     assert not report.is_wrong, report
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", ["forgets its vote", "entries twice", "applies twice"])
 def test_fuzz_finds_a_mistake(name):
     assert fuzz(as_server(page_with(*WRONG[name])), seeds=range(20), findings=1, progress=False).is_wrong

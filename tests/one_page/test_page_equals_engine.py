@@ -50,14 +50,16 @@ def compared(monkeypatch):
     return steps
 
 
-@pytest.mark.parametrize("runs", [6, pytest.param(100, marks=pytest.mark.repetition)])
+@pytest.mark.slow
+@pytest.mark.parametrize("runs", [6, pytest.param(100, marks=pytest.mark.nightly)])
 def test_random_runs_take_the_same_steps(runs, compared):
     for seed in range(runs):
         list(stormy_run(as_server(Raft), seed).steps(200))
     assert len(compared) > 80 * runs
 
 
-@pytest.mark.parametrize("states", [300, pytest.param(10_000, marks=pytest.mark.repetition)])
+@pytest.mark.slow
+@pytest.mark.parametrize("states", [300, pytest.param(10_000, marks=pytest.mark.nightly)])
 @pytest.mark.parametrize("start", [lambda: Cluster(3), scenarios.log_conflict_start, scenarios.figure_8_of_three])
 def test_searches_take_the_same_steps(start, states, compared):
     cluster = start()

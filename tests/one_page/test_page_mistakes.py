@@ -6,6 +6,8 @@ from one_page.written_pages import before_class, in_init, on_message, page_with
 from raft_lab import Cluster, HandlerError, Paxos, Server, as_server, explore
 from raft_lab.one_page.host import hosted
 
+pytestmark = pytest.mark.slow
+
 REPLY = "RequestVoteReply(self.current_term, granted)"
 SEND = f"self.host.send(candidate, {REPLY})"
 

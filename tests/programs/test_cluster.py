@@ -31,6 +31,7 @@ def test_programs_elect_a_leader_and_answer_clients(language, request):
     assert not cluster.violations
 
 
+@pytest.mark.slow
 def test_going_back_restores_processes_and_their_disks(python):
     cluster = with_a_value(program(*python))
     before, leader = cluster.now.id, cluster.leader

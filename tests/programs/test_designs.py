@@ -7,6 +7,8 @@ from raft_lab import Cluster, program
 from raft_lab.tools.programs.level_mixes import LEVELS
 from raft_lab.tools.programs.levels import attempt
 
+pytestmark = pytest.mark.slow
+
 
 def test_each_design_is_in_a_combination():
     assert {design for combination in COMBINATIONS for design in combination} == DESIGNS.keys()
@@ -16,17 +18,18 @@ def combinations_and_levels():
     """The combinations take turns at the levels. All other pairs are repetitions."""
     for turn, designs in enumerate(COMBINATIONS):
         for level in LEVELS:
-            marks = () if level.number % len(COMBINATIONS) == turn else pytest.mark.repetition
+            marks = () if level.number % len(COMBINATIONS) == turn else pytest.mark.nightly
             yield pytest.param(designs, level, marks=marks, id=f"{'+'.join(designs)}-{level.number}")
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("designs", "level"), list(combinations_and_levels()))
 def test_a_combination_passes_all_scenarios_and_a_few_runs(go, designs, level):
     done = attempt(program(*go, *designs), level, runs=3, workers=1)
     assert done.passed, done
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("level", LEVELS, ids=str)
 @pytest.mark.parametrize("design", DESIGNS)
 def test_a_design_passes_every_level(go, design, level):

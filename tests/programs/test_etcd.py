@@ -14,6 +14,8 @@ from raft_lab.raft.state import PreCandidate
 from raft_lab.tools.programs.levels import LEVELS, attempt
 from raft_lab.tools.programs.scenarios.catalog import play, scenarios_of
 
+pytestmark = pytest.mark.slow
+
 DEBIAN_GOPATH = Path("/usr/share/gocode")
 PLAIN = ()
 ALL_OPTIONS = ("-from-snapshot", "-pre-vote", "-check-quorum", "-read-index")
@@ -31,7 +33,7 @@ def etcd(go_compiler, tmp_path_factory):
     return adapter
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @both_ways
 @pytest.mark.parametrize("level", LEVELS[:6], ids=str)
 def test_the_library_passes_a_level(etcd, options, level):
@@ -39,6 +41,7 @@ def test_the_library_passes_a_level(etcd, options, level):
     assert result.passed, str(result)
 
 
+@pytest.mark.sample(1)
 @both_ways
 def test_the_library_passes_the_beginning_of_level_6(etcd, options):
     result = attempt(program(etcd, *options), LEVELS[5], runs=4, workers=1)

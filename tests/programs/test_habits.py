@@ -9,6 +9,8 @@ from raft_lab import Cluster, program
 from raft_lab.tools.programs.levels import LEVELS, attempt
 from raft_lab.tools.programs.scenarios.catalog import play, scenarios_of
 
+pytestmark = pytest.mark.slow
+
 SCENARIOS = {scenario.name: scenario for level in LEVELS for scenario in scenarios_of(level)}
 COMBINATIONS = {  # habits that fit together, with the level at which they always run
     "vote-is-leader refusal-keeps-old-vote reply-has-earlier-term two-phase-snapshot": 5,
@@ -33,9 +35,10 @@ def combinations_and_levels():
     for habits, usual_level in COMBINATIONS.items():
         yield pytest.param(habits, usual_level, 1, marks=pytest.mark.slow)
         for level in LEVELS:
-            yield pytest.param(habits, level.number, 5, marks=pytest.mark.repetition)
+            yield pytest.param(habits, level.number, 5, marks=pytest.mark.nightly)
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("habits", "level", "runs"), list(combinations_and_levels()))
 def test_safe_habits_pass(habits, level, runs):
     done = attempt(with_habits(habits), LEVELS[level - 1], runs=runs)
@@ -60,7 +63,6 @@ def test_the_verdict_names_the_rule_that_a_candidate_reports_its_own_vote():
     assert 'requires a candidate to write its own name in "vote"' in violation.reason
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("habit", "scenario", "rule", "quoted_line"),
     [
@@ -182,6 +184,5 @@ def test_compact_is_not_blamed_for_a_snapshot_that_arrived_earlier():
     assert "S3 now has a snapshot up to entry 2" in str(cluster.now.sentence)
 
 
-@pytest.mark.slow
 def test_a_snapshot_that_is_installed_later_keeps_its_members():
     assert play(SCENARIOS["A new server gets a snapshot"], with_habits("two-phase-snapshot"), shorten=False).passed

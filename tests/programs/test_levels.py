@@ -1,6 +1,6 @@
 """The levels find the mistakes of the collection, and raise no alarm about correct programs.
 
-With the Raft in Python, and with more runs: `pytest tests/programs -m repetition`.
+With the Raft in Python, and with more runs: `pytest tests/programs -m nightly`.
 """
 
 import re
@@ -21,9 +21,10 @@ from raft_lab.tools.programs.levels import RUNS, attempt
 SKELETONS = Path(__file__).parents[2] / "lessons" / "skeletons"
 QUICK = ("votes-twice", "no-timer-reset", "candidate-gives-up", "always-truncates", "commits-old-terms", "forgets-vote")
 QUICK += ("never-backs-up", "leader-reads-locally", "snapshot-has-own-term", "removed-leader-stays")
-REPETITION = pytest.mark.repetition
+REPETITION = pytest.mark.nightly
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=REPETITION)]
 )
@@ -39,6 +40,7 @@ def test_its_level_finds_a_mistake(mistake, language, request):
     assert mistake not in QUICK or language != "go" or len(done.counterexample.actions) < 20
 
 
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("runs", [5, pytest.param(200, marks=REPETITION)])
 @pytest.mark.parametrize(
     "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=REPETITION)]
@@ -49,6 +51,7 @@ def test_a_correct_program_passes(level, language, runs, request):
     assert done.passed, done
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("level", LEVELS[-2:], ids=str)
 def test_a_correct_program_in_python_passes_the_last_levels(level, python):
@@ -56,7 +59,7 @@ def test_a_correct_program_in_python_passes_the_last_levels(level, python):
     assert done.passed, done
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_level_does_not_ask_for_what_later_ones_need(python):
     assert attempt(program(*python, "forgets-vote"), LEVELS[1], runs=5).passed
     assert attempt(program(*python, "followers-read"), LEVELS[2], runs=5).passed
@@ -121,11 +124,13 @@ def test_an_interrupted_level_is_not_passed(python, monkeypatch):
         attempt(program(*python), LEVELS[0])
 
 
+@pytest.mark.slow
 def test_a_second_done_is_named_and_not_taken_for_a_mistake_in_raft(changed):
     again = 'self.out += self.out[-1:] * (m["type"] == "request_vote")\n        print("'
     assert "wrote more after `done`" in attempt(changed('print("', again), LEVELS[0]).failure
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("command", ["None", "json.dumps(command)"])
 def test_commands_may_have_any_form(without_scenarios, changed, command):
@@ -142,7 +147,7 @@ def test_a_restart_is_described_by_what_the_program_has_kept(python):
     assert "safe on disk" not in told
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_server_crashes_right_after_it_has_replaced_entries(changed):
     lazy = (
         "if (text := json.dumps([term, vote, log, self.snapshot])) and (mark := (term, vote, len(log))) != self.saved:"
@@ -179,6 +184,7 @@ def write_that_outlives_its_leader(server):
     return cluster
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("code", "is_allowed"), [(11, False), (14, False), (0, True), (13, True), (1000, True)])
 def test_a_definite_error_is_held_to_its_promise_whenever_it_comes(changed, code, is_allowed):
     server = changed(STEPS_DOWN, TELLS_WAITING_CLIENTS.format(code=code) + STEPS_DOWN)

@@ -5,10 +5,11 @@ import pytest
 from raft_lab import RaftLabError, program
 from raft_lab.tools.programs.processes import maelstrom, process
 
+pytestmark = pytest.mark.slow
+
 INIT_OK = 'print(json.dumps({"dest": "lab", "body": {"type": "init_ok", "in_reply_to": 1}}), flush=True)'
 
 
-@pytest.mark.slow
 def test_the_advice_comes_before_the_time_is_up_and_with_the_verdict(script, monkeypatch, capsys):
     monkeypatch.setattr(maelstrom, "ADVICE_AFTER_S", 0)
     monkeypatch.setattr(process, "PATIENCE_S", 2)

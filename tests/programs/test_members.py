@@ -7,6 +7,8 @@ from raft_lab.check.fuzz.recovery.liveness import PROGRESS, can_make_progress, r
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.sim.actions import Timeout
 
+pytestmark = pytest.mark.slow
+
 RESET = "reset_timer=self.reset,"
 
 

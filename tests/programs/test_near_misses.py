@@ -5,6 +5,8 @@ import pytest
 from raft_lab import Cluster, program
 from raft_lab.tools.programs.checks import near_misses, snapshot_data
 
+pytestmark = pytest.mark.slow
+
 REPORTS_MATCH = ("reset_timer=self.reset", "reset_timer=self.reset, next_index=self.next, match_index=self.match")
 
 

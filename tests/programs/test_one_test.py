@@ -59,7 +59,7 @@ def test_the_notebook_the_command_and_the_grader_find_the_same_run(python, tmp_p
     assert report.findings[0].code == f"fuzz(program({str(file)!r}), level=1, seed=5)"
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @on_linux
 def test_the_grader_records_the_steps_without_progress(script):
     verdict = judge(program_files.files_to_hand_in(script(ANSWER)), "level-1", seed=0)

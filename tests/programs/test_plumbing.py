@@ -12,6 +12,8 @@ import pytest
 from raft_lab import Cluster, RaftLabError, program
 from raft_lab.tools.programs.processes import process
 
+pytestmark = pytest.mark.slow
+
 SAYS = 'print(json.dumps({{"dest": "lab", "body": {}}}), flush=True)'
 
 
@@ -44,7 +46,6 @@ def test_a_mistake_in_the_plumbing_is_named(script, any_pipes, code, told):
         program(script(code))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("code", "told"),
     [("while True: pass", "Does it hang"), ("sys.stdout.write(done); sys.stdout.flush()", "no newline after it")],

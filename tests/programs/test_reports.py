@@ -82,6 +82,7 @@ def test_without_progress_the_report_shows_what_repeats_and_who_is_stuck(go):
     assert ".whole_run.lab()" in attempt._repr_html_()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "goal", "ending"),
     [
@@ -144,6 +145,7 @@ def test_a_command_costs_two_requests_and_two_replies_and_a_share_of_the_last_he
     assert f"send 4.2 messages and {cost.bytes:.0f} bytes per command" in str(Attempt(LEVELS[1], 50, cost=cost))
 
 
+@pytest.mark.slow
 def test_longer_messages_cost_more_bytes(python, changed):
     padded = changed('type="append_entries",', 'type="append_entries", pad="12345678901",')
     added = len(',"pad":"12345678901"') * (2 + 2 / 20)

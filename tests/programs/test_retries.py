@@ -34,7 +34,7 @@ def test_every_mistake_of_the_level_is_listed():
 
 
 @pytest.mark.parametrize(
-    "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=pytest.mark.repetition)]
+    "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=pytest.mark.nightly)]
 )
 @pytest.mark.parametrize("mistake", FINDINGS)
 def test_a_scenario_finds_a_mistake(mistake, language, request):
@@ -78,6 +78,7 @@ def test_a_program_may_answer_copies_without_appending_them(changed):
     assert [name for name, scenario in SCENARIOS.items() if not play(scenario, server).passed] == []
 
 
+@pytest.mark.slow
 def test_a_program_that_never_takes_a_snapshot_does_not_pass(changed):
     server = changed("def on_compact(self, src, m):\n", "def on_compact(self, src, m):\n        return\n")
     run = play(SCENARIOS["A retry after a snapshot"], server, shorten=False).counterexample
@@ -138,6 +139,7 @@ def test_error_11_speaks_only_for_the_copy_that_it_answers(go):
     assert check_linearizable(cluster)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("refused", "is_right"), [("len(self.log) == 1", True), ("True", False)])
 def test_a_request_must_not_take_effect_if_all_its_copies_are_refused(changed, refused, is_right):
     waits = "self.waiting[self.last + 1] = self.term, src"

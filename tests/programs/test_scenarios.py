@@ -32,6 +32,7 @@ PRETENDERS = {  # the level, the change to a right program, and the rule that it
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pretender", PRETENDERS)
 def test_a_pretender_fails_the_first_scenario_of_its_level(changed, pretender):
     level, change, rule = PRETENDERS[pretender]
@@ -52,12 +53,14 @@ def test_a_leader_must_remove_other_servers(changed):
     assert len(run.actions) < 100  # the vain wait is left out
 
 
+@pytest.mark.slow
 def test_a_leader_may_refuse_to_remove_itself(changed):
     server = changed("and is_settled and", 'and is_settled and self.id in m["members"] and')
     result = play(SCENARIOS["The leader removes itself"], server, shorten=False)
     assert result.not_reached == "S1 did not append a change of members to its log"
 
 
+@pytest.mark.slow
 def test_a_pretender_does_not_escape_by_using_up_the_steps(changed, monkeypatch):
     monkeypatch.setattr("raft_lab.tools.programs.scenarios.stage.MAX_ACTIONS", 200)
     run = play(SCENARIOS["A server is added"], changed(*ignoring("on_change_members")), shorten=False).counterexample
@@ -163,7 +166,7 @@ def test_a_scenario_with_snapshots_is_left_out_for_a_program_without_them(change
     assert result.not_reached == 'the program does not support "snapshots"'
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("designs", [None, (), *COMBINATIONS], ids=str)
 def test_a_right_program_reaches_and_passes_every_scenario(go, python, designs):
     server = program(*python) if designs is None else program(*go, *designs)

@@ -9,6 +9,8 @@ from raft_lab.sim.narration.captions.choice import MAX_HEADLINE_CHARS, MAX_REASO
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.tools.programs.levels import LEVELS
 
+pytestmark = pytest.mark.slow
+
 VOTES = 'self.send(src, type="request_vote_res", term=self.term, vote_granted=granted)'
 
 
@@ -111,7 +113,7 @@ def test_a_request_that_the_program_never_reads_is_refused_by_the_lab(go):
 ACCUSATIONS = ("without a majority", "although", "But ", "still", "Before its crash", "does not", "has not", "only")
 
 
-@pytest.mark.parametrize("runs", [1, pytest.param(12, marks=pytest.mark.repetition)])
+@pytest.mark.parametrize("runs", [1, pytest.param(12, marks=pytest.mark.nightly)])
 @pytest.mark.parametrize("designs", [(), *COMBINATIONS], ids=" ".join)
 def test_no_sentence_accuses_a_correct_program(go, designs, runs):
     server = program(*go, *designs)

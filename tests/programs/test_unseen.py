@@ -38,14 +38,14 @@ def test_a_scenario_tells_a_mistake_from_the_right_program(with_mistakes, mistak
     assert play(scenario, program(with_mistakes)).passed
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("mistake", MISTAKES)
 def test_its_level_finds_a_mistake(with_mistakes, mistake):
     level = LEVELS[MISTAKES[mistake]["level"] - 1]
     assert attempt(program(with_mistakes, mistake), level, workers=1).counterexample
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("level", LEVELS[:6], ids=str)
 @pytest.mark.parametrize("design", DESIGNS)
 def test_a_design_passes_the_levels_that_it_was_written_for(with_designs, design, level):
@@ -53,14 +53,14 @@ def test_a_design_passes_the_levels_that_it_was_written_for(with_designs, design
     assert done.passed, done
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("folder", ["mistakes", "designs"])
 def test_the_mistakes_do_harm_and_the_designs_do_not(folder):
     done = subprocess.run(["go", "test", "."], cwd=HERE / folder, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_a_run_without_progress_has_no_needless_copies_of_messages(with_mistakes):
     [figure_7] = [scenario for scenario in scenarios_of(LEVELS[1]) if scenario.name == "Figure 7"]
     run = play(figure_7, program(with_mistakes, "refusal-raises-match")).counterexample

@@ -21,6 +21,8 @@ from raft_lab.tools.programs.levels import LEVELS, attempt
 from raft_lab.tools.programs.processes.input_history import NotRepeatable
 from raft_lab.tools.programs.workers import Workers, available_cores
 
+pytestmark = pytest.mark.slow
+
 
 def wait_until(holds):
     for _ in range(6000):
@@ -71,7 +73,6 @@ def test_tasks_are_done_side_by_side_and_their_results_come_in_order(meet):
     assert first.worker != second.worker
 
 
-@pytest.mark.slow
 def test_the_task_of_a_worker_that_dies_is_not_lost(meet):
     assert [(result.number, result.worker) for result in meet(elsewhere="die")] == [(0, os.getpid()), (1, os.getpid())]
 
@@ -81,7 +82,6 @@ def test_a_run_that_goes_wrong_only_once_is_not_passed(meet):
         meet(elsewhere="go wrong")
 
 
-@pytest.mark.slow
 def test_a_hang_that_does_not_come_again_is_blamed_on_the_machine(meet):
     assert [result.counterexample for result in meet(elsewhere="hang")] == [None, None]
 
@@ -96,8 +96,8 @@ def test_a_level_is_passed_even_if_no_other_worker_starts(go, monkeypatch):
     ("mistake", "level"),
     [
         ("always-truncates", 2),
-        pytest.param("commits-old-terms", 2, marks=pytest.mark.repetition),
-        pytest.param("leader-reads-locally", 4, marks=pytest.mark.repetition),
+        pytest.param("commits-old-terms", 2, marks=pytest.mark.nightly),
+        pytest.param("leader-reads-locally", 4, marks=pytest.mark.nightly),
     ],
 )
 @pytest.mark.parametrize("has_scenarios", [True, False])
@@ -131,7 +131,6 @@ def test_only_a_terminal_gets_a_progress_bar(go, is_terminal, capsys, monkeypatc
     assert ("Level 1, elections:   0%" in capsys.readouterr().err) is is_terminal
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="it looks into /proc")
 def test_ctrl_c_leaves_no_process_and_no_folder_behind(script, tmp_path):
     """Each process of this program notes its number and its worker's, and hangs after `init`."""

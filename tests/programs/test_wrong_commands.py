@@ -4,6 +4,8 @@ import pytest
 
 from raft_lab import RaftLabError, Server, program
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("command", "why"),

@@ -71,6 +71,7 @@ def test_without_the_rule_what_it_protects_is_broken(name):
     assert rule(name).protects in broken(NEEDED[name](without(Server, name)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NEEDED)
 def test_with_the_rule_the_same_run_breaks_nothing(name):
     cluster = NEEDED[name](Server)

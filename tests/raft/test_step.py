@@ -79,6 +79,7 @@ def test_an_event_that_changes_nothing_gives_back_the_very_same_state():
     assert receive(state, RequestVoteReply("S2", "S1", 3, True)).state is state
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(6))
 def test_whatever_happens_servers_stay_well_formed_values(seed):
     walk = RandomRun(f"well-formed {seed}")
@@ -297,6 +298,7 @@ def test_a_field_of_figure_2_keeps_its_type(field, value, expected):
     assert str(caught.value) == f"Mistyping set self.{field} to {value!r}; it must be {expected}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_a_subclass_that_changes_nothing_is_raft(seed):
     class Same(Server):

@@ -53,6 +53,7 @@ PRE_VOTES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role", [Follower(), Follower("S3"), Candidate({"S1"}), PreCandidate({"S1"})])
 @pytest.mark.parametrize("case", PRE_VOTES)
 def test_saying_whether_one_would_vote_changes_no_term_no_vote_and_no_timer(case, role):

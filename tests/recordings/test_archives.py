@@ -127,6 +127,7 @@ PACKED = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", PACKED)
 def test_an_archive_that_is_cut_anywhere_says_so_and_gives_no_wrong_line(kind, beside_s3):
     data = PACKED[kind]
@@ -136,6 +137,7 @@ def test_an_archive_that_is_cut_anywhere_says_so_and_gives_no_wrong_line(kind, b
         assert all(LONGER[name].startswith(text) for name, text in texts.items() if name in LONGER), end
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["tar.gz", "tar.bz2", "tar.xz", "zip"])
 def test_a_changed_bit_gives_no_wrong_line_and_loses_none_silently(kind, beside_s3):
     random = Random(kind)
@@ -154,6 +156,7 @@ def test_a_damaged_header_is_not_taken_for_the_end_of_a_tar(beside_s3):
 # --- Limits ---
 
 
+@pytest.mark.slow
 def test_a_long_line_costs_little_memory_and_the_other_lines_are_read(beside_s3):
     data = gzip.compress(S1) + gzip.compress(b"x" * MIB) * 100 + gzip.compress(b"\n" + S2)
     tracemalloc.start()

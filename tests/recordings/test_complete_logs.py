@@ -6,6 +6,8 @@ import pytest
 
 from raft_lab import replay
 
+pytestmark = pytest.mark.slow
+
 START = {"event": "restart", "term": 0, "role": "follower", "vote": None, "log": [], "commit": 0, "applied": 0}
 TWO_ENTRIES_APPLIED = [
     *((server, START) for server in ("S1", "S2", "S3")),

@@ -5,6 +5,8 @@ import pytest
 from raft_lab import replay
 from raft_lab.kube import lease_report
 
+pytestmark = pytest.mark.slow
+
 ETCD = [
     "one  | raft2025/02/01 09:00:01 INFO: a1a1a1a1a1a1a1a1 became leader at term 4",
     "one  | 2025-02-01 09:00:02.000000 W | wal: sync duration of 3.1s, expected less than 1s",

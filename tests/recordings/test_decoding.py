@@ -13,6 +13,8 @@ from raft_lab.tools.replay.files.decoding import blocks_of_text
 from raft_lab.tools.replay.files.finding import logs_in
 from recordings.packing import S1, S2, log_of, read, saved
 
+pytestmark = pytest.mark.slow
+
 TEXT = 'S1 became leader at term 2 ✓\r\n\r\n{"msg": "é took 5µs", "host": "上海"}\r\n✓ the term is 3 🙂\r\n'
 ENCODINGS = {
     "UTF-8": TEXT.encode(),

@@ -19,6 +19,8 @@ from recordings.marked_lines import marked
 from recordings.record_etcd import CLUSTERS, ENDINGS
 from recordings.variants import Logs, one_file, recorded
 
+pytestmark = pytest.mark.slow
+
 RECORDINGS = {path.name.removesuffix(".log.gz"): path for path in sorted([*ENDINGS.iterdir(), *CLUSTERS.iterdir()])}
 WITHOUT_MAJORITY = ("majority-killed.", "followers-killed.")
 DEATH = re.compile(r'"level":"(?:fatal|panic)"| C \| |^panic: ')
@@ -93,13 +95,12 @@ def check_subsets(name: str, folder: Path) -> None:
             assert run.verdict in ("broken", "question", "trouble"), files
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name in RECORDINGS if RECORDINGS[name].parent == ENDINGS])
 def test_no_subset_hides_a_death_or_is_clear(name, tmp_path):
     check_subsets(name, tmp_path)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", [name for name in RECORDINGS if RECORDINGS[name].parent == CLUSTERS])
 def test_no_subset_hides_a_death_or_is_clear_after_restarts_and_lost_data(name, tmp_path):
     check_subsets(name, tmp_path)

@@ -15,6 +15,8 @@ from raft_lab.recordings import Replay
 from raft_lab.tools.replay.readers import symptom_patterns
 from recordings.marked_lines import marked
 
+pytestmark = pytest.mark.slow
+
 A, B, C = "aaaaaaaaaaaaaaa1", "bbbbbbbbbbbbbbb2", "ccccccccccccccc3"
 
 

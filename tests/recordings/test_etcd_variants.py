@@ -22,6 +22,8 @@ from raft_lab.recordings import Replay, ReplayError
 from recordings.marked_lines import marked
 from recordings.variants import Logs, Variant, console, recorded, rewritten
 
+pytestmark = pytest.mark.slow
+
 COUNT = int(os.environ.get("RAFT_LAB_VARIANTS", "100"))
 KEEPS_ALL = {
     "console",
@@ -106,7 +108,6 @@ def test_complete_logs_of_a_healthy_cluster_show_all_leaders_and_no_damage(name,
     assert not reports_damage(run)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", DAMAGED)
 def test_complete_logs_show_that_a_member_has_lost_data(name, tmp_path):
     run = replay(complete(CLUSTERS[name].logs).write(tmp_path))
@@ -114,7 +115,6 @@ def test_complete_logs_show_that_a_member_has_lost_data(name, tmp_path):
     assert reports_damage(run)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name in CLUSTERS if name.endswith("-json")])
 def test_the_console_format_says_the_same_as_json(name, tmp_path):
     logs = CLUSTERS[name].logs
@@ -139,13 +139,12 @@ def wrong_answers(names: list[str], folder: Path) -> Iterator[str]:
         yield from (f"{name}, seed {seed}, {' and '.join(variant.changes)}: {claim}" for claim in wrong)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_no_variant_of_healthy_logs_looks_damaged(tmp_path):
     wrong = [*wrong_answers(HEALTHY, tmp_path)]
     assert not wrong, "\n".join(wrong)
 
 
-@pytest.mark.slow
 def test_lost_data_is_reported_by_every_variant_that_proves_it(tmp_path):
     wrong = [*wrong_answers(DAMAGED, tmp_path)]
     assert not wrong, "\n".join(wrong)

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from raft_lab import replay
 from recordings.hashicorp_samples import words
+
+pytestmark = pytest.mark.slow
 
 OLD, NEW = "192.0.2.1:8300", "192.0.2.2:8300"
 TIMES_OUT = f"heartbeat timeout reached, starting election: last-leader={OLD}"

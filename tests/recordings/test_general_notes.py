@@ -7,6 +7,8 @@ import pytest
 
 from raft_lab.tools.replay.report.notes import MAX_NOTES, NOTES, note_for, note_paragraphs
 
+pytestmark = pytest.mark.slow
+
 LESSONS = Path(__file__).parents[2] / "lessons"
 COMMAND = re.compile(r"`([^`]+)`")
 READING_COMMANDS = {

@@ -14,6 +14,8 @@ from raft_lab import replay
 from raft_lab.recordings import Replay
 from raft_lab.sim.recording import Arrive
 
+pytestmark = pytest.mark.slow
+
 Line = dict[str, Any]
 
 

@@ -13,6 +13,8 @@ from raft_lab import replay
 from raft_lab.recordings import Replay
 from recordings.hashicorp_samples import Sample, marked, samples, words
 
+pytestmark = pytest.mark.slow
+
 SAMPLES = samples()
 VERDICTS = {"healthy": "clear", "shutdown": "clear", "leader-restarted": "clear"}  # all other runs show trouble
 WITHOUT_MAJORITY = ("majority-lost", "followers-killed", "addresses-changed")
@@ -23,7 +25,7 @@ def sampled(*runs: str, usually: str = "") -> pytest.MarkDecorator:
     return pytest.mark.parametrize(
         "sample",
         [
-            pytest.param(sample, id=name, marks=() if name.endswith(usually) else pytest.mark.repetition)
+            pytest.param(sample, id=name, marks=() if name.endswith(usually) else pytest.mark.nightly)
             for name, sample in SAMPLES.items()
             if not runs or name.partition(".")[0] in runs
         ],
@@ -79,7 +81,7 @@ def test_a_server_that_has_moved_is_not_named_by_its_later_address():
     assert str(replay(SAMPLES["addresses-changed.nomad-json"].path)).startswith("Term 2: srv2 led")
 
 
-@pytest.mark.slow
+@pytest.mark.sample(8)
 @sampled(usually="json")
 def test_more_logs_never_give_a_worse_answer(sample: Sample, tmp_path: Path):
     """Fewer logs may end too early to show the truth. But what they do show is neither false nor lost among more."""
@@ -152,7 +154,6 @@ def test_text_and_json_of_one_run_give_the_same_facts(name: str, tmp_path: Path)
         assert summary(from_json) == summary(from_text)
 
 
-@pytest.mark.slow
 @sampled("healthy", "leader-killed", "majority-lost", usually="json")
 def test_joined_logs_give_the_same_facts(sample: Sample, tmp_path: Path):
     separate = replay(sample.write(tmp_path))

@@ -14,6 +14,8 @@ from raft_lab.tools.replay.readers.hashicorp_log import parse, read_logs
 from raft_lab.tools.replay.symptoms import SymptomKind
 from recordings.hashicorp_samples import marked, words
 
+pytestmark = pytest.mark.slow
+
 A, B = "10.9.0.1:8300", "10.9.0.2:8300"
 
 

@@ -63,7 +63,7 @@ def wrong_answers(seed: int, folder: Path) -> list[str]:
     return [f"{sample.name}, seed {seed}, {variant.changes}: {claim}" for claim in false_claims(run, sample)]
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_no_variant_invents_a_leader_or_an_outage(tmp_path: Path):
     wrong = [claim for seed in range(COUNT) for claim in wrong_answers(seed, tmp_path)]
     assert not wrong, "\n".join(wrong)

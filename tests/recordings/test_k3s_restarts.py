@@ -8,6 +8,8 @@ from raft_lab import replay
 from raft_lab.recordings import Replay
 from recordings.marked_lines import marked
 
+pytestmark = pytest.mark.slow
+
 A, B = "a1a1a1a1a1a1a1a1", "b2b2b2b2b2b2b2b2"
 DATA, COPY = "/srv/k3s/server/db/etcd", "/srv/k3s/server/db/etcd-tmp"
 

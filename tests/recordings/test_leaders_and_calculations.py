@@ -9,6 +9,8 @@ import pytest
 
 from raft_lab import replay
 
+pytestmark = pytest.mark.slow
+
 A, B, C = "aaaa1111", "bbbb2222", "cccc3333"
 ONE, TWO = "10.9.0.1:8300", "10.9.0.2:8300"
 

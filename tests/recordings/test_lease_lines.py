@@ -4,6 +4,8 @@ import pytest
 
 from raft_lab.tools.replay.readers.lease_lines import Kind, lease_line
 
+pytestmark = pytest.mark.slow
+
 KLOG = "I0412 07:00:18.300000       1 leaderelection.go:260] "
 URL = "https://192.0.2.1/apis/coordination.k8s.io/v1/namespaces/shop/leases/billing?timeout=5s"
 

@@ -8,6 +8,8 @@ from raft_lab import replay
 from raft_lab.recordings import Coverage
 from raft_lab.tools.replay.account.levels import Level
 
+pytestmark = pytest.mark.slow
+
 LEADS = '{"server": "S1", "term": 1, "role": "leader"}'
 WARNING, ERROR, FATAL = Level.WARNING, Level.ERROR, Level.FATAL
 

@@ -9,6 +9,8 @@ import pytest
 from raft_lab import replay
 from raft_lab.recordings import Replay
 
+pytestmark = pytest.mark.slow
+
 Line = dict[str, object]
 Replayed = Callable[..., Replay]
 

@@ -128,6 +128,7 @@ def test_logs_of_etcd(tmp_path):
     assert not faults, "\n".join(faults)
 
 
+@pytest.mark.nightly
 def test_logs_of_nomad_and_its_library(tmp_path):
     faults = faults_in_variants([*runs_of_hashicorp()], COUNT, tmp_path)
     assert not faults, "\n".join(faults)

@@ -6,6 +6,8 @@ import pytest
 
 from raft_lab import replay
 
+pytestmark = pytest.mark.slow
+
 A, B = "a1a1a1a1a1a1a1a1", "b2b2b2b2b2b2b2b2"
 RECORDINGS = Path(__file__).with_name("etcd_clusters")
 

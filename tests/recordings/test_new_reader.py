@@ -10,6 +10,8 @@ from raft_lab.recordings import ReplayError
 from raft_lab.tools.replay.observation import LoggedRole, LogLine, Observation, ReportedState, Source
 from raft_lab.tools.replay.readers import reading
 
+pytestmark = pytest.mark.slow
+
 TWO_LEADERS = """\
 2026-01-01 10:00:00,100 [node 1] now Candidate, epoch 1
 2026-01-01 10:00:00,150 [node 2] now Follower, epoch 1

@@ -7,6 +7,8 @@ import pytest
 from raft_lab import replay
 from raft_lab.recordings import Replay
 
+pytestmark = pytest.mark.slow
+
 
 def state(server: int, role: object = "follower", term: object = 1, **more: object) -> str:
     return json.dumps({"server": server, "term": term, "role": role, **more})

@@ -19,7 +19,7 @@ from recordings.reshaping import Files, facts, joined, joined_with_headings, ove
 from recordings.variants import recorded
 
 Line = dict[str, Any]
-SEEDS = [*range(3), *(pytest.param(seed, marks=pytest.mark.repetition) for seed in range(3, 12))]
+SEEDS = [*range(3), *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(3, 12))]
 
 
 def replayed(folder: Path, **files: list[Line]) -> Replay:
@@ -150,6 +150,7 @@ def test_the_form_of_etcds_logs_changes_no_fact(seed, tmp_path):
     check_other_forms({name: [line.text for line in log] for name, log in logs.items()}, random, tmp_path)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_the_form_of_hashicorps_logs_changes_no_fact(seed, tmp_path):
     random = Random(seed)

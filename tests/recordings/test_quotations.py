@@ -11,6 +11,8 @@ from raft_lab.recordings import ReplayError
 from raft_lab.tools.replay.account.messages import MAX_QUOTE_CHARS, shortened, split_header, wording_of
 from raft_lab.tools.replay.report.citing import Citer
 
+pytestmark = pytest.mark.slow
+
 A, B, C = "a1a1a1a1a1a1a1a1", "b2b2b2b2b2b2b2b2", "c3c3c3c3c3c3c3c3"
 ENDINGS = Path(__file__).with_name("etcd_endings")
 

@@ -6,6 +6,8 @@ import pytest
 
 from raft_lab import replay
 
+pytestmark = pytest.mark.slow
+
 CAMPAIGNS = ["S1 1 candidate S1", "S2 1 candidate S2"]
 S1_WINS = [*CAMPAIGNS, "S3 1 follower S1", "S1 1 leader S1"]
 S3_SWITCHES = ["S1 3 candidate S1", "S2 3 candidate S2", "S3 3 follower S1", "S3 3 follower S2", "S2 3 leader S2"]

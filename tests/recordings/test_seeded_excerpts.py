@@ -13,6 +13,8 @@ from recordings.fact_checking import false_statements
 from recordings.hashicorp_samples import samples
 from repetitions import batches
 
+pytestmark = pytest.mark.slow
+
 EXCERPTS = 3000
 # These seeds have found bugs.
 ONCE_FALSE = (
@@ -58,7 +60,6 @@ def rules_broken_only_in(report: str, seed: int) -> list[str]:
     return [rule for rule in re.findall("✗ (.*?) is broken", report) if rule not in rules_broken_in(recording)]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seeds", [ONCE_FALSE, *batches(EXCERPTS, size=len(RECORDINGS))])
 def test_every_statement_about_an_excerpt_is_true_for_the_whole(seeds, tmp_path):
     for seed in seeds:

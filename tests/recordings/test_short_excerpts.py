@@ -10,6 +10,8 @@ import pytest
 from raft_lab import replay
 from raft_lab.recordings import ReplayError
 
+pytestmark = pytest.mark.slow
+
 OLD, NEW = "aaaa1111bbbb2222", "cccc3333dddd4444"
 
 

@@ -6,6 +6,8 @@ import pytest
 
 from raft_lab import replay
 
+pytestmark = pytest.mark.slow
+
 OLD, WINNER, VOTER = "933abbb2d27e407e", "64dcbc6263bb73dd", "7e32ef612e608551"
 LOGS = (
     [f"etcd-1 | raft2026/12/25 22:22:50 INFO: {OLD} became leader at term 2"],

@@ -12,6 +12,8 @@ from raft_lab import replay
 from raft_lab.recordings import Replay
 from raft_lab.tools.replay.sorting.times import date_of, is_newest_first, time_of
 
+pytestmark = pytest.mark.slow
+
 
 def led(folder: Path, *times: object) -> Replay:
     """Replay a file for each time. In each, another server leads the next term."""

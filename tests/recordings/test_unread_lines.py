@@ -6,6 +6,8 @@ import json
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 MEMBER = "abcdef0123456789"
 ADDRESS = "10.4.0.1:7000"
 

@@ -75,6 +75,7 @@ def test_lines_are_grouped_without_their_numbers_ids_and_addresses(replayed):
     assert (wording.count, wording.text, str(wording.source)) == (30, lines[0], "run.log, line 4")
 
 
+@pytest.mark.slow
 def test_a_flood_of_warnings_hides_no_fatal_error_and_needs_bounded_memory(replayed):
     letters = random.Random(1)
     flood = [f"WARN {''.join(letters.choices(string.ascii_lowercase, k=9))}" for _ in range(1200)]

@@ -11,6 +11,8 @@ from raft_lab.recordings import Replay
 from raft_lab.tools.replay.account.mentions import MAX_NAMES, Family, Mentions
 from raft_lab.tools.replay.observation import Source
 
+pytestmark = pytest.mark.slow
+
 A, B, C, STRANGER = "a1" * 8, "b2" * 8, "c3" * 8, "d4" * 8
 
 

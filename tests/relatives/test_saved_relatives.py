@@ -54,6 +54,7 @@ def test_a_link_can_begin_during_an_election(server):
     assert is_the_same(Cluster.from_share(cluster.share(site=SITE), limits=OF_LINKS), cluster)
 
 
+@pytest.mark.slow
 def test_a_fresh_process_needs_no_class(tmp_path):
     cluster = during_an_election(with_quorums(PaxosShop, elect=4, commit=2))
     cluster.save(tmp_path / "run.json")

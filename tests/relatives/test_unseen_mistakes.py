@@ -180,6 +180,7 @@ FIRST_FINDINGS = [
 ]
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize(("mistake", "seed", "promise"), FIRST_FINDINGS)
 def test_one_random_run_finds_the_mistake(mistake, seed, promise):
@@ -187,7 +188,7 @@ def test_one_random_run_finds_the_mistake(mistake, seed, promise):
     assert [finding.violation.invariant for finding in report.findings] == [promise]
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("mistake", HARMFUL_RUNS)
 def test_fuzz_finds_the_mistake_at_default_settings(mistake):
     assert fuzz(mistake, progress=False).findings

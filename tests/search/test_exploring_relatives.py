@@ -12,6 +12,7 @@ from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.relatives import rivals
 
 
+@pytest.mark.slow
 def test_paxos_keeps_its_promises_in_every_run_from_two_rivals():
     report = explore(rivals(Paxos), term=5, messages=4)
     assert (report.counterexample, report.failure, report.difference) == (None, "", None)
@@ -99,6 +100,7 @@ SEARCHES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SEARCHES)
 def test_it_sees_what_a_search_without_shortcuts_sees(name):
     make, bounds = SEARCHES[name]

@@ -15,8 +15,9 @@ from raft_lab.tools.serve.journal import FILE, Journal, JournalError
 from serve.clusters import LONG, wait_until
 from serve.served import MAIN, Served
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 def test_nothing_that_was_acknowledged_is_lost_when_the_process_is_killed(tmp_path):
     """Three times, in the middle of writing; a key gets the next number only after the one before is acknowledged."""
     acknowledged = dict.fromkeys((b"k0", b"k1", b"k2"), 0)
@@ -50,7 +51,6 @@ def test_nothing_that_was_acknowledged_is_lost_when_the_process_is_killed(tmp_pa
                 writer.join(LONG)
 
 
-@pytest.mark.slow
 def test_members_leases_and_compaction_are_kept_too(tmp_path):
     with Served(tmp_path) as served:
         for number in range(5):
@@ -78,7 +78,6 @@ def test_members_leases_and_compaction_are_kept_too(tmp_path):
         assert (after.hash, after.compact_revision) == (before.hash, before.compact_revision)
 
 
-@pytest.mark.slow
 def test_members_that_were_removed_stay_so_and_no_other_one_gets_their_names(tmp_path):
     with Served(tmp_path) as served:
         first = served.ask("Maintenance/Status").header.member_id  # the one that is asked stays

@@ -19,6 +19,8 @@ from raft_lab.kv.protocol import wire
 from raft_lab.kv.server import KVServer
 from serve.clusters import FAST, LONG, OurCluster, wait_until
 
+pytestmark = pytest.mark.slow
+
 
 def three():
     return Cluster(3, server=KVServer, seed=4, timing=FAST)
@@ -107,7 +109,6 @@ def noise_to(channel, path):
     return refused.value.code(), re.sub(r":? (Error parsing.*|unexpected EOF)$", "", refused.value.details())
 
 
-@pytest.mark.slow
 def test_malformed_messages_are_refused_as_by_a_real_etcd(ours, tmp_path):
     rooms = {"Watch/Watch", "Lease/LeaseKeepAlive", "Maintenance/Snapshot", "KV/Put", "KV/Txn", "KV/Nothing"}
     with RealEtcd(tmp_path) as real, grpc.insecure_channel(ours.endpoints[0]) as channel:
@@ -154,7 +155,6 @@ def test_a_watch_outlives_a_compaction_of_changes_that_did_not_concern_it(ours):
         wait.set()
 
 
-@pytest.mark.slow
 def test_a_slow_reader_is_told_everything_in_the_end_and_holds_up_nobody(ours):
     wait = threading.Event()
     with grpc.insecure_channel(ours.endpoints[0]) as channel:
@@ -171,7 +171,6 @@ def test_a_slow_reader_is_told_everything_in_the_end_and_holds_up_nobody(ours):
     assert seen == list(range(1, 121))
 
 
-@pytest.mark.slow
 def test_a_thousand_watchers_in_one_stream_and_in_many(ours):
     create = wire.message_class("WatchCreateRequest")
     kind = wire.message_class("WatchRequest")

@@ -9,6 +9,8 @@ import pytest
 from raft_lab.tools.serve.addresses import listen
 from raft_lab.tools.serve.event_loop import LoopThread
 
+pytestmark = pytest.mark.slow
+
 
 def test_no_loop_is_made_on_the_main_thread_where_windows_would_let_it_take_over_ctrl_c(
     monkeypatch: pytest.MonkeyPatch,

@@ -11,6 +11,8 @@ from raft_lab.kv import KVServer
 from raft_lab.tools.serve.kubernetes_api import apiserver
 from raft_lab.tools.serve.kubernetes_api.kubeconfig import write_kubeconfig
 
+pytestmark = pytest.mark.slow
+
 URL = "http://127.0.0.1:4001"
 OURS = {
     "apiVersion": "v1",

@@ -22,6 +22,8 @@ from raft_lab.kv import KVServer
 from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 from serve.real_time import RealElector
 
+pytestmark = pytest.mark.slow
+
 CANDIDATE = Path(__file__).parent / "candidate.py"
 PATIENCE = 120  # seconds, on a busy machine
 
@@ -89,7 +91,6 @@ def record(client: kubernetes.client.ApiClient, kind: str) -> tuple[str, str]:
     return received["holderIdentity"], received["renewTime"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["lease", "configmap"])
 def test_candidates_fail_over_when_a_leader_is_killed_and_when_raft_s_leader_crashes(
     cluster: Cluster, k8s: Kubernetes, official: kubernetes.client.ApiClient, kind: str
@@ -122,7 +123,6 @@ def test_candidates_fail_over_when_a_leader_is_killed_and_when_raft_s_leader_cra
             candidate.kill()
 
 
-@pytest.mark.slow
 def test_our_elector_and_the_official_client_take_turns_on_one_lease(k8s: Kubernetes) -> None:
     ours = RealElector(k8s, "app", "ours")
     assert ours.started.wait(PATIENCE)
@@ -157,7 +157,6 @@ def renews(ours: RealElector, times: int, leading: bool = True) -> None:
     assert ours.elector.is_leader is leading
 
 
-@pytest.mark.slow
 def test_the_official_client_reads_watches_and_is_told_of_conflicts(official: kubernetes.client.ApiClient) -> None:
     core = kubernetes.client.CoreV1Api(official)
     body = kubernetes.client.V1ConfigMap(metadata=kubernetes.client.V1ObjectMeta(name="app"), data={"a": "1"})

@@ -52,6 +52,7 @@ def test_a_program_runs_to_its_end_by_way_of_any_member():
     assert live.cluster.violations == []
 
 
+@pytest.mark.slow
 def test_a_read_that_nobody_answers_waits_at_the_stale_leader_only_once():
     with Live(three(), speed=20) as live:
         live.run(put("x", "1"), PATIENT)
@@ -83,6 +84,7 @@ def test_a_write_that_a_follower_sends_to_a_crashed_leader_is_lost():
     assert isinstance(process.error, Unknown)
 
 
+@pytest.mark.slow
 def test_a_watch_sees_every_revision_once_though_its_member_crashes():
     told = []
     enough = threading.Event()

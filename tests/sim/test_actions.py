@@ -179,6 +179,7 @@ def test_a_leader_without_entries_that_it_has_committed_refuses_in_words():
     assert cluster.reconfigure(remove={"S3"}, single=True).status == "rejected"
 
 
+@pytest.mark.slow
 def test_the_shortest_loss_of_a_committed_entry_takes_a_lost_disk():
     cluster = campaigning()
     for src, dst in [("S1", "S2"), ("S2", "S1"), ("S1", "S2"), ("S2", "S1")]:  # S1 and S2 store the committed entry 1
@@ -293,6 +294,7 @@ def test_every_action_comes_with_the_reason_why_not():
     assert [str(action) for action in cluster.enabled()] == [call for call, why in reasons.items() if not why]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_an_action_prints_as_the_call_that_performs_it(seed):
     names = core_names()
@@ -335,6 +337,7 @@ def independent(world):
     return [(a, b) for a in here for b in here if a.actor < b.actor][::5]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(20))
 def test_independent_actions_commute_wherever_a_random_run_has_led(seed):
     walk = RandomRun(f"commute {seed}", mix=MIXES["plain"])

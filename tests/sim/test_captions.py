@@ -56,6 +56,7 @@ def check_steps(steps, checked, claims=CLAIMS):
             assert re.search(rf"{customer} (gets|hears|may come in|is turned away)", sentence.text)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: rule.name)
 @pytest.mark.parametrize(("machine", "commands"), [(Server, SEATS), (Shop, ORDERS)], ids=["standard", "shop"])
 def test_captions_are_true_whatever_the_rules(machine, commands, rule):
@@ -86,6 +87,7 @@ def figure_8_with_a_paused_follower():
     return cluster
 
 
+@pytest.mark.slow
 def test_every_claim_is_made_somewhere_and_is_true():
     checked = set()
     for scene in SCENES:

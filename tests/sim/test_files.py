@@ -71,6 +71,7 @@ def test_a_file_is_replaced_once_no_other_program_has_it_open(monkeypatch, tmp_p
     assert (tmp_path / "grades.csv").read_text(encoding="utf-8") == "new"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SERVERS)
 def test_a_run_of_our_own_server_classes_opens_by_itself(name, tmp_path):
     if name == "PrimaryAndBackup":  # it has two servers, and none of Raft's rules
@@ -98,6 +99,7 @@ def test_a_class_of_yours_is_not_taken_for_one_of_ours_with_the_same_name(tmp_pa
         assert load(saved, yours).world.behaviour is yours
 
 
+@pytest.mark.slow
 def test_a_new_process_opens_a_run_of_the_etcd_store(tmp_path):
     cluster = Cluster(3, server=KVServer)
     cluster.run_until(leader=True)

@@ -184,6 +184,7 @@ def test_a_large_shop_notices_a_second_ticket():
     assert [violation.invariant for _, violation in cluster.violations] == ["One Ticket per Seat"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hashed_machines", [final_state.MAX_HASHED_MACHINES, 10_000], ids=["last", "all"])
 def test_a_long_run_is_checked_whichever_state_machines_its_file_has_hashed(hashed_machines, tmp_path, monkeypatch):
     cluster = endless_orders(70)

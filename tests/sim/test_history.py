@@ -103,6 +103,7 @@ def test_what_the_clock_did_and_what_a_person_did_are_different_steps():
     assert by_hand.world == timed.world
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(5))
 def test_a_random_traveller_finds_every_step_as_it_was_left(seed):
     rng = random.Random(seed)
@@ -149,6 +150,7 @@ def retaken(code: str, **names) -> Cluster:
     return namespace["cluster"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(25))
 def test_the_code_of_a_run_takes_it_again(seed):
     cluster = mixed(seed)
@@ -274,6 +276,7 @@ def test_two_equal_commands_are_two_proposals(led):
 # --- Files ----------------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(8))
 def test_a_saved_run_comes_back_with_all_its_branches(seed, tmp_path):
     cluster = mixed(seed)

@@ -46,6 +46,7 @@ ODD_COMMANDS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command", ODD_COMMANDS.values(), ids=ODD_COMMANDS)
 def test_any_command_comes_back_from_code_line_and_file(command, tmp_path):
     cluster = Cluster(3, seed=1)

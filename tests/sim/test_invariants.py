@@ -384,6 +384,7 @@ def test_a_follower_that_deletes_a_committed_entry_is_caught_at_that_step():
     assert "Committed Stays" in [violation.invariant for _, violation in cluster.violations]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("module", ["raft_lab", "raft_lab.sim.invariants.registry", "raft_lab.sim.violations"])
 def test_the_list_is_complete_in_a_new_process_however_it_is_imported(module):
     """With an empty list, every run would look correct."""

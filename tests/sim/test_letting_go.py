@@ -22,6 +22,7 @@ def long_run(steps=2000, keep=600):
     return cluster
 
 
+@pytest.mark.slow
 def test_steps_keep_their_numbers_and_those_that_went_are_not_there_any_more():
     cluster = long_run()
     first = cluster.tape.first
@@ -48,6 +49,7 @@ def test_what_invariants_look_at_goes_too_and_they_still_hold():
     assert cluster.violations == []
 
 
+@pytest.mark.slow
 def test_a_run_that_let_its_past_go_is_saved_and_loaded(tmp_path):
     cluster = long_run()
     cluster.save(tmp_path / "run.json")
@@ -68,6 +70,7 @@ def test_nothing_goes_where_a_branch_would_lose_its_beginning():
     assert cluster.tape.first == 0
 
 
+@pytest.mark.slow
 def test_the_picture_begins_where_the_tape_begins():
     cluster = Cluster(3, seed=3)
     recording = frames.Recording(cluster)

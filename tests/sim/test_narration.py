@@ -27,6 +27,7 @@ def well_said(text: str) -> None:
     assert not re.search(r"[<>\[\]_]|  |\.\.|frozenset|Follower\(|object at", text), text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(30))
 def test_every_action_of_a_long_run_is_told(seed):
     walk = RandomRun(f"told {seed}")
@@ -85,6 +86,7 @@ def false_or_untold(walk, steps):
     return found
 
 
+@pytest.mark.sample(3)
 @pytest.mark.slow
 @pytest.mark.parametrize("mix", MIXES)
 def test_explanations_of_random_runs_are_true_and_complete(mix):
@@ -93,6 +95,7 @@ def test_explanations_of_random_runs_are_true_and_complete(mix):
         assert not false_or_untold(RandomRun(f"facts {seed}", mix=MIXES[mix]), 150)
 
 
+@pytest.mark.sample(6)
 @pytest.mark.slow
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: rule.name)
 def test_explanations_are_true_whatever_the_rules(rule):
@@ -111,6 +114,7 @@ class MoreFaults(RandomRun):
         return Wake(min(paused)) if paused else Wipe(min(crashed)) if crashed else Pause(min(self.world.servers))
 
 
+@pytest.mark.slow
 def test_explanations_are_true_when_servers_are_paused_or_lose_their_disks():
     for seed in range(RUNS):
         assert not false_or_untold(MoreFaults(f"more {seed}"), 150)

@@ -113,6 +113,7 @@ def check(steps, checked):
             assert "majorit" not in words, words
 
 
+@pytest.mark.sample(6)
 @pytest.mark.slow
 @pytest.mark.parametrize(("server", "sizes"), CLASSES, ids=[server.__name__ for server, _ in CLASSES])
 def test_explanations_of_random_runs_are_true_and_complete(server, sizes):

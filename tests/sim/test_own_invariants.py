@@ -47,6 +47,7 @@ def test_it_is_asked_after_a_step_that_changes_no_server_and_for_a_class_that_pr
     assert [violation.invariant for violation in step.violations] == ["All Links Work"]
 
 
+@pytest.mark.slow
 def test_fuzz_asks_it_also_in_other_processes():
     invariant("One Term", at_most_one_term)
     here = fuzz(Server, 4, findings=2, progress=False)

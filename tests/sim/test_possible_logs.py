@@ -33,6 +33,7 @@ def test_in_other_servers_a_term_may_begin_at_two_indexes(server):
     assert Cluster(3, server=server, logs=TWO_LEADERS)["S2"].log.last_term == 2
 
 
+@pytest.mark.slow
 def test_the_logs_of_real_runs_have_no_reason_against_them():
     mix = Mix("many leaders", weights={"timeout": 2, "isolate": 1}, sizes=(3, 5), options=("slow disk",))
     for seed in range(8):

@@ -52,5 +52,6 @@ def test_another_python_takes_the_same_run(python, tmp_path):
     assert run(python, "7", 1, tmp_path) == run(sys.executable, "0", 1)
 
 
+@pytest.mark.slow
 def test_another_seed_takes_another_run():
     assert run(sys.executable, "0", 1) != run(sys.executable, "0", 2)

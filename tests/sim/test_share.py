@@ -53,6 +53,7 @@ def test_a_share_string_may_be_written_by_hand_and_broken_over_lines():
     assert (cluster["S2"].current_term, sorted(cluster.world.crashed)) == (1, ["S1"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_random_runs_survive_being_shared(seed):
     cluster = Cluster(4, seed=seed)

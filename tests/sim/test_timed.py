@@ -182,10 +182,12 @@ def fates(cluster: Cluster, steps: int = 3000) -> tuple[int, int, int]:
     return count[Deliver], count[Drop], count[Duplicate]
 
 
+@pytest.mark.slow
 def test_a_perfect_network_loses_and_repeats_nothing():
     assert fates(Cluster(3, seed=1))[1:] == (0, 0)
 
 
+@pytest.mark.slow
 def test_loss_and_duplication_are_as_frequent_as_the_timing_says():
     delivered, dropped, doubled = fates(Cluster(3, seed=1, timing=Timing(loss=0.25)))
     assert 0.2 < dropped / (delivered + dropped) < 0.3
@@ -272,6 +274,7 @@ def test_of_two_equal_messages_each_can_be_held():
     assert sorted(f.held for f in cluster.schedule.flights) == [False, True]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(10))
 def test_the_schedule_has_exactly_the_messages_that_are_in_flight(seed):
     cluster = rough(seed)
@@ -306,6 +309,7 @@ def test_a_leader_comes_that_a_majority_knows(size):
     assert leader.configuration.has_quorum(knowing)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(20))
 def test_a_command_is_committed_in_spite_of_loss_and_duplication(seed):
     cluster = Cluster(3, seed=seed, timing=Timing(loss=0.2, duplication=0.2))

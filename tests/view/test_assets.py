@@ -11,6 +11,8 @@ from raft_lab.view.assets import Script, bundle, entry_of
 from raft_lab.view.bundler.sources import CannotBundle
 from raft_lab.view.bundler.styles import joined_styles, scoped_styles
 
+pytestmark = pytest.mark.slow
+
 IMPORT_A = 'import { a } from "./a.js";\n'
 REFUSED_SCRIPTS = {
     'import { b as c } from "./b.js";': "write each import as",

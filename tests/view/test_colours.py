@@ -12,6 +12,8 @@ from raft_lab.view.assets import STATIC
 from view import sample_tapes
 from view.lab_page import DARK, LIGHT, LabPage
 
+pytestmark = pytest.mark.slow
+
 Colour = tuple[float, ...]
 Matrix = tuple[tuple[float, float, float], ...]
 

@@ -1,8 +1,12 @@
 """Where nothing happens, the caption describes the situation."""
 
+import pytest
+
 from raft_lab import Cluster, Shop
 from raft_lab.view import picture
 from raft_lab.view.lab.encoding import frames
+
+pytestmark = pytest.mark.slow
 
 
 def caption(cluster):

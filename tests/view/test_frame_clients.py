@@ -23,6 +23,8 @@ from raft_lab.view.lab.encoding import frames
 from raft_lab.view.lab.story.leaving import LINGER_STEPS, MAX_ENDED_CLIENTS
 from raft_lab.view.lab.story.story import story_of
 
+pytestmark = pytest.mark.slow
+
 RAFT_PROGRAM = Path(__file__).parents[1] / "programs" / "raft.py"
 
 

@@ -74,7 +74,7 @@ def test_each_tool_wins_a_level(new_game: NewGame, number: int, width: int) -> N
     win(new_game(width, has_touch=width < 500), LEVELS[number], width)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("width", [1000, 900, 700, 390])
 def test_every_level_can_be_won_in_the_picture(new_game: NewGame, width: int) -> None:
     game = new_game(width, has_touch=width < 500)
@@ -339,7 +339,7 @@ def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> 
     check_layout(game, 1000)
 
 
-@pytest.mark.parametrize("is_dark", [False, pytest.param(True, marks=pytest.mark.repetition)])
+@pytest.mark.parametrize("is_dark", [False, pytest.param(True, marks=pytest.mark.nightly)])
 def test_axe_finds_nothing_serious(new_game: NewGame, is_dark: bool) -> None:
     game = new_game(is_dark=is_dark)
 

@@ -98,6 +98,7 @@ def test_a_time_that_never_was_is_not_shown_as_a_number():
     assert {m["fields"]["sent_at"] for m in messages if m["kind"] == "AppendEntriesReply"} == {"never"}
 
 
+@pytest.mark.slow
 def test_what_is_packed_is_the_whole_tape():
     cluster = eventful()
     recording = frames.Recording(cluster)

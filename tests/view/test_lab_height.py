@@ -4,6 +4,8 @@ import pytest
 
 from raft_lab import Cluster
 
+pytestmark = pytest.mark.slow
+
 
 def test_only_a_given_height_is_sent_to_the_browser() -> None:
     assert Cluster(3).lab(height=340).options["height"] == 340

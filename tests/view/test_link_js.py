@@ -11,6 +11,8 @@ from raft_lab.view.assets import STATIC
 from view.lab_page import LabPage, Recorded
 from view.random_runs import run_for_a_link
 
+pytestmark = pytest.mark.slow
+
 SITE = "https://ada.github.io/course/"
 NOTE_WHAT_IS_COPIED = """document.addEventListener("copy", () => (window.copied = document.activeElement.value))"""
 

@@ -13,6 +13,8 @@ from raft_lab.view.lab.encoding import frames
 from view.gallery import Shown
 from view.test_lab import Heard, eventful, merged
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def short_runs_count_as_long(monkeypatch):

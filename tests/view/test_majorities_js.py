@@ -12,6 +12,8 @@ from browser.driver import expect
 from raft_lab.course import two_majorities_picture
 from view.picture_page import show
 
+pytestmark = pytest.mark.slow
+
 SERVERS = ["S1", "S2", "S3", "S4", "S5"]
 
 

@@ -8,6 +8,8 @@ import pytest
 from raft_lab import Cluster, Shop, Timing, styled
 from raft_lab.view.charts import LINE_COLOURS
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def split_shop() -> Cluster:

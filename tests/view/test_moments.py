@@ -46,6 +46,7 @@ def test_mias_evening_has_no_solution_and_says_why() -> None:
     assert puzzle["obstacle"]["reason"].endswith("But Ben's order was answered before Mia's question began.")
 
 
+@pytest.mark.slow
 def test_the_puzzle_has_a_solution_exactly_if_the_checker_finds_one() -> None:
     verdicts = set()
     for cluster in map(_busy_shop, range(30)):

@@ -15,6 +15,8 @@ from raft_lab.view.lab.parts import PARTS, USUAL, chosen_parts
 from view import sample_tapes
 from view.lab_page import DARK, LIGHT, LabPage, Recorded
 
+pytestmark = pytest.mark.slow
+
 USED = "input, select, summary, button, a, [tabindex='0'], [role=button], [role=menuitem]"
 # Everything that people can use, without what is hidden or cannot be clicked.
 CONTROLS = f"""() => [...document.querySelectorAll(`{USED}`)].filter((one) => one.getClientRects().length

@@ -4,6 +4,8 @@ import pytest
 
 from raft_lab.view.questions import Decision, Option, Question
 
+pytestmark = pytest.mark.slow
+
 
 def test_answers_are_options():
     with pytest.raises(TypeError, match="each answer is an Option"):

@@ -1,11 +1,15 @@
 """A log says whether a repeated order has bought a second seat."""
 
+import pytest
+
 from raft_lab import Shop, without
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.encoding.badge import badge_of
 from raft_lab.view.lab.encoding.clients import encode_layer
 from raft_lab.view.lab.encoding.servers import encode_log
 from raft_lab.view.lab.story.story import story_of
+
+pytestmark = pytest.mark.slow
 
 
 def _outcomes(server) -> list[str]:

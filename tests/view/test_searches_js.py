@@ -12,6 +12,8 @@ from raft_lab.course.scenes import breaking, design
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from view.gallery import Shown
 
+pytestmark = pytest.mark.slow
+
 FUZZING = {"actions": 200, "mix": "plain", "invariants": ["One Ticket per Seat"], "progress": False}
 
 
@@ -47,7 +49,6 @@ def test_a_search_without_a_counterexample_says_whether_it_finished(blank_page: 
     expect(page.get_by_role("button", name="Step")).to_have_count(0)
 
 
-@pytest.mark.slow
 def test_random_runs_stop_at_the_first_that_goes_wrong(blank_page: Any) -> None:
     patched = without(Shop, "election restriction")
     picture = FuzzChart()

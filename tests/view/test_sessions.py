@@ -6,6 +6,10 @@ import sys
 from pathlib import Path
 from typing import Any
 
+import pytest
+
+pytestmark = pytest.mark.slow
+
 HEAVY = {"ipywidgets", "anywidget", "traitlets", "pandas", "plotly"}
 
 A_LAB = """

@@ -10,6 +10,8 @@ from raft_lab.view.widget import Picture
 from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def laptop(blank_page: Page) -> Iterator[Page]:

@@ -26,7 +26,7 @@ def test_the_later_labs_follow_the_readers_page():
     assert on_page["l14-night-lab"].reads == on_page["l14-compare-pages"].reads == "answers"
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_a_reader_writes_raft_and_returns_to_it(open_page):
     page = open_page("14-your-raft.html")
     answer = Bench(page, "l14-raft-answer")

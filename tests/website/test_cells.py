@@ -35,6 +35,7 @@ def on_a_page(monkeypatch):
         monkeypatch.setitem(sys.modules, library, None)
 
 
+@pytest.mark.slow
 def test_a_cell_knows_which_cells_it_continues_and_whose_variables_it_replaces():
     cells = described(lesson("02").cells) | described(lesson("06").cells) | described(lesson("07").cells)
     assert {name: cell.continues for name, cell in cells.items() if cell.continues} == {

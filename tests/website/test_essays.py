@@ -83,7 +83,7 @@ def test_a_lesson_links_to_its_notebook_and_its_experiment_and_its_pictures_do_n
     check_lessons(live_site)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_the_same_is_true_of_the_whole_course(tmp_path):
     site = live.build(tmp_path)
     assert broken_links(site) == []

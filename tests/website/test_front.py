@@ -9,6 +9,8 @@ from raft_lab.tools.website.content.front import cards_for
 from raft_lab.tools.website.game_answers import recorded_answers
 from raft_lab.view.game.session import GameSession
 
+pytestmark = pytest.mark.slow
+
 SCISSORS = "[data-key=cable]"
 WINNING_TAPS = (
     SCISSORS,
@@ -52,7 +54,6 @@ def as_seen(state):
     return {**state, "serial": 0, "scene": state["scene"]["frame"]}
 
 
-@pytest.mark.slow
 def test_on_any_way_through_the_recording_a_session_gives_the_same_answers():
     recording, dice = recorded_answers(), random.Random(1)
     for _ in range(8):
@@ -140,7 +141,7 @@ def test_without_python_the_page_says_so_and_the_first_level_can_still_be_won(op
     page.get_by_text("Two tickets. One seat.").first.wait_for()
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_the_game_in_a_lesson_challenges_a_friend_too(open_page, server):
     page = open_page("12-sell-seat-14-twice.html", permissions=CLIPBOARD)
     page.locator(".outputs").first.scroll_into_view_if_needed()

@@ -11,6 +11,8 @@ from hypothesis import given, settings, strategies as st
 from raft_lab.tools.website.kernel import persistent
 from raft_lab.tools.website.kernel.widgets import VIEW
 
+pytestmark = pytest.mark.slow
+
 WORKER = """\
 import json, sys
 from raft_lab.tools.website.kernel.conversation import Conversation
@@ -59,7 +61,6 @@ def test_a_cell_cannot_check_a_class_that_only_its_earlier_version_has_defined(t
     assert [item["ok"] for item in heard["news"] if "done" in item] == [True, False, False, True]
 
 
-@pytest.mark.slow
 def test_a_cell_cannot_flood_the_page_or_wait_for_the_keyboard(talk):
     floods = ["print(14)", "print(14, end='')", "display(14)", "print(14); display(14)"]
     heard = talk("cells", *(f"for _ in range(30_000): {flood}" for flood in floods), "input()")

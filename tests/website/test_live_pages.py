@@ -72,7 +72,7 @@ def test_without_python_the_page_says_so_and_plays_its_recording(open_page, serv
     expect(lab).not_to_have_attribute("data-step", step)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("lesson", sorted(path.stem for path in live.LESSONS.glob("*.ipynb")))
 def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_path, lesson):
     """Otherwise a widget is redrawn, and the reader's early clicks are lost."""

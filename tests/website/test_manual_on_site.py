@@ -168,7 +168,7 @@ def test_on_a_phone_the_bar_leads_to_pages_and_headings_and_the_reference_fits(o
         assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"], name
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize(("width", "scheme"), [(1280, "dark"), (390, "light")])
 def test_each_page_fits_the_screen_and_axe_finds_nothing(open_page, server, live_site, width, scheme):
     page = open_page("manual.html", viewport={"width": width, "height": 800}, color_scheme=scheme)

@@ -49,8 +49,8 @@ Cluster(3).tables.servers"""
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory, pytestconfig: pytest.Config) -> Path:
-    """A whole site. Unless there is time for repetitions, it reuses the Python that was compiled for other sites."""
-    cache = None if pytestconfig.getoption("--repetitions") else CACHE
+    """A whole site. Except at night, it reuses the Python that was compiled for other sites."""
+    cache = None if pytestconfig.getoption("--nightly") else CACHE
     folder = tmp_path_factory.mktemp("site")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(publishing, "write_live_pages", partial(publishing.write_live_pages, cache=cache))
@@ -156,7 +156,7 @@ def test_work_is_kept_and_gets_corrections_until_the_reader_resets_it(page, serv
     assert "typed_last" in str(notebook.evaluate(READ_FILE, f"{LESSON} (before reset 1).ipynb"))
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_work_from_plain_jupyterlite_opens_unchanged_and_other_sites_keep_their_worker(page, server, site):
     server.sites["/other/"] = site
     for address in (server.address.replace("/raft/", "/other/"), server.address):
@@ -181,7 +181,7 @@ def test_the_first_cell_can_show_a_table(page, server):
     assert notebook.evaluate(CELLS)[0] == {"source": TABLE_AND_ANSWER, "ran": True, "error": ""}
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_lessons_run_with_one_python_at_a_time_and_then_offline(page, server):
     pythons = count_pythons(page)
     cells = run_lesson(page, server.address, LESSON)

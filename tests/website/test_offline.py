@@ -180,7 +180,7 @@ def test_a_reader_with_only_jupyterlites_worker_gets_the_new_site(profile, host,
     assert kept == [host.address.replace("/raft/", "/other/index.html")]
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_the_real_labs_are_live_offline(browser, server):
     with browser.new_context(base_url=server.address, reduced_motion="reduce") as profile:
         profile.set_default_timeout(180_000)
@@ -200,7 +200,7 @@ def test_the_real_labs_are_live_offline(browser, server):
         expect(outputs).to_have_attribute("data-run", "ok", timeout=180_000)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", ["index", "game", "play", "glossary", "06-etcd"])
 def test_a_visit_to_any_kind_of_page_keeps_the_site(open_page, name):
     open_page(f"{name}.html", service_workers="allow").locator("html[data-kept-pages]").wait_for()

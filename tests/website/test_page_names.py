@@ -2,7 +2,11 @@
 
 from pathlib import Path
 
+import pytest
+
 from raft_lab.tools.website.content.page_names import published_names, with_published_links
+
+pytestmark = pytest.mark.slow
 
 
 def test_a_file_is_renamed_only_if_its_page_is_taken_or_has_no_address():

@@ -6,6 +6,8 @@ import pytest
 
 from raft_lab.tools.website.github import address_on_github_pages
 
+pytestmark = pytest.mark.slow
+
 
 def test_links_lead_to_pages_unless_the_lesson_was_left_out(live_site):
     page = (live_site / "01-leader-election.html").read_text(encoding="utf-8")

@@ -119,7 +119,7 @@ def test_without_python_a_link_says_so_and_a_starting_point_is_shown(open_page, 
     page.locator(".raft-lab[data-step]").wait_for()
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_old_links_and_a_hundred_random_runs_open_in_the_same_state(open_page):
     page = open_page("play.html", permissions=["clipboard-read", "clipboard-write"])
     new_links = [links.write(run_for_a_link(seed).now) for seed in range(100)]

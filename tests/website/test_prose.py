@@ -10,6 +10,8 @@ from raft_lab.tools.website.content.prose import Heading, Prose
 from raft_lab.tools.website.content.wording import worded_for_page
 from raft_lab.tools.website.errors import CannotPublish
 
+pytestmark = pytest.mark.slow
+
 ONLY_IN_A_NOTEBOOK = re.compile(
     r"\b(cells?|kernel|shift\+enter|my_raft|(this|the) notebook|run all)\b|file → ", re.IGNORECASE
 )

@@ -31,6 +31,7 @@ def test_the_readers_files_have_the_lessons_checks_but_nothing_for_instructors(t
     assert "for-instructors" not in (tmp_path / "files" / "homework.ipynb").read_text(encoding="utf-8")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_a_page_from_windows_is_published(tmp_path, encoding):
     (tmp_path / "mine.md").write_bytes("# Café\r\n".encode(encoding))
@@ -49,6 +50,7 @@ def test_link_previews_have_their_picture(live_site):
     assert (live_site / "preview.png").is_file()
 
 
+@pytest.mark.slow
 def test_the_wheel_needs_what_any_cell_may_need(tmp_path):
     with zipfile.ZipFile(build_wheel(tmp_path / "wheel")) as wheel:
         names = wheel.namelist()

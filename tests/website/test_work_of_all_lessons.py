@@ -15,7 +15,7 @@ from raft_lab.tools.website.content.cells import cell_on_page
 from website import live
 from website.reader import PATIENCE_MS, Bench, download, expect_to_see, points_graded, points_shown, solve
 
-pytestmark = pytest.mark.repetition
+pytestmark = pytest.mark.nightly
 
 LESSONS = sorted({task.lesson for task in GRADED.values()})
 SEED = 20260901

@@ -11,7 +11,7 @@ from raft_lab.tools.grading.own.loading import course_of
 from website import live
 from website.reader import Bench, download, points_graded, points_shown
 
-pytestmark = pytest.mark.repetition
+pytestmark = pytest.mark.nightly
 
 
 @pytest.fixture(scope="module")

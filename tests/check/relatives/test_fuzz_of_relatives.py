@@ -45,7 +45,7 @@ def test_one_of_the_first_default_runs_shows_a_mistake_in_paxos(mistake):
 
 
 @pytest.mark.parametrize("mistake", MISTAKES)
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_a_mistake_in_paxos_is_found_and_its_small_run_shows_it(mistake):
     report = fuzz(mistake, findings=1, progress=False)
     assert report.findings, report
@@ -54,6 +54,7 @@ def test_a_mistake_in_paxos_is_found_and_its_small_run_shows_it(mistake):
     assert run.violation in run.cluster().now.violations
 
 
+@pytest.mark.slow
 def test_another_correct_choice_is_not_compared_with_raft():
     class Mine(Paxos):
         def choose(self, entries):
@@ -65,7 +66,7 @@ def test_another_correct_choice_is_not_compared_with_raft():
     assert not report.lead
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_a_later_leader_that_commits_nothing_makes_no_progress():
     class CommitsOnlyAtFirst(Paxos):
         def may_commit(self, _index):
@@ -75,6 +76,7 @@ def test_a_later_leader_that_commits_nothing_makes_no_progress():
     assert "commits nothing new" in report.counterexample.violation.reason
 
 
+@pytest.mark.slow
 def test_quorums_are_tried_in_the_largest_cluster_in_which_they_overlap_unless_a_size_is_given():
     server = with_quorums(Paxos, elect=2, commit=2)
     usual = fuzz(server, range(3), progress=False)
@@ -87,6 +89,7 @@ def test_quorums_are_tried_in_the_largest_cluster_in_which_they_overlap_unless_a
     assert larger.findings[0].code.endswith(", size=4)")
 
 
+@pytest.mark.slow
 def test_raft_needs_a_majority_for_elections_even_if_the_quorums_overlap():
     names = ["Election Safety"]
     report = fuzz(with_quorums(Server, elect=2, commit=3), range(20), invariants=names, findings=1, progress=False)
@@ -100,6 +103,7 @@ def test_progress_is_expected_only_of_servers_that_have_both_quorums(elect, comm
     assert can_make_progress(world, frozenset({"S1", "S2", "S3", "S4"}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mix", MIXES)
 def test_a_mix_for_raft_leaves_out_what_paxos_cannot_do(mix):
     report = fuzz(Paxos, [0], 100, mix=mix, progress=False)
@@ -157,13 +161,14 @@ def test_impossible_arguments_are_refused(server, options, complaint):
         fuzz(server, **options)
 
 
+@pytest.mark.slow
 def test_raft_can_be_asked_for_a_promise_of_consensus():
     server = with_quorums(Server, elect=1, commit=1)
     report = fuzz(server, range(10), invariants=["Same Commands"], size=2, findings=1, progress=False)
     assert report.counterexample.violation.invariant == "Same Commands"
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 def test_a_mistake_that_three_servers_cannot_show_is_found():
     class CountsTheCopies(Paxos):
         def choose(self, entries):

@@ -8,7 +8,9 @@ from raft_lab import Cluster, Paxos, PaxosShop, Server, Shop, with_rules
 from raft_lab.check.quorum_pairs import search_pair, search_pairs
 from raft_lab.relatives.paxos import OwnTerms
 
-SIZES = [3, pytest.param(4, marks=pytest.mark.repetition), pytest.param(5, marks=pytest.mark.repetition)]
+pytestmark = pytest.mark.slow
+
+SIZES = [3, pytest.param(4, marks=pytest.mark.nightly), pytest.param(5, marks=pytest.mark.nightly)]
 
 
 def pairs_without_a_loss(server, size):
@@ -61,7 +63,6 @@ def test_the_handlers_decide_and_not_the_sizes():
     assert search_pair(IgnoresTheVotes, 3, elect=2, commit=2).counterexample is not None
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("rule", ["slow disk", "pre-vote", "leader stickiness", "one entry a message"])
 def test_optional_rules_hide_no_loss(rule):
     assert pairs_without_a_loss(with_rules(Server, rule), 3) == pairs_without_a_loss(Server, 3)

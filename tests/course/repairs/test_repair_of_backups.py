@@ -11,6 +11,8 @@ from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.orders import ASKER
 
+pytestmark = pytest.mark.slow
+
 WORDS = (
     "Ask the leader for a read index that a majority confirms (ReadIndex, lesson 05). Copy a follower's data "
     "together with its last *applied* index. Keep the copy only if that is at least the read index. "
@@ -91,9 +93,8 @@ def test_the_lesson_states_this_repair():
     assert WORDS in corrected_plan()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
-    "situation", [deposed_leader, crashed_leader, pytest.param(order_in_flight, marks=pytest.mark.repetition)]
+    "situation", [deposed_leader, crashed_leader, pytest.param(order_in_flight, marks=pytest.mark.nightly)]
 )
 def test_only_a_follower_that_has_applied_the_read_index_is_sure_to_have_the_sale(situation):
     assert misses_a_sale(any_follower, situation)
@@ -101,7 +102,6 @@ def test_only_a_follower_that_has_applied_the_read_index_is_sure_to_have_the_sal
     assert not misses_a_sale(applied_the_read_index, situation)
 
 
-@pytest.mark.slow
 def test_every_part_of_the_repair_is_needed():
     unconfirmed = without(NamesReadIndex, "read-index round")
     too_early = without(NamesReadIndex, "own-term commit before a read")

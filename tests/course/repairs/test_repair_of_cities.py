@@ -13,6 +13,8 @@ from raft_lab.course.claim_harms import CITIES
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 
+pytestmark = pytest.mark.slow
+
 WORDS = (
     "Use three cities, with at most two of the five servers in each. Any one city may then fail, "
     "if all other servers run and reach each other."
@@ -46,7 +48,6 @@ def test_the_lesson_states_this_repair():
     assert WORDS in corrected_plan()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("cities", "vital"), [(CITIES, {"Frankfurt"}), (THREE_CITIES, set())])
 def test_only_three_cities_can_lose_any_one(cities, vital):
     assert {city for city in set(cities.values()) if not can_sell_without(servers_in(city, cities))} == vital
@@ -56,7 +57,7 @@ def test_three_cities_cannot_lose_a_large_one_while_another_server_is_down():
     assert not can_sell_without([*servers_in("Frankfurt", THREE_CITIES), "S5"])
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("lost", [*combinations(CITIES, 1), *combinations(CITIES, 2)], ids="+".join)
 def test_sales_resume_if_any_city_fails_at_any_step_of_a_sale(lost):
     sale = Director(scenarios.led(5, Shop)).order("Ben", 14, "S1").cluster

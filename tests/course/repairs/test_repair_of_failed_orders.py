@@ -12,6 +12,8 @@ from raft_lab.search import shoppers
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 
+pytestmark = pytest.mark.slow
+
 WORDS = (
     "Commit an entry that cancels the order's ID, and wait for its *result*. If the order came first, Ben gets its "
     "answer: a ticket, or “sold”. Otherwise, the state machine refuses that ID from then on, and you send the email."
@@ -65,17 +67,16 @@ def test_the_lesson_states_this_repair():
     assert WORDS in corrected_plan()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "bounds",
     [
         pytest.param({"term": 2, "commands": 2, "messages": 4}, id="a late request"),
         pytest.param({"term": 3, "commands": 1, "messages": 3}, id="S1 wins again"),
-        pytest.param({"term": 3, "commands": 2, "messages": 3}, id="both", marks=pytest.mark.repetition),
+        pytest.param({"term": 3, "commands": 2, "messages": 3}, id="both", marks=pytest.mark.nightly),
         pytest.param(
             {"term": 2, "commands": 2, "messages": 3, "crashes": 1, "compactions": 1},
             id="a snapshot and a crash",
-            marks=pytest.mark.repetition,
+            marks=pytest.mark.nightly,
         ),
     ],
 )

@@ -13,6 +13,8 @@ from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.orders import ASKER, SOLD
 
+pytestmark = pytest.mark.slow
+
 WORDS = (
     "Each map carries the last index that its server has *applied*. The browser keeps the highest one across "
     "reloads, and refuses maps with a lower one."
@@ -63,18 +65,17 @@ def test_the_lesson_states_this_repair():
     assert WORDS in corrected_plan()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "bounds",
     [
         pytest.param({"term": 1, "crashes": 1, "heartbeats": 2, "messages": 3}, id="a crash"),
         pytest.param(
-            {"term": 2, "crashes": 1, "heartbeats": 1, "messages": 2}, id="an election", marks=pytest.mark.repetition
+            {"term": 2, "crashes": 1, "heartbeats": 1, "messages": 2}, id="an election", marks=pytest.mark.nightly
         ),
         pytest.param(
             {"term": 1, "crashes": 2, "heartbeats": 1, "messages": 3, "compactions": 1},
             id="two crashes and a snapshot",
-            marks=pytest.mark.repetition,
+            marks=pytest.mark.nightly,
         ),
     ],
 )

@@ -17,6 +17,8 @@ from raft_lab.search import shoppers
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 
+pytestmark = pytest.mark.slow
+
 WORDS = (
     "The monitor regularly sends a small write to *every* server that says “leader”. It raises the alarm if there is "
     "none, if one does not confirm the commit in time, or if any server does not answer."
@@ -80,7 +82,6 @@ def test_the_lesson_states_this_repair():
     assert WORDS in corrected_plan()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("cuts", [TOWARDS_S1, TOWARDS_S1 + FROM_S1], ids=["S1 is deaf", "S1 is cut off"])
 def test_only_a_write_to_every_leader_exposes_a_deposed_one(cuts):
     assert misses_the_fault(one_says_leader, cuts)
@@ -88,7 +89,6 @@ def test_only_a_write_to_every_leader_exposes_a_deposed_one(cuts):
     assert not misses_the_fault(every_leader_confirms, cuts)
 
 
-@pytest.mark.slow
 def test_a_monitor_that_skips_a_silent_server_is_fooled():
     def the_others_confirm(world):
         leaders = [state for name, state in world.servers.items() if name != "S1" and state.is_leader]
@@ -101,7 +101,7 @@ def test_a_healthy_shop_passes_the_check():
     assert can_happen(ben_waits_at_s1([]), every_leader_confirms, passing=one_says_leader, term=1, commands=1)
 
 
-@pytest.mark.repetition
+@pytest.mark.nightly
 @pytest.mark.parametrize("count", range(2, len(LINKS) + 1))
 def test_no_way_to_keep_s1_from_a_majority_fools_the_monitor(count):
     for cuts in combinations(LINKS, count):

@@ -6,7 +6,7 @@ from lessons.cells import experiment
 
 pytestmark = pytest.mark.slow
 
-OTHER_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100))]
+OTHER_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
 
 
 def test_the_numbers_in_the_text_are_those_of_the_trials() -> None:

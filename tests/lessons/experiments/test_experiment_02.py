@@ -4,7 +4,9 @@ import pytest
 
 from lessons.cells import LESSONS, code_cells, experiment, run_alone
 
-OTHER_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100))]
+pytestmark = pytest.mark.slow
+
+OTHER_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
 CELLS = {cell.id: cell.source for cell in code_cells(LESSONS[2])}
 
 
@@ -22,7 +24,6 @@ def test_the_text_gives_the_median_waits(lesson):
     assert sentence in LESSONS[2].read_text(encoding="utf-8")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("first_seed", OTHER_SEEDS)
 def test_only_a_third_slow_follower_makes_ben_wait(first_seed):
     results = experiment("02", first_seed)["results"]

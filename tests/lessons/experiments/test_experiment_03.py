@@ -4,7 +4,7 @@ import pytest
 
 from lessons.cells import experiment
 
-SEEDS = [0, 100, *(pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100))]
+SEEDS = [0, 100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
 
 
 @pytest.mark.slow

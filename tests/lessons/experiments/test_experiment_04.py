@@ -6,7 +6,7 @@ from lessons.cells import experiment
 
 pytestmark = pytest.mark.slow
 
-MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100)]
+MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100)]
 
 
 def stopped_and_others(results):

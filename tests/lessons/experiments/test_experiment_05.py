@@ -7,7 +7,7 @@ from raft_lab import Timing, check_linearizable
 
 pytestmark = pytest.mark.slow
 
-MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100)]
+MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100)]
 OUTCOMES = {
     ("healthy", "local at S2"): {"fresh", "stale"},
     ("healthy", "local at S1"): {"fresh"},

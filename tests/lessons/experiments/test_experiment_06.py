@@ -6,7 +6,7 @@ from lessons.cells import experiment
 from raft_lab.kv import KV
 
 pytestmark = pytest.mark.slow
-FIRST_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100))]
+FIRST_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
 
 
 def test_the_text_has_the_measured_retries():

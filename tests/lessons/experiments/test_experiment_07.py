@@ -6,7 +6,7 @@ from lessons.cells import experiment
 from raft_lab.kube import scenarios
 
 pytestmark = pytest.mark.slow
-FIRST_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.repetition) for seed in range(200, 1200, 100))]
+FIRST_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
 FATAL_OUTAGES_BY_LEASE = {6: set(range(3, 13)), 15: set(range(9, 13))}
 
 

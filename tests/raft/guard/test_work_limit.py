@@ -208,6 +208,7 @@ class Helped(Server):
         helper()
 
 
+@pytest.mark.slow
 def test_a_function_that_a_notebook_defines_again_is_counted_too(monkeypatch):
     cluster = Cluster(3, server=Helped)
     cluster.timeout("S1")
@@ -217,6 +218,7 @@ def test_a_function_that_a_notebook_defines_again_is_counted_too(monkeypatch):
         cluster.deliver("S1", "S3")
 
 
+@pytest.mark.slow
 def test_code_that_runs_outside_a_handler_has_no_limit():
     with pytest.raises(HandlerError):
         Cluster(3, server=WaitsElsewhere).run(400)

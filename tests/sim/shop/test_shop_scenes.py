@@ -86,6 +86,7 @@ def test_without_the_shop_the_orders_are_plain_commands():
     assert scenarios.two_leaders_one_ticket(Server)["S3"].machine.data == {"seat14": "Cleo"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("scene", SCENES)
 def test_a_scene_opens_from_a_file_and_from_a_line(scene, tmp_path):
     cluster = scene()
