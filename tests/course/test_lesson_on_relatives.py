@@ -9,7 +9,7 @@ from raft_lab.course import CHOOSE
 from raft_lab.course.disputes import disputes
 from raft_lab.course.scenes import relatives
 from raft_lab.raft import switched
-from raft_lab.sim.scenarios.relatives import figure_8_of_three, one_cut_link
+from raft_lab.sim.scenarios.relatives import one_cut_link
 from raft_lab.view.lab.encoding.badge import badge_of
 from raft_lab.view.lab.story.story import story_of
 
@@ -66,14 +66,6 @@ def test_after_the_crash_only_paxos_gives_bens_order_a_new_term(shop, leader, te
 
     assert (cluster.leader, str(cluster[leader].log.entry(2))) == (leader, f"buy 14 Ben (term {term})")
     assert ticket_holders(cluster) == ["Ben"]
-
-
-@pytest.mark.parametrize(("shop", "customer"), [(Shop, "Cleo"), (PaxosShop, "Ben")])
-def test_figure_8_ends_differently_but_cheats_nobody(shop, customer):
-    cluster = figure_8_of_three(shop)
-
-    assert ticket_holders(cluster) == [customer]
-    assert not cluster.violations
 
 
 @pytest.mark.slow

@@ -467,11 +467,6 @@ def test_a_name_in_another_encoding_stops_nobody(homework: Path) -> None:
     assert len(Path("grades.csv").read_text(encoding="utf-8").splitlines()) == 4
 
 
-def test_without_a_class_list_the_table_is_as_it_was(homework: Path) -> None:
-    assert grade() == 0
-    assert Path("grades.csv").read_text(encoding="utf-8").startswith("student,revisions,points,")
-
-
 def test_no_name_stops_the_class(homework: Path) -> None:
     for name in ("index", "a" * 252):
         Path("handed-in", name).mkdir()

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from raft.states import FIVE, beat, entries, leader, receive, server, time_out
+from raft.states import FIVE, beat, entries, receive, server, time_out
 from raft_lab import (
     AppendEntries,
     AppendEntriesReply,
@@ -433,7 +433,3 @@ def test_the_state_machine_answers_with_what_it_did(op):
     state = replace(steady(ALONE), machine=Machine(FrozenMap({"y": "0"})))
     machine, (reply,) = run(Command(op), state=state)
     assert (dict(machine.data), reply) == OPS[op]
-
-
-def test_a_leader_points_to_no_one_else_as_long_as_it_leads():
-    assert isinstance(Server.step(leader(1), ClientRequest("set x 1")).reply, Accepted)

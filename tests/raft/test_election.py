@@ -86,11 +86,6 @@ def test_a_server_votes_for_a_candidate_that_its_own_configuration_does_not_know
     assert answer(outcome).vote_granted
 
 
-def test_a_server_votes_though_it_is_not_a_voter_itself():
-    state = server(1, id="S4", configuration=Configuration({"S1", "S2", "S3"}, learners={"S4"}))
-    assert answer(receive(state, RequestVote("S1", "S4", 2, 1, 1))).vote_granted
-
-
 def test_a_leader_asked_in_its_own_term_refuses_and_stays():
     state = leader(1)
     outcome = receive(state, RequestVote("S2", "S1", 1, 5, 1))

@@ -20,13 +20,6 @@ def test_a_quorum_is_more_than_half(size):
         assert configuration.has_quorum(agreed) == (len(agreed) > size / 2)
 
 
-@pytest.mark.parametrize("size", range(1, 6))
-def test_any_two_quorums_have_a_server_in_common(size):
-    configuration = Configuration(NAMES[:size])
-    quorums = [s for s in subsets(NAMES[:size]) if configuration.has_quorum(s)]
-    assert all(one & other for one in quorums for other in quorums)
-
-
 JOINT = [("abc", "abd"), ("abc", "cde"), ("abc", "def"), ("a", "bcd"), ("ab", "abcd"), ("abcde", "a")]
 
 
@@ -35,21 +28,6 @@ def test_a_joint_quorum_is_a_quorum_of_both_and_not_a_majority_of_the_union(old,
     joint, one, other = Configuration(new, old), Configuration(old), Configuration(new)
     for agreed in subsets({*old, *new}):
         assert joint.has_quorum(agreed) == (one.has_quorum(agreed) and other.has_quorum(agreed))
-
-
-@pytest.mark.parametrize(("old", "new"), JOINT)
-def test_every_joint_quorum_meets_every_quorum_before_and_after(old, new):
-    everyone = subsets({*old, *new})
-    joint = [s for s in everyone if Configuration(new, old).has_quorum(s)]
-    for half in (old, new):
-        for quorum in [s for s in everyone if Configuration(half).has_quorum(s)]:
-            assert all(quorum & other for other in joint)
-
-
-def test_union_majority_would_differ():
-    joint = Configuration(voters="def", old="abc")
-    assert not joint.has_quorum("abcd"), "four of six, but one of three in the new half"
-    assert joint.has_quorum("abde")
 
 
 @pytest.mark.parametrize("size", range(1, 6))

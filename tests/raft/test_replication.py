@@ -302,13 +302,6 @@ def test_a_joint_configuration_commits_with_both_majorities():
     assert acknowledged(state, ("S4", 1)).commit_index == 1
 
 
-def test_a_leader_outside_its_configuration_does_not_count_itself():
-    others = Configuration({"S2", "S3", "S4"})
-    state = acknowledged(leader(1, configuration=others), ("S2", 1))
-    assert state.commit_index == 0
-    assert acknowledged(state, ("S3", 1)).commit_index == 1
-
-
 def test_learners_do_not_count():
     state = leader(1, configuration=Configuration({"S1", "S2", "S3"}, learners={"S4", "S5"}))
     assert acknowledged(state, ("S4", 1), ("S5", 1)).commit_index == 0

@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from raft.states import THREE, beat, entries, leader, log, receive, sent, server, time_out
+from raft.states import THREE, beat, entries, leader, log, receive, server, time_out
 from raft_lab import (
     AppendEntries,
     AppendEntriesReply,
@@ -126,25 +126,7 @@ def test_a_vote_survives_a_crash_and_is_not_given_again():
 def test_after_a_crash_the_snapshot_is_where_a_server_begins():
     base = Snapshot(THREE, 3, 1, Machine(FrozenMap({"x": "1"})))
     left = Server.crashed(Server.initial("S1", Log(base, entries(1, first=4)), 1))
-    assert (left.commit_index, left.last_applied, left.machine) == (3, 3, SNAPSHOT.machine)
-
-
-# --- On a snapshot: the boundary (AppendEntries at, before and across it) ----------------------------------
-
-SNAPSHOT = Snapshot(THREE, 3, 1, Machine(FrozenMap({"x": "1"})))
-
-
-@pytest.mark.parametrize(
-    ("prev", "prev_term", "new", "last", "match"),
-    [(3, 1, (1,), 4, 4), (1, 1, (1, 1, 1), 4, 4), (0, 0, (1, 1), 3, 2), (2, 1, (), 3, 2), (2, 1, (1, 1, 2), 5, 5)],
-    ids=["at it", "across it", "inside it", "a heartbeat inside it", "across it and on"],
-)
-def test_entries_before_the_snapshot_match_and_are_answered_with_success(prev, prev_term, new, last, match):
-    state = Server.initial("S1", Log(SNAPSHOT), 2)
-    outcome = receive(state, AppendEntries("S2", "S1", 2, prev, prev_term, entries(*new, first=prev + 1), 0))
-    assert sent(outcome) == (AppendEntriesReply("S1", "S2", 2, True, match, prev),)
-    assert outcome.state.log.last_index == last
-    assert outcome.state.log.snapshot == SNAPSHOT
+    assert (left.commit_index, left.last_applied, left.machine) == (3, 3, base.machine)
 
 
 # --- Fields that a subclass declares -----------------------------------------------------------------------

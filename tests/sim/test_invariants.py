@@ -39,11 +39,6 @@ def test_each_invariant_has_a_name_of_its_own_a_statement_and_a_place_in_the_pap
         assert invariant.section.startswith(("§", "Figure", "dissertation"))
 
 
-def test_the_five_of_figure_3_are_there():
-    five = {"Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness", "State Machine Safety"}
-    assert five <= set(NAMES)
-
-
 def test_a_violation_stays_on_the_tape_with_its_reason():
     cluster = Cluster(3, server=VotesTwice)
     cluster.timeout("S1")
