@@ -5,7 +5,9 @@ Scripts among the tests are run in the folder tests/, which puts it on the path,
 
 from __future__ import annotations
 
+import faulthandler
 import gc
+import multiprocessing
 import os
 import signal
 import sys
@@ -32,8 +34,24 @@ def pytest_configure() -> None:
     # The lessons call `practice()` without a seed. Every kernel inherits this one, so that a failure can be repeated.
     os.environ.setdefault("_RAFT_LAB_PRACTICE_SEED", "1")
 
+    # A worker has threads, such as those of gRPC. A forked copy could wait for ever for a lock that one of them held.
+    multiprocessing.set_start_method("spawn", force=True)
+
+    # jsonschema would import this optional parser, which takes seconds. Notebooks have nothing for it to check.
+    sys.modules.setdefault("rfc3987_syntax", None)
+
     # Runs consist of many small objects that stay in use, so frequent garbage collections find next to nothing.
     gc.set_threshold(50_000, 20, 20)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_sessionfinish() -> Iterator[None]:
+    """Print the stacks if a run hangs after its last test. `faulthandler_timeout` covers only the tests."""
+    faulthandler.dump_traceback_later(120, file=sys.__stderr__)
+    try:
+        return (yield)
+    finally:
+        faulthandler.cancel_dump_traceback_later()
 
 
 def pytest_make_parametrize_id(val: object) -> str | None:

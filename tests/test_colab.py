@@ -59,6 +59,7 @@ def test_installing_replaces_no_package(colab: Path) -> None:
     assert of_colab - set(uv("pip", "freeze", "--python", colab).splitlines()) == set()
 
 
+@pytest.mark.nightly
 def test_every_widget_is_shown_with_its_preview(tmp_path: Path) -> None:
     module = (TESTS / "view" / "every_widget.py").read_text(encoding="utf-8")
     *shown, count = shown_by(tmp_path, module, "widgets = every_widget()", "display(*widgets)\nlen(widgets)")

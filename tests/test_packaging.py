@@ -159,6 +159,7 @@ def test_the_project_refuses_kernels_that_freeze_and_accepts_that_of_colab(versi
     assert (version in ipykernel.specifier) == is_allowed
 
 
+@pytest.mark.nightly
 def test_the_installed_kernel_keeps_answering_while_labs_send_messages() -> None:
     assert run(sys.executable, busy_kernel.__file__) == busy_kernel.ALL_ANSWERED + "\n"
 

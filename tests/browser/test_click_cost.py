@@ -2,6 +2,8 @@
 
 from collections.abc import Callable
 
+import pytest
+
 from browser.driver import Page, expect
 from browser.notebook import Notebook
 
@@ -19,6 +21,7 @@ RECORD_MESSAGES = """() => {
 }"""
 
 
+@pytest.mark.nightly
 def test_a_click_sends_one_message_and_gets_one_answer(own_page: Page, open_notebook: Callable[..., Notebook]) -> None:
     notebook = open_notebook("from raft_lab import Cluster\ncluster = Cluster(5, seed=7)", "cluster.lab()")
     lab = notebook.lab()

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+import pytest
+
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import Notebook
 
 
+@pytest.mark.nightly
 def test_a_level_is_played_with_mouse_and_keyboard_and_stays_in_the_saved_notebook(
     open_notebook: Callable[..., Notebook], page: Page, jupyter: Jupyter
 ) -> None:

@@ -69,6 +69,7 @@ def restart(notebook):
     notebook.await_session()
 
 
+@pytest.mark.nightly
 @pytest.mark.usefixtures("new_student")
 def test_a_puzzle_that_is_solved_in_its_lab_counts_whatever_happens_next(open_notebook, jupyter, tmp_path):
     notebook = open_notebook(PUZZLE)
@@ -92,6 +93,7 @@ def test_a_puzzle_that_is_solved_in_its_lab_counts_whatever_happens_next(open_no
     assert mark_of(notebook, tmp_path).points == 3
 
 
+@pytest.mark.nightly
 @pytest.mark.usefixtures("new_student")
 def test_a_puzzle_that_is_solved_after_a_reload_counts_too(open_notebook, tmp_path):
     notebook = open_notebook(PUZZLE, EMPTY_LINE)

@@ -61,6 +61,7 @@ def notebook_7(tmp_path: Path) -> Iterator[Jupyter]:
         yield running
 
 
+@pytest.mark.nightly
 def test_notebook_7_answers_clicks_while_a_cell_runs_and_keeps_the_lab(browser: Browser, notebook_7: Jupyter) -> None:
     page = browser.new_page(reduced_motion="reduce")
     path = write_notebook(notebook_7.root / "notebook-7.ipynb", CELLS[0])

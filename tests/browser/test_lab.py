@@ -8,6 +8,8 @@ import zlib
 from collections.abc import Callable
 from typing import Any
 
+import pytest
+
 from browser.driver import Page, expect
 from browser.notebook import Notebook, waiting_cell
 
@@ -107,6 +109,7 @@ def test_a_refused_action_is_explained_and_changes_nothing(open_notebook: OpenNo
     assert notebook.value("[cluster.now.id, len(cluster.tape)]") == [5, 6]
 
 
+@pytest.mark.nightly
 def test_widgets_whose_scripts_load_slowly_still_hear_the_kernel(own_page: Page, open_notebook: OpenNotebook) -> None:
     own_page.add_init_script(SLOW_SCRIPTS)
     notebook = open_notebook(
@@ -129,6 +132,7 @@ def test_widgets_whose_scripts_load_slowly_still_hear_the_kernel(own_page: Page,
     lab.expect_step(3)
 
 
+@pytest.mark.nightly
 def test_a_lab_asks_again_if_an_answer_was_lost(own_page: Page, open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, "lab = cluster.lab()\nlab")
     lab = notebook.lab()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+import pytest
 from nbconvert import HTMLExporter
 
 from browser.driver import Page
@@ -50,6 +51,7 @@ def test_two_labs_still_play_after_saving_and_reopening_twice(
     assert notebook.path.stat().st_size < 500_000
 
 
+@pytest.mark.nightly
 def test_a_lab_is_displayed_even_if_jupyterlab_gives_up_when_it_appears(
     own_page: Page, open_notebook: Callable[..., Notebook], jupyter: Jupyter
 ) -> None:

@@ -175,7 +175,7 @@ def test_a_function_is_graded_although_its_cells_are_gone(kernel, way):
     assert (mark.points, mark.note, mark.shown) == (3, FROM_THE_RECORD, "")
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_class_is_graded_as_it_was_put_together(kernel):
     kernel.run("""
 class Lengths(LOG_IS_UP_TO_DATE.base):

@@ -11,9 +11,9 @@ from lessons.cells import marks_of
 from lessons.running import run
 
 LESSONS = sorted((Path(__file__).parents[2] / "lessons").glob("*.ipynb"))
+FURTHER = [pytest.mark.nightly]  # CI runs the lessons from 08 on in a browser
 LESSONS_TO_RUN = [
-    pytest.param(path, id=path.stem, marks=[*marks_of(path), *([pytest.mark.slow] if path.name >= "08" else [])])
-    for path in LESSONS
+    pytest.param(path, id=path.stem, marks=marks_of(path) + (FURTHER if path.name >= "08" else [])) for path in LESSONS
 ]
 
 GRADED = {"schema_version": int, "grade": bool, "solution": bool, "locked": bool, "grade_id": str}

@@ -95,6 +95,7 @@ def check_subsets(name: str, folder: Path) -> None:
             assert run.verdict in ("broken", "question", "trouble"), files
 
 
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("name", [name for name in RECORDINGS if RECORDINGS[name].parent == ENDINGS])
 def test_no_subset_hides_a_death_or_is_clear(name, tmp_path):
     check_subsets(name, tmp_path)

@@ -70,6 +70,7 @@ def verdict() -> Verdict:
     return task.exercise.check(answer_cells.handed_in(task, written))
 
 
+@pytest.mark.nightly
 def test_every_question_fits_after_any_guess_and_with_any_explanation(lab: LabPage) -> None:
     open_small_aside(lab)
     load_script(lab.page, "frame/simple_question.js")

@@ -254,6 +254,7 @@ def test_a_reopened_lab_remembers_its_mark(lab: LabPage) -> None:
     assert asking.tags == ["Your guess", "What happened"]
 
 
+@pytest.mark.nightly
 def test_a_long_run_takes_only_a_few_seconds(lab_apart: LabPage) -> None:
     lab = lab_apart
     lab.page.clock.install(time=0)

@@ -18,6 +18,7 @@ def problems(lab: LabPage, context: str) -> list[tuple[str, str, str]]:
     return [(bad["impact"], bad["id"], node["html"][:160]) for bad in results["violations"] for node in bad["nodes"]]
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
 def test_axe_finds_nothing_in_the_picture(lab: LabPage, css: str) -> None:
     Picture(lab, much_at_once(), css)

@@ -36,7 +36,7 @@ def requests_for(level: Level) -> Iterator[Json]:
         yield {"do": "give up"}
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_each_level_fits_from_its_first_hint_to_the_end_of_its_rematch(window):
     game = GamePage(window)
     game.open(3, "Ben to S1")

@@ -37,6 +37,7 @@ ADD_SHEET = """([id, textContent]) =>
 LOOKS = "[looksIn(document.getElementById('old')), looksIn(views[0].el)]"
 
 
+@pytest.mark.nightly
 def test_every_widget_is_readable_in_a_dark_host_and_has_its_styles_in_a_shadow_root(lab):
     page = lab.page
     page.add_script_tag(path=READERS)

@@ -272,6 +272,7 @@ def check_shelf(slips: list[dict[str, Any]], state: State, commit_index: int, be
             assert one["state"] == "not on disk" or (one["state"] == "pending") == one["is_dashed"]
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("length", [60, *repetitions(120)])
 def test_in_random_runs_every_slip_is_true_and_can_be_read(lab: LabPage, length: int) -> None:
     looks = [(1076, False), (BESIDE_THE_CLIENTS, True), (PHONE, False), (676, False), (PHONE, True)]
@@ -327,6 +328,7 @@ def run_with_conflicts(seed: int) -> Cluster:
     return cluster
 
 
+@pytest.mark.nightly
 def test_in_random_runs_a_copy_is_drawn_only_if_it_will_overwrite(lab: LabPage) -> None:
     seen = 0
     for seed in range(6):

@@ -136,6 +136,7 @@ def test_a_saved_question_is_explained_without_a_kernel(page):
     expect(shown.root).to_contain_text("Run this cell again")
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("count", [1, pytest.param(12, marks=pytest.mark.nightly)])
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_mistake_gets_its_misconception_and_everything_fits_a_laptop(page, kind, count):

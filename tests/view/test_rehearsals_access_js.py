@@ -37,6 +37,7 @@ def press_with_the_keyboard(lab: LabPage, *labels: str) -> None:
         expect(lab.page.locator(".raft-lab :focus")).to_have_count(1)
 
 
+@pytest.mark.sample(1)
 @in_both_themes
 def test_the_keyboard_beats_the_lock_and_axe_finds_nothing_on_the_way(lab: LabPage, css: str) -> None:
     show(lab, etcd.the_last_rehearsal(), css)
@@ -66,6 +67,7 @@ def test_the_keyboard_follows_a_put_and_axe_finds_nothing_on_the_way(lab: LabPag
     assert problems(lab, ".raft-lab") == []
 
 
+@pytest.mark.sample(1)
 @in_both_themes
 @pytest.mark.parametrize("scene", [kubernetes.the_leader_freezes, kubernetes.the_same_pause_with_a_fence])
 def test_axe_finds_nothing_before_and_after_a_question_about_the_printer(lab: LabPage, scene, css: str) -> None:

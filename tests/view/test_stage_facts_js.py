@@ -168,6 +168,7 @@ def check_copies(counts: list[dict[str, Any]], world: World, visits: Any) -> Non
     assert any(all(fits(visit, state) for state in world.servers.values()) for visit in visits)
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("every", [20, *repetitions(5)])
 def test_in_random_runs_every_label_can_be_read(stage: StagePage, runs: list[Cluster], every: int) -> None:
     found = {}
@@ -196,6 +197,7 @@ def crowded_run(size: int) -> Cluster:
     return cluster
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("size", [1, 2, 3, 4, 5, 6, 9, 25, *repetitions(7, 8, 12, 17)])
 def test_any_number_of_servers_fits_any_width(stage: StagePage, size: int) -> None:
     cluster = crowded_run(size)

@@ -90,6 +90,7 @@ def test_the_same_is_true_of_the_whole_course(tmp_path):
     check_lessons(site)
 
 
+@pytest.mark.nightly
 @pytest.mark.external
 def test_no_link_is_broken_on_a_site_of_the_students_copies_without_a_repository(tmp_path):
     needs.package("deno")
@@ -166,6 +167,7 @@ def test_a_reader_who_has_jumped_ahead_stays_there_while_the_pictures_above_are_
     assert heading.bounding_box()["y"] == pytest.approx(top, abs=20)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("width", "scheme"), [(1280, "light"), (390, "dark")])
 def test_pages_fit_the_screen_and_axe_finds_nothing(open_page, server, width, scheme):
     page = open_page("00-start-here.html", viewport={"width": width, "height": 800}, color_scheme=scheme)

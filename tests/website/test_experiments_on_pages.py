@@ -1,5 +1,7 @@
 """On a lesson's page, readers drive a cluster themselves, and see the real results of an experiment."""
 
+import pytest
+
 from browser.driver import Axe, expect
 from website.reader import PATIENCE_MS, Bench, expect_to_see
 
@@ -42,6 +44,7 @@ def test_results_wait_for_the_guess_above_them_and_a_missing_chart_says_so(open_
     expect_to_see(page, "l1-experiment-chart", "could not be loaded")
 
 
+@pytest.mark.nightly
 def test_a_lab_follows_the_editor_below_it_which_never_runs_unasked(open_page):
     page = open_page(f"{LESSON}#l1-drive-lab")
     make, step, look = (Bench(page, f"l1-drive-{name}") for name in ("lab", "step", "server"))

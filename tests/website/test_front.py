@@ -104,6 +104,7 @@ def test_a_visitor_sells_a_seat_twice_and_copies_the_link_before_python_is_there
     assert page.url == f"{server.address}game.html#1"
 
 
+@pytest.mark.nightly
 def test_a_friend_begins_at_once_and_python_goes_on_from_there(open_page, server):
     server.gate.clear()
     page = open_page("game.html#0%3Bv1e1e1t1s11e2s22", permissions=CLIPBOARD)

@@ -114,6 +114,7 @@ def test_what_cannot_be_published_is_said_at_once(tmp_path):
     assert [path.name for path in tmp_path.iterdir()] == ["notes.txt"]
 
 
+@pytest.mark.nightly
 def test_an_unknown_lesson_leads_to_a_list_and_loads_nothing(page, server):
     page.goto(f"{server.address}notebook.html#../<b>%")
     expect(page.get_by_text("This site has no lesson")).to_be_visible()
@@ -122,6 +123,7 @@ def test_an_unknown_lesson_leads_to_a_list_and_loads_nothing(page, server):
     assert not [path for path, _ in server.sent if path.startswith("lab/")]
 
 
+@pytest.mark.nightly
 def test_work_is_kept_and_gets_corrections_until_the_reader_resets_it(page, server, site, tmp_path):
     cells = json.loads((site / "files" / f"{LESSON}.ipynb").read_bytes())["cells"]
     code_cell = next(cell["id"] for cell in cells if cell["cell_type"] == "code")
@@ -173,6 +175,7 @@ def test_work_from_plain_jupyterlite_opens_unchanged_and_other_sites_keep_their_
     assert page.evaluate("navigator.serviceWorker.getRegistrations().then((all) => all.length)") == 2
 
 
+@pytest.mark.nightly
 def test_the_first_cell_can_show_a_table(page, server):
     notebook = open_notebook(page, server.address, LESSON)
     notebook.evaluate(ADD_A_CELL, [0, TABLE_AND_ANSWER])

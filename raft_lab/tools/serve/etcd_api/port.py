@@ -96,7 +96,7 @@ class ClientPort:
         app = web.Application(client_max_size=2 * MAX_MESSAGE_BYTES)  # base64 makes messages longer
         app.router.add_route("*", "/{path:.*}", json_api.answer)
         self.http = web.AppRunner(
-            app, handler_cancellation=True, access_log=None, logger=LOG, auto_decompress=False, shutdown_timeout=0
+            app, handler_cancellation=True, access_log=None, logger=LOG, auto_decompress=False, shutdown_timeout=0.5
         )
         await self.http.setup()
 
