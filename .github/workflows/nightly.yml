@@ -1,4 +1,4 @@
-# Runs every test once a day. On each push, `.ci/run` leaves out the long repetitions.
+# Runs every test once a day. On each push, `.ci/run` leaves out those with the mark `nightly`.
 name: All tests
 
 on:
@@ -32,4 +32,6 @@ jobs:
           python-version: ${{ matrix.python }}
       - run: python3 raft_lab test
       - name: The slow tests that depend on Python's own workings
-        run: .venv/bin/python -m pytest --suite rest tests/raft tests/grading/test_sandbox.py
+        run: >-
+          .venv/bin/python -m pytest --nightly tests/raft tests/lessons/test_notebooks.py
+          tests/grading/test_sandbox.py

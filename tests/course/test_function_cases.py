@@ -57,6 +57,7 @@ def verdict_after(name, part="", replacement="", seed=0):
     return task.exercise.check(answer_cells.handed_in(task, task.solution.replace(part, replacement)), seed=seed)
 
 
+@pytest.mark.sample(20)
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "part", "replacement"), SLIPS)
 @pytest.mark.parametrize("seed", SEEDS)

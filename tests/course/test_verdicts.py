@@ -55,6 +55,7 @@ def test_a_verdict_uses_the_names_of_the_code_and_no_invariant_in_its_headline(n
     assert "is broken" not in verdict.summary
 
 
+@pytest.mark.sample(5)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", HANDLERS)
 def test_the_run_of_a_verdict_has_no_commands_without_meaning(name):
