@@ -14,6 +14,8 @@ from compatibility.releases import release, releases_with
 from grading.own_tasks import kernel_in
 from raft_lab.course import quiz_puzzle
 
+pytestmark = pytest.mark.slow
+
 SHEET = "students/Ada_raft-quiz.ipynb"
 
 runs_answers = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
@@ -40,14 +42,12 @@ def codes_on(sheet: Path) -> list[str]:
     return re.findall(r"quiz1-[\w=-]+", "\n".join(cell.source for cell in cells))
 
 
-@pytest.mark.slow
 def test_a_student_keeps_every_tick_and_every_answer(saved, tmp_path):
     shutil.copytree(saved / "progress", tmp_path / "my_raft")
     then = json.loads((saved / "progress.json").read_text(encoding="utf-8"))
     assert progress_in(tmp_path, list(then["answers"])) == then
 
 
-@pytest.mark.slow
 @runs_answers
 @pytest.mark.parametrize("tasks", ["stale-read,may-write", "up-to-date"])
 def test_recorded_answers_earn_the_same_points(tasks, saved):
@@ -64,7 +64,6 @@ def test_the_key_of_a_quiz_still_solves_its_sheet(saved):
         assert quiz_puzzle(code=code, moves=row["a solution"]).play.won
 
 
-@pytest.mark.slow
 def test_the_secret_of_a_quiz_gives_the_same_puzzles(saved, tmp_path):
     for name in ("secret.txt", "class.csv"):
         shutil.copy(saved / "quiz" / name, tmp_path)
@@ -84,7 +83,6 @@ def test_own_tasks_get_the_same_grades_even_if_options_have_moved(tasks, saved):
     assert_same_grades(folder, tasks)
 
 
-@pytest.mark.slow
 def test_a_module_of_checks_still_accepts_and_records_a_right_answer(saved):
     folder = saved / "own-tasks"
     book = nbformat.read(folder / "submissions/ada/homework-1.ipynb", as_version=4)

@@ -29,6 +29,8 @@ from raft_lab.tools.grading.quiz.sheets import NAME, sheet
 from raft_lab.tools.grading.results import TOO_LATE, Mark
 from raft_lab.tools.grading.submissions.submission import submissions
 
+pytestmark = pytest.mark.slow
+
 CLASS = "Name,Email\nAda Lovelace,ada@uni.edu\nKim Lee,kim@uni.edu\nKim Lee,lee@uni.edu\n"
 
 
@@ -78,7 +80,6 @@ def table(file: Path) -> list[dict[str, str]]:
 # --- Handing out ---
 
 
-@pytest.mark.slow
 def test_the_first_code_of_version_1_stays_as_it_is(quiz):
     """If this fails, sheets that were handed out can no longer be graded. Raise `VERSION` in `codes.py`."""
     code = codes_in(quiz.ada.file.read_text(encoding="utf-8"))[0]
@@ -227,7 +228,6 @@ def test_played_and_typed_solutions_count(quiz, tmp_path, typed):
     assert [(mark.points, mark.shown) for mark in marks_in(tmp_path, quiz)] == [(3, "")] * 3
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "form", ["moves = '{}',", "moves=“{}”,", "moves={},", 'moves="""\n{}\n""",  # done', 'moves=""{},', 'moves=["{}"]']
 )
@@ -267,7 +267,6 @@ def test_mistyped_moves_and_sheets_without_moves_are_named(quiz, tmp_path, capsy
     assert "what the student meant: “timr S1”; quiz-puzzle-2" in table(tmp_path / "grades.csv")[0]["remarks"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "form"), [("code", 'moves="{}"'), ("code", "# {}"), ("markdown", "For puzzle 1:\n\n{}"), ("raw", "{}")]
 )
@@ -287,7 +286,6 @@ def test_moves_under_a_misspelled_keyword_are_quoted(quiz, tmp_path):
     assert solutions(quiz.ada)[0] in marks_in(tmp_path, quiz)[0].shown
 
 
-@pytest.mark.slow
 def test_a_page_that_was_exported_from_the_sheet_counts(quiz, tmp_path):
     import nbconvert
 
@@ -315,7 +313,6 @@ def test_a_mark_says_why(line, summary, found):
     assert found in mark.found
 
 
-@pytest.mark.slow
 def test_many_guesses_are_not_all_tried(quiz, tmp_path):
     for number in range(marking.MAX_LINES):
         filled_in(quiz.ada.file, tmp_path, [f"guess {number}", "", ""], name=f"Ada Lovelace/{number}.ipynb")
@@ -324,7 +321,6 @@ def test_many_guesses_are_not_all_tried(quiz, tmp_path):
     assert (mark.points, mark.shown) == (0, marking.TOO_MANY)
 
 
-@pytest.mark.slow
 def test_more_hand_ins_give_no_more_guesses(quiz, tmp_path):
     lines = [[f"guess {number}", "", ""] for number in range(marking.MAX_LINES)] + [solutions(quiz.ada)]
     hand_ins = []
@@ -365,7 +361,6 @@ def test_the_own_sheet_does_not_hide_that_of_another_student(quiz, tmp_path):
     assert (ada["points"], ada["remarks"].count("made for Kim Lee")) == ("9", 3)
 
 
-@pytest.mark.slow
 def test_an_easier_puzzle_in_the_code_earns_nothing_and_is_named(quiz, tmp_path):
     file = filled_in(quiz.ada.file, tmp_path, ["Ben to S1", "", ""])
     easy = read_secret(quiz.folder).sealed(PersonalPuzzle.read("old-leader||ticket:Ben:S1"), "", 1)
@@ -374,7 +369,6 @@ def test_an_easier_puzzle_in_the_code_earns_nothing_and_is_named(quiz, tmp_path)
     assert (mark.points, mark.shown, mark.expected) == (0, marking.CHANGED, quiz.ada.puzzles[0].puzzle.goal.text)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("pattern", "damaged"), [(r"quiz1-1-[\w=-]+", "oops"), ("quiz1-1-", "quiz1-1-x")])
 def test_a_puzzle_with_a_damaged_code_is_made_again_from_the_secret(quiz, tmp_path, pattern, damaged):
     edit(filled_in(quiz.ada.file, tmp_path, solutions(quiz.ada)), pattern, damaged)
@@ -419,7 +413,6 @@ def test_one_sheet_of_last_week_does_not_hide_that_the_secret_is_last_weeks(quiz
 # --- Class lists that have changed ---
 
 
-@pytest.mark.slow
 def test_a_student_with_a_new_address_keeps_the_sheet_and_its_points(quiz, tmp_path, capsys):
     out = shutil.copytree(quiz.folder, tmp_path / "quiz")
     (out / "class.csv").write_text(CLASS.replace("ada@", "countess@"), encoding="utf-8")
@@ -445,7 +438,6 @@ def test_the_handout_never_gives_a_sheet_to_a_namesake(quiz, tmp_path, rows):
     assert owners.student_with(codes_in(quiz.ada.file.read_text(encoding="utf-8"))[0].owner) is None
 
 
-@pytest.mark.slow
 def test_sheets_that_drop_out_of_the_key_are_named(quiz, tmp_path, capsys):
     out = shutil.copytree(quiz.folder, tmp_path / "quiz")
     (out / "class.csv").write_text(CLASS.replace("Ada Lovelace,ada@uni.edu\n", ""), encoding="utf-8")
@@ -476,7 +468,6 @@ def test_the_results_reach_the_table_the_reports_and_the_gradebook(quiz, tmp_pat
     assert SECRET.split("-")[4] not in report
 
 
-@pytest.mark.slow
 def test_a_download_is_graded_with_the_list_of_its_platform_and_a_deadline(quiz, tmp_path):
     (tmp_path / "canvas.csv").write_text(
         'Student,ID,SIS Login ID,Section\n"Lovelace, Ada",11,ADA@uni.edu,A\n"Lee, Kim",12,kim@uni.edu,A\n',
@@ -492,7 +483,6 @@ def test_a_download_is_graded_with_the_list_of_its_platform_and_a_deadline(quiz,
     assert table(tmp_path / "f.csv")[0]["property or rule"] == TOO_LATE
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="lessons are graded on Linux or macOS")
 def test_a_sheet_among_the_homework_is_named(quiz, tmp_path, capsys):
     filled_in(quiz.ada.file, tmp_path / "in", ["", "", ""])
@@ -512,7 +502,6 @@ def test_grading_does_not_overwrite_the_files_of_the_quiz(quiz, tmp_path, capsys
     assert "would be overwritten" in capsys.readouterr().err
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="other systems always allow accents in file names")
 def test_a_report_that_the_locale_cannot_name_is_explained(quiz, tmp_path):
     filled_in(quiz.ada.file, tmp_path / "in", solutions(quiz.ada))

@@ -1,6 +1,6 @@
 """The levels find the mistakes of the collection, and raise no alarm about correct programs.
 
-With the Raft in Python, and with more runs: `pytest tests/programs -m nightly`.
+With the Raft in Python, and with more runs: `pytest tests/programs --nightly`.
 """
 
 import re
