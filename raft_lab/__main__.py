@@ -66,14 +66,14 @@ def _create_environment(folder: Path) -> None:
 
 def _install(checkout: Path, extra: str, python: str) -> None:
     """Install the checkout into the environment of `python`, with uv if it is there. Stop if that fails."""
-    sys.stderr.write(f"Installing {EXTRAS[extra]} into the folder .venv. This is needed only once.\n")
+    sys.stderr.write(f"Installing {EXTRAS[extra]} into the folder .venv.\n")
     has_grpc = "ARM64" not in sys.version  # on Windows, grpcio has no package for this processor
     requirement = str(checkout) if extra == "serve" and not has_grpc else f"{checkout}[{extra}]"
     uv = shutil.which("uv")
     if uv:
         if _call(uv, "pip", "install", "--python", python, "pip", "-e", requirement) == 0:  # `%pip` needs pip
             return
-        sys.stderr.write("uv has failed, so now pip tries.\n")  # a proxy or a mirror may be set up only for pip
+        sys.stderr.write("uv failed. Trying pip instead.\n")  # a proxy or a mirror may be set up only for pip
     _call(python, "-m", "ensurepip", stdout=subprocess.DEVNULL)  # uv creates environments without pip
     # Python compiles the few modules that are used. Compiling all of them would double the wait.
     if _call(python, "-m", "pip", "install", "--no-compile", "-e", requirement) != 0:
@@ -81,9 +81,9 @@ def _install(checkout: Path, extra: str, python: str) -> None:
 
 
 def _make_path_file_relative(checkout: Path) -> None:
-    """Take the checkout's name out of the `.pth` file that leads Python there.
+    """Take the checkout's name out of the `.pth` file that points to it.
 
-    Before version 3.13, Python on Windows reads that file in the local code page, and fails at an accent.
+    Before version 3.13, Python on Windows reads that file in the local code page, and fails on accented letters.
     """
     for pattern in ("Lib/site-packages/*raft_lab.pth", "lib/*/site-packages/*raft_lab.pth"):
         for file in (checkout / ".venv").glob(pattern):
@@ -121,7 +121,7 @@ def _test_command(checkout: Path, arguments: "list[str]") -> "list[str]":
         usage="%(prog)s [--suite {quick,rest,all}] [arguments for pytest]",
         description="Install what the tests need into the folder .venv, and run them.",
         epilog="Other arguments go to pytest, such as `tests/raft -k vote`. Paths begin in the checkout, "
-        "unless you are inside its folder tests. `--nightly` adds the tests that CI runs only at night.",
+        "unless you are inside its folder tests. `--nightly` runs all tests, also those that CI runs only at night.",
         allow_abbrev=False,
     )
     parser.add_argument(
@@ -130,6 +130,8 @@ def _test_command(checkout: Path, arguments: "list[str]") -> "list[str]":
         default="quick",
         help="quick (the default) needs no browser and no other program; rest is what it leaves out; all is both",
     )
+    if {"--nightly", "--repetitions"} & set(arguments):
+        parser.set_defaults(suite="all")
     options, for_pytest = parser.parse_known_args(arguments)
     python = installed(checkout, "quick-test" if options.suite == "quick" else "test")
     return [python, "-m", "pytest", f"--suite={options.suite}", *for_pytest]
@@ -142,7 +144,7 @@ def main() -> int:
     try:
         if name in ("test", "tests"):
             command = _test_command(checkout, arguments)
-            if not Path.cwd().is_relative_to(checkout / "tests"):  # from there, pytest finds them by itself
+            if checkout / "tests" not in (Path.cwd(), *Path.cwd().parents):  # from there, pytest finds them by itself
                 os.chdir(checkout)
         else:
             command = [installed(checkout), "-P", "-m", "raft_lab", name, *arguments]

@@ -26,6 +26,7 @@ HEADING = """\
 # Written by `pytest --record-costs`; see costs.py. For each suite and file: [tests, seconds of processor time].
 # "shared" is for the fixtures that several files use."""
 LOOP_S = 0.0045  # how long `time_of_loop` takes on the machine of measurements.md, while the tests run
+_FINISHED = (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED, pytest.ExitCode.NO_TESTS_COLLECTED)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -36,7 +37,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     if config.getoption("--record-costs"):
-        if config.getoption("-k") or config.getoption("-m") or any("::" in argument for argument in config.args):
+        names_tests = any("::" in argument for argument in config.args)
+        if names_tests or any(config.getoption(option, None) for option in ("-k", "-m", "lf", "deselect", "core")):
             raise pytest.UsageError("--record-costs needs whole files, so do not choose single tests")
         config.pluginmanager.register(Recorder())
 
@@ -70,12 +72,14 @@ def time_of_loop() -> float:
 
 
 class Recorder:
-    """Books the time that passes to one account after another. Workers send their accounts to the main process."""
+    """Charges the time that passes to the current account. Workers send their accounts to the main process."""
 
     def __init__(self) -> None:
         self.tests: Counter[str] = Counter()
         self.seconds: Counter[str] = Counter()
         self.loops: list[float] = []
+        self.files: set[str] = set()
+        self.with_skipped_tests: set[str] = set()
         self.account: str | None = None
         self.since = 0.0
 
@@ -85,6 +89,13 @@ class Recorder:
                 self.seconds[self.account] += max(0, processor_seconds() - self.since)
             self.loops.append(time_of_loop())
             self.account, self.since = account, processor_seconds()
+
+    def pytest_itemcollected(self, item: pytest.Item) -> None:
+        self.files.add(item.nodeid.partition("::")[0])
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        if report.skipped and not hasattr(report, "wasxfail"):
+            self.with_skipped_tests.add(report.nodeid.partition("::")[0])
 
     @pytest.hookimpl(wrapper=True)
     def pytest_runtest_protocol(self, item: pytest.Item) -> Generator[None, object, object]:
@@ -103,29 +114,30 @@ class Recorder:
             self.switch_to(of_the_test)
 
     def pytest_testnodedown(self, node) -> None:
-        tests, seconds, loops = node.workeroutput["costs"]
+        tests, seconds, loops, files = node.workeroutput["costs"]
         self.tests.update(tests)
         self.seconds.update(seconds)
         self.loops += loops
+        self.files.update(files)
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_sessionfinish(self, session: pytest.Session) -> None:
         self.switch_to(None)
         if hasattr(session.config, "workeroutput"):
-            session.config.workeroutput["costs"] = dict(self.tests), dict(self.seconds), self.loops
-        elif self.tests and session.exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED):
+            session.config.workeroutput["costs"] = dict(self.tests), dict(self.seconds), self.loops, list(self.files)
+        elif session.exitstatus in _FINISHED:
             self.write(session.config.rootpath, session.config.getoption("--suite"))
 
     def write(self, root: Path, chosen_suite: str) -> None:
         """Replace the records of what has run, and delete those of files that are gone."""
         costs = read_costs()
-        speed = LOOP_S / statistics.mean(self.loops)
-        files = {account.split()[1] for account in self.tests}
+        speed = LOOP_S / statistics.mean(self.loops or [LOOP_S])
+        files = self.files - self.with_skipped_tests  # a test whose program is missing is not free
         for suite in ("quick", "rest") if chosen_suite == "all" else (chosen_suite,):
             costs[suite] = {name: cost for name, cost in costs[suite].items() if name not in files}
         for account, seconds in self.seconds.items():
             suite, name = account.split()
-            if suite in costs:
+            if suite in costs and (name not in self.with_skipped_tests or name not in costs[suite]):
                 costs[suite][name] = Cost(self.tests[account], seconds * speed)
         lines = [HEADING]
         for suite, of_suite in costs.items():

@@ -125,6 +125,8 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
     if config.getoption("--suite") == "quick":
         lines.append("The quick suite leaves out slower tests, and those that need a browser or another program.")
         lines.append("To run them, add `--suite all` to your command.")
+    elif not config.getoption("--nightly"):
+        lines.append("Tests with the mark `nightly`, and most cases of a `sample`, run only with `--nightly`.")
     if lines:
         terminalreporter.section("left out")
         terminalreporter.line("\n".join(lines))

@@ -170,6 +170,7 @@ def test_a_larger_extra_is_installed_once_and_also_serves_the_other_commands(che
         ("", "quick-test", "--suite=quick"),
         ("tests/raft -xs -k vote --sw", "quick-test", "--suite=quick tests/raft -xs -k vote --sw"),
         ("-x --suite all tests/kv", "test", "--suite=all -x tests/kv"),
+        ("--nightly", "test", "--suite=all --nightly"),
         ("--suite=rest", "test", "--suite=rest"),
     ],
 )

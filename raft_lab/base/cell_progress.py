@@ -5,6 +5,7 @@ that a student has written. The line goes away when the cell ends. Outside a not
 """
 
 import math
+import os
 import sys
 import threading
 import time
@@ -15,6 +16,7 @@ from raft_lab.base.browser import on_a_page
 
 QUIET_S = 1.5  # a quicker cell shows nothing
 _UPDATE_EVERY_S = 0.25
+_OUR_PROCESS = os.getpid()
 _NOTHING = {"text/html": "", "text/plain": ""}  # a notebook cannot remove a single output
 
 
@@ -35,7 +37,8 @@ class _ProgressLine:
 
     def look(self, unit: str) -> None:
         """Begin to follow the running cell, or bring its line up to date."""
-        if threading.current_thread() is not threading.main_thread():  # a served cluster, or a click in a lab
+        is_the_cell = threading.current_thread() is threading.main_thread() and os.getpid() == _OUR_PROCESS
+        if not is_the_cell:  # but a served cluster, a click in a lab, or a forked worker
             return
         now_s = time.monotonic()
         self.next_look_s = now_s + _UPDATE_EVERY_S
@@ -47,7 +50,7 @@ class _ProgressLine:
     def hide(self) -> None:
         """Take the line away for the rest of the cell."""
         self._begun_s = math.inf
-        if self._output is not None:
+        if self._output is not None and os.getpid() == _OUR_PROCESS:
             self._output.update(_NOTHING, raw=True)
             self._output = None
 

@@ -1,7 +1,6 @@
 """Save the time that Python spends looking for garbage among steps that all stay in use."""
 
 import contextlib
-import functools
 import gc
 import sys
 from collections.abc import Iterator
@@ -10,7 +9,6 @@ _HIGHEST_DEFAULT = 2_000  # new objects between two collections, in the versions
 _IN_A_NOTEBOOK = 50_000
 
 
-@functools.cache
 def collect_seldom_in_a_notebook() -> None:
     """Let a Jupyter kernel collect garbage less often from now on, unless its user has chosen how often."""
     new_objects, *older_generations = gc.get_threshold()

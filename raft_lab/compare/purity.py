@@ -91,7 +91,8 @@ def refuse_impure(server: Any, sample: Iterable[Situation] | None = None) -> Non
 def share_verdict(server: type[Server], variant: Any) -> None:
     """Give the verdict on a class to a variant that a check has made of it, such as one with an optional rule.
 
-    Examining the variant would need the small situations, which take a second to find.
+    Do this only for an answer that has failed already. Examining the variant would be more thorough, but it needs the
+    small situations, which take a second to find.
     """
     has_same_code = isinstance(variant, type) and student_code(variant).functions == student_code(server).functions
     if has_same_code and server in _REFUSALS:

@@ -256,7 +256,7 @@ class Tape:
         if not all_keep_their_parent:
             return False
         for step in kept:
-            _ = step.violations  # find them now, because that can need what is deleted below
+            _ = step.violations  # find them now, because the check may need what is deleted below
         for by_step in (self._children, self._latest, self.names):
             for number in range(self.first, start.id):
                 by_step.pop(number, None)

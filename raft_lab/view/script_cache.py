@@ -29,7 +29,11 @@ def cached_script(entry: str, pack: Callable[[], str]) -> str:
         saved_hash, _, script = file.read_text(encoding="utf-8").partition("\n")
         if saved_hash == _hash_with(script):
             return script
+    hash_before = _hash_of_sources()
     script = pack()
+    _hash_of_sources.cache_clear()
+    if _hash_of_sources() != hash_before:  # a file was edited while this process was running
+        return script
     with contextlib.suppress(OSError, RaftLabError):
         file.parent.mkdir(parents=True, exist_ok=True)
         write_whole(file, f"{_hash_with(script)}\n{script}")

@@ -3,7 +3,7 @@
 A healthy cluster must never be called broken, and no report may mark the start of a healthy member as trouble.
 Lost data must be reported if the lines that prove it are still there.
 
-More variants: `RAFT_LAB_VARIANTS=10000 pytest -n 2 tests/recordings/test_etcd_variants.py`
+More variants: `RAFT_LAB_VARIANTS=10000 pytest --nightly -n 2 tests/recordings/test_etcd_variants.py`
 """
 
 from __future__ import annotations

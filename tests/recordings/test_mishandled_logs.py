@@ -1,6 +1,6 @@
 """Whatever happens to real logs: no healthy run gets a ✗, no broken one an all-clear, and nothing is dropped silently.
 
-More variants: `RAFT_LAB_VARIANTS=2000 pytest -n 2 tests/recordings/test_mishandled_logs.py`
+More variants: `RAFT_LAB_VARIANTS=2000 pytest --nightly -n 2 tests/recordings/test_mishandled_logs.py`
 """
 
 from __future__ import annotations

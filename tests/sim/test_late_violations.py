@@ -1,4 +1,4 @@
-"""A step of our own servers finds its violations when they are first read. Nobody can tell the difference."""
+"""A step of our own servers finds its violations when they are first read. They are the same at any time."""
 
 import pickle
 
@@ -71,6 +71,27 @@ def test_a_step_keeps_its_violations_when_the_steps_before_it_are_deleted():
 
     assert cluster.tape.let_go(cluster.tape[first_broken.id], cluster.now)
     assert cluster.tape.start.violations[0] == violation
+
+
+def test_a_change_to_one_of_our_classes_concerns_only_the_steps_that_are_made_meanwhile(monkeypatch):
+    def with_a_write():
+        cluster = scenarios.led(3)
+        cluster.propose("set x 1")
+        cluster.run(100)
+        return cluster
+
+    before = with_a_write()
+    with monkeypatch.context() as changed:
+        changed.setattr(Server, "apply", lambda self, data, op: (data, "mine"))
+        meanwhile = with_a_write()
+        assert before.violations == []
+    assert meanwhile.violations == []
+
+
+def test_promises_that_are_withdrawn_later_still_count_for_earlier_steps(monkeypatch):
+    cluster = figure_8_gone_wrong()
+    monkeypatch.setattr(cluster.world.behaviour, "promises", frozenset(), raising=False)
+    assert cluster.violations != []
 
 
 def test_a_pickled_step_has_its_violations():

@@ -90,7 +90,7 @@ def false_or_untold(walk, steps):
 @pytest.mark.slow
 @pytest.mark.parametrize("mix", MIXES)
 def test_explanations_of_random_runs_are_true_and_complete(mix):
-    """By hand, 10,000 runs: RAFT_LAB_RUNS=1000 pytest -n 2 tests/sim/test_narration.py -k random_runs"""
+    """By hand, 10,000 runs: RAFT_LAB_RUNS=1000 pytest --nightly -n 2 tests/sim/test_narration.py -k random_runs"""
     for seed in range(RUNS):
         assert not false_or_untold(RandomRun(f"facts {seed}", mix=MIXES[mix]), 150)
 

@@ -1,6 +1,6 @@
 """Sentences, captions and rules are true for Paxos and for flexible quorums, even if a student's class is wrong.
 
-By hand, more runs: RAFT_LAB_RUNS=100 pytest tests/sim/test_narration_of_relatives.py -k random_runs
+By hand, more runs: RAFT_LAB_RUNS=100 pytest --nightly tests/sim/test_narration_of_relatives.py -k random_runs
 """
 
 import os

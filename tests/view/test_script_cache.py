@@ -11,11 +11,13 @@ ENTRY = "quiz/quiz.js"
 @pytest.fixture(autouse=True)
 def cache(tmp_path, monkeypatch):
     monkeypatch.setattr(platformdirs, "user_cache_path", lambda *_, **__: tmp_path)
-    return tmp_path / "scripts"
+    yield tmp_path / "scripts"
+    script_cache._hash_of_sources.cache_clear()
 
 
 def script_made_from(source, monkeypatch):
     """Return what a new kernel gets if bundling the files would give this source."""
+    script_cache._hash_of_sources.cache_clear()
     monkeypatch.setattr(assets, "bundle", lambda entry: source)
     return str(assets.Script(ENTRY))
 
@@ -29,7 +31,6 @@ def test_after_a_change_to_a_source_it_bundles_again(name, tmp_path, monkeypatch
     file = tmp_path / "view" / name
     file.parent.mkdir(parents=True)
     monkeypatch.setattr(script_cache, "_VIEW", tmp_path / "view")
-    monkeypatch.setattr(script_cache, "_hash_of_sources", script_cache._hash_of_sources.__wrapped__)
     file.write_text("old", encoding="utf-8")
     first = script_made_from("first", monkeypatch)
 

@@ -7,7 +7,7 @@ that the lesson has taught (`topics.py`). The course's own exercises can often s
 """
 
 import inspect
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import ClassVar, NamedTuple
 
@@ -83,12 +83,6 @@ def opened_by_raft(begin: Callable[..., Cluster]) -> Opening:
         return cluster
 
     return opening
-
-
-def _opened(begin: Opening, answer: type[Server]) -> Cluster:
-    cluster = begin(answer)
-    share_verdict(answer, cluster.world.behaviour)
-    return cluster
 
 
 class Goal(Value):
@@ -274,7 +268,7 @@ class Exercise:
         if is_brief():
             return self._failed(_Mistake(SITUATIONS, difference.tried, difference))
         try:
-            counterexample, _ = self.shortest_run(answer)
+            counterexample, _ = self._shortest_run(answer, has_failed=True)
             missed_goal = None if counterexample else self._missed_goal(answer)
         except HandlerError as error:
             return Verdict(False, str(error), layer=SITUATIONS, states=difference.tried, failure_kind=error.kind)
@@ -285,7 +279,7 @@ class Exercise:
         return self._failed(_Mistake(SITUATIONS, difference.tried, difference, counterexample, missed_goal))
 
     def _easiest_to_read(self, answer: type[Server], found: Difference) -> Difference:
-        """Return the difference to show. Here, the small situations were tried first, so it is the one in hand."""
+        """Return the difference to show. This check tries the small situations first, so `found` will do."""
         return found
 
     def _failure_in_short_runs(self, answer: type[Server]) -> Verdict | None:
@@ -336,10 +330,20 @@ class Exercise:
         Raises:
             HandlerError: if the answer's code fails.
         """
+        return self._shortest_run(answer, has_failed=False)
+
+    def _shortest_run(self, answer: type[Server], has_failed: bool) -> tuple[Counterexample | None, int]:
         states = 0
         counterexample = None
-        starts = ((_opened(begin, answer), bounds) for begin, bounds in self.stages)
-        reports = explore_from(starts, invariants=self.invariants)  # it stops at the first counterexample
+
+        def starts() -> Iterator[tuple[Cluster, Bounds]]:
+            for begin, bounds in self.stages:
+                cluster = begin(answer)
+                if has_failed:  # then no verdict depends on how thoroughly the variant is examined
+                    share_verdict(answer, cluster.world.behaviour)
+                yield cluster, bounds
+
+        reports = explore_from(starts(), invariants=self.invariants)  # it stops at the first counterexample
         for report, (begin, bounds) in zip(reports, self.stages, strict=False):
             if report.failure:
                 raise HandlerError(report.failure, kind=report.failure_kind)

@@ -21,7 +21,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.raft import Server
 
 _SAMPLE = 25  # about how many situations from runs are used to check that an answer is pure
-_AS_EASY = 3  # the smallest few drawn situations are as easy to read as any, and a draft often fails in one
+_AS_EASY = 3  # the smallest few drawn situations are as easy to read as any, and a draft often fails one
 _SMALLEST, _STRIDE = 60, 10  # a brief check tries the 60 smallest situations, and then every 10th
 
 

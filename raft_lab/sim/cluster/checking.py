@@ -2,8 +2,10 @@
 
 from dataclasses import replace
 from functools import lru_cache
+from typing import Any
 
 from raft_lab.base.authorship import is_all_ours
+from raft_lab.raft import Server
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
@@ -15,6 +17,9 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import broken_among
 from raft_lab.sim.world import Transition
 
+_first_attributes: dict[type, dict[str, Any]] = {}
+"""For each of our classes, `_attributes_of` at its first step. All of its steps that wait for a check had these."""
+
 
 def violations_now_or_later(before: Step, action: Action, done: Transition) -> tuple[Violation, ...] | FindViolations:
     """Return the violations of a new step, or a function with which the step finds them when they are first read.
@@ -22,7 +27,7 @@ def violations_now_or_later(before: Step, action: Action, done: Transition) -> t
     A check that runs a user's code cannot wait: that code may fail, or be redefined in the meantime.
     """
     behaviour = done.world.behaviour
-    if isinstance(behaviour, type) and _runs_only_our_code(behaviour) and tuple(INVARIANTS) == RAFT_INVARIANTS:
+    if isinstance(behaviour, type) and _is_as_we_wrote_it(behaviour) and tuple(INVARIANTS) == RAFT_INVARIANTS:
         return _found_late
     return broken_after(before, action, done)
 
@@ -37,18 +42,40 @@ def is_lease_read(action: Action) -> bool:
     return isinstance(action, actions.Read) and action.how == "lease"
 
 
+def _is_as_we_wrote_it(server: type) -> bool:
+    if not _runs_only_our_code(server):
+        return False
+    attributes = _attributes_of(server)
+    return _first_attributes.setdefault(server, attributes) == attributes
+
+
+def _attributes_of(server: Any) -> dict[str, Any]:
+    """Return the attributes that decide what the invariants find. A user can set them even on one of our classes."""
+    return {
+        "apply": server.apply,
+        "configuration": server.configuration,
+        "promises": getattr(server, "promises", None),
+        "quorums": server.quorums,
+    }
+
+
 @lru_cache(maxsize=256)
 def _runs_only_our_code(server: type) -> bool:
     traits = ServerTraits(server)
     wraps_users_code = traits.is_page or traits.is_sandboxed or traits.program is not None
-    return is_all_ours(server) and not wraps_users_code
+    return issubclass(server, Server) and is_all_ours(server) and not wraps_users_code
 
 
 def _found_late(step: Step) -> tuple[Violation, ...]:
-    """Check the invariants that a step had when it was made, even if a user has changed `INVARIANTS` since."""
+    """Check a step as when it was made, even if a user has changed `INVARIANTS` or the class since."""
     assert step.parent is not None
     assert step.action is not None
-    return _violations(standard_by_scope(step.world.behaviour), step.parent, step.action, step.transition)
+    server: Any = step.world.behaviour
+    done = step.transition
+    if _attributes_of(server) != _first_attributes[server]:
+        server = type(server.__name__, (server,), _first_attributes[server])
+        done = replace(done, world=replace(done.world, behaviour=server))
+    return _violations(standard_by_scope(server), step.parent, step.action, done)
 
 
 def _violations(invariants: ByScope, before: Step, action: Action, done: Transition) -> tuple[Violation, ...]:
