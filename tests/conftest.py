@@ -47,7 +47,7 @@ def pytest_configure() -> None:
 @pytest.hookimpl(wrapper=True)
 def pytest_sessionfinish() -> Iterator[None]:
     """Print the stacks if a run hangs after its last test. `faulthandler_timeout` covers only the tests."""
-    faulthandler.dump_traceback_later(120, file=sys.__stderr__)
+    faulthandler.dump_traceback_later(180, file=sys.__stderr__)
     try:
         return (yield)
     finally:

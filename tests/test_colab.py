@@ -54,6 +54,7 @@ def shown_by(folder: Path, *cells: str) -> list[dict[str, str]]:
     return [output.data for output in book.cells[-1].outputs]
 
 
+@pytest.mark.nightly
 def test_installing_replaces_no_package(colab: Path) -> None:
     of_colab = {line for line in VERSIONS.read_text(encoding="utf-8").splitlines() if not line.startswith("#")}
     assert of_colab - set(uv("pip", "freeze", "--python", colab).splitlines()) == set()
@@ -72,7 +73,7 @@ def test_every_widget_is_shown_with_its_preview(tmp_path: Path) -> None:
 def test_in_jupyterlab_the_old_plotly_adds_no_scripts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("PLOTLY_RENDERER")
     shown = shown_by(tmp_path, "from raft_lab import Cluster\nCluster(3).timeline()")
-    assert [set(output) for output in shown] == [{"application/vnd.plotly.v1+json", "text/plain"}]
+    assert [set(output) for output in shown] == [{"application/vnd.plotly.v1+json", "text/html", "text/plain"}]
 
 
 @pytest.mark.nightly

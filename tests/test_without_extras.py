@@ -78,6 +78,7 @@ def test_every_command_is_tried() -> None:
     assert {name.removeprefix("raft-lab ") for name in commands() if " -" not in name} == {*WORK, *REFUSE, "correct"}
 
 
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("command", WORK)
 def test_a_command_that_needs_no_extra_works(python: Python, command: str) -> None:
     done = python("-m", "raft_lab", command, *WORK[command])
@@ -93,6 +94,7 @@ def test_a_correction_needs_no_extra(python: Python) -> None:
         assert done.returncode == 0, done.stderr
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("command", REFUSE)
 def test_a_command_that_needs_an_extra_says_what_to_install(python: Python, command: str) -> None:
     arguments, hint = REFUSE[command]

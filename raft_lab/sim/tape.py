@@ -192,7 +192,7 @@ class _FoundWhenRead:
         self._slot.__set__(step, violations)
 
 
-Step.violations = _FoundWhenRead(Step.violations)  # type: ignore[misc,assignment]
+Step.violations = _FoundWhenRead(Step.violations)  # type: ignore[assignment]
 
 
 class Tape:

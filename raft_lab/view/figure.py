@@ -75,7 +75,7 @@ def _is_for_jupyter() -> bool:
     """
     if "plotly.io._renderers" in sys.modules:
         return plotly.io.renderers.default == _DEFAULT_OF_PLOTLY_5 and metadata.version("plotly").startswith("5.")
-    shell = get_ipython()  # type: ignore[no-untyped-call]
+    shell = get_ipython()
     return type(shell).__module__.startswith("ipykernel.") and not os.environ.get("PLOTLY_RENDERER")
 
 

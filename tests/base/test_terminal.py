@@ -49,6 +49,7 @@ def test_on_windows_all_quotes_are_double(monkeypatch: pytest.MonkeyPatch) -> No
     )
 
 
+@pytest.mark.sample(1)
 @pytest.mark.external
 @pytest.mark.skipif(os.name == "nt", reason="on Windows, another test uses the real PowerShell")
 @pytest.mark.parametrize("folder", ["raft", "My files", "it's $5"])

@@ -16,6 +16,7 @@ from browser.jupyter import LESSONS, Jupyter
 from browser.walking import Lesson
 
 pytestmark = [
+    pytest.mark.nightly,
     pytest.mark.external,
     pytest.mark.skipif(sys.platform != "linux", reason="Binder's environment can be built only on Linux"),
 ]
@@ -44,12 +45,10 @@ def test_repo2docker_would_do_nothing_that_we_leave_out() -> None:
     assert {path.name for path in (binder.ROOT / "binder").iterdir() if path.is_file()} == binder.KNOWN_FILES
 
 
-@pytest.mark.nightly
 def test_all_packages_fit_together(image: binder.Image) -> None:
     assert image.run(image.python, "-m", "pip", "check") == "No broken requirements found.\n"
 
 
-@pytest.mark.nightly
 def test_the_kernel_keeps_answering_while_labs_send_messages(image: binder.Image) -> None:
     assert image.run(image.python, busy_kernel.__file__) == busy_kernel.ALL_ANSWERED + "\n"
 
@@ -68,7 +67,6 @@ def test_each_lesson_reminds_students_to_download_it_and_is_otherwise_the_same(i
     assert len(notes) == 2 + len(breaks)
 
 
-@pytest.mark.nightly
 def test_the_first_lesson_plays_can_be_downloaded_and_draws_charts(
     own_page: Page, page: Page, jupyter: Jupyter
 ) -> None:
@@ -107,7 +105,6 @@ SAMPLE = ("07-kubernetes",)
 """What runs on each push, besides lesson 00. It has labs, questions, tasks, pods and a served cluster."""
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=() if name in SAMPLE else pytest.mark.nightly) for name in NAMES]
 )

@@ -13,6 +13,8 @@ from browser.driver import Browser, expect
 from browser.jupyter import Jupyter, running_jupyter
 from browser.notebook import Notebook, waiting_cell, write_notebook
 
+pytestmark = pytest.mark.nightly
+
 CELLS = (
     "from raft_lab import Cluster\ncluster = Cluster(3)\ncluster.lab()",
     "from raft_lab.view.questions import Option, Question\n"
@@ -61,7 +63,6 @@ def notebook_7(tmp_path: Path) -> Iterator[Jupyter]:
         yield running
 
 
-@pytest.mark.nightly
 def test_notebook_7_answers_clicks_while_a_cell_runs_and_keeps_the_lab(browser: Browser, notebook_7: Jupyter) -> None:
     page = browser.new_page(reduced_motion="reduce")
     path = write_notebook(notebook_7.root / "notebook-7.ipynb", CELLS[0])

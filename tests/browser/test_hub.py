@@ -16,7 +16,10 @@ from browser.driver import Browser, expect
 from browser.jupyter import LESSONS, Jupyter, running_jupyter
 from browser.notebook import Notebook, write_notebook
 
-pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="JupyterHub does not run on Windows")
+pytestmark = [
+    pytest.mark.nightly,
+    pytest.mark.skipif(sys.platform == "win32", reason="JupyterHub does not run on Windows"),
+]
 
 LAB = "from raft_lab import Cluster\ncluster = Cluster(3)\ncluster.run_until(leader=True)\ncluster.lab(show='ring')"
 CHART = "cluster.timeline()"

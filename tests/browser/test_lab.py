@@ -65,6 +65,7 @@ def test_stepping_back_changes_the_picture_and_the_kernel_follows(open_notebook:
     notebook.await_in_kernel(f"cluster.now.id == {last - 1}")
 
 
+@pytest.mark.nightly
 def test_acting_in_the_past_opens_a_branch_and_loses_nothing(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, "cluster.step(10)", LAB)
     lab = notebook.lab()
@@ -96,6 +97,7 @@ def test_code_in_a_cell_moves_the_picture(open_notebook: OpenNotebook) -> None:
     expect(lab.server("S4")).not_to_have_attribute("data-crashed", "true")
 
 
+@pytest.mark.nightly
 def test_a_refused_action_is_explained_and_changes_nothing(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, "for name in cluster.servers:\n    cluster.crash(name)", LAB)
     lab = notebook.lab()
@@ -145,6 +147,7 @@ def test_a_lab_asks_again_if_an_answer_was_lost(own_page: Page, open_notebook: O
     assert notebook.value("[len(cluster.tape), sorted(cluster.world.crashed)]") == [4, ["S2"]]
 
 
+@pytest.mark.nightly
 def test_two_labs_on_one_cluster_stay_in_step(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, "cluster.lab(title='one')", "cluster.lab(title='two')")
     one, two = notebook.lab(0), notebook.lab(1)
@@ -169,6 +172,7 @@ def test_a_click_is_answered_while_a_cell_runs(open_notebook: OpenNotebook) -> N
     assert notebook.finish_in_kernel() == "it came"
 
 
+@pytest.mark.nightly
 def test_a_reloaded_page_gets_the_whole_lab_back_from_the_living_kernel(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, LAB)
     lab = notebook.lab()
@@ -202,6 +206,7 @@ def test_a_saved_notebook_holds_every_step(open_notebook: OpenNotebook) -> None:
     notebook.await_in_file(holds_all)
 
 
+@pytest.mark.nightly
 def test_a_notebook_with_2000_steps_is_small_and_its_lab_opens_without_a_kernel(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, "cluster.run_until(leader=True); cluster.step(2000)", LAB)
     last = notebook.lab().step
@@ -210,6 +215,7 @@ def test_a_notebook_with_2000_steps_is_small_and_its_lab_opens_without_a_kernel(
     assert len(tape_in(notebook.save())[0]) == last + 1
 
 
+@pytest.mark.nightly
 def test_the_code_so_far_becomes_a_cell_that_leads_here_again(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, LAB)
     lab = notebook.lab()
@@ -246,6 +252,7 @@ def test_a_handler_written_in_a_cell_takes_over_in_the_running_cluster(open_note
     assert lab.press_step() == before + 2
 
 
+@pytest.mark.nightly
 def test_quick_steps_are_shown_ahead_and_the_kernel_arrives_at_the_same(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, LAB)
     lab = notebook.lab()

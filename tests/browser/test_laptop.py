@@ -54,6 +54,7 @@ def test_a_reader_who_scrolls_away_from_a_running_cell_stays_there(page, jupyter
     assert page.evaluate(SCROLL_TOP) == place
 
 
+@pytest.mark.nightly
 def test_a_lecturer_fills_the_screen_and_steps_with_a_remote(page, start):
     lab = start(LAB).lab()
     page.set_viewport_size({"width": 1920, "height": 1080})

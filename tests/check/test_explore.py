@@ -179,6 +179,7 @@ def anywhere(seed: int) -> tuple[Cluster, Bounds]:
     return cluster, Bounds(depth=depth, **limits)
 
 
+@pytest.mark.sample(3)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(10))
 def test_wherever_it_starts_it_sees_what_a_search_without_any_ideas_sees(seed):

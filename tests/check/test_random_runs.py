@@ -27,6 +27,7 @@ def test_no_invariant_breaks_whatever_the_network_does_and_once_healed_the_clust
     nothing_goes_wrong(fuzz(Server, seeds, ACTIONS, mix="plain", progress=False))
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("seeds", batches(RUNS // 2, CHUNK))
 def test_nor_with_any_of_the_rules_that_raft_leaves_open(seeds):
     nothing_goes_wrong(fuzz(Server, seeds, ACTIONS, mix="swarm", progress=False))

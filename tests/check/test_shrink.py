@@ -39,6 +39,7 @@ def test_a_known_mistake_comes_down_to_its_known_length(rule, invariant, length)
     assert small.minimal
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("rule", ["one vote per term", "later term before longer log", "current-term commit"])
 def test_no_single_action_can_be_left_out(rule):
     whole = found(without(Server, rule), actions=300)

@@ -376,6 +376,7 @@ class Falls(Server):
         raise KeyError("machine")
 
 
+@pytest.mark.sample(7)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("engine", "kind", "about", "said"),

@@ -57,11 +57,13 @@ def test_raft_itself_does_no_harm_from_a_drawn_situation(name):
         assert report.counterexample is None
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("name", HANDLERS)
 def test_situations_have_only_what_the_lesson_has_taught(name):
     assert all(topics_of(drawn.situation) <= GRADED[name].exercise.taught for drawn in drawn_for(name))
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("seed", [0, *repetitions(*range(1, 10))])
 @pytest.mark.parametrize("subject", [None, Topic.SNAPSHOTS, Topic.MEMBERS, Topic.SESSIONS, Topic.READS])
 def test_an_instructor_can_ask_for_any_kind_of_event(subject, seed):

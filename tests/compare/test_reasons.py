@@ -13,6 +13,7 @@ def does_nothing(*_):
     pass
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("method", "replacement", "kind", "rules", "words"),
     [

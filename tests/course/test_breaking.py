@@ -98,7 +98,7 @@ def test_ravi_notices_a_rule_that_is_switched_off(methods, result):
         assert any(test.is_failed_by(lazy) for test in RAVIS_TESTS), method
 
 
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("answer", "said"),

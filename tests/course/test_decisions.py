@@ -38,6 +38,7 @@ def test_every_question_in_a_lab_is_checked_here() -> None:
     assert {name for name in questions() if questions()[name].decision} == {*SHOWS_THE_ANSWER, *CLAIMS}
 
 
+@pytest.mark.sample(11)
 @pytest.mark.parametrize("name", SHOWS_THE_ANSWER)
 def test_the_run_stops_at_a_step_that_shows_the_answer(name: str) -> None:
     cluster, decision = cluster_of(name), question(name).decision
@@ -61,6 +62,7 @@ def test_the_attack_on_a_claim_is_recorded_and_its_hint_is_no_guess(name: str) -
     assert [answer["is_hint"] for answer in encoded["answers"]] == [False, False, True]
 
 
+@pytest.mark.sample(11)
 @pytest.mark.parametrize("name", SHOWS_THE_ANSWER)
 def test_the_run_solves_no_puzzle(name: str) -> None:
     run, world = question(name).deciding_run, cluster_of(name).world

@@ -98,6 +98,7 @@ def never_returns(seen, token):
         pass
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("may_write", "why"),

@@ -49,6 +49,7 @@ def test_the_right_answer_gets_all_points(exercise: Exercise, answer: Any) -> No
     assert verdict.points == exercise.points
 
 
+@pytest.mark.sample(6)
 @pytest.mark.parametrize(
     ("exercise", "answer", "said"), WRONG, ids=lambda value: getattr(value, "__name__", "")[:30] or "said"
 )

@@ -25,6 +25,7 @@ def verdict_on(name, old="", new=""):
     return task.exercise.check(answer_cells.answer(task, cell.replace(old, new)))
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("name", "old", "new", "said"),
     [

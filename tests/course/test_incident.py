@@ -47,6 +47,7 @@ def test_pre_vote_alone_stops_the_shop_until_a_link_is_mended(seed):
     assert facts.ticket_holders(cluster) == ["Ben"]
 
 
+@pytest.mark.sample(4)
 @pytest.mark.slow
 @under_several_seeds
 @pytest.mark.parametrize("rules", [(), BOTH_RULES], ids=["plain", "both"])

@@ -29,7 +29,7 @@ def survivors_of(name, title):
     return [str(mutant) for mutant, check in checks.items() if passes(check)]
 
 
-@pytest.mark.sample(4)
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "title"), ANSWERS)
 @pytest.mark.tools

@@ -114,6 +114,7 @@ def test_no_search_starts_in_a_situation_that_has_not_been_taught(task):
         assert Topic.SNAPSHOTS in task.exercise.taught or not bounds.compactions
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("taught", {task.exercise.taught: None for task in EARLY}, ids=len)
 def test_no_random_run_contains_what_has_not_been_taught(taught):

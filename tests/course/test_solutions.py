@@ -11,6 +11,7 @@ from raft_lab.course.lessons.graded import GRADED
 each = pytest.mark.parametrize("graded", GRADED.values(), ids=GRADED)
 
 
+@pytest.mark.sample(8)
 @pytest.mark.slow
 @each
 def test_the_solution_earns_all_points(graded) -> None:
@@ -19,6 +20,7 @@ def test_the_solution_earns_all_points(graded) -> None:
     assert verdict.points == graded.exercise.points > 0
 
 
+@pytest.mark.sample(8)
 @pytest.mark.slow
 @each
 def test_the_draft_earns_nothing_and_is_told_why(graded) -> None:

@@ -34,6 +34,7 @@ def unfolded_text(verdict):
     return text_of(re.sub(r"<details.*?</details>", "", card_of(verdict)))
 
 
+@pytest.mark.sample(5)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", HANDLERS)
 def test_what_raft_does_is_folded_but_plain_text_has_it(name):

@@ -19,6 +19,7 @@ def random_play(level, seed, moves=12):
     return play
 
 
+@pytest.mark.sample(6)
 @pytest.mark.slow
 @pytest.mark.parametrize("level", LEVELS, ids=lambda level: f"level {level.number}")
 def test_the_real_cluster_agrees_with_the_referee_after_every_move(level):

@@ -138,6 +138,7 @@ def test_an_edited_file_is_kept_and_named_and_the_next_lesson_is_added(tmp_path,
     assert (tmp_path / "students" / "02-log-replication.ipynb").is_file()
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("first", "second"), [("7", "8"), ("7", "0"), ("0", "7")])
 def test_a_lesson_is_not_assigned_again_with_another_seed(tmp_path, capsys, first, second):
@@ -149,6 +150,7 @@ def test_a_lesson_is_not_assigned_again_with_another_seed(tmp_path, capsys, firs
     assert main(["assign", str(tmp_path), "--lessons", "01", "--seed", second]) == 0
 
 
+@pytest.mark.sample(3)
 @pytest.mark.slow
 @pytest.mark.parametrize("lesson", sorted({task.lesson[:2] for task in GRADED.values()}))
 def test_a_single_lesson_comes_with_all_pages_that_links_lead_to(tmp_path, lesson):

@@ -34,6 +34,7 @@ def grade(*options: str, exit_code: int = 0) -> str:
     return outcome.text
 
 
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("shared", [PAGES, GRADEBOOK, "--gradescope scope"])
 @pytest.mark.parametrize(("first", "second"), [(TABLE, ""), ("", TABLE), (TABLE, "--out hw.csv")])
 def test_an_output_is_protected_with_any_other_outputs(shared, first, second):

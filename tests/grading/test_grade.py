@@ -195,6 +195,7 @@ def may_write(seen, token):
     assert moody.summary == NOT_THE_SAME_VALUE
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("draft", ["04-membership-changes.ipynb", "04-membership-changes (1).ipynb", "a/b.ipynb"])
 def test_of_two_notebooks_the_better_one_counts_whatever_they_are_called(tmp_path, draft):
@@ -290,7 +291,7 @@ def test_what_is_done_is_not_done_again_but_what_was_handed_in_anew_is(tmp_path)
     assert {name for name in before if before[name] != after[name]} == {"bob.json", "carol.json"}
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):
     folder, out = tmp_path / "submissions", tmp_path / "grades.csv"
     for number in range(8):

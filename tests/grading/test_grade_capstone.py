@@ -103,6 +103,7 @@ UNFINISHED_FOLLOWERS = {
 }
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("title", UNFINISHED_FOLLOWERS)
 @pytest.mark.usefixtures("_few_runs")

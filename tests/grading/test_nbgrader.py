@@ -71,6 +71,7 @@ def course(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder
 
 
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("lesson", WITH_EXERCISES)
 def test_what_students_get_has_neither_solutions_nor_seeds(course: Path, lesson: str) -> None:
     released = nbformat.read(course / "release" / lesson / f"{lesson}.ipynb", as_version=4)

@@ -58,7 +58,7 @@ def test_students_whom_moodle_has_in_no_group_are_not_partners():
     assert not Roster(class_list(MOODLE, ADA.replace("Red", no_group), KIM.replace("Red", no_group))).groups
 
 
-@pytest.mark.sample(1)
+@pytest.mark.nightly
 @pytest.mark.slow
 @pytest.mark.parametrize("command", [["grade", "quiz"], ["assign", "quiz", "--quiz"]])
 def test_a_student_who_leaves_keeps_the_quiz_the_extension_and_the_correction(command):

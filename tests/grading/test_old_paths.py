@@ -54,6 +54,7 @@ def test_a_wrong_answer_gets_the_same_verdict_under_old_and_new_paths():
     assert (old.summary, old.situation, old.found) == (new.summary, new.situation, new.found)
 
 
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("path", FOR_ANSWERS)
 def test_each_old_path_can_be_imported_while_the_answer_runs(path):
     answer = f"""

@@ -89,6 +89,7 @@ MISTAKES = {
 }
 
 
+@pytest.mark.sample(13)
 @pytest.mark.parametrize(("old", "new", "blamed", "message"), MISTAKES.values(), ids=MISTAKES)
 def test_a_mistake_is_refused_with_its_line(tmp_path, old, new, blamed, message):
     code = FUNCTION_AND_PUZZLE.replace(old, new)

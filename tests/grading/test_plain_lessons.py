@@ -47,6 +47,7 @@ def test_an_unsolved_puzzle_is_not_called_a_deleted_cell(name):
     assert (mark.summary, mark.started) == (NOT_SOLVED, False)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("name", PUZZLES)
 def test_running_a_solved_puzzle_again_keeps_its_points(name):

@@ -164,6 +164,7 @@ class Box(Generic[TypeVar("T")]):
 }
 
 
+@pytest.mark.sample(5)
 @pytest.mark.slow
 @pytest.mark.parametrize("way", ODD_FENCES)
 def test_a_function_is_graded_although_its_cells_are_gone(kernel, way):
@@ -275,6 +276,7 @@ def in_a_thread(*arguments):
 }
 
 
+@pytest.mark.sample(3)
 @pytest.mark.slow
 @pytest.mark.parametrize("why", NOT_RECORDED)
 def test_the_student_is_warned_at_once_and_the_instructor_sees_the_code(kernel, why):
@@ -336,6 +338,7 @@ def test_records_of_the_first_version_still_open():
     assert records_in(html) == (Record("figure-8", "'a line'", "3.11"),)
 
 
+@pytest.mark.sample(7)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name in GRADED if called(name) in CAREFUL])
 def test_recording_a_recorded_answer_changes_nothing(name):

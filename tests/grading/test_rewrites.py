@@ -139,6 +139,7 @@ WITH_NUMPY = {
 }
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", WITH_NUMPY)
 def test_a_truth_value_of_numpy_may_be_returned(name: str) -> None:
     assert not difference(written(GRADED[name], f"import numpy as np\n\n{WITH_NUMPY[name]}"), is_right=True)

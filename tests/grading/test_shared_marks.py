@@ -125,6 +125,7 @@ def test_a_doubt_about_one_notebook_stays_with_its_student():
     assert (ada.doubt, ben.doubt) == (Doubt.UNTESTED, None)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("right", "wrong"),

@@ -51,6 +51,7 @@ def test_marks_depend_on_the_minor_version_of_python(monkeypatch):
     assert version_with(3, 11, 0) == version_with(3, 11, 9) != version_with(3, 12, 0)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("slow_request", [Request.FIND, Request.LOAD])
 @pytest.mark.parametrize(

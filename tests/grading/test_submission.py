@@ -292,6 +292,7 @@ TOO_MUCH = {
 }
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", TOO_MUCH)
 def test_an_archive_that_holds_too_much_is_refused_quickly(tmp_path, name):
     (tmp_path / name).write_bytes(TOO_MUCH[name]())

@@ -86,6 +86,7 @@ def random_history(rng: random.Random, kinds: str) -> History:
     return History(tuple(operations))
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("kinds", ["get put cas", "get put delete", "get put txn"])
 def test_unknown_first_values_are_like_trying_all(kinds):

@@ -161,6 +161,7 @@ def with_a_lie(history: History) -> History | None:
     return None
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("write", [jepsen, history_txt, operations, events, from_mit])
 def test_a_correct_store_is_never_called_wrong_and_a_lie_always(tmp_path, write):

@@ -193,6 +193,7 @@ def test_the_order_it_shows_is_a_proof():
 # --- Large ones ------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(("clients", "keys"), [(8, 8), (16, 4), (12, 1)])
 def test_a_planted_lie_among_a_thousand_operations_is_found(clients, keys):

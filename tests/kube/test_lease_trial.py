@@ -8,6 +8,7 @@ from raft_lab.kube import lease_trial
 from raft_lab.kube.election.elector import BadConfig
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "seconds"),

@@ -164,6 +164,7 @@ def slow(*values: Any) -> Any:
     return pytest.param(*values, marks=pytest.mark.nightly)
 
 
+@pytest.mark.sample(4)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("deadline", "retry", "timeout", "release", "cuts", "slack"),

@@ -52,6 +52,7 @@ def test_500_random_settings() -> None:
     assert counts["Unknown"] + counts["Unknown, found at random"] < 50
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("durations", "options"),

@@ -72,6 +72,7 @@ def survives(pods, how, seconds, *, after):
     return pods.workers == ("leader",) and pods.lease.leader_transitions == 0
 
 
+@pytest.mark.sample(9)
 @EACH
 @pytest.mark.parametrize("how", ["refuses", "stalls", "drops"])
 def test_a_leader_survives_the_outages_that_the_report_names(given, how):
@@ -114,6 +115,7 @@ def takeover(pods, end, *, after):
     return (pods.now_us - ended_us) / 1e6
 
 
+@pytest.mark.sample(9)
 @EACH
 @pytest.mark.parametrize(("end", "releases"), [("crash", True), ("stop", False), ("stop", True)])
 def test_a_takeover_takes_as_long_as_the_report_says(given, end, releases):

@@ -105,6 +105,7 @@ def test_a_scheduler_is_not_reassured_until_its_last_setting_is_known():
     assert "one network cut Never" in words(lease_report(15, 10, 2, release_on_cancel=False, **known))
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("known", [{}, {"release_on_cancel": True}, {"time_to_stop": 4}, {"request_timeout": 5}])
 def test_a_verdict_holds_for_other_values_of_the_assumed_settings(known):

@@ -51,6 +51,7 @@ def clusters(monkeypatch: pytest.MonkeyPatch) -> list[Any]:
     return made
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", PUZZLES)
 def test_no_cell_solves_the_puzzle_of_its_lesson(
     name: str, clusters: list[Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch

@@ -78,6 +78,7 @@ def compare_with_long_lived_objects(page, seed):
         assert data_of(rebuilt._instance.object) == data_of(live)
 
 
+@pytest.mark.sample(10)
 @pytest.mark.parametrize("seeds", SEEDS)
 @pytest.mark.parametrize("name", PAGES)
 def test_a_page_does_what_a_long_lived_object_does(name, seeds):
@@ -85,6 +86,7 @@ def test_a_page_does_what_a_long_lived_object_does(name, seeds):
         compare_with_long_lived_objects(page_with(*PAGES[name]), seed)
 
 
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("seeds", SEEDS)
 @pytest.mark.parametrize("name", ["ours", "a saved commit index", *WRONG])
 def test_the_lab_tells_only_true_facts_about_a_page(name, seeds):
@@ -103,6 +105,7 @@ def with_an_order(server, size=3):
     return cluster
 
 
+@pytest.mark.sample(5)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SAFE)
 def test_the_shop_sells_tickets_at_every_stage(name):

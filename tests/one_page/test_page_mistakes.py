@@ -85,6 +85,7 @@ def run(page):
     cluster.deliver_all()
 
 
+@pytest.mark.sample(18)
 @pytest.mark.parametrize(("changes", "pattern"), MISTAKES)
 def test_a_mistake_is_explained(changes, pattern):
     with pytest.raises(HandlerError, match=pattern):

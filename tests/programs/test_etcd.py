@@ -41,7 +41,7 @@ def test_the_library_passes_a_level(etcd, options, level):
     assert result.passed, str(result)
 
 
-@pytest.mark.sample(1)
+@pytest.mark.nightly
 @both_ways
 def test_the_library_passes_the_beginning_of_level_6(etcd, options):
     result = attempt(program(etcd, *options), LEVELS[5], runs=4, workers=1)

@@ -45,6 +45,7 @@ def test_safe_habits_pass(habits, level, runs):
     assert done.passed, str(done)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("habit", "scenario"),
     [
@@ -63,6 +64,7 @@ def test_the_verdict_names_the_rule_that_a_candidate_reports_its_own_vote():
     assert 'requires a candidate to write its own name in "vote"' in violation.reason
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("habit", "scenario", "rule", "quoted_line"),
     [
@@ -80,6 +82,7 @@ def test_a_broken_rule_of_the_protocol_is_named(habit, scenario, rule, quoted_li
     assert "stuck" not in report
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("habit", "mistake", "scenario", "rule"),
     [
@@ -95,6 +98,7 @@ def test_a_habit_does_not_hide_a_similar_mistake(habit, mistake, scenario, rule)
     assert violation_in(scenario, with_habits(habit, mistake)).invariant == rule
 
 
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(
     ("habit", "mistake", "scenario", "rule"),
     [

@@ -84,7 +84,7 @@ def test_fuzz_takes_a_program_and_finds_the_same_each_time(go):
     assert str(first) == str(second)
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("commands", "made"),

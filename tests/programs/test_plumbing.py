@@ -46,6 +46,7 @@ def test_a_mistake_in_the_plumbing_is_named(script, any_pipes, code, told):
         program(script(code))
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("code", "told"),
     [("while True: pass", "Does it hang"), ("sys.stdout.write(done); sys.stdout.flush()", "no newline after it")],

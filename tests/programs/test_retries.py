@@ -33,6 +33,7 @@ def test_every_mistake_of_the_level_is_listed():
     assert FINDINGS.keys() == {name for name, (level, _) in MISTAKES.items() if level == 7}
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=pytest.mark.nightly)]
 )

@@ -32,6 +32,7 @@ PRETENDERS = {  # the level, the change to a right program, and the rule that it
 }
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("pretender", PRETENDERS)
 def test_a_pretender_fails_the_first_scenario_of_its_level(changed, pretender):
@@ -96,6 +97,7 @@ def test_only_leaders_get_requests_before_level_4(changed):
     assert play(SCENARIOS["A leader restarts"], server, shorten=False).passed
 
 
+@pytest.mark.sample(4)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("mistake", "name"),
@@ -136,6 +138,7 @@ SUBTLE_MISTAKES = {  # by the scenario that finds each: a change to a right prog
 }
 
 
+@pytest.mark.sample(3)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SUBTLE_MISTAKES)
 def test_a_scenario_finds_a_subtle_mistake(changed, name):

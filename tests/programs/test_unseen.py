@@ -30,6 +30,7 @@ def with_designs(tmp_path_factory):
     return built("designs", tmp_path_factory.mktemp("go"))
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("mistake", "name"), MISSED_AT_FIRST.items())
 def test_a_scenario_tells_a_mistake_from_the_right_program(with_mistakes, mistake, name):
     level = LEVELS[MISTAKES[mistake]["level"] - 1]

@@ -85,6 +85,7 @@ def test_no_scenario_breaks_anything_in_raft(name):
     assert broken(SCENARIOS[name](Server)) == expected
 
 
+@pytest.mark.sample(22)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_nor_with_any_rule_that_raft_leaves_open(name):

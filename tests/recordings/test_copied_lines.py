@@ -27,6 +27,7 @@ COPIES = {
 }
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("copy", COPIES.values(), ids=COPIES)
 @pytest.mark.parametrize(("report", "lines"), [(replay, ETCD), (replay, OWN_RAFT), (lease_report, CONTROLLER)])
 def test_a_copy_in_a_file_gives_the_same_report(tmp_path, report, lines, copy):
@@ -37,6 +38,7 @@ def test_a_copy_in_a_file_gives_the_same_report(tmp_path, report, lines, copy):
     assert str(report(log)) == expected
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("copy", COPIES.values(), ids=COPIES)
 def test_a_pasted_copy_gives_the_same_lease_report(copy):
     assert str(lease_report("\n".join(map(copy, CONTROLLER)))) == str(lease_report("\n".join(CONTROLLER)))

@@ -36,6 +36,7 @@ def lines_in(tmp_path):
     return numbered_lines
 
 
+@pytest.mark.sample(12)
 @pytest.mark.parametrize(("first", "second"), list(product(ENCODINGS, repeat=2)))
 def test_any_encoding_may_follow_any_other(first, second, lines_in):
     data = ENCODINGS[first] + ENCODINGS[second] + ENCODINGS[first]

@@ -108,6 +108,7 @@ def test_complete_logs_of_a_healthy_cluster_show_all_leaders_and_no_damage(name,
     assert not reports_damage(run)
 
 
+@pytest.mark.sample(6)
 @pytest.mark.parametrize("name", DAMAGED)
 def test_complete_logs_show_that_a_member_has_lost_data(name, tmp_path):
     run = replay(complete(CLUSTERS[name].logs).write(tmp_path))
@@ -115,6 +116,7 @@ def test_complete_logs_show_that_a_member_has_lost_data(name, tmp_path):
     assert reports_damage(run)
 
 
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("name", [name for name in CLUSTERS if name.endswith("-json")])
 def test_the_console_format_says_the_same_as_json(name, tmp_path):
     logs = CLUSTERS[name].logs
@@ -145,6 +147,7 @@ def test_no_variant_of_healthy_logs_looks_damaged(tmp_path):
     assert not wrong, "\n".join(wrong)
 
 
+@pytest.mark.nightly
 def test_lost_data_is_reported_by_every_variant_that_proves_it(tmp_path):
     wrong = [*wrong_answers(DAMAGED, tmp_path)]
     assert not wrong, "\n".join(wrong)

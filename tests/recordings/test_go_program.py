@@ -27,6 +27,7 @@ def run_of(program: Path, folder: Path, seed: int, servers: int, bug: str = "", 
     return replay(log)
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     ("bug", "servers", "seed", "found"),
     [
@@ -92,6 +93,7 @@ def out_of_order(lines: list[Line]) -> list[Line]:
     return [line for pair in zip(lines[1::2], lines[::2], strict=False) for line in pair]
 
 
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("also", [only_changes, without_restarts, in_whole_milliseconds, out_of_order])
 @pytest.mark.parametrize(("bug", "seed", "found"), [("", 1, []), ("never-deletes", 3, ["Log Matching"])])
 def test_other_ways_to_log_a_run_lead_to_the_same_verdict(program, tmp_path, also, bug, seed, found):

@@ -55,6 +55,7 @@ def true_leaders(sample: Sample) -> list[tuple[str, str]]:
     return [(str(term), leader) for term, leader in sample.leaders.items()]
 
 
+@pytest.mark.sample(19)
 @sampled()
 def test_the_report_agrees_with_the_servers(sample: Sample, tmp_path: Path):
     run = replay(sample.write(tmp_path))
@@ -66,6 +67,7 @@ def test_the_report_agrees_with_the_servers(sample: Sample, tmp_path: Path):
         assert all(server in with_names(marked(run)) for server in sample.down_at_end)
 
 
+@pytest.mark.sample(7)
 @sampled(*WITHOUT_MAJORITY, "majority-regained")
 def test_without_a_majority_the_report_begins_with_the_candidacies(sample: Sample, tmp_path: Path):
     candidates = re.findall(r"(srv\d) logged attempts to get elected from", summary(replay(sample.write(tmp_path))))
@@ -154,6 +156,7 @@ def test_text_and_json_of_one_run_give_the_same_facts(name: str, tmp_path: Path)
         assert summary(from_json) == summary(from_text)
 
 
+@pytest.mark.sample(4)
 @sampled("healthy", "leader-killed", "majority-lost", usually="json")
 def test_joined_logs_give_the_same_facts(sample: Sample, tmp_path: Path):
     separate = replay(sample.write(tmp_path))

@@ -142,6 +142,7 @@ def check_other_forms(files: Files, random: Random, folder: Path) -> None:
         assert facts(replay(write(changed, folder))) == expected, change.__name__
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_the_form_of_etcds_logs_changes_no_fact(seed, tmp_path):
@@ -171,6 +172,7 @@ def files_of(lines: list[Line], times: list[Any]) -> Files:
     return files
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", SEEDS)
 def test_the_form_of_a_students_logs_changes_no_fact(program, seed, tmp_path):
     random = Random(seed)
@@ -184,6 +186,7 @@ def test_the_form_of_a_students_logs_changes_no_fact(program, seed, tmp_path):
     assert facts(replay(write(joined(since_start, random), tmp_path))) == facts(replay(write(files, tmp_path)))
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", SEEDS)
 def test_clocks_that_differ_never_accuse_a_correct_program(program, seed, tmp_path):
     random = Random(seed)

@@ -68,6 +68,7 @@ def test_with_one_cut_link_only_raft_calms_down():
     assert len(paxos) > 5
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("server", [Shop, PaxosShop])
 @pytest.mark.parametrize("servers", [3, 4, 5])

@@ -27,6 +27,7 @@ def test_paxos_keeps_its_promises_in_every_run_from_two_rivals():
     ]
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("invariants", [None, NOTHING_LOST], ids=["all", "nothing lost"])
 @pytest.mark.parametrize("mistake", [IgnoresTheVotes, PrefersItsOwn, KeepsOldTerms])

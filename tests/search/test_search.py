@@ -37,6 +37,7 @@ def searched_plainly(bounds: Bounds):
     return seen, moves, len(levels) - 1 - (not levels[-1])
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("bounds", SMALL, ids=str)
 def test_it_finds_the_states_that_a_plain_search_finds(bounds):
@@ -48,6 +49,7 @@ def test_it_finds_the_states_that_a_plain_search_finds(bounds):
     assert {as_values(system, search, state) for state in search.parents if state & BEYOND != BEYOND} == seen
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("bounds", SMALL, ids=str)
 def test_with_symmetry_it_finds_one_state_of_each_orbit(bounds):

@@ -112,6 +112,7 @@ def hand_over(ours, chance):
     yield
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "faults", [[crash_and_restart], [cut_off], [come_and_go, hand_over]], ids=lambda f: f[0].__name__
 )

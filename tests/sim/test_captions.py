@@ -56,6 +56,7 @@ def check_steps(steps, checked, claims=CLAIMS):
             assert re.search(rf"{customer} (gets|hears|may come in|is turned away)", sentence.text)
 
 
+@pytest.mark.sample(17)
 @pytest.mark.slow
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: rule.name)
 @pytest.mark.parametrize(("machine", "commands"), [(Server, SEATS), (Shop, ORDERS)], ids=["standard", "shop"])
@@ -308,6 +309,7 @@ def endless(*_):
         pass
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "hook", [lambda *_: 1 / 0, lambda *_: None, lambda *_: 7, lambda *_: "two\nlines", lambda: "", endless]

@@ -78,6 +78,7 @@ def bytes_of(make, count):
         tracemalloc.stop()
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("make", [endless_elections, endless_leaders, endless_reads, terms_without_majority])
 def test_ten_times_the_run_takes_about_ten_times_the_memory(make):

@@ -150,6 +150,7 @@ def retaken(code: str, **names) -> Cluster:
     return namespace["cluster"]
 
 
+@pytest.mark.sample(8)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(25))
 def test_the_code_of_a_run_takes_it_again(seed):

@@ -27,6 +27,7 @@ def well_said(text: str) -> None:
     assert not re.search(r"[<>\[\]_]|  |\.\.|frozenset|Follower\(|object at", text), text
 
 
+@pytest.mark.sample(10)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(30))
 def test_every_action_of_a_long_run_is_told(seed):

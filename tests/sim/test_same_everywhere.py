@@ -38,6 +38,7 @@ def run(python: str, hash_seed: str, seed: int, *libraries: Path) -> bytes:
     return done.stdout
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("hash_seed", ["1", "12345"])
 @pytest.mark.parametrize("seed", [1, 2])
@@ -45,6 +46,7 @@ def test_the_order_of_sets_in_memory_leaves_no_trace_in_a_run(seed, hash_seed):
     assert run(sys.executable, hash_seed, seed) == run(sys.executable, "0", seed)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("python", pythons())
 def test_another_python_takes_the_same_run(python, tmp_path):

@@ -175,6 +175,7 @@ def goes_on(cluster: Cluster, seconds: int) -> bool:
     return cluster.world.ghosts.committed.last_index > begun
 
 
+@pytest.mark.sample(5)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(15))
 def test_a_cluster_is_stuck_exactly_as_long_as_a_reason_is_given(seed):
@@ -216,6 +217,7 @@ RELATIVES = [
 ]
 
 
+@pytest.mark.sample(5)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 @pytest.mark.parametrize("server", RELATIVES, ids=lambda server: server.__name__)

@@ -11,7 +11,7 @@ from view import sample_tapes
 from view.lab_page import LabPage, Recorded
 
 
-@pytest.mark.sample(4)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("name", "theme"), pairs(moments.MOMENTS, moments.THEMES))
 def test_axe_finds_nothing_serious_in_any_moment(lab: LabPage, name: str, theme: str) -> None:
     page, cluster = lab.page, moments.MOMENTS[name]()

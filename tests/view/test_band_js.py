@@ -66,6 +66,7 @@ def test_the_python_line_of_the_readers_own_click_is_on_the_desk(lab: LabPage) -
     assert lab.text(".rl-line") == "cluster.heal()"
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("width", [1100, 850, 700, 390])
 def test_every_caption_of_a_story_is_whole_and_the_band_keeps_its_height(lab: LabPage, width: int) -> None:
     cluster = scenarios.figure_8_with_orders()

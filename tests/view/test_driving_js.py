@@ -92,6 +92,7 @@ def steps_with(mark: str, cluster: Cluster) -> list[int]:
 # further than one step
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("moment", ["election", "leader", "commit", "term", "crash"])
 def test_the_next_and_the_previous_moment_of_a_kind_are_one_click_away(lab: LabPage, moment: str) -> None:
     cluster = elected()
@@ -116,6 +117,7 @@ def test_where_there_is_no_such_moment_the_button_says_so(lab: LabPage) -> None:
     assert lab.button("Next moment").get_attribute("aria-disabled") == "true"
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("goal", ["leader", "commit", "equal", "violation"])
 def test_running_until_something_is_so_asks_the_kernel_once(lab: LabPage, goal: str) -> None:
     show(lab, Cluster(3))

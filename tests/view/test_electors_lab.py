@@ -157,6 +157,7 @@ def test_each_attempt_to_write_the_record_knows_how_far_it_got() -> None:
     assert {tuple(mark["way"]) for mark in attempts if mark["at"] > renewed} == {()}
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("wish", "code"),

@@ -184,6 +184,7 @@ def has_null(value: Any) -> bool:
     return value is None or (isinstance(children, list) and any(map(has_null, children)))
 
 
+@pytest.mark.nightly
 def test_the_runs_have_thousands_of_steps_with_every_state_and_mark():
     states = Counter(client["state"] for moment in moments() for client in moment.clients.values())
     marks = {mark for run in runs() for _, sent, _ in run for mark in sent["marks"]}
@@ -194,6 +195,7 @@ def test_the_runs_have_thousands_of_steps_with_every_state_and_mark():
     assert {"order", "ticket", "answer", "partition", "heal", "move", "violation"} <= marks
 
 
+@pytest.mark.nightly
 def test_patches_in_order_give_the_whole_frames():
     for run in runs():
         for step, _, frame in run:

@@ -137,6 +137,7 @@ def test_running_until_something_is_so_stops_there():
     assert {state.log.last_index for state in lab.cluster.world.servers.values()} == {1}
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("what", ["event", "leader", "commit", "violation"])
 def test_if_nothing_of_interest_follows_the_run_stays_where_it_is(what):

@@ -15,6 +15,7 @@ LARGER_NOTEBOOKS = {
 }
 
 
+@pytest.mark.sample(5)
 @pytest.mark.usefixtures("fast_animations")
 @pytest.mark.parametrize("lesson", sorted(path.name[:2] for path in LESSONS.glob("[0-9][0-9]-*.ipynb")))
 def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):

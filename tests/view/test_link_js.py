@@ -31,6 +31,7 @@ def share_drawer(lab: LabPage, cluster: Cluster, **options: str):
     return lab.page.locator(".rl-share")
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", range(4))
 def test_the_drawer_writes_the_same_link_as_python(on_the_site, seed):
     cluster = run_for_a_link(seed)

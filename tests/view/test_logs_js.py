@@ -116,6 +116,7 @@ def test_figure_7_fits(lab: LabPage, width: int) -> None:
     assert logs_of(lab, scenarios.figure_7_start(), width).flaws() == []
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("large", [False, True])
 @pytest.mark.parametrize("size", [1, 25])
 def test_any_number_of_servers_fits_on_a_phone(lab: LabPage, size: int, large: bool) -> None:

@@ -130,6 +130,7 @@ def test_never_keeps_its_name_in_saved_runs_and_reaches_the_grader_as_a_number(t
     assert unpack(pack(NEVER)) == NEVER
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("typed", "offered"), [("cluster.", "crash"), ('cluster["S1"].', "commit_index"), ("cluster.tables.", "leaders")]

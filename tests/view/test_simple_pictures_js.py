@@ -59,6 +59,7 @@ def test_the_longest_log_fits_a_laptop_together_with_its_marked_question(laptop:
     assert fit_problems(root) == []
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("scene", "ending"),
     [

@@ -209,6 +209,7 @@ def test_any_number_of_servers_fits_any_width(stage: StagePage, size: int) -> No
 SCENES = ["cable_start", "sold_twice", "two_leaders_one_ticket", "figure_8_with_orders", "moving_house"]
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("scene", SCENES)
 def test_no_word_of_a_scene_is_covered_or_shortened(stage: StagePage, scene: str) -> None:
     cluster = getattr(scenarios, scene)()

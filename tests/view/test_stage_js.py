@@ -147,6 +147,7 @@ def members_of(lab: LabPage, group: str) -> list[str]:
     ]
 
 
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("width", [1100, 660, 390])
 @pytest.mark.parametrize(
     ("old", "new"), [("123", "12345"), ("12345", "135"), ("12", "45"), ("135", "234"), ("1234", "156")]

@@ -86,6 +86,7 @@ def test_the_picture_is_small_enough_to_be_saved_with_every_lab() -> None:
     assert len(picture.svg(scenarios.two_leaders_one_ticket()).encode()) < 17_000
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     "run", [lambda: Cluster(1), scenarios.sold_twice, scenarios.moving_house, with_long_words, in_pieces]
 )

@@ -129,6 +129,7 @@ def scroll_like_safari(page) -> None:
     )
 
 
+@pytest.mark.nightly
 def test_a_link_to_a_heading_stays_there_while_the_pictures_above_it_are_drawn(open_page, server):
     page = open_page("manual.html", viewport={"width": 390, "height": 800})
     scroll_like_safari(page)
@@ -147,6 +148,7 @@ def test_a_link_to_a_heading_stays_there_while_the_pictures_above_it_are_drawn(o
     expect(page.get_by_role("link", name="Next lesson")).to_have_attribute("href", "06-etcd.html")
 
 
+@pytest.mark.nightly
 def test_a_reader_who_has_jumped_ahead_stays_there_while_the_pictures_above_are_drawn(open_page, server):
     page = open_page("manual.html", viewport={"width": 390, "height": 800})
     scroll_like_safari(page)

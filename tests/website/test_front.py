@@ -80,6 +80,7 @@ def test_a_card_says_what_the_course_can_be_finished_without():
     assert (capstone.duration, capstone.is_optional, breaking.is_optional) == ("an afternoon", False, True)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("device", [LAPTOP, PHONE], ids=["laptop", "phone"])
 def test_a_visitor_sells_a_seat_twice_and_copies_the_link_before_python_is_there(open_page, server, device):
     server.gate.clear()

@@ -58,6 +58,7 @@ def test_the_first_picture_needs_at_most_200_kilobytes(browser, server):
     assert 100_000 < size <= 200_000
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("blocked", ["python/worker", "pyodide.mjs", "pyodide.asm.mjs", ".wasm", "python/boot"])
 def test_without_python_the_page_says_so_and_plays_its_recording(open_page, server, blocked):
     server.refused.append(blocked)
@@ -101,6 +102,7 @@ def test_a_picture_that_does_not_arrive_says_so_and_the_others_are_drawn(open_pa
     expect(page.locator(".raft-lab[data-step]").first).to_be_visible()
 
 
+@pytest.mark.nightly
 def test_a_reader_who_returns_finds_the_same_picture_at_the_top(open_page, server):
     server.refused.append("python/")
     page = open_page("07-kubernetes.html")
@@ -131,6 +133,7 @@ def test_a_check_needs_no_third_pack_and_a_missing_pack_gives_no_verdict(open_pa
     expect(bench.root).not_to_contain_text("✗")
 
 
+@pytest.mark.nightly
 def test_a_reader_pastes_a_lease_in_yaml_and_gets_a_report_without_the_third_pack(open_page, server):
     server.refused.append("python/rest")
     bench = Bench(open_page("07-kubernetes.html"), "l7-own-lease")

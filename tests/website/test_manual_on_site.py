@@ -140,6 +140,7 @@ def test_a_pasted_error_message_is_found_and_a_repeated_word_counts_once(open_pa
     assert links.all_inner_texts() == twice
 
 
+@pytest.mark.nightly
 def test_the_manual_and_its_search_work_offline(open_page, server):
     page = open_page("manual.html", service_workers="allow")
     page.locator("html[data-kept-pages]").wait_for()

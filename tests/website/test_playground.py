@@ -88,6 +88,7 @@ def test_the_address_is_the_run(open_page, server):
         page.get_by_text("This run begins in a prepared situation").wait_for()
 
 
+@pytest.mark.nightly
 def test_a_bad_link_gets_a_message_and_a_way_on(open_page):
     page = open_page("play.html#raft-lab:2;3;seed=1;cra", viewport={"width": 390, "height": 844})
     page.get_by_text("It was cut short. Copy the whole link again.").wait_for()

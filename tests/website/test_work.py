@@ -67,6 +67,7 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
     assert [points["may-write"] for points in shown.values()] == [0, 3, 3, 3]
 
 
+@pytest.mark.nightly
 def test_errors_name_the_line_and_after_stop_the_page_works_again(open_page):
     page = open_page("06-etcd.html")
     put, kill = Bench(page, "l6-first-put"), Bench(page, "l6-kill-run")

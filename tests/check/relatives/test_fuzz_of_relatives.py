@@ -28,6 +28,7 @@ CORRECT = {
 }
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CORRECT)
 def test_a_correct_relative_keeps_its_promises(name):
@@ -37,6 +38,7 @@ def test_a_correct_relative_keeps_its_promises(name):
     assert report.seen["committed"] >= RUNS
 
 
+@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("mistake", MISTAKES)
 def test_one_of_the_first_default_runs_shows_a_mistake_in_paxos(mistake):

@@ -73,6 +73,7 @@ def walked(engine: type[Server], wanted: str, walks: int = 120, actions: int = 2
     return None
 
 
+@pytest.mark.sample(13)
 @pytest.mark.slow
 @pytest.mark.parametrize(("engine", "invariant"), BY_WALKING, ids=[f"{e.__name__}-{i}" for e, i in BY_WALKING])
 def test_random_walks_find_the_mistake(engine, invariant):
@@ -98,6 +99,7 @@ def test_every_invariant_is_broken_by_some_mistake():
     assert {i.name for i in INVARIANTS} == {row[1] for row in BY_WALKING} | by_search | by_hand
 
 
+@pytest.mark.sample(1)
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", [broken.BareHeartbeats, broken.FromTheBeginning, broken.RefusesInTheOldTerm])
 @pytest.mark.parametrize("seeds", batches(100, size=20))

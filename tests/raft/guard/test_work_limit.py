@@ -154,6 +154,7 @@ class Edits(Server):
         m.term = 7
 
 
+@pytest.mark.sample(6)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("engine", "said"),

@@ -235,6 +235,7 @@ def random_run(seed: int) -> Cluster:
     return cluster
 
 
+@pytest.mark.sample(4)
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(RUNS))
 def test_raft_harms_nobody_and_customers_hear_only_real_answers(seed):
