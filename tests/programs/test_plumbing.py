@@ -11,6 +11,7 @@ import pytest
 
 from raft_lab import Cluster, RaftLabError, program
 from raft_lab.tools.programs.processes import process
+from raft_lab.tools.programs.processes.pipes import pipes_of
 
 pytestmark = pytest.mark.slow
 
@@ -114,3 +115,12 @@ def eventually(holds):
             return
         time.sleep(0.05)
     pytest.fail("it never happened")
+
+
+def test_closing_stdin_tells_a_program_that_no_more_input_comes(any_pipes):
+    command = [sys.executable, "-c", "import sys; sys.stdin.read()"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as running:
+        pipes = pipes_of(running.stdin, running.stdout)
+        pipes.close_stdin()
+        assert running.wait(30) == 0
+        pipes.close()

@@ -108,3 +108,16 @@ def test_a_new_process_opens_a_run_of_the_etcd_store(tmp_path):
     program = "import sys; from raft_lab import Cluster; print(Cluster.load(sys.argv[1]).now)"
     done = subprocess.run([sys.executable, "-c", program, str(tmp_path / "run.json")], capture_output=True, text=True)
     assert done.stdout == f"{cluster.now}\n"
+
+
+def test_a_file_does_not_repeat_a_state_machine_that_follows_from_the_log(tmp_path):
+    def machines_saved_after(writes):
+        cluster = Cluster(3)
+        cluster.run_until(leader=True)
+        for number in range(writes):
+            cluster.propose(f"set x {number}")
+            cluster.run(100)
+        cluster.save(tmp_path / "run.json")
+        return (tmp_path / "run.json").read_text(encoding="utf-8").count('"machine"')
+
+    assert machines_saved_after(writes=3) == machines_saved_after(writes=1)

@@ -449,3 +449,15 @@ def test_a_violation_knows_its_servers_also_after_loading(tmp_path):
     for run in (cluster, Cluster.load(tmp_path / "run.json")):
         servers = {violation.invariant: set(violation.servers) for violation in run.now.violations}
         assert servers == {"Votes Stay": {"S1", "S2"}, "Crash Keeps the Disk": {"S2"}}
+
+
+def test_a_lost_entry_is_reported_when_it_is_lost_and_not_at_every_later_step():
+    cluster = Cluster(3)
+    cluster.timeout("S1")
+    cluster.run(100)
+    for name in ("S2", "S3"):
+        cluster.crash(name)
+        step = cluster.wipe(name)
+    assert "A Quorum Has It" in {violation.invariant for violation in step.violations}
+
+    assert "A Quorum Has It" not in {violation.invariant for violation in cluster.heartbeat("S1").violations}

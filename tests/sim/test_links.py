@@ -180,3 +180,18 @@ def test_no_link_is_written_that_the_playground_would_refuse():
     for cluster, why in ((long, "too long for a link"), (late, "more than 24 hours")):
         with pytest.raises(TraceError, match=why):
             cluster.share(site=SITE)
+
+
+def test_a_link_keeps_an_instruction_of_which_only_some_arguments_are_plain():
+    electors = Electors(Cluster(3, server=KVServer))
+    electors.start("2")  # a name, although it looks like a number
+    electors.start("pod.b")
+    electors.run(1)
+    electors.pause("2", 20)
+    electors.pause("pod.b", 20)
+    electors.run(1)
+
+    link = electors.share(site="https://example.org/raft/")
+
+    assert "pause:pod.b" not in link  # sites that were built earlier read the short form only for plain arguments
+    assert list(map(str, Electors.from_share(link).timeline.events)) == list(map(str, electors.timeline.events))

@@ -237,3 +237,14 @@ def test_a_relative_is_stuck_as_long_as_a_reason_is_given(server, seed):
     quorums = server.quorums
     if quorums.are_majorities or quorums.elect >= quorums.commit:  # otherwise, elections may go on without commits
         assert goes_on(cluster, 3)
+
+
+@pytest.mark.parametrize("is_elected", [True, False])
+def test_handing_over_is_suggested_only_if_another_server_leads(is_elected):
+    cluster = Cluster(3)
+    if is_elected:
+        cluster.timeout("S1")
+        cluster.run(100)
+    with pytest.raises(ActionRefused) as refused:
+        cluster.run_until(leader="S2", max_steps=1)
+    assert ("transfer_leadership('S2')" in str(refused.value)) == is_elected
