@@ -28,7 +28,8 @@ def installed(checkout: Path, extra: str = "serve") -> str:
     record = folder / "raft_lab.txt"  # which checkout was installed, with which requirements
     recorded = record.read_text(encoding="utf-8") if record.exists() else ""
     sufficient_extras = list(EXTRAS)[list(EXTRAS).index(extra) :]
-    if any(recorded == _record_of(checkout, sufficient) for sufficient in sufficient_extras):
+    is_recorded = any(recorded == _record_of(checkout, sufficient) for sufficient in sufficient_extras)
+    if is_recorded and os.access(python, os.X_OK):  # an upgrade of Python can leave a dead link
         return python
     was_moved = recorded and not recorded.startswith(f"{checkout}\n")  # then its programs do not start any more
     if was_moved or not _is_usable(python):
@@ -48,7 +49,7 @@ def _record_of(checkout: Path, extra: str) -> str:
 def _is_usable(python: str) -> bool:
     """Return whether this Python exists and is new enough."""
     fail_if_old = f"import sys; sys.exit(sys.version_info < {OLDEST_PYTHON})"
-    return Path(python).exists() and _call(python, "-c", fail_if_old) == 0
+    return os.access(python, os.X_OK) and _call(python, "-c", fail_if_old) == 0
 
 
 def _create_environment(folder: Path) -> None:
@@ -61,22 +62,22 @@ def _create_environment(folder: Path) -> None:
             return
     check_python()
     if _call(sys.executable, "-m", "venv", "--clear", str(folder)) != 0:
-        sys.exit(1)
+        sys.exit(f"{folder} could not be created. If it exists, delete it, and run this command again.")
 
 
 def _install(checkout: Path, extra: str, python: str) -> None:
     """Install the checkout into the environment of `python`, with uv if it is there. Stop if that fails."""
     sys.stderr.write(f"Installing {EXTRAS[extra]} into the folder .venv.\n")
     has_grpc = "ARM64" not in sys.version  # on Windows, grpcio has no package for this processor
-    requirement = str(checkout) if extra == "serve" and not has_grpc else f"{checkout}[{extra}]"
+    requirement = "." if extra == "serve" and not has_grpc else f".[{extra}]"  # uv would misread a "#" in a path
     uv = shutil.which("uv")
     if uv:
-        if _call(uv, "pip", "install", "--python", python, "pip", "-e", requirement) == 0:  # `%pip` needs pip
+        if _call(uv, "pip", "install", "--python", python, "-e", requirement, "pip", cwd=checkout) == 0:  # for `%pip`
             return
         sys.stderr.write("uv failed. Trying pip instead.\n")  # a proxy or a mirror may be set up only for pip
     _call(python, "-m", "ensurepip", stdout=subprocess.DEVNULL)  # uv creates environments without pip
     # Python compiles the few modules that are used. Compiling all of them would double the wait.
-    if _call(python, "-m", "pip", "install", "--no-compile", "-e", requirement) != 0:
+    if _call(python, "-m", "pip", "install", "--no-compile", "-e", requirement, cwd=checkout) != 0:
         sys.exit(1)
 
 
@@ -109,9 +110,9 @@ def check_python() -> None:
         )
 
 
-def _call(*command: str, stdout: "int | None" = None) -> int:
+def _call(*command: str, stdout: "int | None" = None, cwd: "Path | None" = None) -> int:
     """Run a command, which says itself what goes wrong, and return its exit code."""
-    return subprocess.call(command, stdout=stdout)  # noqa: S603  our own commands
+    return subprocess.call(command, stdout=stdout, cwd=cwd)  # noqa: S603  our own commands
 
 
 def _test_command(checkout: Path, arguments: "list[str]") -> "list[str]":

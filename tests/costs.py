@@ -26,6 +26,7 @@ HEADING = """\
 # Written by `pytest --record-costs`; see costs.py. For each suite and file: [tests, seconds of processor time].
 # "shared" is for the fixtures that several files use."""
 LOOP_S = 0.0045  # how long `time_of_loop` takes on the machine of measurements.md, while the tests run
+_OPTIONS_THAT_CHOOSE = ("-k", "-m", "lf", "deselect", "core", "collectonly", "maxfail")
 _FINISHED = (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED, pytest.ExitCode.NO_TESTS_COLLECTED)
 
 
@@ -38,8 +39,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     if config.getoption("--record-costs"):
         names_tests = any("::" in argument for argument in config.args)
-        if names_tests or any(config.getoption(option, None) for option in ("-k", "-m", "lf", "deselect", "core")):
-            raise pytest.UsageError("--record-costs needs whole files, so do not choose single tests")
+        if names_tests or any(config.getoption(option, None) for option in _OPTIONS_THAT_CHOOSE):
+            raise pytest.UsageError("--record-costs must run whole files, so do not choose single tests or stop early")
         config.pluginmanager.register(Recorder())
 
 

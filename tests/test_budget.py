@@ -42,9 +42,9 @@ def is_recorded(suite: str, file: str, tests: int) -> bool:
 @pytest.mark.slow
 def test_the_record_covers_todays_tests(tmp_path):
     file = tmp_path / "counts.json"
-    command = [sys.executable, "-m", "pytest", "--collect-only", "-qqn0", f"--count-into={file}"]
+    command = [sys.executable, "-m", "pytest", "--collect-only", "-qq", "-n0", f"--count-into={file}"]
     subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
     counts = {tuple(account.split()): tests for account, tests in json.loads(file.read_bytes()).items()}
 
     stale = sorted({file for (suite, file), tests in counts.items() if not is_recorded(suite, file, tests)})
-    assert not stale, f"Run: pytest --record-costs {' '.join(stale)}"
+    assert not stale, f"Run: pytest --record-costs {' '.join(stale)}. If tests are skipped, install their programs."

@@ -42,9 +42,10 @@ class Checkout:
             self.python_is_usable = True
             for python in ("Scripts/python.exe", "bin/python"):
                 (self.folder / ".venv" / python).parent.mkdir(parents=True, exist_ok=True)
-                (self.folder / ".venv" / python).touch()
+                (self.folder / ".venv" / python).touch(mode=0o755)
         else:
-            self.requirement = command[-1]
+            self.requirement = command[command.index("-e") + 1]
+            assert options["cwd"] == self.folder
         return 0
 
     def install(self, extra: str = "serve") -> list[str]:
@@ -100,7 +101,7 @@ def test_the_path_file_works_in_every_code_page(installed_checkout, monkeypatch)
 def test_it_uses_uv_if_that_is_there(checkout):
     checkout.has_uv = True
     assert checkout.install() == ["uv venv", "uv pip"]
-    assert checkout.requirement == f"{checkout.folder}[serve]"
+    assert checkout.requirement == ".[serve]"
 
 
 def test_if_uv_fails_python_itself_installs(checkout):
@@ -133,6 +134,13 @@ def test_an_environment_with_an_old_python_is_replaced(checkout):
     checkout.install()
     (checkout.folder / ".venv" / "raft_lab.txt").unlink()
     checkout.python_is_usable = False
+    assert checkout.install() == ["venv", "pip"]
+
+
+def test_an_environment_that_has_lost_its_python_is_replaced(checkout):
+    checkout.install()
+    for python in checkout.folder.glob(".venv/*/python*"):
+        python.unlink()
     assert checkout.install() == ["venv", "pip"]
 
 
@@ -176,5 +184,5 @@ def test_a_larger_extra_is_installed_once_and_also_serves_the_other_commands(che
 )
 def test_the_tests_install_what_their_suite_needs_and_pytest_gets_the_arguments(checkout, typed, extra, for_pytest):
     command = first_command._test_command(checkout.folder, typed.split())
-    assert checkout.requirement == f"{checkout.folder}[{extra}]"
+    assert checkout.requirement == f".[{extra}]"
     assert command[1:] == ["-m", "pytest", *for_pytest.split()]

@@ -24,7 +24,10 @@ def cached_script(entry: str, pack: Callable[[], str]) -> str:
         return pack()
     import platformdirs
 
-    file = platformdirs.user_cache_path("raft_lab", appauthor=False) / "scripts" / entry
+    try:
+        file = platformdirs.user_cache_path("raft_lab", appauthor=False) / "scripts" / entry
+    except RuntimeError:  # in some containers, the user has no home folder
+        return pack()
     with contextlib.suppress(OSError, UnicodeError):
         saved_hash, _, script = file.read_text(encoding="utf-8").partition("\n")
         if saved_hash == _hash_with(script):

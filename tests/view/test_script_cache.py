@@ -46,6 +46,14 @@ def test_a_damaged_file_is_replaced(damage, cache, monkeypatch):
     assert script_made_from("first", monkeypatch) == whole
 
 
+def test_a_user_without_a_home_folder_gets_the_script(monkeypatch):
+    def without_a_home(*_, **__):
+        raise RuntimeError("could not determine the home directory")
+
+    monkeypatch.setattr(platformdirs, "user_cache_path", without_a_home)
+    assert assets.entry_of(script_made_from("first", monkeypatch)) == ENTRY
+
+
 def test_a_folder_that_cannot_be_written_does_no_harm(cache, monkeypatch):
     cache.write_text("a file in its place", encoding="utf-8")
     assert script_made_from("first", monkeypatch) != script_made_from("second", monkeypatch)
