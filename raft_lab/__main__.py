@@ -19,6 +19,8 @@ EXTRAS = {
     "test": "raft_lab and the packages for all of its tests",
 }
 """The extras that a command may need, and what users read while they wait. Each includes the ones above it."""
+WARM_UP = "import plotly.express, raft_lab; raft_lab.styled(plotly.express.strip(x=[1])); raft_lab.Cluster(3).lab()"
+"""Python compiles a module when it is first imported. For pandas and plotly, that takes seconds."""
 
 
 def installed(checkout: Path, extra: str = "serve") -> str:
@@ -36,6 +38,9 @@ def installed(checkout: Path, extra: str = "serve") -> str:
         _create_environment(folder)
     _install(checkout, extra, python)
     _make_path_file_relative(checkout)
+    if extra == "serve":
+        sys.stderr.write("Preparing tables and charts, so that no lesson has to wait for them.\n")
+        _call(python, "-P", "-c", WARM_UP)
     record.write_text(_record_of(checkout, extra), encoding="utf-8")
     return python
 
@@ -142,6 +147,7 @@ def main() -> int:
     """Run the command with the Python of `.venv`."""
     checkout = Path(__file__).resolve().parents[1]
     name, *arguments = sys.argv[1:] or ["lessons"]
+    _prepare_variables(checkout)
     try:
         if name in ("test", "tests"):
             command = _test_command(checkout, arguments)
@@ -151,7 +157,6 @@ def main() -> int:
             command = [installed(checkout), "-P", "-m", "raft_lab", name, *arguments]
     except KeyboardInterrupt:
         sys.exit("The installation was interrupted. To go on, run the same command again.")
-    _prepare_variables(checkout)
     if os.name == "posix":
         os.execv(command[0], command)  # noqa: S606  the Python of our own environment
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the command

@@ -64,8 +64,10 @@ def checkout(tmp_path, monkeypatch):
 
 
 @pytest.fixture
-def installed_checkout(tmp_path):
+def installed_checkout(tmp_path, monkeypatch):
     """A real environment as pip leaves it, in a checkout whose command only says where it is."""
+    monkeypatch.setattr(first_command, "_install", lambda *_: None)
+    monkeypatch.setattr(first_command, "WARM_UP", "")
     checkout = tmp_path / "Ángel Müller"  # the UTF-8 of "Á" has a byte that the code page 1252 lacks
     (checkout / "raft_lab" / "cli").mkdir(parents=True)
     (checkout / "pyproject.toml").touch()
@@ -79,7 +81,6 @@ def installed_checkout(tmp_path):
 
 def test_it_starts_where_python_skips_the_path_file(installed_checkout, monkeypatch):
     """iCloud Drive hides that file."""
-    monkeypatch.setattr(first_command, "_install", lambda *_: None)
     monkeypatch.delenv("PYTHONPATH", raising=False)
     first_command.installed(installed_checkout)
     next(installed_checkout.rglob("*.pth")).unlink()
@@ -89,13 +90,16 @@ def test_it_starts_where_python_skips_the_path_file(installed_checkout, monkeypa
     assert output == "started\n"
 
 
-def test_the_path_file_works_in_every_code_page(installed_checkout, monkeypatch):
+def test_the_path_file_works_in_every_code_page(installed_checkout):
     """Editors start their kernels without our variables, so they depend on it."""
-    monkeypatch.setattr(first_command, "_install", lambda *_: None)
     python = first_command.installed(installed_checkout)
 
     assert next(installed_checkout.rglob("*.pth")).read_bytes().isascii()
     assert subprocess.check_output([python, "-I", "-m", "raft_lab"], text=True) == "started\n"
+
+
+def test_the_warm_up_works():
+    exec(first_command.WARM_UP, {})
 
 
 def test_it_uses_uv_if_that_is_there(checkout):

@@ -66,7 +66,7 @@ class _ProgressLine:
     def _show(self, words: str) -> None:
         from IPython.display import display
 
-        line = {"text/html": f"<progress aria-label='Working'></progress> {words}", "text/plain": words}
+        line = {"text/plain": words}
         if self._output is None:
             self._output = display(line, raw=True, display_id=True)  # type: ignore[no-untyped-call]
         else:
