@@ -81,7 +81,7 @@ class _ProgressLine:
 _line = _ProgressLine()
 
 
-def note_progress(unit: str) -> None:
+def note_work(unit: str) -> None:
     """Count one piece of work. `unit` is a plural, such as "steps"."""
     if time.monotonic() >= _line.next_look_s:
         _line.look(unit)

@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import field, replace
 from typing import Any, NamedTuple, TypeGuard, cast
 
-from raft_lab.base.cell_progress import note_progress
+from raft_lab.base.cell_progress import note_work
 from raft_lab.base.errors import FailureKind, HandlerError
 from raft_lab.base.values import Value
 from raft_lab.compare.allowances import is_allowed
@@ -155,7 +155,7 @@ def compare_in(
 
     first_minor: Difference | None = None  # reported only if nothing more important follows
     for tried, situation in enumerate(_announced(server, iter(situations)), start=1):
-        note_progress("situations")
+        note_work("situations")
         mismatch, is_exact_here = _compare_step(server, situation, raft)
         is_exact = is_exact and is_exact_here
         if mismatch is None or _only_ignores_optional_rules(server, situation, mismatch, or_as):

@@ -213,7 +213,8 @@ class Replication(Election):
         has_advanced = match_index > known.match_index
         match_index = max(known.match_index, match_index)
         next_index = max(known.next_index, match_index + 1)
-        self.note_progress(peer, replace(known, next_index=next_index, match_index=match_index))
+        if has_advanced or next_index > known.next_index:
+            self.note_progress(peer, replace(known, next_index=next_index, match_index=match_index))
         committed_before = self.commit_index
         self.advance_commit_index()  # a committed configuration can remove `peer`, or end this server's leadership
         if has_advanced and isinstance(self.role, Leader) and peer in self.role.progress:

@@ -160,8 +160,6 @@ class Leader(ShownValue):
             >>> Leader().with_progress("S2", Progress(next_index=5)).progress["S2"].next_index
             5
         """
-        if self.progress.get(peer) == progress:  # as after most answers to heartbeats
-            return self
         return replace(self, progress=self.progress.with_item(peer, progress))
 
 

@@ -36,7 +36,7 @@ from functools import partial
 from operator import lshift
 from typing import Any, NamedTuple, Self, TypeAlias
 
-from raft_lab.base.cell_progress import note_progress
+from raft_lab.base.cell_progress import note_work
 from raft_lab.search.symmetry import IDENTITY, Candidates, Symmetry
 from raft_lab.search.system import Bag, Footprint, Interned, Memoized, Move, MovesFrom, System, Vector
 
@@ -230,7 +230,7 @@ class Search:
                 raise _Finished(Stop.BROKEN, state)
             self._sound_vectors.add(without_bag)
         if is_within_bounds:
-            note_progress("states")
+            note_work("states")
             self.states += 1
             self._next_level.append(state)
             if self._until is not None and self._until(state):

@@ -26,7 +26,10 @@ DRAWS = 1 << 64  # how many numbers can be drawn
 
 def draw(*key: object) -> int:
     """Return a number from 0 to 2**64 - 1 that depends only on `key`."""
-    text = "/".join(map(str, key))
+    return _hashed("/".join(map(str, key)))
+
+
+def _hashed(text: str) -> int:
     return int.from_bytes(hashlib.blake2b(text.encode(), digest_size=8).digest(), "big")
 
 
@@ -41,7 +44,7 @@ class Draws:
         """Return the next number for this purpose."""
         count = self.drawn.get(purpose, 0)
         self.drawn = self.drawn.with_item(purpose, count + 1)
-        return draw(self.seed, purpose, count)
+        return _hashed(f"{self.seed}/{purpose}/{count}")
 
     def between(self, purpose: str, low: int, high: int) -> int:
         """Return the next number for this purpose, from `low` to `high` inclusive."""
@@ -119,7 +122,8 @@ class Schedule(ShownValue):
         """Return the schedule after `action` at `now_us`, which turned `before` into `done.world`."""
         draft = _Draft(self, now_us)
         draft.change_network(action)
-        draft.send(done.sent)
+        if done.sent:
+            draft.send(done.sent)
         after = done.world
         # To save time, skip the servers whose timers cannot have changed.
         concerns_all = action.verb in TIMERS or after.crashed is not before.crashed
@@ -255,6 +259,7 @@ class _Draft(Draws):
     def send(self, messages: Iterable[Message], may_fail: bool = True) -> None:
         """Put messages in flight, and decide when they arrive and whether they get lost or duplicated."""
         timing, now_us = self.old.timing, self.now_us
+        may_fail = may_fail and (timing.loss > 0 or timing.duplication > 0)
         for message in messages:
             link = f"{message.src}>{message.dst}"
             due_us = now_us + self._travel_time_us(message, link)

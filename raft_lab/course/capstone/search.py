@@ -8,7 +8,7 @@ safe with the engine's leader, which sends legal messages that the student's lea
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from raft_lab.base.cell_progress import note_progress
+from raft_lab.base.cell_progress import note_work
 from raft_lab.course.capstone.lines import Line
 from raft_lab.course.capstone.moment import Moment, sending_step
 from raft_lab.course.capstone.page_answer import PageAnswer
@@ -164,7 +164,7 @@ class Search:
 
     def _play(self, story: Story, playing: int) -> Finding | None:
         if (story, playing) not in self._findings:
-            note_progress("runs")
+            note_work("runs")
             self.runs += 1
             self._findings[story, playing] = None
             try:

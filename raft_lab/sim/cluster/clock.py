@@ -203,6 +203,8 @@ class Clock(Simulation):
     def next_due(self) -> Due | None:
         """Return when something is due next, for a server or a client, and what happens then; None if nothing is."""
         for_servers = self.schedule.next(self.world)
+        if self.clients is None:
+            return for_servers
         for_clients = self._next_for_clients()
         if for_servers is None or _client_goes_first(for_clients, for_servers):
             return for_clients

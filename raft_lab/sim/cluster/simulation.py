@@ -5,7 +5,7 @@ import threading
 from collections.abc import Callable, Iterator
 from typing import Protocol, Self
 
-from raft_lab.base.cell_progress import note_progress
+from raft_lab.base.cell_progress import note_work
 from raft_lab.base.garbage import collect_seldom_in_a_notebook
 from raft_lab.base.showing import ShownList
 from raft_lab.raft import Message, State
@@ -298,7 +298,7 @@ class Simulation:
                 raise ActionRefused(refusal)
             if known := self.tape.visited(self.now, action, timed):
                 return self._enter(known)
-            note_progress("steps")
+            note_work("steps")
             step = self._after(self.now, action, timed, now_us, len(self.tape))
             return self._enter(self.tape.add(step))
 
@@ -328,8 +328,9 @@ class Simulation:
 
     def _after(self, before: Step, action: Action, timed: bool, now_us: int, number: int) -> Step:
         """Compute the step that `action` leads to, without adding it to the tape."""
-        done = action.perform(before.world, before.schedule.timing.local(action.actor, now_us))
-        schedule = before.schedule.follow(before.world, action, done, now_us)
+        world = before.world
+        done = action.perform(world, before.schedule.timing.local(action.actor, now_us))
+        schedule = before.schedule.follow(world, action, done, now_us)
         violations = violations_now_or_later(before, action, done) if self.checks_invariants else ()
         return Step(number, before, action, timed, done, schedule, violations)  # type: ignore[arg-type]  # see `Step`
 
