@@ -27,7 +27,7 @@ def violations_now_or_later(before: Step, action: Action, done: Transition) -> t
     A check that runs a user's code cannot wait: that code may fail, or be redefined in the meantime.
     """
     behaviour = done.world.behaviour
-    if isinstance(behaviour, type) and _is_as_we_wrote_it(behaviour) and tuple(INVARIANTS) == RAFT_INVARIANTS:
+    if isinstance(behaviour, type) and _check_can_wait(behaviour) and tuple(INVARIANTS) == RAFT_INVARIANTS:
         return _found_late
     return broken_after(before, action, done)
 
@@ -42,7 +42,7 @@ def is_lease_read(action: Action) -> bool:
     return isinstance(action, actions.Read) and action.how == "lease"
 
 
-def _is_as_we_wrote_it(server: type) -> bool:
+def _check_can_wait(server: type) -> bool:
     if not _runs_only_our_code(server):
         return False
     attributes = _attributes_of(server)
@@ -63,7 +63,7 @@ def _attributes_of(server: Any) -> dict[str, Any]:
 def _runs_only_our_code(server: type) -> bool:
     traits = ServerTraits(server)
     wraps_users_code = traits.is_page or traits.is_sandboxed or traits.program is not None
-    return issubclass(server, Server) and is_all_ours(server) and not wraps_users_code
+    return is_all_ours(server) and issubclass(server, Server) and not wraps_users_code
 
 
 def _found_late(step: Step) -> tuple[Violation, ...]:
