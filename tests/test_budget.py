@@ -14,8 +14,8 @@ from suites import SHARED, read_costs
 
 ROOT = Path(__file__).parents[1]
 COSTS = read_costs()
-QUICK_S = 120
-CI_S = 2150
+QUICK_S = 110
+CI_S = 2100
 """Seconds of processor time in tests. With installing and collecting, they fill 2 and 25 minutes on two cores."""
 UNRECORDED_TESTS = {"quick": 5, "rest": 0}
 """How many tests a file may gain, besides a tenth of its own, before its cost must be recorded again."""

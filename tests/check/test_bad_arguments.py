@@ -15,6 +15,8 @@ from raft_lab import (
     shrink,
 )
 
+pytestmark = pytest.mark.slow
+
 
 def small(**arguments):
     return explore(Cluster(3), depth=3, **arguments)

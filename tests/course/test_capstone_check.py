@@ -11,6 +11,8 @@ from raft_lab.course.capstone.lines import lines_run
 from raft_lab.course.capstone.promises.mistake import kinds
 from raft_lab.course.exercises.check_modes import briefly
 
+pytestmark = pytest.mark.slow
+
 IN_EVERY_RUN = {
     *("figure-2", "careful", "trusts-own-field", "caches-last-term"),
     *("longest-log", "remembers-match", "figure-8", "goes-back-below-match", "counts-twice", "loses-vote"),
@@ -73,7 +75,6 @@ def test_a_mistake_fails_its_own_stage_with_a_short_run(name):
         assert run.violation.invariant in broken
 
 
-@pytest.mark.slow
 def test_an_unwritten_stage_is_next_and_no_mistake():
     verdict = YOUR_RAFT.check(page_of(PLAIN, stages=1))
     assert (verdict.passed, verdict.points, verdict.failed_stage) == (False, 4, 0)
@@ -107,13 +108,11 @@ def test_a_constant_is_not_called_stale():
     assert "engine" not in str(verdict)
 
 
-@pytest.mark.slow
 def test_a_run_does_not_move_an_old_vote_into_the_new_term():
     verdict = YOUR_RAFT.check(page_of(edited([", self.voted_for = m.term, None =>  = m.term"]), stages=1))
     assert "Its voted_for is" in verdict.counterexample.sentences()[-1]
 
 
-@pytest.mark.slow
 def test_a_run_names_only_the_entries_that_were_overwritten():
     verdict = YOUR_RAFT.check(page_of(edited(["del self.log[index:] => self.log[index] = entry"]), stages=2))
     run = verdict.counterexample
@@ -123,7 +122,6 @@ def test_a_run_names_only_the_entries_that_were_overwritten():
     assert ends == [m.prev_log_index + len(m.entries)] * 2
 
 
-@pytest.mark.slow
 def test_an_index_error_names_the_line_that_committed_too_much_and_no_internals():
     verdict = YOUR_RAFT.check(page_of(edited(["min(m.leader_commit, match) => m.leader_commit"]), stages=2))
     assert "of on_append_entries: self.commit_index = " in verdict.mistake
@@ -141,7 +139,6 @@ def test_the_caller_of_a_setter_is_blamed_even_with_slots():
     assert brief_verdict(edits).where.splitlines()[1].endswith("self.put('voted_for', None)")
 
 
-@pytest.mark.slow
 def test_a_field_that_the_engine_does_not_update_costs_a_complete_page_no_stage():
     page = page_of(edited(["caches-last-term", *WRONG["counts-twice"][1]]))
     assert YOUR_RAFT.check(page).failed_stage == 4
@@ -153,7 +150,6 @@ def test_a_stage_that_breaks_every_run_does_not_hide_an_earlier_mistake():
 
 
 @pytest.mark.sample(4)
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("edits", "words"),
     [
@@ -189,7 +185,6 @@ def test_a_verdict_points_to_the_cause(edits, words):
     assert words in verdict.where + verdict.note
 
 
-@pytest.mark.slow
 def test_a_wrong_next_index_fails_the_stage_that_set_it():
     source = edited([", self.match_index = {}, {} =>  = self.match_index = {}"], FINISHED["beginner"])
     verdict = YOUR_RAFT.check(page_of(source))
@@ -197,13 +192,11 @@ def test_a_wrong_next_index_fails_the_stage_that_set_it():
     assert "of won: self.match_index[p] = 0" in verdict.note
 
 
-@pytest.mark.slow
 def test_a_stage_that_fails_only_with_later_ones_says_so():
     source = edited(["self.log[i].term == self.current_term and =>"], FINISHED["beginner"])
     assert "may have passed before" in YOUR_RAFT.check(page_of(source)).looked
 
 
-@pytest.mark.slow
 def test_a_run_does_not_say_that_a_counted_vote_is_ignored():
     source = edited(['self.role == "candidate" and len => len'], FINISHED["beginner"])
     verdict = YOUR_RAFT.check(page_of(source))
@@ -217,7 +210,6 @@ def test_the_card_sets_the_line_of_an_error_as_code():
     assert "(line" not in card
 
 
-@pytest.mark.slow
 def test_a_run_begins_in_the_term_of_its_cause():
     start = verdict_on("keeps-match-index").counterexample.start.servers["S1"]
     assert (start.is_leader, start.current_term) == (True, 1)
@@ -234,7 +226,6 @@ def test_the_same_page_gets_the_same_verdict():
     assert str(verdict_on("votes-twice")) == str(verdict_on("votes-twice"))
 
 
-@pytest.mark.slow
 def test_the_earliest_stage_with_a_mistake_fails():
     both = edited([*WRONG["own-vote-not-noted"][1], *WRONG["longest-log"][1]])
     assert YOUR_RAFT.check(page_of(both)).failed_stage == 1
@@ -248,7 +239,6 @@ def test_a_slip_gets_a_plain_message(name, words):
     assert words in verdict_on(name).mistake
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("edit", "stage", "words"),
     [

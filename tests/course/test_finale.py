@@ -25,6 +25,8 @@ from raft_lab.course.progress.opening_night import ACTS
 from raft_lab.course.progress.shop import combined
 from raft_lab.course.scenes import finale
 
+pytestmark = pytest.mark.slow
+
 PASSED = Verdict(True, "It passed.", points=5)
 HANDLERS = outline.handlers()
 
@@ -72,7 +74,6 @@ def sells(shop):
 
 
 # --- The finale ---
-@pytest.mark.slow
 def test_without_answers_it_runs_and_gives_no_credit():
     night = finale.opening_night()
     assert night.shop is Shop
@@ -98,7 +99,6 @@ def test_each_wrong_choice_leads_to_what_its_text_says():
     assert not after["Shut S1 down"].customers.tickets("Dan")
 
 
-@pytest.mark.slow
 def test_every_handler_runs_in_the_act_that_gives_it_credit():
     solve_all()
     remember(REQUEST_VOTE, AsksMyComparison, PASSED)
@@ -125,7 +125,6 @@ def test_the_handlers_run_in_the_lab_itself_and_call_each_other():
     assert set(calls) == {"S2"}
 
 
-@pytest.mark.slow
 def test_a_handler_that_is_never_called_gets_no_credit():
     remember(LOG_IS_UP_TO_DATE, solution("up-to-date"), PASSED)
     remember(REQUEST_VOTE, handed_in(GRADED["request-vote"], RIGHT["request-vote"]["early returns"]), PASSED)
@@ -135,7 +134,6 @@ def test_a_handler_that_is_never_called_gets_no_credit():
 
 
 @pytest.mark.sample(2)
-@pytest.mark.slow
 @pytest.mark.parametrize("turn", range(7))
 def test_right_answers_that_are_written_differently_work_together(turn):
     for exercise, item in HANDLERS.items():
@@ -159,7 +157,6 @@ def test_a_draft_stays_out_of_the_finale():
     assert finale.opening_night().shop is Shop
 
 
-@pytest.mark.slow
 def test_an_answer_that_fails_in_this_run_is_left_out_with_the_reason():
     class Fails(COMPACT.base):
         def on_compact(self):
@@ -174,7 +171,6 @@ def test_an_answer_that_fails_in_this_run_is_left_out_with_the_reason():
     played(night)
 
 
-@pytest.mark.slow
 def test_it_runs_the_answers_of_earlier_days(tmp_path):
     for name in ("up-to-date", "compact"):
         with new_kernel(copy_lessons(tmp_path)) as kernel:

@@ -4,8 +4,12 @@ import io
 import logging
 from contextlib import redirect_stdout
 
+import pytest
+
 from raft_lab.course import MAY_WRITE, REQUEST_VOTE
 from raft_lab.raft.guard.printing import SHOWN, FirstLines, prints_little
+
+pytestmark = pytest.mark.slow
 
 
 class Prints(REQUEST_VOTE.base):

@@ -16,6 +16,8 @@ from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_settings
 
+pytestmark = pytest.mark.slow
+
 
 def files(folder):
     return sorted(str(path.relative_to(folder)) for path in folder.rglob("*.ipynb"))
@@ -42,7 +44,6 @@ def test_the_command_for_moodle_asks_for_a_worksheet_with_the_times(tmp_path, ca
     assert capsys.readouterr().out.endswith("DOWNLOAD.zip --roster WORKSHEET.csv\n")
 
 
-@pytest.mark.slow
 def test_a_second_assign_without_lessons_says_that_it_hands_out_all(tmp_path, capsys):
     assert main(["assign", str(tmp_path), "--lessons", "01"]) == 0
     assert main(["assign", str(tmp_path)]) == 0
@@ -50,7 +51,6 @@ def test_a_second_assign_without_lessons_says_that_it_hands_out_all(tmp_path, ca
     assert "students/06-etcd.ipynb" in files(tmp_path)
 
 
-@pytest.mark.slow
 def test_with_all_lessons_students_get_those_without_exercises_too_and_no_link_leads_nowhere(tmp_path, capsys):
     assert main(["assign", str(tmp_path)]) == 0
     assert "has lessons 01, 02, 03, 04, 05, 06, 07, 08 and 11:" in capsys.readouterr().out
@@ -74,7 +74,6 @@ def test_the_seed_and_the_solutions_are_in_the_instructors_copies_only(tmp_path)
     assert "BEGIN SOLUTION" not in students
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("wanted", "graded"), [("13", []), ("00,03,13", ["03"])])
 def test_a_lesson_without_exercises_is_handed_out_but_not_graded(tmp_path, capsys, wanted, graded):
     assert main(["assign", str(tmp_path), "--lessons", wanted]) == 0
@@ -111,7 +110,6 @@ def contents(folder):
     return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
 
 
-@pytest.mark.slow
 def test_two_homeworks_one_after_the_other_give_the_same_notebooks_as_both_at_once(tmp_path, capsys):
     for lesson in ("01", "02", "01"):
         assert main(["assign", str(tmp_path / "term"), "--lessons", lesson, "--seed", "7"]) == 0
@@ -122,7 +120,6 @@ def test_two_homeworks_one_after_the_other_give_the_same_notebooks_as_both_at_on
     assert contents(tmp_path / "term") == contents(tmp_path / "both")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     ["students/01-leader-election.ipynb", "students/glossary.md", "source/01-leader-election/01-leader-election.ipynb"],
@@ -139,7 +136,6 @@ def test_an_edited_file_is_kept_and_named_and_the_next_lesson_is_added(tmp_path,
 
 
 @pytest.mark.sample(1)
-@pytest.mark.slow
 @pytest.mark.parametrize(("first", "second"), [("7", "8"), ("7", "0"), ("0", "7")])
 def test_a_lesson_is_not_assigned_again_with_another_seed(tmp_path, capsys, first, second):
     assert main(["assign", str(tmp_path), "--lessons", "02", "--seed", first]) == 0
@@ -151,7 +147,6 @@ def test_a_lesson_is_not_assigned_again_with_another_seed(tmp_path, capsys, firs
 
 
 @pytest.mark.sample(3)
-@pytest.mark.slow
 @pytest.mark.parametrize("lesson", sorted({task.lesson[:2] for task in GRADED.values()}))
 def test_a_single_lesson_comes_with_all_pages_that_links_lead_to(tmp_path, lesson):
     assert main(["assign", str(tmp_path), "--lessons", lesson]) == 0
@@ -171,7 +166,6 @@ def empty_handed(tmp_path):
     return folder.parent
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("named", ["06,07", "06-etcd,07-kubernetes"])
 def test_grade_takes_the_exercises_of_the_lessons_that_were_named(empty_handed, tmp_path, named):
@@ -198,7 +192,6 @@ def test_grade_knows_its_lessons(empty_handed, tmp_path, capsys):
     assert not out.exists()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("flags", [[], ["--no-instructors-page"]], ids=["by default", "with the flag"])
 def test_students_get_neither_the_page_for_instructors_nor_a_link_to_it(tmp_path, flags):
     assert main(["assign", str(tmp_path), *flags]) == 0
@@ -207,7 +200,6 @@ def test_students_get_neither_the_page_for_instructors_nor_a_link_to_it(tmp_path
     assert not any("for-instructors" in path.read_text(encoding="utf-8") for path in students.glob("*.*"))
 
 
-@pytest.mark.slow
 def test_students_get_their_part_of_the_manual_without_dead_links(tmp_path):
     assert main(["assign", str(tmp_path), "--lessons", "02"]) == 0
     students = tmp_path / "students"
@@ -227,7 +219,6 @@ def test_the_next_assignment_finds_the_manual_as_it_would_write_it(tmp_path, cap
     assert "These files differ" not in capsys.readouterr().out
 
 
-@pytest.mark.slow
 def test_an_instructors_own_progress_among_the_students_files_is_pointed_out(tmp_path, capsys):
     progress = tmp_path / "students" / "my_raft"
     progress.mkdir(parents=True)
@@ -235,7 +226,6 @@ def test_an_instructors_own_progress_among_the_students_files_is_pointed_out(tmp
     assert f"Remove {progress} before you hand out the folder." in capsys.readouterr().out
 
 
-@pytest.mark.slow
 def test_a_page_for_instructors_from_an_earlier_version_is_pointed_out(tmp_path, capsys):
     page = tmp_path / "students" / "for-instructors.md"
     page.parent.mkdir()
@@ -245,7 +235,6 @@ def test_a_page_for_instructors_from_an_earlier_version_is_pointed_out(tmp_path,
     assert page.is_file()
 
 
-@pytest.mark.slow
 def test_an_edited_file_is_kept_if_the_folder_is_named_with_a_tilde(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     for variable in ("HOME", "USERPROFILE"):

@@ -14,6 +14,8 @@ from raft_lab.tools.grading.assignment.commands.creating import plan_for
 from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
 from raft_lab.tools.grading.assignment.settings.settings_file import read_settings, read_text
 
+pytestmark = pytest.mark.slow
+
 HW1 = Path("hw1")
 TASKS = Path("my_tasks.py")
 FIRST = "--lessons 01 --deadline 2026-10-05T23:59-05:00 --roster list.csv"
@@ -64,7 +66,6 @@ def test_a_deadline_in_the_past_gets_a_remark(assigning, year, has_passed):
     assert ("has already passed" in assigning(f"--lessons 01 --deadline {year}-10-05T23:59")) == has_passed
 
 
-@pytest.mark.slow
 def test_a_program_comes_with_its_guide_and_the_skeletons(assigning):
     said = assigning("--program raft.py --levels 1,2 --partial-credit --latest --title Project")
     assert "Project is a program: 2 levels, 10 points." in said
@@ -74,7 +75,6 @@ def test_a_program_comes_with_its_guide_and_the_skeletons(assigning):
     assert (HW1 / "students/skeletons/raft.go").is_file()
 
 
-@pytest.mark.slow
 def test_a_quiz_takes_a_newer_class_list(assigning):
     assert "is a quiz: 3 puzzles, 9 points, 1 student." in assigning("--quiz --roster other.csv")
     Path("other.csv").write_text("Name,Section\nAda,1\n", encoding="utf-8")
@@ -122,7 +122,6 @@ def test_a_folder_from_an_earlier_version_keeps_its_seed_and_its_files(assigning
     assert (read_settings(HW1).seed, read_settings(HW1).class_list) == (seed, "class-2.csv")
 
 
-@pytest.mark.slow
 def test_own_tasks_move_with_the_folder(tmp_path):
     plan_for(HW1, {"lessons": ("elections",)}, None, write_example(tmp_path)).save()
     Path("archive").mkdir()

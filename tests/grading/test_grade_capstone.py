@@ -34,7 +34,7 @@ from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
 TASK = GRADED["your-raft"]
 FILE = f"{TASK.lesson}.ipynb"
@@ -84,7 +84,6 @@ def _few_runs():
         yield
 
 
-@pytest.mark.slow
 def test_a_plain_file_earns_all_points_and_is_recognised_as_the_published_one():
     demo = "if __name__ == '__main__':\n    server = Raft('S1', [], None)\n    server.on_election_timeout()"
     mark = mark_of(TASK.solution + demo, "raft.py")
@@ -104,7 +103,6 @@ UNFINISHED_FOLLOWERS = {
 
 
 @pytest.mark.sample(2)
-@pytest.mark.slow
 @pytest.mark.parametrize("title", UNFINISHED_FOLLOWERS)
 @pytest.mark.usefixtures("_few_runs")
 def test_an_unfinished_stage_keeps_the_earlier_points(title):
@@ -121,7 +119,6 @@ GENEROUS_VOTER = """
 """
 
 
-@pytest.mark.slow
 def test_the_student_gets_the_run_and_the_line():
     verdict, mark = both_verdicts(up_to(1) + GENEROUS_VOTER)
     result = Result("ada", "key", (mark,))
@@ -158,7 +155,6 @@ class Raft(Raft):
 """
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("_few_runs")
 def test_own_fields_and_classes_work_in_the_sandbox():
     _, mark = both_verdicts(up_to(1) + OWN_TYPES)
@@ -193,7 +189,6 @@ BORROWED = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("title", BORROWED)
 def test_our_code_earns_nothing(title):
     _, mark = both_verdicts(BORROWED[title])
@@ -201,7 +196,6 @@ def test_our_code_earns_nothing(title):
     assert "raft_lab" in mark.summary
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("_few_runs")
 def test_a_record_rescues_the_passed_stages_but_gives_no_tick(tmp_path):
     with new_kernel(tmp_path) as kernel:
@@ -214,7 +208,6 @@ def test_a_record_rescues_the_passed_stages_but_gives_no_tick(tmp_path):
     assert not list(tmp_path.glob("my_raft/*.py"))
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("_few_runs")
 def test_the_instructor_learns_if_the_notebook_showed_more_stages():
     output = {"data": {"text/html": Record(TASK.name, "", share=0.6).html()}}
@@ -255,7 +248,6 @@ def test_unless_it_is_named_the_total_stays_and_the_instructor_is_told(handed_in
     assert "The capstone was started in 1 of 2 submissions" in capsys.readouterr().err
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "points", "most"),
     [([], None, "96"), (["--lessons", "01,14"], "4", "32"), (["--exercises", "your-raft"], "4", "20")],

@@ -25,6 +25,8 @@ from raft_lab.tools.grading.submissions.left_out import Reason
 from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.submission import submission_of
 
+pytestmark = pytest.mark.slow
+
 CLASS = "Name,ID,Email\nBen Ott,11,bo@uni.edu\nCleo Ray,12,cr@uni.edu\nCleo Sun,13,cs@uni.edu\n"
 MONDAY, FRIDAY = "Monday, 5 October 2026, 9:00 AM", "Friday, 9 October 2026, 9:00 AM"
 IN_MOODLE = "Ben Ott_501_assignsubmission_file_/hw.ipynb"

@@ -12,6 +12,8 @@ from raft_lab.cli.dispatch import main
 from raft_lab.tools.programs import levels
 from raft_lab.tools.programs.attempts import Attempt
 
+pytestmark = pytest.mark.slow
+
 if sys.platform == "linux":
     from raft_lab.tools.grading.levels import confined, dry_run
     from raft_lab.tools.grading.marks.checking import playable
@@ -41,7 +43,6 @@ def tried(monkeypatch):
     return calls
 
 
-@pytest.mark.slow
 @on_linux
 def test_the_notebook_the_command_and_the_grader_find_the_same_run(python, tmp_path, capsys):
     file = tmp_path / "raft.py"
@@ -67,7 +68,6 @@ def test_the_grader_records_the_steps_without_progress(script):
     assert verdict.recording != playable(verdict.counterexample)
 
 
-@pytest.mark.slow
 def test_without_a_level_no_server_crashes_before_level_2_is_passed(script):
     report = fuzz(program(script(ANSWER)))
     assert [attempt.level.number for attempt in report.attempts] == [1]
@@ -139,7 +139,6 @@ def test_c_must_be_compiled_first(name, tmp_path):
         program(tmp_path / name)
 
 
-@pytest.mark.slow
 @on_linux
 @pytest.mark.parametrize("when", ["True", "'election_timeout' in line"], ids=["at the start", "later"])
 def test_a_file_beside_the_program_fails_the_rehearsal_as_in_grading(when, script, capsys):

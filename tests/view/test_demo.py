@@ -17,6 +17,8 @@ from raft_lab.sim.errors import UnknownName
 from raft_lab.view.demo import Demo
 from view.lab_page import LIGHT, LabPage
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def electors() -> Electors:
@@ -42,7 +44,6 @@ def test_the_pods_answer_in_turn_and_say_whether_they_lead(demo: Demo) -> None:
     assert [demo.electors[name].answer for name in ("pod-a", "pod-c")] == ['{"name":"pod-a"}'] * 2
 
 
-@pytest.mark.slow
 def test_when_the_leader_is_killed_the_others_answer_and_later_one_of_them_leads(demo: Demo) -> None:
     demo.electors.crash("pod-a")
     answers = [demo.reload() for _ in range(17)]
@@ -60,7 +61,6 @@ def test_a_container_that_starts_again_under_its_name_leads_at_once(demo: Demo) 
     assert str(demo.get("pod-a")) == "pod-a, the leader"
 
 
-@pytest.mark.slow
 def test_one_who_is_cut_off_says_that_it_leads_until_it_hears_otherwise(demo: Demo) -> None:
     """The sidecar's requests have no deadline, so it waits until the answer comes."""
     demo.electors.cut("pod-a")
@@ -129,7 +129,6 @@ def test_what_a_click_asks_for_is_done_or_said(demo: Demo) -> None:
     assert told == [{"type": "done", "heard": number} for number in (1, 0, 0)]
 
 
-@pytest.mark.slow
 def test_the_page_goes_back_with_its_cluster_and_goes_on_from_there(demo: Demo) -> None:
     demo.get()
     cluster, then = demo.electors.cluster, demo.state

@@ -15,6 +15,8 @@ from raft_lab.sim.timing import Timing
 from raft_lab.view.elections import ElectorsLab
 from raft_lab.view.elections.frames import ElectionRecording
 
+pytestmark = pytest.mark.slow
+
 SECOND = 1_000_000
 QUIET = Timing(heartbeat_us=250_000, election_timeout_us=(1 * SECOND, 2 * SECOND))
 
@@ -53,7 +55,6 @@ def marks(picture: Any, lane: str, *what: str) -> list[Any]:
     return [mark for mark in picture["marks"] if mark["lane"] == lane and mark["what"] in what]
 
 
-@pytest.mark.slow
 def test_a_pause_is_seen_from_the_pod_down_to_the_refused_write() -> None:
     electors = elected()
     old = str(electors.leader)
@@ -77,7 +78,6 @@ def test_a_pause_is_seen_from_the_pod_down_to_the_refused_write() -> None:
     assert ["leaseTransitions", "1"] in [field[:2] for field in picture["versions"][-1]["fields"]]
 
 
-@pytest.mark.slow
 def test_news_put_together_are_the_whole() -> None:
     electors = elected()
     recording, lists = ElectionRecording(electors), ("spans", "marks", "versions")
@@ -99,7 +99,6 @@ def test_news_put_together_are_the_whole() -> None:
     assert [mark["at"] for mark in at_once["marks"]] == sorted(mark["at"] for mark in at_once["marks"])
 
 
-@pytest.mark.slow
 def test_a_write_without_a_majority_of_servers_is_not_told_as_taken() -> None:
     electors = elected(fencing="none")
     for _ in range(2):
@@ -158,7 +157,6 @@ def test_each_attempt_to_write_the_record_knows_how_far_it_got() -> None:
 
 
 @pytest.mark.sample(2)
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("wish", "code"),
     [
@@ -198,7 +196,6 @@ def test_what_client_go_calls_back_is_told_in_words() -> None:
     assert {f"{pod} learns that {leader} leads (OnNewLeader)" for pod in electors.pods} <= told
 
 
-@pytest.mark.slow
 def test_next_leader_is_refused_while_nothing_hinders_the_one_who_leads() -> None:
     electors = elected()
     shown, before, leader = Shown(electors), electors.cluster.now, electors.leader
@@ -213,7 +210,6 @@ def test_next_leader_is_refused_while_nothing_hinders_the_one_who_leads() -> Non
         assert run["tip"] == shown.lab._whole()["run"]  # so that the browser offers no other run
 
 
-@pytest.mark.slow
 def test_next_leader_is_refused_without_a_majority_of_servers() -> None:
     electors = elected()
     electors.crash(str(electors.leader))
@@ -234,7 +230,6 @@ def test_a_pause_of_no_sensible_length_is_refused_with_what_to_do(seconds: int) 
     assert refused["text"] == f"a pause cannot last {seconds} s: enter a number above 0 and up to 600"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "wish",
     [
@@ -285,7 +280,6 @@ def test_a_browser_that_missed_an_answer_gets_the_whole_picture() -> None:
     assert news == {**shown.lab._whole(), "replaces": True}
 
 
-@pytest.mark.slow
 def test_a_click_in_the_past_changes_it_and_begins_a_new_run() -> None:
     electors = elected()
     electors.run(15)

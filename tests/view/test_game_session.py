@@ -15,6 +15,8 @@ from raft_lab.view.game.widget import linked_game
 from raft_lab.view.lab.encoding import frames
 from view.test_sessions import result_in_a_new_process
 
+pytestmark = pytest.mark.slow
+
 WINNABLE = [level for level in LEVELS if level.par]
 SECRET = replace(LEVELS[3], number=None, solution="")
 
@@ -23,7 +25,6 @@ def move(session: GameSession, text: str) -> dict[str, Any]:
     return session.answer({"do": "move", "move": text})
 
 
-@pytest.mark.slow
 def test_a_session_needs_no_library_for_widgets() -> None:
     script = """
 from raft_lab.view.game.session import GameSession
@@ -32,7 +33,6 @@ result = GameSession(0).answer({"do": "move", "move": "tear S1"})
     assert result_in_a_new_process(script)["line"] == [{"text": "tear S1", "words": "cut off S1", "refusal": ""}]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("level", WINNABLE, ids=lambda level: level.number)
 def test_only_the_winning_move_shows_a_disaster_and_the_rematch_has_none(level: Level) -> None:
     session = GameSession(level.number)
@@ -50,7 +50,6 @@ def test_only_the_winning_move_shows_a_disaster_and_the_rematch_has_none(level: 
     assert not [scene for state in states for scene in state["film"] if "disaster" in scene["frame"]]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("level", LEVELS, ids=lambda level: level.number)
 def test_random_moves_show_every_customer_with_the_right_tickets(level: Level) -> None:
     session, chance = GameSession(level), random.Random(level.number)
