@@ -12,13 +12,13 @@ from raft_lab.cli.dispatch import main
 from raft_lab.tools.programs import levels
 from raft_lab.tools.programs.attempts import Attempt
 
-pytestmark = pytest.mark.slow
-
 if sys.platform == "linux":
     from raft_lab.tools.grading.levels import confined, dry_run
     from raft_lab.tools.grading.marks.checking import playable
     from raft_lab.tools.grading.submissions import program_files
 from raft_lab.tools.grading.levels.programs import judge
+
+pytestmark = pytest.mark.slow
 
 on_linux = pytest.mark.skipif(sys.platform != "linux", reason="the kernel's rules are those of Linux")
 BESIDE = "os.path.join(os.path.dirname(__file__), 'debug.log')"
