@@ -114,7 +114,7 @@ def test_a_student_sees_both_customers_harmed_and_repairs_the_shop(page: Page, j
     give_up_on_mias_evening(lesson.cell("l5-evening-history"))
     reproduce_the_stale_read(lesson.lab_in("l5-stale-puzzle"))
 
-    first = lesson.cell("l5-build-answer").locator(".jp-OutputArea-output").first
+    first = lesson.cell("l5-build-answer").locator(".jp-OutputArea-output:visible").first
     expect(first).to_contain_text("✗")
     expect(lesson.hand_in("l5-build-answer", DRAFT, SOLUTION)).to_contain_text("✓", timeout=120_000)
 

@@ -81,7 +81,7 @@ def test_a_student_follows_a_put_and_sells_a_seat_twice_despite_a_lock(page: Pag
     expect(site.locator(".rl-picture")).to_have_css("background-color", "rgb(255, 255, 255)")
     expect(site.locator("li").first).to_contain_text("#e69f00")  # the colour before
 
-    first = lesson.cell("l6-build-answer").locator(".jp-OutputArea-output").first
+    first = lesson.cell("l6-build-answer").locator(".jp-OutputArea-output:visible").first
     expect(first).to_contain_text("2 clients counted once each, but the counter says 1, not 2.")
     verdict = lesson.hand_in("l6-build-answer", DRAFT, SOLUTION)
     expect(verdict).to_contain_text("No count was lost: not by three clients at once")

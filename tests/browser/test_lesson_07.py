@@ -125,7 +125,7 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     expect(friday.locator(".re-progress")).to_have_text("✓ You did it!")
     expect(friday.locator(".rl-headline")).to_have_text("No seat is sold twice.")
 
-    first = lesson.cell("l7-build-answer").locator(".jp-OutputArea-output").first
+    first = lesson.cell("l7-build-answer").locator(".jp-OutputArea-output:visible").first
     expect(first).to_contain_text("and its clock is 3,600 s behind yours")
     expect(first).to_contain_text("You must wait, but your function takes over, and then there can be two leaders.")
     verdict = lesson.hand_in("l7-build-answer", DRAFT, SOLUTION)

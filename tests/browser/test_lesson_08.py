@@ -39,7 +39,7 @@ def test_a_student_breaks_a_rule_finds_the_step_and_hides_a_bug(page: Page, jupy
     expect(bugs).to_contain_text("Caught!")
     expect(lesson.cell("l8-hide-places")).to_contain_text("Must the new entry replace mine?")
 
-    first = lesson.cell("l8-hide-answer").locator(".jp-OutputArea-output").first
+    first = lesson.cell("l8-hide-answer").locator(".jp-OutputArea-output:visible").first
     expect(first).to_contain_text("Too easy to notice")
     verdict = lesson.hand_in("l8-hide-answer", DRAFT, SOLUTION)
     expect(verdict).to_contain_text("Well hidden: your servers work on a good day, and pass Ravi's tests.")
