@@ -5,7 +5,7 @@ It has only the protocol's state, without time or order of messages. Situations 
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 from dataclasses import field, replace
 
 from raft_lab.base.shared_map import shares_maps
@@ -71,7 +71,7 @@ class World(ShownValue):
             return self.servers[name]
         except (KeyError, TypeError):
             if name is None and not any(state.is_leader for state in self.servers.values()):
-                raise UnknownName("there is no leader now; call cluster.run_until(leader=True) first") from None
+                raise UnknownName(f"there is no leader now; {self._leader_advice()}") from None
             if isinstance(name, State):
                 raise UnknownName(f"give the server's name, {name.id!r}, instead of its state") from None
             raise UnknownName(f"there is no server {name!r}; the servers are {', '.join(self.servers)}") from None
@@ -89,6 +89,22 @@ class World(ShownValue):
         if name in self.paused:
             return f"{name} is paused; wake it first: cluster.wake({name!r})"
         return None
+
+    def _leader_advice(self) -> str:
+        """Return what to do if there is no leader. Waiting helps only if enough servers can reach each other."""
+        quorums = ServerTraits(self.behaviour).quorums
+        running = [name for name in self.servers if not self.standstill(name)]
+
+        def can_win(candidate: str, cuts: Container[tuple[str, str]]) -> bool:
+            voters = [name for name in running if (candidate, name) not in cuts and (name, candidate) not in cuts]
+            return quorums.can_elect(self.servers[candidate].configuration, voters)
+
+        if any(can_win(name, self.cuts) for name in running):
+            return "call cluster.run_until(leader=True) first"
+        if any(can_win(name, cuts=()) for name in running):
+            return "no server can reach enough voters, so call cluster.heal() and cluster.run(1000) first"
+        stopped = next(filter(None, map(self.standstill, self.servers)), "")
+        return f"too few servers are running to elect one. {stopped}".strip()
 
     def blocked(self, message: Message) -> str | None:
         """Return why `message` cannot arrive now, or None."""

@@ -364,7 +364,7 @@ class Requests(Simulation):
         """Return the leader's name, or explain how to call `method` without one."""
         if self.leader is None:
             raise ActionRefused(
-                "there is no leader to ask now: call cluster.run_until(leader=True) first, "
-                f"or name a server: cluster.{method}(…, server='S1')"
+                f"there is no leader to ask now: {self.world._leader_advice()}. "
+                f"Or name a server: cluster.{method}(…, server='S1')"
             )
         return self.leader

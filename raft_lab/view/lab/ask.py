@@ -96,7 +96,7 @@ def _prediction(cluster: Cluster, question: str) -> Json:
 def _newest_entry(cluster: Cluster) -> Json:
     """Ask about the last entry in the leader's log, which must not be committed yet."""
     if cluster.leader is None:
-        raise ActionRefused("there is no leader now, so no newest entry to ask about: cluster.run_until(leader=True)")
+        raise ActionRefused(f"this question is about a leader, and there is none: {cluster.world._leader_advice()}")
     log = cluster[cluster.leader].log
     index, term = log.last_index, log.last_term
     if index == 0:

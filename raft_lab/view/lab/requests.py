@@ -75,7 +75,7 @@ def _seller(world: World) -> str:
     running = [state for state in world.servers.values() if not world.standstill(state.id)]
     sellers = [state for state in running if role_of(state, world) in ("leader", "primary", "copy")]
     if not sellers:
-        raise ActionRefused("there is no leader to order from now: wait for an election, or choose a server")
+        raise ActionRefused("there is no leader to order from now: a majority must elect one first. Or choose a server")
     return max(sellers, key=lambda state: state.current_term).id
 
 

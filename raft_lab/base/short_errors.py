@@ -1,0 +1,82 @@
+"""Let a notebook show our own errors as the reader's lines and the message, without our source code.
+
+`%tb` still shows the whole traceback. An error that we did not raise on purpose keeps it, too, since it may be our bug.
+"""
+
+import dis
+import functools
+import sys
+import traceback
+from collections.abc import Iterator
+from types import TracebackType
+from typing import Any
+
+from raft_lab.base.errors import RaftLabError
+
+_PACKAGE = __name__.partition(".")[0]
+_MAX_LINES = 3
+
+
+def shorten_errors_in_notebooks() -> None:
+    """Make the running IPython show our errors briefly. Without one, do nothing."""
+    shell = sys.modules["IPython"].get_ipython() if "IPython" in sys.modules else None
+    show_traceback = getattr(shell, "showtraceback", None)
+    if shell is None or show_traceback is None:
+        return
+
+    # IPython's own hook, `set_custom_exc`, has room for only one library, and `interact` does not use it.
+    @functools.wraps(show_traceback)
+    def show_briefly(*arguments: Any, **options: Any) -> Any:
+        error = sys.exception()  # None for `%tb`
+        if error is None or hasattr(error, "_render_traceback_") or not _is_a_refusal(error):
+            return show_traceback(*arguments, **options)
+        lines = _brief_lines(error)
+        vars(error)["_render_traceback_"] = lambda: lines
+        try:
+            return show_traceback(*arguments, **options)
+        finally:
+            del vars(error)["_render_traceback_"]
+
+    shell.showtraceback = show_briefly
+
+
+def _is_a_refusal(error: BaseException) -> bool:
+    """Return whether the error is of our own kind, or a `raise` statement of ours has created it."""
+    places = list(_places_of(error))
+    if isinstance(error, RaftLabError) or not places:
+        return isinstance(error, RaftLabError)
+    last = places[-1]
+    is_raised = last.tb_frame.f_code.co_code[last.tb_lasti] == dis.opmap["RAISE_VARARGS"]
+    return is_raised and _module_at(last).partition(".")[0] == _PACKAGE and not isinstance(error, AssertionError)
+
+
+def _brief_lines(error: BaseException) -> list[str]:
+    """Return the last lines of the notebook that led to an error, and its message.
+
+    If a handler has failed, its line is in the traceback of the error's cause.
+    """
+    places = [*_places_of(error), *_places_of(error.__cause__)]
+    own_places = [place for place in places if _module_at(place) == "__main__"][-_MAX_LINES:]
+    frames = [traceback.extract_tb(place, limit=1)[0] for place in own_places]
+    return [
+        *(f"Line {frame.lineno}{_in_function(frame.name)}: {frame.line}" for frame in frames),
+        f"{type(error).__name__}: {error}",
+        *getattr(error, "__notes__", ()),
+        "For the whole traceback, run %tb.",
+    ]
+
+
+def _in_function(name: str) -> str:
+    return f", in {name}" if name.isidentifier() else ""  # and not "<module>" or "<lambda>"
+
+
+def _places_of(error: BaseException | None) -> Iterator[TracebackType]:
+    """Yield the entries of an error's traceback, from the outermost call to the place where it was raised."""
+    place = error.__traceback__ if error is not None else None
+    while place is not None:
+        yield place
+        place = place.tb_next
+
+
+def _module_at(place: TracebackType) -> str:
+    return str(place.tb_frame.f_globals.get("__name__"))

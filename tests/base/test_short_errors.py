@@ -1,0 +1,64 @@
+"""In a notebook, a slip gets the reader's own line and a short message, and the advice in it can be followed."""
+
+import pytest
+
+from course.kernel import Kernel
+from raft_lab import Cluster, RaftLabError
+from raft_lab.base.short_errors import shorten_errors_in_notebooks
+
+
+@pytest.fixture
+def error_of():
+    """Return a function that runs a cell, and returns the lines of the error that the notebook shows."""
+    with Kernel() as kernel:
+        shown = []
+        kernel.shell._showtraceback = lambda _kind, _error, lines: shown.append(lines)
+        shorten_errors_in_notebooks()
+        kernel.run("from raft_lab import Cluster, Server\ncluster = Cluster(3)")
+        yield lambda code: kernel.run(code) and shown.pop()
+
+
+def test_a_refusal_shows_the_readers_line_and_tb_shows_everything(error_of):
+    assert error_of("cluster.run(10)\ncluster.crash('S9')") == [
+        "Line 2: cluster.crash('S9')",
+        "UnknownName: there is no server 'S9'; the servers are S1, S2, S3",
+        "For the whole traceback, run %tb.",
+    ]
+    assert "world.py" in "".join(error_of("%tb"))
+
+
+def test_a_wrong_argument_is_as_short_and_names_the_readers_function(error_of):
+    *places, message, _ = error_of("def trial():\n    cluster.run_until()\ntrial()")
+    assert places == ["Line 3: trial()", "Line 2, in trial: cluster.run_until()"]
+    assert message.startswith("ValueError: run_until waits for one thing")
+
+
+def test_a_failed_handler_shows_its_own_line(error_of):
+    code = "class Mine(Server):\n    def on_request_vote(self, m):\n        1 / 0\nCluster(3, server=Mine).run(1000)"
+    assert error_of(code)[1] == "Line 3, in on_request_vote: 1 / 0"
+
+
+@pytest.mark.parametrize(
+    "code", ["raise ValueError('mine')", "import json; json.loads('')", "Cluster.crash(None, 'S1')"]
+)
+def test_other_errors_keep_their_traceback(error_of, code):
+    assert "Traceback" in "".join(error_of(code))
+
+
+@pytest.mark.parametrize("slip", [lambda c: c.crash(c.leader), lambda c: c.propose("set x 1")])
+@pytest.mark.parametrize(
+    ("fault", "advice"),
+    [
+        (lambda c: c.crash("S1"), "call cluster.run_until(leader=True) first"),
+        (lambda c: (c.crash("S1"), c.crash("S2")), "S1 has crashed; restart it first: cluster.restart('S1')"),
+        (lambda c: (c.pause("S2"), c.crash("S3")), "S2 is paused; wake it first: cluster.wake('S2')"),
+        (lambda c: (c.partition({"S2"}), c.crash("S1")), "call cluster.heal()"),
+    ],
+)
+def test_waiting_for_a_leader_is_advised_only_if_one_can_be_elected(slip, fault, advice):
+    cluster = Cluster(3)
+    fault(cluster)
+    with pytest.raises(RaftLabError) as raised:
+        slip(cluster)
+    assert advice in str(raised.value)
+    assert ("run_until" in str(raised.value)) == ("run_until" in advice)
