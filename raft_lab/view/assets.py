@@ -18,11 +18,13 @@ STATIC = Path(__file__).parent / "static"
 _PLACE_OF_STYLES = '{ scope: "rl-unstyled", rules: "" }'  # in frame/styles.js
 _HEADING = "// raft_lab: "
 _UNPACKING = """const modules = (globalThis.raftLabModules ??= new Map());
-const load = () => {{
-  if (!modules.has("{name}")) modules.set("{name}", unpack("{packed}"));
+const packed = "{packed}";
+const load = async () => {{
+  if (packed && !modules.has("{name}")) modules.set("{name}", unpack());
+  while (!modules.has("{name}")) await new Promise((wake) => setTimeout(wake, 50));
   return modules.get("{name}");
 }};
-async function unpack(packed) {{
+async function unpack() {{
   const bytes = Uint8Array.from(atob(packed), (letter) => letter.charCodeAt(0));
   const code = new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate")));
   const url = URL.createObjectURL(new Blob([await code.text()], {{ type: "text/javascript" }}));
@@ -36,7 +38,8 @@ export default {{
 }};
 """
 """The widgets of a page share their module. It is loaded in the background: if a widget takes more than two seconds to
-start, as on a busy machine, anywidget never passes on the messages of its kernel."""
+start, as on a busy machine, anywidget never passes on the messages of its kernel. In a saved notebook, `packed` is
+empty in all but one widget of a kind, and the others wait for that one (`notebook_file.js`)."""
 
 
 def bundle(entry: str | Path) -> str:
@@ -80,7 +83,7 @@ class Script:
 
     @cached_property
     def packed(self) -> str:
-        """A small module that unpacks the compressed `bundle`. Each widget in a saved notebook contains it."""
+        """A small module that unpacks the compressed `bundle`. A saved notebook contains it once."""
         return cached_script(self.entry, self._pack)
 
     def _pack(self) -> str:

@@ -41,7 +41,7 @@ class Widget(anywidget.AnyWidget):
     still: Any = traitlets.Dict().tag(sync=True)
 
     def __init__(self, **state: Any) -> None:
-        own_id = str(secrets.randbits(53))  # JavaScript can also write it as a number
+        own_id = secrets.token_hex(16)
         super().__init__(model_id=own_id, own_id=own_id, **state)
 
     def close(self) -> None:

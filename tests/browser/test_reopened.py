@@ -7,11 +7,13 @@ from typing import Any
 
 import pytest
 from nbconvert import HTMLExporter
+from traitlets.config import Config
 
-from browser.driver import Page
+from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import Notebook
 
+VIEW = "application/vnd.jupyter.widget-view+json"
 GIVE_UP_TOO_EARLY = """
 const sleep = window.setTimeout;
 window.setTimeout = (then, ms, ...more) => {
@@ -22,33 +24,46 @@ window.setTimeout = (then, ms, ...more) => {
 """JupyterLab looks for a widget every 100 ms for two seconds. Now it sleeps until the widget is there, and gives up."""
 
 
-def test_two_labs_still_play_after_saving_and_reopening_twice(
+def test_labs_and_a_slider_reopen_from_a_small_file_in_the_format_of_ipywidgets(
     open_notebook: Callable[..., Notebook], jupyter: Jupyter
 ) -> None:
     notebook = open_notebook(
         "from raft_lab import Cluster\none, two = Cluster(5, seed=7), Cluster(3, seed=1)",
         "one.step(20)\none.lab()",
         "two.lab()",
+        "from ipywidgets import interact\ninteract(lambda size=3: print('majority:', size // 2 + 1));",
     )
     notebook.lab(1).press_step()
     notebook.await_in_file(holds_step_1)
+    saved = notebook.save()
+    assert all(isinstance(cell["outputs"][0]["data"][VIEW]["model_id"], str) for cell in saved["cells"][1:])
+    assert notebook.path.stat().st_size < 300_000  # the script alone has 225 kB
+    without_widgets = HTMLExporter(Config({"ClearMetadataPreprocessor": {"enabled": True}}))
+    page, _ = without_widgets.from_filename(str(notebook.path))
+    assert page.count('src="data:image/svg+xml;base64,') == 2  # a picture of each lab
 
-    for _ in range(2):
-        notebook.page.goto("about:blank")
-        jupyter.stop_kernels()
-        notebook = Notebook(notebook.page, jupyter, notebook.path)
-        for number, last in enumerate((20, 1)):
-            lab = notebook.lab(number)
-            lab.expect_step(last)
-            lab.press("Back")
-            lab.expect_step(last - 1)
-            lab.press("End")
-            lab.expect_step(last)
-        notebook.await_in_file(holds_step_1)  # a lab stores its position after a delay
+    notebook = reopened(notebook, jupyter)
+    for number, last in enumerate((20, 1)):
+        lab = notebook.lab(number)
+        lab.expect_step(last)
+        lab.press("Back")
+        lab.expect_step(last - 1)
+        lab.press("End")
+        lab.expect_step(last)
+    notebook.rewrite("cell-1", "")  # this lab had the only copy of the script
+    notebook.await_in_file(holds_step_1)  # a lab stores its position after a delay
 
-    page, _ = HTMLExporter().from_filename(str(notebook.path))
-    assert page.count('src="data:image/svg+xml;base64,') == 2  # nbconvert shows a picture of each
-    assert notebook.path.stat().st_size < 500_000
+    notebook = reopened(notebook, jupyter)
+    notebook.lab(0).expect_step(1)
+    expect(notebook.cell("cell-3").get_by_role("slider")).to_be_visible()
+    expect(notebook.cell("cell-3")).to_contain_text("majority: 2")
+
+
+def reopened(notebook: Notebook, jupyter: Jupyter) -> Notebook:
+    """Open a notebook again, on a new page and with a new kernel."""
+    notebook.page.goto("about:blank")
+    jupyter.stop_kernels()
+    return Notebook(notebook.page, jupyter, notebook.path)
 
 
 @pytest.mark.nightly
@@ -68,6 +83,7 @@ def test_a_lab_is_displayed_even_if_jupyterlab_gives_up_when_it_appears(
 def holds_step_1(saved: dict[str, Any]) -> bool:
     """Return whether the run and the picture of the second lab are at step 1."""
     output = saved["cells"][2]["outputs"][0]["data"]
-    number = output["application/vnd.jupyter.widget-view+json"]["model_id"]
     widgets = saved["metadata"]["widgets"]["application/vnd.jupyter.widget-state+json"]["state"]
-    return widgets[str(number)]["state"]["tape"]["cursor"] == 1 and "Step 1, " in "".join(output["text/plain"])
+    return widgets[output[VIEW]["model_id"]]["state"]["tape"]["cursor"] == 1 and "Step 1, " in "".join(
+        output["text/plain"]
+    )

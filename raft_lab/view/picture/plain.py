@@ -24,7 +24,8 @@ def text(cluster: Cluster) -> str:
         role = cluster.world.role(state.id)
         vote = f"vote {state.voted_for}" if state.voted_for else "no vote"
         lines.append(f"  {state.id:<4}{role:<10} term {state.current_term:<3} {vote:<9} log {_log_text(state)}")
-    notes = [*_network_notes(cluster), *(str(violation) for _, violation in cluster.violations)]
+    violations = dict.fromkeys(str(violation) for _, violation in cluster.violations)  # many steps repeat the same ones
+    notes = [*_network_notes(cluster), *violations]
     lines.append("  " + "; ".join(notes))
     return "\n".join(lines)
 

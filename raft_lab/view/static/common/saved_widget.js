@@ -1,14 +1,11 @@
 /**
- * Keep a widget in the notebook file, so that a reopened notebook shows it without a kernel.
- *
- * JupyterLab saves widgets only if a setting says so, and even then it drops those that have no kernel. So each widget
- * saves itself, together with a new still picture for places that cannot show widgets.
+ * Connect a widget to its notebook: to the kernel, and to the file, which keeps it together with a still picture.
  *
  * JupyterLab's own objects have no types here, so they are declared as `any`.
  */
 
-const VIEW_MIME_TYPE = "application/vnd.jupyter.widget-view+json";
-const STATE_MIME_TYPE = "application/vnd.jupyter.widget-state+json";
+import { outputsWithWidgets, writeWidgets } from "./notebook_file.js";
+
 const REDRAW_AFTER_MS = 1000;
 const CHECK_DISPLAY_AFTER_MS = 200;
 /** What JupyterLab shows in place of a widget that it has not found. */
@@ -29,8 +26,10 @@ export async function initialize({ model }) {
   const isJupyterLabOrNotebook = Boolean(manager.context?.model?.setMetadata);
   if (!isJupyterLabOrNotebook) return;
   keepStillPictureFresh(widget);
-  saveWithNotebook(widget, id, manager.context);
-  setTimeout(() => displayAgainIfMissing(widget, id, manager.context.model), CHECK_DISPLAY_AFTER_MS);
+  widget.on("change", () => {
+    if (widget.comm_live) manager.context.model.dirty = true;
+  });
+  widgetsSavedBy(manager).set(id, widget);
 }
 
 /**
@@ -74,98 +73,35 @@ function keepStillPictureFresh(widget) {
 }
 
 /**
- * Mark the notebook as unsaved when the widget changes, and add the widget whenever the notebook is saved.
- * @param {any} widget
- * @param {string} id
- * @param {any} context
+ * Return our widgets in a notebook, by id. The first call arranges that they are saved with it. The manager keeps them,
+ * because each kind of widget has its own copy of this script.
+ * @param {any} manager
+ * @returns {Map<string, any>}
  */
-function saveWithNotebook(widget, id, { model: notebook, saveState }) {
-  widget.on("change", () => {
-    if (widget.comm_live) notebook.dirty = true;
+function widgetsSavedBy(manager) {
+  if (manager.raftLabWidgets) return manager.raftLabWidgets;
+  const widgets = manager.raftLabWidgets = new Map();
+  manager.context.saveState.connect((/** @type {unknown} */ _sender, /** @type {string} */ stage) => {
+    if (stage === "started") writeWidgets(manager, widgets);
   });
-  saveState.connect((/** @type {unknown} */ _sender, /** @type {string} */ stage) => {
-    if (stage === "started") writeToNotebook(notebook, id, widget.attributes);
-  });
+  setTimeout(() => displayMissingWidgets(manager), CHECK_DISPLAY_AFTER_MS);
+  return widgets;
 }
 
 /**
- * Display the widget again if JupyterLab gave up too early. In a reopened notebook, it looks for a widget for only two
- * seconds.
- * @param {any} widget
- * @param {string} id
- * @param {any} notebook
+ * Display widgets again if JupyterLab gave up too early. In a reopened notebook, it looks for them for only two seconds.
+ * @param {any} manager
  */
-function displayAgainIfMissing(widget, id, notebook) {
+async function displayMissingWidgets(manager) {
+  const notebook = manager.context.model;
+  const ids = [...outputsWithWidgets(notebook)].map(({ id }) => id).filter((id) => manager.has_model?.(id) ?? true);
+  await Promise.allSettled(ids.map((id) => manager.get_model(id)));
   const showsError = [...document.querySelectorAll(".jupyter-widgets")].some((node) => node.textContent === NOT_FOUND);
-  if (!showsError || Object.keys(widget.views).length > 0) return;
-  const wasDirty = notebook.dirty;
-  for (const { cell, index, output } of outputsShowing(notebook, id)) cell.updateOutputs(index, index + 1, [output]);
-  notebook.dirty = wasDirty;
-}
-
-/**
- * Find the outputs that show a widget.
- * @param {any} notebook
- * @param {string} id
- */
-function* outputsShowing(notebook, id) {
-  for (const { sharedModel: cell } of notebook.cells) {
-    const outputs = cell.getOutputs?.() ?? [];
-    for (const [index, output] of outputs.entries()) {
-      if (String(output.data?.[VIEW_MIME_TYPE]?.model_id) === id) yield { cell, index, output };
-    }
+  if (!showsError) return;
+  for (const { cell, index, output, id } of outputsWithWidgets(notebook)) {
+    if (!ids.includes(id) || Object.keys((await manager.get_model(id)).views).length > 0) continue;
+    const wasDirty = notebook.dirty;
+    cell.updateOutputs(index, index + 1, [output]);
+    notebook.dirty = wasDirty;
   }
-}
-
-/**
- * Write the widget's state into the notebook's metadata, and its still picture into each output that shows it.
- * @param {any} notebook
- * @param {string} id
- * @param {Record<string, any>} attributes
- */
-function writeToNotebook(notebook, id, attributes) {
-  const { layout: _layout, still: stillPicture, ...state } = attributes;
-  const metadata = notebook.getMetadata("widgets");
-  const saved = { version_major: 2, version_minor: 0, ...metadata?.[STATE_MIME_TYPE] };
-
-  // The loop adds the widget again, but only if an output still shows it.
-  const models = withoutOurCopy(saved.state ?? {}, id);
-  for (const { cell, index, output } of outputsShowing(notebook, id)) {
-    models[id] = {
-      model_name: state._model_name,
-      model_module: state._model_module,
-      model_module_version: state._model_module_version,
-      state,
-    };
-    // JupyterLab does not display an output again after a silent change.
-    cell.updateOutputs(index, index + 1, [withStillPicture(output, stillPicture, id)], "silent-change");
-  }
-  notebook.setMetadata("widgets", { ...metadata, [STATE_MIME_TYPE]: { ...saved, state: models } });
-}
-
-/**
- * Return the saved widgets without the copy of this widget that we saved earlier. Our copies have no layout. A copy
- * with a layout was saved by JupyterLab, perhaps as a part of another widget, so it stays.
- * @param {Record<string, any>} models by id
- * @param {string} id
- * @returns {Record<string, any>}
- */
-function withoutOurCopy(models, id) {
-  const { [id]: earlierCopy, ...others } = models;
-  const wasSavedByJupyterLab = Boolean(earlierCopy?.state.layout);
-  return wasSavedByJupyterLab ? { ...others, [id]: earlierCopy } : others;
-}
-
-/**
- * Return an output that shows the widget in JupyterLab, and the still picture elsewhere.
- *
- * nbconvert and GitHub leave a gap if they find the widget in the file. If its id is a number, they do not find it and
- * show the picture. JupyterLab still finds it.
- * @param {any} output
- * @param {Record<string, string>} stillPicture by MIME type
- * @param {string} id
- */
-function withStillPicture(output, stillPicture, id) {
-  const view = { ...output.data[VIEW_MIME_TYPE], model_id: Number(id) };
-  return { ...output, data: { ...output.data, ...stillPicture, [VIEW_MIME_TYPE]: view } };
 }
