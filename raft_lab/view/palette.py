@@ -43,11 +43,14 @@ _HUES = (
     Hue("#22b389", "#16181c", "#caede3"),
     Hue("#d78db5", "#16181c", "#f5e4ed"),
     Hue("#0072b2", "#ffffff", "#c2dded"),
+    Hue("#9f7dff", "#16181c", "#e8e0ff"),
+    Hue("#9fdd92", "#16181c", "#e8f7e5"),
+    Hue("#885566", "#ffffff", "#e2d6da"),
 )
 
 
 def hue_of(term: int) -> Hue:
-    """Return the colours of a term. They repeat after five terms, so always print the term's number, too.
+    """Return the colours of a term. They repeat after eight terms, so always print the term's number, too.
 
     Args:
         term: a term, or 0 for the grey of something that has none.
@@ -56,7 +59,7 @@ def hue_of(term: int) -> Hue:
         >>> from raft_lab.view.palette import hue_of
         >>> hue_of(2).colour
         '#eeab26'
-        >>> hue_of(7) == hue_of(2)
+        >>> hue_of(10) == hue_of(2)
         True
     """
     if term <= 0:

@@ -142,6 +142,8 @@ class Progress(Value):
         milestones: the parts of the goal in words, each with whether the run has reached it.
         way: the run as a line of text to hand in, or "".
         is_claim: whether the goal is to refute a claim.
+        asks_for: what `summary` tells the reader to press, or "". It is a button's label, such as "Play", or the name
+            of a server or a customer. The lab makes it stand out.
     """
 
     task: str
@@ -150,3 +152,4 @@ class Progress(Value):
     milestones: tuple[tuple[str, bool], ...] = ()
     way: str = ""
     is_claim: bool = False
+    asks_for: str = ""

@@ -124,17 +124,18 @@ class Notebook:
         self.start_all()
         self.await_idle()
 
-    def run_one_by_one(self) -> Iterator[tuple[str, Locator]]:
-        """Run each cell as Shift+Enter does. If it shows widgets of ours, yield its id and the first of them."""
+    def run_one_by_one(self) -> Iterator[tuple[str, Locator, Locator | None]]:
+        """Run each cell as Shift+Enter does. Yield its id, the cell, and its first widget of ours, if it has one."""
         for cell_id in self.page.evaluate(_CODE_CELLS):
             cell = self.cell(cell_id)
             self.page.dispatch_event("body", "pointerdown")  # as on the toolbar's button
             self.page.evaluate(_RUN, "notebook:run-cell-and-select-next")
             self.await_idle()
+            widget = None
             if self.page.evaluate(_COUNT_OUR_WIDGETS, cell_id):
                 widget = cell.locator(".raft-lab[data-settled]:has(> .rl-sheet:visible)").first
                 widget.wait_for()
-                yield cell_id, widget
+            yield cell_id, cell, widget
 
     def start_all(self) -> None:
         """Run every cell without waiting."""

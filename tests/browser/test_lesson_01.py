@@ -23,11 +23,12 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     lesson.cell("l1-drive-lab").locator(".cm-content").click()
     page.keyboard.press("Shift+Enter")
     driven = page.locator(".jp-Cell:has(+ .jp-mod-active) .raft-lab[data-step]")
-    for caption in ("S2 crashes", "S3"):
-        expect(driven.locator(".rl-caption")).to_contain_text(caption, timeout=60_000)
-        expect(driven).to_be_in_viewport(ratio=1)
-        expect(page.locator(".jp-mod-active .cm-line", has_text="cluster.step()")).to_be_in_viewport(ratio=1)
-        page.keyboard.press("Control+Enter")
+    expect(driven.locator(".rl-caption")).to_contain_text("S2 crashes", timeout=60_000)
+    page.keyboard.press("Control+Enter")
+    expect(driven.locator(".rl-caption")).to_contain_text("S3", timeout=60_000)
+    expect(page.locator(".jp-mod-active .cm-line", has_text="cluster.step()")).to_be_in_viewport(ratio=1)
+    expect(page.locator(".jp-mod-active .jp-OutputArea-output")).to_be_in_viewport()
+    expect(driven).to_be_in_viewport(ratio=1)
     lesson.await_idle()
     page.set_viewport_size(window)
 
@@ -61,3 +62,5 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     lesson.run_cell("l1-build-lab")
     expect(lesson.lab_in("l1-build-lab").root).to_contain_text("sold out")
     assert lesson.errors() == []
+    lesson.save()
+    assert lesson.path.stat().st_size <= 1_600_000

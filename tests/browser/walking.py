@@ -7,19 +7,25 @@ import re
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LAPTOP, LabOnScreen, Notebook
-from view.fit import await_fit
+from view.fit import await_fit, await_output_at_lower_edge
 
 
 class Lesson(Notebook):
-    """Run a lesson from top to bottom, on a laptop. Check that each widget is then in view, and nothing fails."""
+    """Run a lesson from top to bottom, on a laptop. Check that each widget is then in view, and nothing fails.
+
+    In lessons 00 to 07, every output must be whole, and the text after it, which may have an answer, out of sight.
+    """
 
     def __init__(self, page: Page, jupyter: Jupyter, name: str) -> None:
         super().__init__(page, jupyter, jupyter.root / "lessons" / f"{name}.ipynb")
         window = page.viewport_size
         page.set_viewport_size(LAPTOP)
         expect(page.locator("#filebrowser")).to_be_visible()
-        for cell, widget in self.run_one_by_one():
-            await_fit(widget, cell)
+        for cell_id, cell, widget in self.run_one_by_one():
+            if widget:
+                await_fit(widget, cell_id)
+            if name < "08":
+                await_output_at_lower_edge(cell, cell_id)
         page.set_viewport_size(window)
         assert self.errors() == []
 

@@ -1,5 +1,6 @@
 """Find out whether a reader sees a whole widget at once, in a notebook or on a plain page."""
 
+from collections.abc import Callable
 from pathlib import Path
 
 from browser.driver import Locator
@@ -12,6 +13,37 @@ _MEASURE = f"""async (widget) => {{
   return problemsOf(widget, notebook?.getBoundingClientRect() ?? new DOMRect(0, 0, innerWidth, innerHeight));
 }}"""
 
+_HEIGHT_IN_PLAY = """(widget) => {
+  const task = ".rl-tasks:not(:has(.rl-verdict), .rl-practice :has([data-marked]))"; // these are only to be read
+  const parts = `.rl-head, ${task}, .rl-picture, .rl-band, .rl-faults > :not(.rl-enlarge)`;
+  const shown = [...widget.querySelectorAll(parts)].filter((part) => part.offsetHeight);
+  const edges = shown.map((part) => part.getBoundingClientRect()).flatMap(({ top, bottom }) => [top, bottom]);
+  return Math.round(Math.max(...edges) - Math.min(...edges) - innerHeight);
+}"""
+
+_PLACEMENT = """async (cell) => {
+  for (let paintings = 0; paintings < 4; paintings++) await new Promise(requestAnimationFrame);
+  const view = cell.closest(".jp-WindowedPanel-outer").getBoundingClientRect();
+  const outputs = [...cell.querySelectorAll(".jp-OutputArea-output")].filter((output) => output.offsetHeight);
+  if (!outputs.length) return [];
+  const above = Math.round(view.top - outputs[0].getBoundingClientRect().top);
+  const below = Math.round(outputs.at(-1).getBoundingClientRect().bottom - view.bottom);
+  const nextText = cell.nextElementSibling?.querySelector(".jp-InputArea");
+  const readable = nextText ? Math.round(view.bottom - nextText.getBoundingClientRect().top) : 0;
+  return [
+    above > 1 && `${above} px are above the screen`,
+    below > 1 && `${below} px are below the screen`,
+    readable > 4 && `${readable} px of the next cell can be read`,
+  ].filter(Boolean);
+}"""
+
+
+def phone_problems(widget: Locator) -> list[str]:
+    """Like `fit_problems`, but only the task, the picture, the caption and the buttons must share one screen."""
+    others = [problem for problem in fit_problems(widget) if "px are out of view" not in problem]
+    excess = widget.evaluate(_HEIGHT_IN_PLAY)
+    return [f"a press and its effect are {excess} px too far apart", *others] if excess > 0 else others
+
 
 def fit_problems(widget: Locator) -> list[str]:
     """Return what is out of view, cut off, behind a scroll bar or smaller than 12 px."""
@@ -20,8 +52,22 @@ def fit_problems(widget: Locator) -> list[str]:
 
 def await_fit(widget: Locator, name: str = "the widget") -> None:
     """Wait until a reader sees the whole widget. A notebook needs a moment to draw it and to scroll."""
+    _await_no_problems(fit_problems, widget, name)
+
+
+def placement_problems(cell: Locator) -> list[str]:
+    """Return how much of a cell's output is cut off, and how much of the next cell can be read."""
+    return cell.evaluate(_PLACEMENT)
+
+
+def await_output_at_lower_edge(cell: Locator, name: str = "the output") -> None:
+    """Wait until a cell's output is whole on the screen, and the next cell is not."""
+    _await_no_problems(placement_problems, cell, name)
+
+
+def _await_no_problems(problems_of: Callable[[Locator], list[str]], element: Locator, name: str) -> None:
     for _ in range(30):
-        if not (problems := fit_problems(widget)):
+        if not (problems := problems_of(element)):
             return
-        widget.page.wait_for_timeout(100)
+        element.page.wait_for_timeout(100)
     raise AssertionError(f"{name} does not fit: {problems}")

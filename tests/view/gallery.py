@@ -19,12 +19,14 @@ from browser.driver import Locator, Page
 from browser.fast_forward import fast_forward
 from course.kernel import Kernel
 from raft_lab.view.widget import Widget
-from view.fit import fit_problems
+from view.fit import fit_problems, phone_problems
 from view.lab_page import DARK, LIGHT, PAGE
 
 LESSONS = Path(__file__).parents[2] / "lessons"
 NOTEBOOK_ON_A_LAPTOP = {"width": 998, "height": 529}
 """What JupyterLab leaves of a window of 1366 x 650, with the file browser open."""
+PHONE = {"width": 390, "height": 660}
+_MOST_MOVES = 12
 _VIEW = "application/vnd.jupyter.widget-view+json"
 _SHOW = """async ([code, css, state]) => {
   document.body.style.margin = "4px 0";
@@ -101,21 +103,28 @@ class Shown:
             reveal = self.root.get_by_role("button", name=re.compile("^(Find out|Check)$"), disabled=False)
             if reveal.count():
                 self.click(reveal.first)
-                self._await_mark()
+                self._await(".rl-question:not([data-marked]):visible", "the guess gets no mark")
                 yield "marked"
+        moves = self.root.locator(".rl-tour:not([data-ended], [data-moving]) .rl-tour-button")
+        for number in range(1, _MOST_MOVES):
+            if moves.count() != 1:  # the end, or a choice
+                break
+            self.click(moves)
+            self._await(".rl-tour[data-moving]", "the move does not end")
+            yield f"move-{number}"
         if self.root.get_attribute("data-step") is not None:
             for key, moment in (("Home", "first-step"), ("End", "last-step")):
                 self.root.press(key)
                 self.settle()
                 yield moment
 
-    def _await_mark(self) -> None:
-        """Wait until the question is marked. That comes a moment after the end of its run."""
+    def _await(self, unfinished: str, complaint: str) -> None:
+        """Wait until a selector finds nothing. A mark or the next move comes a moment after the end of a run."""
         for _ in range(600):
-            if not self.root.locator(".rl-question:not([data-marked]):visible").count():
+            if not self.root.locator(unfinished).count():
                 return
             self.settle()
-        raise AssertionError("the guess gets no mark")
+        raise AssertionError(complaint)
 
 
 def main() -> None:
@@ -128,6 +137,7 @@ def main() -> None:
     parser.add_argument("--size", default="{width}x{height}".format(**NOTEBOOK_ON_A_LAPTOP))
     options = parser.parse_args()
     width, height = map(int, options.size.split("x"))
+    problems_of = phone_problems if width <= PHONE["width"] else fit_problems
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=find_chromium(), args=ARGUMENTS)
         page = fast_forward(browser.new_page(viewport={"width": width, "height": height}, reduced_motion="reduce"))
@@ -137,7 +147,8 @@ def main() -> None:
             shown = Shown(page, widget, is_dark=options.dark)
             for moment in shown.moments():
                 page.evaluate("scrollTo(0, 0)")
-                print(cell, type(widget).__name__, moment, *fit_problems(shown.root)[:4], sep=" | ", flush=True)
+                page.mouse.move(0, 0)
+                print(cell, type(widget).__name__, moment, *problems_of(shown.root)[:4], sep=" | ", flush=True)
                 page.screenshot(path=options.folder / f"{cell}-{moment}.png", full_page=True)
 
 

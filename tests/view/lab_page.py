@@ -112,6 +112,16 @@ class LabPage:
         """Send a message from a kernel that has read all messages of the lab."""
         self.page.evaluate("kernel", {"heard": self.page.evaluate("model.sent.at(-1).n"), **content})
 
+    def buttons(self) -> list[str]:
+        """Return the labels of the lab's visible controls, apart from the picture, the answers and full screen."""
+        controls = self.page.locator(":is(.rl-tour, .rl-keys, .rl-faults) button:visible")
+        return [label.strip() for label in controls.all_text_contents()]
+
+    def dark_buttons(self) -> list[str]:
+        """Return the labels of the buttons that stand out as the next step."""
+        dark = self.page.locator(".rl-primary:not([aria-disabled]):visible")
+        return [label.strip() for label in dark.all_text_contents()]
+
     def button(self, name: str) -> Any:
         return self.page.get_by_role("button", name=name, exact=True)
 

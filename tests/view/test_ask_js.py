@@ -31,11 +31,18 @@ class Asking:
     """A lab with a question. Its kernel is a real `LabSession`, which answers whenever a test waits."""
 
     def __init__(
-        self, lab: LabPage, cluster: Cluster, ask: str | Question, *, has_kernel: bool = True, **looks: Any
+        self,
+        lab: LabPage,
+        cluster: Cluster,
+        ask: str | Question,
+        *,
+        has_kernel: bool = True,
+        show: str = "everything",
+        **looks: Any,
     ) -> None:
         self.lab, self.page, self.start = lab, lab.page, cluster.now.id
         self.answers: list[Json] = []
-        self.session = LabSession(cluster, self.answers.append, lambda *_: None, ask=ask, show="everything")
+        self.session = LabSession(cluster, self.answers.append, lambda *_: None, ask=ask, show=show)
         self.session.listen()
         self.read = 0
         options = {**self.session.options, "recording": not has_kernel, **looks.pop("options", {})}
@@ -108,16 +115,25 @@ def test_a_click_pins_a_guess_that_can_be_changed_and_marks_nothing(lab: LabPage
     assert (asking.tags, asking.verdict) == (["Your guess"], "")
 
 
-def test_in_a_narrow_lab_a_guess_brings_up_a_button_below_the_answers(lab: LabPage) -> None:
-    asking = about_ben(lab, width=390)
-    button = asking.panel.get_by_text("Find out", exact=True)
-    expect(button).to_have_count(0)
+def test_an_open_question_has_only_its_own_button_and_the_others_return_with_the_mark(lab: LabPage) -> None:
+    asking = about_ben(lab, show="network")
+    assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Controls"], [])
+    lab.button("Find out").click(force=True)
+    assert lab.step == asking.start
 
     asking.choose(RIGHT)
-    button.click()
+    assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Controls"], ["Find out"])
 
-    assert asking.marked().startswith("✓ Right.")
-    expect(button).to_have_count(0)
+    asking.find_out()
+    assert lab.buttons() == ["Back", "Play", "Step", "More", "Partition…", "Heal all"]
+
+
+def test_a_reader_can_ask_for_the_controls_and_none_of_them_invites_to_skip_the_guess(lab: LabPage) -> None:
+    about_ben(lab, show="ring")
+    lab.button("Controls").press("Enter")
+
+    assert (lab.buttons(), lab.dark_buttons()) == (["Back", "Play", "Step", "More"], [])
+    expect(lab.button("More")).to_be_focused()
 
 
 def test_a_usual_lab_fits_one_screen_before_and_after_the_mark(lab: LabPage) -> None:
@@ -140,7 +156,7 @@ def test_find_out_stops_at_the_decisive_step_and_only_then_marks(lab: LabPage, h
     assert asking.find_out().startswith("✗ Not quite. Being first does not count.")
     assert asking.tags == ["Your guess", "What happened"]
     assert lab.step == asking.start + 6
-    assert lab.button("Continue").count() == has_kernel
+    assert lab.dark_buttons() == ["Step" if has_kernel else "Watch again"]
 
     asking.press("ArrowLeft")
     asking.choose(RIGHT)

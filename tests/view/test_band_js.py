@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from browser.driver import expect
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.ask import asked
@@ -132,11 +133,9 @@ def test_flags_say_where_the_reader_guessed_and_where_it_was_decided(lab: LabPag
     cluster.run_until(leader=True)
     lab.show(Recorded(cluster), cursor=0, options={"ask": question, "speed": 8, **STAGE_ONLY})
     lab.server("S1").click()
-    assert lab.button("Step").is_visible()
     lab.button("Find out").click()
-    lab.button("Continue").wait_for()
     flags = lab.page.locator('.rl-track-mark[data-mark="flag"]')
-    assert flags.all_text_contents() == ["you guessed", "decided"]
+    expect(flags).to_have_text(["you guessed", "decided"])
 
 
 def test_while_a_question_is_open_not_even_more_shows_the_future(lab: LabPage) -> None:

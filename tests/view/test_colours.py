@@ -37,7 +37,7 @@ PAPERS = {
     "dark": ("dark", "#212121"),
     "black": ("dark", "#111"),
 }  # JupyterLab has all three
-HUES = ("0", "1", "2", "3", "4")
+HUES = ("0", "1", "2", "3", "4", "5", "6", "7")
 TEXT_CONTRAST = 4.5  # level AA of WCAG 2
 LINE_CONTRAST = 3.0
 CLEAR_DIFFERENCE = 10  # in CIEDE2000, where 1 is just noticeable
@@ -168,7 +168,7 @@ def test_cards_and_links_stand_out_from_the_floor(theme: Theme) -> None:
 
 
 def test_every_eye_can_tell_neighbouring_terms_apart(theme: Theme) -> None:
-    neighbours = itertools.pairwise(("none", *HUES, HUES[0]))  # the terms 0 to 6
+    neighbours = itertools.pairwise(("none", *HUES, HUES[0]))  # the terms 0 to 9
     differences = {
         (one, two): smallest_difference(theme.colour("hue", one), theme.colour("hue", two)) for one, two in neighbours
     }

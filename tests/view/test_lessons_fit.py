@@ -5,14 +5,29 @@ The lessons' tests in `tests/browser` check in JupyterLab that it comes into vie
 
 import pytest
 
-from view.fit import fit_problems
-from view.gallery import LESSONS, NOTEBOOK_ON_A_LAPTOP, Shown, widgets_of
+from view.fit import fit_problems, phone_problems
+from view.gallery import LESSONS, NOTEBOOK_ON_A_LAPTOP, PHONE, Shown, widgets_of
 
+SITE_MARGINS = 24
 LARGER_NOTEBOOKS = {
     "without the file browser": {"width": 1250, "height": 529},
     "on a taller screen": {"width": 1072, "height": 660},
     "on a desktop": {"width": 1552, "height": 840},
 }
+CONFUSIONS = """(widget) => {
+  const visible = (selector) => [...widget.querySelectorAll(selector)].filter((one) => one.checkVisibility());
+  const rivals = [...visible('.rl-server[data-role="leader"]'), ...visible(".rl-cell")];
+  const clash = (one) => rivals.find(({ dataset: { index, term, hue } }) => {
+    return index === one.dataset.index && term !== one.dataset.term && hue === one.dataset.hue;
+  });
+  const dark = visible(".rl-primary:not([aria-disabled], .pic-call)");
+  const isUnanswered = visible(".rl-question:not([data-marked], :has(:checked))").length && !visible(".rl-goal").length;
+  return [
+    ...rivals.filter(clash).map(({ dataset }) => `term ${dataset.term} has the colour of its rival`),
+    ...dark.slice(isUnanswered ? 0 : 1).map((button) => `${button.textContent.trim()} is dark`),
+  ];
+}"""
+"""Find conflicting terms in one colour, a second dark button, and one that invites the reader to skip a guess."""
 
 
 @pytest.mark.sample(5)
@@ -24,7 +39,7 @@ def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):
         lab.page.set_viewport_size(NOTEBOOK_ON_A_LAPTOP)
         shown = Shown(lab.page, widget)
         for moment in shown.moments():
-            problems[cell, moment] = fit_problems(shown.root)
+            problems[cell, moment] = fit_problems(shown.root) + shown.root.evaluate(CONFUSIONS)
         for name, size in LARGER_NOTEBOOKS.items():
             lab.page.set_viewport_size(size)
             shown.settle()
@@ -32,6 +47,19 @@ def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):
     assert problems, "the lesson shows no widget"
     report = "\n".join(f"{cell}, {moment}: {found}" for (cell, moment), found in problems.items() if found)
     assert not report, report
+
+
+@pytest.mark.usefixtures("fast_animations")
+@pytest.mark.parametrize("lesson", ["00", "01", pytest.param("02", marks=pytest.mark.nightly)])
+def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson):
+    lab.page.set_viewport_size({**PHONE, "width": PHONE["width"] - SITE_MARGINS})
+    problems = {}
+    for cell, widget in widgets_of(lesson):
+        if not cell.endswith("-card"):  # the card of rules is a page to read
+            shown = Shown(lab.page, widget)
+            problems |= {(cell, moment): phone_problems(shown.root) for moment in shown.moments()}
+    assert problems, "the lesson shows no widget"
+    assert {place: found for place, found in problems.items() if found} == {}
 
 
 @pytest.mark.parametrize(

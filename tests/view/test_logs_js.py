@@ -52,14 +52,29 @@ def test_an_order_names_its_customer_its_term_and_what_its_server_knows(lab: Lab
     assert logs.words(slip("S2", 1)) == ["empty", "(a no-op)", "term 1", "committed"]
 
 
+@pytest.mark.parametrize("width", [660, PHONE])
+def test_figure_7_is_an_even_grid_that_stands_still_while_the_logs_are_repaired(lab: LabPage, width: int) -> None:
+    cluster = scenarios.figure_7_start()
+    boxes_of_d = '[data-about="d"] .rl-cell'
+    places = "(boxes) => boxes.slice(0, 11).map((box) => [box.offsetLeft, box.offsetWidth])"
+    logs_of(lab, cluster, width, large=True)
+    at_first = lab.page.eval_on_selector_all(boxes_of_d, places)
+    assert "".join(lab.page.locator(boxes_of_d).all_text_contents()).split() == ["111445566677"]
+    assert len({box_width for _, box_width in at_first}) == 1
+
+    cluster.run_until(lambda: cluster["d"].log.last_term == 8)
+    assert logs_of(lab, cluster, width, large=True).flaws() == []
+    assert lab.page.eval_on_selector_all(boxes_of_d, places) == at_first
+
+
 def test_a_joint_configuration_names_the_old_and_the_new_members(lab: LabPage) -> None:
     logs = logs_of(lab, scenarios.moving_house())
     assert logs.words(slip("S1", 3))[:2] == ["old + new", "S1–S3 → S3–S5"]
 
 
-def test_a_configuration_whose_names_do_not_fit_is_described_in_words(lab: LabPage) -> None:
+def test_a_configuration_whose_names_do_not_fit_keeps_those_of_its_voters(lab: LabPage) -> None:
     logs = logs_of(lab, scenarios.two_single_changes(Shop), PHONE)
-    assert logs.words(slip("S1", 2))[0] in ("member list", "members", "list")
+    assert logs.words(slip("S1", 2))[0] == "S1–S4"
 
 
 def test_an_entry_that_is_not_on_disk_says_so(lab: LabPage) -> None:

@@ -62,7 +62,7 @@ def test_the_keyboard_follows_a_put_and_axe_finds_nothing_on_the_way(lab: LabPag
 
     lab.page.keyboard.press("Tab")
     lab.page.keyboard.press("Space")
-    press_with_the_keyboard(lab, *["Step"] * (len(rehearsals.frames) - 1))
+    press_with_the_keyboard(lab, "Controls", *["Step"] * (len(rehearsals.frames) - 1))
     expect(lab.page.locator(".rl-ask-verdict")).to_contain_text("Not quite.")
     assert problems(lab, ".raft-lab") == []
 

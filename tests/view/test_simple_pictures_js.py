@@ -42,6 +42,7 @@ def test_a_wrong_guess_cannot_be_turned_into_a_right_one(laptop: Page) -> None:
     rehearsals = etcd.two_rehearsals()
     root = Shown(laptop, rehearsals).root
     root.get_by_role("radio", name="In neither").check()
+    root.get_by_role("button", name="Controls").click()
     for _ in rehearsals.frames[1:]:
         root.get_by_role("button", name="Step").click()
         root.get_by_role("radio", name="Only in B").click(force=True)

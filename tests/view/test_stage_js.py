@@ -315,9 +315,18 @@ def test_the_count_of_a_new_leader_names_no_server_that_it_has_not_heard_from(la
     assert words(lab, ".rl-group-count .rl-socket") == ["S5", "S5"]
 
 
+@pytest.mark.parametrize(("show", "customers"), [([], 0), (["commands"], 2), (["everything"], 2)])
+def test_idle_customers_appear_only_where_the_reader_can_send_them(
+    lab: LabPage, show: list[str], customers: int
+) -> None:
+    lab.show(Recorded(led_shop()), options={"show": show})
+    assert lab.page.locator(".rl-client").count() == customers
+
+
 def test_only_servers_that_wait_for_their_first_election_show_a_large_stopwatch(lab: LabPage) -> None:
     lab.show(Recorded(Cluster(3, server=Shop)), options=RING)
-    assert lab.page.locator(f"{server('S1')} .rl-timer").count() == 2  # one of them is its hat
+    assert lab.page.locator(f"{server('S1')} .rl-timer").count() == 1
+    assert lab.page.locator(f"{server('S1')} .rl-hat .rl-timer").count() == 0
 
     for cluster in (led_shop(), scenarios.cable_start()):
         lab.show(Recorded(cluster), options=RING)

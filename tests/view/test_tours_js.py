@@ -78,8 +78,10 @@ def test_the_keyboard_needs_only_one_button_and_can_start_again(lab):
 
 def test_after_a_detour_the_next_move_leads_back_and_the_detour_stays_as_a_branch(lab):
     tour = Touring(lab)
-    lab.button("Step").click()
+    assert lab.buttons() == ["Cut", "Controls"]
+    lab.page.locator(".raft-lab").press(".")
     tour.until_it_says("This move leads back to the story.")
+    assert (lab.buttons(), lab.dark_buttons()) == (["Cut", "Back", "Play", "Step", "More"], [])
 
     lab.button("Cut").click()
     tour.until_it_says("move 2 of 3")
@@ -118,6 +120,7 @@ def test_back_takes_a_move_back(lab):
     lab.button("Cut").click()
     tour.until_it_says("move 2 of 3")
 
+    lab.button("Controls").click()
     lab.button("Back").click()
 
     tour.until_it_says("move 1 of 3")

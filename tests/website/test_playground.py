@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from browser.driver import Axe
+from browser.driver import Axe, expect
 from compatibility.test_old_links import OLD_LINKS
 from raft_lab import Cluster
 from raft_lab.course.figure_8 import with_five_servers
@@ -90,7 +90,7 @@ def test_the_address_is_the_run(open_page, server):
 
 @pytest.mark.nightly
 def test_a_bad_link_gets_a_message_and_a_way_on(open_page):
-    page = open_page("play.html#raft-lab:2;3;seed=1;cra", viewport={"width": 390, "height": 844})
+    page = open_page("play.html#raft-lab:2;3;seed=1;cra", viewport={"width": 390, "height": 660})
     page.get_by_text("It was cut short. Copy the whole link again.").wait_for()
     assert problems(page) == []
     for name, (text, why) in HOSTILE.items():
@@ -110,6 +110,15 @@ def test_a_bad_link_gets_a_message_and_a_way_on(open_page):
     page.get_by_role("link", name="Start with a new cluster").click()
     page.get_by_text("Ben orders seat 14 at S1.").first.wait_for()
     assert page.evaluate("document.documentElement.scrollWidth") == 390
+
+
+def test_on_a_phone_the_servers_and_the_main_button_are_on_the_first_screen(open_page):
+    page = open_page("play.html#five", viewport={"width": 390, "height": 660})
+    main_button = page.get_by_role("button", name="Next event")
+    expect(main_button).to_be_in_viewport(ratio=1)
+    band_top = page.locator(".rl-band").bounding_box()["y"]
+    cards = [card.bounding_box() for card in page.locator(".rl-server .rl-card").all()]
+    assert [0 < card["y"] < band_top - card["height"] for card in cards] == [True] * 5
 
 
 def test_without_python_a_link_says_so_and_a_starting_point_is_shown(open_page, server):

@@ -30,7 +30,7 @@ from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.feedback.card import situation_prefix
 from raft_lab.course.exercises.feedback.harmful_runs import SAFETY as SAFETY, harm_after_a_mistake, preferring_safety
-from raft_lab.course.exercises.feedback.harms import harm_of, what_went_wrong
+from raft_lab.course.exercises.feedback.harms import harm_of, needs_logs, what_went_wrong
 from raft_lab.course.exercises.feedback.with_orders import begun_by_raft, retold, retold_random_run
 from raft_lab.course.exercises.missing_methods import borrowed_methods, server_without
 from raft_lab.course.exercises.own_methods import of_proxy
@@ -414,7 +414,8 @@ class Exercise:
         else:
             summary = f"Your handler is not yet what {self.source} asks for."
         verdict = Verdict(False, summary, difference, counterexample, layer=mistake.layer, states=mistake.tried)
-        return replace(verdict, harm=harm, rule=rule, show=self.show)
+        is_plain_without_logs = counterexample is not None and not needs_logs(counterexample.violation)
+        return replace(verdict, harm=harm, rule=rule, show=() if is_plain_without_logs else self.show)
 
     def _difference_beside(self, counterexample: Counterexample, smallest: Difference | None) -> Difference | None:
         """Return the difference to show with a run: its first step that breaks the rule, or else the smallest case."""

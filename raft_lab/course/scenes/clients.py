@@ -62,7 +62,7 @@ def a_new_leader_takes_over() -> Lab:
     director.order("Ben", 14, "S1").ask("S1", "S2", "AppendEntries").lose_all()
     cluster.crash("S1")
     director.elect("S2", "S3").lose_all()
-    return _mia_comes(cluster).lab(ask=question("05-new-leader"), show="logs")
+    return _mia_comes(cluster).lab(ask=question("05-new-leader"), show="large-logs")
 
 
 def noor_attacks_the_lease() -> Picture:
@@ -100,7 +100,7 @@ def dan_orders_a_seat() -> Lab:
     cluster.order("Dan", seat="any")
     cluster.crash("S1")
     cluster = Cluster.at(cluster.world, seed=_SEED_AT_WHICH_S2_WINS, timing=cluster.schedule.timing)
-    return cluster.lab(ask=question("05-no-reply"), show="logs")
+    return cluster.lab(ask=question("05-no-reply"), show="ring")
 
 
 def dans_app_tries_again() -> Lab:
@@ -133,7 +133,7 @@ def ada_uses_the_numbers() -> Lab:
     """Ask where the shop should remember Dan's order. Then his app repeats it."""
     cluster = _from_here(_s1_crashes_with_dans_order(Shop))
     _s2_takes_over(cluster)  # part of the lab's run, or the lab could not know that S1 never committed the order
-    return cluster.lab(ask=question("05-remember"), show="logs")
+    return cluster.lab(ask=question("05-remember"), show="large-logs")
 
 
 def _s1_crashes_with_dans_order(server: type[Server]) -> Cluster:

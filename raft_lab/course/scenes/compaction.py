@@ -50,7 +50,7 @@ def mo_makes_room() -> Lab:
     """Ask what becomes of Ben's ticket if the snapshots contain no seats."""
     cluster = scenarios.led(3, MosShop)
     _serve(cluster, "Ben", seat=14)
-    return _from_now_on(cluster).lab(show="logs", ask=question("03-mo"))
+    return _from_now_on(cluster).lab(show="large-logs", ask=question("03-mo"))
 
 
 def ada_makes_room() -> Lab:
@@ -98,19 +98,19 @@ def an_old_leader_returns() -> Lab:
 
 def the_power_fails() -> Lab:
     """Ask whether Ben's order survives if all three servers are down at once."""
-    return _after_the_power_cut().lab(show="logs", ask=question("03-power"))
+    return _after_the_power_cut().lab(show="ring", ask=question("03-power"))
 
 
 def mo_has_a_spare_disk() -> Lab:
     """Ask what Cleo gets if S2 starts with an empty disk while S1 is down."""
-    return _only_s3_is_back().lab(show="logs", ask=question("03-spare"))
+    return _only_s3_is_back().lab(show="ring", ask=question("03-spare"))
 
 
 def you_are_on_call() -> Lab:
     """Let you choose when each server starts. S1 has the only copy of Ben's order, and S2's disk is empty."""
     world = _only_s3_is_back(ShopOnCall).world
     cluster = Cluster.at(world, seed=0)  # with this seed, S3's timer runs out first
-    return cluster.lab(show=["logs", "next-event"], goal=_reopening)
+    return cluster.lab(show="next-event", goal=_reopening)
 
 
 def _reopening(cluster: Cluster) -> Progress:
@@ -125,7 +125,7 @@ def _reopening(cluster: Cluster) -> Progress:
         summary = f"{cluster.leader} has won an election without Ben's order. {_TRY_AGAIN}"
     elif world.crashed:
         verb = inflected(len(world.crashed), "is", "are")
-        summary = f"{names(sorted(world.crashed))} {verb} still off."
+        summary = f"{names(sorted(world.crashed))} {verb} still off. Click a server to restart it, or let time pass."
     elif not is_open:
         summary = "All servers are running. Press Next event."
     elif is_safe:

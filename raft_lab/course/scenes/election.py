@@ -45,7 +45,7 @@ def noor_splits_the_network() -> Lab:
     )
     ending = "Two leaders, but only one ticket. *A sale needs three of the five servers*, and S1 has only two."
     cluster = Cluster.at(scenarios.led(5, Shop).world, seed=10)  # with this seed, S3 wins term 2 unopposed
-    return cluster.lab(show="network", speed=2, goal=Tour("Try to sell seat 14 twice", moves, ending))
+    return cluster.lab(show="ring", speed=2, goal=Tour("Try to sell seat 14 twice", moves, ending))
 
 
 def _cut_off_s1_and_s2(cluster: Cluster) -> None:
@@ -65,7 +65,7 @@ def _cleo_buys_from_s3(cluster: Cluster) -> None:
 
 def the_network_heals() -> Lab:
     """Ask what becomes of an order that only the smaller side of a partition has stored."""
-    return scenarios.healed_partition().lab(show="logs", ask=question("01-ben"))
+    return scenarios.healed_partition().lab(show="ring", ask=question("01-ben"))
 
 
 def two_groups_of_voters() -> Widget:
@@ -152,7 +152,7 @@ def an_old_leader_asks_for_votes() -> Lab:
     cluster.heal()
     director.heartbeat("S1").lose_all()  # S3's reply tells S1 that term 1 is over
     cluster.timeout("S1")
-    return cluster.lab(show="logs", ask=question("01-longer-log"))
+    return cluster.lab(show="large-logs", ask=question("01-longer-log"))
 
 
 def s5_comes_back_with_pre_vote() -> Lab:
@@ -216,7 +216,7 @@ def noors_last_try() -> Lab:
 
 def _outcome_of_the_attack(cluster: Cluster) -> str:
     if cluster["S5"].is_leader:
-        return "Your rule elected S5, which lacked Ben’s order"
+        return "Your rule elected S5, without Ben’s order"
     if cluster["S2"].is_leader:
         return "Your rule refused S5, so Ben keeps his seat"
     return "Your rule refused S5, but also S2"

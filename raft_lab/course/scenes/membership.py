@@ -43,7 +43,7 @@ def the_first_machine_arrives() -> Lab:
     Director(cluster).lose_to("S4").ask("S1", "S2").ask("S1", "S3")
     cluster.crash("S3")
     cluster.swap(Shop, rules=["one entry a message"])  # so that one can watch S4 catch up
-    return _from_now_on(cluster).lab(show="logs", ask=question("04-empty"))
+    return _from_now_on(cluster).lab(show="large-logs", ask=question("04-empty"))
 
 
 def jonas_announces_a_new_list() -> Lab:
@@ -137,7 +137,7 @@ def ada_finishes_the_change() -> Lab:
 
 def the_leader_has_to_go() -> Lab:
     """Ask when a leader that removes itself stops leading."""
-    return scenarios.before_the_move(Shop).lab(show="logs", ask=question("04-leader"))
+    return scenarios.before_the_move(Shop).lab(show="large-logs", ask=question("04-leader"))
 
 
 def one_server_at_a_time() -> Lab:
@@ -150,7 +150,7 @@ def one_server_at_a_time() -> Lab:
     cluster.deliver_all()
     Director(cluster).lose_all()
     cluster.swap(Shop)  # the rule plays no part from here on, and its name would give the answer away
-    return _from_now_on(cluster).lab(title="Jonas's tool", show="logs", ask=question("04-comeback"))
+    return _from_now_on(cluster).lab(title="Jonas's tool", show="large-logs", ask=question("04-comeback"))
 
 
 def _from_now_on(cluster: Cluster) -> Cluster:

@@ -154,6 +154,7 @@ class Cluster(Requests, Faults, Saving):
                 - "explanation": each step in full, with its rule, its Python code and what it changed
                 - "invariants": which invariants hold, and which are broken
                 - "next-event": the button that runs to the next election, commit or crash
+                - "play": Play as the main button, in place of Step
                 - "clock": the number of the step, and the cluster's time
                 - "speed": the menu that sets the speed of Play
                 - "timeline": the clock, the speed, and the buttons that switch between branches

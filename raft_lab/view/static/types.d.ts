@@ -108,6 +108,8 @@ interface Client {
   /** Its request as it would be typed, such as "put /lock pod-a". */
   request: string;
   state: ClientState;
+  /** Whether the run has named this customer in advance. Others who have not asked yet are only regulars. */
+  is_expected?: boolean;
   /** What it was told, such as "OK" or "sold out", or "". */
   answer: string;
   /** The seats for which it has been sent tickets. */
@@ -564,6 +566,8 @@ interface Plan {
   /** On how many sides of the floor clients can stand. */
   wingCount?: number;
   wingWidth?: number;
+  /** Whether customers above the floor are drawn without their bodies. */
+  showsOnlyFaces?: boolean;
   /** Whether the floor is fitted into a low room, so that its cards are close together. */
   isTight?: boolean;
   /** How high the stage may get with its clients, counts and stamp. Without this, it grows as they need. */
@@ -624,6 +628,8 @@ interface Stand {
   showsTwoTickets?: boolean;
   /** Whether a second ticket has room beside the first. */
   hasTicketsInRow?: boolean;
+  /** Tickets beside a face, where those of the usual size have no room. */
+  smallTickets?: (Point & { seat: string })[];
 }
 
 /** The one thing that a blue frame says to look at: a server, a column of the logs, or both. */
@@ -633,8 +639,10 @@ type Focus = { server?: string; index?: number };
 interface Guide {
   /** Whether the question is still open, so that nothing may give the answer away. */
   isOpen: boolean;
-  /** What the main button does in place of Step, such as "Find out". */
-  action?: { label: string; run: () => void };
+  /** Whether the reader is at the question, or "Find out" plays its run. Then no other control is needed. */
+  isLeading?: boolean;
+  /** What the main button does in place of Step, such as "Find out". That is not ready until the reader has guessed. */
+  action?: { label: string; run: () => void; isReady?: boolean };
   /** Words above the timeline, such as "you guessed". */
   flags: { step: number; words: string; isDecisive: boolean }[];
   /** What to look at while this step is on screen. */

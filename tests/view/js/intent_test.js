@@ -7,14 +7,14 @@ function intentOfKey(place, key, modifiers = {}) {
 }
 
 Deno.test("Page Down scrolls even from inside a widget, but Space does not", () => {
-  assert.equal(intentOfKey(".raft-lab", "PageDown"), "scroll");
-  assert.equal(intentOfKey(".raft-lab", " "), "other");
-  assert.equal(intentOfKey("body", " "), "scroll");
+  assert.equal(intentOfKey(".raft-lab", "PageDown"), "leave");
+  assert.equal(intentOfKey(".raft-lab", " "), "press");
+  assert.equal(intentOfKey("body", " "), "leave");
 });
 
 Deno.test("in an editor, typing differs from running the cell and from saving", () => {
-  assert.equal(intentOfKey(".cm-editor", "s"), "type");
-  assert.equal(intentOfKey(".cm-editor", "Enter"), "type");
+  assert.equal(intentOfKey(".cm-editor", "s"), "leave");
+  assert.equal(intentOfKey(".cm-editor", "Enter"), "leave");
   assert.equal(intentOfKey(".cm-editor", "Enter", { shiftKey: true }), "run");
-  assert.equal(intentOfKey(".cm-editor", "s", { ctrlKey: true }), "other");
+  assert.equal(intentOfKey(".cm-editor", "s", { ctrlKey: true }), "nothing");
 });

@@ -18,6 +18,11 @@ def what_went_wrong(violation: Violation) -> str:
     return reason[0].lower() + reason[1:] if _ORDINARY_FIRST_WORD.match(reason) else reason
 
 
+def needs_logs(violation: Violation) -> bool:
+    """Return whether a picture must show the logs, because the crowns and the customers alone do not show the harm."""
+    return bool(_BY_INVARIANT.get(violation.invariant, {}).get("needs_logs", True))
+
+
 def harm_of(violation: Violation) -> str:
     """Return how the violation can harm customers, or '' if it has no direct consequence for them."""
     harm = _BY_INVARIANT.get(violation.invariant, {})

@@ -33,7 +33,7 @@ def ticket_after(copies: int) -> Lab:
         ValueError: if `copies` is not a number from 1 to 5.
     """
     cluster = after_bens_ticket(copies)
-    title = f"This shop sends a ticket when the order is on {copies} of 5 servers."
+    title = f"This shop sends a ticket after {copies} of 5 copies."
     return cluster.lab(title=title, goal=partial(cheating_ben, copies), show="commands", speed=2)
 
 
@@ -58,7 +58,7 @@ def two_logs() -> Lab:
 
 def figure_7() -> Lab:
     """Show Figure 7 of the paper, and ask about the entries that only d has."""
-    return scenarios.figure_7_start().lab(show="large-logs", speed=4, ask=question("02-figure-7"))
+    return scenarios.figure_7_start().lab(show=["large-logs", "play"], speed=4, ask=question("02-figure-7"))
 
 
 def a_little_later() -> Lab:
@@ -149,4 +149,4 @@ def _wait_for_answer(cluster: Cluster, customer: str) -> None:
 def your_follower() -> Lab:
     """Show Figure 7 with the reader's handler of AppendEntries."""
     cluster = scenarios.figure_7_start(my_answer(APPEND_ENTRIES))
-    return cluster.lab(title="The followers run your handler", show="large-logs", speed=4)
+    return cluster.lab(title="The followers run your handler", show=["large-logs", "play"], speed=4)

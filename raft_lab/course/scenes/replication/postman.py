@@ -24,10 +24,12 @@ def serving_ben(cluster: Cluster) -> Progress:
     for step in cluster.history:
         delivered += isinstance(step.action, actions.Deliver)
         if step.world.customers.tickets("Ben"):
-            return Progress(_TASK, _result(delivered), delivered <= _FEWEST_MESSAGES)
+            return Progress(_TASK, _result(delivered), delivered <= _FEWEST_MESSAGES, asks_for="Back")
     if delivered == 0:
-        return Progress(_TASK, "Each tile with Ben’s face is a message. Double-click one to deliver it.", False)
-    return Progress(_TASK, f"Messages so far: {delivered}. Each round token is a follower’s reply.", False)
+        summary = "Each tile with Ben’s face is a message. Double-click one to deliver it."
+    else:
+        summary = f"Messages so far: {delivered}. Each round token is a follower’s reply."
+    return Progress(_TASK, summary, False, asks_for="a message")
 
 
 def _result(delivered: int) -> str:

@@ -23,10 +23,8 @@ class Start(NamedTuple):
 
 
 OFFERED = (  # the page opens with the first one
-    Start("shop", "Shop", "Ben wants seat 14. Press Play to get him his ticket, or click the leader and crash it."),
-    Start(
-        "three", "3 servers", "Click the leader and crash it. Then press Play, and watch the others elect a new one."
-    ),
+    Start("shop", "Shop", "Ben wants seat 14. Press Next event for his ticket, or click the leader and crash it."),
+    Start("three", "3 servers", "Click the leader and crash it. Then press Next event, until there is a new one."),
     Start("five", "5 servers", "Five servers survive two crashes. Crash two, send a command, and then crash a third."),
     Start(
         "figure-8",

@@ -89,6 +89,7 @@ def _encode_idle(name: str, story: Story) -> Json:
         "words": "has not asked yet" if name in story.expected else f"wants seat {WANTED_SEAT}",
         "index": 0,
         "term": 0,
+        **({"is_expected": True} if name in story.expected else {}),
     }
 
 

@@ -2,7 +2,7 @@
 
 import { followWidth, setAttribute } from "./dom.js";
 
-const HUE_COUNT = 5; // see theme.css
+const HUE_COUNT = 8; // see theme.css
 const DARK_BELOW_LIGHTNESS = 0.5;
 
 /**

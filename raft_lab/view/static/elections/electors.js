@@ -81,7 +81,8 @@ class ElectorsView {
     const { history, shownUs } = session;
     const { showsMore } = timeBar;
     const isAsking = question?.isOpen ?? false;
-    const parts = new Parts(history.picture, { showsMore, isAsking });
+    const workers = history.podsWith("works", shownUs);
+    const parts = new Parts(history.picture, { showsMore, isAsking, workers });
     const { isBrief, measures } = parts;
     const { hasAside, isLow } = arrange(this.#room, { isBrief, showsMore, hasQuestion: question !== undefined });
     setData(frame.root, {
@@ -163,6 +164,7 @@ class ElectorsView {
       send: (request) => session.send(showsPast ? { ...request, at: Math.round(shownUs) } : request),
       disabled: !this.#allowsChanges(),
       pauseSeconds: this.timeBar.pauseSeconds,
+      suggested: parts.suggested,
       shows: (label) => parts.shows(label),
     };
     const client = history.otherClient(shownUs);

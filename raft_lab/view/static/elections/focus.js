@@ -3,16 +3,22 @@
 import { markup } from "../common/dom.js";
 import { onlyLetsTimePass } from "./question.js";
 
+const FAULTS = ["Crash", "Pause"];
+
 export class Parts {
   /**
    * @param {Picture} picture
-   * @param {{showsMore: boolean, isAsking: boolean}} state while a question is open, "Find out" is the only control
+   * @param {{showsMore: boolean, isAsking: boolean, workers: string[]}} state while a question is open, "Find out" is the
+   *   only control. `workers` are the pods that work now.
    */
-  constructor({ focus, script }, { showsMore, isAsking }) {
+  constructor({ focus, script }, { showsMore, isAsking, workers }) {
     this.isBrief = focus !== undefined && !showsMore;
     this.controls = isAsking ? [] : focus?.controls ?? [];
     this.measures = focus && onlyLetsTimePass(script) ? focus.measures : [];
     this.showsEtcd = this.shows("Next request");
+    const fault = this.isBrief && workers.length === 1 && FAULTS.find((label) => this.shows(label));
+    /** While one pod works in peace, waiting shows nothing. So the darkest button is the one that stops this pod. */
+    this.suggested = fault ? { pod: workers[0], label: fault } : undefined;
   }
 
   /** @param {string} label of a button or a drawer */

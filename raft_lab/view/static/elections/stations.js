@@ -26,6 +26,7 @@ const BUTTON_HINTS = {
  * @property {SendRequest} send
  * @property {boolean} disabled whether nothing can be changed
  * @property {number} pauseSeconds how long a pause lasts
+ * @property {{pod: string, label: string}} [suggested] the button that the picture asks for
  * @property {(label: string) => boolean} shows whether the picture has this button
  */
 
@@ -45,7 +46,7 @@ const BUTTON_HINTS = {
  * @param {number} timeUs
  * @param {CardControls} controls
  */
-export function podCard(pod, history, timeUs, { send, disabled, pauseSeconds, shows }) {
+export function podCard(pod, history, timeUs, { send, disabled, pauseSeconds, shows, suggested }) {
   const { state, note, waitLeft } = podStatus(pod, history, timeUs);
   const isPaused = history.has(pod, "paused", timeUs);
   const isCutOff = history.has(pod, "cut", timeUs);
@@ -60,7 +61,9 @@ export function podCard(pod, history, timeUs, { send, disabled, pauseSeconds, sh
   ];
   const buttons = actions
     .filter(([label]) => shows(label))
-    .map(([label, isDisabled, request]) => cardButton(label, isDisabled, () => send(request)));
+    .map(([label, isDisabled, request]) => {
+      return cardButton(label, isDisabled, () => send(request), suggested?.pod === pod && suggested.label === label);
+    });
   const clockSpeed = history.picture.clocks[pod] ?? USUAL_CLOCK_SPEED;
   const claimsLead = history.has(pod, "works", timeUs) || history.has(pod, "believes", timeUs);
   const hue = claimsLead ? podHue(pod, history) : "none";
@@ -139,7 +142,8 @@ export function serversCard(history, timeUs, { send, disabled, shows }) {
  * @param {string} label
  * @param {boolean} disabled
  * @param {() => void} onClick
+ * @param {boolean} [isPrimary]
  */
-function cardButton(label, disabled, onClick) {
-  return buttonPart(label, onClick, { isOff: disabled, hint: BUTTON_HINTS[label] });
+function cardButton(label, disabled, onClick, isPrimary = false) {
+  return buttonPart(label, onClick, { isOff: disabled, isPrimary, hint: BUTTON_HINTS[label] });
 }

@@ -110,7 +110,7 @@ export class TimeBar {
     const hasPlay = parts.shows("Play") || isRunning || hasNoKernel;
     const shown = this.#runButtons.filter(({ label }) => parts.shows(label));
     const buttons = shown.map(({ label, key, run }) => {
-      const isPrimary = !hasPlay && (shown.length === 1 || label === "Next leader");
+      const isPrimary = !hasPlay && !parts.suggested && (shown.length === 1 || label === "Next leader");
       return buttonPart(label, run, { isOff: hasNoKernel, isPrimary, hint: `${label} (${key})` });
     });
     const playLabel = markup`

@@ -6,6 +6,8 @@ import { zoomOf } from "./room.js";
 const DENSITIES = ["data-compact", "data-tight", "data-tightest"];
 /** Beside a lower picture, the aside grows rather than squeeze its words. */
 const LOWEST_PICTURE = 360;
+/** What the aside leaves to a picture below it, if it can, and what it leaves even if its words must get small. */
+const PICTURE_BELOW = { wished: 340, least: 270 };
 
 /**
  * Give the aside the most generous look that fits. If none does, it grows.
@@ -15,13 +17,35 @@ const LOWEST_PICTURE = 360;
  */
 export function fitAside(aside, height, picture) {
   for (const density of DENSITIES) aside.removeAttribute(density);
-  const pictureHeight = picture ? heightBeside(picture, aside) : 0;
-  const wishedHeight = pictureHeight >= LOWEST_PICTURE ? Math.min(pictureHeight, height) : height;
+  const { wished, most } = picture ? heightsFor(aside, height, picture) : { wished: height, most: height };
   for (const density of DENSITIES) {
-    const limit = density === "data-tightest" ? height : wishedHeight;
+    const limit = density === "data-tightest" ? most : wished;
     if (neededHeight(aside) <= limit) return;
     aside.setAttribute(density, "");
   }
+}
+
+/**
+ * Is one part of the frame above another, as on a phone?
+ * @param {HTMLElement} part
+ * @param {HTMLElement} other
+ */
+export function isAbove(part, other) {
+  return part.offsetHeight > 0 && other.offsetHeight > 0 && part.offsetTop < other.offsetTop;
+}
+
+/**
+ * Return how high the aside should be, and how high it may be before its words get smallest.
+ * @param {HTMLElement} aside
+ * @param {number} height for the aside and the picture
+ * @param {HTMLElement} picture
+ */
+function heightsFor(aside, height, picture) {
+  if (isAbove(aside, picture)) return { wished: height - PICTURE_BELOW.wished, most: height - PICTURE_BELOW.least };
+  const roomBelow = height - picture.offsetHeight;
+  if (isAbove(picture, aside)) return { wished: roomBelow, most: roomBelow };
+  const pictureHeight = heightBeside(picture, aside);
+  return { wished: pictureHeight >= LOWEST_PICTURE ? Math.min(pictureHeight, height) : height, most: height };
 }
 
 /**

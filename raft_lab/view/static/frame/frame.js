@@ -12,10 +12,10 @@
 import { fill, make, setData } from "../common/dom.js";
 import { consume, handleShortcuts, keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 import { followTheme } from "../common/theme.js";
-import { fitAside } from "./aside.js";
+import { fitAside, isAbove } from "./aside.js";
 import { Caption } from "./caption.js";
 import { FullScreen } from "./full_screen.js";
-import { keepInView } from "./in_view.js";
+import { keepOutputsInView } from "./in_view.js";
 import { LAPTOP, lectureZoom, NOTEBOOK_SCROLLER, takeRoomOfPrompt, visibleHeight } from "./room.js";
 import { applyStyles } from "./styles.js";
 
@@ -120,15 +120,25 @@ export class WidgetFrame {
     this.root.style.setProperty("--rl-room", `${this.height}px`);
 
     const aroundAside = this.head.offsetHeight + this.band.offsetHeight + this.notice.offsetHeight + BORDERS;
-    fitAside(this.aside, this.height - aroundAside, this.picture);
-    const takenHeight = this.sheet.offsetHeight - this.picture.offsetHeight + BORDERS;
-    const room = { width: this.picture.clientWidth, height: this.height - takenHeight };
+    fitAside(this.aside, this.#mayAsideScrollAway ? Infinity : this.height - aroundAside, this.picture);
+    const room = { width: this.picture.clientWidth, height: this.height - this.heightAroundPicture() };
     // Heights are rounded, so a picture that follows a difference of one pixel might never come to rest.
     const isSame = room.width === this.room.width && Math.abs(room.height - this.room.height) <= 1;
     if (isSame || !room.width) return;
     this.room = room;
     this.options.onRoom?.(room);
     for (const child of this.#children) child.measure();
+  }
+
+  /** Return the height of all that shares the screen with the picture. */
+  heightAroundPicture() {
+    const scrolledAway = this.#mayAsideScrollAway ? this.aside.offsetHeight : 0;
+    return this.sheet.offsetHeight - this.picture.offsetHeight - scrolledAway + BORDERS;
+  }
+
+  /** No button changes a verdict. So where it is above the picture, a reader can read it first, and then scroll on. */
+  get #mayAsideScrollAway() {
+    return isAbove(this.aside, this.picture) && this.aside.querySelector(".rl-verdict") !== null;
   }
 
   close() {
@@ -158,9 +168,11 @@ export class WidgetFrame {
     setData(this.root, { settled: true });
     applyStyles(this.container);
     const scroller = this.container.closest(NOTEBOOK_SCROLLER);
-    if (scroller) this.#sizes.observe(scroller);
+    for (const element of [scroller, this.container.closest(".jp-OutputArea")]) {
+      if (element) this.#sizes.observe(element);
+    }
     takeRoomOfPrompt(this.container);
-    keepInView(this.root, this.#closing.signal, this.options.maxHeight !== undefined);
+    keepOutputsInView(this.root);
   }
 
   /** Drawing changes the frame's size, which an observer of that size must not do at once. */

@@ -1,111 +1,115 @@
 /**
- * Keep a widget in view after its cell has run, and when it grows under the reader's hands.
+ * The one rule for scrolling in a notebook that has a widget of ours. It is the same for labs, charts, tables and text.
  *
- * After Shift+Enter, JupyterLab scrolls to the next cell, and does so again when an output changes its height. We
- * correct that for a moment. Whatever the reader does ends this at once.
+ * When a cell has run, its output ends at the lower edge of the screen. So the output is whole, what leads to it is above
+ * it, and the text that follows, which may have the answer, is out of sight. If the cursor stays in the cell, or a lab grows
+ * under the reader's hands, the notebook moves only as far as it must. Scrolling or typing ends all this at once.
  */
 
 import { NOTEBOOK_SCROLLER } from "./room.js";
 
 /**
- * For this many paintings after an output has changed its size, or its cell has ended, the notebook may still scroll by
- * itself. That is about a second, and longer on a busy machine.
+ * JupyterLab scrolls to the next cell by itself, and again whenever an output changes. We correct that for this many
+ * paintings after a change, which is about a second. Later scrolling must be the reader's, as with a screen reader.
  */
 const RESTLESS_PAINTINGS = 60;
 const MARGIN = 4;
 const GESTURES = ["wheel", "touchmove", "pointerdown", "keydown"];
 const SCROLLING_KEYS = ["PageUp", "PageDown", "ArrowUp", "ArrowDown"];
-const SCROLLING_KEYS_OUTSIDE_WIDGETS = ["Home", "End", " "];
+const MODIFIERS = ["Shift", "Control", "Meta", "Alt"];
 
 /**
- * Whether the reader has scrolled or typed since they last ran a cell or clicked. The cell may still be running. All kinds
- * of widgets share this, because the script of a new kind has heard nothing yet.
- * @type {{hasMovedOn: boolean}}
+ * Apply the rule to the notebook around a widget, from now on. Outside a notebook, nothing happens.
+ * @param {HTMLElement} widget it must be on the page
  */
-const reader = /** @type {any} */ (globalThis).raftLabReader ??= { hasMovedOn: false };
-onGesture((event) => {
-  const intent = intentOf(event);
-  if (intent !== "other") reader.hasMovedOn = intent === "scroll" || intent === "type";
-});
+export function keepOutputsInView(widget) {
+  /** @type {HTMLElement | null} */
+  const scroller = widget.closest(NOTEBOOK_SCROLLER);
+  if (!scroller || scroller.dataset.raftLabFollows) return; // each kind of widget has its own copy of this script
+  scroller.dataset.raftLabFollows = "true";
 
-/**
- * Return the shortest way to scroll down that shows a box, or at least its top. Upwards is negative.
- * @param {{top: number, bottom: number}} box
- * @param {{top: number, bottom: number}} view
- */
-export function distanceToShow(box, view) {
-  const toShowBottom = Math.max(0, box.bottom + MARGIN - view.bottom);
-  return Math.min(box.top - MARGIN - view.top, toShowBottom);
+  let following = new AbortController();
+  const closing = new AbortController();
+  // Until now, we have not heard what the reader did. If they are still at the first widget, they have just run its cell.
+  const firstCell = widget.closest(".jp-Cell");
+  if (firstCell && isWatched(firstCell, scroller)) follow(firstCell, scroller, { hasRun: true }, following.signal);
+
+  /** @param {Event} event */
+  const onGesture = (event) => {
+    if (!scroller.isConnected) return closing.abort();
+    const intent = intentOf(event);
+    if (intent === "nothing") return;
+    following.abort();
+    following = new AbortController();
+    const target = /** @type {Partial<Element>} */ (event.target); // the document is no element
+    const isInUse = intent === "press" && Boolean(target.closest?.(".jp-Cell-outputWrapper"));
+    const cell = isInUse ? target.closest?.(".jp-Cell") : scroller.querySelector(".jp-Cell.jp-mod-active");
+    if (intent !== "leave" && cell && scroller.contains(cell)) follow(cell, scroller, { isInUse }, following.signal);
+  };
+  for (const type of GESTURES) {
+    addEventListener(type, onGesture, { capture: true, passive: true, signal: closing.signal });
+  }
 }
 
 /**
- * @param {HTMLElement} widget it must be on the page. Outside a notebook, nothing happens.
+ * Keep a cell's output in view as soon as the cell runs. A press may have been one on the toolbar's button for that.
+ * @param {Element} cell
+ * @param {Element} scroller
+ * @param {{hasRun?: boolean, isInUse?: boolean}} state `isInUse` says that the reader has pressed something in the output
  * @param {AbortSignal} signal ends this
- * @param {boolean} [leavesRoom] whether the widget is kept low, so that a code cell below it can be seen, too
  */
-export function keepInView(widget, signal, leavesRoom = false) {
-  const scroller = widget.closest(NOTEBOOK_SCROLLER);
-  const cell = widget.closest(".jp-Cell");
-  const outputs = widget.closest(".jp-Cell-outputWrapper");
-  if (!scroller || !cell || !outputs) return;
-
-  const isFirstWidget = outputs.querySelector(".raft-lab") === widget;
-  let isNew = isFirstWidget && !reader.hasMovedOn && isWatched(cell, scroller);
-  let isInUse = false;
+function follow(cell, scroller, { hasRun = false, isInUse = false }, signal) {
+  const staysWhole = isInUse && Math.abs(distancesOf(cell, scroller).toShow) <= MARGIN;
   let paintingsLeft = 0;
 
-  /** @param {Element} element */
-  const distanceTo = (element) => distanceToShow(element.getBoundingClientRect(), scroller.getBoundingClientRect());
-  /** @param {Element} element */
-  const fits = (element) => element.clientHeight + 2 * MARGIN <= scroller.clientHeight;
   const show = () => {
-    if (document.fullscreenElement || !widget.offsetHeight) return;
-    isNew &&= isAtCursor(cell);
-    const next = cell.nextElementSibling;
-    if (isNew && leavesRoom && next?.matches(".jp-CodeCell")) scroller.scrollTop += Math.trunc(distanceTo(next));
-    if (isNew) scroller.scrollTop += Math.trunc(distanceTo(fits(outputs) ? outputs : widget));
-    else if (isInUse && fits(widget) && isWatched(cell, scroller)) scroller.scrollTop += Math.trunc(distanceTo(widget));
+    if (document.fullscreenElement || !isAtCursor(cell)) return;
+    const { toShow, toAlign, fits } = distancesOf(cell, scroller);
+    if (hasRun) scroller.scrollTop += Math.trunc(cell.matches(".jp-mod-active") ? toShow : toAlign);
+    else if (staysWhole && fits) scroller.scrollTop += Math.trunc(toShow);
   };
-
   const countDown = () => {
     paintingsLeft -= 1;
     if (paintingsLeft > 0) requestAnimationFrame(countDown);
   };
   const onChange = () => {
     show();
-    if (!isNew) return;
     if (paintingsLeft === 0) requestAnimationFrame(countDown);
     paintingsLeft = RESTLESS_PAINTINGS;
   };
-  onChange();
-  followChanges(cell, onChange, signal);
-  scroller.addEventListener("scroll", () => {
-    isNew &&= paintingsLeft > 0;
-    if (isNew) show();
-  }, { signal });
-  onGesture((event) => {
-    isNew = false;
-    const staysHere = !["scroll", "run"].includes(intentOf(event));
-    isInUse = staysHere && event.composedPath().includes(widget) && Math.abs(distanceTo(widget)) <= MARGIN;
-  }, signal);
+
+  const sizes = new ResizeObserver(onChange);
+  const runs = new MutationObserver(() => {
+    hasRun = true;
+    onChange();
+  });
+  const prompt = cell.querySelector(".jp-InputPrompt");
+  sizes.observe(cell);
+  if (prompt) runs.observe(prompt, { childList: true });
+  scroller.addEventListener("scroll", () => hasRun && paintingsLeft > 0 && show(), { signal });
+  signal.addEventListener("abort", () => {
+    sizes.disconnect();
+    runs.disconnect();
+  });
 }
 
 /**
- * Call a function when a cell changes its size, and when its prompt shows that it has ended.
+ * Return how far to scroll down so that a cell's output ends at the lower edge, and how far so that it is just in view.
+ * Upwards is negative. If the output is too high for that, the top of its last part stays in view.
  * @param {Element} cell
- * @param {() => void} onChange
- * @param {AbortSignal} signal
+ * @param {Element} scroller
  */
-function followChanges(cell, onChange, signal) {
-  const sizes = new ResizeObserver(onChange);
-  const endings = new MutationObserver(onChange);
-  const prompt = cell.querySelector(".jp-InputPrompt");
-  sizes.observe(cell);
-  if (prompt) endings.observe(prompt, { childList: true });
-  signal.addEventListener("abort", () => {
-    sizes.disconnect();
-    endings.disconnect();
-  });
+function distancesOf(cell, scroller) {
+  const view = scroller.getBoundingClientRect();
+  const parts = [...cell.querySelectorAll(".jp-Cell-outputArea > .jp-OutputArea-child")]
+    .map((part) => part.getBoundingClientRect())
+    .filter(({ height }) => height > 0);
+  if (!parts.length) return { toAlign: 0, toShow: 0, fits: true };
+  const [first, last] = [parts[0], parts[parts.length - 1]];
+  const fits = last.bottom - first.top <= view.height;
+  const toBottom = last.bottom + MARGIN - view.bottom;
+  const toTop = (fits ? first.top : last.top) - view.top;
+  return { toAlign: Math.min(toTop, toBottom), toShow: Math.min(toTop, Math.max(0, toBottom)), fits };
 }
 
 /**
@@ -117,7 +121,7 @@ function isAtCursor(cell) {
 }
 
 /**
- * Is the reader still at a cell that they have run? Before the first widget is loaded, we cannot hear them scroll away.
+ * Is the reader still at a cell that they have run?
  * @param {Element} cell
  * @param {Element} scroller
  */
@@ -129,28 +133,19 @@ function isWatched(cell, scroller) {
 }
 
 /**
- * @param {(event: Event) => void} listener
- * @param {AbortSignal} [signal]
- */
-function onGesture(listener, signal) {
-  for (const type of GESTURES) addEventListener(type, listener, { capture: true, passive: true, signal });
-}
-
-/**
- * Return what the reader wants with a gesture. A press on the scroller itself is one on its bar.
+ * Return what the reader wants with a gesture. Scrolling and typing both leave the output.
  * @param {Event} event
- * @returns {"scroll" | "type" | "run" | "press" | "other"}
+ * @returns {"run" | "press" | "leave" | "nothing"}
  */
 export function intentOf(event) {
-  const target = /** @type {Partial<Element>} */ (event.target); // the document is no element
-  if (event.type === "pointerdown") return target.matches?.(NOTEBOOK_SCROLLER) ? "scroll" : "press";
-  if (event.type !== "keydown") return "scroll";
+  const target = /** @type {Partial<Element>} */ (event.target);
+  const isOnScrollBar = target.matches?.(NOTEBOOK_SCROLLER);
+  if (event.type !== "keydown") return event.type === "pointerdown" && !isOnScrollBar ? "press" : "leave";
 
   const { key, shiftKey, ctrlKey, metaKey, altKey } = /** @type {KeyboardEvent} */ (event);
-  const isShortcut = ctrlKey || metaKey || altKey;
-  if (key === "Enter" && (shiftKey || isShortcut)) return "run";
-  if (SCROLLING_KEYS.includes(key)) return "scroll";
-  if (target.closest?.(".cm-editor")) return isShortcut || key === "Shift" ? "other" : "type";
-  if (SCROLLING_KEYS_OUTSIDE_WIDGETS.includes(key) && !target.closest?.(".raft-lab")) return "scroll";
-  return key === "Enter" ? "press" : "other";
+  const isSaving = key === "s" && (ctrlKey || metaKey);
+  if (MODIFIERS.includes(key) || isSaving) return "nothing";
+  if (key === "Enter" && (shiftKey || ctrlKey || metaKey || altKey)) return "run";
+  const isPressing = target.closest?.(".raft-lab") ? !SCROLLING_KEYS.includes(key) : key === "Enter";
+  return isPressing && !target.closest?.(".cm-editor") ? "press" : "leave";
 }

@@ -6,6 +6,8 @@ export const NOTEBOOK_SCROLLER = ".jp-WindowedPanel-outer";
 export const LAPTOP = { width: 998, height: 521 };
 /** The free space above and below a widget, together. */
 const MARGINS = 8;
+/** A widget makes room for what its cell has printed, up to about three lines. */
+const SHORT_OUTPUTS = 64;
 /** What a browser and a notebook take of a screen's height, about. */
 const BARS_HEIGHT = 250;
 
@@ -15,12 +17,20 @@ const BARS_HEIGHT = 250;
  */
 export function visibleHeight(container) {
   const scroller = container.closest(NOTEBOOK_SCROLLER);
-  if (scroller) return scroller.clientHeight - MARGINS;
+  if (scroller) return scroller.clientHeight - MARGINS - heightOfShortOutputsAbove(container);
   // Colab and VS Code show outputs in an iframe that grows with them, so its height says nothing.
   if (globalThis.top !== globalThis.self) return Math.max(LAPTOP.height, screen.height - BARS_HEIGHT);
   const page = document.documentElement;
   const belowHeader = parseFloat(getComputedStyle(page).scrollPaddingTop) || 0;
   return page.clientHeight - belowHeader - MARGINS;
+}
+
+/** @param {HTMLElement} container in a notebook's output */
+function heightOfShortOutputsAbove(container) {
+  const output = container.closest(".jp-OutputArea-child");
+  if (!output?.parentElement) return 0;
+  const height = Math.round(output.getBoundingClientRect().top - output.parentElement.getBoundingClientRect().top);
+  return height <= SHORT_OUTPUTS ? height : 0;
 }
 
 /**

@@ -6,7 +6,7 @@ import { hallPlan, standsInHall } from "../stage/hall.js";
 import { routeThrough } from "../stage/routes.js";
 import { FULL_CARD } from "../stage/seating.js";
 import { byRank } from "../stage/stands.js";
-import { standsInRows } from "./customers.js";
+import { standsInRows } from "../stage/strip.js";
 import { BUTTON_HEIGHT } from "./stations.js";
 
 /** Between two cards that are closer than this, the scissors would hide the cable. */

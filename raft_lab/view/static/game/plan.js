@@ -7,7 +7,8 @@ import { clamp } from "../common/numbers.js";
 import { between, boxAround, unionOf } from "../stage/geometry.js";
 import { FULL_CARD, MEDIUM_CARD, seatingOrder, SMALL_CARD } from "../stage/seating.js";
 import { WING_WIDTH } from "../stage/stands.js";
-import { heightOfStrip, standsOfCustomers } from "./customers.js";
+import { heightOfStrip } from "../stage/strip.js";
+import { standsOfCustomers } from "./customers.js";
 import { planOfHall } from "./hall.js";
 import { BUTTON_HEIGHT, logBoxAt, Patterns } from "./stations.js";
 

@@ -7,7 +7,6 @@ import { consume, horizontalDirection, verticalDirection } from "../common/keybo
 import { wrappingAt } from "../common/numbers.js";
 import { centreOf, contains, distance, grown, intersect, pathThrough, unionOf } from "../stage/geometry.js";
 import { Stage } from "../stage/stage.js";
-import { smallTicketsPart } from "./customers.js";
 import { followDrag, isSecondClick } from "./dragging.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
 import { diskPart, logPart } from "./logs.js";
@@ -158,7 +157,7 @@ export class Table {
     } rx="40" /></clipPath>
         <g clip-path="url(#${this.#clipId})">${isOpen && seamsPart(state, layout, this.#previewedSides())}</g>
         <g>${hasLogs && [...layout.seats].map(([id, seat]) => logPart(scene.frame.servers[id], seat, layout))}</g>
-        <g class="rl-game-disks">${disks}</g><g>${arrangement.stands.map(smallTicketsPart)}</g>
+        <g class="rl-game-disks">${disks}</g>
         <g>${this.#advicePart()}</g><g>${isSafe && safeStampPart(room)}</g>
       </svg>
       ${this.#handlesPart(arrangement, chosen)}

@@ -140,13 +140,6 @@ interface Plan {
   buttons?: Map<string, Box[]>;
   /** Whether these buttons appear only after a tap on their server's card. */
   foldsButtons?: boolean;
-  /** Whether customers above the floor are drawn without their bodies. */
-  showsOnlyFaces?: boolean;
-}
-
-interface Stand {
-  /** The tickets that the game draws, because those of the stage have no room. */
-  smallTickets?: (Point & { seat: string })[];
 }
 
 /** A sentence or two that explain a control or a mark, and the key of the handle to point at, or "pauses". */

@@ -26,6 +26,10 @@ export const NARROWEST_WITH_COLUMNS = 880;
 const NARROWEST_WITH_THREE_COLUMNS = 1400;
 /** The share of the height that clients get below large logs. */
 const CLIENTS_SHARE = 0.37;
+const FACES_HEIGHT = 56;
+const CLIENTS_BELOW_NARROW_LOGS = 130;
+/** As in lab.css: above and below large logs together. */
+export const LOGS_MARGINS = 6;
 /** What large logs need besides their rows. */
 const AWNINGS_HEIGHT = 56;
 /** As in desk.css. */
@@ -81,12 +85,17 @@ export function largeLogsArrangementFor({ width, height }, { logCount, hasAside 
   const unshared = { logsHeight: height, clientsHeight: height };
   const isNarrow = width < NARROWEST_WITH_COLUMNS;
   if (!isNarrow && (!hasAside || width >= NARROWEST_WITH_THREE_COLUMNS)) return { clients: "beside", ...unshared };
-  if (height === Infinity) return { clients: "below", ...unshared };
+  if (isNarrow) {
+    const logsHeight = Math.max(compactLogsHeight(logCount) + LOGS_MARGINS, height - CLIENTS_BELOW_NARROW_LOGS);
+    return { clients: "below", logsHeight, clientsHeight: height - logsHeight };
+  }
   const sharedHeight = Math.min(height, ASIDE_HEIGHT + LITTLE_TO_SPARE);
-  const clientsHeight = Math.floor(sharedHeight * CLIENTS_SHARE);
-  const logsHeight = sharedHeight - clientsHeight;
-  const logsStayLarge = largestRowsFor(logsHeight - AWNINGS_HEIGHT, logCount, false).isLarge;
-  return isNarrow || logsStayLarge ? { clients: "below", logsHeight, clientsHeight } : { clients: "none", ...unshared };
+  const logsStayLarge = (/** @type {number} */ clientsHeight) => {
+    return largestRowsFor(sharedHeight - clientsHeight - AWNINGS_HEIGHT, logCount, false).isLarge;
+  };
+  const clientsHeight = [Math.floor(sharedHeight * CLIENTS_SHARE), FACES_HEIGHT].find(logsStayLarge);
+  if (!clientsHeight) return { clients: "none", ...unshared };
+  return { clients: "below", logsHeight: sharedHeight - clientsHeight, clientsHeight };
 }
 
 /**

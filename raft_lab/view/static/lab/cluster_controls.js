@@ -131,6 +131,13 @@ export class ClusterControls {
     this.markServers(form ? form.markedServers(frame) : null);
   }
 
+  /** @param {string} label of the button that the lab asks for, if it is one of these */
+  emphasise(label) {
+    for (const button of this.element.querySelectorAll("button")) {
+      button.classList.toggle("rl-primary", button.textContent?.trim() === label);
+    }
+  }
+
   #defaultCommand() {
     const { shop, store } = this.session.frame;
     if (shop) return DEFAULT_IN_SHOP;

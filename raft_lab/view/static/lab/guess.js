@@ -85,6 +85,8 @@ export class Guess {
    */
   #upcoming;
   #markTimer = 0;
+  /** Has "Find out" begun the run that is on screen? Unlike `isFindingOut`, this lasts until the mark. */
+  #isUnderWay = false;
   /** The guide that we gave to the session last, as JSON. */
   #shownGuide = "";
 
@@ -253,7 +255,7 @@ export class Guess {
     const { session, question } = this;
     const isOnTheWay = this.#leadsTo(question.at, session.cursor) && this.#leadsTo(session.cursor, lastStep);
     session.playBetween(isOnTheWay ? session.cursor : session.tape.lastCommonStep(question.at, lastStep), lastStep);
-    this.isFindingOut = session.playing;
+    this.isFindingOut = this.#isUnderWay = session.playing;
     this.#update();
   }
 
@@ -275,6 +277,7 @@ export class Guess {
       this.#upcoming = this.#findResult();
       this.position = this.#findPosition();
       this.#markOnceDecided();
+      this.#isUnderWay &&= this.isFindingOut || this.position === "decided";
     }
     const guide = this.isAsked ? this.#guide() : { isOpen: false, flags: [] };
     const asText = JSON.stringify([guide, this.keys, this.position, this.isFindingOut, this.lacksSteps]);
@@ -346,22 +349,21 @@ export class Guess {
     if (this.hasGuessed && this.hasRun) flags.push({ step: question.at, words: "you guessed", isDecisive: false });
     if (result && isDecidedOnTape) flags.push({ step: result.step, words: "decided", isDecisive: true });
     const focus = isDecidedOnTape ? { ...decided.focus, step: decided.step } : undefined;
-    return { isOpen: !result, flags, focus, action: this.#action(), remark: this.#remark() };
+    const isLeading = this.session.cursor === question.at || this.#isUnderWay;
+    return { isOpen: !result, isLeading, flags, focus, action: this.#action(), remark: this.#remark() };
   }
 
   /** @returns {Guide["action"]} */
   #action() {
-    const { question, session } = this;
-    if (!this.hasGuessed) return undefined;
-    if (question.result) {
-      const canContinue = session.cursor === question.result.step && !(session.isReadOnly && session.atTip);
-      return canContinue ? { label: "Continue", run: () => session.stepOnce() } : undefined;
-    }
+    const { question } = this;
+    if (this.result) return undefined;
+    const isReady = this.hasGuessed;
     if (question.kind === "answers" && !this.hasRun) {
-      return { label: "Check", run: () => this.#mark(this.#resultOfOwn(question, NO_STEP)) };
+      return { label: "Check", isReady, run: () => isReady && this.#mark(this.#resultOfOwn(question, NO_STEP)) };
     }
     const isAboutToMark = this.#markTimer !== 0;
-    return { label: "Find out", run: () => isAboutToMark || this.findOut() };
+    const label = this.isFindingOut || isAboutToMark ? "Skip ahead" : "Find out";
+    return { label, isReady, run: () => isReady && !isAboutToMark && this.findOut() };
   }
 
   /** @returns {Guide["remark"]} */

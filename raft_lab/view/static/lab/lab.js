@@ -8,9 +8,11 @@ import { Transport } from "../playback/transport.js";
 import { changedFieldsOf, changesBetween } from "../run/changes.js";
 import { sessionOf } from "../run/session.js";
 import { NO_STEP } from "../run/tape.js";
+import { hasOnlyBackup } from "../stage/layout.js";
 import { momentOf, Stage } from "../stage/stage.js";
 import { Tabs } from "../tabs/tabs.js";
 import { Alarm } from "./alarm.js";
+import { withoutBystanders } from "./cast.js";
 import { ClusterControls } from "./cluster_controls.js";
 import { codeDrawer } from "./code.js";
 import { Drawer } from "./drawer.js";
@@ -21,6 +23,7 @@ import { Invariants } from "./invariants.js";
 import { Layout } from "./layout.js";
 import { legendPart } from "./legend.js";
 import { Menu } from "./menu.js";
+import { nextStepOf } from "./next_step.js";
 import { Parts } from "./parts.js";
 import { Prediction } from "./prediction.js";
 import { rulesDrawer } from "./rules.js";
@@ -98,7 +101,7 @@ export class Lab {
     this.invariants = new Invariants(session, options.withholds_all_clear);
     this.menu = new Menu(session, parts, this.controls);
     this.prediction = new Prediction(session);
-    this.tour = new Tour(session, options.tour, this.stage.element);
+    this.tour = new Tour(session, options.tour, () => this.#paintNextStep());
     /** @type {Drawer[]} */
     this.drawers = this.#createDrawers();
     /** @type {Layout} */
@@ -148,6 +151,7 @@ export class Lab {
     const updateGoal = () => {
       const progress = model.get("progress");
       showGoal(this.layout.goal, progress);
+      this.#paintNextStep();
       // Stay at the moment of success. For "Find out", the kernel reports it before the run has been shown.
       if (progress?.solved && !wasSolved && session.playing && !isFindingOut(session)) session.pause();
       wasSolved = Boolean(progress?.solved);
@@ -233,7 +237,7 @@ export class Lab {
     setData(this.root, { cursor: session.cursor });
     const isAlreadyUnfolding = this.#unfolding.stepId === session.cursor;
     if (!isAlreadyUnfolding) this.#showCurrentStep();
-    this.transport.update();
+    this.#paintNextStep();
     setData(this.root, { playing: session.playing, dead: session.isReadOnly });
     // The site's playground keeps its address and its switches up to date with this.
     this.root.dispatchEvent(new CustomEvent("lab-painted", { bubbles: true, detail: session }));
@@ -266,9 +270,21 @@ export class Lab {
    * @param {number} stepId
    */
   #showOnStage(stepId) {
-    const { tape } = this.session;
     this.#shownStep = stepId;
-    this.stage.show(momentOf(tape, stepId));
+    this.stage.show(this.#momentOf(stepId));
+  }
+
+  /**
+   * Collect what the stage needs to show a step. After "More", it shows everyone.
+   * @param {number} stepId
+   */
+  #momentOf(stepId) {
+    const { session: { tape }, parts, tour } = this;
+    const moment = momentOf(tape, stepId);
+    if (parts.showsAll) return moment;
+    const hasTask = tour.plan !== undefined || Boolean(this.model.get("progress")?.task);
+    const showsIdle = hasTask || parts.has("commands") || hasOnlyBackup(moment.frame);
+    return { ...moment, frame: withoutBystanders(moment.frame, tape.frame(tape.branch[0]), showsIdle) };
   }
 
   #unfold() {
@@ -312,8 +328,9 @@ export class Lab {
     const changed = changedFieldsOf(this.#changes ?? {});
 
     this.#alarm.update(tape, cursor, animate);
-    this.layout.update(frame);
-    this.stage.show({ ...momentOf(tape, cursor), focus }, { animate, replyDelayMs });
+    const moment = this.#momentOf(cursor);
+    this.layout.update(moment.frame);
+    this.stage.show({ ...moment, focus }, { animate, replyDelayMs });
     this.tabs.update(frame, before, changed);
     this.controls.update();
     if (!this.events.element.hidden) this.events.update();
@@ -329,6 +346,17 @@ export class Lab {
     if (this.parts.has("invariants")) this.invariants.update();
     this.prediction.update();
     this.tour.update();
+    this.#paintNextStep();
+  }
+
+  /** Make the one control stand out that the lab asks for. */
+  #paintNextStep() {
+    if (!this.session.isReady) return;
+    const next = nextStepOf(this);
+    setData(this.root, { guided: next.isGuided, "at-start": this.session.tape.depth(this.session.cursor) === 0 });
+    this.transport.update(next);
+    this.controls.emphasise(next.asksFor ?? "");
+    this.stage.invite(next.asksFor ?? "");
   }
 
   #paintBand() {
@@ -348,7 +376,7 @@ export class Lab {
   #turnForward() {
     const { guide, playing, isReady } = this.session;
     if (!isReady || this.tour.goOn()) return;
-    if (guide.action && !playing) guide.action.run();
+    if (guide.action?.isReady && !playing) guide.action.run();
     else this.transport.shortcuts["."]();
   }
 

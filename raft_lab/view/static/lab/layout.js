@@ -4,8 +4,9 @@
  */
 
 import { make, setData, setVisible } from "../common/dom.js";
+import { zoomOf } from "../frame/room.js";
 import { TAB_NAMES } from "../tabs/tabs.js";
-import { arrangementFor, largeLogsArrangementFor, NARROWEST_WITH_COLUMNS } from "./arrangement.js";
+import { arrangementFor, largeLogsArrangementFor, LOGS_MARGINS, NARROWEST_WITH_COLUMNS } from "./arrangement.js";
 
 /** @typedef {import("./lab.js").Lab} Lab */
 /** @typedef {import("./arrangement.js").LabArrangement} LabArrangement */
@@ -13,9 +14,6 @@ import { arrangementFor, largeLogsArrangementFor, NARROWEST_WITH_COLUMNS } from 
 const CONTROLS = ["commands", "network", "members"];
 /** With any of these parts, a lab is a page to scroll through, and only picture and band share the room. */
 const LONG_PARTS = ["space-time", "fields", "store", "events", "explanation", "invariants"];
-const BORDERS = 2;
-/** As in lab.css: above and below large logs together. */
-const LARGE_LOGS_MARGINS = 6;
 
 export class Layout {
   goal = make("section", { class: "rl-ask rl-goal", "aria-label": "Task" });
@@ -64,8 +62,8 @@ export class Layout {
    * Give large logs the whole width if there are no clients to draw beside them.
    * @param {Frame} frame
    */
-  update({ shop, servers, clients = {} }) {
-    const hasClients = shop !== undefined || Object.keys(clients).length > 0;
+  update({ shop, disaster, servers, clients = {} }) {
+    const hasClients = Object.keys(clients).length > 0 || (shop !== undefined && disaster !== undefined);
     this.#serverCount = Math.max(this.#serverCount, Object.keys(servers).length);
     const { stage, parts } = this.lab;
     const needsStage = hasClients || !parts.hasLargeLogs;
@@ -79,12 +77,13 @@ export class Layout {
     const { picture, below, options } = widgetFrame;
     if (!picture.offsetWidth) return;
     const width = root.clientWidth;
-    // On a phone, the parts are one below another, and no plan would get them all on the screen.
-    const isUnlimited = width < NARROWEST_WITH_COLUMNS && !options.parent;
-    if (isUnlimited || parts.has(...LONG_PARTS)) {
+    const isStacked = width < NARROWEST_WITH_COLUMNS && !options.parent;
+    if (isStacked || parts.has(...LONG_PARTS)) {
       this.#placeDesk({ desk: "below-band" });
-      const height = isUnlimited ? Infinity : this.#pictureHeight() + below.offsetHeight;
-      const keepsBandInPlace = !isUnlimited && picture.style.minHeight !== "";
+      // The views may be below the screen's edge, but a button must be on one screen with what it does.
+      const controlsHeight = isStacked && !parts.showsAll ? this.#heightOfControls() : 0;
+      const height = this.#pictureHeight() + below.offsetHeight - controlsHeight;
+      const keepsBandInPlace = picture.style.minHeight !== "" && !isStacked;
       picture.style.minHeight = keepsBandInPlace ? `${Math.min(height, picture.offsetHeight)}px` : "";
       this.#limitDrawings({ width, height });
       return;
@@ -102,8 +101,18 @@ export class Layout {
 
   /** Return how high the picture may be now. The frame's own `room` follows a move of the desk one painting later. */
   #pictureHeight() {
-    const { height, sheet, picture } = this.lab.widgetFrame;
-    return height - BORDERS - (sheet.offsetHeight - picture.offsetHeight);
+    const { widgetFrame } = this.lab;
+    return widgetFrame.height - widgetFrame.heightAroundPicture();
+  }
+
+  /** Return how far the desk's buttons and its open form reach below the band. */
+  #heightOfControls() {
+    const { controls, parts, widgetFrame } = this.lab;
+    if (!parts.has(...CONTROLS) || !controls.element.offsetHeight) return 0;
+    const bottoms = [controls.element, controls.formElement].map((element) => element.getBoundingClientRect().bottom);
+    return Math.ceil(
+      (Math.max(...bottoms) - widgetFrame.below.getBoundingClientRect().top) / zoomOf(widgetFrame.below),
+    );
   }
 
   /** @returns {import("./arrangement.js").LabContent} */
@@ -135,7 +144,7 @@ export class Layout {
     const content = { logCount: this.#serverCount, hasAside: this.#content().hasAside };
     const shared = parts.hasLargeLogs && !stage.element.hidden ? largeLogsArrangementFor(room, content) : undefined;
     setData(this.#drawings, { clients: shared?.clients ?? false });
-    tabs.limitLargeLogs((shared?.logsHeight ?? room.height) - LARGE_LOGS_MARGINS);
+    tabs.limitLargeLogs((shared?.logsHeight ?? room.height) - LOGS_MARGINS);
     stage.limitHeight(shared?.clientsHeight ?? room.height);
   }
 }

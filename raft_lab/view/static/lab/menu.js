@@ -145,7 +145,7 @@ export class Menu {
 
   /**
    * Place the menu beside its anchor, on the side that is nearer to the lab's edge, so that it covers little of the
-   * stage, and not the band. If there is room on neither side, place it below or above.
+   * stage, and neither the task nor the band. If there is room on neither side, place it below or above.
    */
   #placeBesideAnchor() {
     const anchor = this.#anchor;
@@ -160,17 +160,20 @@ export class Menu {
     const onLeft = keptFree.left - lab.left - menu.width;
     const middle = shape.left + shape.width / 2 - lab.left;
     const sides = middle < lab.width / 2 ? [onLeft, onRight] : [onRight, onLeft];
-    const side = sides.find((x) => x >= MARGIN && x + menu.width <= lab.width - MARGIN);
+    const picture = unzoomedBoxOf(anchor.closest(".rl-picture") ?? root);
+    const rightmost = picture.right - lab.left - MARGIN - menu.width;
+    const side = sides.find((x) => x >= MARGIN && x <= rightmost);
     const below = shape.bottom + GAP_TO_LINK - lab.top;
     const above = shape.top - GAP_TO_LINK - lab.top - menu.height;
     const belowOrAbove = below + menu.height <= lab.height - MARGIN ? below : above;
     const left = side ?? middle - menu.width / 2;
-    const picture = unzoomedBoxOf(anchor.closest(".rl-picture") ?? root);
     const aboveBand = picture.bottom - MARGIN - menu.height;
     const beside = Math.min(shape.top + shape.height / 2 - TOP_ABOVE_ANCHOR, aboveBand) - lab.top;
     const top = side === undefined ? belowOrAbove : beside;
-    this.element.style.left = `${clamp(left, MARGIN, lab.width - menu.width - MARGIN)}px`;
-    this.element.style.top = `${clamp(top, MARGIN, lab.height - menu.height - MARGIN)}px`;
+    this.element.style.left = `${clamp(left, MARGIN, rightmost)}px`;
+    this.element.style.top = `${
+      clamp(Math.max(top, picture.top - lab.top), MARGIN, lab.height - menu.height - MARGIN)
+    }px`;
   }
 
   /** @returns {HTMLElement[]} */

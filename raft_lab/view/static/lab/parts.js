@@ -7,9 +7,12 @@ import { markup } from "../common/dom.js";
 const DEFAULT_PARTS = ["logs", "commands", "network"];
 const ABOUT_MORE = "Show the full explanation, logs, faults, rules, branches and everything else.";
 const ABOUT_LARGE_LOGS = "Show the logs at full size, in place of the network.";
+const ABOUT_PLAYBACK = "Show the timeline, and the buttons Back, Play and Step.";
 const ABOUT_LESS = "Show only the parts that were there at first.";
 
 export class Parts {
+  /** Has the reader asked for the controls that a question or a tour hides? */
+  showsPlayback = false;
   /** @type {string[]} */
   #chosen;
 
@@ -34,6 +37,23 @@ export class Parts {
     return this.showsAll || names.some((name) => this.#chosen.includes(name));
   }
 
+  /**
+   * Has the notebook chosen this button as the main one? After "More", Step is the main button again.
+   * @param {"play" | "next-event"} name
+   */
+  leadsWith(name) {
+    return !this.showsAll && this.#chosen.includes(name);
+  }
+
+  /** Describe the button that takes the place of "More" while a question or a tour leads the reader. */
+  playbackButton() {
+    const show = () => {
+      this.showsPlayback = true;
+      this.onChange();
+    };
+    return expanderPart("Controls", ABOUT_PLAYBACK, false, show);
+  }
+
   /** Describe the button that shows all parts, or only the chosen ones. */
   moreButton() {
     const toggle = () => {
@@ -41,9 +61,12 @@ export class Parts {
       if (!this.has("logs")) this.hasLargeLogs = this.#chosen.includes("large-logs"); // their button is gone
       this.onChange();
     };
-    return markup`
-      <button class="rl-button rl-more-parts" aria-expanded="${this.showsAll}"
-        title=${this.showsAll ? ABOUT_LESS : ABOUT_MORE} click=${toggle}>${this.showsAll ? "Less" : "More"}</button>`;
+    return expanderPart(
+      this.showsAll ? "Less" : "More",
+      this.showsAll ? ABOUT_LESS : ABOUT_MORE,
+      this.showsAll,
+      toggle,
+    );
   }
 
   /** Describe the button that moves the logs from the desk to the stage, and back. */
@@ -56,4 +79,16 @@ export class Parts {
       <button class="rl-button rl-enlarge" aria-pressed="${this.hasLargeLogs}" title=${ABOUT_LARGE_LOGS}
         click=${toggle}>Large logs</button>`;
   }
+}
+
+/**
+ * Describe a quiet button that shows more of the lab. All labels share one element, which therefore keeps the focus.
+ * @param {string} label
+ * @param {string} hint
+ * @param {boolean} isExpanded
+ * @param {() => void} onClick
+ */
+function expanderPart(label, hint, isExpanded, onClick) {
+  return markup`
+    <button class="rl-button rl-more-parts" aria-expanded="${isExpanded}" title=${hint} click=${onClick}>${label}</button>`;
 }

@@ -1,6 +1,6 @@
 /** Show the lab's question on the question card, and take clicks on servers and log entries as answers. */
 
-import { markup, setData, setVisible } from "../common/dom.js";
+import { setData, setVisible } from "../common/dom.js";
 import { withoutPython } from "../common/notices.js";
 import { buttonPart } from "../frame/buttons.js";
 import { QuestionCard } from "../frame/question.js";
@@ -88,7 +88,7 @@ export class Prediction {
       allowsSeveral: question.kind === "overwritten",
       hints: question.kind === "answers" ? question.answers.filter(({ is_hint }) => is_hint) : [],
       note: noteOn(guess),
-      footer: hasLookedAhead ? this.#backButton(guess) : this.#goOnButton(guess),
+      footer: hasLookedAhead && this.#backButton(guess),
     });
   }
 
@@ -101,21 +101,6 @@ export class Prediction {
     return guess.choices.map((choice) => ({ ...choice, runs: choice.runs && guess.canReplay(choice.key) }));
   }
 
-  /**
-   * Repeat the main button below the answers, because in a narrow lab the band is far away. This copy is for the
-   * pointer: on the keyboard, Enter does the same, and a screen reader finds the button in the band.
-   * @param {Guess} guess
-   */
-  #goOnButton({ hasGuessed, result, isFindingOut, question }) {
-    const { action } = this.session.guide;
-    const isWaiting = hasGuessed && !result && !isFindingOut && this.session.cursor === question.at;
-    return isWaiting && action && markup`
-      <button class="rl-button rl-primary rl-ask-go" tabindex="-1" aria-hidden="true" mousedown=${keepFocus}
-        click=${() => action.run()}>
-        ${action.label}
-      </button>`;
-  }
-
   /** @param {Guess} guess */
   #backButton({ question }) {
     return buttonPart("Back to the question", () => {
@@ -123,11 +108,6 @@ export class Prediction {
       this.#card.focus();
     });
   }
-}
-
-/** @param {Event} event */
-function keepFocus(event) {
-  event.preventDefault();
 }
 
 /**

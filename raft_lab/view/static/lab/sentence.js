@@ -1,6 +1,6 @@
 /**
  * What the band leaves out: the whole explanation of a step, its rule with the section of the paper, its Python code,
- * and what changed. The desk has a quiet note with the code of the user's own step, or else the rule. "More" shows all.
+ * and what changed. The desk has a quiet note with the code of the user's own step. "More" shows all.
  */
 
 import { fill, make, markup, setVisible } from "../common/dom.js";
@@ -29,11 +29,9 @@ export class Sentence {
     const isInFull = this.parts.has("explanation");
     const rule = [step.rule, step.section].filter(Boolean).join(" ");
     const showsCode = isInFull ? step.chosen : this.controls.hasMade(step);
-    const ruleAndCode = markup`
-      <p class="rl-rule" title=${rule}>${rule}</p>
-      ${showsCode && codeLinePart(step.code)}`;
+    const code = showsCode && codeLinePart(step.code);
     setVisible(this.element, isInFull);
-    fill(this.footnote)`${!isInFull && ruleAndCode}`;
+    fill(this.footnote)`${!isInFull && code}`;
     if (!isInFull) return fill(this.element)``;
     const { servers } = this.controls.session.frame;
     fill(this.element)`
@@ -41,7 +39,7 @@ export class Sentence {
         <p class="rl-sentence">${withNames(servers, step.sentence) || "This is how the cluster starts."}</p>
         <p class="rl-changes">${changes && changesLine(changes)}</p>
       </div>
-      <div>${ruleAndCode}</div>`;
+      <div><p class="rl-rule">${rule}</p>${code}</div>`;
   }
 }
 

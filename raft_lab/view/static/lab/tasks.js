@@ -13,6 +13,7 @@ import { copyButton } from "./drawer.js";
  * @property {[words: string, reached: boolean][]} milestones
  * @property {string} way the text to hand in, or ""
  * @property {boolean} [is_claim] whether the task is to refute a claim, and not to make something happen
+ * @property {string} [asks_for] the button, or the thing in the picture, that the summary names
  */
 
 /** How the two kinds of goals look: their tag, and their sign and `data-solved` once they are reached. */
@@ -29,7 +30,7 @@ const GOAL_STYLES = {
 export function showGoal(container, progress) {
   setVisible(container, Boolean(progress?.task));
   if (!progress?.task) return;
-  const { task, summary, solved, milestones, way, is_claim } = progress;
+  const { task, summary, solved, milestones, way, is_claim, asks_for } = progress;
   const style = is_claim ? GOAL_STYLES.claim : GOAL_STYLES.puzzle;
   const items = milestones.map(([words, reached]) =>
     markup`
@@ -44,6 +45,7 @@ export function showGoal(container, progress) {
     <p class="rl-goal-task">${emphasised(task)}</p>
     <ul class="rl-goal-milestones">${items}</ul>
     <strong class="rl-goal-summary" role="status">${solved && style.sign}${summary}</strong>
+    <p class="rl-goal-how" hidden=${Boolean(solved || asks_for)}>To act, click a server or a customer.</p>
     <details class="rl-goal-way" hidden=${!way}>
       <summary>To hand it in (only in a course)</summary><code class="rl-share-text">${way}</code>
       ${copyButton("Copy", way, "code")}<span role="status" class="rl-quiet" />

@@ -40,12 +40,12 @@ export class Tour {
   /**
    * @param {Session} session
    * @param {Plan | undefined} plan
-   * @param {HTMLElement} stage
+   * @param {() => void} onChange is called when the tour may ask for something else
    */
-  constructor(session, plan, stage) {
+  constructor(session, plan, onChange) {
     this.session = session;
     this.plan = plan;
-    this.stage = stage;
+    this.onChange = onChange;
     this.close = session.listen((news) => this.#onNews(news));
     if (plan) this.#loadRoute(plan);
   }
@@ -59,6 +59,7 @@ export class Tour {
     this.#route = await unpackSteps([plan.route]).catch(() => []);
     setVisible(this.element, this.#isReady);
     this.update();
+    this.onChange();
   }
 
   get #isReady() {
@@ -66,6 +67,21 @@ export class Tour {
   }
 
   // Where the reader is
+
+  /** Is a move still to be made, or playing? While the route loads, that is assumed. */
+  get isOpen() {
+    return !this.element.hidden && (!this.#isReady || this.#isMoving || this.#nextMove() !== undefined);
+  }
+
+  /** Has the reader done something of their own since the latest move? */
+  get hasBeenLeft() {
+    return this.#isReady && !this.#isMoving && this.#position().isDetour && !this.#detourTaken();
+  }
+
+  /** The name of the thing in the picture that the reader should click, or "". */
+  get invited() {
+    return this.#isMoving ? "" : this.#nextMove()?.at ?? "";
+  }
 
   /** Return the steps of the tour that are on the tape. The first is the one at which it begins. */
   #stepsOnTape() {
@@ -238,7 +254,7 @@ export class Tour {
 
   // Painting
 
-  /** Show the next move. Call this after the stage is painted. */
+  /** Show the next move. */
   update() {
     const { plan, session } = this;
     if (!plan || !this.#isReady || !session.isReady) return;
@@ -256,7 +272,7 @@ export class Tour {
       </div>
       ${this.#buttons(move, taken)}`;
     if (hadFocus && !this.element.matches(":focus-within")) this.element.querySelector("button")?.focus();
-    this.#invite(this.#isMoving ? "" : move?.at ?? "");
+    this.onChange();
   }
 
   /**
@@ -273,16 +289,5 @@ export class Tour {
     }
     choices.sort((one, other) => one.label.localeCompare(other.label, "en"));
     return choices.map(({ label, press }) => markup`<button class="rl-tour-button" click=${press}>${label}</button>`);
-  }
-
-  /**
-   * Mark the thing in the picture that the reader should click.
-   * @param {string} name
-   */
-  #invite(name) {
-    for (const element of this.stage.querySelectorAll(".rl-server, .rl-client, .rl-scissors")) {
-      const { server, client } = /** @type {SVGElement} */ (element).dataset;
-      element.classList.toggle("rl-invited", (server ?? client ?? "scissors") === name);
-    }
   }
 }

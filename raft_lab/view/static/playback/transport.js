@@ -33,6 +33,8 @@ export class Transport {
   };
   /** Whether the band announces a broken promise. */
   #isAtDisaster = false;
+  /** @type {import("../lab/next_step.js").NextStep} */
+  #next = { isGuided: false };
 
   /**
    * @param {Session} session
@@ -52,27 +54,32 @@ export class Transport {
     });
   }
 
-  update() {
-    const { live, playing, step } = this.session;
+  /** @param {import("../lab/next_step.js").NextStep} next */
+  update(next = this.#next) {
+    const { live, playing, step, guide } = this.session;
+    const { asksFor, isGuided } = this.#next = next;
     const atStart = step.parent === NO_STEP;
     const isRunning = live ? !live.paused : playing;
     const action = this.#actionInPlaceOfStep();
     const cannotStep = this.#isAtFinalStep;
+    const mainLabel = action?.label ?? "Step";
+    const darkLabel = asksFor ?? (!action && this.parts.leadsWith("play") ? "Play" : mainLabel);
+    const mainClasses = ["rl-button rl-step", darkLabel === mainLabel && "rl-primary"];
+    const playLook = { hint: "Space", disabled: atStart && cannotStep, isDark: darkLabel === "Play" };
     this.scrubber.update();
     this.toolbar.update();
     // The main button stays the same element whatever it does, so that it keeps the focus.
     fill(this.element)`
       ${this.scrubber.element}
       <div class="rl-keys" role="group" aria-label="Timeline">
-        ${this.#labelledButton("Back", "ArrowLeft", { hint: "←", disabled: atStart })}
-        ${this.#labelledButton(isRunning ? "Pause" : "Play", " ", { hint: "Space", disabled: atStart && cannotStep })}
+        ${this.#labelledButton("Back", "ArrowLeft", { hint: "←", disabled: atStart, isDark: darkLabel === "Back" })}
+        ${this.#labelledButton(isRunning ? "Pause" : "Play", " ", playLook)}
         <button class="rl-button rl-spare-step" title=${ABOUT_STEP} hidden=${!action} aria-disabled=${cannotStep}
           click=${this.shortcuts["."]}>Step</button>
-        <button class="rl-button rl-primary rl-step" title=${!action && ABOUT_STEP} aria-disabled=${
-      !action && cannotStep
-    }
-          click=${action?.run ?? this.shortcuts["."]}>${action?.label ?? "Step"}</button>
-        ${this.parts.moreButton()}
+        <button class=${mainClasses} title=${!action && ABOUT_STEP} hidden=${isGuided && !guide.action}
+          aria-disabled=${action ? action.isReady === false : cannotStep}
+          click=${action?.run ?? this.shortcuts["."]}>${mainLabel}</button>
+        ${isGuided ? this.parts.playbackButton() : this.parts.moreButton()}
       </div>`;
   }
 
@@ -94,12 +101,11 @@ export class Transport {
    */
   #actionInPlaceOfStep() {
     const { guide, live, step } = this.session;
-    if (guide.action) return guide.action;
+    if (guide.action && (guide.action.isReady || this.#next.isGuided)) return guide.action;
     const hasStoryEnded = this.#isAtDisaster || this.#isAtFinalStep;
     const canWatchAgain = hasStoryEnded && !live && step.parent !== NO_STEP;
     if (canWatchAgain) return { label: "Watch again", run: () => this.#watchAgain() };
-    const leadsByEvents = this.parts.has("next-event") && !this.parts.showsAll; // after "More", it is in the toolbar
-    return leadsByEvents ? { label: "Next event", run: this.shortcuts.n } : undefined;
+    return this.parts.leadsWith("next-event") ? { label: "Next event", run: this.shortcuts.n } : undefined;
   }
 
   #watchAgain() {
@@ -120,11 +126,11 @@ export class Transport {
    * Describe a button that does the same as a key.
    * @param {string} name also that of its icon
    * @param {string} key
-   * @param {{hint: string, disabled: boolean}} details `hint` is what the tooltip calls the key
+   * @param {{hint: string, disabled: boolean, isDark: boolean}} details `hint` is what the tooltip calls the key
    */
-  #labelledButton(name, key, { hint, disabled }) {
+  #labelledButton(name, key, { hint, disabled, isDark }) {
     return markup`
-      <button class="rl-button rl-key" aria-label=${name} title="${name} (${hint})" aria-disabled=${disabled}
-        click=${this.shortcuts[key]}>${iconPart(name.toLowerCase())}${name}</button>`;
+      <button class=${["rl-button rl-key", isDark && "rl-primary"]} aria-label=${name} title="${name} (${hint})"
+        aria-disabled=${disabled} click=${this.shortcuts[key]}>${iconPart(name.toLowerCase())}${name}</button>`;
   }
 }

@@ -53,18 +53,19 @@ export function cardFactsOf({ frame, before, refusers, remarks, spells_out_lists
   const hasJustWon = server.role === "leader" && before !== undefined && before.servers[id]?.role !== "leader";
   const campaign = isCampaigning(server) ? tally : undefined;
   const votes = hasJustWon && !server.crashed && !server.unknown ? victoryTally(frame, id) : campaign;
+  const window = votes ? { votes, refusers: campaign && refusers[id] } : windowOf(frame, server);
   return {
     name: shortName(frame.servers, id),
     term: server.term,
     headNote: headNoteOf(server),
-    hat: hatOf(server, role),
+    hat: hatOf(server, role, "isWaitingForFirstLeader" in window),
     hatWords: showsMembershipInHat ? membership : role,
     hasAwning: frame.shop !== undefined,
     isCrashed: server.crashed,
     isPaused: role.startsWith("paused"),
     hasVote,
     region: server.region ?? "",
-    window: votes ? { votes, refusers: campaign && refusers[id] } : windowOf(frame, server),
+    window,
     notes: [
       remarks?.[id] ?? "",
       diskNote(server),
@@ -111,14 +112,15 @@ function headNoteOf({ crashed, note, term }) {
 /**
  * @param {Server} server
  * @param {string} role in words
+ * @param {boolean} isStopwatchInWindow
  * @returns {CardFacts["hat"]}
  */
-function hatOf(server, role) {
+function hatOf(server, role, isStopwatchInWindow) {
   if (role === "crashed" || role === "copy") return "";
   if (role.startsWith("paused")) return "pause";
   if (role === "leader" || role === "primary") return "leader";
   if (role === "candidate" || role === "pre-candidate") return role;
-  return server.timer.kind ? "stopwatch" : "plain";
+  return server.timer.kind && !isStopwatchInWindow ? "stopwatch" : "plain";
 }
 
 /**
@@ -148,7 +150,7 @@ function windowOf({ shop }, server) {
     const entry = { term: 0, kind: "command", text: `${key} = ${value}`, lines: [key, `= ${value}`] };
     return { entry, isCommitted: true };
   }
-  if (shop && server.role === "follower" && server.term === 0 && server.timer.kind) {
+  if (shop && server.role === "follower" && server.term === 0 && server.timer.kind && !server.crashed) {
     return { isWaitingForFirstLeader: true };
   }
   if (shop) return { words: "no orders" };

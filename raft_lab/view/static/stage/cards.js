@@ -232,6 +232,7 @@ function windowPart({ window }) {
  */
 function smallWindowPart({ window, headNote, isCrashed }) {
   const style = { colour: isCrashed ? SOFT : INK, className: "rl-server-term" };
+  if ("isWaitingForFirstLeader" in window) return placedPart({ x: 0, y: 2, scale: 1.4 }, STOPWATCH_PART);
   if (!("entry" in window)) return textPart({ x: 0, y: 4 }, headNote, { ...style, anchor: "middle", room: 74 });
   const { entry, isCommitted } = window;
   const isSoldOut = entry.outcome === "sold out";

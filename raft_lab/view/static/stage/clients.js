@@ -1,8 +1,8 @@
 /** Clients on their stands. In the shop, they are customers whose faces show how they fare; otherwise, terminals. */
 
-import { EDGE, placedPart, remembered, roundedPath, shapePart, SOFT, strokePart, WHITE } from "../art/pen.js";
+import { EDGE, PEN, placedPart, remembered, roundedPath, shapePart, SOFT, strokePart, WHITE } from "../art/pen.js";
 import { facePart, PERSON_HEIGHT, personPart, RAISED_HAND } from "../art/people.js";
-import { TICKET_SIZE, ticketPart } from "../art/props.js";
+import { SMALL_TICKET_PART, TICKET_SIZE, ticketPart } from "../art/props.js";
 import { ARROW_TIP } from "../art/signs.js";
 import { BOLD, textPart, textWidth } from "../art/text.js";
 import { markup } from "../common/dom.js";
@@ -40,11 +40,11 @@ export function clientPart(stand, frame, cardBoxes) {
     `${name} ${visitor.words}.`,
     server && `Request to ${withNames(frame.servers, server)}: ${visitor.request}.`,
     visitor.answer && `Answer: ${visitor.answer}.`,
-    ...visitor.tickets.map((seat) => `Ticket for seat ${seat}.`),
+    ...(stand.smallTickets?.map(({ seat }) => seat) ?? visitor.tickets).map((seat) => `Ticket for seat ${seat}.`),
     copies && !isVictim && spokenCounts(copies),
   ].filter(Boolean).join(" ");
   const figure = visitor.is_customer
-    ? [customerPart(stand, ticketsToShow(visitor, frame)), namePart(stand, words)]
+    ? [customerPart(stand, ticketsToShow(visitor, frame)), namePart(stand, words), smallTicketsPart(stand)]
     : terminalOnStandPart(stand, arrow ? "" : shortName(frame.servers, server));
   return markup`
     <g key=${name} class="rl-client" tabindex="0" role="button" aria-haspopup="menu" aria-label=${label}
@@ -141,6 +141,19 @@ function customerPart({ visitor, feet, scale, facing, showsTwoTickets, hasTicket
   });
   const held = tickets.length ? markup`${tickets}` : undefined;
   return placedPart({ ...feet, scale }, personPart(visitor.name, mood, facing, held));
+}
+
+/**
+ * Describe the tickets of a customer in a row of faces.
+ * @param {Stand} stand
+ */
+function smallTicketsPart({ smallTickets = [] }) {
+  return smallTickets.map(({ seat, x, y }) => {
+    return placedPart({ x, y, turn: -8 }, [
+      placedPart({ x: 0, y: 0, scale: 2 }, SMALL_TICKET_PART),
+      textPart({ x: 0, y: 4.5 }, seat, { weight: BOLD, colour: PEN, anchor: "middle", room: 20 }),
+    ]);
+  });
 }
 
 /**

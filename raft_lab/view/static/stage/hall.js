@@ -147,6 +147,15 @@ export function hallPart({ shop, disaster, clients = {} }, { width, height }) {
 }
 
 /**
+ * In a narrow and low hall, the stamp needs the place of the servers' thoughts.
+ * @param {Frame} frame
+ * @param {Layout} layout
+ */
+export function hasRoomForThoughts({ disaster }, { width, lostHeight = 0 }) {
+  return !disaster || hallSizeFor(width).from > 0 || lostHeight <= 8;
+}
+
+/**
  * Describe what the servers conclude from each other's silence, in bubbles under their cards.
  * @param {Frame} frame
  * @param {Layout} layout

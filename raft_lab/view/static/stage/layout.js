@@ -11,13 +11,12 @@ import { groupsPlan } from "./groups.js";
 import { hallPlan } from "./hall.js";
 import { cardAndHat, pointOn, Routes } from "./routes.js";
 import { cardSizeFor, NARROWEST_RING, NOTES_HEIGHT, seatingOrder, seatsOnFloor } from "./seating.js";
-import { TOP_STRIP_HEIGHT, WING_WIDTH } from "./stands.js";
+import { STRIP_HEIGHT, WING_WIDTH } from "./stands.js";
 import { partitionOf, Tear } from "./tear.js";
-import { tightFloorPlan } from "./tight_floor.js";
+import { NARROWEST_WITH_WING, tightFloorPlan } from "./tight_floor.js";
 
 /** The room around the floor. Its front edge needs more below. */
 const MARGIN = { top: 10, bottom: 14, side: 8 };
-const MAX_STRIPS_BELOW = 3;
 const ROLES_WITHOUT_RAFT = ["primary", "backup", "copy"];
 
 /**
@@ -30,7 +29,6 @@ const ROLES_WITHOUT_RAFT = ["primary", "backup", "copy"];
  */
 export function situationOf(frame, width, needsRoomForClients, maxHeight = Infinity) {
   const ids = Object.keys(frame.servers);
-  const isWithoutRaft = Object.values(frame.servers).every(({ role }) => ROLES_WITHOUT_RAFT.includes(role));
   const { old, voters } = frame.quorum;
   const hasTwoGroups = [old, voters].every((group) => group.some((id) => ids.includes(id)));
   return {
@@ -39,9 +37,18 @@ export function situationOf(frame, width, needsRoomForClients, maxHeight = Infin
     ids,
     partition: partitionOf(frame),
     joint: hasTwoGroups ? frame.quorum : undefined,
-    isHall: ids.length === 2 && isWithoutRaft && frame.shop !== undefined,
+    isHall: hasOnlyBackup(frame),
     needsRoomForClients,
   };
+}
+
+/**
+ * Is this a shop with two servers and without Raft? It is drawn as a hall, with its customers in the middle.
+ * @param {Frame} frame
+ */
+export function hasOnlyBackup({ servers, shop }) {
+  const roles = Object.values(servers).map(({ role }) => role);
+  return shop !== undefined && roles.length === 2 && roles.every((role) => ROLES_WITHOUT_RAFT.includes(role));
 }
 
 /**
@@ -97,9 +104,9 @@ export function usualPlan(situation) {
   if (isHall) return { ...hallPlan(situation), maxHeight };
   if (joint) return { ...groupsPlan(situation, joint), maxHeight };
   const generous = floorPlan(situation);
-  const hasStrips = situation.needsRoomForClients && generous.wingCount === 0;
-  const generousHeight = hasStrips ? generous.height + MAX_STRIPS_BELOW * TOP_STRIP_HEIGHT : generous.height;
-  const plan = generousHeight <= maxHeight ? generous : tightFloorPlan(situation);
+  const prefersWing = situation.needsRoomForClients && generous.wingCount === 0 &&
+    situation.width >= NARROWEST_WITH_WING;
+  const plan = generous.height <= maxHeight && !prefersWing ? generous : tightFloorPlan(situation);
   return plan ? { ...plan, maxHeight } : generous;
 }
 
@@ -117,7 +124,7 @@ function floorPlan({ width, ids, partition, needsRoomForClients }) {
   const floorWidth = Math.min(widest, width - roomLeft - roomRight);
   const left = roomLeft + (width - roomLeft - roomRight - floorWidth) / 2;
   const hasStrip = needsRoomForClients && wingCount === 0;
-  const top = hasStrip ? TOP_STRIP_HEIGHT + MARGIN.bottom : MARGIN.top;
+  const top = hasStrip ? STRIP_HEIGHT + MARGIN.top : MARGIN.top;
 
   const { seats, height: floorHeight } = seatsOnFloor(ids.length, floorWidth);
   const floor = { left, top, right: left + floorWidth, bottom: top + floorHeight };

@@ -6,18 +6,18 @@
 import { SOFT } from "../art/pen.js";
 import { textPart } from "../art/text.js";
 import { markup } from "../common/dom.js";
-import { clamp } from "../common/numbers.js";
 import { scissorsPart } from "./cable.js";
 import { boxesOfStand, clientPart } from "./clients.js";
 import { burstsPart, placeStamp, stampPart } from "./disaster.js";
 import { floorPart, seamPart, tearLabelPart, tearPart } from "./floor.js";
 import { groupCounts } from "./group_counts.js";
 import { groupGroundPart, outlinesPart } from "./groups.js";
-import { hallPart, standsInHall, thoughtsPart } from "./hall.js";
+import { hallPart, hasRoomForThoughts, standsInHall, thoughtsPart } from "./hall.js";
 import { crossBoxes, linksOf, linksPart } from "./links.js";
 import { regionsPart } from "./regions.js";
 import { Space } from "./space.js";
-import { isWaiting, standsAlone, standsAroundFloor, visitorsOf } from "./stands.js";
+import { isBystander, isWaiting, standsAlone, standsAroundFloor, visitorsOf } from "./stands.js";
+import { heightOfStrip, standsInStrip } from "./strip.js";
 import { tracesOf } from "./traces.js";
 
 /** The height of a stage without servers. */
@@ -48,7 +48,8 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const { kind, width, outlines, maxHeight = Infinity } = layout;
   const visitors = visitorsOf(moment);
   const underGroups = kind === "groups" ? groupCounts(frame, visitors, layout) : undefined;
-  const standsOf = layout.standsOf ?? (kind === "hall" ? standsInHall : standsAroundFloor);
+  const standsAtFloor = layout.wingCount ? standsAroundFloor : standsInStrip;
+  const standsOf = layout.standsOf ?? (kind === "hall" ? standsInHall : standsAtFloor);
   const stands = underGroups?.stands ?? standsOf(visitors, layout);
   const reserved = [...layout.covered ?? [], ...frame.disaster ? [] : layout.reserved ?? []];
   const outside = [...stands.flatMap(boxesOfStand), ...(underGroups?.boxes ?? []), ...reserved];
@@ -57,7 +58,7 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
   const space = new Space({ left: 0, top, right: width, bottom }, [...[...cardBoxes.values()].flat(), ...outside]);
 
   const titles = outlines && outlinesPart(outlines, space);
-  const thoughts = kind === "hall" && thoughtsPart(frame, layout, space);
+  const thoughts = kind === "hall" && hasRoomForThoughts(frame, layout) && thoughtsPart(frame, layout, space);
   const scissors = layout.hasCable && scissorsPart(frame, layout, space);
   const stamp = frame.disaster && placeStamp(frame.disaster, layout, space, maxHeight);
   const traces = tracesOf(moment, layout, cardBoxes, space);
@@ -97,13 +98,18 @@ export function sceneryOf(moment, { layout, healed, cardBoxes, clipId }) {
  */
 export function sceneryOfClients(moment, width, maxHeight) {
   const { frame } = moment;
-  const height = clamp(maxHeight, LOWEST_CLIENTS, HEIGHT_OF_CLIENTS);
+  const showsOnlyFaces = maxHeight < LOWEST_CLIENTS;
+  const height = showsOnlyFaces ? heightOfStrip(1, width, true) + 4 : Math.min(maxHeight, HEIGHT_OF_CLIENTS);
   // A low stage has room for either a count or the stamp.
   const hidesCounts = frame.disaster !== undefined && height < HEIGHT_OF_CLIENTS;
   const visitors = visitorsOf(moment).map((visitor) => (hidesCounts ? { ...visitor, copies: undefined } : visitor));
-  const stands = standsAlone(visitors, width, height);
+  const matters = (/** @type {Visitor} */ one) => !isBystander(one) || one.tickets.includes(frame.shop?.wanted ?? "");
+  const stands = showsOnlyFaces
+    ? standsInStrip(visitors.filter(matters), { width, showsOnlyFaces })
+    : standsAlone(visitors, width, height);
   const space = new Space({ left: 0, top: 0, right: width, bottom: height }, stands.flatMap(boxesOfStand));
-  const stamp = frame.disaster && placeStamp(frame.disaster, undefined, space, maxHeight);
+  const stamp = frame.disaster && !(showsOnlyFaces && stands.length) &&
+    placeStamp(frame.disaster, undefined, space, maxHeight);
   const bottom = Math.max(
     stands.length || (stamp && height < HEIGHT_OF_CLIENTS) ? height : 0,
     stamp ? Math.min(maxHeight, stamp.y + stamp.height) : 0,

@@ -171,6 +171,17 @@ export class Stage {
     this.#cards.mark(chosen);
   }
 
+  /**
+   * Mark the thing in the picture that the reader should click.
+   * @param {string} name of a server or a client, or "scissors". Any other name marks nothing.
+   */
+  invite(name) {
+    for (const element of this.picture.querySelectorAll(".rl-server, .rl-client, .rl-scissors")) {
+      const { server, client } = /** @type {SVGElement} */ (element).dataset;
+      element.classList.toggle("rl-invited", (server ?? client ?? "scissors") === name);
+    }
+  }
+
   // Time
 
   /**

@@ -1,6 +1,6 @@
 /**
  * Where clients stand. They are outside the network: in a wing beside the floor, on the side of the server that they asked,
- * or in strips above and below the floor. The more there are, the smaller they are drawn.
+ * or in a strip (strip.js). The more there are, the smaller they are drawn.
  */
 
 import { PERSON_HEIGHT } from "../art/people.js";
@@ -9,8 +9,6 @@ import { bubbleHeight } from "./counts.js";
 import { centreOf, spread } from "./geometry.js";
 
 export const WING_WIDTH = 224;
-/** The strip above the floor has a fixed height, in which a count with its reason just fits. */
-export const TOP_STRIP_HEIGHT = 128;
 export const STRIP_HEIGHT = 112;
 export const TERMINAL_HEIGHT = 86;
 export const NAME_HEIGHT = 24;
@@ -18,9 +16,7 @@ export const BUBBLE_WIDTH = 204;
 const NARROWEST_STRIP = 400;
 /** Beyond a few clients, only those are drawn who wait or were harmed. */
 const FEW_IN_WING = 2;
-const FEW_IN_STRIPS = 2;
 const MAX_CLIENTS_IN_WING = 3;
-const MAX_CLIENTS_IN_STRIPS = 4;
 const MAX_CLIENTS_BELOW = 3;
 const WIDEST_STRIP = 440;
 const GAP = 10;
@@ -86,19 +82,13 @@ export function byRank(visitors) {
 }
 
 /**
- * Place clients around the usual floor.
+ * Place clients in the wings of a floor.
  * @param {Visitor[]} visitors
  * @param {Layout} layout
  * @returns {Stand[]}
  */
 export function standsAroundFloor(visitors, layout) {
-  const { floor, width, height, wingCount = 0, wingWidth = WING_WIDTH, maxHeight = Infinity } = layout;
-  if (wingCount === 0) {
-    const shown = byRank(worthShowing(visitors, FEW_IN_STRIPS, MAX_CLIENTS_IN_STRIPS));
-    const above = shown.slice(0, Math.floor(width / NARROWEST_STRIP) || 1).filter((one) => !hasHighCount(one, width));
-    const below = shown.filter((one) => !above.includes(one));
-    return [...standsInStrips(above, width, 6), ...standsInStrips(below, width, height - 6)];
-  }
+  const { floor, height, wingCount = 1, wingWidth = WING_WIDTH, maxHeight = Infinity } = layout;
   const shown = worthShowing(visitors, FEW_IN_WING * wingCount, MAX_CLIENTS_IN_WING * wingCount);
   const [left, right] = wingCount === 1 ? [shown, []] : sidesOf(shown, layout);
   const fitted = (/** @type {Visitor[]} */ side) => byRank(thinnedOut(peopleBeforeCounts(side, height), maxHeight));
@@ -342,16 +332,6 @@ function standInWing(visitor, pose, { x, y }, facing) {
 }
 
 /**
- * Is a client's count too high for the strip above the floor?
- * @param {Visitor} visitor
- * @param {number} width of the stage
- */
-function hasHighCount(visitor, width) {
-  const [{ bubble }] = standsInStrips([visitor], width, 0);
-  return bubble !== undefined && bubbleHeight(bubble.copies, bubble.width, false) > TOP_STRIP_HEIGHT;
-}
-
-/**
  * Place a client in its part of a strip, beside its count.
  * @param {Visitor} visitor
  * @param {{left: number, right: number, top: number}} room
@@ -365,7 +345,7 @@ export function standInStrip(visitor, { left, right, top }) {
   const figureRight = copies ? left + FIGURE_WIDTH - TAIL_LENGTH : Math.min(right, left + 240);
   const box = { left, right: figureRight, top, bottom: top + Math.max(STRIP_HEIGHT, countHeight + GAP) };
   /** @type {Stand["nameAt"]} */
-  const nameAt = { x: feet.x + 30, y: feet.y - 6, room: figureRight - feet.x - 22, anchor: "start", isStacked: true };
+  const nameAt = { x: feet.x + 38, y: feet.y - 6, room: figureRight - feet.x - 26, anchor: "start", isStacked: true };
   const stand = { visitor, box, feet, scale: 0.7, facing: 1, nameAt };
   if (!copies) return stand;
   const y = top + Math.max(0, (STRIP_HEIGHT - countHeight) / 2 - 4);

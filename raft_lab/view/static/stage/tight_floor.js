@@ -1,6 +1,6 @@
 /**
- * The floor in a room that is too low for the usual one, or for strips of clients above and below it. Clients always get
- * a wing, the ring takes the shape of what is left, and only then do the cards become smaller.
+ * The floor in a room that is too low or too narrow for the usual one. Clients get a wing, or on a phone a strip. The ring
+ * takes the shape of what is left, and only then do the cards become smaller.
  */
 
 import { HAT_HEIGHT } from "../art/hats.js";
@@ -8,9 +8,13 @@ import { clamp, interpolate } from "../common/numbers.js";
 import { intersect } from "./geometry.js";
 import { cardSizesFor, footprintOf, rangeOfSeats, RINGS, seatingOrder } from "./seating.js";
 import { WING_WIDTH } from "./stands.js";
+import { heightOfStrip } from "./strip.js";
 
 const MARGIN = { top: 9, bottom: 11, side: 6 };
 const NARROW_WING = 214;
+export const NARROWEST_WITH_WING = 560;
+/** Clients in a strip keep their bodies if that leaves the floor so much height. */
+const ROOMY_FLOOR = 300;
 /** From this width on, the floor leaves room for a second wing. */
 const WIDE_FLOOR = 520;
 const MAX_FLOOR_SIZE = { width: 760, height: 410 };
@@ -50,20 +54,33 @@ const TIGHT_RINGS = {
  */
 export function tightFloorPlan({ width, maxHeight, ids, partition, needsRoomForClients }) {
   const wingsThatFit = width >= WIDE_FLOOR + 2 * WING_WIDTH ? 2 : 1;
-  const wingCount = needsRoomForClients ? wingsThatFit : 0;
+  const hasStrip = needsRoomForClients && width < NARROWEST_WITH_WING;
+  const wingCount = needsRoomForClients && !hasStrip ? wingsThatFit : 0;
+  const showsOnlyFaces = maxHeight - heightOfStrip(1, width, false) < ROOMY_FLOOR;
+  const top = MARGIN.top + (hasStrip ? heightOfStrip(1, width, showsOnlyFaces) : 0);
   const roomLeft = wingCount > 0 ? NARROW_WING : MARGIN.side;
   const roomRight = wingCount > 1 ? NARROW_WING : MARGIN.side;
   const floorWidth = Math.min(MAX_FLOOR_SIZE.width, width - roomLeft - roomRight);
-  const floorHeight = clamp(maxHeight - MARGIN.top - MARGIN.bottom, LOWEST_FLOOR, MAX_FLOOR_SIZE.height);
+  const floorHeight = clamp(maxHeight - top - MARGIN.bottom, LOWEST_FLOOR, MAX_FLOOR_SIZE.height);
   const left = (roomLeft + width - roomRight - floorWidth) / 2;
-  const floor = { left, top: MARGIN.top, right: left + floorWidth, bottom: MARGIN.top + floorHeight };
+  const floor = { left, top, right: left + floorWidth, bottom: top + floorHeight };
 
   for (const card of cardSizesFor(ids.length)) {
     const places = ringOn(floor, ids.length, card);
     if (!places) continue;
     const seats = new Map(seatingOrder(ids, partition).map((id, index) => [id, places[index]]));
     const height = floor.bottom + MARGIN.bottom;
-    return { kind: "floor", height, floor, card, seats, wingCount, wingWidth: NARROW_WING, isTight: true };
+    return {
+      kind: "floor",
+      height,
+      floor,
+      card,
+      seats,
+      wingCount,
+      wingWidth: NARROW_WING,
+      showsOnlyFaces,
+      isTight: true,
+    };
   }
   return undefined;
 }

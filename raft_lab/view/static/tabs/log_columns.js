@@ -11,7 +11,8 @@ import { knownCommitIndex } from "../run/cluster.js";
  * @typedef {object} Column
  * @property {number} first
  * @property {number} last
- * @property {"full" | "small" | "slim" | "tiny"} form "slim" is for no-ops that step back in large logs
+ * @property {"full" | "small" | "slim" | "tiny" | "term"} form "slim" is for no-ops that step back in large logs, and "term"
+ *   for a grid of terms
  * @property {number} interest one of `INTEREST`
  * @property {number} fullWidth what it needs in the form "full"
  * @property {number} left
@@ -33,13 +34,14 @@ const INTEREST = { settled: 0, pendingNoOp: 1, pending: 2, differing: 3, pinned:
 const MAX_FULL_COLUMNS = 10;
 /** In logs longer than those of Figure 7, the latest entry stays large, whatever has to merge for it. */
 const LONG_LOG = 12;
-/** From this many columns on, an even grid of terms is easier to compare than a mixture of forms. */
-const FEWEST_IN_GRID = 8;
+/** Logs are about their terms if one has so many entries and so many terms. */
+const FEWEST_IN_GRID = { entries: 8, terms: 4 };
 
 // Widths in pixels
-const WIDTH = { tiny: 23, tinyRun: 32, inGrid: 28, slim: 46, small: 58, run: 92, roomy: 112, narrowestFull: 168 };
+const WIDTH = { tiny: 23, tinyRun: 32, slim: 46, small: 58, run: 92, roomy: 112, narrowestFull: 168 };
 /** Full columns of large logs grow by at most this much to fill their shelves. */
 const MAX_STRETCH_PX = 24;
+const GRID = { narrowest: 19, widest: 44, gap: 3 };
 const SNAPSHOT_WIDTH = { full: 240, small: 92, slim: 92, tiny: 66 };
 const DIGIT_WIDTH = 7.7;
 
@@ -57,13 +59,35 @@ export function columnsFor(servers, wishes) {
   fitting.merge(settled, { acrossTerms: true });
   fitting.trimLongTexts();
   fitting.shrink("small", differing);
-  if (wishes.isLarge) fitting.showOnlyTerms();
   fitting.merge(differing, { acrossTerms: false });
   fitting.shrink("tiny", differing);
   fitting.shrink("small", pinned);
   fitting.merge(differing, { acrossTerms: true });
   fitting.shrink("tiny", pinned);
   return fitting.placedColumns();
+}
+
+/**
+ * Return an even grid with a box for each entry, as in the paper's Figure 7, if the logs are about their terms and it fits.
+ * @param {Server[]} servers
+ * @param {number} left
+ * @param {number} right
+ * @returns {Column[] | undefined}
+ */
+export function gridOfTerms(servers, left, right) {
+  const count = Math.max(...servers.map((server) => server.last_index));
+  const pitch = Math.min(GRID.widest, Math.floor((right - left) / Math.max(count, LONG_LOG)) - GRID.gap) + GRID.gap;
+  if (count < FEWEST_IN_GRID.entries || pitch - GRID.gap < GRID.narrowest) return undefined;
+  const logs = servers.map(({ log }) => Object.values(log));
+  const hasManyTerms = logs.some((log) => new Set(log.map(({ term }) => term)).size >= FEWEST_IN_GRID.terms);
+  const showsMore = servers.some((server) => server.first_index > 1 || !isWritten(server, server.last_index));
+  if (!hasManyTerms || showsMore || logs.flat().some(({ customer }) => customer)) return undefined;
+  return integersBetween(1, count).map((index) => ({
+    ...smallColumn(index, index, INTEREST.differing),
+    form: "term",
+    left: left + (index - 1) * pitch,
+    width: pitch - GRID.gap,
+  }));
 }
 
 /**
@@ -134,17 +158,6 @@ class Fitting {
       const isOnDisk = this.servers.every((server) => !server.log[column.first] || isWritten(server, column.first));
       if (!hasOnlyNoOps || !isOnDisk || column.interest === INTEREST.pinned) continue;
       column.form = "slim";
-      this.#resize(column);
-    }
-  }
-
-  /** Make all columns tiny, as in the paper's Figure 7, if then none has to merge. The pinned ones stay as they are. */
-  showOnlyTerms() {
-    const others = this.#columns.filter(({ interest }) => interest !== INTEREST.pinned);
-    const saving = sum(others.map(({ width }) => width - WIDTH.inGrid));
-    if (this.#excess <= 0 || others.length < FEWEST_IN_GRID || saving < this.#excess) return;
-    for (const column of others) {
-      column.form = "tiny";
       this.#resize(column);
     }
   }
@@ -231,6 +244,7 @@ class Fitting {
 
   /** @param {Column} column */
   #widthOf({ first, last, form, fullWidth }) {
+    if (form === "term") return GRID.narrowest;
     const forSnapshot = first === 1 && this.hasSnapshots ? SNAPSHOT_WIDTH[form] : 0;
     if (form === "full") return Math.max(forSnapshot, fullWidth);
     if (form === "slim") return Math.max(forSnapshot, WIDTH.slim);

@@ -1,7 +1,7 @@
 /** Decide where the rows and columns of the logs go, and where room stays free for a copy or for a torn slip. */
 
 import { wearsAwning } from "./log_cards.js";
-import { columnAt, columnsFor } from "./log_columns.js";
+import { columnAt, columnsFor, gridOfTerms } from "./log_columns.js";
 import { BOTTOM_MARGIN, COMPACT_ROWS, largestRowsFor } from "./log_rows.js";
 import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
 
@@ -19,6 +19,7 @@ import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
  * @typedef {object} LogLayout
  * @property {boolean} isLarge
  * @property {import("./log_columns.js").Column[]} columns
+ * @property {boolean} isGrid whether the columns show only terms
  * @property {Map<number, number>} lanes the free room after some indices
  * @property {import("./log_cards.js").CardSize} card
  * @property {import("./log_slips.js").SlipShape} copy the shape of a copy on its way
@@ -93,10 +94,13 @@ export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
     isLarge,
     fullWidthOf: (/** @type {number} */ index) => widestSlip(servers, index, isLarge),
   };
-  const mayLieOnShelf = arrival && isLarge && !deletion && isWayFree(frame, arrival);
+  // A grid never moves. It has the room for a torn slip at its end, unless it is narrow, and shows no copies.
+  const grid = wantsLarge ? gridOfTerms(servers, wishes.left, wishes.right - (isNarrow ? 0 : TORN_LANE)) : undefined;
+  if (grid) lanes.clear();
+  const mayLieOnShelf = !grid && arrival && isLarge && !deletion && isWayFree(frame, arrival);
   const withoutLane = mayLieOnShelf && columnsWithRoomAfter(arrival.index, copyRoom, servers, wishes);
-  if (arrival && !withoutLane) lanes.set(arrival.index, Math.max(copyRoom, lanes.get(arrival.index) ?? 0));
-  const columns = withoutLane || columnsFor(servers, wishes);
+  if (arrival && !withoutLane && !grid) lanes.set(arrival.index, Math.max(copyRoom, lanes.get(arrival.index) ?? 0));
+  const columns = grid ?? (withoutLane || columnsFor(servers, wishes));
 
   const gapBelow = size.row - size.shelf + (scene.showsProgress ? size.progress : 0);
   const gapsAbove = hasHat ? headroomsOf(frame) : ids.map(() => 0);
@@ -109,6 +113,7 @@ export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
   return {
     isLarge,
     columns,
+    isGrid: grid !== undefined,
     lanes,
     card,
     copy,

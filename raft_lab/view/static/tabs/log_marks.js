@@ -25,12 +25,12 @@ const PROGRESS_SIZE = { compact: 12, large: 14 };
  * @param {LogLayout} layout
  * @param {number} framed
  */
-export function headingParts({ columns }, framed) {
+export function headingParts({ columns, isGrid }, framed) {
   return columns.map(({ first, last, left, width }) => {
     const range = rangeText(first, last);
     const words = `${first === last ? "entry" : "entries"} ${range}`;
     const isFramed = first === framed;
-    const fits = textWidth(words, { weight: isFramed ? BOLD : undefined }) <= width;
+    const fits = !isGrid && textWidth(words, { weight: isFramed ? BOLD : undefined }) <= width;
     return markup`
       <div class="rl-slot-head" role="columnheader" aria-label=${words} data-framed=${isFramed}
         style="left:${left}px;width:${width}px">${fits ? words : range}</div>`;
@@ -42,10 +42,10 @@ export function headingParts({ columns }, framed) {
  * @param {LogLayout} layout
  * @param {number} index
  */
-export function framePart({ columns, card }, index) {
+export function framePart({ columns, card, isGrid }, index) {
   const column = columnAt(columns, index);
   if (!column) return null;
-  const margin = card.hasHat ? 6 : 3;
+  const margin = card.hasHat && !isGrid ? 6 : 3;
   const style = `left:${column.left - margin}px;width:${column.width + 2 * margin}px`;
   return markup`<div class="rl-ledger-frame" data-index=${index} style=${style} />`;
 }
@@ -96,7 +96,8 @@ export function arrivalPart(layout, { sender, receiver, index, entry }, frame) {
 export function deletionPart(layout, { server, index, entry, count, isReplaced }, frame) {
   const loser = shortName(frame.servers, server);
   const { headingHeight, height } = layout;
-  const x = rightEdgeOf(layout, index) + TORN_HALF.width + 2;
+  const x = rightEdgeOf(layout, layout.isGrid ? Infinity : index) + TORN_HALF.width + 2;
+  if (layout.isGrid && x + TORN_HALF.width > layout.width) return null;
   const y = clamp(layout.middleOf(server) + 3, headingHeight + TORN_HALF.height, height - TORN_HALF.height + 8);
   const verb = isReplaced ? "overwritten" : "deleted";
   const heading = count === 1 ? verb : `${loser} lost ${count} entries`;

@@ -12,6 +12,8 @@ const LARGE_SIZES = [
 ];
 /** @type {RowSize} */
 export const COMPACT_ROWS = { isLarge: false, heading: 20, shelf: 35, row: 37, progress: 15 };
+/** @type {RowSize} */
+const TOUCHING_ROWS = { ...COMPACT_ROWS, shelf: 33, row: 34 };
 export const BOTTOM_MARGIN = 2;
 /** With more servers, large logs would be higher than most windows. */
 const MAX_LARGE_ROWS = 7;
@@ -22,14 +24,15 @@ export function compactLogsHeight(rowCount) {
 }
 
 /**
- * Return the largest rows that fit a height, or else compact ones.
+ * Return the largest rows that fit a height, or else the lowest ones.
  * @param {number} height
  * @param {number} rowCount
  * @param {boolean} showsProgress
  */
 export function largestRowsFor(height, rowCount, showsProgress) {
   if (rowCount > MAX_LARGE_ROWS) return COMPACT_ROWS;
-  return LARGE_SIZES.find((size) => heightOf(size, rowCount, showsProgress) <= height) ?? COMPACT_ROWS;
+  const sizes = [...LARGE_SIZES, COMPACT_ROWS];
+  return sizes.find((size) => heightOf(size, rowCount, showsProgress) <= height) ?? TOUCHING_ROWS;
 }
 
 /**

@@ -80,6 +80,7 @@ export function fullSlipWidth(entry, isLarge) {
  * @type {(entry: Entry, state: SlipState, shape: SlipShape, isWorried: boolean) => Content[]}
  */
 export const entrySlipPart = remembered((entry, state, shape, isWorried) => {
+  if (shape.form === "term") return termBoxPart(entry, state, shape);
   const paper = paperPart(shape, state.isCommitted);
   const calmMood = entry.outcome === "sold out" ? "sad" : "calm";
   const mood = isWorried ? "worried" : calmMood;
@@ -216,6 +217,23 @@ function smallPart(entry, shape, mood, state) {
     ${hasWord && textPart({ x: wordLeft, y: upper + TO_BASELINE }, word, { ...style, room })}
     ${state && placedPart({ x: right - 6, y: signY }, signOf(state))}
     ${term > 0 && chipPart({ x: left, y: lower }, `term ${term}`, right - left, shape)}`;
+}
+
+/**
+ * Describe an entry as the paper does: a box in the colour of its term, with that number. A committed one has a tick.
+ * @param {Entry} entry
+ * @param {SlipState} state
+ * @param {SlipShape} shape
+ */
+function termBoxPart({ term }, { isCommitted }, { width, isLarge }) {
+  const height = Math.min(slipSize(isLarge).height, 40);
+  const size = width < 28 ? 13 : 17;
+  /** @type {TextStyle} */
+  const style = { size, weight: BOLD, colour: ON_HUE, anchor: "middle", room: width - 2, className: "rl-cell-chip" };
+  return markup`
+    ${shapePart(centredPath(width, height, 5), HUE, "none")}
+    ${textPart({ x: 0, y: size * 0.35 - 3 }, String(term), style)}
+    ${isCommitted && placedPart({ x: 0, y: height / 2 - 7 }, strokePart("M-4 0l3 3 5-6", ON_HUE, 1.8))}`;
 }
 
 /**

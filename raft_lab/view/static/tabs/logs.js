@@ -34,6 +34,8 @@ const DRAWN_FIELDS = [
   "durable_index",
 ];
 const ROLES_WITHOUT_LOG = ["primary", "backup"];
+const ABOUT_GRID = "Each box is one entry, and shows its term.";
+const ABOUT_NARROW_SLIPS = "The number on a narrow slip is its term.";
 const TABLE_LABEL = "Logs of all servers by index. To read an entry in full, press Enter and use the arrow keys.";
 
 /** @implements {View} */
@@ -125,12 +127,12 @@ export class Logs {
       <div class="rl-ledger-sheet" style="width:${width}px;height:${height}px;${heights}">
         ${this.#table}
         <svg class="rl-art rl-ledger-marks" role="presentation" width=${width} height=${height}>
-          ${scene.arrival && arrivalPart(layout, scene.arrival, frame)}
+          ${scene.arrival && !layout.isGrid && arrivalPart(layout, scene.arrival, frame)}
           ${scene.deletion && deletionPart(layout, scene.deletion, frame)}
         </svg>
         ${framePart(layout, scene.framed)}
       </div>
-      <p class="rl-quiet" hidden=${!layout.hasBareTerms}>The number on a narrow slip is its term.</p>`;
+      <p class="rl-quiet" hidden=${!layout.hasBareTerms}>${layout.isGrid ? ABOUT_GRID : ABOUT_NARROW_SLIPS}</p>`;
   }
 
   /** @returns {LogScene} */
@@ -166,7 +168,7 @@ export class Logs {
       server,
       before: this.#changed[id] ? this.#before?.servers[id] : undefined,
       isLarge: layout.isLarge,
-      threatened: arrival?.receiver === id ? arrival.index : 0,
+      threatened: arrival?.receiver === id && !layout.isGrid ? arrival.index : 0,
       chosen: this.#reader.server === id ? chosen : 0,
     };
     /** @param {any} event */

@@ -39,13 +39,15 @@ export function membersText(text) {
 }
 
 /**
- * Return ever shorter titles for the slip of a configuration. If the names do not fit, plain words replace them.
+ * Return ever shorter titles for the slip of a configuration. If even the voters do not fit, plain words replace them.
  * @param {string} text as Python prints it
  */
 export function membersTitles(text) {
   const configuration = parseConfiguration(text);
   if (!configuration) return [text];
-  const inWords = isJoint(configuration) ? ["old + new", "joint"] : ["member list", "members", "list"];
+  const inWords = isJoint(configuration)
+    ? ["old + new", "joint"]
+    : [namesText(configuration.voters), "members", "list"];
   return [membersText(text), ...inWords];
 }
 

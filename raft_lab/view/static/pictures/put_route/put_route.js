@@ -17,6 +17,8 @@ const STEP_MS = 2600;
 class PutRoute {
   autoplay = new Autoplay();
   #position = 0;
+  /** Has the reader asked for Back and Step while the question is open? */
+  #showsPlayback = false;
 
   /**
    * @param {HTMLElement} container
@@ -61,9 +63,16 @@ class PutRoute {
     const { headline, reason, panels } = this.steps[this.#position];
     const size = panelSizeIn(room, panels.length);
     fill(picture)`<div class="pic-panels">${panels.map((panel) => panelPart(panel, size))}</div>`;
-    fill(buttons)`
-      ${buttonPart("Back", () => this.#goTo(this.#position - 1), { isOff: this.#position === 0 })}
-      ${buttonPart("Step", () => this.#goTo(this.#position + 1), { isOff: this.#isAtEnd })}`;
+    const playback = [
+      buttonPart("Back", () => this.#goTo(this.#position - 1), { isOff: this.#position === 0 }),
+      buttonPart("Step", () => this.#goTo(this.#position + 1), { isOff: this.#isAtEnd }),
+    ];
+    const showPlayback = () => {
+      this.#showsPlayback = true;
+      this.#paint();
+    };
+    const showsPlayback = this.#showsPlayback || this.question.isMarked;
+    fill(buttons)`${showsPlayback ? playback : [buttonPart("Controls", showPlayback)]}`;
     caption.show({ headline, reason });
   }
 }

@@ -1,0 +1,40 @@
+/** What a lab asks of its reader now. That one control is dark, and while the lab leads the reader, the others are hidden. */
+
+/**
+ * @typedef {object} NextStep
+ * @property {string} [asksFor] the label of a button, or the name of something in the picture. With "", no button is dark.
+ *   Without it, the band's main button is.
+ * @property {boolean} isGuided whether a question or a tour needs none of the usual controls
+ */
+
+/**
+ * @param {import("./lab.js").Lab} lab
+ * @returns {NextStep}
+ */
+export function nextStepOf({ session, tour, parts, model }) {
+  const { guide, cursor } = session;
+  const { verdict } = model.get("options") ?? {};
+  /** @type {import("./tasks.js").GoalProgress | undefined} */
+  const goal = model.get("progress");
+  const mayHideControls = !parts.showsAll && !parts.showsPlayback;
+
+  if (tour.isOpen) return { asksFor: tour.invited, isGuided: mayHideControls && !tour.hasBeenLeft };
+  if (goal?.task && !goal.solved && !guide.action?.isReady) {
+    return { asksFor: askedByGoal(goal, session), isGuided: false };
+  }
+  if (guide.isOpen) {
+    return { asksFor: guide.action?.isReady ? undefined : "", isGuided: mayHideControls && Boolean(guide.isLeading) };
+  }
+  if (verdict && cursor === session.tape.tip) return { asksFor: "Back", isGuided: false };
+  return { isGuided: false };
+}
+
+/**
+ * Return what a goal asks for. If it names nothing, the reader must first act, and then let time pass.
+ * @param {import("./tasks.js").GoalProgress} goal
+ * @param {Session} session
+ */
+function askedByGoal({ asks_for }, { tape, cursor }) {
+  if (asks_for) return asks_for;
+  return tape.depth(cursor) === 0 ? "" : undefined;
+}
