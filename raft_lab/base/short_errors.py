@@ -6,8 +6,10 @@
 import dis
 import functools
 import sys
+import sysconfig
 import traceback
 from collections.abc import Iterator
+from pathlib import Path
 from types import TracebackType
 from typing import Any
 
@@ -15,6 +17,7 @@ from raft_lab.base.errors import RaftLabError
 
 _PACKAGE = __name__.partition(".")[0]
 _MAX_LINES = 3
+_LIBRARIES = ("site-packages", "dist-packages")
 
 
 def shorten_errors_in_notebooks() -> None:
@@ -28,7 +31,8 @@ def shorten_errors_in_notebooks() -> None:
     @functools.wraps(show_traceback)
     def show_briefly(*arguments: Any, **options: Any) -> Any:
         error = sys.exception()  # None for `%tb`
-        if error is None or hasattr(error, "_render_traceback_") or not _is_a_refusal(error):
+        wants_all = getattr(shell.InteractiveTB, "mode", "") == "Verbose"
+        if error is None or wants_all or hasattr(error, "_render_traceback_") or not _is_a_refusal(error):
             return show_traceback(*arguments, **options)
         lines = _brief_lines(error)
         vars(error)["_render_traceback_"] = lambda: lines
@@ -51,23 +55,34 @@ def _is_a_refusal(error: BaseException) -> bool:
 
 
 def _brief_lines(error: BaseException) -> list[str]:
-    """Return the last lines of the notebook that led to an error, and its message.
+    """Return the reader's last lines that led to an error, and its message.
 
     If a handler has failed, its line is in the traceback of the error's cause.
     """
     places = [*_places_of(error), *_places_of(error.__cause__)]
-    own_places = [place for place in places if _module_at(place) == "__main__"][-_MAX_LINES:]
-    frames = [traceback.extract_tb(place, limit=1)[0] for place in own_places]
+    own_places = [place for place in places if _is_the_readers(place)][-_MAX_LINES:]
     return [
-        *(f"Line {frame.lineno}{_in_function(frame.name)}: {frame.line}" for frame in frames),
+        *map(_line_at, own_places),
         f"{type(error).__name__}: {error}",
         *getattr(error, "__notes__", ()),
         "For the whole traceback, run %tb.",
     ]
 
 
-def _in_function(name: str) -> str:
-    return f", in {name}" if name.isidentifier() else ""  # and not "<module>" or "<lambda>"
+def _is_the_readers(place: TracebackType) -> bool:
+    """Return whether a place is in a cell, or in a file of the reader's own."""
+    if _module_at(place) == "__main__":
+        return True
+    file = Path(place.tb_frame.f_code.co_filename)
+    is_installed = file.is_relative_to(sysconfig.get_path("stdlib")) or any(part in _LIBRARIES for part in file.parts)
+    return file.suffix == ".py" and not is_installed and _module_at(place).partition(".")[0] != _PACKAGE
+
+
+def _line_at(place: TracebackType) -> str:
+    [frame] = traceback.extract_tb(place, limit=1)
+    file = "" if _module_at(place) == "__main__" else f" of {Path(frame.filename).name}"
+    function = f", in {frame.name}" if frame.name.isidentifier() else ""  # and not "<module>" or "<lambda>"
+    return f"Line {frame.lineno}{file}{function}: {frame.line}"
 
 
 def _places_of(error: BaseException | None) -> Iterator[TracebackType]:

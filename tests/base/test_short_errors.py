@@ -33,6 +33,14 @@ def test_a_wrong_argument_is_as_short_and_names_the_readers_function(error_of):
     assert message.startswith("ValueError: run_until waits for one thing")
 
 
+def test_a_line_in_the_readers_own_file_is_shown_with_its_name(error_of, tmp_path, monkeypatch):
+    (tmp_path / "my_attack.py").write_text("def go(cluster):\n    cluster.crash('S9')\n", encoding="utf-8")
+    monkeypatch.syspath_prepend(tmp_path)
+    assert (
+        error_of("import my_attack; my_attack.go(cluster)")[1] == "Line 2 of my_attack.py, in go: cluster.crash('S9')"
+    )
+
+
 def test_a_failed_handler_shows_its_own_line(error_of):
     code = "class Mine(Server):\n    def on_request_vote(self, m):\n        1 / 0\nCluster(3, server=Mine).run(1000)"
     assert error_of(code)[1] == "Line 3, in on_request_vote: 1 / 0"

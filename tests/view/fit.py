@@ -24,7 +24,8 @@ _HEIGHT_IN_PLAY = """(widget) => {
 _PLACEMENT = """async (cell) => {
   for (let paintings = 0; paintings < 4; paintings++) await new Promise(requestAnimationFrame);
   const view = cell.closest(".jp-WindowedPanel-outer").getBoundingClientRect();
-  const outputs = [...cell.querySelectorAll(".jp-OutputArea-output")].filter((output) => output.offsetHeight);
+  const all = [...cell.querySelectorAll(".jp-OutputArea-output")].filter((output) => output.offsetHeight);
+  const outputs = all.slice(0, all.findIndex((output) => output.querySelector(".raft-lab")) + 1 || all.length);
   if (!outputs.length) return [];
   const above = Math.round(view.top - outputs[0].getBoundingClientRect().top);
   const below = Math.round(outputs.at(-1).getBoundingClientRect().bottom - view.bottom);
@@ -56,7 +57,7 @@ def await_fit(widget: Locator, name: str = "the widget") -> None:
 
 
 def placement_problems(cell: Locator) -> list[str]:
-    """Return how much of a cell's output is cut off, and how much of the next cell can be read."""
+    """Return how much of a cell's output is cut off, up to its first lab, and how much of the next cell can be read."""
     return cell.evaluate(_PLACEMENT)
 
 

@@ -156,7 +156,7 @@ def test_find_out_stops_at_the_decisive_step_and_only_then_marks(lab: LabPage, h
     assert asking.find_out().startswith("✗ Not quite. Being first does not count.")
     assert asking.tags == ["Your guess", "What happened"]
     assert lab.step == asking.start + 6
-    assert lab.dark_buttons() == ["Step" if has_kernel else "Watch again"]
+    assert lab.dark_buttons() == []
 
     asking.press("ArrowLeft")
     asking.choose(RIGHT)

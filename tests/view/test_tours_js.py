@@ -115,6 +115,17 @@ def test_a_wrong_choice_is_played_and_then_the_reader_chooses_again(lab, has_ker
     expect(lab.server("S2")).not_to_contain_text("crashed")
 
 
+def test_after_the_ending_back_keeps_the_controls(lab):
+    tour = Touring(lab, moves=MOVES[:1])
+    lab.button("Cut").click()
+    tour.until_it_says("That was all.")
+
+    lab.button("Back").click()
+
+    tour.until_it_says("move 1 of 1")
+    expect(lab.button("Back")).to_be_focused()
+
+
 def test_back_takes_a_move_back(lab):
     tour = Touring(lab)
     lab.button("Cut").click()

@@ -41,7 +41,7 @@ def your_shop() -> Lab:
             ("Press Next event until a server leads.", has_sold or cluster.leader is not None),
             ("Order a seat below, and press Play.", has_sold),
         )
-        return Progress("Sell a ticket.", _who_plays(written), has_sold, milestones)
+        return Progress("Sell a ticket.", _who_plays(written), has_sold, milestones, asks_for="Next event")
 
     cluster = Cluster(3, server=hosted(page, Shop, only=names_up_to(written)))
     return cluster.lab(goal=first_sale, show=["commands", "next-event"], speed=2)

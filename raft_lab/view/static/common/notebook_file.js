@@ -41,12 +41,16 @@ export function writeWidgets(manager, ours) {
   /** @type {Record<string, SavedModel>} */
   const earlier = metadata?.[STATE_MIME_TYPE]?.state ?? {};
   const showsOthers = outputs.some(({ id }) => !ours.has(id));
-  const known = { ...earlier, ...showsOthers && standardWidgetsOf(manager) };
+  const known = { ...earlier, ...showsOthers && slidersOf(manager) };
   for (const [id, widget] of ours) known[id] = savedModelOf(widget.attributes);
 
-  const links = Object.keys(known).filter((id) => known[id].model_name.endsWith("LinkModel")); // no output shows these
-  const state = withEachScriptOnce(partsOf([...outputs.map(({ id }) => id), ...links], known), ours);
-  notebook.setMetadata("widgets", { ...metadata, [STATE_MIME_TYPE]: { version_major: 2, version_minor: 0, state } });
+  // What no output shows is dropped. But if JupyterLab has saved other widgets, we cannot know what those need.
+  const notOurs = Object.entries(earlier).filter(([, model]) => !model.state?.own_id);
+  const kept = notOurs.every(([, model]) => isPartOfSlider(model)) ? [] : notOurs;
+  const shown = withEachScriptOnce(partsOf(outputs.map(({ id }) => id), known), ours);
+  const state = { ...Object.fromEntries(kept), ...shown };
+  const saved = { version_major: 2, version_minor: 0, ...metadata?.[STATE_MIME_TYPE], state };
+  notebook.setMetadata("widgets", { ...metadata, [STATE_MIME_TYPE]: saved });
   for (const { cell, index, output, id } of outputs.filter(({ id }) => ours.has(id))) {
     const { "image/svg+xml": _alsoInHtml, ...data } = { ...output.data, ...ours.get(id).get("still") };
     cell.updateOutputs(index, index + 1, [{ ...output, data }], "silent-change"); // so it is not displayed again
@@ -54,13 +58,18 @@ export function writeWidgets(manager, ours) {
 }
 
 /**
- * Return the widgets of ipywidgets itself that have a kernel. Those of other libraries may be too large to save unasked.
+ * Return the sliders that have a kernel, with their boxes and outputs. Other widgets may be large, or contain a password.
  * @param {any} manager
  * @returns {Record<string, SavedModel>}
  */
-function standardWidgetsOf(manager) {
+function slidersOf(manager) {
   const all = Object.entries(manager.get_state_sync?.({ drop_defaults: true }).state ?? {});
-  return Object.fromEntries(all.filter(([, model]) => model.model_module.startsWith("@jupyter-widgets/")));
+  return Object.fromEntries(all.filter(([, model]) => isPartOfSlider(model)));
+}
+
+/** @param {SavedModel} model */
+function isPartOfSlider({ model_module, model_name }) {
+  return model_module?.startsWith("@jupyter-widgets/") && /(Slider|Box|Output|Layout|Style)Model$/.test(model_name);
 }
 
 /**

@@ -16,6 +16,8 @@ const RESTLESS_PAINTINGS = 60;
 const MARGIN = 4;
 const GESTURES = ["wheel", "touchmove", "pointerdown", "keydown"];
 const SCROLLING_KEYS = ["PageUp", "PageDown", "ArrowUp", "ArrowDown"];
+const OUTPUTS = ".jp-Cell-outputArea > .jp-OutputArea-child";
+const PRINTED = ':scope > .jp-RenderedText[data-mime-type^="application/vnd.jupyter."]';
 const MODIFIERS = ["Shift", "Control", "Meta", "Alt"];
 
 /**
@@ -32,7 +34,10 @@ export function keepOutputsInView(widget) {
   const closing = new AbortController();
   // Until now, we have not heard what the reader did. If they are still at the first widget, they have just run its cell.
   const firstCell = widget.closest(".jp-Cell");
-  if (firstCell && isWatched(firstCell, scroller)) follow(firstCell, scroller, { hasRun: true }, following.signal);
+  const isTyping = document.activeElement?.closest(".cm-editor") && !firstCell?.contains(document.activeElement);
+  if (firstCell && !isTyping && isWatched(firstCell, scroller)) {
+    follow(firstCell, scroller, { hasRun: true }, following.signal);
+  }
 
   /** @param {Event} event */
   const onGesture = (event) => {
@@ -95,20 +100,21 @@ function follow(cell, scroller, { hasRun = false, isInUse = false }, signal) {
 
 /**
  * Return how far to scroll down so that a cell's output ends at the lower edge, and how far so that it is just in view.
- * Upwards is negative. If the output is too high for that, the top of its last part stays in view.
+ * Upwards is negative. If the output is too high for that, the top of its main part stays in view. That is its first
+ * lab, or else its last part. But of printed text or a traceback, the end matters most.
  * @param {Element} cell
  * @param {Element} scroller
  */
 function distancesOf(cell, scroller) {
-  const view = scroller.getBoundingClientRect();
-  const parts = [...cell.querySelectorAll(".jp-Cell-outputArea > .jp-OutputArea-child")]
-    .map((part) => part.getBoundingClientRect())
-    .filter(({ height }) => height > 0);
+  const parts = [...cell.querySelectorAll(OUTPUTS)].filter((part) => part.clientHeight);
   if (!parts.length) return { toAlign: 0, toShow: 0, fits: true };
-  const [first, last] = [parts[0], parts[parts.length - 1]];
+  const lastPart = parts[parts.length - 1];
+  const mainPart = parts.find((part) => part.querySelector(".raft-lab")) ?? lastPart;
+  const [view, first, main, last] = [scroller, parts[0], mainPart, lastPart].map((one) => one.getBoundingClientRect());
   const fits = last.bottom - first.top <= view.height;
+  const topOfMain = mainPart.querySelector(PRINTED) ? Infinity : main.top;
+  const toTop = (fits ? first.top : topOfMain) - view.top;
   const toBottom = last.bottom + MARGIN - view.bottom;
-  const toTop = (fits ? first.top : last.top) - view.top;
   return { toAlign: Math.min(toTop, toBottom), toShow: Math.min(toTop, Math.max(0, toBottom)), fits };
 }
 
@@ -139,8 +145,8 @@ function isWatched(cell, scroller) {
  */
 export function intentOf(event) {
   const target = /** @type {Partial<Element>} */ (event.target);
-  const isOnScrollBar = target.matches?.(NOTEBOOK_SCROLLER);
-  if (event.type !== "keydown") return event.type === "pointerdown" && !isOnScrollBar ? "press" : "leave";
+  const isOnBarOrCode = target.matches?.(NOTEBOOK_SCROLLER) || target.closest?.(".cm-editor");
+  if (event.type !== "keydown") return event.type === "pointerdown" && !isOnBarOrCode ? "press" : "leave";
 
   const { key, shiftKey, ctrlKey, metaKey, altKey } = /** @type {KeyboardEvent} */ (event);
   const isSaving = key === "s" && (ctrlKey || metaKey);

@@ -13,7 +13,7 @@
  */
 export function nextStepOf({ session, tour, parts, model }) {
   const { guide, cursor } = session;
-  const { verdict } = model.get("options") ?? {};
+  const { verdict, ask } = model.get("options") ?? {};
   /** @type {import("./tasks.js").GoalProgress | undefined} */
   const goal = model.get("progress");
   const mayHideControls = !parts.showsAll && !parts.showsPlayback;
@@ -26,15 +26,16 @@ export function nextStepOf({ session, tour, parts, model }) {
     return { asksFor: guide.action?.isReady ? undefined : "", isGuided: mayHideControls && Boolean(guide.isLeading) };
   }
   if (verdict && cursor === session.tape.tip) return { asksFor: "Back", isGuided: false };
-  return { isGuided: false };
+  const hasEnded = Boolean(ask || tour.plan || goal?.solved); // then the reader may simply read on
+  return { asksFor: hasEnded && !parts.leadsWith("play") ? "" : undefined, isGuided: false };
 }
 
 /**
- * Return what a goal asks for. If it names nothing, the reader must first act, and then let time pass.
+ * Return what a goal asks for. If it names nothing, and no message is on its way at first, the reader must begin by acting.
  * @param {import("./tasks.js").GoalProgress} goal
  * @param {Session} session
  */
-function askedByGoal({ asks_for }, { tape, cursor }) {
+function askedByGoal({ asks_for }, { tape, cursor, frame }) {
   if (asks_for) return asks_for;
-  return tape.depth(cursor) === 0 ? "" : undefined;
+  return tape.depth(cursor) === 0 && Object.keys(frame.messages).length === 0 ? "" : undefined;
 }

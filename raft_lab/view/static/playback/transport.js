@@ -48,6 +48,9 @@ export class Transport {
     this.scrubber = new Scrubber(session);
     /** @type {Toolbar} */
     this.toolbar = new Toolbar(session, parts, this.shortcuts);
+    // A reader who has used these controls keeps them, even if Back leads into a question or a tour again.
+    const keepControls = () => (parts.showsPlayback ||= !this.#next.isGuided);
+    for (const type of ["pointerdown", "keydown", "click"]) this.element.addEventListener(type, keepControls, true);
     this.close = followWidth(this.element, (width) => {
       this.scrubber.width = width;
       if (session.isReady) this.scrubber.update();
