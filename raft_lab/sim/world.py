@@ -91,7 +91,11 @@ class World(ShownValue):
         return None
 
     def _leader_advice(self) -> str:
-        """Return what to do if there is no leader. Waiting helps only if enough servers can reach each other."""
+        """Return what to do if there is no leader."""
+        return self._obstacle_to_election() or "call cluster.run_until(leader=True) first"
+
+    def _obstacle_to_election(self) -> str:
+        """Return why too few servers can reach each other to elect a leader, and what helps; or '' if enough can."""
         quorums = ServerTraits(self.behaviour).quorums
         running = [name for name in self.servers if not self.standstill(name)]
 
@@ -100,11 +104,11 @@ class World(ShownValue):
             return quorums.can_elect(self.servers[candidate].configuration, voters)
 
         if any(can_win(name, self.cuts) for name in running):
-            return "call cluster.run_until(leader=True) first"
+            return ""
         if any(can_win(name, cuts=()) for name in running):
-            return "no server can reach enough voters, so call cluster.heal() and cluster.run(1000) first"
+            return "no server can reach enough voters, so call cluster.heal() first"
         stopped = next(filter(None, map(self.standstill, self.servers)), "")
-        return f"too few servers are running to elect one. {stopped}".strip()
+        return f"too few servers are running to elect a leader. {stopped}".strip()
 
     def blocked(self, message: Message) -> str | None:
         """Return why `message` cannot arrive now, or None."""

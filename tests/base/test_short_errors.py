@@ -5,6 +5,7 @@ import pytest
 from course.kernel import Kernel
 from raft_lab import Cluster, RaftLabError
 from raft_lab.base.short_errors import shorten_errors_in_notebooks
+from raft_lab.kube import scenarios
 
 
 @pytest.fixture
@@ -70,3 +71,16 @@ def test_waiting_for_a_leader_is_advised_only_if_one_can_be_elected(slip, fault,
         slip(cluster)
     assert advice in str(raised.value)
     assert ("run_until" in str(raised.value)) == ("run_until" in advice)
+
+
+def test_pods_are_not_advised_to_wait_while_etcd_has_no_majority():
+    electors = scenarios.three_pods()
+    electors.crash(electors.leader)
+    electors.cluster.crash("S1")
+    electors.cluster.crash("S2")
+    for slip in (
+        lambda: electors.crash(electors.leader),
+        lambda: electors.run_until(lambda: electors.leader, seconds=1),
+    ):
+        with pytest.raises(RaftLabError, match=r"in etcd, too few servers are running.*restart\('S1'\)"):
+            slip()

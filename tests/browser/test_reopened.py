@@ -57,6 +57,8 @@ def test_labs_and_a_slider_reopen_from_a_small_file_in_the_format_of_ipywidgets(
     notebook.lab(0).expect_step(1)
     expect(notebook.cell("cell-3").get_by_role("slider")).to_be_visible()
     expect(notebook.cell("cell-3")).to_contain_text("majority: 2")
+    box = notebook.cell("cell-3").locator(".widget-interact")
+    assert box.evaluate("(box) => getComputedStyle(box, '::after').content") == '"To use the slider, run this cell."'
 
 
 def reopened(notebook: Notebook, jupyter: Jupyter) -> Notebook:

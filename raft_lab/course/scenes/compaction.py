@@ -125,7 +125,7 @@ def _reopening(cluster: Cluster) -> Progress:
         summary = f"{cluster.leader} has won an election without Ben's order. {_TRY_AGAIN}"
     elif world.crashed:
         verb = inflected(len(world.crashed), "is", "are")
-        summary = f"{names(sorted(world.crashed))} {verb} still off. Click a server to restart it, or let time pass."
+        summary = f"{names(sorted(world.crashed))} {verb} still off."
     elif not is_open:
         summary = "All servers are running. Press Next event."
     elif is_safe:

@@ -190,10 +190,10 @@ class Electors(PodActions):
         end_us = self.now_us + duration_us(seconds)
         self._clients.run_until(lambda: is_true() or self.now_us >= end_us, max_steps=1_000_000)
         if self.now_us >= end_us and not is_true():
-            states = "; ".join(map(str, self.pods.values()))
+            states = "; ".join(map(str, self.pods.values())) or "no pod has been started"
+            advice = self._trouble_in_etcd() or "act on a pod first, or wait longer: run_until(condition, seconds=…)"
             raise ActionRefused(
-                f"the condition did not become true in {seconds:g} s of the cluster's time ({states}); "
-                "act on a pod first, or wait longer: run_until(condition, seconds=…)"
+                f"the condition did not become true in {seconds:g} s of the cluster's time ({states}); {advice}"
             )
 
     # Pictures

@@ -16,10 +16,16 @@ class PodState(PodHistory):
         if isinstance(name, Pod):
             raise UnknownName(f"give the pod's name, {name.name!r}, instead of the pod itself")
         if name is None and self.pods and self.leader is None:  # as in electors.crash(electors.leader)
-            raise UnknownName("no pod leads now; call electors.run_until(lambda: electors.leader) first")
+            advice = self._trouble_in_etcd() or "call electors.run_until(lambda: electors.leader) first"
+            raise UnknownName(f"no pod leads now; {advice}")
         if not isinstance(name, str) or name not in self.pods:
             raise UnknownName(f"there is no pod {name!r}; the pods are: {', '.join(self.pods) or 'none yet'}")
         return self.pods[name]
+
+    def _trouble_in_etcd(self) -> str:
+        """Return why no pod can write the record until the user repairs etcd, or ''."""
+        obstacle = self.cluster.world._obstacle_to_election()
+        return f"in etcd, {obstacle}" if obstacle else ""
 
     @property
     def wires(self) -> Network:

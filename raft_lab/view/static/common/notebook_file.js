@@ -13,6 +13,11 @@ const STATE_MIME_TYPE = "application/vnd.jupyter.widget-state+json";
 const PACKED_CODE = /^const packed = ".+";$/m;
 /** How a widget names one of its parts, or a widget in its output. */
 const REFERENCE = /"(?:IPY_MODEL_|model_id":")([\w-]+)"/g;
+const SAVED_BY_US = "raft-lab-saved";
+/** Without a kernel, ipywidgets marks each part of a slider with a broken chain, which looks like an error. */
+export const STYLE_OF_SAVED_SLIDERS = `
+.${SAVED_BY_US}.jupyter-widgets-disconnected::before { display: none; }
+.${SAVED_BY_US}.jupyter-widgets-disconnected.widget-interact::after { content: "To use the slider, run this cell."; }`;
 
 /** @typedef {{model_name: string, model_module: string, model_module_version: string, state: any}} SavedModel */
 
@@ -64,7 +69,12 @@ export function writeWidgets(manager, ours) {
  */
 function slidersOf(manager) {
   const all = Object.entries(manager.get_state_sync?.({ drop_defaults: true }).state ?? {});
-  return Object.fromEntries(all.filter(([, model]) => isPartOfSlider(model)));
+  const sliders = all.filter(([, model]) => isPartOfSlider(model));
+  for (const [, { state, model_name }] of sliders) {
+    const classes = new Set([...state._dom_classes ?? [], SAVED_BY_US]);
+    if (!/(Layout|Style)Model$/.test(model_name)) state._dom_classes = [...classes];
+  }
+  return Object.fromEntries(sliders);
 }
 
 /** @param {SavedModel} model */

@@ -4,7 +4,7 @@
  * JupyterLab's own objects have no types here, so they are declared as `any`.
  */
 
-import { outputsWithWidgets, writeWidgets } from "./notebook_file.js";
+import { outputsWithWidgets, STYLE_OF_SAVED_SLIDERS, writeWidgets } from "./notebook_file.js";
 
 const REDRAW_AFTER_MS = 1000;
 const CHECK_DISPLAY_AFTER_MS = 200;
@@ -84,6 +84,7 @@ function widgetsSavedBy(manager) {
   manager.context.saveState.connect((/** @type {unknown} */ _sender, /** @type {string} */ stage) => {
     if (stage === "started") writeWidgets(manager, widgets);
   });
+  document.head.append(Object.assign(document.createElement("style"), { textContent: STYLE_OF_SAVED_SLIDERS }));
   setTimeout(() => displayMissingWidgets(manager), CHECK_DISPLAY_AFTER_MS);
   return widgets;
 }

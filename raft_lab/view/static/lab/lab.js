@@ -353,7 +353,7 @@ export class Lab {
   #paintNextStep() {
     if (!this.session.isReady) return;
     const next = nextStepOf(this);
-    setData(this.root, { guided: next.isGuided, "no-dark-button": next.asksFor === "" });
+    setData(this.root, { guided: next.isGuided });
     this.transport.update(next);
     this.controls.emphasise(next.asksFor ?? "");
     this.stage.invite(next.asksFor ?? "");

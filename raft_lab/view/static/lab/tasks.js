@@ -45,7 +45,7 @@ export function showGoal(container, progress) {
     <p class="rl-goal-task">${emphasised(task)}</p>
     <ul class="rl-goal-milestones">${items}</ul>
     <strong class="rl-goal-summary" role="status">${solved && style.sign}${summary}</strong>
-    <p class="rl-goal-how" hidden=${Boolean(solved || asks_for)}>To begin, click a server.</p>
+    <p class="rl-goal-how" hidden=${Boolean(solved || asks_for)}>Click a server to see what you can do to it.</p>
     <details class="rl-goal-way" hidden=${!way}>
       <summary>To hand it in (only in a course)</summary><code class="rl-share-text">${way}</code>
       ${copyButton("Copy", way, "code")}<span role="status" class="rl-quiet" />

@@ -44,9 +44,11 @@ export function standsInStrip(visitors, { width, showsOnlyFaces }) {
  */
 function withCountInWords(visitor) {
   const { copies, isVictim } = visitor;
-  if (!copies || isVictim || !(isWaiting(visitor) || visitor.tickets.length)) return visitor;
+  if (!copies || copies.why || !visitor.index || isVictim || !(isWaiting(visitor) || visitor.tickets.length)) {
+    return visitor;
+  }
   const counts = copies.counts.map(({ have, members }) => `${have} of ${members.length}`).join(", ");
-  return { ...visitor, words: isWaiting(visitor) ? `waits: ${counts}` : `order on ${counts}` };
+  return { ...visitor, words: `order on ${counts}` };
 }
 
 /**
