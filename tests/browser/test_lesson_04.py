@@ -97,6 +97,6 @@ def test_a_student_rehearses_and_moves_the_shop(page: Page, jupyter: Jupyter) ->
     lab = lesson.lab_in("l4-bug-lab")
     expect(lab.root).not_to_contain_text("own-term commit")  # that would give the answer away
     expect(lesson.predict("l4-bug-lab", "Yes: the votes")).to_contain_text("Right.")
-    expect(lab.root).to_contain_text("SOLD TWICE")
-    expect(lab.root.locator('[data-client="Ben"]')).to_contain_text("bought at S2")  # an arrow would graze S1
+    expect(lab.root).to_contain_text("S2 sold seat 14 to Ben, and S1 sold it to Cleo.")
+    expect(lab.root.locator('[data-client="Ben"]')).to_contain_text("has his ticket")
     assert lesson.errors() == []

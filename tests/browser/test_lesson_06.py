@@ -40,6 +40,7 @@ def test_a_student_follows_a_put_and_sells_a_seat_twice_despite_a_lock(page: Pag
 
     way = lesson.cell("l6-way-lab").locator(".raft-lab")
     way.get_by_role("radio", name="It tells the client").check()
+    way.get_by_role("button", name="Controls").click()
     way.get_by_role("button", name="Step").click()
     expect(way.locator(".pic-arrow")).to_have_text(["forward"])
     expect(way.locator(".rl-ask-verdict")).to_be_empty()

@@ -14,6 +14,7 @@ _MEASURE = f"""async (widget) => {{
 }}"""
 
 _HEIGHT_IN_PLAY = """(widget) => {
+  widget.dataset.inUse = ""; // as after the first press
   const task = ".rl-tasks:not(:has(.rl-verdict), .rl-practice :has([data-marked]))"; // these are only to be read
   const parts = `.rl-head, ${task}, .rl-picture, .rl-band, .rl-faults > :not(.rl-enlarge)`;
   const shown = [...widget.querySelectorAll(parts)].filter((part) => part.offsetHeight);

@@ -53,7 +53,7 @@ def test_a_renewal_is_followed_to_the_followers_and_back(lab_apart: LabPage) -> 
         (f"{leader} sends it to its followers, as an entry for their logs.", 2, False),
         (f"{first} and {second} have stored it. With {leader}, that is a majority: the record changes.", 2, False),
         (f"{leader} answers that it is done.", 1, True),
-        (f"The API server tells {pod}. Its lease starts over.", 1, True),
+        (f"The API server tells {pod} that it is stored. Its lease starts over.", 1, True),
     ]
 
 

@@ -641,7 +641,8 @@ interface Guide {
   isOpen: boolean;
   /** Whether the reader is at the question, or "Find out" plays its run. Then no other control is needed. */
   isLeading?: boolean;
-  /** What the main button does in place of Step, such as "Find out". That is not ready until the reader has guessed. */
+  /** What the main button does in place of Step, such as "Find out". It is not ready without a guess, but a presenter
+   * may still run it. */
   action?: { label: string; run: () => void; isReady?: boolean };
   /** Words above the timeline, such as "you guessed". */
   flags: { step: number; words: string; isDecisive: boolean }[];

@@ -46,7 +46,8 @@ Deno.test("logs that fit nowhere do not come between the stage and the band", ()
 Deno.test("clients make way for an aside, and then for the rows of large logs", () => {
   assert.equal(largeLogsArrangementFor(LAPTOP, { logCount: 5, hasAside: false }).clients, "beside");
   assert.equal(largeLogsArrangementFor(LAPTOP, { logCount: 3, hasAside: true }).clients, "below");
-  assert.equal(largeLogsArrangementFor(LAPTOP, { logCount: 5, hasAside: true }).clients, "none");
+  assert.equal(largeLogsArrangementFor(LAPTOP, { logCount: 5, hasAside: true }).clientsHeight, 56); // only faces
+  assert.equal(largeLogsArrangementFor(LAPTOP, { logCount: 7, hasAside: true }).clients, "none");
 });
 
 Deno.test("the rows of Figure 7 move closer together before they become compact", () => {

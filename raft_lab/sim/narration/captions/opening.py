@@ -1,6 +1,7 @@
 """The caption of the situation in which a run begins."""
 
 from raft_lab.base.words import names
+from raft_lab.raft import Command
 from raft_lab.sim.copies import Copy
 from raft_lab.sim.narration.captions.details import number_in_words
 from raft_lab.sim.narration.captions.situations import running_leaders, situation
@@ -48,9 +49,10 @@ def _leadership(world: World, servers: str) -> Fact:
         count = number_in_words(len(leaders)).capitalize()
         return Fact("opens_with_leaders", data={"servers": servers, "count": count, "leaders": listed})
     [leader] = leaders
-    last_committed = world.ghosts.committed.last_index
-    # The first entry is usually a no-op. Counting it would puzzle a reader who sees servers without orders.
-    committed = entries_text(last_committed) if last_committed > 1 else ""
+    log = world.ghosts.committed
+    # Counting no-ops and configurations would puzzle a reader who sees servers without orders.
+    has_commands = log.first_index > 1 or any(isinstance(entry.value, Command) for _, entry in log)
+    committed = entries_text(log.last_index) if has_commands else ""
     return Fact(
         "opens_with_leader", leader.id, {"servers": servers, "term": leader.current_term, "committed": committed}
     )

@@ -9,7 +9,7 @@ import { initialize } from "../common/saved_widget.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { Drawer } from "../lab/drawer.js";
 import { ElectionSession } from "./election_session.js";
-import { challengePart, Parts } from "./focus.js";
+import { challengePart, nextButtonAt, Parts } from "./focus.js";
 import { stationHue } from "./hues.js";
 import { arrange } from "./layout.js";
 import { fullRecordPart, recordCard } from "./lease.js";
@@ -31,6 +31,9 @@ class ElectorsView {
    * @type {Room}
    */
   #room = { width: 0, height: 0 };
+  #isHandsOn = false;
+  /** @type {ReturnType<typeof nextButtonAt>} */
+  #nextButton;
 
   /**
    * @param {Model} model
@@ -56,7 +59,7 @@ class ElectorsView {
       kind: "rl-electors",
       onRoom: () => this.#fit(),
       onKey: ({ key }) => this.timeBar.runShortcut(key),
-      remote: { back: () => session.stepBack(), forward: () => session.stepForward() },
+      remote: { back: () => session.stepBack(), forward: () => this.#turnForward() },
     });
     if (this.question) session.lookAt(asked.at_us);
     session.connect();
@@ -74,6 +77,18 @@ class ElectorsView {
     this.#paint();
   }
 
+  /**
+   * For a presenter's remote, press the darkest button of a hands-on picture.
+   * @returns {boolean | void} false if it has none left
+   */
+  #turnForward() {
+    if (!this.#isHandsOn || this.session.showsPast) return this.session.stepForward();
+    /** @type {HTMLElement | null} */
+    const darkest = this.frame.root.querySelector(".rl-primary");
+    darkest?.click();
+    return darkest !== null;
+  }
+
   #paint() {
     const { session, question, frame, timeBar } = this;
     const wasAsking = question?.isOpen;
@@ -81,8 +96,9 @@ class ElectorsView {
     const { history, shownUs } = session;
     const { showsMore } = timeBar;
     const isAsking = question?.isOpen ?? false;
-    const workers = history.podsWith("works", shownUs);
-    const parts = new Parts(history.picture, { showsMore, isAsking, workers });
+    const parts = new Parts(history.picture, { showsMore, isAsking });
+    this.#isHandsOn = parts.isHandsOn;
+    this.#nextButton = parts.isHandsOn ? nextButtonAt(history, shownUs, timeBar.hasFollowedRequest) : undefined;
     const { isBrief, measures } = parts;
     const { hasAside, isLow } = arrange(this.#room, { isBrief, showsMore, hasQuestion: question !== undefined });
     setData(frame.root, {
@@ -96,7 +112,7 @@ class ElectorsView {
     });
     this.#fillPlaces(parts, hasAside);
     this.#paintCaption(parts);
-    fill(frame.buttons)`${timeBar.describe(isAsking, parts)}`;
+    fill(frame.buttons)`${timeBar.describe(isAsking, parts, this.#nextButton?.label)}`;
     frame.showNotice(session.link.notice);
     this.timeline.update(history, shownUs, session.windowUs, { isBrief, isLow, measures });
     for (const drawer of this.drawers) drawer.update();
@@ -164,7 +180,7 @@ class ElectorsView {
       send: (request) => session.send(showsPast ? { ...request, at: Math.round(shownUs) } : request),
       disabled: !this.#allowsChanges(),
       pauseSeconds: this.timeBar.pauseSeconds,
-      suggested: parts.suggested,
+      suggested: this.#nextButton,
       shows: (label) => parts.shows(label),
     };
     const client = history.otherClient(shownUs);

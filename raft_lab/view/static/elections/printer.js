@@ -43,7 +43,7 @@ function ticketItem({ pod, what, text, ticket }, history) {
     <li title=${text} data-what=${what} data-twice=${Boolean(ticket?.owner)}>
       <span class="re-writer" data-hue=${podHue(pod, history)}>${pod}</span>
       <span>seat ${ticket?.seat}</span>
-      <b>${outcome}${ticket?.owner && " 2×"}</b>
+      <b>${outcome}${ticket?.owner && ", too"}</b>
     </li>`;
 }
 

@@ -117,6 +117,8 @@ function replicationLegs(leader, followers, servers) {
  * @param {string} leader
  */
 function confirmationLegs({ pod, what, text }, sender, leader) {
-  const result = CONSEQUENCES[what] ? `The API server tells ${pod}. ${CONSEQUENCES[what]}` : `${text}.`;
+  const result = CONSEQUENCES[what]
+    ? `The API server tells ${pod} that it is stored. ${CONSEQUENCES[what]}`
+    : `${text}.`;
   return [leg(leader, API, "done", `${leader} answers that it is done.`), leg(API, sender, "done", result)];
 }

@@ -26,7 +26,7 @@ const BUTTON_HINTS = {
  * @property {SendRequest} send
  * @property {boolean} disabled whether nothing can be changed
  * @property {number} pauseSeconds how long a pause lasts
- * @property {{pod: string, label: string}} [suggested] the button that the picture asks for
+ * @property {{pod?: string, label: string}} [suggested] the button that the picture asks for
  * @property {(label: string) => boolean} shows whether the picture has this button
  */
 

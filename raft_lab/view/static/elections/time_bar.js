@@ -14,6 +14,7 @@ const MOVES_IN_TIME = /^electors\.(run|goto)\(/;
 export class TimeBar {
   /** Are the rarely used controls shown? */
   showsMore = false;
+  hasFollowedRequest = false;
   /** What the user has typed as the length of a pause. */
   #pauseText = "";
   /** The ways to let time run, with a button and a key for each. */
@@ -21,7 +22,7 @@ export class TimeBar {
     { label: "Run 1 s", key: ".", run: () => this.session.runFor(1) },
     { label: "Run 10 s", key: "t", run: () => this.session.runFor(10) },
     { label: "Next leader", key: "l", run: () => this.session.runToNextLeader() },
-    { label: "Next request", key: "r", run: () => this.session.followNextRequest() },
+    { label: "Next request", key: "r", run: () => this.#followRequest() },
   ];
 
   /**
@@ -32,6 +33,11 @@ export class TimeBar {
     this.session = session;
     this.repaint = repaint;
     this.#pauseText = String(session.history.picture.focus?.pause_seconds ?? USUAL_PAUSE_SECONDS);
+  }
+
+  #followRequest() {
+    this.hasFollowedRequest = true;
+    this.session.followNextRequest();
   }
 
   get pauseSeconds() {
@@ -61,8 +67,9 @@ export class TimeBar {
    * Describe the controls in the band.
    * @param {boolean} hidesEnd whether the length of the run would give an answer away
    * @param {import("./focus.js").Parts} parts
+   * @param {string} [askedFor] the label of the button that a hands-on picture asks for
    */
-  describe(hidesEnd, parts) {
+  describe(hidesEnd, parts, askedFor) {
     const { session } = this;
     const { history, shownUs } = session;
     const { nowUs } = history;
@@ -80,7 +87,7 @@ export class TimeBar {
           ${this.#undoButton(parts)}
           <button class="rl-button re-open" aria-expanded="${this.showsMore}" click=${toggleMore}>More</button>
         </div>
-        ${this.#runButtonsPart(parts)}
+        ${this.#runButtonsPart(parts, askedFor)}
       </div>`;
   }
 
@@ -103,14 +110,17 @@ export class TimeBar {
       <span class="re-acts re-runs" role="group" aria-label="Branches" hidden=${!hasChoice}>${buttons}</span>`;
   }
 
-  /** @param {import("./focus.js").Parts} parts */
-  #runButtonsPart(parts) {
+  /**
+   * @param {import("./focus.js").Parts} parts
+   * @param {string} [askedFor]
+   */
+  #runButtonsPart(parts, askedFor) {
     const { session } = this;
     const { isRunning, hasNoKernel } = session;
     const hasPlay = parts.shows("Play") || isRunning || hasNoKernel;
     const shown = this.#runButtons.filter(({ label }) => parts.shows(label));
     const buttons = shown.map(({ label, key, run }) => {
-      const isPrimary = !hasPlay && !parts.suggested && (shown.length === 1 || label === "Next leader");
+      const isPrimary = !hasPlay && (parts.isHandsOn ? label === askedFor : shown.length === 1);
       return buttonPart(label, run, { isOff: hasNoKernel, isPrimary, hint: `${label} (${key})` });
     });
     const playLabel = markup`

@@ -20,6 +20,7 @@ import { LAPTOP, lectureZoom, NOTEBOOK_SCROLLER, takeRoomOfPrompt, visibleHeight
 import { applyStyles } from "./styles.js";
 
 const BORDERS = 2;
+const PHONE_WIDTH = 680;
 const CHANGES_OF_CONTENT = {
   subtree: true,
   childList: true,
@@ -34,7 +35,8 @@ const CHANGES_OF_CONTENT = {
  * @property {number} [maxHeight] limits the room on the page, but not in full screen
  * @property {(room: Room) => void} [onRoom] is told the room for the picture, at first and whenever it changes
  * @property {(event: KeyboardEvent) => boolean} [onKey] handles a key, and returns whether the widget uses it
- * @property {{back: () => void, forward: () => void}} [remote] what a presenter's Page Up and Page Down do
+ * @property {{back: () => unknown, forward: () => unknown}} [remote] what a presenter's Page Up and Page Down do. If
+ *   there is none, or it returns false, the widget before or after this one fills the screen.
  * @property {WidgetFrame} [parent] the frame in whose picture this one lies. This one is then as high as that picture's
  *   room, and leaves the border, full screen and scrolling to its parent.
  */
@@ -59,11 +61,11 @@ export class WidgetFrame {
 
   #screen = make("div", { class: "rl-screen" }, this.root);
   #scene = make("div", { class: "rl-scene" }, this.aside, this.picture);
-  #fullScreen = new FullScreen(this.#screen, () => this.#onFullScreenChange());
+  #closing = new AbortController();
+  #fullScreen = new FullScreen(this.#screen, () => this.#onFullScreenChange(), this.#closing.signal);
   #sizes = new ResizeObserver(() => this.#measureSoon());
   #asideChanges = new MutationObserver(() => this.#measureSoon());
   #nextMeasuring = 0;
-  #closing = new AbortController();
   /** @type {Set<WidgetFrame>} */
   #children = new Set();
 
@@ -84,6 +86,7 @@ export class WidgetFrame {
     container.append(this.#screen);
     if (options.parent) this.#embedIn(options.parent);
     this.#listenToKeys();
+    root.addEventListener("click", (event) => this.#onClick(event), true);
     const { signal } = this.#closing;
     signal.addEventListener("abort", followTheme(root));
     addEventListener("resize", () => this.#measureSoon(), { signal });
@@ -134,6 +137,16 @@ export class WidgetFrame {
   heightAroundPicture() {
     const scrolledAway = this.#mayAsideScrollAway ? this.aside.offsetHeight : 0;
     return this.sheet.offsetHeight - this.picture.offsetHeight - scrolledAway + BORDERS;
+  }
+
+  /**
+   * On a phone, the main button can be on the screen while the picture that it moves is not.
+   * @param {Event} event
+   */
+  #onClick({ target }) {
+    this.root.dataset.inUse = "";
+    const isMainButton = target instanceof Element && target.closest(".rl-tour-button, .rl-band .rl-primary");
+    if (isMainButton && this.root.offsetWidth < PHONE_WIDTH) this.sheet.scrollIntoView({ block: "nearest" });
   }
 
   /** No button changes a verdict. So where it is above the picture, a reader can read it first, and then scroll on. */
@@ -192,10 +205,11 @@ export class WidgetFrame {
     const { onKey, remote } = this.options;
     // In full screen, the remote comes first, whichever element has the focus. Elsewhere, its keys scroll the page.
     addEventListener("keydown", (event) => {
-      const move = { PageUp: remote?.back, PageDown: remote?.forward }[event.key];
-      if (!move || !this.#fullScreen.isOn) return;
+      if (!["PageUp", "PageDown"].includes(event.key) || !this.#fullScreen.isOn) return;
       consume(event);
-      move();
+      const isForward = event.key === "PageDown";
+      const move = isForward ? remote?.forward : remote?.back;
+      if (!move || move() === false) this.#fullScreen.passOn(isForward ? 1 : -1);
     }, { capture: true, signal: this.#closing.signal });
     if (onKey) {
       handleShortcuts(root, onKey);

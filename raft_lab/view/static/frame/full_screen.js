@@ -2,6 +2,7 @@
 
 import { fill, make, setAttribute, setVisible } from "../common/dom.js";
 import { iconPart } from "../common/icons.js";
+import { NOTEBOOK_SCROLLER } from "./room.js";
 
 export class FullScreen {
   button = make("button", { class: "rl-full-screen" });
@@ -9,20 +10,36 @@ export class FullScreen {
   /**
    * @param {HTMLElement} screen the element that fills the screen
    * @param {() => void} onChange
+   * @param {AbortSignal} signal ends that
    */
-  constructor(screen, onChange) {
+  constructor(screen, onChange, signal) {
     this.screen = screen;
     setVisible(this.button, document.fullscreenEnabled); // an iPhone has no full screen, and an iframe may be denied it
-    this.button.addEventListener("click", () => (this.isOn ? document.exitFullscreen() : screen.requestFullscreen()));
-    screen.addEventListener("fullscreenchange", () => {
+    this.button.addEventListener("click", () => (this.isOn ? leave() : screen.requestFullscreen()));
+    let wasOn = false;
+    document.addEventListener("fullscreenchange", () => {
+      if (wasOn === this.isOn) return;
+      wasOn = this.isOn;
       this.#paint();
       onChange();
-    });
+    }, { signal });
     this.#paint();
   }
 
   get isOn() {
-    return document.fullscreenEnabled && this.screen.matches(":fullscreen");
+    return /** @type {Document | ShadowRoot} */ (this.screen.getRootNode()).fullscreenElement === this.screen;
+  }
+
+  /**
+   * Let the widget before or after this one fill the screen, so that the labs of a notebook can be shown as a talk.
+   * @param {-1 | 1} direction
+   */
+  passOn(direction) {
+    const page = this.screen.closest(NOTEBOOK_SCROLLER) ?? document;
+    const screens = [...page.querySelectorAll(".rl-screen:not(.rl-screen *)")];
+    const neighbour = screens[screens.indexOf(this.screen) + direction];
+    neighbour?.scrollIntoView({ block: "end" });
+    neighbour?.requestFullscreen();
   }
 
   #paint() {
@@ -31,4 +48,9 @@ export class FullScreen {
     setAttribute(this.button, "title", name);
     fill(this.button)`${iconPart(this.isOn ? "shrink" : "enlarge")}`;
   }
+}
+
+/** Leave full screen altogether. The browser would go back to the widget that has passed it on. */
+async function leave() {
+  while (document.fullscreenElement) await document.exitFullscreen();
 }

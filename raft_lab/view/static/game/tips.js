@@ -39,7 +39,7 @@ export function tipFor(state, handles, memory) {
  * @param {GameMove} move
  */
 export function noteMove(memory, tip, move) {
-  if (move.kind === "send") memory.noteSeen("send");
+  if (move.kind === "send" || move.kind === "tear") memory.noteSeen(move.kind);
   if (move.kind === "timer") memory.noteSeen("takeover");
   if (!tip || tip.name === "unfold") return; // the table notes when the player has tried that
   const awaited = tip.isQuiet ? undefined : UNTIL_TRIED.get(tip.name);
@@ -185,8 +185,9 @@ function aboutUsualMoves(state, handles) {
     { name: "again", text: `${mayReturn} has no answer yet, so you can send ${mayReturn} again.`, at: mayReturn },
     {
       name: "election",
-      text: "Tap this timer, and the server asks the others to elect it. It needs more than half of all votes.",
+      text: "Tap any follower’s timer, and it asks the others to elect it. It needs more than half of all votes.",
       at: needsElection ? `timer ${firstServer(state, ({ role }) => role === "follower")}` : "",
+      isQuiet: level.number !== 1 && level.number !== 2, // elsewhere, this follower may be the wrong one
     },
     {
       name: "heartbeat",

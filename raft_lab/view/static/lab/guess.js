@@ -359,11 +359,11 @@ export class Guess {
     if (this.result) return undefined;
     const isReady = this.hasGuessed;
     if (question.kind === "answers" && !this.hasRun) {
-      return { label: "Check", isReady, run: () => isReady && this.#mark(this.#resultOfOwn(question, NO_STEP)) };
+      return { label: "Check", isReady, run: () => this.#mark(this.#resultOfOwn(question, NO_STEP)) };
     }
     const isAboutToMark = this.#markTimer !== 0;
     const label = this.isFindingOut || isAboutToMark ? "Skip ahead" : "Find out";
-    return { label, isReady, run: () => isReady && !isAboutToMark && this.findOut() };
+    return { label, isReady, run: () => isAboutToMark || this.findOut() };
   }
 
   /** @returns {Guide["remark"]} */

@@ -282,7 +282,8 @@ export class Lab {
     const { session: { tape }, parts, tour } = this;
     const moment = momentOf(tape, stepId);
     if (parts.showsAll) return moment;
-    const hasTask = tour.plan !== undefined || Boolean(this.model.get("progress")?.task);
+    const sendsCustomers = tour.plan?.moves.some(({ at }) => at in (moment.frame.clients ?? {}));
+    const hasTask = sendsCustomers || Boolean(this.model.get("progress")?.task);
     const showsIdle = hasTask || parts.has("commands") || hasOnlyBackup(moment.frame);
     return { ...moment, frame: withoutBystanders(moment.frame, tape.frame(tape.branch[0]), showsIdle) };
   }
@@ -372,17 +373,30 @@ export class Lab {
 
   // Clicks and keys
 
-  /** Do what a presenter's remote means by "next": the tour's next move, the run that decides a guess, or a step. */
+  /**
+   * Do what a presenter's remote means by "next": the tour's next move, the run that decides a question, or a step.
+   * @returns {boolean} false if the tour or the question has ended
+   */
   #turnForward() {
     const { guide, playing, isReady } = this.session;
-    if (!isReady || this.tour.goOn()) return;
-    if (guide.action?.isReady && !playing) guide.action.run();
+    if (!isReady) return true;
+    if (this.tour.plan) return this.tour.goOn();
+    if (this.model.get("options")?.ask && !guide.isOpen) return false;
+    if (guide.action && !playing) guide.action.run();
     else this.transport.shortcuts["."]();
+    return true;
   }
 
-  /** Take back the tour's latest move, or else one step. */
+  /**
+   * Take back the tour's latest move, or else one step.
+   * @returns {boolean} false at the beginning
+   */
   #turnBack() {
-    if (this.session.isReady && !this.tour.goBack()) this.transport.shortcuts.ArrowLeft();
+    const { session } = this;
+    if (!session.isReady || this.tour.goBack()) return true;
+    const canGoBack = session.step.parent !== NO_STEP;
+    this.transport.shortcuts.ArrowLeft();
+    return canGoBack;
   }
 
   /**

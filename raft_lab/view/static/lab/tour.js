@@ -139,11 +139,11 @@ export class Tour {
   }
 
   /**
-   * Make the next move, or skip to the end of the one that plays. After the last move, stay at the ending.
-   * @returns {boolean} false if there is no tour
+   * Make the next move, or skip to the end of the one that plays.
+   * @returns {boolean} false if the ending is on screen
    */
   goOn() {
-    if (!this.#isReady) return false;
+    if (!this.isOpen) return false;
     const hasJustEnded = this.session.cursor === this.#lastStep && !this.session.playing;
     if (this.#isMoving && !hasJustEnded) this.#press();
     else this.#move();

@@ -81,7 +81,7 @@ export class Transport {
           click=${this.shortcuts["."]}>Step</button>
         <button class=${mainClasses} title=${!action && ABOUT_STEP} hidden=${isGuided && !guide.action}
           aria-disabled=${action ? action.isReady === false : cannotStep}
-          click=${action?.run ?? this.shortcuts["."]}>${mainLabel}</button>
+          click=${action?.isReady === false ? null : action?.run ?? this.shortcuts["."]}>${mainLabel}</button>
         ${isGuided ? this.parts.playbackButton() : this.parts.moreButton()}
       </div>`;
   }

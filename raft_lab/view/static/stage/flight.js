@@ -276,7 +276,7 @@ export class Flight {
       const route = this.#routeOf(message);
       const flown = Math.min(0.9, this.#reachOf(message) * fractionFlown(message, frame.time_us));
       const heading = headingOf(pointOn(route, flown), pointOn(route, flown + 0.1));
-      const words = labelOf(message);
+      const words = isAnnouncement(message, frame) ? "“I lead”" : labelOf(message);
       const label = labelled.has(words) ? null : labelPart(words, message, position, heading, roomForLabels);
       if (label) labelled.add(words);
       return messagePart(id, message, heading, label);
@@ -304,6 +304,15 @@ function messagePart(id, message, heading, label) {
       <g>${held && HELD_SIGN}</g>
       <g class="rl-message-label">${label}</g>
     </g>`;
+}
+
+/**
+ * Does a message of a shop carry only a new leader's no-op? Its number would puzzle a reader who sees no orders.
+ * @param {Message} message
+ * @param {Frame} frame
+ */
+function isAnnouncement({ kind, cargo }, { shop }) {
+  return shop !== undefined && kind === "AppendEntries" && cargo?.count === 1 && cargo.main.kind === "no-op";
 }
 
 /**

@@ -39,7 +39,7 @@ export function groupCounts(frame, visitors, layout) {
   const { width, floor, maxHeight = Infinity } = layout;
   const waiting = visitors.find((visitor) => waitsForTheseGroups(visitor, frame.quorum));
   const decision = waiting?.copies ? { copies: waiting.copies, term: waiting.term } : serversDecision(frame);
-  const isBetween = waiting !== undefined && width >= 2 * (BUBBLE_WIDTH + GAP) + CLIENT_WIDTH;
+  const isBetween = waiting !== undefined && hasRoomBetweenCounts(width);
   const hung = decision ? hungCounts(frame, layout, decision, isBetween ? CLIENT_WIDTH : GAP) : [];
   const boxes = hung.map(({ box }) => box);
 
@@ -64,15 +64,21 @@ export function groupCounts(frame, visitors, layout) {
 function inOneRow(frame, visitors, layout, decision) {
   const { width } = layout;
   const sideWidth = (width - CLIENT_WIDTH) / 2 - WIDEST_COUNT;
-  const places = sideWidth >= NARROWEST_STAND ? [width / 2, sideWidth / 2, width - sideWidth / 2] : [width / 2];
+  const middle = hasRoomBetweenCounts(width) ? [width / 2] : [];
+  const places = sideWidth >= NARROWEST_STAND ? [...middle, sideWidth / 2, width - sideWidth / 2] : middle;
   if (!decision || visitors.filter(({ isVictim }) => isVictim).length > places.length) {
     const shown = byRank(visitors.slice(0, Math.floor(width / CLIENT_WIDTH)));
     const stands = shown.map((visitor, index) => standInRow(visitor, (index + 0.5) * width / shown.length, layout));
     return { counts: markup``, stands, boxes: [] };
   }
-  const hung = hungCounts(frame, layout, decision, CLIENT_WIDTH);
+  const hung = hungCounts(frame, layout, decision, middle.length ? CLIENT_WIDTH : GAP);
   const stands = visitors.slice(0, places.length).map((visitor, index) => standInRow(visitor, places[index], layout));
   return { counts: markup`${hung.map(({ part }) => part)}`, stands, boxes: hung.map(({ box }) => box) };
+}
+
+/** @param {number} width of the stage */
+function hasRoomBetweenCounts(width) {
+  return width >= 2 * (BUBBLE_WIDTH + GAP) + CLIENT_WIDTH;
 }
 
 /** @param {Layout} layout */

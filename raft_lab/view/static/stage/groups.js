@@ -167,6 +167,9 @@ export function outlinesPart(outlines, space) {
   return markup`${borders}${groups.map((group) => titlePart(group, outlines[group], space))}`;
 }
 
+/** On a narrower stage, both names fit on one edge only in small letters. */
+const NARROW_STAGE = 420;
+
 /**
  * Describe a group's name on its outline: on the top edge if there is room, and otherwise on the bottom one.
  * @param {"old" | "new"} group
@@ -175,13 +178,17 @@ export function outlinesPart(outlines, space) {
  */
 function titlePart(group, outline, space) {
   const words = group === "old" ? "Old group" : "New group";
-  const style = { size: 17, weight: BOLD, colour: group === "old" ? INK : ACCENT };
+  const style = {
+    size: space.bounds.right - space.bounds.left < NARROW_STAGE ? 13 : 17,
+    weight: BOLD,
+    colour: group === "old" ? INK : ACCENT,
+  };
   const size = { width: textWidth(words, style) + 20, height: 26 };
   const xs = [outline.left + size.width / 2 + 26, outline.right - size.width / 2 - 26];
   const places = [outline.top, outline.bottom].flatMap((y) =>
     (group === "old" ? xs : xs.toReversed()).map((x) => ({ x, y }))
   );
-  const place = space.takeFirst(size, places) ?? places[0];
+  const place = space.takeFirst(size, places) ?? places[group === "old" ? 2 : 0]; // the two never share an edge
   return placedPart(place, [
     shapePart(centredPath(size.width, size.height, 13), PAPER, style.colour, 2),
     textPart({ x: 0, y: 6 }, words, { ...style, anchor: "middle" }),

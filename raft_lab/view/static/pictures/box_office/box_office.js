@@ -85,6 +85,7 @@ class BoxOffice {
   }
 
   #goBack() {
+    if (!this.#moves.length) return false;
     this.#goTo(this.#moves.slice(0, -1));
   }
 
@@ -92,7 +93,8 @@ class BoxOffice {
   #goForward() {
     const planned = this.#office.moves.find((move) => this.solution?.includes(move));
     const move = planned ?? this.#office.moves[0];
-    if (move) this.#goTo([...this.#moves, move]);
+    if (!move) return false;
+    this.#goTo([...this.#moves, move]);
   }
 
   /** Play a shortest way to a double sale, or say that there is none. */
