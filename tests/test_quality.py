@@ -24,7 +24,7 @@ TOOLS = {
     "lint of the browser's scripts": ["deno", "lint"],
     "types of the browser's scripts": ["deno", "check", "raft_lab/view/static", "raft_lab/tools/website/static"],
     "unit tests of the browser's scripts": ["deno", "test", "--no-check", "--allow-read"],
-    "notebooks without outputs": ["nbstripout", "--verify", "--keep-id", *LESSONS],
+    "notebooks without outputs, after the tour": ["nbstripout", "--verify", "--keep-id", *LESSONS[1:]],
 }
 
 

@@ -1,4 +1,4 @@
-"""The first lesson in a real JupyterLab, taken by a student who has never heard of Raft."""
+"""The tour in a real JupyterLab, taken by a student who has never heard of Raft."""
 
 from __future__ import annotations
 
@@ -18,9 +18,37 @@ def click_when_told(lab: LabOnScreen, instruction: str, thing: str) -> None:
     lab.root.locator(f"{thing} .rl-halo").click(force=True)  # the click lands on the drawing in front of the halo
 
 
-def test_two_servers_sell_a_seat_twice_or_not_at_all_and_three_sell_it_once(page: Page, jupyter: Jupyter) -> None:
+def repair_the_line(lesson: Lesson) -> None:
+    lab = lesson.lab_in("tour-rule-lab")
+    for move in ("Mend the network", "Crash S2", "Let S1 commit it"):
+        lab.root.get_by_role("button", name=move).click()
+    expect(lab.root).to_contain_text("SOLD TWICE")
+    lesson.hand_in("tour-rule-lab", "return True", "return leaders_term >= my_term")
+    lab = lesson.lab_in("tour-rule-lab")
+    lab.press("Mend the network")
+    lab.press("Let Dan order from S2")
+    expect(lab.root).to_contain_text("Your line decides as Raft does")
+
+
+def give_the_end_as_a_talk(lesson: Lesson) -> None:
+    """Press only Page Down, in full screen, from Mia's question to the frozen pod."""
+    page = lesson.page
+    lesson.lab_in("tour-read-lab").press("Full screen")
+    endings = ["Mia hears the truth", "My background is plum", "SOLD TWICE", "create_revision", "pod-a", "You did it"]
+    for _ in range(200):
+        page.wait_for_timeout(150)
+        if endings[0] in page.evaluate("document.fullscreenElement?.textContent ?? ''"):
+            endings.pop(0)
+        if not endings:
+            break
+        page.keyboard.press("PageDown")
+    assert endings == []
+    page.get_by_role("button", name="Leave full screen").click()
+    page.wait_for_function("!document.fullscreenElement")
+
+
+def test_a_visitor_breaks_the_shop_repairs_a_line_and_a_lecturer_gives_the_rest(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "00-start-here")
-    assert "\n" not in lesson.source("start-backup-lab")
 
     lab = lesson.lab_in("start-backup-lab")
     click_when_told(lab, "Click the scissors", "[data-scissors]")
@@ -45,4 +73,8 @@ def test_two_servers_sell_a_seat_twice_or_not_at_all_and_three_sell_it_once(page
     assert sorted(lab.leaders()) == ["S1", "S2"]
     expect(customer(lab, "Cleo")).to_contain_text("has her ticket")
     expect(customer(lab, "Ben")).to_contain_text("waits")
+
+    lesson.expect_wrong_guess("tour-votes-lab", "Four", "Two")
+    repair_the_line(lesson)
+    give_the_end_as_a_talk(lesson)
     assert lesson.errors() == []

@@ -10,6 +10,9 @@ import nbformat
 import pytest
 
 LESSONS = sorted((Path(__file__).parents[2] / "lessons").glob("*.ipynb"))
+TOUR = LESSONS[0]
+"""Unlike the other lessons, it has its imports in its first cell, and is stored with pictures."""
+_IMPORTED_BY_THE_TOUR = ("start", "tour")
 
 
 def code_cells(lesson):
@@ -20,7 +23,7 @@ def code_cells(lesson):
 def with_its_scenes(source):
     """Return the source of a cell, followed by that of the scenes that it calls."""
     scenes = []
-    for topic in re.findall(r"from raft_lab\.course\.scenes import (\w+)", source):
+    for topic in {*re.findall(r"from raft_lab\.course\.scenes import (\w+)", source), *_IMPORTED_BY_THE_TOUR}:
         module = import_module(f"raft_lab.course.scenes.{topic}")
         scenes += [getattr(module, name) for name in re.findall(rf"\b{topic}\.(\w+)\(", source)]
     return "\n".join([source, *map(inspect.getsource, scenes)])
@@ -58,4 +61,4 @@ def experiment(number, first_seed=0):
 
 def marks_of(lesson: Path) -> list[pytest.MarkDecorator]:
     """Return the marks for a test that runs a lesson. Those on etcd and Kubernetes use tools."""
-    return [pytest.mark.tools] if lesson.name.startswith(("06-", "07-")) else []
+    return [pytest.mark.tools] if lesson.name.startswith(("00-", "06-", "07-")) else []

@@ -21,6 +21,9 @@ LINE_MINUTES = 0.1  # to read a line of code, and look at its result
 POINT_MINUTES = 2.5
 PRACTICE_MINUTES = 4  # to get three questions of one kind right in a row
 MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage includes finding its mistakes
+    "tour-majorities-picture": 1,
+    "tour-drive-cluster": 1,
+    "tour-rule-lab": 2,
     "l1-practice-questions": PRACTICE_MINUTES,
     "l2-practice-questions": 2 * PRACTICE_MINUTES,
     "l13-practice-mixed": 5 * PRACTICE_MINUTES,

@@ -1,11 +1,14 @@
-"""After a restart of the kernel, each cell either works by itself or names the cell that it needs."""
+"""After a restart of the kernel, each cell either works by itself or names the cell that it needs.
+
+The tour is read in one sitting, from its first cell, which has all its imports.
+"""
 
 import re
 
 import nbformat
 import pytest
 
-from lessons.cells import LESSONS, code_cells, marks_of, run_alone
+from lessons.cells import LESSONS, TOUR, code_cells, marks_of, run_alone
 from raft_lab.course.earlier_cells import EarlierCellNeeded
 
 pytestmark = pytest.mark.slow
@@ -13,6 +16,7 @@ pytestmark = pytest.mark.slow
 CELLS = [
     pytest.param(lesson, cell, id=f"{lesson.name[:3]}{cell.id}", marks=marks_of(lesson))
     for lesson in LESSONS
+    if lesson != TOUR
     for cell in code_cells(lesson)
     if "needs-installation" not in cell.metadata.get("tags", [])
 ]

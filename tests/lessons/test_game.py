@@ -24,7 +24,7 @@ def numbers_in(text):
     return [int(number) for number in re.findall(r"\d+", text)]
 
 
-@pytest.mark.parametrize("lesson", sorted(BY_NUMBER.keys() - {12}))
+@pytest.mark.parametrize("lesson", sorted(BY_NUMBER.keys() - {0, 12}))
 def test_a_lesson_names_the_levels_of_its_rules_and_no_others(lesson):
     text = BY_NUMBER[lesson].read_text(encoding="utf-8")
     named = re.findall(rf"[Ll]evels? ([\d, and]+) of \[the game\]\({GAME.name}\)", text)
@@ -33,7 +33,7 @@ def test_a_lesson_names_the_levels_of_its_rules_and_no_others(lesson):
 
 @pytest.mark.parametrize("lesson", sorted({level.lesson for level in LEVELS} - {0}))
 def test_one_cell_opens_the_first_of_them_and_offers_the_others(lesson):
-    """The cell works even if the student has not been given the game's notebook. Lesson 00 only links to it."""
+    """The cell works even if the student has not been given the game's notebook."""
     [cell] = [cell for cell in code_cells(BY_NUMBER[lesson]) if "raft_lab.play(" in cell.source]
     assert numbers_in(cell.source) == levels_of(lesson)
     assert run_alone(cell.source).play.level is LEVELS[levels_of(lesson)[0]]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from lessons.cells import LESSONS, code_cells, run_alone
+from lessons.cells import LESSONS, TOUR, code_cells, run_alone
 from raft_lab import Cluster
 from raft_lab.course.earlier_cells import EarlierCellNeeded
 from raft_lab.sim.saved import links
@@ -20,8 +20,10 @@ def labs_of(lesson):
             "tags", []
         ):
             continue
+        if cell.id == "tour-rule-lab":
+            continue  # it plays the reader's line
         try:
-            shown = run_alone(cell.source)
+            shown = run_alone(f"{code_cells(TOUR)[0].source}\n{cell.source}" if lesson == TOUR else cell.source)
         except EarlierCellNeeded:
             continue  # it plays the reader's answer
         if isinstance(shown, Lab | ElectorsLab):

@@ -7,7 +7,7 @@ from pathlib import Path
 import nbformat
 import pytest
 
-from lessons.cells import marks_of
+from lessons.cells import TOUR, marks_of
 from lessons.running import run
 
 LESSONS = sorted((Path(__file__).parents[2] / "lessons").glob("*.ipynb"))
@@ -30,7 +30,8 @@ def test_a_lesson_is_stored_clean_and_its_graded_cells_are_as_nbgrader_has_them(
     cells = nbformat.read(path, as_version=4).cells
     graded = [cell.metadata["nbgrader"] for cell in cells if "nbgrader" in cell.metadata]
 
-    assert not any(cell.get("outputs") or cell.get("execution_count") for cell in cells)
+    assert not any(cell.get("execution_count") for cell in cells)
+    assert any(cell.get("outputs") for cell in cells) == (path == TOUR)
     assert len({cell.id for cell in cells}) == len(cells)
     assert [{key: type(cell.get(key)) for key in GRADED} for cell in graded] == [GRADED] * len(graded)
     assert all(cell.keys() <= {*GRADED, "points"} and ("points" in cell) == cell["grade"] for cell in graded)

@@ -30,6 +30,20 @@ def test_an_experiment_shows_its_table_its_chart_and_its_slider_s_result_without
     assert Axe().run(page, context=".recorded-cell, .rule-strip").response["violations"] == []
 
 
+def test_each_editor_of_the_tour_runs_on_a_phone(open_page):
+    page = open_page("00-start-here.html", viewport={"width": 390, "height": 660})
+    changes = [
+        ("tour-drive-cluster", "crashes = 1", "crashes = 3", "2000"),
+        ("tour-rule-lab", "return True", "return leaders_term >= my_term", "Your new line is in place."),
+        ("tour-watch-page", '"plum"', '"teal"', "My background is teal."),
+    ]
+    for cell, old, new, result in changes:
+        bench = Bench(page, cell)
+        bench.field.fill(bench.field.input_value().replace(old, new))
+        bench.run()
+        expect(bench.outputs).to_contain_text(result, timeout=30_000)
+
+
 def test_results_wait_for_the_guess_above_them_and_a_missing_chart_says_so(open_page, server):
     server.refused += ["python/", "assets/plotly"]
     page = open_page(LESSON)

@@ -132,8 +132,8 @@ def test_work_is_kept_and_gets_corrections_until_the_reader_resets_it(page, serv
     draft = {"source": "from_the_page", "original": ""}
     page.evaluate(WORK_ON_A_PAGE, [[f"draft {LESSON} {code_cell}", draft], [f"file {tick}", {"text": "{}"}]])
 
-    notebook = open_without_python(page, server, f"{LESSON}/start-map")
-    expect(notebook.locator(".jp-Cell.jp-mod-active", has_text="course_map()")).to_be_in_viewport()
+    notebook = open_without_python(page, server, f"{LESSON}/tour-game-run")
+    expect(notebook.locator(".jp-Cell.jp-mod-active", has_text="raft_lab.play(3)")).to_be_in_viewport()
     expect(page.get_by_role("status")).to_contain_text("Your answers from the lesson's page are filled in")
     assert notebook.evaluate(READ_FILE, tick) == "{}"
     notebook.evaluate(SAVE_THREE_TIMES)  # a dialog would keep this waiting

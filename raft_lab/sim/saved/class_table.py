@@ -35,6 +35,7 @@ SERVERS = {
     "MosShop": "raft_lab.course.scenes.compaction",
     "ShopOnCall": "raft_lab.course.scenes.compaction",
     "ShopWithoutADisk": "raft_lab.course.scenes.compaction",
+    "HastyShop": "raft_lab.course.scenes.tour.growing",
     "JonasShop": "raft_lab.course.scenes.membership",
     "AttackedShop": "raft_lab.course.scenes.relatives",
     "AttackedPaxosShop": "raft_lab.course.scenes.relatives",

@@ -15,6 +15,7 @@ from nbclient.exceptions import CellExecutionError, CellTimeoutError, DeadKernel
 
 from raft_lab.base.browser import PAGE_VARIABLE
 from raft_lab.course.progress.folder import THIS_LESSON
+from raft_lab.tools.website.content.wording import worded_for_page
 from raft_lab.tools.website.errors import CannotPublish
 from raft_lab.tools.website.kernel.widgets import VIEW
 from raft_lab.tools.website.site import Site, for_scripts
@@ -54,6 +55,8 @@ def record(path: Path, site: Site, home: Path) -> list[Any]:
     notebook = nbformat.read(path, as_version=4)  # type: ignore[no-untyped-call]
     for number, cell in enumerate(notebook.cells):
         cell.setdefault("id", f"cell-{number}")  # older notebooks have no ids; static/workbook/notebook.js agrees
+        if cell.cell_type == "code":
+            cell.source = worded_for_page(cell, path.name)
     (home / THIS_LESSON).write_text(path.stem, encoding="utf-8")
     cells = list(notebook.cells)
     notebook.cells = list(_with_preparations(cells))

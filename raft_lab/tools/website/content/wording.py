@@ -4,6 +4,8 @@ A notebook may say "Run the cell", but a page has no cells. Such a text cell has
 which neither JupyterLab nor GitHub shows:
 
     "on_page": {"Run the cell to see": "Press **Check** to see"}
+
+In the same way, a code cell can leave out the one part that needs pandas, which a page lacks.
 """
 
 from typing import Any
@@ -12,7 +14,7 @@ from raft_lab.tools.website.errors import CannotPublish
 
 
 def worded_for_page(cell: Any, lesson: str) -> str:
-    """Return the Markdown of a text cell as its page shows it.
+    """Return the source of a cell as its page shows it.
 
     Args:
         cell: the cell, as nbformat reads it.

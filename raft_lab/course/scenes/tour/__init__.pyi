@@ -1,0 +1,22 @@
+from .core import (
+    a_leader_crashes as a_leader_crashes,
+    a_sale as a_sale,
+    a_server_without_the_sale as a_server_without_the_sale,
+    the_old_leader_returns as the_old_leader_returns,
+    two_majorities as two_majorities,
+)
+from .growing import (
+    a_question as a_question,
+    a_snapshot as a_snapshot,
+    both_lists as both_lists,
+    one_new_list as one_new_list,
+)
+from .own_rule import try_rule as try_rule
+from .systems import (
+    a_frozen_pod as a_frozen_pod,
+    a_page_that_watches as a_page_that_watches,
+    get_then_put as get_then_put,
+    one_transaction as one_transaction,
+    the_record as the_record,
+    three_pods as three_pods,
+)
