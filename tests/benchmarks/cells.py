@@ -16,11 +16,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 import nbformat
-from nbclient import NotebookClient
 from nbformat.v4 import new_code_cell
 
 from raft_lab.course.lessons.answer_cells import between
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.website.recording import NotebookRunner
 
 HERE = Path(__file__).parents[2]
 TASK_OF_CELL = {task.cell: task for task in GRADED.values()}
@@ -56,7 +56,7 @@ def waits_in(checkout: Path, lesson: str) -> list[Wait]:
     environment = os.environ | {"PYTHONPATH": str(checkout), "_RAFT_LAB_PRACTICE_SEED": "1"}
     with tempfile.TemporaryDirectory() as folder:
         lessons = shutil.copytree(checkout / "lessons", Path(folder, "lessons"))
-        client = NotebookClient(book, kernel_name="python3", shutdown_kernel="immediate")
+        client = NotebookRunner(book, kernel_name="python3", shutdown_kernel="immediate")
         client.execute(cwd=str(lessons), env=environment)
     times = json.loads("".join(output.text for output in book.cells[-1].outputs))
     return [

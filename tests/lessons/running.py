@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from nbclient import NotebookClient
 from nbformat import NotebookNode
 from nbformat.v4 import new_code_cell
+
+from raft_lab.tools.website.recording import NotebookRunner
 
 TESTS = Path(__file__).parents[1]
 AS_ON_WINDOWS = f"import sys; sys.path.insert(0, {str(TESTS)!r}); import like_windows; del sys.path[0], sys"
@@ -16,7 +17,7 @@ def run(book: NotebookNode, folder: Path, as_on_windows: bool = False, kernel: s
     """Run all cells in `folder`. None may fail or write to stderr. The outputs are in `book` afterwards."""
     if as_on_windows:
         book.cells.insert(0, new_code_cell(AS_ON_WINDOWS))
-    client = NotebookClient(book, timeout=300, kernel_name=kernel, shutdown_kernel="immediate")
+    client = NotebookRunner(book, timeout=300, kernel_name=kernel, shutdown_kernel="immediate")
     client.execute(cwd=str(folder))
     outputs = [output for cell in book.cells for output in cell.get("outputs", [])]
     assert [output["text"] for output in outputs if output.get("name") == "stderr"] == []

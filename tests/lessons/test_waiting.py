@@ -1,9 +1,14 @@
 """What a real kernel does, and leaves undone, so that a student does not wait without a sign."""
 
+import asyncio
+import time
+
 import nbformat
 import pytest
 from nbclient import NotebookClient
 from nbformat.v4 import new_code_cell, new_notebook
+
+from raft_lab.tools.website.recording import NotebookRunner
 
 pytestmark = pytest.mark.slow
 
@@ -66,3 +71,16 @@ def test_a_chart_is_shown_without_the_slow_imports_of_plotlys_renderers(name, ce
 def test_a_renderer_that_the_user_has_chosen_is_used(cells):
     (output,) = cells["chosen"].outputs
     assert "application/json" in output.data
+
+
+def test_a_busy_runner_does_not_miss_the_end_of_a_cell_with_an_output_widget():
+    class Busy(NotebookRunner):
+        def process_message(self, msg, cell, cell_index):
+            time.sleep(0.2 if msg["msg_type"] == "stream" else 0)  # meanwhile, the reply arrives
+            return super().process_message(msg, cell, cell_index)
+
+    source = "import ipywidgets, time\nwith ipywidgets.Output():\n    print(1, flush=True)\n    time.sleep(0.02)"
+    book = new_notebook(cells=[new_code_cell(source), new_code_cell("14")])
+    runner = Busy(book, timeout=None, kernel_name="python3", shutdown_kernel="immediate")
+    asyncio.run(asyncio.wait_for(runner.async_execute(), 120))  # a missed reply would never be noticed
+    assert book.cells[1].outputs[0].data["text/plain"] == "14"

@@ -35,6 +35,21 @@ _CHART = "application/vnd.plotly.v1+json"
 _COLOURS = re.compile(r"\x1b\[[\d;]*m")
 
 
+class NotebookRunner(NotebookClient):
+    """Runs a notebook, and does not miss the end of a cell that has an Output widget, as `interact` does.
+
+    nbclient answers such a widget on the socket on which it awaits the cell's reply. If the reply has just arrived,
+    sending uses up ZeroMQ's only signal for it, and nbclient would wait for its whole timeout.
+    """
+
+    def process_message(self, msg: Json, cell: Any, cell_index: int) -> Any:
+        """Process a message of the kernel, and then look for a reply."""
+        output = super().process_message(msg, cell, cell_index)
+        channels: Any = self.kc
+        _ = channels.shell_channel.socket.EVENTS  # reading this option wakes whoever waits for the socket
+        return output
+
+
 def needs_notebook(cell: Any) -> bool:
     """Return whether a cell has code that the full notebook can run, but a page cannot."""
     tags = cell.metadata.get("tags", [])
@@ -60,7 +75,7 @@ def record(path: Path, site: Site, home: Path) -> list[Any]:
     (home / THIS_LESSON).write_text(path.stem, encoding="utf-8")
     cells = list(notebook.cells)
     notebook.cells = list(_with_preparations(cells))
-    client = NotebookClient(
+    client = NotebookRunner(
         notebook,
         coalesce_streams=True,
         kernel_name="python3",
