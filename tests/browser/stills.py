@@ -36,7 +36,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as home, running_jupyter(Path(home)) as jupyter, sync_playwright() as playwright:
         arguments = [*ARGUMENTS, "--disable-lcd-text"]  # coloured edges of letters would use up the colours
         browser = playwright.chromium.launch(executable_path=find_chromium(), args=arguments)
-        page = browser.new_page(viewport=LAPTOP, reduced_motion="reduce")
+        page = browser.new_page(viewport={**LAPTOP, "height": 680}, reduced_motion="reduce")
         notebook = Notebook(page, jupyter, jupyter.root / "lessons" / TOUR.name)
         page.add_style_tag(content=_NOTE_INSTEAD_OF_BUTTONS)
         for cell_id, cell, _ in notebook.run_one_by_one():

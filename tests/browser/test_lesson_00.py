@@ -20,7 +20,7 @@ def click_when_told(lab: LabOnScreen, instruction: str, thing: str) -> None:
 
 def repair_the_line(lesson: Lesson) -> None:
     lab = lesson.lab_in("tour-rule-lab")
-    for move in ("Mend the network", "Crash S2", "Let S1 commit it"):
+    for move in ("Mend the network", "Crash S2", "Let S1 answer Ben"):
         lab.root.get_by_role("button", name=move).click()
     expect(lab.root).to_contain_text("SOLD TWICE")
     lesson.hand_in("tour-rule-lab", "return True", "return leaders_term >= my_term")

@@ -66,7 +66,7 @@ def test_every_question_is_asked_in_its_lesson() -> None:
 
 
 def test_an_unknown_question_is_refused_with_the_names_that_there_are() -> None:
-    with pytest.raises(ValueError, match="there is no question '01-fist'; there are 00-two, 01-first"):
+    with pytest.raises(ValueError, match="there is no question '01-fist'; there are 00-two, 00-votes, 01-first"):
         ask("01-fist")
 
 

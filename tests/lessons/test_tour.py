@@ -65,6 +65,13 @@ def test_the_verdict_on_the_readers_line_and_its_run_agree(obey, ending):
     assert buyers == {"Cleo", *second_buyer}
 
 
+def test_the_caption_says_that_a_refusing_follower_lacks_the_order():
+    lab = tour.try_rule(lambda leader, own: leader > own)
+    for number in range(2):
+        lab._session.receive({"do": "move", "number": number})
+    assert "S3 does not store entry 4" in str(lab.cluster.now)
+
+
 def test_a_line_without_return_gets_a_message():
     with pytest.raises(TypeError, match="must return True or False, but it returned None"):
         tour.try_rule(lambda leader, own: None)

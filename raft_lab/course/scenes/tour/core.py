@@ -113,7 +113,7 @@ def the_old_leader_returns() -> Lab:
             watch="Watch entry 2 of S1.",
         ),
     )
-    ending = "S1 erased Ben’s order, and copied S2’s entries. *His order was never committed*: he had no ticket."
+    ending = "S1 erased Ben’s order, and copied S2’s entries 2 and 3. *It was never committed*: only S1 had it."
     cluster = from_now_on(behind_the_back_of_s1(is_ben_waiting=True))
     return cluster.lab(show="large-logs", goal=Tour("Make the logs agree", moves, ending))
 

@@ -41,7 +41,7 @@ def a_snapshot() -> Lab:
             watch="The log continues after the snapshot.",
         ),
     )
-    ending = "Sold out. *The snapshot remembers that seat 14 is Ben’s*, although his order is gone."
+    ending = "Her order is committed, but its result is “sold out”: *the snapshot remembers Ben’s seat.*"
     cluster = committed(scenarios.led(3, Shop), "buy 7 Mia", "buy 15 Dan", f"buy {SEAT} Ben")
     Director(cluster).heartbeat("S1")
     return from_now_on(cluster).lab(show="large-logs", goal=Tour("Shorten the logs", moves, ending))
@@ -100,7 +100,7 @@ def both_lists() -> Lab:
             watch="The servers move into their groups.",
         ),
         Move(
-            text="S2 and S3 have missed it again. Cut them off, and *send Ben to S1*.",
+            text="S2 and S3 miss that message, entry 3. Cut them off, and *send Ben to S1*.",
             label="Cut and send",
             run=_cut_off_and_order,
             at="Ben",

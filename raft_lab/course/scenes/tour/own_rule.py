@@ -69,7 +69,7 @@ def _attack() -> tuple[tuple[Move, ...], str]:
         ),
         Move(
             text="S1 has won a new election. S1 and S3 know nothing of Cleo, but they still have Ben’s order.",
-            label="Let S1 commit it",
+            label="Let S1 answer Ben",
             run=_s1_commits,
             watch="Watch Ben.",
         ),

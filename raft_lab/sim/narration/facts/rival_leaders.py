@@ -14,8 +14,9 @@ def meets_rival(step: ServerStep) -> list[Fact]:
 
 
 def unstored_entry(step: ServerStep, m: rpc.AppendEntries) -> Fact | None:
-    """Name the first entry of an accepted message that is not in the follower's log, if there is one."""
-    if not step.traits.is_relative and not step.traits.is_page:
+    """Name the first entry of an accepted or ignored message that is not in the follower's log, if there is one."""
+    is_ignored = not step.outgoing()
+    if not step.traits.is_relative and not step.traits.is_page and not is_ignored:
         return None
     log = step.new.log
     for index, sent in enumerate(m.entries, start=m.prev_log_index + 1):
