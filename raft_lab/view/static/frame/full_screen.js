@@ -39,7 +39,7 @@ export class FullScreen {
     const screens = [...page.querySelectorAll(".rl-screen:not(.rl-screen *)")];
     const neighbour = screens[screens.indexOf(this.screen) + direction];
     neighbour?.scrollIntoView({ block: "end" });
-    neighbour?.requestFullscreen();
+    neighbour?.requestFullscreen().catch(() => {}); // a browser refuses while it is still busy with the last press
   }
 
   #paint() {
