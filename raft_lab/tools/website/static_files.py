@@ -1,6 +1,7 @@
 """Find the scripts and style sheets that a site needs, and make them small."""
 
 import pkgutil
+import re
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
@@ -13,13 +14,15 @@ from raft_lab.view.widget import Widget
 SITE_STATIC = Path(__file__).parent / "static"
 
 _FOLDERS_WITH_WIDGETS = ("raft_lab.view", "raft_lab.course")
+_SCROLLING_OF_NOTEBOOKS = re.compile(r"^const \[keepOutputsInView\] = .*?^\}\)\(\);$", re.MULTILINE | re.DOTALL)
+"""What the bundler makes of frame/in_view.js. It does nothing on a page, whose first picture should not wait for it."""
 
 
 def minified(path: Path) -> bytes:
     """Return a script or a style sheet with all that it imports. Without minify-html, a script keeps its spaces."""
     if path.suffix == ".css":
         return joined_styles(path).encode()
-    module = bundle(path)
+    module = _SCROLLING_OF_NOTEBOOKS.sub("const keepOutputsInView = () => {};", bundle(path))
     try:
         import minify_html
     except ModuleNotFoundError:  # it has no wheels for the newest Python

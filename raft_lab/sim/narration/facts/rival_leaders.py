@@ -15,7 +15,7 @@ def meets_rival(step: ServerStep) -> list[Fact]:
 
 def unstored_entry(step: ServerStep, m: rpc.AppendEntries) -> Fact | None:
     """Name the first entry of an accepted or ignored message that is not in the follower's log, if there is one."""
-    # The copies of a shop without Raft have term 0, and no log. In a run that is read from logs, a reply may be missing.
+    # The copies of a shop without Raft have term 0, and no log. A run that is read from logs may lack a reply.
     is_ignored = not step.outgoing() and m.term > 0 and not step.traits.is_read_from_logs
     if not step.traits.is_relative and not step.traits.is_page and not is_ignored:
         return None
