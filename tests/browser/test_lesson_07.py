@@ -117,10 +117,10 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
         friday.locator(".re-pod[data-state=works]").get_by_role("button", name="Pause").click()
         expect(friday.get_by_role("button", name="Resume")).to_have_count(paused_pods)
         friday.get_by_role("button", name="Next leader").click()
-        expect(friday.locator(".re-progress")).to_have_text("1 of 3")
+        expect(friday.locator(".re-progress")).to_have_text("working: 1")
     for workers in (2, 3):
         friday.get_by_role("button", name="Resume").first.click()
-        expect(friday.locator(".re-progress")).to_contain_text(f"{workers} of 3")
+        expect(friday.locator(".re-progress")).to_contain_text(f"working: {workers}")
     friday.get_by_role("button", name="Run 1 s").click()
     expect(friday.locator(".re-progress")).to_have_text("✓ You did it!")
     expect(friday.locator(".rl-headline")).to_have_text("No seat is sold twice.")
