@@ -46,7 +46,7 @@ class NotebookRunner(NotebookClient):
         """Process a message of the kernel, and then look for a reply."""
         output = super().process_message(msg, cell, cell_index)
         channels: Any = self.kc
-        _ = channels.shell_channel.socket.EVENTS  # reading this option wakes whoever waits for the socket
+        _ = channels.shell_channel.socket.EVENTS  # reading this option makes pyzmq notice a waiting reply
         return output
 
 

@@ -23,6 +23,10 @@ def try_rule(obey: Callable[[int, int], bool]) -> Lab:
 
     Raises:
         TypeError: if `obey` is not such a function.
+
+    Example:
+        >>> from raft_lab.course.scenes import tour
+        >>> lab = tour.try_rule(lambda leaders_term, my_term: True)
     """
     if not callable(obey):
         raise TypeError("try_rule needs your function itself, without brackets: try_rule(obey)")

@@ -188,7 +188,7 @@ function titlePart(group, outline, space) {
   const places = [outline.top, outline.bottom].flatMap((y) =>
     (group === "old" ? xs : xs.toReversed()).map((x) => ({ x, y }))
   );
-  const place = space.takeFirst(size, places) ?? places[group === "old" ? 2 : 0]; // the two never share an edge
+  const place = space.takeFirst(size, places) ?? places[group === "old" ? 2 : 0]; // without room, on opposite edges
   return placedPart(place, [
     shapePart(centredPath(size.width, size.height, 13), PAPER, style.colour, 2),
     textPart({ x: 0, y: 6 }, words, { ...style, anchor: "middle" }),

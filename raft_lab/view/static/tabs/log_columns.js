@@ -34,7 +34,7 @@ const INTEREST = { settled: 0, pendingNoOp: 1, pending: 2, differing: 3, pinned:
 const MAX_FULL_COLUMNS = 10;
 /** In logs longer than those of Figure 7, the latest entry stays large, whatever has to merge for it. */
 const LONG_LOG = 12;
-/** Logs are about their terms if one has so many entries and so many terms. */
+/** Logs are drawn as a grid of terms, as in Figure 7, from this many entries and terms on. */
 const FEWEST_IN_GRID = { entries: 8, terms: 4 };
 
 // Widths in pixels
