@@ -190,3 +190,12 @@ def test_correct_runs_contain_what_looks_suspicious(seed):
     pairs = (pair for world, _ in legal_worlds(seed) for pair in permutations(world.servers.values(), 2))
     seen = {fact for pair in pairs for fact in suspicious_facts(*pair)}
     assert len(seen) == 6, seen
+
+
+def test_the_listed_lines_are_those_of_the_case_that_the_verdict_describes():
+    def may_take_over(record, observed_at, now):
+        return now > record.renew_time_us + record.lease_duration_seconds * 1_000_000
+
+    verdict = MAY_TAKE_OVER.check(may_take_over)
+    assert "your function takes over" in verdict.summary
+    assert "returns True" in str(verdict)

@@ -425,6 +425,8 @@ class Exercise:
             summary = difference.what_the_code_does()
         if difference and not harm:
             harm = harm_of_step(difference.about)
+            if mistake.missed_goal:  # the two were found independently
+                harm += " The case below may show a second mistake."
         verdict = Verdict(False, summary, difference, counterexample, layer=mistake.layer, states=mistake.tried)
         is_plain_without_logs = counterexample is not None and not needs_logs(counterexample.violation)
         return replace(verdict, harm=harm, rule=rule, show=() if is_plain_without_logs else self.show)

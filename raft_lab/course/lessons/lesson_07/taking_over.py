@@ -120,7 +120,7 @@ def _plainest_mistake(situation: _Situation, may_take_over: Callable[..., Any]) 
         plainer = situation._replace(**{field: value})
         if plainer != situation and plainer.renewed_us >= 0 and (again := _in_one_decision(plainer, may_take_over)):
             situation, mistake = plainer, again
-    return mistake
+    return _in_one_decision(situation, may_take_over) or mistake  # the verdict lists the lines of the last call
 
 
 def _in_one_decision(situation: _Situation, may_take_over: Callable[..., Any]) -> str:
