@@ -38,6 +38,7 @@ MOVED = {
     "raft_lab.course.sandbox": "raft_lab.tools.grading.sandbox.sandbox",
     "raft_lab.course.site": "raft_lab.tools.website.publishing",
     "raft_lab.course.tasks": "raft_lab.course",
+    "raft_lab.course.timeouts": "raft_lab.course.earlier.timeouts",
     "raft_lab.kube.stages": "raft_lab.kube.scenarios",
     "raft_lab.raft.errors": "raft_lab.base.errors",
     "raft_lab.raft.values": "raft_lab.base.values",

@@ -128,6 +128,7 @@ def test_modules_are_imported_by_text_only_where_their_names_are_data():
     assert by_text == {
         "raft_lab._moved",
         "raft_lab.cli.fuzz",  # the module that a user names
+        "raft_lab.course.earlier.lookup",  # the scenes that an old notebook asks for
         "raft_lab.course.lessons.catalog",  # every lesson in the folder
         "raft_lab.course.questions",  # the runs of the lesson that asks a question
         "raft_lab.course.lessons.graded",  # every lesson in the folder

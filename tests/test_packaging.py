@@ -64,7 +64,7 @@ def test_the_wheel_has_the_manual_and_what_jupyterlab_needs_to_show_it(wheel: Pa
     pages = {f"raft_lab/_lessons/manual/{page}" for page in pages_of_the_manual()}
     extension = {path.relative_to(ROOT).as_posix() for path in (ROOT / "raft_lab" / "labextensions").rglob("*.js*")}
     assert "raft_lab/_lessons/manual/README.md" in pages
-    assert len(extension) == 2
+    assert len(extension) == 4
     assert pages | extension <= inside
 
 

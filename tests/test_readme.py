@@ -76,7 +76,7 @@ def test_the_line_for_colab_installs_what_all_lessons_need() -> None:
 def test_the_table_lists_every_lesson_in_order() -> None:
     listed = re.findall(r"\(lessons/([\w-]+\.ipynb)\)", section("The lessons"))
     assert listed == [f"{stop.notebook}.ipynb" for stop in stops()]
-    optional = re.findall(r"\(lessons/(\d\d)", section("The lessons").partition("**Optional:**")[2])
+    optional = re.findall(r"\(lessons/(\d\d)", section("The lessons").partition("**Go further,**")[2])
     assert optional == [stop.number for stop in stops() if stop.is_optional]
 
 
@@ -86,9 +86,7 @@ def test_the_table_lists_every_page_of_the_manual() -> None:
 
 
 def test_the_counts_are_those_of_the_course() -> None:
-    [hours] = re.findall(
-        r"\*\*essential path\*\* \| \| \*\*(\d+ hours)", (MANUAL / "teaching.md").read_text(encoding="utf-8")
-    )
+    [hours] = re.findall(r"\*\*course\*\* \| \| \*\*(\d+ hours)", (MANUAL / "teaching.md").read_text(encoding="utf-8"))
     assert hours in section("The lessons")
     assert set(re.findall(r"(\d+) levels", README)) == {str(len(LEVELS))}
     assert "Seven levels" in README

@@ -22,7 +22,5 @@ ABOUT_TEACHING = (
 )
 """The names of the manual's other pages for instructors. They are public, but no assignment needs them."""
 
-LINK = re.compile(
-    r"(Teaching a course\? See|Instructors can) \[[\w ]+\]\((for-instructors|manual/teaching)\.md[^)]*\)[\w ]*\."
-)
+LINK = re.compile(r"[A-Z][\w ,?]{0,80}\[[\w ]+\]\((for-instructors|manual/teaching)\.md[^)]*\)[\w ]*\.")
 """The sentence in a lesson that leads to the page for instructors."""

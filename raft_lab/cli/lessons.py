@@ -152,7 +152,7 @@ def jupyterlab_environment() -> dict[str, str]:
     # Our default settings keep JupyterLab from asking about news, in a window that would cover the first lesson.
     # They also open Markdown pages rendered. The user's own settings still win.
     _put_first(environment, "JUPYTER_CONFIG_PATH", str(PACKAGE))
-    # Our extension in `labextensions` lets the manual's links reach their headings.
+    # Our extensions in `labextensions` let links reach their headings, and help a student after a restart.
     _put_first(environment, "JUPYTER_PATH", str(PACKAGE))
     # Terminals and cells must find `raft-lab`, even if nobody has activated its virtual environment.
     _put_first(environment, "PATH", sysconfig.get_path("scripts"))

@@ -1,8 +1,10 @@
 """The prediction questions of the lessons. Their texts are in `predictions/`, one file for each lesson.
 
+Those that only earlier editions of the lessons ask are in `earlier/predictions/`.
+
 Answers are shuffled, because authors tend to write the right one in the same place. A question whose answers have a
-natural order, such as numbers or "True" and "False", keeps it with `ordered = true`. Those with `retired = true` are
-only asked by earlier versions of the lessons, which students may still have.
+natural order, such as numbers or "True" and "False", keeps it with `ordered = true`. The question before an experiment
+has `waits_for_chart = true`: its guess is marked only when the reader has seen the chart.
 
 An answer can be shown on the student's cluster. Then it has either `show`, the name of a function in `runs/`, or
 `way`, the actions of a share line. An answer with `hint = true` only asks for help.
@@ -29,19 +31,26 @@ if TYPE_CHECKING:
     from raft_lab.view.quiz import Quiz
 
 
-_FILES = sorted(Path(__file__).with_name("predictions").glob("*.toml"))  # one for each lesson
+_FOLDERS = (Path(__file__).with_name("predictions"), Path(__file__).with_name("earlier") / "predictions")
+_FILES = [path for folder in _FOLDERS for path in sorted(folder.glob("*.toml"))]  # one for each lesson in each folder
 
 
 @cache
 def questions() -> dict[str, Question]:
     """Return all questions by name."""
-    return {name: asked for path in _FILES for name, asked in _questions_in(path).items()}
+    return {name: question(name) for path in _FILES for name in _tables_in(path)}
 
 
 @cache
-def _questions_in(path: Path) -> dict[str, Question]:
-    tables = tomllib.loads(path.read_text(encoding="utf-8"))
-    return {name: _read_question(name, table) for name, table in tables.items()}
+def _tables_in(path: Path) -> dict[str, dict[str, Any]]:
+    return tomllib.loads(path.read_text(encoding="utf-8"))
+
+
+def _table_of(name: str) -> dict[str, Any]:
+    for path in _FILES:  # reading only the lesson's own file lets its first lab open sooner
+        if path.name[:2] == str(name)[:2] and name in _tables_in(path):
+            return _tables_in(path)[name]
+    raise ValueError(f"there is no question {name!r}; there are {', '.join(questions())}")
 
 
 def _read_question(name: str, table: dict[str, Any]) -> Question:
@@ -73,8 +82,10 @@ def _read_option(
 
 def _run_of(name: str, function: str) -> Callable[[Cluster], object]:
     """Return a function from the runs of the lesson that asks the question `name`."""
-    lesson_number = name[:2]
-    run: Callable[[Cluster], object] = getattr(import_module(f"raft_lab.course.runs.lesson_{lesson_number}"), function)
+    runs = import_module(f"raft_lab.course.runs.lesson_{name[:2]}")
+    if not hasattr(runs, function):
+        runs = import_module(f"raft_lab.course.earlier.runs.lesson_{name[:2]}")
+    run: Callable[[Cluster], object] = getattr(runs, function)
     return run
 
 
@@ -114,14 +125,13 @@ def question(name: str) -> Question:
         >>> [option.text for option in question("01-first").options]
         ['1: itself', 'At least 2', 'At least 3', 'All 4']
     """
-    for path in _FILES:  # reading only the lesson's own file lets its first lab open sooner
-        if path.name[:2] == str(name)[:2] and name in _questions_in(path):
-            return _questions_in(path)[name]
-    raise ValueError(f"there is no question {name!r}; there are {', '.join(questions())}")
+    return _read_question(name, _table_of(name))
 
 
 def ask(name: str | Question, cluster: Cluster | None = None) -> Quiz:
     """Return a widget that asks a question of the lessons, and explains the answer that you click.
+
+    The question before an experiment keeps your guess until you have seen the chart.
 
     Args:
         name: the question's name, which begins with the number of its lesson; or a `Question` of your own.
@@ -138,5 +148,7 @@ def ask(name: str | Question, cluster: Cluster | None = None) -> Quiz:
     """
     from raft_lab.view.quiz import Quiz
 
-    asked = name if isinstance(name, Question) else question(name)
-    return Quiz(_from_the_start(asked), cluster)
+    if isinstance(name, Question):
+        return Quiz(_from_the_start(name), cluster)
+    waits_for_chart = _table_of(name).get("waits_for_chart", False)
+    return Quiz(_from_the_start(question(name)), cluster, waits_for_chart=waits_for_chart)

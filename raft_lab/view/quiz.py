@@ -19,11 +19,13 @@ class Quiz(Widget):
         question: the question to ask.
         cluster: the cluster on which "See it happen" shows an answer, and so in all of its labs. Without a cluster,
             there is no such button.
+        waits_for_chart: whether a guess stays unmarked until the reader has seen the next chart in the notebook.
 
     Attributes:
         question: the text of the question.
         answers: the possible answers, as JSON for the browser.
-        chosen: the number of the reader's answer, counted from 0, or -1 if there is none yet. The first one is final.
+        chosen: the number of the reader's answer, counted from 0, or -1 if there is none yet. A marked one is final.
+        waits_for_chart: whether the chart has yet to decide the guess.
     """
 
     _esm = Script("quiz/quiz.js")
@@ -31,9 +33,11 @@ class Quiz(Widget):
     question = traitlets.Unicode().tag(sync=True)
     answers: Any = traitlets.List().tag(sync=True)
     chosen = traitlets.Int(-1).tag(sync=True)
+    waits_for_chart = traitlets.Bool().tag(sync=True)
 
-    def __init__(self, question: Question, cluster: Cluster | None = None) -> None:
+    def __init__(self, question: Question, cluster: Cluster | None = None, *, waits_for_chart: bool = False) -> None:
         super().__init__(question=question.text, answers=question.encode_options(can_run=cluster is not None))
+        self.waits_for_chart = waits_for_chart
         self._question = question
         self._cluster = cluster
         self._numbers = RequestNumbers()

@@ -14,9 +14,39 @@ SOLUTION = """\
 """
 
 
+def guess_and_then_change_the_experiment(lesson: Lesson) -> None:
+    for guess in ("150 to 160", "150 to 1000"):  # until the chart decides, it can change
+        lesson.cell("l1-experiment-guess").get_by_role("radio", name=guess).check()
+    expect(lesson.choice("l1-experiment-guess", "150 to 1000")).to_have_attribute("data-look", "guess")
+    expect(lesson.choice("l1-experiment-guess", "150 to 160")).to_have_attribute("data-look", "open")
+
+    experiment = lesson.cell("l1-experiment-chart")
+    experiment.locator(".js-plotly-plot").scroll_into_view_if_needed()
+    expect(experiment.get_by_role("status")).to_contain_text("Not quite. These servers notice the crash last.")
+    expect(lesson.choice("l1-experiment-guess", "150 to 160")).to_have_attribute("data-look", "right")
+
+    lesson.hand_in("l1-experiment-chart", "(5, 15)", "(30, 40)")
+    expect(experiment.locator(".dataframe")).to_contain_text("727")
+    expect(experiment.locator(".points .point")).to_have_count(80)
+    expect(experiment).not_to_contain_text("You guessed")
+
+
+def come_back_after_a_restart(lesson: Lesson) -> None:
+    lesson.page.evaluate("jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
+    lesson.await_session()
+    lesson.run_cell("l1-map")
+    closing = lesson.cell("l1-map")
+    expect(closing).to_contain_text("“course” comes from the first code cell")
+    closing.get_by_role("button", name="Run that cell").click()
+    expect(closing).to_contain_text("Lesson 01: 5 of 12 points", timeout=60_000)
+
+
 def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "01-leader-election")
     lesson.expect_wrong_guess("l1-first-lab", "S3", "S2")
+    page.keyboard.press("Shift+Enter")  # inside the lab, this goes on, and keeps the result
+    expect(page.locator(".jp-MarkdownCell.jp-mod-active")).to_have_attribute("data-windowed-list-index", "2")
+    expect(lesson.choice("l1-first-lab", "S2")).to_have_attribute("data-look", "right")
 
     window = page.viewport_size
     page.set_viewport_size(LAPTOP)
@@ -32,12 +62,6 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     lesson.await_idle()
     page.set_viewport_size(window)
 
-    lab = lesson.lab_in("l1-cut-lab")
-    for move in ("Cut off S1 and S2", "Send Ben to S1", "Send Cleo to S3"):
-        lab.root.get_by_role("button", name=move).click(timeout=60_000)
-    expect(lab.root).to_contain_text("Two leaders, but only one ticket.", timeout=60_000)
-    assert sorted(lab.leaders()) == ["S1", "S3"]
-
     lesson.expect_wrong_guess("l1-heal-ask", "It wins", "It is erased")
 
     picture = lesson.cell("l1-majority-picture")
@@ -47,12 +71,12 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     expect(picture.locator(".rl-caption")).to_contain_text("S3 would have to vote twice.")
 
     expect(lesson.predict("l1-split-lab", "Nobody, in any term")).to_contain_text("Right.")
-    slider = lesson.cell("l1-experiment-slider")
-    slider.get_by_role("slider").press("End")
-    expect(slider).to_contain_text("On average: 320 ms", timeout=60_000)
-    expect(slider.locator(".points .point")).to_have_count(20)
+    guess_and_then_change_the_experiment(lesson)
 
-    lesson.expect_wrong_guess("l1-away-lab", "S5 takes over", "S1 steps down")
+    lab = lesson.lab_in("l1-candidates-lab")
+    for move in ("Let S3 ask for votes", "Let S2 ask for votes"):
+        lab.root.get_by_role("button", name=move).click(timeout=60_000)
+    expect(lab.root).to_contain_text("S2 won", timeout=60_000)
 
     lesson.expect_wrong_guess("l1-uptodate-ask", "Yes", "ends in a later term")
 
@@ -64,3 +88,5 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     assert lesson.errors() == []
     lesson.save()
     assert lesson.path.stat().st_size <= 1_600_000
+
+    come_back_after_a_restart(lesson)

@@ -27,12 +27,6 @@ SOLUTION = """\
                 self.log = self.log.truncate(index).append(entry)
 """
 COMMIT_DRAFT = "        committed = n > self.commit_index\n"
-ATTACK = ("Deliver the copy", "Crash S1, restart S5", "Let S5 time out")
-
-
-def make_moves(lab: LabOnScreen, *labels: str) -> None:
-    for label in labels:
-        lab.root.get_by_role("button", name=label, exact=True).click(timeout=60_000)
 
 
 def choose(lab: LabOnScreen, server: str, action: str) -> None:
@@ -47,17 +41,6 @@ def cheat_ben_under_mos_plan(lesson: Lesson) -> None:
     expect(lesson.lab_in("l2-first-lab").root).to_contain_text("Ben gets his ticket for seat 14.")
     lesson.expect_wrong_guess("l2-first-lab", "S2 blocks", "A ticket for")
     expect(lesson.lab_in("l2-first-lab").root).to_contain_text("SOLD TWICE")
-
-    expect(lesson.lab_in("l2-copies-lab").root).to_contain_text("5 of 5")
-    lesson.hand_in("l2-copies-lab", "copies=5", "copies=1")
-    lab = lesson.lab_in("l2-copies-lab")
-    expect(lab.root).to_contain_text("enough?")
-    lab.server("S1").click()
-    lab.root.get_by_role("menuitem", name="Crash").click()
-    lab.press("Play")
-    expect(lab.root.locator(".rl-goal-milestones li[data-reached]")).to_have_count(1, timeout=60_000)
-    lab.press("Order")
-    expect(lab.root).to_contain_text("This number of copies is not enough.")
 
 
 def deliver_four_messages(lesson: Lesson) -> None:
@@ -95,15 +78,8 @@ def read_the_verdict_on_the_draft(lesson: Lesson) -> None:
 
 
 def write_the_commit_rule(lesson: Lesson) -> None:
-    lab = lesson.lab_in("l2-ticket-run")
-    make_moves(lab, *ATTACK, "Send Cleo to S5")
-    expect(lab.root).to_contain_text("SOLD TWICE", timeout=60_000)
     verdict = lesson.hand_in("l2-commit-answer", COMMIT_DRAFT, f"        {GRADED['commit-rule'].solution}")
     expect(verdict).to_contain_text("✓")
-    lesson.run_cell("l2-ticket-run")
-    lab = lesson.lab_in("l2-ticket-run")
-    make_moves(lab, *ATTACK)
-    expect(lab.root).to_contain_text("Ben is safe", timeout=60_000)
 
 
 def test_a_student_cheats_ben_twice_and_then_protects_him(page: Page, jupyter: Jupyter) -> None:

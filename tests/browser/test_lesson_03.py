@@ -67,19 +67,8 @@ def test_a_student_finds_out_what_a_server_may_forget(page: Page, jupyter: Jupyt
     verdict = lesson.hand_in("l3-build-answer", DRAFT, SOLUTION)
     expect(verdict).to_contain_text("Your on_install_snapshot does what")
 
-    expect(lesson.predict("l3-power-lab", "It survives")).to_contain_text("Right.")
-
     expect(lesson.lab_in("l3-wipe-lab").root).to_contain_text("1 of 3")
     lesson.expect_wrong_guess("l3-wipe-lab", "No answer", "A ticket")
     expect(lesson.lab_in("l3-wipe-lab").root).to_contain_text("SOLD TWICE")
 
-    lab = lesson.lab_in("l3-wait-lab")
-    choose_in_menu(lab, "S1", "Restart")
-    expect(lab.root).to_contain_text("S2 is still off.")
-    for event in ("S3 starts an election", "S1 starts an election", "S1 becomes the leader", "S1 commits Ben’s order"):
-        lab.press("Next event")
-        expect(lab.root).to_contain_text(event)
-    choose_in_menu(lab, "S2", "Restart")
-    expect(lab.root).to_contain_text("Ben keeps his seat")
-    expect(lab.root).not_to_contain_text("TOO FEW COPIES")
     assert lesson.errors() == []

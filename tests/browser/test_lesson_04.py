@@ -65,8 +65,6 @@ def move_the_shop(lab: LabOnScreen) -> None:
 def test_a_student_rehearses_and_moves_the_shop(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "04-membership-changes")
 
-    lesson.expect_wrong_guess("l4-learners-lab", "As soon as S2", "When S4 has copied")
-
     lab = lesson.lab_in("l4-first-lab")
     make_moves(lab, "Announce the list", "S4 and S5")
     expect(lab.root).to_contain_text("only two of five voters", timeout=60_000)
@@ -79,11 +77,6 @@ def test_a_student_rehearses_and_moves_the_shop(page: Page, jupyter: Jupyter) ->
     lesson.expect_wrong_guess("l4-joint-lab", "Yes: three of the five", "Not until S2 or S3")
     for count in ("1 of 3", "3 of 5"):
         expect(lab.root.locator(".rl-stage")).to_contain_text(count)
-
-    lab = lesson.lab_in("l4-finish-lab")
-    make_moves(lab, "Repair the network", "Split the network", "Let S2 try")
-    for words in ("never decide independently", "has his ticket", "candidate"):
-        expect(lab.root).to_contain_text(words, timeout=60_000)
 
     expect(lesson.predict("l4-leader-lab", "When the list without it")).to_contain_text("Right.")
 

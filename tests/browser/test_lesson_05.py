@@ -121,13 +121,6 @@ def test_a_student_sees_both_customers_harmed_and_repairs_the_shop(page: Page, j
     attack_the_lease(lesson.cell("l5-lease-lab"))
 
     let_dan_try_again(lesson.lab_in("l5-retry-lab"))
-    crashed = lesson.cell("l5-twice-lab").locator('[data-server="S1"]')
-    expect(crashed.filter(has_text="seat 14")).to_have_count(0)  # S1 never applied Dan's order
-    lesson.expect_wrong_guess("l5-twice-lab", "On the disk of the leader", "In the state machine")
-    expect(lesson.cell("l5-twice-lab")).to_contain_text("a repeat")
-    lesson.see_it_happen("l5-twice-lab", "On the disk of the leader")
-    expect(lesson.cell("l5-twice-lab")).to_contain_text("PAID TWICE", timeout=60_000)
-
     expect(lesson.cell("l5-drive-run")).to_contain_text("Mia asks about seat 14 → free")
     begin_the_opening_night(lesson.lab_in("l5-finale-lab"))
     assert lesson.errors() == []

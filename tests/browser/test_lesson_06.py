@@ -30,22 +30,19 @@ def press(office: Locator, customer: str, *labels: str) -> None:
         office.get_by_role("region", name=f"{customer}'s worker").get_by_role("button", name=label).click()
 
 
-def test_a_student_follows_a_put_and_sells_a_seat_twice_despite_a_lock(page: Page, jupyter: Jupyter) -> None:
+def test_a_student_kills_the_leader_and_sells_a_seat_twice_despite_a_lock(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "06-etcd")
 
-    expect(lesson.cell("l6-first-page").locator(".rl-key-page")).to_have_attribute("data-colour", "lightgreen")
-    after_the_crash = lesson.cell("l6-kill-run").locator(".rl-key-page")
-    expect(after_the_crash).to_have_attribute("data-colour", "plum")
-    expect(after_the_crash).to_contain_text("on S2.")
-
-    way = lesson.cell("l6-way-lab").locator(".raft-lab")
-    way.get_by_role("radio", name="It tells the client").check()
-    way.get_by_role("button", name="Controls").click()
-    way.get_by_role("button", name="Step").click()
-    expect(way.locator(".pic-arrow")).to_have_text(["forward"])
-    expect(way.locator(".rl-ask-verdict")).to_be_empty()
-    way.get_by_role("button", name="Find out").click()
-    expect(way.locator(".rl-ask-verdict")).to_contain_text("Not quite.", timeout=30_000)
+    demo = lesson.cell("l6-first-page").locator(".rl-colour-demo")
+    for button, news, colour in (
+        ("Put gold", "S1 committed gold", "gold"),
+        ("Kill the leader", "no leader", "gold"),
+        ("Put plum", "The new leader S2 committed plum.", "plum"),
+    ):
+        demo.get_by_role("button", name=button).click()
+        expect(demo).to_contain_text(news)
+        expect(demo).to_have_attribute("data-colour", colour)
+    expect(demo.locator(".re-server[data-state=crashed]")).to_contain_text("S1")
 
     race = lesson.cell("l6-race-lab").locator(".raft-lab")
     press(race, "Ben", "get seat14")
@@ -53,7 +50,6 @@ def test_a_student_follows_a_put_and_sells_a_seat_twice_despite_a_lock(page: Pag
     press(race, "Ben", "put seat14", "print")
     expect(race).to_contain_text("Two tickets. One seat.")
 
-    lesson.expect_wrong_and_right("l6-revisions-ask", "3", "4")
     safe = lesson.cell("l6-txn-lab").locator(".raft-lab")
     safe.get_by_role("button", name="Show the answer").click()
     expect(safe).to_contain_text("These workers never sell the seat twice.")
@@ -73,14 +69,6 @@ def test_a_student_follows_a_put_and_sells_a_seat_twice_despite_a_lock(page: Pag
     press(pause, "Ben", "Wake up", "print")
     expect(pause).to_contain_text("SOLD TWICE")
     expect(pause).to_contain_text("Ben's worker lost the lock while it was frozen")
-
-    lesson.kernel("store = KV(cluster)")
-    site = lesson.cell("l6-door-open").locator(".rl-key-page")
-    lesson.kernel("store.put('app-config/background-color', '#e69f00'); store.wait(0.1)")
-    expect(site.locator(".rl-picture")).to_have_css("background-color", "rgb(230, 159, 0)")
-    lesson.kernel("cluster.crash(cluster.leader); store.put('app-config/background-color', '#fff'); store.wait(0.1)")
-    expect(site.locator(".rl-picture")).to_have_css("background-color", "rgb(255, 255, 255)")
-    expect(site.locator("li").first).to_contain_text("#e69f00")  # the colour before
 
     first = lesson.cell("l6-build-answer").locator(".jp-OutputArea-output:visible").first
     expect(first).to_contain_text("2 clients counted once each, but the counter says 1, not 2.")

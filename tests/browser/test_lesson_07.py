@@ -33,7 +33,6 @@ def expect_fit_on_a_laptop(lab: Locator) -> None:
 def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "07-kubernetes")
 
-    lesson.expect_wrong_and_right("l7-way-ask", "The API server", "etcd: it refuses")
     lesson.expect_wrong_and_right("l7-token-ask", "renewTime", "The resourceVersion")
 
     picture = lesson.cell("l7-first-lab").locator(".rl-electors")
@@ -55,10 +54,6 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     expect(picture.get_by_role("group", name="Branches").get_by_role("button")).to_have_text(["Branch 1"])
     picture.get_by_role("button", name="Branch 1", exact=True).click()
     expect(picture.get_by_role("group", name=before, exact=True)).not_to_contain_text("works")
-
-    doubled = lesson.cell("l7-build-lab").locator(".rl-electors")
-    expect(doubled.locator(".re-measure")).to_contain_text("pod-b's clock is an hour ahead for 10 s")
-    expect(doubled).to_contain_text("SOLD TWICE")  # with the draft, and a clock that is ahead
 
     demo = lesson.cell("l7-demo-page").locator(".rl-demo")
     answers = demo.locator(".rd-strip li")
@@ -89,12 +84,6 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a leads, and works.")
     expect_fit_on_a_laptop(paused)
 
-    slow = lesson.cell("l7-slow-lab").locator(".rl-electors")
-    slow.get_by_role("radio", name="Yes, for a second").check()
-    slow.get_by_role("button", name="Find out").click()
-    expect(slow.locator(".rl-ask-verdict")).to_contain_text("Not quite.", timeout=30_000)
-    expect_fit_on_a_laptop(slow)
-
     fenced = lesson.cell("l7-fence-lab").locator(".rl-electors")
     expect(fenced.locator(".rl-headline")).to_have_text("10 seats are sold twice.")  # with the draft
     lesson.hand_in("l7-fence-answer", "    allowed = True\n", "    allowed = seen is None or token >= seen\n")
@@ -104,10 +93,6 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     )
     expect(fenced.locator(".rl-headline")).to_have_text("No seat is sold twice.")
     expect(fenced).not_to_contain_text("SOLD TWICE")
-
-    found = lesson.cell("l7-own-search")
-    expect(found.locator(".rl-headline")).to_contain_text("is sold twice.")
-    expect(found.locator(".re-measure text").first).to_have_text("late reply: 4 s")
 
     lesson.run_cell("l7-friday-lab")
     friday = lesson.cell("l7-friday-lab").locator(".rl-electors")

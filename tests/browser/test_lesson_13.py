@@ -29,9 +29,9 @@ def test_a_student_practises_stops_a_trick_and_builds_the_proof(page: Page, jupy
     expect(questions.get_by_role("img", name="finished")).to_be_visible()
 
     tricks = lesson.cell("l13-tricks-picture")
-    press(tricks, "Rule 7")
+    press(tricks, "One vote per term")
     expect(tricks).to_contain_text("Nobody is asked for a second vote.")
-    press(tricks, "Rule 6")
+    press(tricks, "A majority elects")
     tricks.get_by_role("switch").press("Space")
     expect(tricks).to_contain_text("Seat 14 is sold twice.")
 
@@ -46,5 +46,5 @@ def test_a_student_practises_stops_a_trick_and_builds_the_proof(page: Page, jupy
 
     lesson.run_cell("l13-map")
     for goal in ("Practice: who can win", "Find the witness", "Prove Leader Completeness"):
-        expect(lesson.cell("l13-map").get_by_title(f"{goal}: done")).to_be_visible()
+        expect(lesson.cell("l13-map").get_by_title(f"{goal}: done").first).to_be_visible()
     assert lesson.errors() == []

@@ -9,9 +9,6 @@ from browser.jupyter import Jupyter
 from browser.notebook import LAPTOP, LabOnScreen, Notebook
 from view.fit import await_fit, await_output_at_lower_edge
 
-HIGHER_THAN_THE_SCREEN = {"l6-door-open", "l7-real-open", "l7-own-lease"}
-"""Two optional cells that print commands beside their labs, and a long report."""
-
 
 class Lesson(Notebook):
     """Run a lesson from top to bottom, on a laptop. Check that each widget is then in view, and nothing fails.
@@ -27,7 +24,7 @@ class Lesson(Notebook):
         for cell_id, cell, widget in self.run_one_by_one():
             if widget:
                 await_fit(widget, cell_id)
-            if name < "08" and cell_id not in HIGHER_THAN_THE_SCREEN:
+            if name < "08":
                 await_output_at_lower_edge(cell, cell_id)
         page.set_viewport_size(window)
         assert self.errors() == []

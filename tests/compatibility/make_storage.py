@@ -28,7 +28,7 @@ def work_on_lesson_07(page: Page) -> dict[str, str]:
     """Answer a question and solve an exercise on a real site. Return the browser's storage."""
     with tempfile.TemporaryDirectory() as place, live.serving(live.build(Path(place), ["07"])) as server:
         page.goto(f"{server.address}07-kubernetes.html")
-        page.locator("#l7-way-ask").get_by_text("etcd: it refuses").click()
+        page.locator("#l7-token-ask").get_by_text("The resourceVersion at which").click()
         solve(page, "may-write")
         page.wait_for_function("Object.keys(localStorage).some((key) => key.includes('my_raft'))")
         return page.evaluate("({ ...localStorage })")

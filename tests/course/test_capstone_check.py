@@ -221,7 +221,7 @@ def test_a_run_begins_in_the_term_of_its_cause():
 @pytest.mark.parametrize(
     ("habit", "stages", "words"),
     [
-        ("no-term-test", 3, 'See rule 14, "The commit rule".'),
+        ("no-term-test", 3, 'See the rule "The commit rule".'),
         ("ignores-old-leader", 2, "sent no AppendEntriesReply back"),
         ("timer-at-new-term", 1, "but still reset its election timer"),
         ("silent-refusal", 1, "sent no RequestVoteReply back"),

@@ -12,6 +12,7 @@ from raft_lab.course.capstone.briefs import brief_of
 from raft_lab.course.capstone.longest_night import MOVES, SERVERS
 from raft_lab.course.capstone.stages import STAGES
 from raft_lab.course.capstone.verdict import CapstoneVerdict
+from raft_lab.course.card.contents import contents
 from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.exercises.feedback.lines import Line
 from raft_lab.course.exercises.feedback.listing import listing_as_html
@@ -38,7 +39,7 @@ def test_the_card_says_all_that_the_next_stage_needs(stage):
     card = card_of(CapstoneVerdict(False, "", stages_passed=stage.number - 1, unwritten=stage.needs))
 
     assert all(any(code.startswith(name) for code in brief_of(stage.number).write) for name in stage.needs)
-    assert all(f"Rule {number}." in card for number in stage.rules)
+    assert all(contents().rules[number - 1].name in card for number in stage.rules)
     assert (card.count("✓"), card.count("✗")) == (stage.number - 1, 0)
     assert f"the {stage.name}: next" in card
 

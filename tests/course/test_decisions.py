@@ -2,18 +2,25 @@
 
 from __future__ import annotations
 
+import functools
+import inspect
+import pkgutil
 import re
+from collections.abc import Callable, Iterator
+from importlib import import_module
 
 import pytest
 
 from course.outcomes import SHOWS_THE_ANSWER, WITHOUT_A_RUN
-from lessons.cells import LESSONS, code_cells, run_alone, with_its_scenes
+from lessons.cells import LESSONS, code_cells, with_its_scenes
 from raft_lab import Cluster
-from raft_lab.course import question
+from raft_lab.course import question, scenes
 from raft_lab.course.claims import CLAIMS
+from raft_lab.course.earlier import scenes as earlier_scenes
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.questions import questions
+from raft_lab.view.lab import Lab
 from raft_lab.view.lab.ask import asked
 
 pytestmark = pytest.mark.slow
@@ -22,19 +29,27 @@ ASKED_IN_A_LAB = re.compile(r'ask=question\("([\w-]+)"\)')
 PUZZLES = [task.exercise.puzzle for task in GRADED.values() if isinstance(task.exercise, RunExercise)]
 
 
-def asked_in_labs() -> dict[str, str]:
-    """Return the code cell that asks each question, by the question's name."""
-    cells = (cell.source for lesson in LESSONS for cell in code_cells(lesson))
-    return {name: cell for cell in cells for name in ASKED_IN_A_LAB.findall(with_its_scenes(cell))}
+@functools.cache
+def asked_in_labs() -> dict[str, Callable[[], Lab]]:
+    """Return the scene that asks each question, by the question's name. Those of earlier editions count, too."""
+    return {name: scene for scene in all_scenes() for name in ASKED_IN_A_LAB.findall(inspect.getsource(scene))}
+
+
+def all_scenes() -> Iterator[Callable[[], Lab]]:
+    for package in (scenes, earlier_scenes):
+        for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
+            yield from filter(inspect.isfunction, vars(import_module(module.name)).values())
 
 
 def cluster_of(name: str) -> Cluster:
-    """Return the cluster about which a lesson asks a question, by running the cell that asks it."""
-    return run_alone(asked_in_labs()[name]).cluster
+    """Return the cluster about which a scene asks a question."""
+    return asked_in_labs()[name]().cluster
 
 
 def test_every_question_in_a_lab_is_checked_here() -> None:
-    assert set(asked_in_labs()) - WITHOUT_A_RUN <= set(SHOWS_THE_ANSWER)
+    cells = (with_its_scenes(cell.source) for lesson in LESSONS for cell in code_cells(lesson))
+    in_todays_lessons = set(ASKED_IN_A_LAB.findall("\n".join(cells)))
+    assert in_todays_lessons - WITHOUT_A_RUN <= set(SHOWS_THE_ANSWER)
     assert {name for name in questions() if questions()[name].decision} == {*SHOWS_THE_ANSWER, *CLAIMS}
 
 

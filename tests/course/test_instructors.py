@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import functools
+import math
 import re
-from itertools import pairwise
 from pathlib import Path
 
 import pytest
 
 from course.test_minutes import update_minutes
-from lessons.sittings import LESSONS, sittings
+from lessons.cells import LESSONS
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress.outline import Stop, stops
 
@@ -49,24 +48,17 @@ def rows_of_tasks() -> list[str]:
 
 
 def parts_of_the_course() -> dict[str, list[Stop]]:
-    return {
-        "short course": [stop for stop in stops() if stop.is_in_short_course],
-        "essential path": [stop for stop in stops() if not stop.is_optional],
-        "all": list(stops()),
-    }
+    return {"course": [stop for stop in stops() if part_of(stop) == "course"], "all": list(stops())}
 
 
-def path_of(stop: Stop) -> Path:
-    return ROOT / "lessons" / f"{stop.notebook}.ipynb"
-
-
-@functools.cache
-def minutes_of(path: Path) -> list[int]:
-    return sittings(path)
+def part_of(stop: Stop) -> str:
+    if stop.is_optional:
+        return "further"
+    return "tour" if stop.number == "00" else "course"
 
 
 def hours_of(lessons: list[Stop]) -> str:
-    return f"{sum(sum(minutes_of(path_of(stop))) for stop in lessons) / 60:.0f} hours"
+    return f"{math.ceil(sum(stop.minutes for stop in lessons) / 60)} hours"
 
 
 def tasks_and_points(lessons: list[Stop]) -> str:
@@ -77,12 +69,8 @@ def tasks_and_points(lessons: list[Stop]) -> str:
 def rows_of_lessons() -> list[str]:
     rows = []
     for stop in stops():
-        path = path_of(stop)
-        part = "optional" if stop.is_optional else "essential"
-        if stop.is_in_short_course:
-            part += ", short course"
-        minutes = " + ".join(map(str, minutes_of(path)))
-        rows.append(f"| [{title_of(path)}](../{path.name}) | {part} | {minutes} | {tasks_and_points([stop])} |\n")
+        link = f"[{stop.name}](../{stop.notebook}.ipynb)"
+        rows.append(f"| {link} | {part_of(stop)} | {stop.minutes} | {tasks_and_points([stop])} |\n")
     for name, lessons in parts_of_the_course().items():
         rows.append(f"| **{name}** | | **{hours_of(lessons)}** | {tasks_and_points(lessons)} |\n")
     return rows
@@ -93,16 +81,10 @@ def rows_of_weeks(schedule: re.Match[str]) -> str:
     rows = []
     for week, numbers in re.findall(r"(?m)^\| (\d+) \| (.+?) \|", schedule[0]):
         lessons = [stop for stop in stops() if stop.number in numbers.split(", ")]
-        half_hours = round(sum(sum(minutes_of(path_of(stop))) for stop in lessons) / 30)
+        half_hours = round(sum(stop.minutes for stop in lessons) / 30)
         points = sum(item.points for stop in lessons for item in stop.items if item.task)
         rows.append(f"| {week} | {numbers} | {half_hours / 2:.1f} | {points:g} |\n")
     return "".join(rows)
-
-
-def title_of(lesson: Path) -> str:
-    """Return a lesson's number and heading, such as "01 Leader election"."""
-    heading = re.findall(r'"# (?:\d\d · )?(.*?)\\n', lesson.read_text(encoding="utf-8"))[0]
-    return f"{lesson.stem[:2]} {heading}"
 
 
 @pytest.mark.parametrize("path", PAGES, ids=lambda path: path.name)
@@ -112,29 +94,13 @@ def test_the_table_and_the_counts_are_those_of_the_exercises(path: Path) -> None
     assert page == up_to_date(page), "run `python -m course.test_instructors` in the folder tests"
 
 
-@pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
-def test_a_lesson_fits_into_sittings_and_has_notes_for_the_lecture(path: Path) -> None:
-    assert max(sittings(path)) <= 45  # as teaching.md says
-    assert "(glossary.md)" in path.read_text(encoding="utf-8")
-    assert f"## {path.stem[:2]} " in (MANUAL / "lecture-notes.md").read_text(encoding="utf-8")
-
-
-def test_the_schedules_and_the_lecture_notes_follow_the_path() -> None:
+def test_the_schedule_and_the_lecture_notes_follow_the_path() -> None:
     notes = (MANUAL / "lecture-notes.md").read_text(encoding="utf-8")
     assert re.findall(r"(?m)^## (\d\d) ", notes) == [stop.number for stop in stops()]
     teaching = (MANUAL / "teaching.md").read_text(encoding="utf-8")
-    schedules = re.findall(r"(?m)^\| the (.+) in \d+ weeks .*\n((?:\|.*\n)+)", teaching)
-    assert len(schedules) == 3
-    for name, rows in schedules:
-        planned = " ".join(row.split("|")[2] for row in rows.splitlines())
-        numbers = list(dict.fromkeys(re.findall(r"\b\d\d\b", planned)))
-        assert numbers == [stop.number for stop in parts_of_the_course()[name]]
-
-
-def test_each_lesson_links_to_the_next_one_on_its_path() -> None:
-    for lessons in parts_of_the_course().values():
-        for stop, following in pairwise(lessons):
-            assert f"({following.notebook}.ipynb)" in path_of(stop).read_text(encoding="utf-8"), stop.notebook
+    [rows] = re.findall(r"(?m)^\| the course in \d+ weeks .*\n((?:\|.*\n)+)", teaching)
+    planned = " ".join(row.split("|")[2] for row in rows.splitlines())
+    assert re.findall(r"\b\d\d\b", planned) == [stop.number for stop in stops() if not stop.is_optional]
 
 
 def test_the_run_of_each_exam_question_proves_its_answer() -> None:

@@ -41,7 +41,7 @@ def links():
 
 
 def test_it_has_every_lesson_and_every_graded_exercise():
-    notebooks = outline.along_the_path(LESSONS.glob("*.ipynb"))
+    notebooks = sorted(LESSONS.glob("*.ipynb"))
     assert [stop.notebook for stop in outline.stops()] == [path.stem for path in notebooks]
     assert {item.name for stop in outline.stops() for item in stop.items if item.task} == set(GRADED)
 
@@ -94,8 +94,6 @@ class TestWhereToContinue:
 
     def test_the_path_needs_no_optional_lesson_and_no_extra_task(self):
         finish("00", "01", "02", "03", "04", "05", "06", "07", but=["back-up"])
-        assert links()[-1] == "13-prove-it.ipynb"
-        finish("13", "14")
         assert course_map().summary.headline == "You have finished the course."
 
     def test_optional_work_keeps_its_ticks_and_points(self):
@@ -136,7 +134,7 @@ def test_an_optional_lesson_that_was_assigned_is_not_called_finished(tmp_path):
         assert course_map().summary.current.stop.number == "08"
     with new_kernel(copy_lessons(tmp_path, "07")):
         finish("07")
-        assert course_map().summary.headline == "You have finished the essential lessons that you have here."
+        assert course_map().summary.headline == "You have finished lessons 00 to 07, as far as you have them here."
 
 
 def test_it_is_light_and_says_when_it_was_made():
@@ -144,3 +142,30 @@ def test_it_is_light_and_says_when_it_was_made():
     assert len(html) < 40_000
     assert re.search(r"As of \d+ \w+ \d{4}", html)
     assert not re.search(r"<(script|style|svg)", html)  # JupyterLab removes them from untrusted notebooks
+
+
+@pytest.mark.usefixtures("_student")
+class TestTheEndOfALesson:
+    def test_it_has_the_lessons_ticks_in_the_order_of_its_cells(self):
+        finish("01", but=["up-to-date"])
+        assert repr(course_map("01")).splitlines() == [
+            "Lesson 01: 10 of 12 points",
+            "✓ Count the votes",
+            "· Whose log is up-to-date",
+            "✓ Answer a RequestVote",
+            "Next: 02 Log replication",
+        ]
+
+    def test_it_links_an_open_task_and_names_the_levels_of_the_game(self):
+        finish("02", but=["commit-rule"])
+        above_the_map = course_map(2)._repr_html_().partition("<details")[0]
+        assert above_the_map.count("02-log-replication.ipynb#") == 1
+        assert "levels 9, 13, 14" in above_the_map
+
+    @pytest.mark.parametrize(("lesson", "following"), [(6, "07"), (7, "14"), (11, "14"), (14, "")])
+    def test_after_the_course_it_points_to_the_capstone(self, lesson, following):
+        assert repr(course_map(lesson)).partition("Next: ")[2][:2] == following
+
+    def test_an_unknown_lesson_is_refused(self):
+        with pytest.raises(ValueError, match="no lesson 99; the lessons are 00 to 14"):
+            course_map(99)

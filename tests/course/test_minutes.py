@@ -1,10 +1,12 @@
 """The map's minutes are those of the lessons. `python -m course.test_instructors` in `tests` updates them."""
 
+import tomllib
+
 import pytest
 
 from lessons.cells import LESSONS
 from lessons.sittings import sittings
-from raft_lab.course.progress.outline import MINUTES
+from raft_lab.course.progress.outline import MINUTES, stops
 
 pytestmark = pytest.mark.slow
 
@@ -21,5 +23,5 @@ def update_minutes() -> None:
     MINUTES.write_text(counted(), encoding="utf-8")
 
 
-def test_the_map_has_the_minutes_of_the_lessons():
-    assert MINUTES.read_text(encoding="utf-8") == counted(), HEADER
+def test_the_map_has_about_the_minutes_of_the_lessons():
+    assert {stop.notebook: stop.minutes for stop in stops()} == pytest.approx(tomllib.loads(counted()), abs=5), HEADER

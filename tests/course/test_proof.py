@@ -1,13 +1,11 @@
-"""The tricks of lesson 13 do what their captions say, and the proof's widget agrees with the lesson's text."""
+"""The tricks of lesson 13 do what their captions say."""
 
 import functools
 import re
 from typing import NamedTuple
 
-import nbformat
 import pytest
 
-from lessons.cells import LESSONS
 from raft_lab.course.card.contents import contents as card_contents
 from raft_lab.course.proof.contents import contents
 from raft_lab.course.proof.moments import held_message, moment_at
@@ -279,12 +277,3 @@ def test_the_proof_needs_the_rules_of_all_tricks_and_those_that_the_card_names()
     [promise] = [promise for promise in card_contents().promises if promise.name == "Leader Completeness"]
 
     assert needed >= {*promise.rules, *(trick.rule for trick in TRICKS.values())}
-
-
-def test_the_widget_accepts_the_rules_that_the_text_gives_each_line():
-    [text] = [cell.source for cell in nbformat.read(LESSONS[13], as_version=4).cells if cell.id == "l13-proof"]
-    _, *paragraphs = re.split(r"\n\*\*\d\. ", text.partition("Line 5 contradicts")[0])
-
-    for line, paragraph in zip(contents().lines, paragraphs, strict=True):
-        cited = set(re.findall(r"rule (\d+)", paragraph))
-        assert set(line.needs) <= cited <= {*line.needs, *map(str, line.allows)}, line.name

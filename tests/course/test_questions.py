@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import tomllib
 from collections import Counter
-from importlib import import_module
 from pathlib import Path
 
 import pytest
@@ -12,7 +11,7 @@ import pytest
 from course.outcomes import WHAT_IT_LEADS_TO
 from lessons.cells import LESSONS, code_cells, with_its_scenes
 from raft_lab.course import ask
-from raft_lab.course.questions import questions
+from raft_lab.course.questions import _run_of, questions
 from raft_lab.sim import scenarios
 
 PREDICTIONS = Path(__file__).parents[2] / "raft_lab" / "course" / "predictions"
@@ -62,11 +61,11 @@ def test_every_question_is_asked_in_its_lesson() -> None:
 
     files = PREDICTIONS.glob("*.toml")
     tables = [tomllib.loads(path.read_text(encoding="utf-8")) for path in files]
-    assert asked == {name for table in tables for name, entry in table.items() if not entry.get("retired")}
+    assert asked == {name for table in tables for name in table}
 
 
 def test_an_unknown_question_is_refused_with_the_names_that_there_are() -> None:
-    with pytest.raises(ValueError, match="there is no question '01-fist'; there are 00-two, 00-votes, 01-first"):
+    with pytest.raises(ValueError, match="there is no question '01-fist'; there are 00-two, 00-votes, 01-ben"):
         ask("01-fist")
 
 
@@ -75,7 +74,7 @@ def test_what_an_answer_shows_is_what_it_says(lesson: str, name: str) -> None:
     stage, is_so = WHAT_IT_LEADS_TO[lesson, name]
     cluster = stage()
 
-    getattr(import_module(f"raft_lab.course.runs.{lesson}"), name)(cluster)
+    _run_of(lesson[-2:], name)(cluster)
 
     assert is_so(cluster), cluster.history
 

@@ -6,10 +6,11 @@ import pytest
 
 from raft_lab import AppendEntries, AppendEntriesReply, Cluster, Server, Shop, without
 from raft_lab.course import APPEND_ENTRIES, BACK_UP, FIGURE_8_RUN
+from raft_lab.course.earlier.scenes.replication import attack_on_ben, cheating_ben
 from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.lessons.lesson_02 import BEN_LOSES_HIS_SEAT
-from raft_lab.course.scenes.replication import labs
-from raft_lab.course.scenes.replication.mos_shop import after_bens_ticket, before_bens_order, cheating_ben
+from raft_lab.course.scenes import replication
+from raft_lab.course.scenes.replication.mos_shop import after_bens_ticket, before_bens_order
 from raft_lab.course.scenes.replication.postman import after_bens_order, serving_ben
 from raft_lab.sim.scenarios import Director
 
@@ -97,7 +98,7 @@ def test_figure_8_says_when_the_reader_is_too_late() -> None:
 
 
 def test_figure_8_says_so_as_soon_as_the_no_op_is_on_a_majority() -> None:
-    cluster = labs.a_little_later().cluster
+    cluster = replication.a_little_later().cluster
     assert BEN_LOSES_HIS_SEAT.progress(cluster).summary.startswith("Too late: three servers would refuse")
 
 
@@ -129,10 +130,10 @@ class NeverCommits(Shop):
 def test_the_readers_commit_rule_decides_who_gets_a_ticket(
     server: type[Shop], holders: list[str], ending: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(labs, "my_shop", lambda _: server)
-    cluster = labs.your_commit_rule().cluster
+    monkeypatch.setattr("raft_lab.course.earlier.scenes.replication.my_shop", lambda _: server)
+    cluster = replication.your_commit_rule().cluster
     assert ticket_holders(cluster) == []
-    tour = labs.attack_on_ben(cluster)
+    tour = attack_on_ben(cluster)
     for move in tour.moves:
         move.run(cluster)
     assert ticket_holders(cluster) == holders

@@ -1,7 +1,9 @@
 """Read the cells of the lessons, and run one of them without a notebook."""
 
 import ast
+import functools
 import inspect
+import pkgutil
 import re
 from importlib import import_module
 from pathlib import Path
@@ -9,24 +11,44 @@ from pathlib import Path
 import nbformat
 import pytest
 
+from raft_lab.course import scenes
+
 LESSONS = sorted((Path(__file__).parents[2] / "lessons").glob("*.ipynb"))
 TOUR = LESSONS[0]
-"""Unlike the other lessons, it has its imports in its first cell, and is stored with pictures."""
-_IMPORTED_BY_THE_TOUR = ("start", "tour")
+"""Unlike the other lessons, it is stored with pictures."""
+COURSE = LESSONS[1:8]
+TOPICS = [module.name for module in pkgutil.iter_modules(scenes.__path__)]
 
 
+@functools.cache
 def code_cells(lesson):
     """Return the code cells of the notebook at this path."""
     return [cell for cell in nbformat.read(lesson, as_version=4).cells if cell.cell_type == "code"]
 
 
+def imports_of(lesson):
+    """Return the lines with which a lesson imports its names. They are in its first cell that is not graded."""
+    first = next(cell for cell in code_cells(lesson) if "nbgrader" not in cell.metadata)
+    return "\n".join(re.findall(r"(?m)^(?:from|import) .*", first.source))
+
+
+def source_of(cell_id):
+    """Return the code of a cell such as "l2-drive", after the imports of its lesson."""
+    [(lesson, cell)] = [(path, cell) for path in LESSONS for cell in code_cells(path) if cell.id == cell_id]
+    return f"{imports_of(lesson)}\n{cell.source}"
+
+
+def changed(source, old, new):
+    """Return code with the one change that a lesson asks for."""
+    assert source.count(old) == 1
+    return source.replace(old, new)
+
+
 def with_its_scenes(source):
     """Return the source of a cell, followed by that of the scenes that it calls."""
-    scenes = []
-    for topic in {*re.findall(r"from raft_lab\.course\.scenes import (\w+)", source), *_IMPORTED_BY_THE_TOUR}:
-        module = import_module(f"raft_lab.course.scenes.{topic}")
-        scenes += [getattr(module, name) for name in re.findall(rf"\b{topic}\.(\w+)\(", source)]
-    return "\n".join([source, *map(inspect.getsource, scenes)])
+    calls = re.findall(rf"(?<![\w.])({'|'.join(TOPICS)})\.(\w+)\(", source)
+    functions = [getattr(import_module(f"raft_lab.course.scenes.{topic}"), name, None) for topic, name in calls]
+    return "\n".join([source, *map(inspect.getsource, filter(None, functions))])  # `etcd` can also be a variable
 
 
 def run_alone(source):
@@ -38,24 +60,22 @@ def run_alone(source):
     return last and eval(compile(ast.Expression(last.value), "<cell>", "eval"), names)
 
 
-def experiment(number, first_seed=0):
-    """Run the trials of a lesson's experiment, and return the variables of its cells, such as `results` and `trial`.
+def experiment(number, first_seed=0, change=None):
+    """Run a lesson's experiment, and return its variables, such as `results` and `trial`.
 
     Args:
         number: the lesson's number, such as "01".
         first_seed: where the seeds begin. The lesson itself begins at 0.
+        change: the old and the new text of the change that "Your turn" asks for.
     """
-    (lesson,) = (path for path in LESSONS if path.name.startswith(number))
-    cells = [cell for cell in code_cells(lesson) if cell.id.endswith(("-experiment-trial", "-experiment-table"))]
-    source, loops = re.subn(
-        r"for seed in range\((\d+)\)",
-        rf"for seed in range({first_seed}, {first_seed} + \1)",
-        "\n".join(cell.source for cell in cells),
-    )
-    assert loops, f"{lesson.name} has no loop over seeds"
-    names = {"__name__": "__main__"}
+    source = source_of(f"l{int(number)}-experiment-chart")
+    if change:
+        source = changed(source, *change)
+    if first_seed:
+        source, loops = re.subn(r"seed in range\((\d+)\)", rf"seed in range({first_seed}, {first_seed} + \1)", source)
+        assert loops, f"lesson {number} has no loop over seeds"
+    names = {"__name__": "__main__", "display": repr}
     exec(compile(source, "<experiment>", "exec"), names)
-    assert names["results"].seed.min() == first_seed
     return names
 
 

@@ -10,7 +10,7 @@ from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
 
 LAB = re.compile(
-    r"\.lab\(|\b(?:Lab|(?:box_office|put_route|log_reading|mailer)_picture|ElectorsLab|Demo|side_by_side)\("
+    r"\.lab\(|\b(?:Lab|(?:box_office|put_route|log_reading|mailer)_picture|ElectorsLab|(?:Colour)?Demo|side_by_side)\("
 )
 WORDS_A_MINUTE = 180
 LAB_MINUTES = 1.5  # to step through a run
@@ -24,8 +24,6 @@ MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage incl
     "tour-majorities-picture": 1,
     "tour-drive-cluster": 1,
     "tour-rule-lab": 2,
-    "l1-practice-questions": PRACTICE_MINUTES,
-    "l2-practice-questions": 2 * PRACTICE_MINUTES,
     "l13-practice-mixed": 5 * PRACTICE_MINUTES,
     "l13-tricks-picture": 15,
     "l13-lines-picture": 7,

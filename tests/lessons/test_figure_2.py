@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from lessons.strips import FIGURE_2, with_current_quotations
+from lessons.figure_2 import FIGURE_2, with_current_quotations
 from raft_lab import Server, raft
 from raft_lab.raft import messages
 from raft_lab.raft.state import Progress
@@ -40,4 +40,4 @@ def test_the_messages_have_the_fields_that_it_lists() -> None:
 
 
 def test_it_has_the_words_of_the_card() -> None:
-    assert with_current_quotations(PAGE) == PAGE, "run `python -m lessons.strips` in tests"
+    assert with_current_quotations(PAGE) == PAGE, "run `python -m lessons.figure_2` in tests"

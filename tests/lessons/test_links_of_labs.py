@@ -2,7 +2,7 @@
 
 import pytest
 
-from lessons.cells import LESSONS, TOUR, code_cells, run_alone
+from lessons.cells import LESSONS, code_cells, run_alone, source_of
 from raft_lab import Cluster
 from raft_lab.course.earlier_cells import EarlierCellNeeded
 from raft_lab.sim.saved import links
@@ -16,14 +16,12 @@ MAX_CHAT_MESSAGE_CHARS = 2000  # Discord allows no longer message
 def labs_of(lesson):
     """Yield the id of each cell that only calls a scene or a puzzle, with the lab that it shows."""
     for cell in code_cells(lesson):
-        if not cell.id.endswith(("-lab", "-puzzle", "-ask", "-run")) or "needs-installation" in cell.metadata.get(
-            "tags", []
-        ):
+        if not cell.id.endswith(("-lab", "-puzzle", "-ask", "-run")):
             continue
-        if cell.id == "tour-rule-lab":
-            continue  # it plays the reader's line
+        if cell.id in ("tour-rule-lab", "l7-fence-lab"):
+            continue  # it plays the reader's code
         try:
-            shown = run_alone(f"{code_cells(TOUR)[0].source}\n{cell.source}" if lesson == TOUR else cell.source)
+            shown = run_alone(source_of(cell.id))
         except EarlierCellNeeded:
             continue  # it plays the reader's answer
         if isinstance(shown, Lab | ElectorsLab):

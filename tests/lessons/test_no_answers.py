@@ -11,7 +11,7 @@ from typing import Any
 import nbformat
 import pytest
 
-from lessons.cells import run_alone
+from lessons.cells import code_cells, run_alone, source_of
 from raft_lab import Cluster, RaftLabError
 from raft_lab.course.earlier_cells import EarlierCellNeeded
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
@@ -57,9 +57,11 @@ def test_no_cell_solves_the_puzzle_of_its_lesson(
     name: str, clusters: list[Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    for code in cells(GRADED[name].lesson, "code"):
-        with suppress(EarlierCellNeeded):
-            run_alone(code)
+    lesson = LESSONS / f"{GRADED[name].lesson}.ipynb"
+    for cell in code_cells(lesson):
+        if not {"nbgrader", "needs-notebook"} & {*cell.metadata, *cell.metadata.get("tags", [])}:
+            with suppress(EarlierCellNeeded):
+                run_alone(source_of(cell.id))
 
     assert len(clusters) > 10  # among them the copies on which labs try their tours and questions
     for run in tuple(clusters):

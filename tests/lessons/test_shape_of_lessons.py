@@ -1,67 +1,91 @@
-"""What every lesson has: its explanations in the open, what the student can now do, and in 01 to 07 an experiment."""
+"""The lessons are short and plain notebooks. These tests read their code and their length, but none of their words."""
 
+import ast
+import builtins
 import re
+import symtable
 
 import nbformat
 import pytest
 
-from lessons.cells import LESSONS, code_cells
+from lessons.cells import COURSE, LESSONS, TOUR, code_cells, imports_of
+from lessons.sittings import sittings
+from raft_lab.tools.website.content.lesson_pages import read_lesson
 
 pytestmark = pytest.mark.slow
 
-FOLD = re.compile(r"<details>\s*<summary>(.*?)</summary>.*?</details>", flags=re.DOTALL)
-ON_RAFT = LESSONS[:6]
-WITH_AN_EXPERIMENT = LESSONS[1:8]
-
-
-def text_of(lesson):
-    cells = nbformat.read(lesson, as_version=4).cells
-    return "\n\n".join(cell.source for cell in cells if cell.cell_type == "markdown")
+GIVEN_BY_A_NOTEBOOK = {"display", *dir(builtins)}
 
 
 def each_of(lessons):
     return pytest.mark.parametrize("lesson", lessons, ids=lambda lesson: lesson.stem)
 
 
+def ungraded_lines(lesson):
+    cells = [cell for cell in code_cells(lesson) if "nbgrader" not in cell.metadata]
+    return [line for cell in cells for line in cell.source.splitlines() if line.strip()]
+
+
+def names_made_by(source):
+    symbols = symtable.symtable(source, "<cell>", "exec").get_symbols()
+    return {symbol.get_name() for symbol in symbols if symbol.is_local()}
+
+
+def names_needed_by(source):
+    """Return the global names that some code reads, but does not make."""
+    needed, scopes = set(), [symtable.symtable(source, "<cell>", "exec")]
+    for scope in scopes:
+        needed |= {symbol.get_name() for symbol in scope.get_symbols() if symbol.is_global()}
+        scopes += scope.get_children()
+    return needed - names_made_by(source) - GIVEN_BY_A_NOTEBOOK
+
+
+def test_the_course_takes_at_most_400_minutes_and_its_first_lesson_has_at_most_42_cells():
+    assert sum(sum(sittings(lesson)) for lesson in COURSE) <= 400
+    assert len(nbformat.read(COURSE[0], as_version=4).cells) <= 42
+
+
+@each_of(LESSONS[1:])
+def test_a_sitting_takes_at_most_45_minutes(lesson):
+    assert max(sittings(lesson)) <= 45
+
+
+def test_imports_are_at_most_a_tenth_of_the_courses_ungraded_code():
+    lines = [line for lesson in COURSE for line in ungraded_lines(lesson)]
+    assert sum(line.lstrip().startswith(("import ", "from ", "needs(")) for line in lines) <= len(lines) / 10
+
+
 @each_of(LESSONS)
-def test_only_hints_and_self_tests_are_folded(lesson):
-    summaries = FOLD.findall(text_of(lesson))
-
-    assert len(summaries) == text_of(lesson).count("<details")
-    assert [summary for summary in summaries if not re.search(r"\b[Hh]int|^Test yourself:", summary)] == []
-
-
-@pytest.mark.parametrize(
-    "term",
-    [
-        "failure model",
-        "strong leader",
-        "strong consistency",
-        "Election Safety",
-        "Leader Append-Only",
-        "Log Matching",
-        "Leader Completeness",
-        "State Machine Safety",
-    ],
-)
-def test_the_terms_of_an_exam_are_named_outside_any_fold(term):
-    assert any(term in FOLD.sub("", text_of(lesson)) for lesson in ON_RAFT)
+def test_each_name_is_imported_once_outside_graded_cells(lesson):
+    nodes = ast.walk(ast.parse("\n".join(ungraded_lines(lesson))))
+    imported = [node.name for node in nodes if isinstance(node, ast.alias)]
+    assert len(imported) == len(set(imported))
 
 
 @each_of(LESSONS)
-def test_a_lesson_says_what_the_student_can_now_do(lesson):
-    assert "## What you can do now" in text_of(lesson)
+def test_a_sitting_needs_only_the_imports_and_a_graded_cell_needs_nothing(lesson):
+    known = names_made_by(imports_of(lesson))
+    for cell in nbformat.read(lesson, as_version=4).cells:
+        if cell.id.endswith("-break"):
+            known = names_made_by(imports_of(lesson))
+        if cell.cell_type == "code":
+            assert names_needed_by(cell.source) <= (set() if "nbgrader" in cell.metadata else known), cell.id
+            known |= names_made_by(cell.source)
 
 
-@each_of(WITH_AN_EXPERIMENT)
-def test_an_experiment_goes_from_a_guess_through_pandas_and_plotly_to_one_run(lesson):
-    parts = {cell.id.partition("-experiment-")[2]: cell.source for cell in code_cells(lesson)}
-    order = ["guess", "table", "chart", "run"]
+@each_of(COURSE)
+def test_a_lesson_of_the_course_has_code_to_drive_and_an_experiment_in_one_cell(lesson):
+    cells = {cell.id.partition("-")[2]: cell for cell in code_cells(lesson)}
+    names = list(cells)
 
-    assert [part for part in parts if part in order] == order
-    assert "import pandas as pd" in parts["table"]
-    assert "import plotly.express as px" in parts["chart"]
-    assert "trial(" in parts["run"]
+    assert any(name.startswith("drive") and "editable" in cells[name].metadata.tags for name in names)
+    assert names[names.index("experiment-guess") + 1] == "experiment-chart"
+    assert {"pd", "px", "trial", "results"} <= names_made_by(cells["experiment-chart"].source)
+
+
+@each_of(LESSONS[1:])
+def test_a_lesson_ends_with_its_own_closing_cell(lesson):
+    assert nbformat.read(lesson, as_version=4).cells[-1].source == f'course.course_map("{lesson.name[:2]}")'
 
 
 @each_of(LESSONS)
@@ -69,3 +93,14 @@ def test_the_site_knows_which_cells_its_pages_cannot_run(lesson):
     for cell in code_cells(lesson):
         if re.search(r"\b(pandas|plotly|ipywidgets)\b", cell.source):
             assert "needs-notebook" in cell.metadata.get("tags", []), cell.id
+
+
+@each_of([TOUR, *COURSE])
+def test_a_lesson_in_other_words_still_makes_a_page(lesson, tmp_path):
+    notebook = nbformat.read(lesson, as_version=4)
+    for cell in notebook.cells:
+        if cell.cell_type == "markdown":
+            cell.source = "## Another heading\n\nOther words."
+    nbformat.write(notebook, tmp_path / lesson.name)
+
+    assert all("Other words." in text for text in read_lesson(tmp_path / lesson.name, {}).texts.values())

@@ -1,4 +1,4 @@
-"""The tour is short, stands by itself, spoils no lesson, and can be read without running it."""
+"""The tour stands by itself, spoils no lesson, and can be read without running it."""
 
 import re
 
@@ -6,7 +6,6 @@ import nbformat
 import pytest
 
 from lessons.cells import LESSONS, TOUR, code_cells, with_its_scenes
-from lessons.sittings import sittings
 from lessons.stills import KEY, fingerprints
 from raft_lab.course.scenes import tour
 
@@ -19,12 +18,6 @@ def questions_of(lesson):
     return {
         name for cell in code_cells(lesson) for name in re.findall(r'"(\d\d-[\w-]+)"', with_its_scenes(cell.source))
     }
-
-
-def test_it_has_45_minutes_1500_words_and_one_cell_of_imports():
-    assert sum(sittings(TOUR)) <= 45
-    assert len(re.findall(r"[\w'’]+", re.sub(r"\]\([^)]*\)|<[^>]*>", " ", TEXT))) <= 1500
-    assert ["import " in cell.source for cell in code_cells(TOUR)].count(True) == 1
 
 
 def test_it_links_to_each_lesson_of_the_course_and_asks_none_of_their_questions():

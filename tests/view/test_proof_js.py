@@ -6,6 +6,7 @@ import re
 import pytest
 
 from browser.driver import expect
+from raft_lab.course.card.contents import contents as card
 from raft_lab.course.progress import answers, folder
 from raft_lab.course.proof.contents import contents
 from raft_lab.course.scenes import proof
@@ -14,6 +15,7 @@ from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
 _, TRICKS, LINES = contents()
+NAMES = {rule.number: rule.name for rule in card().rules}
 
 
 @pytest.fixture
@@ -37,10 +39,10 @@ def test_every_trick_is_named_stopped_and_let_through_and_fits_a_laptop(page):
     shown = Shown(page, proof.nine_tricks())
     for trick in TRICKS:
         wrong, reason = max(trick.others.items(), key=lambda other: len(other[1]))
-        press(page, f"Rule {wrong}")
+        press(page, NAMES[int(wrong)])
         expect(page.locator(".proof-miss")).to_contain_text(reason)
         assert fit_problems(shown.root) == [], trick.name
-        press(page, f"Rule {trick.rule}")
+        press(page, NAMES[trick.rule])
         for caption, tickets in ((trick.stopped["reason"], 1), (trick.harm, 2)):
             expect_caption(page, caption)
             assert page.locator(".rl-ticket").count() == tickets
@@ -54,7 +56,7 @@ def test_every_trick_is_named_stopped_and_let_through_and_fits_a_laptop(page):
 
 def test_a_run_plays_from_the_trick_on_and_leads_back(page):
     Shown(page, proof.nine_tricks())
-    press(page, "Rule 6", "Just ask", "Rule 8")
+    press(page, NAMES[6], "Just ask", NAMES[8])
     page.get_by_role("switch").press("Space")
     press(page, "Play the run")
     expect(page.locator(".rl-lab[data-step]")).to_be_focused()
@@ -73,7 +75,7 @@ def test_a_run_opens_where_the_picture_was(page):
     shown = Shown(page, proof.nine_tricks())
     page.add_style_tag(content="body { padding-block: 900px }")
 
-    press(page, "Rule 6", "Play the run")
+    press(page, NAMES[6], "Play the run")
 
     expect(page.locator(".rl-lab[data-step]")).to_be_visible()
     expect(shown.root).to_be_in_viewport(ratio=0.98)
@@ -81,7 +83,7 @@ def test_a_run_opens_where_the_picture_was(page):
 
 def test_after_a_restart_the_tricks_continue_with_the_first_unfinished_group(page):
     shown = Shown(page, proof.nine_tricks())
-    press(page, "Rule 6")
+    press(page, NAMES[6])
     shown.settle()
     answers.memory.clear()
 
@@ -95,9 +97,9 @@ def test_on_a_phone_the_answer_comes_into_view(page):
     page.set_viewport_size({"width": 390, "height": 560})
     shown = Shown(page, proof.nine_tricks())
 
-    shown.click(page.get_by_role("button", name="Rule 7"))
+    shown.click(page.get_by_role("button", name=NAMES[7]))
     expect(page.locator(".proof-miss")).to_be_in_viewport()
-    shown.click(page.get_by_role("button", name="Rule 6"))
+    shown.click(page.get_by_role("button", name=NAMES[6]))
     expect(page.locator(".proof-logs")).to_be_in_viewport(ratio=1)
 
 
@@ -129,7 +131,7 @@ def test_the_proof_is_built_by_keyboard_and_its_tick_survives_a_restart(page):
     press(page, "Check")
     expect_caption(page, "We have swapped them")
     press(page, "Rule 3", "Check")
-    expect_caption(page, "Line 1 does not need rule 3.")
+    expect_caption(page, "Line 1 does not need “Apply in order”.")
     press(page, "Rule 3", "Check")
     expect_caption(page, LINES[0].needs["14"])
     for rules in ([14], [6, 14], [2, 4, 10], [2, 8], [7, 9, 12]):

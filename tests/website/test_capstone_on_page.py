@@ -22,7 +22,8 @@ def test_the_later_labs_follow_the_readers_page():
     on_page = {cell.id: cell_on_page(cell, cells) for cell in cells}
 
     assert on_page["l14-raft-answer"].task.points == 20
-    assert on_page["l14-shop-lab"].continues == on_page["l14-attack-lab"].continues == ("l14-raft-answer",)
+    assert on_page["l14-shop-lab"].continues == ("l14-raft-answer",)
+    assert on_page["l14-attack-lab"].continues == ("l14-raft-answer", "l14-shop-lab")  # which has the imports
     assert on_page["l14-night-lab"].reads == on_page["l14-compare-pages"].reads == "answers"
 
 

@@ -8,6 +8,7 @@ from pathlib import Path
 import nbformat
 import pytest
 
+from compatibility.releases import release
 from raft_lab import Cluster, Timing
 from raft_lab.base.browser import PAGE_VARIABLE
 from raft_lab.course import scenes, sweep
@@ -36,20 +37,26 @@ def on_a_page(monkeypatch):
 
 
 @pytest.mark.slow
-def test_a_cell_knows_which_cells_it_continues_and_whose_variables_it_replaces():
+def test_a_cell_knows_which_cells_it_continues():
     cells = described(lesson("02").cells) | described(lesson("06").cells) | described(lesson("07").cells)
-    assert {name: cell.continues for name, cell in cells.items() if cell.continues} == {
-        "l2-ticket-run": ("l2-commit-answer",),
-        "l2-build-lab": ("l2-build-answer",),
-        "l6-first-put": ("l6-first-page",),
-        "l7-fence-lab": ("l7-fence-answer",),
-        "l7-build-lab": ("l7-build-answer",),
-    }
+    assert cells["l2-build-lab"].continues == ("l2-build-answer", "l2-first-lab")
+    assert set(cells["l7-fence-lab"].continues) == {"l7-demo-page", "l7-fence-answer"}
+    assert cells["l6-lock-lab"].continues == ("l6-first-page",)  # although two exercises above it import `Put`, too
+    assert cells["l2-build-answer"].continues == ()
+
+
+@pytest.mark.slow
+def test_a_cell_of_an_earlier_edition_names_what_it_continues_and_knows_whose_variables_it_replaces():
+    cells = described(nbformat.read(release("c3f801fa") / "lessons" / "06-etcd.ipynb", as_version=4).cells)
+    assert cells["l6-first-put"].continues == ("l6-first-page",)
     assert cells["l6-kill-run"].overwrites == ("l6-first-page",)
 
 
 def test_every_scene_that_uses_the_readers_work_is_listed():
-    modules = [ast.parse(path.read_text(encoding="utf-8")) for path in Path(scenes.__file__).parent.rglob("*.py")]
+    modules = [
+        ast.parse(path.read_text(encoding="utf-8"))
+        for path in Path(scenes.__file__).parents[1].glob("**/scenes/**/*.py")
+    ]
     functions = {node.name: ast.unparse(node) for tree in modules for node in tree.body if hasattr(node, "name")}
     uses = {name: re.search(r"\bmy_(?:shop|answer)\((\w+)", source) for name, source in functions.items()}
     readers = {

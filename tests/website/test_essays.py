@@ -10,10 +10,10 @@ import pytest
 
 import needs
 from browser.driver import Axe, expect
+from lessons.proofreading import ONLY_IN_A_NOTEBOOK
 from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
 from raft_lab.tools.grading.assign import assign
 from website import live
-from website.test_prose import ONLY_IN_A_NOTEBOOK
 
 HEADER = ["index.html#lessons", "game.html", "play.html", "manual.html", "teach.html"]
 READ_THEIR_ADDRESS = ("game.html", "play.html", "embed.html", "notebook.html")  # to them, a # begins no anchor

@@ -13,21 +13,24 @@ def has_sent(server, beginning):
     return any(path.startswith(beginning) for path, _ in server.sent)
 
 
-def test_an_experiment_shows_its_table_its_chart_and_its_slider_s_result_without_python(open_page, server):
+def test_an_experiment_shows_its_table_and_its_chart_without_python(open_page, server):
     page = open_page(LESSON, viewport={"width": 390, "height": 800}, color_scheme="dark")
     page.wait_for_selector("html[data-drawn]")
-    expect(page.locator("#l1-experiment-table pre.code")).to_contain_text("for seed in range", use_inner_text=True)
-    expect(page.locator("#l1-experiment-table .dataframe tbody tr")).to_have_count(4)
+    expect(page.locator("#l1-experiment-chart pre.code")).to_contain_text("for seed in range", use_inner_text=True)
+    expect(page.locator("#l1-experiment-chart .dataframe tbody td")).to_have_count(4)
     assert not has_sent(server, "assets/plotly")
 
-    for cell, trials in (("l1-experiment-chart", 80), ("l1-experiment-slider", 20)):
-        page.locator(f"#{cell} .chart").hover()
-        expect(page.locator(f"#{cell} .point")).to_have_count(trials, timeout=PATIENCE_MS)
-    expect(page.locator("#l1-experiment-slider")).to_contain_text("This is the result for longest_ms = 400.")
+    page.locator("#l1-experiment-chart .chart").hover()
+    expect(page.locator("#l1-experiment-chart .point")).to_have_count(80, timeout=PATIENCE_MS)
     expect(page.locator(".recorded-cell :is(input, textarea, button)")).to_have_count(0)
     assert not has_sent(server, "python/")
     assert page.evaluate("document.documentElement.scrollWidth") == 390
-    assert Axe().run(page, context=".recorded-cell, .rule-strip").response["violations"] == []
+    assert Axe().run(page, context=".recorded-cell, .prose blockquote").response["violations"] == []
+
+    server.refused.append("python/")
+    page.locator("#l1-experiment-guess").get_by_role("radio").first.check()
+    page.locator("#l1-experiment-chart .chart").hover()
+    expect(page.locator("#l1-experiment-chart .rl-chart-note")).to_contain_text("✓ Right.")
 
 
 def test_each_editor_of_the_tour_runs_on_a_phone(open_page):
@@ -47,7 +50,7 @@ def test_each_editor_of_the_tour_runs_on_a_phone(open_page):
 def test_results_wait_for_the_guess_above_them_and_a_missing_chart_says_so(open_page, server):
     server.refused += ["python/", "assets/plotly"]
     page = open_page(LESSON)
-    results = page.locator("#l1-experiment-table .outputs:has(table)")
+    results = page.locator("#l1-experiment-chart .outputs:has(table)")
     answer = page.locator("#l1-experiment-guess").get_by_role("radio").first
     page.wait_for_selector("html[data-drawn]")
     answer.scroll_into_view_if_needed()
@@ -61,7 +64,7 @@ def test_results_wait_for_the_guess_above_them_and_a_missing_chart_says_so(open_
 @pytest.mark.nightly
 def test_a_lab_follows_the_editor_below_it_which_never_runs_unasked(open_page):
     page = open_page(f"{LESSON}#l1-drive-lab")
-    make, step, look = (Bench(page, f"l1-drive-{name}") for name in ("lab", "step", "server"))
+    make, step = (Bench(page, f"l1-drive-{name}") for name in ("lab", "step"))
     lab = make.root.locator(".raft-lab[data-step]")
     first = int(lab.get_attribute("data-step"))
     for count in (1, 2):
@@ -72,18 +75,6 @@ def test_a_lab_follows_the_editor_below_it_which_never_runs_unasked(open_page):
     make.field.fill(make.field.input_value() + "  # once more")
     make.run()
     expect_to_see(page, "l1-drive-step", "You have changed the code above.")
-    look.run()
-    expect(look.outputs.locator(".wide")).to_contain_text("voted_for")
     step.run()
     lab.hover()
     expect(lab).to_have_attribute("data-step", str(first + 1))
-
-
-def test_the_lab_of_an_odd_point_plays_without_python_and_has_no_dead_buttons(open_page, server):
-    page = open_page("07-kubernetes.html#l7-experiment-run")
-    lab = page.locator("#l7-experiment-run .widget")
-    expect(lab).to_contain_text("This is a recording.", timeout=PATIENCE_MS)
-    expect(lab.get_by_role("button", disabled=True)).to_have_count(0)
-    lab.get_by_role("button", name="Play").click()
-    expect(lab.get_by_role("button", name="Pause")).to_be_visible()
-    assert not has_sent(server, "python/")

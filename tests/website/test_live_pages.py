@@ -124,7 +124,7 @@ def test_a_check_needs_no_third_pack_and_a_missing_pack_gives_no_verdict(open_pa
     page = open_page("01-leader-election.html")
     bench = solve(page, "up-to-date")
     expect(bench.outputs).to_contain_text("✓")
-    expect_to_see(page, "l1-card", "1 of 14")
+    expect_to_see(page, "l1-map", "2 of 12 points")
 
     bench.write(f"import xml.dom\n{GRADED['up-to-date'].solution}")
     bench.run()
@@ -136,10 +136,9 @@ def test_a_check_needs_no_third_pack_and_a_missing_pack_gives_no_verdict(open_pa
 @pytest.mark.nightly
 def test_a_reader_pastes_a_lease_in_yaml_and_gets_a_report_without_the_third_pack(open_page, server):
     server.refused.append("python/rest")
-    bench = Bench(open_page("07-kubernetes.html"), "l7-own-lease")
-    expect(bench.root).to_contain_text("LeaseDuration 15")
+    bench = Bench(open_page("07-kubernetes.html"), "l7-drive-pods")
 
     lease = "kind: Lease\nspec:\n  holderIdentity: pod-a\n  leaseDurationSeconds: 137"
-    bench.field.fill(bench.field.input_value().replace('"15s 10s 2s"', f'"""\n{lease}\n"""'))
+    bench.field.fill(f"from raft_lab.kube import lease_report\nlease_report({lease!r})")
     bench.run()
     expect(bench.outputs).to_contain_text("The holder of the lease is pod-a")

@@ -43,8 +43,11 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
     expect(fence.outputs).to_contain_text("✓")
     assert "✓" in hand_in("right")
     expect_to_see(page, "l7-friday-lab", "behind your own fence")
-    expect_to_see(page, "l7-map", "You have 1 of")
-    assert page.locator("#l7-map a", has_text="Continue").get_attribute("href") == f"{LESSON}#exercise-may-take-over"
+    expect_to_see(page, "l7-map", "3 of 6 points")
+    assert (
+        page.locator("#l7-map a", has_text="When an elector").get_attribute("href")
+        == f"{LESSON}#exercise-may-take-over"
+    )
 
     fence.write("allowed = False")
     expect(fence.outputs).to_be_hidden()
@@ -70,7 +73,7 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
 @pytest.mark.nightly
 def test_errors_name_the_line_and_after_stop_the_page_works_again(open_page):
     page = open_page("06-etcd.html")
-    put, kill = Bench(page, "l6-first-put"), Bench(page, "l6-kill-run")
+    put = Bench(page, "l6-drive-store")
     original = put.field.input_value()
 
     put.field.fill("x = 1\nimport pandas")
@@ -86,17 +89,15 @@ def test_errors_name_the_line_and_after_stop_the_page_works_again(open_page):
 
     put.field.fill(original)
     put.run()
-    expect_to_see(page, "l6-first-page", "lightgreen")
-    kill.run()  # it has a `store` of its own
-    put.field.fill(original.replace('"lightgreen"', '"skyblue"'))
+    expect_to_see(page, "l6-drive-store", "Cleo")
+    put.field.fill(original.replace('"Cleo"', '"Mia"'))
     put.run()
-    expect_to_see(page, "l6-first-page", "skyblue")
-    expect(kill.outputs).not_to_contain_text("skyblue")
+    expect_to_see(page, "l6-drive-store", "Mia")
 
-    kill.field.fill("while True:\n    pass")
-    kill.press("Run")
-    kill.press("Stop")
-    expect_to_see(page, "l6-kill-run", "plum")  # its last result is back
+    put.field.fill("while True:\n    pass")
+    put.press("Run")
+    put.press("Stop")
+    expect(put.outputs).to_contain_text("Mia")  # its last result is back
 
 
 @pytest.mark.usefixtures("without_python")
@@ -108,14 +109,14 @@ def test_drafts_and_guesses_come_back_and_reach_other_tabs(open_page):
     other_tab.goto(page.url)
     page.bring_to_front()
 
-    page.locator("#l7-way-ask").get_by_text("etcd: it refuses").click()
+    page.locator("#l7-token-ask").get_by_text("The resourceVersion at which").click()
     fence.write("allowed = 1")
     mine = fence.field.input_value()
     expect(Bench(other_tab, FENCE).field).to_have_value(mine)
     other_tab.close()
     expect(page.locator("#my-work")).to_contain_text("Not checked since your last change")
     reload(page)
-    expect(page.locator("#l7-way-ask")).to_contain_text("Right.")
+    expect(page.locator("#l7-token-ask")).to_contain_text("Right.")
     assert page.locator("html").get_attribute("data-python") is None
 
     fence.press("Reset")

@@ -116,7 +116,7 @@ def _instructions(stage: int) -> str:
         for code, duty in brief.write.items()
     )
     duties += paragraph(f"Stuck? There are hints below, under <b>Stage {stage}</b>.", "quiet")
-    rules = "".join(paragraph(f"<b>Rule {rule.number}.</b> {escape(rule.exact)}") for rule in brief.rules)
+    rules = "".join(paragraph(f"<b>{escape(rule.name)}.</b> {escape(rule.exact)}") for rule in brief.rules)
     strip = f"{_COLUMN};{_RULES}"
     columns = f'<div style="{_COLUMN};flex-grow:3">{duties}</div><div style="{strip}">{rules}</div>'
     return f'<div style="display:flex;flex-wrap:wrap;gap:18px;margin-top:8px">{columns}</div>'

@@ -43,7 +43,7 @@ def explained(page: PageAnswer, finding: Finding, evidence: Evidence) -> Capston
         verdict = replace(verdict, harm=kind.harm, code=code, failure_kind=error.kind)
         return replace(verdict, counterexample=run, wrong_step=number)
 
-    promise = f"Rule {kind.rule}" if kind.rule else "The contract"
+    promise = f'The rule "{contents().rules[kind.rule - 1].name}"' if kind.rule else "The contract"
     violation = evidence.harmed.violation if evidence.harmed else Violation(promise, sentence, (wrong.new.id,))
     run, number = shown_run(evidence, violation)
     when = "After" if violation.invariant == "Leader Completeness" else "In"  # the leader may have won much earlier
@@ -56,4 +56,4 @@ def _rule_in_words(number: int) -> str:
     if not number:
         return ""
     rule = contents().rules[number - 1]
-    return f'Rule {number}, "{rule.name}": {rule.exact} ({rule.section})'
+    return f"{rule.name}. {rule.exact} ({rule.section})"

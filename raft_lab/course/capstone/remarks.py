@@ -19,7 +19,7 @@ def remarks_on(noted: Iterable[tuple[Mistake, Moment]]) -> str:
     lines: dict[str, str] = {}
     for mistake, step in noted:
         kind = mistake.kind
-        rule = f' See rule {kind.rule}, "{contents().rules[kind.rule - 1].name}".' if kind.rule else ""
+        rule = f' See the rule "{contents().rules[kind.rule - 1].name}".' if kind.rule else ""
         lines.setdefault(kind.harm, f"{mistake.sentence(step)} {kind.harm}{rule}")
     return "\n".join(lines.values())
 

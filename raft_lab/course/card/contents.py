@@ -11,7 +11,7 @@ class CardRule(Value):
     """One of the card's rules.
 
     Attributes:
-        number: its number on the card and in the lessons.
+        number: its number on the card. The lessons use only its name.
         role: who obeys it. This is the heading of its column.
         name: its name.
         short: the rule in the few words that fit on the card.
@@ -20,7 +20,7 @@ class CardRule(Value):
         section: where the Raft paper states it.
         lesson: the number of the lesson that states it, with two digits.
         tick: the name of the task in that lesson that puts it on the student's card.
-        keeps: the promise that the lesson names beside it, or '' if the rule is only needed for progress.
+        keeps: the promise that it helps to keep, or '' if the rule is only needed for progress.
         switch: the name in `RULES` that turns off the rule or a part of it, or '' if there is none.
     """
 

@@ -17,7 +17,9 @@ HUES = ("#6fc0ed", "#eeab26", "#22b389", "#d78db5")  # those of the lab's terms
 PAPER = paper_for("background-color")
 QUIET = "font-size:12px;opacity:0.8"
 FRAME = f"{FONT};max-width:1040px;box-sizing:border-box;border:1px solid {LINE};border-radius:14px;text-align:left"
+ON_BLACK = f"background-color:{PEN};color:#ffffff;border:1px solid #9aa1ae"
 
+_BUTTON = "display:inline-block;padding:9px 16px;border-radius:10px;font-weight:600;text-decoration:none"
 _LINK = "color:inherit;text-decoration:underline;text-underline-offset:0.35em"  # below the _ in a handler's name
 _SIGN = "display:inline-block;flex:none;box-sizing:border-box;width:16px;height:16px;border-radius:8px"
 _TICK = f"{_SIGN};background-color:{HUES[2]};color:#16181c;font-size:12px;font-weight:700;line-height:16px"
@@ -40,6 +42,12 @@ def unseen(text: str) -> str:
     """Return text that only screen readers show."""
     style = "position:absolute;left:0;top:0;width:1px;height:1px;overflow:hidden;opacity:0;white-space:nowrap"
     return f'<span style="{style}">{escape(text)}. </span>'
+
+
+def button(address: str, words: str, *, is_primary: bool = True) -> str:
+    """Return a link that looks like a button."""
+    colours = ON_BLACK if is_primary else f"color:inherit;border:1px solid {EDGE}"
+    return link(address, escape(words), f"{_BUTTON};{colours}")
 
 
 def link(address: str, content: str, style: str = _LINK) -> str:

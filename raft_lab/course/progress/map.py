@@ -4,7 +4,7 @@ import time
 from collections.abc import Sequence
 
 from raft_lab.base.browser import on_a_page
-from raft_lab.course.progress import answers, folder, map_html, outline, places
+from raft_lab.course.progress import answers, closing, folder, map_html, outline, places
 from raft_lab.course.progress.map_html import Card, Summary
 from raft_lab.course.progress.outline import Stop
 from raft_lab.course.progress.saving import Achievement, Unusable
@@ -24,11 +24,29 @@ class CourseMap:
 
     def __repr__(self) -> str:
         lines = [_line(card) for card in self.cards if not card.stop.is_optional]
-        lines += ["Optional:", *(_line(card) for card in self.cards if card.stop.is_optional)]
+        lines += ["Go further:", *(_line(card) for card in self.cards if card.stop.is_optional)]
         return "\n".join([*lines, self.summary.headline, self.summary.totals, *self.summary.warnings])
 
     def _repr_html_(self) -> str:
         return map_html.draw(self.cards, self.summary)
+
+
+class _EndOfLesson(CourseMap):
+    """The map in its small form, which shows the ticks of one lesson."""
+
+    def __init__(self, cards: Sequence[Card], summary: Summary, lesson: Card) -> None:
+        super().__init__(cards, summary)
+        self._lesson = lesson
+
+    def __repr__(self) -> str:
+        lesson = self._lesson
+        lines = [f"{'✓' if item in lesson.done else '·'} {item.title}" for item in lesson.stop.items]
+        if following := closing.lesson_after(lesson, self.cards):
+            lines.append(f"Next: {following.stop.name}")
+        return "\n".join([closing.headline(lesson), *lines, *self.summary.warnings])
+
+    def _repr_html_(self) -> str:
+        return closing.draw(self._lesson, self.cards, self.summary)
 
 
 def _line(card: Card) -> str:
@@ -36,11 +54,17 @@ def _line(card: Card) -> str:
     return f"{card.stop.number} {card.stop.title:<20}{ticks}".rstrip()
 
 
-def course_map() -> CourseMap:
+def course_map(lesson: int | str | None = None) -> CourseMap:
     """Return a map of the course, with your ticks and points, the minutes of each lesson, and where to continue.
 
     Your progress is kept in the folder `my_raft` beside the notebooks. The points are those of your own checks; in a
     course, your instructor's grader decides.
+
+    Args:
+        lesson: the number of a lesson, such as "01". Then you see only its ticks, and the map is folded.
+
+    Raises:
+        ValueError: if there is no such lesson.
 
     Example:
         >>> from raft_lab.course import course_map
@@ -51,7 +75,12 @@ def course_map() -> CourseMap:
     addresses = [places.address_of_lesson(stop.notebook) for stop in stops]
     # If no lesson is found, this notebook is a renamed copy, or a preview. Then no lesson is more absent than another.
     cards = [_card(stop, address, any(addresses)) for stop, address in zip(stops, addresses, strict=True)]
-    return CourseMap(cards, _summary(cards))
+    if lesson is None:
+        return CourseMap(cards, _summary(cards))
+    for card in cards:
+        if card.stop.number == str(lesson).zfill(2):
+            return _EndOfLesson(cards, _summary(cards), card)
+    raise ValueError(f"there is no lesson {lesson!r}; the lessons are {stops[0].number} to {stops[-1].number}")
 
 
 def _card(stop: Stop, address: str, has_other_lessons: bool) -> Card:
@@ -81,9 +110,9 @@ def _summary(cards: Sequence[Card]) -> Summary:
 
 
 def _path(cards: Sequence[Card]) -> list[Card]:
-    """Return the essential lessons. If the student was given only optional ones, return those."""
-    essential = [card for card in cards if not card.stop.is_optional]
-    return list(cards) if all(card.is_absent for card in essential) else essential
+    """Return the lessons of the course. If the student was given only further ones, return those."""
+    course = [card for card in cards if not card.stop.is_optional]
+    return list(cards) if all(card.is_absent for card in course) else course
 
 
 def _where_to_continue(cards: Sequence[Card]) -> tuple[Card | None, Card | None]:
@@ -117,7 +146,7 @@ def _last_headline(cards: Sequence[Card]) -> str:
     if all(card.is_finished or card.stop.is_optional for card in cards):
         return "You have finished the course."
     if any(card.is_open for card in cards):
-        return "You have finished the essential lessons that you have here."
+        return "You have finished lessons 00 to 07, as far as you have them here."
     return "You have finished all lessons that you have here."
 
 

@@ -15,8 +15,6 @@ _FAINT_WIRE = "rgba(143,134,114,0.35)"
 _GREY = "rgba(150,162,182,0.22)"
 _SCROLLS = "max-height:500px;overflow-x:hidden;overflow-y:auto"  # on a phone, the cards would fill several screens
 _STRIPES = 9  # of the awning
-_BUTTON = "display:inline-block;padding:9px 16px;border-radius:10px;font-weight:600;text-decoration:none"
-_ON_BLACK = f"background-color:{look.PEN};color:#ffffff;border:1px solid #9aa1ae"
 
 
 class Card(Value):
@@ -90,8 +88,8 @@ class Summary(Value):
 
 
 def draw(cards: Sequence[Card], summary: Summary) -> str:
-    """Return the map. It has five columns if there is room for them."""
-    extras = _optional_lessons(cards)
+    """Return the map. It has four columns if there is room for them."""
+    extras = _further_lessons(cards)
     cards = [card for card in cards if not card.stop.is_optional]
     # The path between two cards is dark once the first of them is finished. It has no piece at either end.
     wires = [_wire("transparent"), *(_wire(_WIRE if card.is_finished else _FAINT_WIRE) for card in cards[:-1])]
@@ -104,13 +102,13 @@ def draw(cards: Sequence[Card], summary: Summary) -> str:
     return (
         f'<div class="raft-lab-map" style="{look.FRAME}">'
         f'<div tabindex="0" style="display:flex;flex-wrap:wrap;{floor}">'
-        f"{''.join(places)}{_own_handlers(*summary.handlers)}{_shortcut(cards)}{extras}</div>"
+        f"{''.join(places)}{_own_handlers(*summary.handlers)}{extras}</div>"
         f"{_band(summary)}</div>"
     )
 
 
 def _place(content: str) -> str:
-    style = "position:relative;display:flex;flex:1 1 20%;min-width:140px;box-sizing:border-box;padding:25px 0 0"
+    style = "position:relative;display:flex;flex:1 1 25%;min-width:140px;box-sizing:border-box;padding:25px 0 0"
     return f'<div style="{style}">{content}</div>'
 
 
@@ -143,13 +141,7 @@ def _lesson(card: Card, hue: str, *, is_current: bool) -> str:
 
 def _foot(card: Card) -> str:
     """Return a card's ticks, points and minutes."""
-    signs = ""
-    for item in card.stop.items:
-        is_done = item in card.done
-        if is_done or item in card.stop.needed:
-            signs += look.sign(is_done, f"{item.title}: {'done' if is_done else 'open'}")
-        else:
-            signs += look.plus(f"{item.title}: an extra task")
+    signs = "".join(sign_of(item, card) for item in card.stop.items)
     facts = card.stop.duration("min")
     if card.possible_points:
         facts = f"{card.points:g}/{card.possible_points:g} pts · {facts}"
@@ -163,9 +155,17 @@ def _foot(card: Card) -> str:
     )
 
 
-def _optional_lessons(cards: Sequence[Card]) -> str:
-    """Return the optional lessons that the student has. They are below the path, and no wire joins them."""
-    style = "display:flex;flex:1 1 20%;min-width:140px;box-sizing:border-box;padding:5px 6px 0"
+def sign_of(item: Item, card: Card) -> str:
+    """Return the sign that says whether an item of a lesson is done, open, or an extra task."""
+    is_done = item in card.done
+    if is_done or item in card.stop.needed:
+        return look.sign(is_done, f"{item.title}: {'done' if is_done else 'open'}")
+    return look.plus(f"{item.title}: an extra task")
+
+
+def _further_lessons(cards: Sequence[Card]) -> str:
+    """Return the further lessons that the student has. They are below the path, and no wire joins them."""
+    style = "display:flex;flex:1 1 25%;min-width:140px;box-sizing:border-box;padding:5px 6px 0"
     places = ""
     for number, card in enumerate(cards):
         if card.stop.is_optional and (card.done or not card.is_absent):
@@ -174,7 +174,7 @@ def _optional_lessons(cards: Sequence[Card]) -> str:
     if not places:
         return ""
     heading = f"flex:1 1 100%;margin:9px 6px 0;padding:6px 9px 0;border-top:2px dotted {_WIRE}"
-    return f'<div style="{heading}"><b>Optional:</b> you can finish the course without these.</div>{places}'
+    return f'<div style="{heading}"><b>Go further,</b> in any order. The capstone, 14, is the crown.</div>{places}'
 
 
 def _awning(hue: str) -> str:
@@ -190,7 +190,7 @@ def _awning(hue: str) -> str:
     )
     image = base64.b64encode(svg.encode()).decode()
     place = "position:absolute;left:1%;top:11px;width:98%;max-width:none;height:20px;margin:0"
-    sign = f"padding:1px 10px;border-radius:7px;font-size:12px;font-weight:700;{_ON_BLACK}"
+    sign = f"padding:1px 10px;border-radius:7px;font-size:12px;font-weight:700;{look.ON_BLACK}"
     return (
         f'<img alt="" src="data:image/svg+xml;base64,{image}" style="{place}">'
         '<div style="position:absolute;left:0;top:2px;width:100%;text-align:center">'
@@ -215,24 +215,24 @@ def _own_handlers(written: int, total: int) -> str:
     )
 
 
-def _shortcut(path: Sequence[Card]) -> str:
-    """Return the line that says what the short course skips, if the student has the whole path."""
-    if any(card.is_absent for card in path):
-        return ""
-    first, *_, last = (card.stop.number for card in path if not card.stop.is_in_short_course)
-    return f'<div style="margin:8px 15px 0"><b>Short course:</b> skip {first} to {last}.</div>'
+def age_of(summary: Summary) -> str:
+    """Say how current the ticks are."""
+    if on_a_page():
+        return "This shows the work that you have done in this browser."
+    return f"As of {summary.as_of}. Run this cell again to update it."
+
+
+def warnings_of(summary: Summary) -> str:
+    """Return the warnings about files, as HTML."""
+    return "".join(f'<div style="margin-top:4px">⚠ {escape(warning)}</div>' for warning in summary.warnings)
 
 
 def _band(summary: Summary) -> str:
-    warnings = "".join(f'<div style="margin-top:4px">⚠ {escape(warning)}</div>' for warning in summary.warnings)
-    age = f"As of {summary.as_of}. Run this cell again to update the map."
-    if on_a_page():
-        age = "The map shows the work that you have done in this browser."
     return (
         '<div style="display:flex;flex-wrap:wrap;align-items:center;gap:8px 16px;padding:10px 16px 12px">'
         '<div style="flex:1 1 280px;overflow-wrap:anywhere">'
         f'<div style="font-size:16px;font-weight:700">{escape(summary.headline)}</div>'
-        f'<div>{summary.totals}</div><div style="{look.QUIET}">{age}</div>{warnings}</div>'
+        f'<div>{summary.totals}</div><div style="{look.QUIET}">{age_of(summary)}</div>{warnings_of(summary)}</div>'
         f'<div style="display:flex;flex-wrap:wrap;gap:8px">{_buttons(summary)}</div></div>'
     )
 
@@ -242,8 +242,7 @@ def _buttons(summary: Summary) -> str:
     if current is None or not current.address:
         return ""
     words = f"Continue lesson {current.stop.number}" if current.is_begun else f"Open lesson {current.stop.number}"
-    buttons = look.link(summary.address or current.address, words, f"{_BUTTON};{_ON_BLACK}")
+    buttons = look.button(summary.address or current.address, words)
     if following:
-        plain = f"{_BUTTON};color:inherit;border:1px solid {look.EDGE}"
-        buttons += look.link(following.address, f"Go on to {following.stop.number}", plain)
+        buttons += look.button(following.address, f"Go on to {following.stop.number}", is_primary=False)
     return buttons

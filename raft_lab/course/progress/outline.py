@@ -3,7 +3,6 @@
 import functools
 import re
 import tomllib
-from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -53,8 +52,7 @@ class Stop(Value):
         question: what it is about.
         minutes: about how long it takes.
         items: what can earn a tick in it.
-        is_optional: whether the course can be finished without it.
-        is_in_short_course: whether it is among the fewest lessons that lead to the capstone.
+        is_optional: whether it goes further than the course, which can be finished without it.
         extra: the names of the items without which it is finished, too.
         shared: the names of the items that earlier lessons also give.
     """
@@ -65,7 +63,6 @@ class Stop(Value):
     minutes: int
     items: tuple[Item, ...]
     is_optional: bool = False
-    is_in_short_course: bool = False
     extra: tuple[str, ...] = ()
     shared: tuple[str, ...] = ()
 
@@ -83,6 +80,16 @@ class Stop(Value):
         """Its number, with two digits."""
         return self.notebook[:2]
 
+    @property
+    def name(self) -> str:
+        """Its number and its title."""
+        return f"{self.number} {self.title}"
+
+    @property
+    def is_in_short_course(self) -> bool:
+        """Whether it is among the fewest lessons that lead to the capstone, as earlier versions of the map said."""
+        return not "04" <= self.number <= "12"
+
 
 @functools.cache
 def _tables() -> dict[str, dict[str, Any]]:
@@ -99,7 +106,7 @@ def _graded(task: Task) -> Item:
 
 
 def stops() -> tuple[Stop, ...]:
-    """Return all lessons in the order of the path. This imports the exercises of every lesson."""
+    """Return all lessons in the order of their numbers. This imports the exercises of every lesson."""
     return tuple(stop_of(notebook[:2]) for notebook in _tables())
 
 
@@ -117,16 +124,9 @@ def stop_of(number: str) -> Stop:
         minutes[notebook],
         (*_listed(notebook, "goals"), *_listed(notebook, "puzzles"), *graded),
         is_optional=table.get("optional", False),
-        is_in_short_course=table.get("short", False),
         extra=tuple(table.get("extra", ())),
         shared=tuple(table.get("shared", ())),
     )
-
-
-def along_the_path(notebooks: Iterable[Path]) -> list[Path]:
-    """Sort notebooks by name, with our optional lessons last. So an instructor's own lesson keeps its place."""
-    optional = {notebook for notebook, table in _tables().items() if table.get("optional")}
-    return sorted(notebooks, key=lambda path: (path.stem in optional, path))
 
 
 def handlers() -> "dict[Exercise, Item]":

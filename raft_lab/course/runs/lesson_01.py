@@ -19,12 +19,6 @@ def five_candidates_again(cluster: Cluster) -> None:
     run_until(cluster, lambda: all(cluster[name].current_term >= 2 for name in cluster))
 
 
-def election_after_the_return(cluster: Cluster) -> None:
-    """S5's term deposes S1, and another server than S5 wins the next election."""
-    run_until(cluster, lambda: cluster.leader is None)
-    run_until(cluster, lambda: cluster.leader is not None)
-
-
 def s3_answers(cluster: Cluster) -> None:
     """S3 gets S1's request for a vote, and refuses."""
     run_until(cluster, lambda: cluster["S3"].current_term == cluster["S1"].current_term)

@@ -1,7 +1,7 @@
 """The runs that answer the questions of lesson 02."""
 
 from raft_lab import Cluster, Server, without
-from raft_lab.course.runs.steps import run_until, run_until_all_have_replied, run_until_erased
+from raft_lab.course.runs.steps import run_until, run_until_all_have_replied
 from raft_lab.sim.scenarios import Director
 
 
@@ -19,22 +19,9 @@ def entry_is_refused(cluster: Cluster) -> None:
     run_until(cluster, lambda: any(message.src == "S2" for message in cluster.messages))
 
 
-def longest_log_is_cut(cluster: Cluster) -> None:
-    """Server d deletes its entries from term 7."""
-    run_until_erased(cluster, "d", cluster["d"].log.last_index)
-
-
 def own_term_protects(cluster: Cluster) -> None:
     """S5 asks all running servers for their votes in a new term, and loses."""
     Director(cluster).elect("S5", "S4", "S2", "S3", tries=1)
-
-
-def lost_with_the_leader(cluster: Cluster) -> None:
-    """S1 crashes while the command is only in its own log."""
-    cluster.propose("set x 1", "S1")
-    Director(cluster).lose_all()
-    cluster.crash("S1")
-    cluster.run_until(leader=True)
 
 
 def no_consistency_check(cluster: Cluster) -> None:

@@ -1,9 +1,6 @@
 """The runs that answer the questions of lesson 03."""
 
-from dataclasses import replace
-
-from raft_lab import Cluster, Server
-from raft_lab.base.values import FrozenMap
+from raft_lab import Cluster
 from raft_lab.course.runs.steps import run_until
 from raft_lab.sim.scenarios import Director
 
@@ -35,15 +32,6 @@ def snapshot_is_installed(cluster: Cluster) -> None:
     run_until(cluster, lambda: cluster["S3"].log.snapshot.last_included_index > 0)
 
 
-def order_survives(cluster: Cluster) -> None:
-    """All servers restart. S3 starts the first election and loses it. Then it gets Ben's order from the winner."""
-    index = cluster["S1"].log.last_index
-    for name in cluster:
-        cluster.restart(name)
-    cluster.timeout("S3")
-    run_until(cluster, lambda: cluster["S3"].last_applied >= index)
-
-
 def empty_disk_sells_the_seat_again(cluster: Cluster) -> None:
     """S2 starts with an empty disk and elects S3, which sells Ben's seat to Cleo."""
     cluster.wipe("S2")
@@ -57,21 +45,3 @@ def a_tail_that_does_not_fit(cluster: Cluster) -> None:
     """S3 keeps its entries after the snapshot without checking that they fit."""
     cluster.switch("a tail must fit the snapshot", on=False)
     cluster.deliver("S1", "S3", "InstallSnapshot")
-
-
-class ForgetsSessions(Server):
-    """Leaves the clients' sessions out of its snapshots."""
-
-    def on_compact(self) -> None:
-        super().on_compact()
-        snapshot = self.log.snapshot
-        without_sessions = replace(snapshot.machine, sessions=FrozenMap())
-        self.log = self.log.compact(replace(snapshot, machine=without_sessions))
-
-
-def a_snapshot_without_sessions(cluster: Cluster) -> None:
-    """S1 restarts from such a snapshot and has forgotten alice's session."""
-    cluster.swap(ForgetsSessions)
-    cluster.compact("S1")
-    cluster.crash("S1")
-    cluster.restart("S1")

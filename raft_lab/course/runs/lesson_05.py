@@ -4,7 +4,6 @@ from raft_lab import Cluster, Server, Shop, without
 from raft_lab.course.runs.steps import run_until
 from raft_lab.sim.cluster.handles import ReadHandle
 from raft_lab.sim.scenarios import Director
-from raft_lab.sim.shop.customers import Status
 
 
 # --- Reads ---
@@ -37,11 +36,6 @@ def read_before_the_no_op(cluster: Cluster) -> None:
     _ask_and_wait(cluster, "S2")
 
 
-def answers_from_memory(cluster: Cluster) -> None:
-    """S1 answers at once from its own state."""
-    cluster.read("S1", how="local")
-
-
 def _ask(cluster: Cluster, server: str, customer: str = "Mia") -> ReadHandle:
     """Let a customer ask about seat 14. Earlier editions of the lesson have no shop, so they get a plain read."""
     return cluster.ask(customer, seat=14, server=server) if cluster.world.is_shop else cluster.read(server)
@@ -58,36 +52,3 @@ def _switch_off(cluster: Cluster, rule: str) -> None:
 
 
 # --- Orders that get no reply ---
-def next_leader_commits_the_order(cluster: Cluster) -> None:
-    """The copies of Dan's order arrive, and the next leader commits it."""
-    run_until(cluster, lambda: any(cluster[server].machine.data for server in cluster))
-
-
-def copies_are_lost(cluster: Cluster) -> None:
-    """The copies of Dan's order are lost, and the next leader commits its no-op in the order's place."""
-    index = cluster["S1"].log.last_index
-    Director(cluster).lose_all()
-    run_until(cluster, lambda: any(cluster[server].commit_index >= index for server in cluster))
-
-
-def dan_repeats_his_order(cluster: Cluster) -> None:
-    """Dan's app sends his order number 1 again, to S2."""
-    cluster.order("Dan", seat="any", server="S2", client="Dan", seq=1)
-    _wait_for_the_reply(cluster, "Dan")
-
-
-def s2_has_no_record(cluster: Cluster) -> None:
-    """S2 does not recognize Dan's repeated order."""
-    _switch_off(cluster, "session de-duplication")
-    dan_repeats_his_order(cluster)
-
-
-def commands_twice(cluster: Cluster) -> None:
-    """Alice sends a command again, and it is applied again."""
-    _switch_off(cluster, "session de-duplication")
-    cluster.propose("add x 1", "S2", client="alice", seq=1)
-    cluster.deliver_all()
-
-
-def _wait_for_the_reply(cluster: Cluster, customer: str) -> None:
-    run_until(cluster, lambda: cluster.world.customers.visits[customer][-1].status is Status.ANSWERED)

@@ -20,12 +20,6 @@ def lose_all_power(cluster: Cluster) -> None:
     _let_cleo_try_bens_seat(cluster, "S2")
 
 
-def store_everywhere_and_ask(cluster: Cluster) -> None:
-    """Both followers store Ben's order, but their replies are lost. Then Mia loads the map from S2."""
-    Director(cluster).deliver("S1", "S2").deliver("S1", "S3").lose_all()
-    cluster.ask("Mia", seat=14, server="S2", how="local")
-
-
 def restart_and_ask_again(cluster: Cluster) -> None:
     """S2 restarts, and Mia reloads her page before S2 hears from the leader."""
     cluster.crash("S2")
@@ -54,12 +48,6 @@ def deafen_the_leader(cluster: Cluster) -> None:
     cluster.cut("S2", "S1")
     cluster.cut("S3", "S1")
     Director(cluster).order("Ben", 14, "S1").deliver("S1", "S2").deliver("S1", "S3")
-
-
-def rush_the_timer_of_s3(cluster: Cluster) -> None:
-    """S3 starts two elections and deposes S1, but gets no vote. S2 wins, and refuses Cleo the sold seat."""
-    Director(cluster).elect("S3", "S1", "S2", tries=2).elect("S2", "S1", "S3")
-    _let_cleo_try_bens_seat(cluster, "S2")
 
 
 def bring_back_the_old_leader(cluster: Cluster) -> None:

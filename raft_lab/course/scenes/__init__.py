@@ -8,5 +8,5 @@ A scene sets the stage, so that its cell gives no answer away and needs no earli
 scenes return a `Lab`, whose attribute `cluster` lets you continue in code. To read how a scene is made, put `??` after
 its name.
 
-Students keep their notebooks, so a scene keeps its name, even if no lesson shows it any more.
+Students keep their notebooks, so a scene keeps its name. If no lesson shows it any more, it moves to `earlier/scenes/`.
 """

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from raft_lab import Cluster, Shop, history_of, without
+from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.leases import lease_picture
 from raft_lab.course.questions import question
 from raft_lab.raft import Server
@@ -13,9 +14,10 @@ from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Detour, Move, Tour
 from raft_lab.view.widget import Picture
 
+__getattr__ = earlier_scenes(__name__)
+
 _ANSWERS_FROM_MEMORY = without(Shop, "read-index round")
 _IGNORES_NUMBERS = without(Shop, "session de-duplication")
-_SEED_AT_WHICH_S2_WINS = 4  # S2 also leads in the later scenes of Dan's story
 
 
 # --- Mia ---
@@ -94,13 +96,6 @@ def _mia_comes(cluster: Cluster) -> Cluster:
 
 
 # --- Dan ---
-def dan_orders_a_seat() -> Lab:
-    """Ask what becomes of an order whose leader has crashed while the copies are on their way."""
-    cluster = led(3, Shop)
-    cluster.order("Dan", seat="any")
-    cluster.crash("S1")
-    cluster = Cluster.at(cluster.world, seed=_SEED_AT_WHICH_S2_WINS, timing=cluster.schedule.timing)
-    return cluster.lab(ask=question("05-no-reply"), show="ring")
 
 
 def dans_app_tries_again() -> Lab:
@@ -127,13 +122,6 @@ def dans_app_tries_again() -> Lab:
     cluster = _from_here(_s1_crashes_with_dans_order(_IGNORES_NUMBERS))
     _s2_takes_over(cluster)
     return cluster.lab(show="large-logs", goal=Tour("Get Dan his ticket", moves, ending))
-
-
-def ada_uses_the_numbers() -> Lab:
-    """Ask where the shop should remember Dan's order. Then his app repeats it."""
-    cluster = _from_here(_s1_crashes_with_dans_order(Shop))
-    _s2_takes_over(cluster)  # part of the lab's run, or the lab could not know that S1 never committed the order
-    return cluster.lab(ask=question("05-remember"), show="large-logs")
 
 
 def _s1_crashes_with_dans_order(server: type[Server]) -> Cluster:

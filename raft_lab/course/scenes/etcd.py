@@ -1,18 +1,15 @@
 """The scenes of lesson 06: Ada moves her shop to etcd."""
 
-import tomllib
-from pathlib import Path
-
-from raft_lab.course.questions import question
+from raft_lab.course.earlier import earlier_scenes
 from raft_lab.kv import KV, KVServer, Put, create_revision
 from raft_lab.sim import Cluster
+from raft_lab.view.colour_demo import ColourDemo
 from raft_lab.view.rehearsals.box_office import box_office_picture
-from raft_lab.view.rehearsals.storyboards import put_route_picture
 from raft_lab.view.rehearsals.workers import Hall, Sell
 from raft_lab.view.site import Site
 from raft_lab.view.widget import Picture
 
-_STORYBOARDS = tomllib.loads(Path(__file__).with_name("etcd_puts.toml").read_text(encoding="utf-8"))
+__getattr__ = earlier_scenes(__name__)
 
 
 def three_members() -> Cluster:
@@ -28,21 +25,16 @@ def three_members() -> Cluster:
     return cluster
 
 
+def the_demo_of_the_talk() -> ColourDemo:
+    """Let you put colours into the key that a page watches, and kill the leader in between."""
+    return ColourDemo(three_members())
+
+
 def shop_page() -> tuple[Cluster, KV, Site]:
     """Return a new cluster, a client, and the talk's page, which watches its colour on the leader."""
     cluster = three_members()
     store = KV(cluster)
     return cluster, store, Site(store, "app-config/background-color", member=cluster.leader)
-
-
-def follow_one_put() -> Picture:
-    """Ask what a follower does with Ben's put, and show its way."""
-    return put_route_picture(_STORYBOARDS["follower"], question=question("06-follower"))
-
-
-def two_rehearsals() -> Picture:
-    """Show Ben's put with a crashed leader, and beside it with a slow connection."""
-    return put_route_picture(_STORYBOARDS["silence"], question=question("06-silence"))
 
 
 def box_office(sell: Sell, *, fault: str = "") -> Picture:

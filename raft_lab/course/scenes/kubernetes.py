@@ -1,15 +1,17 @@
 """The scenes of lesson 07: three pods elect the one that prints Ada's tickets."""
 
+from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.lessons.lesson_07 import MAY_WRITE
 from raft_lab.course.progress.answers import passed_answer
 from raft_lab.course.questions import question
 from raft_lab.kube import Electors, scenarios
-from raft_lab.kube.election.elector import SECOND, MayTakeOver, elector_with
-from raft_lab.kube.search.answer import ElectionAnswer
+from raft_lab.kube.election.elector import SECOND
 from raft_lab.view.demo import Demo
 from raft_lab.view.elections.fence import MayWrite
-from raft_lab.view.elections.focus import Focus, Measure, measure_handover
+from raft_lab.view.elections.focus import Focus
 from raft_lab.view.elections.widget import ElectorsLab
+
+__getattr__ = earlier_scenes(__name__)
 
 _PAUSE_S = 30
 
@@ -45,14 +47,6 @@ def your_fence(may_write: MayWrite) -> ElectorsLab:
     return ElectorsLab(electors, title=title, sells_tickets=True, may_write=may_write, focus=Focus())
 
 
-def the_same_pause_with_a_fence() -> ElectorsLab:
-    """Repeat the pause with a printer that checks tokens, and ask what changes."""
-    electors = scenarios.three_pods(fencing="resourceVersion")
-    asked_at = _pause_before_seat_14(electors)
-    electors.run(_PAUSE_S + 9)
-    return ElectorsLab(electors, sells_tickets=True, question=question("07-fence"), asked_at=asked_at, focus=Focus())
-
-
 def _pause_before_seat_14(electors: Electors) -> float:
     """Let the leader sell 13 seats, and pause it. Return the time in seconds just after that."""
     electors.run_until(lambda: len(electors.guarded.writes) == 13)
@@ -60,39 +54,6 @@ def _pause_before_seat_14(electors: Electors) -> float:
     electors.pause(str(electors.leader), _PAUSE_S)
     electors.run(0.5)
     return electors.now_us / SECOND
-
-
-def your_electors(may_take_over: MayTakeOver) -> ElectorsLab:
-    """Let three pods decide with your function, and set pod-b's wall clock an hour ahead."""
-    electors = scenarios.three_pods(elector=elector_with(may_take_over))
-    electors.run(10)
-    jumped_us = electors.now_us
-    electors.set_clock("pod-b", step=3600)
-    electors.run(10)
-    jump = Measure("pod-b", jumped_us, electors.now_us, "pod-b's clock is an hour ahead for")
-    title = "Your may_take_over, with pod-b's clock an hour ahead"
-    return ElectorsLab(electors, title=title, sells_tickets=True, focus=Focus(measures=(jump,)))
-
-
-def a_slow_clock() -> ElectorsLab:
-    """Cut off a leader whose clock runs at 0.4 times the right speed, and ask whether the lease still protects it."""
-    electors = scenarios.three_pods()
-    electors.set_clock("pod-a", speed=0.4)
-    electors.run(10)
-    electors.cut("pod-a")
-    electors.run(0.5)
-    asked_at = electors.now_us / SECOND
-    electors.run_until(lambda: len(electors.workers) == 2)
-    electors.run(8)
-    return ElectorsLab(electors, sells_tickets=True, question=question("07-slow"), asked_at=asked_at, focus=Focus())
-
-
-def at_the_printer(found: ElectionAnswer) -> ElectorsLab | ElectionAnswer:
-    """Show the run that `can_two_work` has found with Ada's printer. If there is no such run, return its answer."""
-    if not found.possible or found.electors is None:
-        return found
-    focus = Focus(measures=measure_handover(found.electors))
-    return ElectorsLab(found.electors, title="The search has found this run", sells_tickets=True, focus=focus)
 
 
 def friday() -> ElectorsLab:

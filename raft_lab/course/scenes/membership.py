@@ -4,26 +4,19 @@ from functools import partial
 from typing import ClassVar
 
 from raft_lab import Cluster, Shop
+from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.questions import question
-from raft_lab.course.runs.lesson_04 import new_majority_is_not_enough
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
-from raft_lab.sim.scenarios.director import committed
 from raft_lab.sim.scenarios.membership import SwitchesAtOnce
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Detour, Move, Tour
 
+__getattr__ = earlier_scenes(__name__)
+
 _INFORMED = frozenset({"S1", "S4", "S5"})  # the servers that have received the change
 _UNINFORMED = frozenset({"S2", "S3"})
 _ALL_FIVE = _INFORMED | _UNINFORMED
-
-
-class _EagerShop(Shop):
-    """Gives a vote to a new server that has not caught up."""
-
-    def has_caught_up(self, server: str) -> bool:
-        """Treat every server as if it had the whole log."""
-        return True
 
 
 class JonasShop(SwitchesAtOnce, Shop):
@@ -33,17 +26,6 @@ class JonasShop(SwitchesAtOnce, Shop):
     """
 
     promises: ClassVar[frozenset[str]] = frozenset()
-
-
-def the_first_machine_arrives() -> Lab:
-    """Ask when Ben gets his ticket if S4 is a voter with an empty log, and S3 has crashed."""
-    cluster = committed(scenarios.led(3, _EagerShop), "buy 7 Mia", "buy 15 Dan")
-    cluster.boot("S4")
-    cluster.reconfigure(add={"S4"}, single=True)
-    Director(cluster).lose_to("S4").ask("S1", "S2").ask("S1", "S3")
-    cluster.crash("S3")
-    cluster.swap(Shop, rules=["one entry a message"])  # so that one can watch S4 catch up
-    return _from_now_on(cluster).lab(show="large-logs", ask=question("04-empty"))
 
 
 def jonas_announces_a_new_list() -> Lab:
@@ -99,42 +81,6 @@ def ada_tries_both_lists() -> Lab:
     return scenarios.ready_to_grow(Shop).lab(show="ring", ask=question("04-three"))
 
 
-def ada_finishes_the_change() -> Lab:
-    """Lead you from the joint configuration to the new list alone, and then repeat Tuesday's test."""
-    cluster = scenarios.ready_to_grow(Shop)
-    new_majority_is_not_enough(cluster)
-    Director(cluster).lose_all()
-    moves = (
-        Move(
-            text="S2 and S3 are still cut off. *Click S2* to repair the network.",
-            label="Repair the network",
-            run=_reach_s2_and_s3,
-            at="S2",
-            watch="Watch the old group's count.",
-        ),
-        Move(
-            text="The joint entry is committed, so S1 has appended *the new list alone*. "
-            "*Click S3* to cut S2 and S3 off before they get it.",
-            label="Split the network",
-            run=_commit_without_s2_and_s3,
-            at="S3",
-            watch="S1 now needs only three of the five.",
-        ),
-        Move(
-            text="S1, S4 and S5 have committed the new list. On Tuesday, S2 was elected at this point. "
-            "*Click S2* to start an election.",
-            label="Let S2 try",
-            run=_let_s2_ask_s3,
-            at="S2",
-            watch="Watch how many votes S2 needs.",
-        ),
-    )
-    ending = (
-        "S2 has the joint entry, so it also needs three of the new five. *The two lists never decide independently.*"
-    )
-    return _from_now_on(cluster).lab(goal=Tour("Finish the change", moves, ending), show="ring")
-
-
 def the_leader_has_to_go() -> Lab:
     """Ask when a leader that removes itself stops leading."""
     return scenarios.before_the_move(Shop).lab(show="large-logs", ask=question("04-leader"))
@@ -166,22 +112,6 @@ def _announce_five_voters(cluster: Cluster) -> None:
 def _cut_off_and_elect(candidate: str, partner: str, cluster: Cluster) -> None:
     cluster.partition(_ALL_FIVE - {candidate, partner}, {candidate, partner})
     Director(cluster).lose_all().elect(candidate, partner, tries=1)
-    _settle(cluster)
-
-
-def _reach_s2_and_s3(cluster: Cluster) -> None:
-    cluster.heal()
-    cluster.heartbeat("S1")
-    Director(cluster).deliver("S1", "S2").deliver("S1", "S3").deliver("S2", "S1")
-
-
-def _commit_without_s2_and_s3(cluster: Cluster) -> None:
-    cluster.partition(_INFORMED, _UNINFORMED)
-    _settle(cluster)
-
-
-def _let_s2_ask_s3(cluster: Cluster) -> None:
-    cluster.timeout("S2")
     _settle(cluster)
 
 

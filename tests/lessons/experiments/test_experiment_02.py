@@ -2,12 +2,11 @@
 
 import pytest
 
-from lessons.cells import LESSONS, code_cells, experiment, run_alone
+from lessons.cells import changed, experiment, run_alone, source_of
 
 pytestmark = pytest.mark.slow
 
 OTHER_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
-CELLS = {cell.id: cell.source for cell in code_cells(LESSONS[2])}
 
 
 @pytest.fixture(scope="module")
@@ -15,13 +14,8 @@ def lesson():
     return experiment("02")
 
 
-def test_the_text_gives_the_median_waits(lesson):
-    medians = lesson["results"].groupby("slow").wait_ms.median()
-
-    sentence = (
-        f"{medians[0]:.0f} ms with no slow follower, {medians[2]:.0f} ms with two, and {medians[3]:.0f} ms with three"
-    )
-    assert sentence in LESSONS[2].read_text(encoding="utf-8")
+def test_the_figures_of_the_lesson(lesson):
+    assert lesson["results"].groupby("slow").wait_ms.median().round()[[2, 3]].tolist() == [22, 109]
 
 
 @pytest.mark.parametrize("first_seed", OTHER_SEEDS)
@@ -33,9 +27,9 @@ def test_only_a_third_slow_follower_makes_ben_wait(first_seed):
 
 
 def test_two_slow_followers_matter_once_a_fast_one_is_down():
-    source = CELLS["l2-experiment-trial"].replace("    order = ", '    cluster.crash("S5")\n    order = ')
+    results = experiment("02", change=("crashed = []", 'crashed = ["S5"]'))["results"]
 
-    assert run_alone(source.replace("slow=0", "slow=2")).wait_ms.iloc[0] > 100
+    assert round(results[results.slow == 2].wait_ms.median()) == 109
 
 
 def test_an_order_survives_if_only_the_crashed_leader_knew_of_its_commit(lesson):
@@ -48,9 +42,21 @@ def test_an_order_survives_if_only_the_crashed_leader_knew_of_its_commit(lesson)
     assert cluster[cluster.leader].machine == lesson["trial"](slow=2, seed=0)["S1"].machine
 
 
-@pytest.mark.parametrize(("split_ms", "status"), [(100, "committed"), (1000, "lost")])
-def test_the_length_of_the_split_decides_what_becomes_of_bens_order(split_ms, status):
-    until_the_order, _ = CELLS["l2-drive"].rsplit("cluster.run(100)", maxsplit=1)
-    healing = f"cluster.run({split_ms})\ncluster.heal()\ncluster.run(100)\norder.status"
+def test_the_waiting_list_survives_its_leader(capsys):
+    run_alone(source_of("l2-drive"))
+    assert capsys.readouterr().out == "{'Ben': 1, 'Cleo': 2}\n"
 
-    assert run_alone(until_the_order + healing) == status
+
+def test_the_raffle_differs_between_servers_until_the_number_is_in_the_command():
+    raffle = source_of("l2-raffle-run")
+    repaired = changed(raffle, "= random.randrange(1_000_000)", "= command.split()[1]")
+    repaired = changed(repaired, 'propose("Ben")', 'propose(f"Ben {random.randrange(1_000_000)}")')
+
+    assert len({str(data) for data in run_alone(raffle).values()}) > 1
+    assert len({str(data) for data in run_alone(repaired).values()}) == 1
+
+
+@pytest.mark.parametrize(("logs", "is_safe"), [("1 2 4 / 1 2 4 / 1 2 /", False), ("1 2 4 / 1 2 4 / 1 2 4 /", True)])
+def test_bens_order_is_safe_once_three_servers_have_the_no_op(logs, is_safe):
+    answer = run_alone(changed(source_of("l2-own-logs"), "1 2 4 / 1 2 / 1 2 /", logs))
+    assert (2 not in answer.can_be_lost["S1"]) == is_safe

@@ -1,26 +1,26 @@
-"""What lesson 03 says about its experiment is true."""
+"""Lesson 03: frequent snapshots shorten a restart, and write the whole table again and again."""
 
 import pytest
 
 from lessons.cells import experiment
 
-SEEDS = [0, 100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
+pytestmark = pytest.mark.slow
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("first_seed", SEEDS)
-def test_s3_needs_the_snapshot_exactly_if_the_leader_compacts_during_the_outage(first_seed):
-    lesson = experiment("03", first_seed)
-    results = lesson["results"]
-    unlucky = results[results.needed == "snapshot"]
+def means(results, column):
+    return results.groupby("limit", sort=False)[column].mean().tolist()
 
-    assert unlucky.groupby("limit").size().to_dict() == {2: 16, 7: 6, 15: 3}
-    for row in results.itertuples():
-        missed = range(row.sold + 2, row.sold + 5)  # entry 1 is the no-op
-        has_compacted = any(index % (row.limit + 1) == 0 for index in missed)
-        assert (row.needed == "snapshot") == has_compacted, row
 
-    cluster = lesson["trial"](limit=15, sold=14, seed=first_seed + 13)
-    assert len(cluster["S3"].log.snapshot.machine.data) == 15
-    cluster.back()
-    assert cluster["S3"].log.snapshot.last_included_index == 0
+def test_a_quarter_of_the_limit_writes_four_times_as_much_and_replays_a_quarter():
+    results = experiment("03")["results"]
+
+    assert means(results, "written") == pytest.approx([6800, 1700, 430], rel=0.01)
+    assert means(results, "replayed") == pytest.approx([1.3, 6.9, 27.7])
+    assert (results.replayed == (results.sales + 1) % results.limit.astype(int)).all()  # entry 1 is the no-op
+
+
+def test_your_turn_with_a_limit_that_grows_with_the_table():
+    results = experiment("03", change=(">= limit", ">= max(limit, seats_in_snapshot)"))["results"]
+
+    assert max(means(results, "written")) < 400
+    assert all(40 < replayed < 100 for replayed in means(results, "replayed"))

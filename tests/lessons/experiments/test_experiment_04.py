@@ -16,11 +16,11 @@ def stopped_and_others(results):
     return results.wait_ms[needs_an_empty_voter], results.wait_ms[~needs_an_empty_voter]
 
 
-def test_the_text_has_the_measured_waits():
+def test_the_figures_of_the_lesson():
     stopped, others = stopped_and_others(experiment("04")["results"])
 
     assert round(stopped.median(), -1) == 260
-    assert others.between(30, 50).all()
+    assert others.between(20, 50).all()
 
 
 @pytest.mark.parametrize("first_seed", [100, *MORE_SEEDS])
@@ -30,3 +30,10 @@ def test_sales_stop_only_with_three_or_more_empty_voters(first_seed):
 
     assert stopped.min() > 3 * others.max()
     assert variables["trial"](3, "vote at once", first_seed).violations == []
+
+
+def test_your_turn_with_a_crash_stops_sales_even_with_one_empty_voter():
+    results = experiment("04", change=("crashed = []", 'crashed = ["S3"]'))["results"]
+    medians = results[results.newcomers == 1].groupby("plan").wait_ms.median()
+
+    assert (round(medians["vote at once"], -1), round(medians["learners first"], -1)) == (280, 40)

@@ -3,7 +3,6 @@
 import pytest
 
 from lessons.cells import experiment
-from raft_lab import Timing, check_linearizable
 
 pytestmark = pytest.mark.slow
 
@@ -36,22 +35,16 @@ def test_the_text_has_the_measured_numbers(lesson):
     is_read_index = healthy.read == "ReadIndex at S1"
 
     assert outcomes(lesson["results"]) == OUTCOMES
-    assert (healthy.stale.sum(), healthy.seed.nunique()) == (11, 20)
+    assert ((healthy.outcome == "stale").sum(), healthy.seed.nunique()) == (11, 20)
     assert round(healthy.wait_ms[is_read_index].mean(), -1) == 20
     assert (healthy.wait_ms[~is_read_index] == 0).all()
 
 
-def test_the_checker_agrees_on_which_reads_are_stale(lesson):
-    for read in lesson["results"].query("network == 'healthy' and client == 'Mia'").itertuples():
-        assert check_linearizable(lesson["trial"]("healthy", read.seed)).linearizable == (not read.stale)
+@pytest.mark.parametrize(("speed", "stale_reads"), [(0.8, 0), (0.5, 6)])
+def test_only_the_slower_clock_of_your_turn_shows_stale_lease_reads(speed, stale_reads):
+    results = experiment("05", change=("speed = 1.0", f"speed = {speed}"))["results"]
 
-
-@pytest.mark.parametrize(("speed", "is_ever_stale"), [(0.8, False), (0.5, True)])
-def test_only_the_slower_clock_of_your_turn_shows_a_stale_lease_read(lesson, monkeypatch, speed, is_ever_stale):
-    monkeypatch.setitem(lesson, "Timing", lambda **_: Timing(speeds={"S1": speed}))
-    answers = (lesson["trial"]("split", seed).world.customers.latest("Noor").answer for seed in range(20))
-
-    assert ("free" in answers) == is_ever_stale
+    assert len(results.query("read == 'lease at S1' and outcome == 'stale'")) == stale_reads
 
 
 @pytest.mark.parametrize("first_seed", [100, *MORE_SEEDS])

@@ -26,3 +26,9 @@ def test_four_times_the_buyers_need_about_ten_times_the_retries_or_more(first_se
 
     assert means[16] > max(50, 9 * means[4])
     assert (results.retries <= results.buyers * (results.buyers - 1) / 2).all()
+
+
+def test_your_turn_with_four_rows():
+    results = experiment("06", change=('hall = "A"', 'hall = "ABCD"'))["results"]
+
+    assert round(results[results.buyers == 16].retries.mean()) == 23

@@ -3,7 +3,6 @@
 import pytest
 
 from lessons.cells import experiment
-from raft_lab.kube import scenarios
 
 pytestmark = pytest.mark.slow
 FIRST_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
@@ -11,7 +10,7 @@ FATAL_OUTAGES_BY_LEASE = {6: set(range(3, 13)), 15: set(range(9, 13))}
 
 
 def fatal_outages(results):
-    return {lease: set(rows.outage) for lease, rows in results[results.gave_up].groupby("lease")}
+    return {lease: set(rows.outage) for lease, rows in results[results.leader == "gave up"].groupby("lease")}
 
 
 def test_the_text_has_the_measured_takeovers_and_outages():
@@ -20,21 +19,13 @@ def test_the_text_has_the_measured_takeovers_and_outages():
 
     assert results.groupby("lease").takeover_s.mean().round().tolist() == [8, 17, 32]
     assert fatal_outages(results) == FATAL_OUTAGES_BY_LEASE
-    for lease, keeps_working in ((30, False), (31, True)):  # the slider's question
-        work = cells["trial"](lease, outage=20, seed=0).timeline.intervals("works")[1]
-        assert (work.end_s is None) == keeps_working
 
 
-def test_requests_that_hang_for_six_seconds_can_stop_a_leader_with_the_usual_lease():
-    electors = scenarios.three_pods(servers=1, work_every=0)
-    electors.delete(electors.leader)
-    electors.run_until(lambda: electors.leader is not None)
-    electors.run(1.5)
+def test_your_turn_finds_the_shortest_lease_that_survives_every_outage():
+    results = experiment("07", change=("(6, 15, 30)", "(18, 20, 22)"))["results"]
 
-    electors.fail_api(6, "hangs")
-    electors.run(12)
-
-    assert electors.timeline.intervals("works")[1].end_s is not None
+    assert fatal_outages(results).keys() == {18}
+    assert round(results[results.lease == 20].takeover_s.mean()) == 22
 
 
 @pytest.mark.parametrize("first_seed", FIRST_SEEDS)

@@ -1,26 +1,19 @@
 """The scenes of lesson 08, break it."""
 
+from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.scenes.breaking.decisions import hiding_places
 from raft_lab.course.scenes.breaking.fuzz_chart import watch
-from raft_lab.course.scenes.breaking.labs import (
-    after_a_partition,
-    figure_8,
-    patch_1,
-    patch_2,
-    quiet_day,
-    ravis_check,
-    suspect,
-)
+from raft_lab.course.scenes.breaking.labs import after_a_partition, figure_8, quiet_day, ravis_check, suspect
 from raft_lab.course.scenes.breaking.pictures import ravis_bugs, ravis_test
 from raft_lab.course.scenes.breaking.search_chart import chart
+
+__getattr__ = earlier_scenes(__name__)
 
 __all__ = [
     "after_a_partition",
     "chart",
     "figure_8",
     "hiding_places",
-    "patch_1",
-    "patch_2",
     "quiet_day",
     "ravis_bugs",
     "ravis_check",

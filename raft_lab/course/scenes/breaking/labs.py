@@ -1,6 +1,5 @@
 """The scenes of lesson 08, and the situations from which its searches start."""
 
-import raft_lab
 from raft_lab import Cluster, Server, Shop
 from raft_lab.course import question
 from raft_lab.course.figure_8 import with_three_servers
@@ -10,19 +9,8 @@ from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.harms import TWO_TICKETS
 from raft_lab.view.lab import Lab
-from raft_lab.view.widget import Widget
 
 # Labs
-
-
-def patch_1() -> Widget:
-    """Open the level of the game whose servers vote for every candidate. Older copies of the lesson call this."""
-    return raft_lab.play(10)
-
-
-def patch_2() -> Widget:
-    """Open the level of the game whose servers keep their votes in memory. Older copies of the lesson call this."""
-    return raft_lab.play(11)
 
 
 def ravis_check() -> Lab:

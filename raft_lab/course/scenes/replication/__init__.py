@@ -1,25 +1,14 @@
 """The scenes of lesson 02, log replication."""
 
+from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.scenes.replication.labs import (
     a_little_later,
-    bens_order_arrives,
-    figure_7,
     mos_plan,
-    ticket_after,
     two_logs,
     you_deliver_the_messages,
-    your_commit_rule,
     your_follower,
 )
 
-__all__ = [
-    "a_little_later",
-    "bens_order_arrives",
-    "figure_7",
-    "mos_plan",
-    "ticket_after",
-    "two_logs",
-    "you_deliver_the_messages",
-    "your_commit_rule",
-    "your_follower",
-]
+__getattr__ = earlier_scenes(__name__)
+
+__all__ = ["a_little_later", "mos_plan", "two_logs", "you_deliver_the_messages", "your_follower"]

@@ -4,16 +4,11 @@ from functools import cache
 from typing import ClassVar
 
 from raft_lab import Cluster, Leader, Shop
-from raft_lab.raft import Applied, Candidate, Command
+from raft_lab.raft import Applied, Command
 from raft_lab.sim.scenarios.director import Director, led_by_s1
-from raft_lab.sim.shop.customers import Visit
-from raft_lab.sim.shop.orders import SOLD_OUT
-from raft_lab.view.questions import Progress
 
 SERVERS = 5
-MAJORITY = 3
 SEAT = 14
-_CELL = "the cell"  # the next step is outside the lab
 
 
 class MosShop(Shop):
@@ -86,61 +81,3 @@ def after_bens_ticket(copies: int) -> Cluster:
     for follower in cluster.servers[1:copies]:
         director.ask("S1", follower)
     return cluster
-
-
-def cheating_ben(copies: int, cluster: Cluster) -> Progress:
-    """Return how far the reader has come in testing a number of copies, and what the test has shown."""
-    leaders = (state for step in cluster.history for state in step.world.servers.values() if state.is_leader)
-    has_new_leader = any(state.current_term > 1 for state in leaders)
-    is_sold_twice = sum(ticket.seat == str(SEAT) for ticket in cluster.world.customers.tickets()) > 1
-    is_sold_out = any(visit.answer == SOLD_OUT for visit in _other_visits(cluster))
-    milestones = (
-        ("Another server becomes leader.", has_new_leader),
-        (f"It answers a second order for seat {SEAT}.", is_sold_twice or is_sold_out),
-    )
-    is_settled = is_sold_twice or (has_new_leader and is_sold_out and copies >= MAJORITY)
-    asks_for = ""
-    if is_sold_twice and copies < MAJORITY:
-        summary = "This number of copies is not enough."
-    elif is_sold_twice:
-        summary = "That took more than crashes. Raft needs servers that keep their disks and follow its rules."
-    elif is_settled:
-        summary = _why_ben_is_safe(copies)
-    else:
-        summary, asks_for = _advice(copies, cluster)
-    return Progress(f"Try to sell seat {SEAT} a second time.", summary, is_settled, milestones, asks_for=asks_for)
-
-
-def _other_visits(cluster: Cluster) -> list[Visit]:
-    return [visit for visit in cluster.world.customers.all_visits() if visit.customer != "Ben"]
-
-
-def _why_ben_is_safe(copies: int) -> str:
-    if copies == MAJORITY:
-        return (
-            "Ben is safe. Only two servers lacked his order, and a leader needs three votes. No smaller number works."
-        )
-    return f"Ben is safe, but with {SERVERS - copies + 1} of {SERVERS} servers down, sales stop. Try a smaller number."
-
-
-def _advice(copies: int, cluster: Cluster) -> tuple[str, str]:
-    """Return what the reader can do next, and what to press for it."""
-    leader = cluster.leader
-    if leader is None:
-        if any(isinstance(state.role, Candidate) for state in cluster.world.servers.values()):
-            return "An election has begun. Press Play.", "Play"
-        return "There is no leader. Click S5, and choose Election timeout.", "S5"
-    if cluster[leader].current_term == 1:
-        return f"{leader} knows that the seat is Ben’s. Click {leader} to crash it.", leader
-    if copies < MAJORITY and cluster[leader].log.matches(2, 1):
-        return f"Ben was lucky: {leader} has his order. Go Back, and let a server without it time out first.", "Back"
-    waiting = [visit.customer for visit in _other_visits(cluster) if visit.answer is None and visit.server == leader]
-    if not waiting:
-        return f"{leader} leads now. Press Order to send a customer there.", "Order"
-    running = SERVERS - len(cluster.world.crashed)
-    if running < copies:
-        return (
-            f"{waiting[0]} waits for {copies} copies, but only {running} servers are up. Try a smaller number.",
-            _CELL,
-        )
-    return f"{waiting[0]} has ordered. Press Play.", "Play"

@@ -204,10 +204,11 @@ def _relied_on(cell: Any, above: Sequence[Any]) -> list[str]:
             if not hasattr(builtins, name):
                 found |= {other.id for other in above if "*" in _imports_of(other)}
             continue
-        found.add(makers[-1].id)
         if name in _variables_of(makers[-1]):  # the cells between the two may have changed its value
             between = above[len(_above(makers[-1], above)) :]
-            found |= {other.id for other in between if name in _borrowed_names(other)}
+            found |= {makers[-1].id, *(other.id for other in between if name in _borrowed_names(other))}
+        else:  # an exercise repeats the imports that it needs, but this cell does not depend on its answer
+            found.add(next((other for other in makers[::-1] if _kind_of(other) == "figure"), makers[-1]).id)
     return [other.id for other in above if other.id in found and _kind_of(other) != "hidden"]
 
 
@@ -236,7 +237,7 @@ def _answers_run_by(cell: Any, above: Sequence[Any]) -> Iterator[str]:
         if name in RUN_AN_ANSWER:
             exercises.append(RUN_AN_ANSWER[name])
         elif name in _TAKE_EXERCISES:
-            exercises += map(ast.unparse, call.args)
+            exercises += [ast.unparse(argument).rpartition(".")[2] for argument in call.args]
     for other in above:
         if _kind_of(other) == "exercise" and any(f"{exercise}.check(" in other.source for exercise in exercises):
             yield other.id

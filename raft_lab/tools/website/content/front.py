@@ -45,10 +45,7 @@ def write_front_pages(site: Site, titles: Mapping[str, str]) -> None:
     """
     recording = json.dumps(recorded_answers(), ensure_ascii=False, separators=(",", ":"))
     game = {"kind": kind_of(Game), "recording": site.add("assets/game-answers.json", recording.encode())}
-    has_shortcut = {stop.notebook for stop in stops() if stop.is_in_short_course} < titles.keys()
-    site.write(
-        "index", "front.html", game=game, cards=cards_for(titles), has_shortcut=has_shortcut, level_count=len(LEVELS)
-    )
+    site.write("index", "front.html", game=game, cards=cards_for(titles), level_count=len(LEVELS))
     site.write("game", "game.html", game=game, title=TEXTS["game"]["title"], description=TEXTS["game"]["description"])
 
 

@@ -53,15 +53,14 @@ class Lesson:
         """Its number and how long it takes, or "" if these are not known."""
         if self.stop is None:
             return ""
-        kind = "Optional lesson" if self.stop.is_optional else "Lesson"
-        return f"{kind} {self.stop.number} · about {self.stop.duration()}"
+        return f"Lesson {self.stop.number} · about {self.stop.duration()}"
 
 
 def read_lesson(path: Path, addresses: Mapping[str, str]) -> Lesson:
     """Read a notebook's words, without running it. `Prose` explains `addresses`.
 
     Raises:
-        CannotPublish: if a cell's words for its page do not fit.
+        CannotPublish: if a cell's metadata for its page is malformed.
     """
     prose = Prose(addresses, path.name)
     cells = nbformat.read(path, as_version=4).cells  # type: ignore[no-untyped-call]

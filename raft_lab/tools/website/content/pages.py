@@ -3,7 +3,6 @@
 import shutil
 from pathlib import Path
 
-from raft_lab.course.progress.outline import along_the_path
 from raft_lab.tools.website.addresses import addresses_in
 from raft_lab.tools.website.content.front import write_front_pages
 from raft_lab.tools.website.content.lesson_pages import read_lesson, write_lessons
@@ -24,7 +23,7 @@ def write_pages(site: Site, folder: Path) -> None:
         CannotPublish: if a cell of a notebook fails, or its words for its page do not fit.
     """
     addresses = addresses_in(folder)
-    lessons = [read_lesson(path, addresses) for path in along_the_path(folder.glob("*.ipynb"))]
+    lessons = [read_lesson(path, addresses) for path in sorted(folder.glob("*.ipynb"))]
     write_lessons(site, lessons, folder)
     write_manual(site, folder, addresses)
     write_texts(site, folder, addresses)

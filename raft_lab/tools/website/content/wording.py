@@ -5,6 +5,7 @@ which neither JupyterLab nor GitHub shows:
 
     "on_page": {"Run the cell to see": "Press **Check** to see"}
 
+If someone rewords the sentence, the replacement no longer applies, and the page has the notebook's new words.
 In the same way, a code cell can leave out the one part that needs pandas, which a page lacks.
 """
 
@@ -21,7 +22,7 @@ def worded_for_page(cell: Any, lesson: str) -> str:
         lesson: the name of its notebook, for the error message.
 
     Raises:
-        CannotPublish: if the metadata is malformed, or the cell does not have the words to replace exactly once.
+        CannotPublish: if the metadata is malformed.
     """
     text: str = cell.source
     replacements = cell.metadata.get("on_page", {})
@@ -29,10 +30,5 @@ def worded_for_page(cell: Any, lesson: str) -> str:
     if not isinstance(replacements, dict) or not all(isinstance(words, str) for words in replacements.values()):
         raise CannotPublish(f'{place} must look like {{"words in the notebook": "words on the page"}}')
     for in_notebook, on_page in replacements.items():
-        if text.count(in_notebook) != 1:
-            raise CannotPublish(
-                f"{place} replaces {in_notebook!r}, which the cell must have exactly once. "
-                "Change or delete that metadata; in JupyterLab, it is under Property Inspector, Advanced Tools"
-            )
         text = text.replace(in_notebook, on_page)
     return text

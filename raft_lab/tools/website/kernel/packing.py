@@ -76,6 +76,7 @@ LOADED_LATER = (
     "tools/grading/",
     "view/elections/",
     "view/rehearsals/",
+    "view/colour_demo.py",
     "view/demo.py",
     "view/loopback.py",
     "view/site.py",
@@ -100,13 +101,15 @@ LOADED_LATER = (
     "course/quiz/",
     "course/records/",
     "course/sweeps.py",
-    "course/timeouts.json",
-    "course/timeouts.py",
+    "course/earlier/runs/",
+    "course/earlier/scenes/",
+    "course/earlier/timeouts.json",
+    "course/earlier/timeouts.py",
     "histories/first_values.py",
     "histories/readings.py",
 )
 """The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, the capstone,
-whatever only these need, and the sweeps of earlier editions."""
+whatever only these need, and what only earlier editions of the lessons use."""
 _STUBS_FOR_EDITORS = ("grading/", "programs.py", "recordings.py", "serve/", "website.py")
 UNUSED_FOLDERS = (
     *_STUBS_FOR_EDITORS,

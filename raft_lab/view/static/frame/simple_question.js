@@ -1,12 +1,13 @@
 /** The question of a picture or a quiz: a card, together with the reader's guess. */
 
 import { QuestionCard } from "./question.js";
-import { SimpleGuess } from "./question_state.js";
+import { markInWords, SimpleGuess } from "./question_state.js";
 
 /**
  * @typedef {object} SimpleQuestionOptions
- * @property {() => void} [onFindOut] plays what shows the answer; call `mark` at its end. Without it, a guess is marked
- *   at once.
+ * @property {() => void} [onFindOut] plays what shows the answer; call `mark` at its end. Without this and
+ *   `whileKept`, a guess is marked at once.
+ * @property {string} [whileKept] what to say about a guess that waits for `mark`, if no button leads there
  * @property {(number: number) => void} [onChoose] is told the position of the answer that the reader has chosen
  * @property {(number: number) => void} [onRun] handles "See it happen"
  */
@@ -42,13 +43,21 @@ export class SimpleQuestion {
     return this.#guess.mark !== undefined;
   }
 
+  /** The reader's guess with its mark and its explanation, in words. It is "" until there is a marked guess. */
+  get verdict() {
+    const { choices, keys, mark } = this.#guess;
+    const chosen = choices.find(({ key }) => keys.includes(key));
+    return chosen && mark ? `You guessed “${chosen.words}”. ${markInWords(this.#guess)} ${chosen.because}` : "";
+  }
+
   /**
    * Choose an answer, unless the guess is locked or there is no such answer.
    * @param {number} number its position, counted from 0
    */
   choose(number) {
     this.#guess.choose(String(number));
-    if (this.#guess.keys.length && !this.#options.onFindOut) this.#guess.decide({ wasShown: false });
+    const { onFindOut, whileKept } = this.#options;
+    if (this.#guess.keys.length && !onFindOut && !whileKept) this.#guess.decide({ wasShown: false });
     this.#paint();
   }
 
@@ -76,7 +85,8 @@ export class SimpleQuestion {
   #paint() {
     const { answers, choices, keys, mark, isLocked } = this.#guess;
     const hints = answers.filter(({ is_hint }) => is_hint);
-    this.#card.show({ text: this.#text, choices, keys, mark, isLocked, hints, action: this.#action() });
+    const note = keys.length && !mark ? this.#options.whileKept : undefined;
+    this.#card.show({ text: this.#text, choices, keys, mark, isLocked, hints, note, action: this.#action() });
   }
 
   #action() {

@@ -124,7 +124,7 @@ class Lines {
   /** @param {import("./rules.js").ProofRule} rule */
   #toggle(rule) {
     if (!this.#chosen.delete(rule.number)) this.#chosen.add(rule.number);
-    this.#paint({ headline: `Rule ${rule.number}: ${rule.name}`, reason: sentenceOf(rule) });
+    this.#paint({ headline: rule.name, reason: sentenceOf(rule) });
   }
 
   #checkRules() {
@@ -134,7 +134,7 @@ class Lines {
     if (unused.length) {
       const rule = this.data.rules[unused[0] - 1];
       const reason = `${sentenceOf(rule)} But this line is about ${line.subject}.`;
-      this.#paint({ headline: `${name} does not need rule ${rule.number}.`, reason });
+      this.#paint({ headline: `${name} does not need “${rule.name}”.`, reason });
     } else if (questions.length) {
       const praise = this.#chosen.size ? "Your choice plays a part. " : "";
       const headline = `${praise}${name} still needs ${counted(questions.length, "rule")}.`;

@@ -8,7 +8,7 @@ import { recordedLabModel } from "../../frame/recorded_model.js";
 import { Lab } from "../../lab/lab.js";
 import { taskPart } from "../picture.js";
 import { boardPart, signPart } from "./board.js";
-import { numberPart, sentenceOf } from "./rules.js";
+import { sentenceOf } from "./rules.js";
 import { rendererWithTicks, Ticks } from "./ticks.js";
 
 /**
@@ -214,7 +214,7 @@ class Tricks {
       markup`
       <button class="proof-choice" data-missed=${this.#misses.includes(choice.number)}
         click=${() => this.#answer(choice.number)}>
-        ${numberPart(choice)}<b>${choice.name}</b><span>${sentenceOf(choice)}</span>
+        <b>${choice.name}</b><span>${sentenceOf(choice)}</span>
       </button>`
     );
     return markup`
@@ -224,7 +224,7 @@ class Tricks {
         </p>
         <p class="proof-prompt">Which of these rules stops her?</p>
         ${choices}
-        <p class="proof-miss" role="status">${miss && markup`<b>Not rule ${miss}.</b> ${others[miss]}`}</p>
+        <p class="proof-miss" role="status">${miss && markup`<b>Not “${rules[miss - 1].name}”.</b> ${others[miss]}`}</p>
       </div>`;
   }
 
@@ -263,9 +263,10 @@ class Tricks {
 
   #switchPart() {
     const { rule, switch: name } = this.#trick;
+    const ruleName = this.data.rules[rule - 1].name;
     const isOn = this.#phase === "on";
     return markup`
-      <p>${isOn ? `Right: rule ${rule} stops it.` : `If you weaken rule ${rule}, it works.`}</p>
+      <p>${isOn ? `Right: “${ruleName}” stops it.` : `If you weaken “${ruleName}”, it works.`}</p>
       <button class="proof-switch" role="switch" aria-checked="${isOn}" aria-label=${name} click=${() =>
       this.#flipSwitch()}>
         <span class="proof-track" />${isOn ? "On" : "Off"}: ${name}

@@ -1,7 +1,7 @@
 """A slider for the range of election timeouts, with twenty real runs at each of its positions.
 
 The runs take too long to compute while a reader waits, so `timeouts.json` stores them. If the engine's runs change,
-`python -m raft_lab.course.timeouts` writes that file again.
+`python -m raft_lab.course.earlier.timeouts` writes that file again.
 """
 
 import json

@@ -1,0 +1,1 @@
+"""The runs of the questions in `earlier/predictions/`, unless `course/runs/` has them."""

@@ -1,0 +1,69 @@
+"""The small cell that closes a lesson: its ticks, the way on, and the whole map behind a fold."""
+
+from html import escape
+
+from raft_lab.course.progress import folder, look, map_html, places
+from raft_lab.course.progress.map_html import Card, Summary
+
+_GAME = "12"
+_PRACTICE = "13"
+_CAPSTONE = "14"
+_LESSONS_WITH_PRACTICE = ("01", "02")
+_PAGES = {"figure-2.md": "all rules", "glossary.md": "the glossary"}
+
+
+def draw(lesson: Card, cards: tuple[Card, ...], summary: Summary) -> str:
+    """Return the end of a lesson as HTML. `cards` and `summary` are those of the whole map."""
+    following = lesson_after(lesson, cards)
+    button = look.button(following.address, f"Next: {following.stop.name}") if following else ""
+    notes = [_more_to_do(lesson, cards), map_html.age_of(summary)]
+    quiet = "".join(f'<div style="{look.QUIET};margin-top:4px">{note}</div>' for note in notes if note)
+    return (
+        f'<div class="raft-lab-closing" style="{look.FRAME};padding:10px 16px">'
+        '<div style="display:flex;flex-wrap:wrap;align-items:center;gap:8px 16px">'
+        f'<div style="flex:1 1 280px"><div style="font-size:16px;font-weight:700">{escape(headline(lesson))}</div>'
+        f"{_items(lesson)}{quiet}{map_html.warnings_of(summary)}</div>{button}</div>"
+        '<details style="margin-top:6px"><summary style="cursor:pointer">The whole course</summary>'
+        f"{map_html.draw(cards, summary)}</details></div>"
+    )
+
+
+def headline(lesson: Card) -> str:
+    """Say how far the student is in a lesson."""
+    if lesson.possible_points:
+        return f"Lesson {lesson.stop.number}: {lesson.points:g} of {lesson.possible_points:g} points"
+    return f"End of lesson {lesson.stop.number}"
+
+
+def lesson_after(lesson: Card, cards: tuple[Card, ...]) -> Card | None:
+    """Return the student's next lesson of the course. From its last lesson on, that is the capstone."""
+    later = [card for card in cards if card.address and card.stop.number > lesson.stop.number]
+    return next((card for card in later if not card.stop.is_optional or card.stop.number == _CAPSTONE), None)
+
+
+def _items(lesson: Card) -> str:
+    """Return the lesson's tasks and goals with their ticks. An open task links to its heading."""
+    parts = ""
+    for item in lesson.stop.items:
+        address = places.address_of(item) if item.task and item not in lesson.done else ""
+        parts += (
+            '<span style="display:inline-flex;align-items:center;gap:5px">'
+            f"{map_html.sign_of(item, lesson)}{look.link(address, escape(item.title))}</span>"
+        )
+    return f'<div style="display:flex;flex-wrap:wrap;gap:4px 16px;margin-top:4px">{parts}</div>'
+
+
+def _more_to_do(lesson: Card, cards: tuple[Card, ...]) -> str:
+    """Return links to the levels of the game that lack the lesson's rules, to practice, and to the pages to look up."""
+    from raft_lab.game import LEVELS
+
+    addresses = {card.stop.number: card.address for card in cards}
+    links = []
+    levels = [str(level.number) for level in LEVELS if level.lesson == int(lesson.stop.number)]
+    if len(levels) > 1 and addresses[_GAME]:
+        links.append(look.link(addresses[_GAME], f"break these rules in levels {', '.join(levels)} of the game"))
+    if lesson.stop.number in _LESSONS_WITH_PRACTICE and addresses[_PRACTICE]:
+        links.append(look.link(addresses[_PRACTICE], "practise with new logs"))
+    home = folder.beside_the_notebooks()
+    links += [look.link(page, words) for page, words in _PAGES.items() if home and (home / page).is_file()]
+    return f"More: {' · '.join(links)}" if links else ""
