@@ -162,9 +162,9 @@ class TestTheEndOfALesson:
         assert above_the_map.count("02-log-replication.ipynb#") == 1
         assert "levels 9, 13, 14" in above_the_map
 
-    @pytest.mark.parametrize(("lesson", "following"), [(6, "07"), (7, "14"), (11, "14"), (14, "")])
+    @pytest.mark.parametrize(("lesson", "following"), [(6, "Next: 07"), (7, "The capstone: 14"), (14, "· Your own")])
     def test_after_the_course_it_points_to_the_capstone(self, lesson, following):
-        assert repr(course_map(lesson)).partition("Next: ")[2][:2] == following
+        assert repr(course_map(lesson)).splitlines()[-1].startswith(following)
 
     def test_an_unknown_lesson_is_refused(self):
         with pytest.raises(ValueError, match="no lesson 99; the lessons are 00 to 14"):

@@ -15,7 +15,7 @@ _PAGES = {"figure-2.md": "all rules", "glossary.md": "the glossary"}
 def draw(lesson: Card, cards: tuple[Card, ...], summary: Summary) -> str:
     """Return the end of a lesson as HTML. `cards` and `summary` are those of the whole map."""
     following = lesson_after(lesson, cards)
-    button = look.button(following.address, f"Next: {following.stop.name}") if following else ""
+    button = look.button(following.address, way_on(following)) if following else ""
     notes = [_more_to_do(lesson, cards), map_html.age_of(summary)]
     quiet = "".join(f'<div style="{look.QUIET};margin-top:4px">{note}</div>' for note in notes if note)
     return (
@@ -23,7 +23,7 @@ def draw(lesson: Card, cards: tuple[Card, ...], summary: Summary) -> str:
         '<div style="display:flex;flex-wrap:wrap;align-items:center;gap:8px 16px">'
         f'<div style="flex:1 1 280px"><div style="font-size:16px;font-weight:700">{escape(headline(lesson))}</div>'
         f"{_items(lesson)}{quiet}{map_html.warnings_of(summary)}</div>{button}</div>"
-        '<details style="margin-top:6px"><summary style="cursor:pointer">The whole course</summary>'
+        '<details style="margin-top:6px"><summary style="cursor:pointer">Map of the whole course</summary>'
         f"{map_html.draw(cards, summary)}</details></div>"
     )
 
@@ -39,6 +39,11 @@ def lesson_after(lesson: Card, cards: tuple[Card, ...]) -> Card | None:
     """Return the student's next lesson of the course. From its last lesson on, that is the capstone."""
     later = [card for card in cards if card.address and card.stop.number > lesson.stop.number]
     return next((card for card in later if not card.stop.is_optional or card.stop.number == _CAPSTONE), None)
+
+
+def way_on(following: Card) -> str:
+    """Return the words that lead to the next lesson. The further lessons have no order, so none of them is next."""
+    return f"{'The capstone' if following.stop.is_optional else 'Next'}: {following.stop.name}"
 
 
 def _items(lesson: Card) -> str:

@@ -42,7 +42,7 @@ class _EndOfLesson(CourseMap):
         lesson = self._lesson
         lines = [f"{'✓' if item in lesson.done else '·'} {item.title}" for item in lesson.stop.items]
         if following := closing.lesson_after(lesson, self.cards):
-            lines.append(f"Next: {following.stop.name}")
+            lines.append(closing.way_on(following))
         return "\n".join([closing.headline(lesson), *lines, *self.summary.warnings])
 
     def _repr_html_(self) -> str:
