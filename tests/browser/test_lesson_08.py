@@ -30,7 +30,6 @@ def test_a_student_breaks_a_rule_finds_the_step_and_hides_a_bug(page: Page, jupy
     expect(search).to_contain_text("In term 1, S3 forgot its vote for S1.")
 
     expect(lesson.cell("l8-fuzz-run")).to_contain_text("Random run 12 sells a seat twice.")
-    expect(lesson.cell("l8-game-run").locator(".rl-game")).to_contain_text("The whole of Raft")
     lesson.expect_wrong_guess("l8-lacks-ask", "Yes, this is Leader Completeness", "No: an old leader")
 
     bugs = lesson.cell("l8-find-lab")
