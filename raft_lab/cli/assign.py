@@ -37,6 +37,14 @@ def add_command(commands: Commands) -> None:
         "--exercises", metavar="A,B", help="the tasks that count, by name (default: all of the lessons)"
     )
     parser.add_argument(
+        "--written",
+        action="append",
+        nargs="?",
+        const="",
+        metavar="QUESTION",
+        help="add a question that students answer in words, and you grade: your own, or ours for each lesson",
+    )
+    parser.add_argument(
         "--deadline", metavar="2026-10-05T23:59", help="when it is due; in local time, unless it ends in a zone: -05:00"
     )
     parser.add_argument("--roster", type=Path, metavar="CLASS.csv", help="a class list from Canvas, Moodle or your own")

@@ -25,9 +25,10 @@ from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
 from raft_lab.tools.grading.quiz.printed import write_sheet
 from raft_lab.tools.grading.quiz.secret import FILE_NAME
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, about_the_column
+from raft_lab.tools.grading.written.questions import questions_by_lesson
 
 # Names of options
-_FOR_CODE = ("exercises", "program", "levels", "partial_credit", "group_work")
+_FOR_CODE = ("exercises", "written", "program", "levels", "partial_credit", "group_work")
 _FOR_GRADING = (*_FOR_CODE, "quiz", "roster", "deadline", "title", "latest")
 
 
@@ -46,7 +47,9 @@ def run(options: argparse.Namespace) -> None:
         _refuse(options, _FOR_GRADING, "these lessons have nothing to grade")
         assign(original_lessons(), options.out, options.lessons, tasks=options.tasks, say=say)
     else:
-        plan = plan_for(options.out, _settings_in(options, graded), options.roster, options.tasks)
+        plan = plan_for(
+            options.out, _settings_in(options, graded), options.roster, options.tasks, options.written or ()
+        )
         if plan.unsaved:
             _add_notebooks(plan, options, graded)
         else:
@@ -62,7 +65,7 @@ def _check_options(options: argparse.Namespace) -> None:
     if options.seed < 0:
         raise RaftLabError("the seed must not be negative")
     if options.program:
-        _refuse(options, ("lessons", "exercises"), "--program is graded by --levels")
+        _refuse(options, ("lessons", "exercises", "written"), "--program is graded by --levels")
     if options.quiz:
         if not options.roster:
             raise RaftLabError("a quiz needs both --quiz and --roster CLASS.csv")
@@ -98,8 +101,6 @@ def _settings_in(options: argparse.Namespace, lessons: list[str]) -> dict[str, A
         "group_work": options.group_work,
     }
     given = {key: value for key, value in fields.items() if value}
-    if not (given or options.roster):  # such a command means all lessons, even in a folder that has only some
-        given["lessons"] = ()
     if options.seed is not NO_SEED:
         given["seed"] = options.seed
     return given
@@ -125,15 +126,21 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     lessons = lessons_of(settings, course)
     wanted = [*options.lessons, *settings.lessons, *lessons] if settings.lessons or settings.exercises else []
     seed = _seed_for_nbgrader(plan, options, lessons)
-    assign(original_lessons(), plan.folder, wanted, seed, tasks=plan.tasks, say=say)
+    written = questions_by_lesson(settings.written, lessons)
+    assign(original_lessons(), plan.folder, wanted, seed, tasks=plan.tasks, say=say, written=written)
 
     lines = [_what_to_give(plan)]
+    for lesson, questions in written.items():
+        lines += [
+            f"Lesson {course.short_name(lesson)} ends with the question {name}: {text}"
+            for name, text in questions.items()
+        ]
     if not wanted:
         lines.append("Students get the capstone, too. It counts only if you assign it with --lessons 14.")
     counting = settings.max_points(course)
     if others := [task.name for lesson in lessons for task in course.tasks_of(lesson) if task.name not in counting]:
         lines.append(f"Tell students that these tasks in their notebooks do not count: {', '.join(others)}.")
-    if weights := [f"{name} = {points:g}" for name, points in counting.items() if points != course.points[name]]:
+    if weights := [f"{name} = {points:g}" for name, points in counting.items() if points != course.points.get(name)]:
         lines.append(f"Tell students these points, which their notebooks do not show: {', '.join(weights)}.")
     if seed != settings.seed:
         lines.append(f"nbgrader's notebooks in {plan.folder / 'source'} keep their earlier seed.")
@@ -142,10 +149,8 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
 
 def _add_notebooks(plan: Plan, options: argparse.Namespace, graded: list[str]) -> None:
     """Add notebooks to the folder of another assignment, as a course directory of nbgrader needs it."""
-    seed = _seed_for_nbgrader(plan, options, course_of(plan.tasks).chosen(graded))
-    assign(original_lessons(), plan.folder, options.lessons, seed, tasks=plan.tasks, say=say)
-    if not options.lessons:
-        say("You gave no --lessons, so students now get all lessons. Delete the notebooks that they should not get.")
+    seed = _seed_for_nbgrader(plan, options, course_of(plan.tasks).chosen(graded or plan.settings.lessons))
+    assign(original_lessons(), plan.folder, options.lessons or plan.settings.lessons, seed, tasks=plan.tasks, say=say)
     say(f"The students' copies are in {plan.folder / 'students'}, and nbgrader's in {plan.folder / 'source'}.")
     say(
         f"{plan.folder / SETTINGS_FILE} was not changed, and differs from this command in: {', '.join(plan.unsaved)}. "

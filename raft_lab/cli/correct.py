@@ -9,7 +9,8 @@ from raft_lab.cli.argument_types import Commands
 
 _DESCRIPTION = """\
 Change one student's points for one task, and update the tables and pages. These points are final: no late penalty
-changes them. They replace an earlier correction for the same student and task.
+changes them. They replace an earlier correction for the same student and task. A written answer gets its points in
+this way, too.
 
 The correction is saved in the folder's assignment.toml, so it still applies when you grade again. To take it back,
 delete its lines there, and run `raft-lab grade FOLDER`."""
@@ -53,7 +54,7 @@ def run(options: argparse.Namespace) -> int:
         points = number(options.points)
         if points is None:
             raise RaftLabError(f"Give the new points as a number such as 2 or 1.5, not {options.points!r}. {order}")
-        tasks = assignment.course.points
+        tasks = {*assignment.course.points, *assignment.settings.written}
         if options.student in tasks and options.task not in tasks:
             raise RaftLabError(f"{options.student} is a task. {order}")
         reason = printable(" ".join(" ".join(options.reason).split()))

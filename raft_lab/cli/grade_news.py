@@ -16,10 +16,12 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import missing_from_download
 from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.reporting.canvas_feedback import upload_to_answer
 from raft_lab.tools.grading.reporting.gradebook import SECOND_UPLOAD
 from raft_lab.tools.grading.reporting.reports import page_name
 from raft_lab.tools.grading.reporting.similar import equal_to_published
-from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result
+from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result, is_written, waits_for_points
+from raft_lab.tools.grading.scores import about_empty_hand_in
 
 _MAX_CHANGES = 20
 _MAX_LOOKS = 10
@@ -106,6 +108,7 @@ def _side_effects(update: Update, others: Sequence[StudentChange]) -> Iterator[s
         yield from changed_grades(others, update.facts.home / CHANGES)
     yield from update.news
     yield from update.results.remarks
+    yield from _written_to_read(update)
     if update.changes.students:
         yield from _about_import(update)
         roster = update.facts.roster
@@ -177,13 +180,14 @@ def _tasks(update: Update) -> Iterator[str]:
         (mark.exercise, _outcome(mark, result))
         for result in results.results
         for mark in result.marks
-        if result.has_submission or mark.corrected
+        if (result.has_submission or mark.corrected) and not is_written(mark)
     )
     outcomes = dict.fromkeys(["passed", "wrong", "not started", *sorted(outcome for _, outcome in counts)])
     like_published = {equal.task: str(equal) for equal in equal_to_published(results)}
     yield from _aligned(
         (task, *(f"{counts[task, outcome]:{width}} {outcome}" for outcome in outcomes), like_published.get(task, ""))
         for task in results.exercises
+        if task not in update.facts.settings.written
     )
     if results is not update.results:
         yield f"Nobody handed in the other lessons. The gradebook counts them only if {SETTINGS_FILE} names them."
@@ -205,6 +209,8 @@ def _outcome(mark: Mark, result: Result) -> str:
 def _looks(results: Iterable[Result]) -> Iterator[tuple[str, str, str, str]]:
     """Yield the student, the task, the points and the reason for each grade that may be too low."""
     for result in results:
+        if reason := about_empty_hand_in(result):
+            yield result.student, "all tasks", f"0 of {result.max_points:g}", reason
         if result.unread and not all(mark.passed or mark.corrected for mark in result.marks):
             yield result.student, "all tasks", f"{result.points:g} of {result.max_points:g}", result.unread[0]
         for mark in filter(Mark.needs_a_look, result.marks):
@@ -230,7 +236,7 @@ def _needing_a_look(update: Update, results: Iterable[Result]) -> Iterator[str]:
 def _still_open(update: Update) -> Iterator[str]:
     results = update.results.results
     sentences = []
-    if corrections := sum(bool(mark.corrected) for result in results for mark in result.marks):
+    if corrections := sum(bool(mark.corrected) for result in results for mark in result.marks if not is_written(mark)):
         sentences.append(f"{counted(corrections, 'correction still applies', 'corrections still apply')}.")
     if looks := list(_looks(results)):
         sentences.append(f"{_count_of_looks(update, len(looks))}.")
@@ -265,14 +271,36 @@ def _how_to_count_late_files(update: Update) -> str:
     return f"To count late files, edit [late] or [extensions] in {update.facts.home / SETTINGS_FILE}."
 
 
-def _next_steps(update: Update) -> Iterator[str]:
-    outputs = update.outputs
-    yield " ".join([*_about_import(update), f"All points are in {outputs.table}."])
-    yield from update.about_gradebook
-    if outputs.feedback_zip:
+def _written_to_read(update: Update) -> Iterator[str]:
+    if count := sum(waits_for_points(mark) for result in update.results.results for mark in result.marks):
+        waiting = counted(count, "written answer waits", "written answers wait")
+        yield f"{waiting} for your points, so the totals are incomplete ({update.facts.home / REPORTS / CLASS_PAGE})."
+
+
+def _about_feedback(update: Update) -> Iterator[str]:
+    outputs, roster = update.outputs, update.facts.roster
+    if outputs.feedback_zip and roster and roster.platform is Platform.CANVAS:
+        yield f"To return the students' pages, give {outputs.feedback_zip} to Canvas's Re-Upload Submissions."
+        handed_in = [result for result in update.results.results if result.has_submission]
+        if others := [result.student for result in handed_in if not upload_to_answer(result)]:
+            yield (
+                "It lacks these students, who have no .ipynb or .html file in Canvas. "
+                f"Send them their pages from {outputs.reports}: {listed(others, _MAX_NAMES)}."
+            )
+    elif outputs.feedback_zip:
         yield f"To return the students' pages, upload {outputs.feedback_zip} to Moodle as feedback files."
     elif update.changes.is_first:
         yield f"The students' pages are in {outputs.reports}."
+
+
+def _next_steps(update: Update) -> Iterator[str]:
+    outputs = update.outputs
+    if update.changes.is_first:
+        yield f"To see how the class did, open {update.facts.home / REPORTS / CLASS_PAGE}."
+    yield from _written_to_read(update)
+    yield " ".join([*_about_import(update), f"All points are in {outputs.table}."])
+    yield from update.about_gradebook
+    yield from _about_feedback(update)
 
 
 def _about_import(update: Update) -> Iterator[str]:

@@ -47,6 +47,8 @@ def _about_uncounted_work(results: ScoredResults) -> Iterator[str]:
         )
     elif unreadable:
         yield f"Ask these students to hand in again, because a notebook could not be read: {', '.join(unreadable)}."
+    if empty := [result.student for result in results.results if result.is_empty]:
+        yield f"Look at the files of these students, because they answer no task: {', '.join(empty)}."
     if too_late:
         yield f"These students handed in work too late to count: {', '.join(too_late)}."
     if partly_late:

@@ -44,11 +44,10 @@ def test_the_command_for_moodle_asks_for_a_worksheet_with_the_times(tmp_path, ca
     assert capsys.readouterr().out.endswith("DOWNLOAD.zip --roster WORKSHEET.csv\n")
 
 
-def test_a_second_assign_without_lessons_says_that_it_hands_out_all(tmp_path, capsys):
+def test_a_second_assign_without_lessons_keeps_those_of_the_folder(tmp_path):
     assert main(["assign", str(tmp_path), "--lessons", "01"]) == 0
     assert main(["assign", str(tmp_path)]) == 0
-    assert "students now get all lessons" in capsys.readouterr().out
-    assert "students/06-etcd.ipynb" in files(tmp_path)
+    assert [file.name for file in (tmp_path / "students").glob("*.ipynb")] == ["01-leader-election.ipynb"]
 
 
 def test_with_all_lessons_students_get_those_without_exercises_too_and_no_link_leads_nowhere(tmp_path, capsys):
@@ -200,8 +199,20 @@ def test_students_get_neither_the_page_for_instructors_nor_a_link_to_it(tmp_path
     assert not any("for-instructors" in path.read_text(encoding="utf-8") for path in students.glob("*.*"))
 
 
-def test_students_get_their_part_of_the_manual_without_dead_links(tmp_path):
+def test_students_get_only_the_pages_that_their_lessons_need(tmp_path):
     assert main(["assign", str(tmp_path), "--lessons", "02"]) == 0
+    students = tmp_path / "students"
+    assert sorted(file.relative_to(students).as_posix() for file in students.rglob("*.*")) == [
+        "02-log-replication.ipynb",
+        "figure-2.md",
+        "glossary.md",
+        "manual/course.md",
+    ]
+    assert dead_links(students / "manual") == []
+
+
+def test_students_who_write_programs_get_their_part_of_the_manual_without_dead_links(tmp_path):
+    assert main(["assign", str(tmp_path), "--program", "raft.py"]) == 0
     students = tmp_path / "students"
     pages = {path.name for path in (students / "manual").iterdir()}
 

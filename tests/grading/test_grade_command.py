@@ -119,6 +119,7 @@ def test_the_first_summary_says_what_to_look_at_and_what_to_import():
         "1 grade needs a look (hw1/reports/index.html#look):",
         "  Noor   all tasks   0 of 3   07.pdf could not be read: it is a PDF; hand in the notebook itself (.ipynb).",
         "",
+        "To see how the class did, open hw1/reports/index.html.",
         "Import hw1/gradebook.csv into your gradebook. All points are in hw1/grades.csv.",
         "No readable submission matches these students, so the import gives them no grade, not even 0: Cleo, Noor.",
         "The students' pages are in hw1/reports.",

@@ -8,6 +8,7 @@ from raft_lab.tools.grading.classroom.class_list import ClassList
 from raft_lab.tools.grading.reporting import gradebook
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, about_the_column, column_for
 from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.tools.grading.scores import ScoredResult, ScoredResults
 
 CANVAS = """\
 Student,ID,Section,HW 11 (5500),HW 1 (5501),Homework 2: Logs (5502),Login server (5503),Current Score
@@ -50,7 +51,8 @@ def test_a_perfect_answer_gets_the_maximum_of_the_existing_column(tmp_path: Path
 
 
 def test_an_excused_student_keeps_the_points_in_the_table_with_a_remark(tmp_path: Path) -> None:
-    _, ada, ben = gradebook.with_excuses(listed(tmp_path, CANVAS), RESULTS, "HW 1").csv().splitlines()
+    scored = ScoredResults(tuple(ScoredResult(one.student, one.key, one.marks) for one in RESULTS.results))
+    _, ada, ben = gradebook.as_on_platform(listed(tmp_path, CANVAS), scored, "HW 1").csv().splitlines()
     assert "Excused" not in ada
     assert ben.startswith("Ben,1,")
     assert "Excused in Canvas" in ben

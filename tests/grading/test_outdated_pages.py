@@ -67,7 +67,7 @@ def test_files_that_a_user_wrote_edited_or_copied_stay(capsys):
 
 
 def test_an_interrupted_run_changes_nothing_and_the_next_one_tidies_up(monkeypatch):
-    def interrupt(*_):
+    def interrupt(*_, **__):
         raise KeyboardInterrupt
 
     grade_and_rename_bens_folder()

@@ -90,8 +90,8 @@ def test_results_of_earlier_versions_still_open(tmp_path: Path) -> None:
 
 def test_the_class_page_begins_with_what_to_look_at() -> None:
     page = class_page(graded(), {"ada": "ada.html"})
-    assert page.index("Check by hand") < page.index('<a href="ada.html">ada</a>') < page.index("<h2>Mistakes")
-    assert "Check by hand" not in class_page(graded(corrected="Corrected from 0 to 5 points"), {})
+    assert page.index('id="look"') < page.index('<a href="ada.html">ada</a>') < page.index('id="points"')
+    assert 'id="look"' not in class_page(graded(corrected="Corrected from 0 to 5 points"), {})
 
 
 def whole_course() -> Results:

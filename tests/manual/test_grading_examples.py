@@ -53,7 +53,7 @@ def totals_in(assignment: Path) -> dict[str, str]:
 def test_every_setting_is_listed_with_a_valid_example() -> None:
     page = text_of("gradebook.md")
     lines = {key: line for line, key in re.findall(r"`((\w+) = .*?)`", page)}
-    [tables] = [example.code for example in examples_of(page)]
+    tables = examples_of(page)[0].code
     assert {*lines, *tomllib.loads(tables)} == {field.name for field in fields(Settings)}
     assert set(tomllib.loads(tables)["late"]) == {field.name for field in fields(Late)}
 
@@ -69,7 +69,7 @@ def test_the_same_five_steps_work_with_moodle(tmp_path: Path) -> None:
     grading.prepare(tmp_path)
     download_from_moodle(tmp_path)
     follow(text_of("grading.md"), tmp_path)
-    assert [row["Grade"] for row in rows_in(tmp_path / "hw1/gradebook.csv")] == ["10", "5", "9"]  # of 60
+    assert [row["Grade"] for row in rows_in(tmp_path / "hw1/gradebook.csv")] == ["20", "10", "7.2"]  # of 60
     assert (tmp_path / "hw1/feedback.zip").exists()
 
 

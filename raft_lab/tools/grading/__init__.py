@@ -6,6 +6,7 @@ The parts, in the order in which homework passes through them:
     register.py        a course: the tasks that can be graded, and their points
     own/               a course with an instructor's own tasks
     quiz/              personal puzzles: handing them out, and replaying the students' moves
+    written/           questions that students answer in words, and the instructor grades
     assign.py          copies of the lessons for students and for nbgrader
     students_pages.py  the pages that students get with these copies
     submissions/       reading what was handed in
@@ -21,7 +22,7 @@ The parts, in the order in which homework passes through them:
     plain_text.py      names, titles and options in a Markdown cell, as they were written
     json_format.py     the name and version in each file that a command leaves for the next
     long_lists.py      how a remark names many files or tasks
-    reporting/         web pages, the gradebook, and equal answers
+    reporting/         web pages, the lecture, the gradebook, and equal answers
 """
 
 import lazy_loader

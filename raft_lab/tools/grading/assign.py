@@ -1,7 +1,7 @@
 """Make assignments from the lessons: copies for students, and copies for instructors, which are sources for nbgrader.
 
     OUT/students/01-leader-election.ipynb             the lesson with its drafts, and the pages that it links to
-    OUT/students/manual/                              the manual, without its pages for instructors
+    OUT/students/manual/                              the pages of the manual that these lessons need
     OUT/students/checks_homework_1.py                 the checks of an instructor's own lesson; also in its source
     OUT/source/01-leader-election/….ipynb             for nbgrader, with solutions and hidden seeds
     OUT/nbgrader_config.py
@@ -13,7 +13,7 @@ copy the draft is a comment in front of the solution.
 
 import json
 import re
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from os import PathLike
 from pathlib import Path
 from typing import Any
@@ -32,6 +32,7 @@ from raft_lab.tools.grading.own.loading import read_tasks
 from raft_lab.tools.grading.own.trial import try_out
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.students_pages import pages_for_students
+from raft_lab.tools.grading.written.questions import with_questions
 
 _HIDDEN_SEED = re.compile(r'# BEGIN HIDDEN TESTS\\n[\s",]*seed = (\d+)')  # as it is written below, in JSON
 PAGE_ON_PROGRAMS = "manual/write-your-own-raft.md"
@@ -52,6 +53,7 @@ def assign(
     *,
     tasks: str | PathLike[str] | None = None,
     say: Callable[[str], object] = lambda _: None,
+    written: Mapping[str, Mapping[str, str]] | None = None,
 ) -> list[Path]:
     """Write the students' and the instructors' copies of lessons into a course folder.
 
@@ -69,6 +71,8 @@ def assign(
         page: whether students also get the manual's pages on teaching and grading, except those with answers.
         tasks: a Python file with your own lessons, and with other points for ours; see `raft_lab.course.Homework`.
         say: is called with each remark about your tasks, and about files that were there already.
+        written: questions that students answer in words, by the names of their lessons and then by their own names.
+            Only the students' copies get them.
 
     Returns:
         All files of the assignment, including those that were there already.
@@ -86,6 +90,9 @@ def assign(
     own = None if tasks is None else read_tasks(tasks)
     course = own.course if own else OURS
     texts = _texts_by_path(lessons, out, wanted, seed, page, course)
+    for lesson, questions in (written or {}).items():
+        copy = out / "students" / f"{lesson}.ipynb"
+        texts[copy] = _text(with_questions(json.loads(texts[copy]), questions))
     for path in texts:  # check all files before the first one is written
         if not path.is_file():
             refuse_unwritable(path)

@@ -31,6 +31,7 @@ TOO_LATE = "Handed in too late to count."
 TOO_MANY = "There are too many answers to grade them all, so an instructor should look at this submission."
 UNTESTED = "An answer got no points although no case showed a mistake in it, so an instructor should look at it."
 SKIPPED = "A file that was not graded seems to contain an answer, so an instructor should look at it."
+BY_HAND = "the instructor"  # the layer of a written answer, which no check judges
 NOT_STARTED = "not started"  # replaces the mistake in tables
 UNREAD = "notebook"  # replaces the exercise's name in tables if a whole notebook could not be read
 UNREAD_PROGRAM = "program"  # replaces it if programs are graded
@@ -88,11 +89,11 @@ class Mark(Value):
         max_points: the points of a right answer.
         passed: whether the answer is right, as far as the checks look.
         summary: the verdict in one sentence.
-        layer: the layer of the check that found the mistake.
+        layer: the layer of the check that found the mistake, or "the instructor" for a written answer.
         states: how many situations, states or actions that layer had tried.
         property: the name of the property that a run breaks.
         rule: the rule that the answer breaks, with its section.
-        situation: the smallest situation in which the answer differs from the rule.
+        situation: the smallest situation in which the answer differs from the rule, or a written question.
         expected: what the rule says in that situation.
         found: what the answer does instead. For the capstone, the lines that made the mistake, and its harm.
         steps: the shortest run that shows the mistake, one sentence for each step.
@@ -104,7 +105,7 @@ class Mark(Value):
         corrected: how and why the instructor changed the points.
         shown: why an instructor should look at the answer, such as that the notebook's output shows a better result.
         code: the answer's code without the student's names and layout; see `sandbox/fingerprint.py`.
-        source: the code that was graded, or the answer's cell if no answer was found.
+        source: the code that was graded, the answer's cell if no answer was found, or a written answer.
         checked: if the notebook shows a better result, the code that earned it, as far as that is known.
         scenarios: for a program, how it did in each named scenario of the level.
         credit: sentences that explain partial credit for these scenarios, and a late penalty.
@@ -279,6 +280,16 @@ def _doubt_in(fields: Mapping[str, Any]) -> Doubt | None:
         return Doubt(fields["doubt"]) if fields["doubt"] else None
     remark = fields.get("shown", "")
     return next((doubt for words, doubt in _DOUBTS_IN_OLD_FILES.items() if remark.startswith(words)), None)
+
+
+def is_written(mark: Mark) -> bool:
+    """Return whether a mark is for a written answer."""
+    return mark.layer == BY_HAND
+
+
+def waits_for_points(mark: Mark) -> bool:
+    """Return whether a mark is for a written answer that the instructor has yet to read."""
+    return is_written(mark) and mark.started and not mark.corrected
 
 
 def broken_property(mark: Mark) -> str:
@@ -466,7 +477,7 @@ def _mistakes_in(result: Result, only_to_check: bool) -> Iterator[Mistake]:
     for reason in result.unread:
         yield Mistake(UNREAD, reason, _NO_LAYER)
     for mark in result.marks:
-        if mark.passed and not only_to_check:
+        if (mark.passed or is_written(mark)) and not only_to_check:
             continue
         if mark.summary in result.unread:  # the unreadable notebook is already listed above
             continue

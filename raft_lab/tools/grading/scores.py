@@ -7,9 +7,11 @@ decide something, such as why a grade has changed. `Result.text` does not save t
 from dataclasses import field
 
 from raft_lab.base.values import Value
+from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.results import Mark, Result, Results
 
 NO_ANSWERS = "none"  # saved with a correction, so never reword it
+_MAX_FILES_NAMED = 5
 
 
 class Account(Value):
@@ -53,12 +55,27 @@ class ScoredResult(Result):
         was_late: whether any file came after the student's deadline.
         has_uncounted_files: whether a file came too late to count.
         hand_ins: the hash and the reported time of each hand-in that belongs to the student.
+        files: the names of the student's files.
+        is_empty: whether these files could be read, but answer no task, and the instructor has given no points either.
+        is_excused: whether the platform says that the student is excused from the assignment.
+        on_platform: the grade as the gradebook gets it, such as "3.33 of 20 points in Canvas", or ''.
     """
 
     marks: tuple[ScoredMark, ...]
     was_late: bool = False
     has_uncounted_files: bool = False
     hand_ins: tuple[tuple[str, str], ...] = ()
+    files: tuple[str, ...] = ()
+    is_empty: bool = False
+    is_excused: bool = False
+    on_platform: str = ""
+
+
+def about_empty_hand_in(result: Result) -> str:
+    """Say what was received from a student whose files answer no task. Return '' for all others."""
+    if not (isinstance(result, ScoredResult) and result.is_empty):
+        return ""
+    return f"No task is answered in what we received: {listed(result.files, _MAX_FILES_NAMED)}."
 
 
 class ScoredResults(Results):

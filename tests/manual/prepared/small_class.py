@@ -5,10 +5,13 @@ import zipfile
 from pathlib import Path
 
 from course.answer_cells import between
+from raft_lab.course.lessons.nbgrader_cells import markdown_cell
+from raft_lab.tools.grading.submissions.written_cells import marker_of
 
 LESSON = Path(__file__).parents[3] / "lessons" / "01-leader-election.ipynb"
 RIGHT = "return (last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)"
 WRONG = "return True"
+WHY = "Each server votes once in a term, and any two majorities overlap."
 
 CANVAS_EXPORT = """\
 Student,ID,SIS User ID,SIS Login ID,Section,Homework 1 (5501)
@@ -25,25 +28,26 @@ Participant 103,Cleo,cleo@uni.edu,No submission,,60.00,Yes,-
 """
 
 
-def notebook_with(answer: str) -> str:
-    """Return the text of a notebook with this answer to the task `up-to-date`."""
+def notebook_with(answer: str, in_words: str = "") -> str:
+    """Return the text of a notebook with this answer to the task `up-to-date`, and perhaps to the written question."""
     notebook = json.loads(LESSON.read_text(encoding="utf-8"))
     (cell,) = [cell for cell in notebook["cells"] if "LOG_IS_UP_TO_DATE.check(" in "".join(cell["source"])]
     answered = cell | {"source": between("".join(cell["source"]), answer)}
-    return json.dumps(notebook | {"cells": [answered]})
+    written = markdown_cell("why", f"{marker_of('why-01')}\n{in_words}")
+    return json.dumps(notebook | {"cells": [answered, written]})
 
 
 def download_from_canvas(folder: Path) -> None:
     """Write class.csv and submissions.zip. Ada is right, Ben is wrong, and Cleo has not handed in."""
     (folder / "class.csv").write_text(CANVAS_EXPORT, encoding="utf-8")
     with zipfile.ZipFile(folder / "submissions.zip", "w") as download:
-        download.writestr(f"ada_101_9001_{LESSON.name}", notebook_with(RIGHT))
-        download.writestr(f"ben_102_9002_{LESSON.name}", notebook_with(WRONG))
+        download.writestr(f"ada_101_9001_{LESSON.name}", notebook_with(RIGHT, WHY))
+        download.writestr(f"ben_102_9002_{LESSON.name}", notebook_with(WRONG, WHY))
 
 
 def download_from_moodle(folder: Path) -> None:
     """Write the same class as Moodle exports it."""
     (folder / "class.csv").write_text(MOODLE_WORKSHEET, encoding="utf-8")
     with zipfile.ZipFile(folder / "submissions.zip", "w") as download:
-        download.writestr(f"Ada_101_assignsubmission_file_/{LESSON.name}", notebook_with(RIGHT))
-        download.writestr(f"Ben_102_assignsubmission_file_/{LESSON.name}", notebook_with(WRONG))
+        download.writestr(f"Ada_101_assignsubmission_file_/{LESSON.name}", notebook_with(RIGHT, WHY))
+        download.writestr(f"Ben_102_assignsubmission_file_/{LESSON.name}", notebook_with(WRONG, WHY))

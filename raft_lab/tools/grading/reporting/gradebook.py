@@ -2,12 +2,13 @@
 
 from dataclasses import replace
 
+from raft_lab.base.words import counted, in_points
 from raft_lab.tools.grading.classroom.class_list import POINTS_POSSIBLE, ClassList, Platform, Row
 from raft_lab.tools.grading.classroom.tables import as_csv, number
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.gradebook_column import TITLE_IN_SETTINGS, Column, about_the_column, column_for
-from raft_lab.tools.grading.results import Mark, Result, Results
-from raft_lab.tools.grading.scores import ScoredResults
+from raft_lab.tools.grading.results import Mark, Result, Results, waits_for_points
+from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, about_empty_hand_in
 
 _EXCUSED = "Excused in Canvas, so these points do not go to the gradebook."
 SECOND_UPLOAD = (
@@ -53,7 +54,13 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
         lines.append(f"These students are excused in Canvas, and the import leaves them so: {', '.join(excused)}.")
 
     imported = _points_to_import(class_list, results, column)
-    if left_out := [student for student in class_list.rows if student not in imported and student not in excused]:
+    left_out = [student for student in class_list.rows if student not in imported and student not in excused]
+    incomplete = {result.student for result in results.results if any(map(waits_for_points, result.marks))}
+    if count := len(incomplete.intersection(left_out)):
+        lines.append(f"The import leaves out {counted(count, 'student')} whose written answers have no points yet.")
+    if empty := [one.student for one in results.results if about_empty_hand_in(one) and one.student in imported]:
+        lines.append(f"The import gives 0 to these students, whose files answer no task: {listed(empty, _MAX_NAMES)}.")
+    if left_out := [student for student in left_out if student not in incomplete]:
         lines.append(
             "No readable submission matches these students, so the import gives them no grade, not even 0: "
             f"{listed(left_out, _MAX_NAMES)}."
@@ -74,14 +81,21 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
     return lines
 
 
-def with_excuses(class_list: ClassList, results: ScoredResults, title: str) -> ScoredResults:
-    """Return the results with a remark for each student who is excused from the assignment with this title."""
-    excused = _excused(class_list, column_for(class_list, title))
-    remarked = (
-        replace(result, remarks=(*result.remarks, _EXCUSED)) if result.student in excused else result
-        for result in results.results
-    )
-    return replace(results, results=tuple(remarked))
+def as_on_platform(class_list: ClassList, results: ScoredResults, title: str) -> ScoredResults:
+    """Return the results with who is excused from the assignment with this title, and with what the others import."""
+    column = column_for(class_list, title)
+    excused = _excused(class_list, column)
+    imported = _points_to_import(class_list, results.handed_in(), column)
+
+    def of_student(result: ScoredResult) -> ScoredResult:
+        if result.student in excused:
+            return replace(result, remarks=(*result.remarks, _EXCUSED), is_excused=True)
+        if result.student in imported and column.maximum and class_list.platform:
+            grade = f"{imported[result.student]} of {in_points(column.maximum)} in {class_list.platform}"
+            return replace(result, on_platform=grade)
+        return result
+
+    return replace(results, results=tuple(map(of_student, results.results)))
 
 
 def _excused(class_list: ClassList, column: Column) -> list[str]:
@@ -103,9 +117,11 @@ def _points_to_import(class_list: ClassList, results: Results, column: Column) -
 def _has_a_grade(result: Result) -> bool:
     """Return whether the gradebook gets points for this student, rather than no line at all.
 
-    A student without a submission, or with only unreadable answers, gets none, because a 0 would look final. Points
-    that the instructor has corrected always count.
+    A student without a submission, or with only unreadable answers, gets none, because a 0 would look final. So would a
+    total that is incomplete. Otherwise, points that the instructor has corrected always count.
     """
+    if any(map(waits_for_points, result.marks)):
+        return False
     if any(mark.corrected for mark in result.marks):
         return True
     if not result.has_submission:

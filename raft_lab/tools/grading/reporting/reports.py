@@ -1,66 +1,80 @@
 """Write results as web pages: one for each student, with the runs that broke an answer, and one for the class.
 
-The pages work offline. Their layout is in templates/, which escapes all values, so everything that a student wrote
-appears as plain text.
+The pages work offline. Their layout is in templates/.
 """
 
+import shlex
+import statistics
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from os import PathLike
 from pathlib import Path
 from urllib.parse import quote
 
-import jinja2
-
 from raft_lab.base.files import write_whole
-from raft_lab.base.words import in_points, inflected
+from raft_lab.base.words import inflected
 from raft_lab.course.exercises.verdict import EXPLORATION, WALKS
-from raft_lab.tools.grading.plain_text import words_and_code
 from raft_lab.tools.grading.register import LEVEL_OF, OURS, Course
+from raft_lab.tools.grading.reporting.misconceptions import misconceptions
 from raft_lab.tools.grading.reporting.outdated import write_page
 from raft_lab.tools.grading.reporting.similar import BY_CHANCE, equal_to_published, same_answers
-from raft_lab.tools.grading.results import LEFT_OUT, NOT_STARTED, UNREAD, Mark, Result, Results, broken_property
-from raft_lab.tools.grading.scores import ScoredResult, ScoredResults
+from raft_lab.tools.grading.reporting.templating import rendered, style_of
+from raft_lab.tools.grading.results import (
+    LEFT_OUT,
+    Mark,
+    Result,
+    Results,
+    broken_property,
+    is_written,
+    waits_for_points,
+)
+from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, about_empty_hand_in
 from raft_lab.tools.grading.submissions.names import file_name
 
 FEW = 5  # the class page hides longer lists of names until they are opened
 _WHAT_A_LAYER_COUNTS = {EXPLORATION: "states", WALKS: "actions"}
 
-_FOLDER = Path(__file__).with_name("templates")
-_STYLE = (_FOLDER / "reports.css").read_text(encoding="utf-8")
-_TEMPLATES = jinja2.Environment(
-    loader=jinja2.FileSystemLoader(_FOLDER),
-    autoescape=True,
-    undefined=jinja2.StrictUndefined,
-    trim_blocks=True,
-    lstrip_blocks=True,
-)
-_TEMPLATES.filters["number"] = lambda points: f"{points:g}"
-_TEMPLATES.filters["in_points"] = in_points
-_TEMPLATES.filters["words_and_code"] = words_and_code
-_TEMPLATES.filters["without_its_number"] = lambda step: step.split(". ", 1)[-1]
+_STYLE = style_of("reports.css")
 
 
 def student_page(result: Result, course: Course = OURS) -> str:
     """Return one student's report as HTML. The `course` has the titles of the tasks."""
     from raft_lab.view.lab import page
 
+    runs = {mark.exercise: dict(mark.run) for mark in _explained(result) if mark.run is not None}
+    body = _report(result, course, run_numbers={exercise: number for number, exercise in enumerate(runs)})
+    return page.with_runs(f"{result.student}: Raft", body, list(runs.values()), style=_STYLE)
+
+
+def report_without_runs(result: Result, course: Course) -> str:
+    """Return the content of a student's page for a place without scripts. It tells each run in sentences."""
+    return _report(result, course, run_numbers={})
+
+
+def _explained(result: Result) -> list[Mark]:
+    """Return the marks that get a section of their own. Unchanged drafts are among them."""
+    return [mark for mark in result.marks if mark.started or mark.notebook or is_written(mark)]
+
+
+def _report(result: Result, course: Course, run_numbers: Mapping[str, int]) -> str:
     result = result.for_the_student(course)
-    explained = [mark for mark in result.marks if mark.started or mark.notebook]  # including unchanged drafts
-    runs = {mark.exercise: dict(mark.run) for mark in explained if mark.run is not None}
-    body = _TEMPLATES.get_template("student.html").render(
+    return rendered(
+        "student.html",
         result=result,
+        is_excused=_is_excused(result),
+        on_platform=result.on_platform if isinstance(result, ScoredResult) else "",
+        about_empty_hand_in=about_empty_hand_in(result),
+        is_incomplete=any(map(waits_for_points, result.marks)),
         title_of=course.title_of,
         is_quiz=course.is_quiz,
         levels=LEVEL_OF,
         questions=course.questions,
-        explained=explained,
-        run_numbers={exercise: number for number, exercise in enumerate(runs)},
+        explained=_explained(result),
+        run_numbers=run_numbers,
         asides_of=_asides_of,
         broken_property=broken_property,
         graded_with=Results((result,)).graded_with,
     )
-    return page.with_runs(f"{result.student}: Raft", body, list(runs.values()), style=_STYLE)
 
 
 def _asides_of(mark: Mark) -> list[str]:
@@ -74,39 +88,50 @@ def _asides_of(mark: Mark) -> list[str]:
     return asides
 
 
-def class_page(results: Results, links: Mapping[str, str]) -> str:
-    """Return the class page: what to look at, mistakes and points. `links` lead to the students' reports, by name."""
+def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool = False) -> str:
+    """Return the class page: how the class did, what it misunderstood, and whom to look at.
+
+    Args:
+        results: the class's results.
+        links: the address of each student's report, by name.
+        has_lecture: whether the folder above the page has lecture.html.
+    """
     from raft_lab.view.lab import page
 
     counted = results.handed_in()
-    mistakes = {
-        mistake: students
-        for mistake, students in counted.mistakes().items()
-        if mistake.exercise != UNREAD and mistake.reason != NOT_STARTED
-    }
     title = results.title if isinstance(results, ScoredResults) else ""
+    graded = [result for result in counted.results if _has_work(result) and not _is_excused(result)]
     submission_count = sum(result.has_submission for result in results.results)
-    body = _TEMPLATES.get_template("class.html").render(
+    body = rendered(
+        "class.html",
         title=title,
         submissions=f"{submission_count} {inflected(submission_count, 'submission')}",
         about_corrections=results.remarks if isinstance(results, ScoredResults) else (),
-        notes_on=_notes_on,
         has_left_out_lessons=counted is not results,
         left_out=LEFT_OUT,
         is_quiz=results.course.is_quiz,
         questions=results.course.questions,
         are_for_programs=results.are_for_programs,
         title_of=results.course.title_of,
+        graded=graded,
+        median=statistics.median(result.points for result in graded) if graded else 0,
+        note_counts=Counter(note for result in counted.results for note in _notes_on(result)),
+        passed_by=Counter(mark.exercise for result in graded for mark in result.marks if mark.passed),
+        misconceptions=misconceptions(counted),
+        has_lecture=has_lecture,
         to_check=[result for result in counted.results if _needs_a_look(result)],
+        about_empty_hand_in=about_empty_hand_in,
+        written=_written_answers(counted),
+        quoted=shlex.quote,
+        exercises=counted.exercises,
+        results=counted.results,
+        points_of=_points_of,
+        notes_on=_notes_on,
+        is_excused=_is_excused,
+        scenarios_passed=counted.scenarios_passed,
         same_answers=same_answers(counted),
         equal_to_published=equal_to_published(counted),
         by_chance=BY_CHANCE,
-        mistakes=mistakes,
-        exercises=counted.exercises,
-        scenarios_passed=counted.scenarios_passed,
-        passed_by=Counter(mark.exercise for result in counted.results for mark in result.marks if mark.passed),
-        results=counted.results,
-        points_of=_points_of,
         links=links,
         few=FEW,
         graded_with=results.graded_with,
@@ -114,26 +139,48 @@ def class_page(results: Results, links: Mapping[str, str]) -> str:
     return page.with_runs(f"{title}: grades" if title else "Grades", body, [], style=_STYLE)
 
 
+def _has_work(result: Result) -> bool:
+    return result.has_submission or any(mark.corrected for mark in result.marks)
+
+
+def _is_excused(result: Result) -> bool:
+    return isinstance(result, ScoredResult) and result.is_excused
+
+
 def _needs_a_look(result: Result) -> bool:
-    return bool(result.unread) or any(mark.needs_a_look() for mark in result.marks)
+    return bool(result.unread or about_empty_hand_in(result)) or any(mark.needs_a_look() for mark in result.marks)
+
+
+def _written_answers(results: Results) -> dict[str, dict[str, Mark]]:
+    """Return the marks for each written question, by the names of the students who have handed in."""
+    answers: dict[str, dict[str, Mark]] = {}
+    for result in results.results:
+        for mark in filter(is_written, result.marks):
+            answers.setdefault(mark.exercise, {})[result.student] = mark
+    return answers
 
 
 def _notes_on(result: Result) -> list[str]:
     """Return a word for each thing besides the answers that may have changed a student's points."""
+    if _is_excused(result):
+        return ["excused"]
     notes = [] if result.has_submission else ["no submission"]
     if isinstance(result, ScoredResult):
         if any(mark.account.has_extension for mark in result.marks):
             notes.append("extension")
         if result.was_late:
             notes.append("late")
-    if any(mark.corrected for mark in result.marks):
+    if any(mark.corrected and not is_written(mark) for mark in result.marks):
         notes.append("corrected")
+    if any(map(waits_for_points, result.marks)):
+        notes.append("incomplete")
     return notes
 
 
 def _points_of(result: Result, exercises: Sequence[str]) -> list[str]:
     """Return a student's cells in the table of points."""
     cells = {mark.exercise: f"{mark.points:g}" if mark.started else "–" for mark in result.marks}
+    cells |= {mark.exercise: "?" for mark in result.marks if waits_for_points(mark)}
     return [cells.get(exercise, "0") for exercise in exercises]
 
 

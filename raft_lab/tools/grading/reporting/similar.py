@@ -1,4 +1,4 @@
-"""Find students whose answers are the same apart from names and layout.
+"""Find students whose answers are the same apart from comments, layout and the names of variables.
 
 Many students write the same short answer. So an answer counts more the fewer students gave it, and exercises to which
 two students gave different answers count against a match. One exercise alone is never enough, except for a capstone
@@ -38,7 +38,7 @@ class SameAnswers(NamedTuple):
 
 
 class Equal(Value):
-    """How many answers to a task equal the published solution, apart from names, comments and layout.
+    """How many answers to a task equal the published solution, apart from comments, layout and variables' names.
 
     Attributes:
         task: the task's name.

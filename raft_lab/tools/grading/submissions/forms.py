@@ -18,6 +18,7 @@ from raft_lab.base.decoding import decode_text
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
 from raft_lab.course.exercises.record import Record, records_in
+from raft_lab.tools.grading.submissions.written_cells import answer_cell_of, written_answers
 
 MAX_CODE_CHARS = 400_000  # of all code in a notebook; a lesson has about ten thousand
 
@@ -36,7 +37,7 @@ _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
 
 
 class Cell(Value):
-    """A code cell. The text cells of a quiz are read, too, as comments.
+    """A code cell. The text cells of a quiz, and written answers, are read too, as comments.
 
     Attributes:
         names: its id, and the `grade_id` by which nbgrader knows it.
@@ -149,6 +150,9 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         output = cell.get("outputs")
         answers = str(nbgrader.get("grade_id") or "") if nbgrader.get("solution") else ""
         yield Cell(names, code, result_shown(code, output), records_in(json.dumps(output)), answers)
+    texts = ((str(cell.get("id")), _source_of(cell)) for cell in cells if isinstance(cell.get("source"), str | list))
+    for name, answer in written_answers(texts).items():
+        yield Cell((answer_cell_of(name), "text"), f"# {json.dumps(answer)}")
 
 
 def _is_of_a_quiz(cell: dict[str, Any]) -> bool:

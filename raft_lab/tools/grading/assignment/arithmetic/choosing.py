@@ -13,7 +13,7 @@ from raft_lab.tools.grading.assignment.arithmetic.lateness import Lateness
 from raft_lab.tools.grading.classroom.deadlines import upload_of
 from raft_lab.tools.grading.marks.choices import answer_in, mark_of_choice
 from raft_lab.tools.grading.marks.marking import IN_FILES
-from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result, fields_of
+from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result, fields_of, is_written
 from raft_lab.tools.grading.scores import NO_ANSWERS, Account, ScoredMark
 from raft_lab.tools.grading.submissions.submission import Submission
 
@@ -148,6 +148,9 @@ def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attem
     if task and isinstance(task.exercise, Choice):
         return _with_doubt_about(without_answer, _answer_to_question(answers, task, task.exercise))
 
+    if is_written(answers[0].mark):  # no check can say which is best, so the instructor reads the last one on time
+        return _best(_latest([one for one in answers if not one.hand_in.lateness.days_late] or answers))
+
     candidates = answers
     if latest:  # a late answer replaces an earlier one only if it earns more
         candidates = _latest([one for one in answers if not one.hand_in.lateness.days_late])
@@ -229,7 +232,9 @@ def _scored(attempt: _Attempt, weight: float, all_answers: str) -> ScoredMark:
     mark, lateness = attempt.mark, attempt.hand_in.lateness
     share = mark.points / mark.max_points if mark.max_points else float(mark.passed)
     earned = mark.points
-    if weight != mark.max_points:
+    if is_written(mark):  # its notebook shows no points that the weight could contradict
+        mark = replace(mark, max_points=weight)
+    elif weight != mark.max_points:
         earned = weight if share == 1 else _rounded(share * weight)
         worth = f"In this assignment, the exercise is worth {in_points(weight)} instead of {mark.max_points:g}."
         mark = replace(mark, max_points=weight, note=f"{mark.note} {worth}".strip())

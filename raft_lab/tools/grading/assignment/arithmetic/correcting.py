@@ -9,6 +9,7 @@ from raft_lab.tools.grading.assignment.settings.settings import Correction, Sett
 from raft_lab.tools.grading.classroom.finding import find_student
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.results import is_written
 from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredMark, ScoredResults
 
 
@@ -58,6 +59,9 @@ def corrected(results: ScoredResults, settings: Settings, roster: Roster | None)
 
 def _with_points_of(correction: Correction, mark: ScoredMark) -> ScoredMark:
     change = f"Corrected from {mark.points:g} to {in_points(correction.points)}"
+    if is_written(mark):
+        change = f"Your instructor gives {in_points(correction.points)}"
+        mark = replace(mark, summary="")
     return replace(
         mark,
         points=correction.points,

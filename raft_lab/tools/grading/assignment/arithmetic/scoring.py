@@ -7,8 +7,10 @@ the instructor's points.
 import hashlib
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from raft_lab import __version__
+from raft_lab.base.words import names
 from raft_lab.tools.grading.assignment.arithmetic.choosing import Dated, counting_mark
 from raft_lab.tools.grading.assignment.arithmetic.correcting import corrected
 from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
@@ -17,9 +19,10 @@ from raft_lab.tools.grading.classroom.deadlines import files_with_work, order_of
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.levels.partial_credit import with_partial_credit
 from raft_lab.tools.grading.register import Course
-from raft_lab.tools.grading.results import NOTHING_HANDED_IN, Result
+from raft_lab.tools.grading.results import NOTHING_HANDED_IN, Result, waits_for_points
 from raft_lab.tools.grading.scores import ScoredMark, ScoredResult, ScoredResults
 from raft_lab.tools.grading.submissions.submission import Submission
+from raft_lab.tools.grading.written.answers import with_written_marks
 
 _UNKNOWN = "Counted, although the time is not known"
 
@@ -48,7 +51,9 @@ def scored(
             digest=hand_in.digest(),
             sender=roster.listed_as(hand_in.student) if roster else hand_in.student,
             lateness=deadlines.lateness(hand_in),
-            result=with_partial_credit(result) if settings.partial_credit else result,
+            result=with_written_marks(
+                with_partial_credit(result) if settings.partial_credit else result, hand_in, settings.written
+            ),
         )
         for hand_in, result in zip(hand_ins, marked, strict=True)
     ]
@@ -62,15 +67,26 @@ def scored(
         title=settings.title,
         has_chosen_tasks=bool(settings.lessons or settings.exercises),
     )
-    return corrected(results, settings, roster)
+    results = corrected(results, settings, roster)
+    return replace(results, results=tuple(_with_what_is_missing(result, course) for result in results.results))
+
+
+def _with_what_is_missing(result: ScoredResult, course: Course) -> ScoredResult:
+    """Note that a student's files answer no task, or that written answers still wait for their points."""
+    if waiting := [mark.exercise for mark in result.marks if waits_for_points(mark)]:
+        remark = f"The total is incomplete: there are no points yet for {names(waiting)}."
+        return replace(result, remarks=(*result.remarks, remark))
+    all_was_read = result.has_submission and not (result.unread or result.has_uncounted_files)
+    has_nothing = all_was_read and not any(mark.started for mark in result.marks)
+    return replace(result, is_empty=has_nothing and not course.is_quiz)  # a quiz reports its empty sheets itself
 
 
 def owners_of(hand_ins: Sequence[Submission], roster: Roster | None, group_work: bool) -> dict[str, list[str]]:
     """Return who gets the points for each name on the hand-ins. A name that is not on the list keeps its own."""
-    names = sorted({hand_in.student for hand_in in hand_ins})
+    senders = sorted({hand_in.student for hand_in in hand_ins})
     if roster is None:
-        return {name: [name] for name in names}
-    return {name: roster.owners(name, group_work) or [name] for name in names}
+        return {name: [name] for name in senders}
+    return {name: roster.owners(name, group_work) or [name] for name in senders}
 
 
 def students_in_table(owners: dict[str, list[str]], roster: Roster | None) -> list[str]:
@@ -98,6 +114,7 @@ def _result_of(
         was_late=any(one.lateness.is_late for one in hand_ins),
         has_uncounted_files=not all(one.lateness.counts for one in hand_ins),
         hand_ins=tuple((one.digest, reported_time(one.files)) for one in hand_ins),
+        files=tuple(dict.fromkeys(file.name for one in hand_ins for file in one.files.notebooks)),
     )
 
 
@@ -123,9 +140,9 @@ def _remarks_for(student: str, hand_ins: list[Dated], times_matter: bool) -> Ite
             files_by_remark[lateness.late_remark()] += [file.name for file in one.files.notebooks]
         elif lateness.is_unknown and times_matter:
             files_by_remark[_UNKNOWN] += files_with_work(one.files)
-    for remark, names in files_by_remark.items():
-        if names:
-            yield f"{remark}: {', '.join(dict.fromkeys(names))}."
+    for remark, files in files_by_remark.items():
+        if files:
+            yield f"{remark}: {', '.join(dict.fromkeys(files))}."
     if any(one.lateness.percent_off for one in hand_ins) and not all(one.lateness.is_late for one in hand_ins):
         yield "The penalty does not lower points that were earned on time."
     for one in hand_ins:

@@ -7,13 +7,14 @@ instructor learns that the settings do not cover them.
 
 import re
 import secrets
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
+from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assign import seed_in_sources
 from raft_lab.tools.grading.assignment.commands.own_copy import copied_tasks
 from raft_lab.tools.grading.assignment.commands.updating import SAVED
@@ -28,6 +29,7 @@ from raft_lab.tools.grading.classroom.newer_list import merged
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.written.questions import named_questions
 
 _SEED_DIGITS = 12
 _OF_HANDOUTS = {"lessons", "own_tasks", "seed"}  # these may differ between the notebooks of one folder
@@ -73,7 +75,9 @@ class Plan:
             self.remarks += transaction.remarks
 
 
-def plan_for(folder: Path, options: Mapping[str, Any], roster: Path | None, tasks: Path | None) -> Plan:
+def plan_for(
+    folder: Path, options: Mapping[str, Any], roster: Path | None, tasks: Path | None, written: Sequence[str] = ()
+) -> Plan:
     """Check what an instructor asks for, and compare it with the settings that the folder may have.
 
     Args:
@@ -81,6 +85,7 @@ def plan_for(folder: Path, options: Mapping[str, Any], roster: Path | None, task
         options: the fields of `Settings` that the command's options name. A deadline may lack its time zone.
         roster: the class list to copy.
         tasks: the file of tasks to copy.
+        written: the written questions, as `named_questions` takes them.
 
     Raises:
         RaftLabError: the options have a mistake, or contradict the folder's settings.
@@ -109,6 +114,9 @@ def plan_for(folder: Path, options: Mapping[str, Any], roster: Path | None, task
         copies[folder / given["class_list"]] = roster.read_bytes()
         if earlier.quiz and (folder / earlier.class_list).is_file():
             copies[folder / earlier.class_list] = merged(Roster(folder / earlier.class_list), roster).content
+
+    if written:
+        given["written"] = FrozenMap(named_questions(written, lessons_of(replace(earlier, **given), course)))
 
     plan = Plan(folder, replace(earlier, **given), course, tasks, class_list, text, files={**copies})
     if text:
@@ -165,6 +173,11 @@ def _add_to_earlier(plan: Plan, earlier: Settings, given: Mapping[str, Any]) -> 
         return
     text = plan.earlier_text
     for key in differing:
+        if key == "written":
+            raise RaftLabError(
+                f"The notebooks in {plan.folder} are made already, so they cannot get other written questions. "
+                "Name a new folder. Nothing was changed."
+            )
         line = statement(key, given[key])
         if key not in _CAN_BE_FILLED_IN or getattr(earlier, key) != getattr(Settings(), key):
             raise RaftLabError(

@@ -34,7 +34,6 @@ from raft_lab.tools.grading.assignment.received.hand_ins import hand_ins
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Correction, free_name_for_class_list
 from raft_lab.tools.grading.assignment.settings.settings_file import read_text, settings_in, unchecked_settings_in
 from raft_lab.tools.grading.assignment.settings.settings_text import with_correction, with_setting
-from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant
 from raft_lab.tools.grading.classroom.newer_list import NewerList, merged
@@ -51,6 +50,7 @@ GRADEBOOK = "gradebook.csv"
 MISTAKES = "mistakes.csv"
 REPORTS = "reports"
 FEEDBACK = "feedback.zip"
+LECTURE = "lecture.html"
 REMARKS = "remarks.txt"
 
 _OUR_COPY = re.compile(r"class(-\d+)?\.csv")  # as `free_name_for_class_list` names it
@@ -199,7 +199,7 @@ class Assignment:
         outputs, about_gradebook = self._outputs(gradescope)
         results = facts.scored(marked.results)
         if roster and outputs.gradebook:
-            results = gradebook.with_excuses(roster, results, outputs.title)
+            results = gradebook.as_on_platform(roster, results, outputs.title)
             about_gradebook = gradebook.remarks(roster, results.handed_in(), outputs.title)
         remarks = [*remarks, *remarks_on_uncertain_marks(facts, marked)]
         if not self.settings.seed and not self.settings.quiz:
@@ -246,9 +246,10 @@ class Assignment:
         """Return the outputs that the class list allows. If it allows no gradebook, also return the reason."""
         folder, roster = self.folder, self._roster
         outputs = Outputs(folder / GRADES, folder / REPORTS, folder / MISTAKES, gradescope, title=self.settings.title)
+        outputs = outputs._replace(lecture=folder / LECTURE)
         if not roster:
             return outputs, []
-        if roster.platform is Platform.MOODLE:
+        if roster.platform:
             outputs = outputs._replace(feedback_zip=folder / FEEDBACK)
         try:
             column_for(roster, outputs.title)

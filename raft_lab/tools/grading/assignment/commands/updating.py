@@ -133,7 +133,7 @@ def marks_for(
     settings = facts.settings
     if settings.quiz:
         return _marks_for_quiz(facts, machines)
-    exercises = list(settings.max_points(facts.course))
+    exercises = [name for name in settings.max_points(facts.course) if name not in settings.written]
     remarks = []
 
     @contextmanager

@@ -141,7 +141,7 @@ def _staged(
     results = facts.scored(marked.results)
     results = replace(results, results=tuple(result for result in results.results if result.student in students))
     if facts.roster and outputs.gradebook:
-        results = gradebook.with_excuses(facts.roster, results, outputs.title)
+        results = gradebook.as_on_platform(facts.roster, results, outputs.title)
     only = students if others else None
     changes = record_changes(
         transaction, results, facts.settings, saved=saved, log=folder / CHANGES, table=outputs.table, only=only

@@ -10,8 +10,11 @@ from typing import NamedTuple
 from urllib.parse import quote
 
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.reporting import gradebook
+from raft_lab.tools.grading.reporting.canvas_feedback import files_for_canvas
+from raft_lab.tools.grading.reporting.lecture import lecture_page
 from raft_lab.tools.grading.reporting.outdated import Outdated, find_outdated, sealed
 from raft_lab.tools.grading.reporting.reports import class_page, page_name, student_page
 from raft_lab.tools.grading.results import Results
@@ -34,7 +37,8 @@ class Outputs(NamedTuple):
         gradescope: a folder for Gradescope's results.
         gradebook: the table that Canvas or Moodle imports.
         feedback: a folder with the students' pages under the names that Moodle expects.
-        feedback_zip: the same as a zip file.
+        feedback_zip: a zip file with the students' pages, as Moodle or Canvas takes them.
+        lecture: the slides about the frequent mistakes. They are removed if there are none.
         title: chooses the column in the gradebook.
         is_for_excel: whether the table begins with a byte order mark, which instructors' older scripts cannot read.
     """
@@ -46,6 +50,7 @@ class Outputs(NamedTuple):
     gradebook: Path | None = None
     feedback: Path | None = None
     feedback_zip: Path | None = None
+    lecture: Path | None = None
     title: str = ""
     is_for_excel: bool = True
 
@@ -88,20 +93,32 @@ def stage(
         transaction.write(file, text)
     remarks = []
     pages = {}
+    lecture = lecture_page(results.handed_in(), outputs.title) if outputs.lecture else ""
     if outputs.reports or outputs.feedback or outputs.feedback_zip:
         graded = [result for result in results.handed_in().results if not only or result.student in only]
         pages = {result.student: student_page(result, results.course) for result in graded}
     if outputs.reports:
-        remarks += _stage_reports(transaction, outputs.reports, results, pages, is_whole_class=not only)
+        remarks += _stage_reports(transaction, outputs.reports, results, pages, not only, has_lecture=bool(lecture))
     if outputs.gradescope:
         remarks += _stage_gradescope(transaction, outputs.gradescope, results, student)
     if outputs.feedback and roster:
         names = _names_for_moodle(results, roster)
         remarks += _stage_pages(transaction, outputs.feedback, f"*/{_FEEDBACK_PAGE}", names, pages, not only).remarks()
-    if outputs.feedback_zip and roster:
+    if outputs.lecture:
+        _stage_lecture(transaction, outputs.lecture, lecture)
+    if outputs.feedback_zip and roster and roster.platform is Platform.CANVAS:
+        _stage_zip(transaction, outputs.feedback_zip, files_for_canvas(results.handed_in(), pages))
+    elif outputs.feedback_zip and roster:
         names = _names_for_moodle(results, roster)
         _stage_zip(transaction, outputs.feedback_zip, {name: pages[owner] for owner, name in names.items()})
     return remarks
+
+
+def _stage_lecture(transaction: Transaction, file: Path, page: str) -> None:
+    if page:
+        transaction.write(file, page)
+    elif file.exists():
+        transaction.remove(file)
 
 
 def _stage_pages(
@@ -123,7 +140,12 @@ def _stage_pages(
 
 
 def _stage_reports(
-    transaction: Transaction, folder: Path, results: Results, pages: Mapping[str, str], is_whole_class: bool
+    transaction: Transaction,
+    folder: Path,
+    results: Results,
+    pages: Mapping[str, str],
+    is_whole_class: bool,
+    has_lecture: bool,
 ) -> list[str]:
     # A new folder for one student's appeal must not get the points of the class.
     here = [one for one in results.results if one.student in pages or (folder / page_name(one.student)).exists()]
@@ -132,7 +154,9 @@ def _stage_reports(
     if not is_whole_class and outdated.kept and (folder / CLASS_PAGE).exists():
         return [*outdated.remarks(), f"{folder / CLASS_PAGE} was not updated, because it would lose these students."]
     links = {student: quote(name) for student, name in names.items()}
-    transaction.write(folder / CLASS_PAGE, class_page(replace(results, results=tuple(here)), links))
+    transaction.write(
+        folder / CLASS_PAGE, class_page(replace(results, results=tuple(here)), links, has_lecture=has_lecture)
+    )
     return list(outdated.remarks())
 
 

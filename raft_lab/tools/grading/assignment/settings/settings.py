@@ -11,6 +11,7 @@ from raft_lab.tools.grading.grader import known_names
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.quiz.marking import QUIZ
 from raft_lab.tools.grading.register import LEVEL_OF, Course
+from raft_lab.tools.grading.written.questions import POINTS as WRITTEN_POINTS
 
 SETTINGS_FILE = "assignment.toml"
 CLASS_LIST = "class.csv"
@@ -72,6 +73,7 @@ class Settings(Value):
         levels: the levels at which programs are graded. Without any, these are 1 to 4.
         partial_credit: whether a program earns some points at a level that it fails.
         quiz: whether this is a quiz with personal puzzles. Its secret is in the assignment's folder.
+        written: the questions that students answer in words, by name. Their points come from corrections.
         points: other weights, by task. 0 leaves a task out.
         late: how late files count. None means that they do not count.
         extensions: later deadlines with their time zones, by a student's name, ID or email address.
@@ -92,6 +94,7 @@ class Settings(Value):
     levels: tuple[int, ...] = ()
     partial_credit: bool = False
     quiz: bool = False
+    written: FrozenMap[str, str] = FrozenMap()
     points: FrozenMap[str, float] = FrozenMap()
     late: Late | None = None
     extensions: FrozenMap[str, datetime] = FrozenMap()
@@ -111,9 +114,14 @@ class Settings(Value):
     def assigned(self, course: Course) -> tuple[str, ...]:
         """Return the names of the assignment's tasks in the course's order, including those whose weight is 0.
 
+        The written questions come last.
+
         Raises:
             RaftLabError: a lesson, a task or a level is unknown, or they do not fit together.
         """
+        return (*self._checked_tasks(course), *self.written)
+
+    def _checked_tasks(self, course: Course) -> tuple[str, ...]:
         if self.quiz:
             return tuple(course.points)
         if self.program:
@@ -133,7 +141,7 @@ class Settings(Value):
 
     def max_points(self, course: Course) -> dict[str, float]:
         """Return what each task that counts is worth, in the course's order."""
-        usual = course.points
+        usual = course.points | dict.fromkeys(self.written, WRITTEN_POINTS)
         return {
             name: self.points.get(name, usual[name]) for name in self.assigned(course) if self.points.get(name) != 0
         }

@@ -39,8 +39,8 @@ _NEEDS = {
     "extensions": "deadline",
 }
 _EXCLUDES = {
-    "quiz": ("lessons", "exercises", "own_tasks", "program", "seed", "group_work"),
-    "program": ("lessons", "exercises"),
+    "quiz": ("lessons", "exercises", "own_tasks", "program", "seed", "group_work", "written"),
+    "program": ("lessons", "exercises", "written"),
 }
 
 
@@ -117,6 +117,7 @@ def _settings(toml: TypedToml) -> Settings:
         )
     return replace(
         settings,
+        written=FrozenMap(_by_name(toml, "written", settings_values.QUESTION)),
         points=FrozenMap(_by_name(toml, "points", settings_values.points)),
         late=_late(toml),
         extensions=_extensions(toml, settings.zone),
@@ -240,6 +241,9 @@ def _refuse_unknown_tasks(toml: TypedToml, settings: Settings, course: Course) -
     for name in settings.exercises:
         if name not in course.points:
             raise toml.mistake(("exercises",), f"there is no task {name!r}; {advice_on(name, course.tasks, 'tasks')}")
+    for name in settings.written:
+        if name in course.points:
+            raise toml.mistake(("written", name), f"{name} is the name of a task. Give the question another one")
 
     assigned = settings.assigned(course)
     named: dict[Place, str] = {("points", name): name for name in settings.points}

@@ -101,6 +101,7 @@ def _levels(value: object) -> tuple[int, ...]:
     return tuple(map(int, numbers))
 
 
+QUESTION: Reader = _text
 TOP_LEVEL: dict[str, Reader] = {
     "title": _text,
     "lessons": _lessons,
@@ -124,4 +125,4 @@ LATE: dict[str, Reader] = {
     "if_time_unknown": _count,
 }
 CORRECTION: dict[str, Reader] = {"student": _text, "task": _text, "points": points, "reason": _text, "answers": _text}
-TABLES = ("points", "late", "extensions", "corrections")
+TABLES = ("written", "points", "late", "extensions", "corrections")

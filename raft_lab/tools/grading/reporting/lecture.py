@@ -1,0 +1,73 @@
+"""Turn the class's frequent mistakes into slides for the next lecture. They name nobody, and work offline.
+
+Each mistake gets the code with a question for the room, and then the run in which it goes wrong. Both come from the
+saved marks, so no student's code runs.
+"""
+
+import json
+from collections import Counter
+from collections.abc import Collection, Iterator
+from typing import NamedTuple
+
+from raft_lab.tools.grading.marks.drafts import handed_out
+from raft_lab.tools.grading.reporting.anonymous_code import anonymous, has_a_name, names_in, words_of
+from raft_lab.tools.grading.reporting.misconceptions import Misconception, misconceptions
+from raft_lab.tools.grading.reporting.templating import rendered, style_of
+from raft_lab.tools.grading.results import Mark, Results
+
+MIN_STUDENTS = 2  # one student's mistake would point at that student
+MAX_MISTAKES = 5
+MAX_LINES = 24  # more do not fit on a slide
+
+
+class _Example(NamedTuple):
+    """A mistake, with the answer that shows it and that answer's anonymous code."""
+
+    mistake: Misconception
+    mark: Mark
+    code: str
+
+
+def lecture_page(results: Results, title: str) -> str:
+    """Return the slides as HTML, or '' if no mistake is frequent and has an answer that fits on a slide."""
+    from raft_lab.view.lab import page
+
+    examples = list(_examples(results))[:MAX_MISTAKES]
+    if not examples:
+        return ""
+    body = rendered("lecture.html", title=title, examples=examples, title_of=results.course.title_of)
+    runs = [dict(example.mark.run) for example in examples if example.mark.run]
+    return page.with_runs(f"{title}: what can go wrong?", body, runs, style=style_of("lecture.css"))
+
+
+def _examples(results: Results) -> Iterator[_Example]:
+    names = names_in(result.student for result in results.results)
+    for mistake in misconceptions(results):
+        if len(mistake.marks) >= MIN_STUDENTS and mistake.exercise in results.course.tasks:
+            common = _common_words(results, mistake.exercise, names)
+            if example := _best_example(mistake, common, names):
+                yield example
+
+
+def _common_words(results: Results, exercise: str, names: Collection[str]) -> set[str]:
+    """Return the words of the task itself, and those that several students have used, unless they contain a name."""
+    by_hand_in = {result.key: result for result in results.results}  # the members of a group count once
+    counts = words_of(mark.source for one in by_hand_in.values() for mark in one.marks if mark.exercise == exercise)
+    shared = {word for word, count in counts.items() if count > MIN_STUDENTS and not has_a_name(word, names)}
+    task = [*handed_out(exercise, results.course).cells, results.course.tasks[exercise].solution]
+    return shared | words_of(task).keys()
+
+
+def _best_example(mistake: Misconception, common: Collection[str], names: Collection[str]) -> _Example | None:
+    """Prefer an answer that has a run, then the most frequent one, and then one that needs few replacements."""
+    frequency = Counter(mark.code for mark in mistake.marks.values())
+    candidates = []
+    for mark in mistake.marks.values():
+        shown = anonymous(mark.source, common, names) if mark.rule else None
+        if shown is None or not 0 < len(shown.code.splitlines()) <= MAX_LINES:
+            continue
+        verdict = json.dumps([mark.summary, mark.situation, mark.expected, mark.found, mark.run], ensure_ascii=False)
+        if shown.replaced.isdisjoint(words_of([verdict])):  # a verdict can quote what the code has stored or returned
+            rank = mark.run is None, -frequency[mark.code], len(shown.replaced), len(shown.code), shown.code
+            candidates.append((rank, _Example(mistake, mark, shown.code)))
+    return min(candidates, key=lambda candidate: candidate[0])[1] if candidates else None

@@ -1,0 +1,38 @@
+"""Make the mark of a written answer. It has the text, and no points until the instructor gives some."""
+
+import json
+from collections.abc import Mapping
+from dataclasses import replace
+
+from raft_lab.tools.grading.results import BY_HAND, Mark, Result
+from raft_lab.tools.grading.submissions.submission import Submission
+from raft_lab.tools.grading.submissions.written_cells import answer_cell_of
+from raft_lab.tools.grading.written.questions import POINTS
+
+_NOT_READ_YET = "Your instructor has not yet given points for this answer."
+_NO_ANSWER = "The notebook has no text below this question."
+_NO_QUESTION = "The files do not have this question. It is read only from the .ipynb file that was handed out."
+
+
+def with_written_marks(result: Result, hand_in: Submission, questions: Mapping[str, str]) -> Result:
+    """Return the result of a hand-in with a mark for each of the written `questions`, which are given by name."""
+    marks = (_mark_of(hand_in, name, question) for name, question in questions.items())
+    return replace(result, marks=(*result.marks, *marks))
+
+
+def _mark_of(hand_in: Submission, name: str, question: str) -> Mark:
+    mark = Mark(name, 0.0, POINTS, passed=False, summary=_NO_ANSWER, layer=BY_HAND, situation=question, started=False)
+    found = [
+        (json.loads(cell.source.removeprefix("# ")), file.name)
+        for file in hand_in.notebooks
+        for cell in file.cells
+        if cell.names == (answer_cell_of(name), "text")
+    ]
+    answers = {text: file for text, file in found if text}
+    if answers:
+        text = "\n\n[Another file has this answer:]\n\n".join(answers)
+        return replace(mark, summary=_NOT_READ_YET, source=text, notebook=", ".join(answers.values()), started=True)
+    if found:
+        return replace(mark, notebook=found[0][1])
+    has_other_answers = any(file.cells for file in hand_in.notebooks)  # unreadable files are reported as such
+    return replace(mark, summary=_NO_QUESTION, shown=_NO_QUESTION if has_other_answers else "")

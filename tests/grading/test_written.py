@@ -1,0 +1,133 @@
+"""A written answer is found in the notebook, is shown as text, and gets its points from the instructor."""
+
+import json
+import os
+import zipfile
+
+import nbformat
+import pytest
+
+from grading.term_files import RIGHT, lines_of, raft_lab, succeed
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.submissions.written_cells import MAX_ANSWER_CHARS, PLACEHOLDER, marker_of, written_answers
+from raft_lab.tools.grading.written.questions import named_questions
+
+LESSON = "07-kubernetes.ipynb"
+QUESTION = ("written-why-07", f"## Written question\n\nWhy?\n\n{marker_of('why-07')}")
+CLOSING = ("map", 'raft_lab.course_map("07")')
+CANVAS = """\
+Student,ID,SIS User ID,SIS Login ID,Section,hw (5501)
+    Points Possible,,,,,100.00
+Ada,101,,ada@uni.edu,A,
+Ben,102,,ben@uni.edu,A,
+Cleo,103,,cleo@uni.edu,A,
+Dan,104,,dan@uni.edu,A,EX
+"""
+needs_a_sandbox = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+
+
+@pytest.mark.parametrize(
+    "cells",
+    [
+        [QUESTION, ("written-why-07-answer", "A fence."), CLOSING],
+        [QUESTION, ("written-why-07-answer", f"{PLACEHOLDER}\nA fence."), CLOSING],
+        [QUESTION, ("written-why-07-answer", PLACEHOLDER), ("new", "A fence."), CLOSING, ("later", "my notes")],
+        [("renamed", f"{QUESTION[1]}\nA fence."), ("renamed-too", PLACEHOLDER), CLOSING],
+        [("before", "Not an answer."), ("written-why-07-answer", "A fence.")],
+    ],
+    ids=["in its cell", "below the placeholder", "in a new cell", "in the question's cell", "without the question"],
+)
+def test_an_answer_is_found_wherever_a_student_types_it(cells):
+    assert written_answers(cells) == {"why-07": "A fence."}
+
+
+def test_the_placeholder_is_no_answer():
+    assert written_answers([QUESTION, ("written-why-07-answer", PLACEHOLDER), CLOSING]) == {"why-07": ""}
+
+
+def test_a_shortened_answer_says_that_it_goes_on():
+    answer = written_answers([QUESTION, ("new", "x" * (MAX_ANSWER_CHARS + 1))])["why-07"]
+    assert answer == "x" * MAX_ANSWER_CHARS + "\n[The answer goes on in the notebook.]"
+
+
+def test_each_lesson_of_the_course_offers_a_question():
+    lessons = [f"{number:02}-lesson" for number in range(15)]
+    assert list(named_questions(["", "Why?"], lessons)) == [*(f"why-0{n}" for n in range(1, 8)), "written-1"]
+    assert named_questions([], lessons) == {}
+
+
+def filled_in(folder, in_words):
+    notebook = json.loads((folder / "students" / LESSON).read_text(encoding="utf-8"))
+    answers = {GRADED["may-write"].cell: RIGHT["may-write"], "written-why-07-answer": in_words}
+    cells = [cell | {"source": answers.get(cell["id"], cell["source"])} for cell in notebook["cells"]]
+    return json.dumps(notebook | {"cells": cells})
+
+
+@pytest.fixture
+def homework(tmp_path):
+    """Ada has answered in words and Ben has not. Cleo has handed in the unchanged lesson, and Dan is excused."""
+    folder, roster, download = tmp_path / "hw", tmp_path / "class.csv", tmp_path / "submissions.zip"
+    roster.write_text(CANVAS, encoding="utf-8")
+    succeed("assign", folder, "--exercises", "may-write", "--written", "--roster", roster)
+    with zipfile.ZipFile(download, "w") as archive:
+        archive.writestr(f"ada_101_9001_{LESSON}", filled_in(folder, "A <b>fence</b> costs $5 or $6."))
+        archive.writestr(f"ben_102_9002_{LESSON}", filled_in(folder, PLACEHOLDER))
+        archive.write(folder / "students" / LESSON, f"cleo_103_9003_{LESSON}")
+    succeed("grade", folder, download)
+    return folder
+
+
+def page(folder, name):
+    return (folder / "reports" / f"{name}.html").read_text(encoding="utf-8")
+
+
+def imported(folder):
+    return {line["Student"]: line["hw (5501)"] for line in lines_of(folder / "gradebook.csv")[1:]}
+
+
+@needs_a_sandbox
+def test_a_total_is_incomplete_until_the_answer_has_points(homework):
+    code = GRADED["may-write"].points
+    assert "A &lt;b&gt;fence&lt;/b&gt; costs $5 or $6." in page(homework, "index")
+    assert "raft-lab correct . Ada why-07 3" in page(homework, "index")
+    assert "incomplete" in lines_of(homework / "grades.csv")[0]["remarks"]
+    assert "so far</h1>" in page(homework, "Ada")
+    assert list(imported(homework)) == ["Ben", "Cleo"]
+
+    succeed("correct", homework, "ada", "why-07", 3, "Well put")
+
+    ada = lines_of(homework / "grades.csv")[0]
+    assert float(ada["points"]) == code + 3
+    assert "incomplete" not in ada["remarks"]
+    assert imported(homework)["Ada"] == "100"
+    assert "That is 100 of 100 points in Canvas." in page(homework, "Ada")
+    assert raft_lab("correct", homework, "ada", "why-07", 4).exit_code == 1
+
+
+@needs_a_sandbox
+def test_nobody_gets_a_silent_zero_and_canvas_gets_all_pages(homework):
+    received = f"No task is answered in what we received: cleo_103_9003_{LESSON}."
+    assert f"<b>Cleo</b>: {received}" in page(homework, "index")
+    assert received in page(homework, "Cleo")
+    assert "<h1>Dan: excused</h1>" in page(homework, "Dan")
+
+    with zipfile.ZipFile(homework / "feedback.zip") as feedback:
+        assert feedback.namelist() == [
+            f"{start}_{LESSON}" for start in ("ada_101_9001", "ben_102_9002", "cleo_103_9003")
+        ]
+        for_ada = nbformat.reads(feedback.read(feedback.namelist()[0]).decode(), as_version=4)
+    nbformat.validate(for_ada)
+    assert "A &lt;b&gt;fence&lt;/b&gt; costs &#36;5 or &#36;6." in for_ada.cells[0].source
+    assert "Ben" not in for_ada.cells[0].source
+
+
+def test_a_second_assign_keeps_the_lessons_and_their_question(tmp_path):
+    succeed("assign", tmp_path, "--lessons", "07", "--written", "Why *this* fence?")
+    (tmp_path / "students" / LESSON).unlink()
+
+    succeed("assign", tmp_path)
+
+    [lesson] = (tmp_path / "students").glob("*.ipynb")
+    cells = nbformat.read(lesson, as_version=4).cells
+    assert [cell.id for cell in cells[-3:-1]] == ["written-written-1", "written-written-1-answer"]
+    assert not (tmp_path / "students/manual/grading-programs.md").exists()
