@@ -25,7 +25,7 @@ from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
 from raft_lab.tools.grading.quiz.printed import write_sheet
 from raft_lab.tools.grading.quiz.secret import FILE_NAME
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, about_the_column
-from raft_lab.tools.grading.written.questions import questions_by_lesson
+from raft_lab.tools.grading.written.questions import is_asked_in, questions_by_lesson
 
 # Names of options
 _FOR_CODE = ("exercises", "written", "program", "levels", "partial_credit", "group_work")
@@ -131,10 +131,12 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
 
     lines = [_what_to_give(plan)]
     for lesson, questions in written.items():
-        lines += [
-            f"Lesson {course.short_name(lesson)} ends with the question {name}: {text}"
-            for name, text in questions.items()
-        ]
+        notebook = plan.folder / "students" / f"{lesson}.ipynb"
+        for name, text in questions.items():
+            if is_asked_in(notebook, name, text):
+                lines.append(f"Lesson {course.short_name(lesson)} ends with the question {name}: {text}")
+            else:
+                lines.append(f"{notebook} lacks the question {name}. Delete that file, and run this command again.")
     if not wanted:
         lines.append("Students get the capstone, too. It counts only if you assign it with --lessons 14.")
     counting = settings.max_points(course)

@@ -7,7 +7,6 @@ from pathlib import Path
 
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, in_points, inflected
-from raft_lab.cli.grade_summary import about_empty_sheets
 from raft_lab.tools.grading.assignment.commands.folder import REMARKS, REPORTS, Update
 from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SKIPPED
 from raft_lab.tools.grading.assignment.publishing.changes import StudentChange
@@ -16,7 +15,7 @@ from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import missing_from_download
 from raft_lab.tools.grading.long_lists import listed
-from raft_lab.tools.grading.reporting.canvas_feedback import upload_to_answer
+from raft_lab.tools.grading.reporting.canvas_feedback import uploads_to_answer
 from raft_lab.tools.grading.reporting.gradebook import SECOND_UPLOAD
 from raft_lab.tools.grading.reporting.reports import page_name
 from raft_lab.tools.grading.reporting.similar import equal_to_published
@@ -108,8 +107,9 @@ def _side_effects(update: Update, others: Sequence[StudentChange]) -> Iterator[s
         yield from changed_grades(others, update.facts.home / CHANGES)
     yield from update.news
     yield from update.results.remarks
-    yield from _written_to_read(update)
-    if update.changes.students:
+    waiting = list(_written_to_read(update))
+    yield from waiting
+    if not waiting and (update.changes.students or update.facts.settings.written):
         yield from _about_import(update)
         roster = update.facts.roster
         if roster and roster.platform is Platform.MOODLE and update.outputs.gradebook:
@@ -262,7 +262,6 @@ def _remarks(update: Update) -> Iterator[str]:
         )
     if lost := missing_from_download(results, roster):
         yield f"Moodle's worksheet has a time for these students, but no file matches them: {listed(lost, _MAX_NAMES)}."
-    yield from about_empty_sheets(results)
     if count := len(update.old_remarks):
         yield f"{counted(count, 'earlier remark still applies', 'earlier remarks still apply')} ({folder / REMARKS})."
 
@@ -272,9 +271,11 @@ def _how_to_count_late_files(update: Update) -> str:
 
 
 def _written_to_read(update: Update) -> Iterator[str]:
-    if count := sum(waits_for_points(mark) for result in update.results.results for mark in result.marks):
+    marks = [mark for result in update.results.results if not result.is_excused for mark in result.marks]
+    if count := sum(map(waits_for_points, marks)):
         waiting = counted(count, "written answer waits", "written answers wait")
-        yield f"{waiting} for your points, so the totals are incomplete ({update.facts.home / REPORTS / CLASS_PAGE})."
+        page = update.facts.home / REPORTS / CLASS_PAGE
+        yield f"{waiting} for your points ({page}). Give them before you import grades or return feedback."
 
 
 def _about_feedback(update: Update) -> Iterator[str]:
@@ -282,9 +283,10 @@ def _about_feedback(update: Update) -> Iterator[str]:
     if outputs.feedback_zip and roster and roster.platform is Platform.CANVAS:
         yield f"To return the students' pages, give {outputs.feedback_zip} to Canvas's Re-Upload Submissions."
         handed_in = [result for result in update.results.results if result.has_submission]
-        if others := [result.student for result in handed_in if not upload_to_answer(result)]:
+        answered = uploads_to_answer(update.results)
+        if others := [result.student for result in handed_in if result.student not in answered]:
             yield (
-                "It lacks these students, who have no .ipynb or .html file in Canvas. "
+                "It lacks these students, who have no .ipynb or .html file of their own in Canvas. "
                 f"Send them their pages from {outputs.reports}: {listed(others, _MAX_NAMES)}."
             )
     elif outputs.feedback_zip:

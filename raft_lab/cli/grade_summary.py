@@ -22,7 +22,6 @@ def summary(results: ScoredResults, unmatched: bool = False, lost: Collection[st
         f"{count} {inflected(count, 'submission')}.",
         *_about_uncounted_work(results),
         *_about_missing_work(results, unmatched, lost),
-        *about_empty_sheets(results),
         *results.to_check(),
         *_about_exercises(results),
     ]
@@ -48,7 +47,10 @@ def _about_uncounted_work(results: ScoredResults) -> Iterator[str]:
     elif unreadable:
         yield f"Ask these students to hand in again, because a notebook could not be read: {', '.join(unreadable)}."
     if empty := [result.student for result in results.results if result.is_empty]:
-        yield f"Look at the files of these students, because they answer no task: {', '.join(empty)}."
+        yield (
+            "These students' files answer no task. Perhaps they did not save, cleared the outputs, or chose the wrong "
+            f"file: {', '.join(empty)}."
+        )
     if too_late:
         yield f"These students handed in work too late to count: {', '.join(too_late)}."
     if partly_late:
@@ -67,17 +69,6 @@ def _about_missing_work(results: Results, unmatched: bool, lost: Collection[str]
         yield f"No submission matches these students, but one of those named above may be theirs: {absent}."
     elif absent:
         yield f"These students handed in nothing: {absent}."
-
-
-def about_empty_sheets(results: Results) -> Iterator[str]:
-    """Name the students whose quiz has no moves at all. They may well have played, and lost their moves."""
-    handed_in = [result for result in results.results if result.has_submission]
-    empty = [result.student for result in handed_in if not any(mark.started or mark.corrected for mark in result.marks)]
-    if empty and results.course.is_quiz:
-        yield (
-            "These students handed in no moves. Perhaps they did not save, cleared the outputs, or chose the wrong "
-            f"file: {', '.join(empty)}."
-        )
 
 
 def _about_exercises(all_results: Results) -> Iterator[str]:

@@ -10,6 +10,10 @@ import pytest
 
 from compatibility.releases import RELEASES, release
 from lessons.running import run
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.marks.drafts import begun, handed_out
+from raft_lab.tools.grading.submissions.forms import Cell, code_cells
+from raft_lab.tools.grading.submissions.notebooks import Notebook
 
 
 def lessons_of(version: str) -> list:
@@ -29,6 +33,17 @@ def test_an_old_lesson_runs_and_its_answers_earn_their_points(path: Path, tmp_pa
             cell.source = "\n".join(answers[cell.id][:-1])  # the last line checks what the next cell checks again
 
     run_and_count_points(book, tmp_path)
+
+
+@pytest.mark.parametrize("version", ["d5bcf69a", "c3f801fa"])
+def test_no_cell_of_an_old_lesson_counts_as_the_students_own(version: str) -> None:
+    """Otherwise, an untouched draft would be listed as a mistake. Add such a cell to earlier_cells.toml."""
+    for name, task in GRADED.items():
+        for file in release(version).glob(f"lessons/{task.lesson}.ipynb"):
+            cells = code_cells(file.name, file.read_bytes())
+            others = [cell for cell in cells if task.cell not in cell.names and ".points" not in cell.source]
+            draft = Cell((task.cell,), handed_out(name).answer_cell)
+            assert not begun(name, Notebook(file.name, (draft, *others))), name
 
 
 def run_and_count_points(book: nbformat.NotebookNode, folder: Path) -> None:

@@ -69,6 +69,25 @@ def test_no_word_of_the_authors_own_is_shown(signature):
     assert "4471123" not in page
 
 
+def test_a_line_that_friends_share_names_none_of_them():
+    signed = wrong(source=f'{CODE}        ZELDA_team = bokafor = "Li Wu", 4471123\n')
+    page = lecture_page(class_of(**dict.fromkeys(["Zelda", "Ben Okafor", "Li Wu"], signed)), "Homework 1")
+    assert "name_1 = name_2 = (&#39;…&#39;, ...)" in page
+
+
+@pytest.mark.parametrize("line", ["self.wait(m.term * 1000000)", "log.extend(m.entries)", "count = [m].count(m)"])
+def test_the_code_keeps_its_meaning(line):
+    answer = wrong(source=f"{CODE}        {line}\n")
+    assert line in lecture_page(class_of(Zelda=answer, Ben=answer), "Homework 1")
+
+
+def test_a_harmless_habit_is_listed_but_gets_no_slide():
+    habit = wrong(summary="It is safe.\nRemark: It refuses a repeated request.", passed=True)
+    results = class_of(Zelda=habit, Ben=habit)
+    assert [(len(one.marks), one.has_passed) for one in misconceptions(results)] == [(2, True)]
+    assert lecture_page(results, "Homework 1") == ""
+
+
 def test_an_answer_is_not_shown_if_its_verdict_quotes_the_author():
     signed = wrong(source=f'{CODE}        self.role = "Zelda"\n', summary="The role is 'Zelda'.")
     assert lecture_page(class_of(Zelda=signed, Ben=signed), "Homework 1") == ""

@@ -9,11 +9,20 @@ import pytest
 
 from grading.term_files import RIGHT, lines_of, raft_lab, succeed
 from raft_lab.course.lessons.graded import GRADED
-from raft_lab.tools.grading.submissions.written_cells import MAX_ANSWER_CHARS, PLACEHOLDER, marker_of, written_answers
+from raft_lab.tools.grading.submissions.written_cells import (
+    HEADING,
+    MAX_ANSWER_CHARS,
+    PLACEHOLDER,
+    answer_cell_of,
+    marker_of,
+    question_cell_of,
+    written_answers,
+)
 from raft_lab.tools.grading.written.questions import named_questions
 
 LESSON = "07-kubernetes.ipynb"
-QUESTION = ("written-why-07", f"## Written question\n\nWhy?\n\n{marker_of('why-07')}")
+QUESTION = (question_cell_of("why-07"), f"{HEADING}\n\n{marker_of('why-07')}")
+ANSWER = answer_cell_of("why-07")
 CLOSING = ("map", 'raft_lab.course_map("07")')
 CANVAS = """\
 Student,ID,SIS User ID,SIS Login ID,Section,hw (5501)
@@ -26,23 +35,32 @@ Dan,104,,dan@uni.edu,A,EX
 needs_a_sandbox = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
 
-@pytest.mark.parametrize(
-    "cells",
-    [
-        [QUESTION, ("written-why-07-answer", "A fence."), CLOSING],
-        [QUESTION, ("written-why-07-answer", f"{PLACEHOLDER}\nA fence."), CLOSING],
-        [QUESTION, ("written-why-07-answer", PLACEHOLDER), ("new", "A fence."), CLOSING, ("later", "my notes")],
-        [("renamed", f"{QUESTION[1]}\nA fence."), ("renamed-too", PLACEHOLDER), CLOSING],
-        [("before", "Not an answer."), ("written-why-07-answer", "A fence.")],
-    ],
-    ids=["in its cell", "below the placeholder", "in a new cell", "in the question's cell", "without the question"],
-)
+PLACES = {
+    "in its cell": [QUESTION, (ANSWER, "A fence."), CLOSING],
+    "below the placeholder": [QUESTION, (ANSWER, f"{PLACEHOLDER}\nA fence."), CLOSING],
+    "in a new cell": [QUESTION, (ANSWER, PLACEHOLDER), ("new", "A fence."), CLOSING],
+    "after the closing cell": [QUESTION, (ANSWER, PLACEHOLDER), CLOSING, ("new", "A fence.")],
+    "in the closing cell": [QUESTION, ("merged", f"A fence.\n{CLOSING[1]}")],
+    "in the question's cell": [("renamed", f"{HEADING}\nA fence.\n{marker_of('why-07')}"), ("other", PLACEHOLDER)],
+    "instead of the question": [(QUESTION[0], "A fence."), (ANSWER, PLACEHOLDER)],
+    "without the question": [("before", "Not an answer."), (ANSWER, "A fence.")],
+    "in its moved cell": [(ANSWER, "A fence."), ("lesson", "Not an answer."), QUESTION, CLOSING],
+}
+
+
+@pytest.mark.parametrize("cells", PLACES.values(), ids=PLACES)
 def test_an_answer_is_found_wherever_a_student_types_it(cells):
     assert written_answers(cells) == {"why-07": "A fence."}
 
 
 def test_the_placeholder_is_no_answer():
-    assert written_answers([QUESTION, ("written-why-07-answer", PLACEHOLDER), CLOSING]) == {"why-07": ""}
+    assert written_answers([QUESTION, (ANSWER, PLACEHOLDER), CLOSING]) == {"why-07": ""}
+
+
+def test_a_picture_does_not_crowd_out_the_text():
+    picture = f"![image.png](data:image/png;base64,{'A' * MAX_ANSWER_CHARS})"
+    answers = written_answers([QUESTION, (ANSWER, f"{picture} A fence.")])
+    assert answers == {"why-07": "[The notebook has a picture here.] A fence."}
 
 
 def test_a_shortened_answer_says_that_it_goes_on():
@@ -53,12 +71,13 @@ def test_a_shortened_answer_says_that_it_goes_on():
 def test_each_lesson_of_the_course_offers_a_question():
     lessons = [f"{number:02}-lesson" for number in range(15)]
     assert list(named_questions(["", "Why?"], lessons)) == [*(f"why-0{n}" for n in range(1, 8)), "written-1"]
+    assert list(named_questions(["why-02"], lessons)) == ["why-02"]
     assert named_questions([], lessons) == {}
 
 
 def filled_in(folder, in_words):
     notebook = json.loads((folder / "students" / LESSON).read_text(encoding="utf-8"))
-    answers = {GRADED["may-write"].cell: RIGHT["may-write"], "written-why-07-answer": in_words}
+    answers = {GRADED["may-write"].cell: RIGHT["may-write"], ANSWER: in_words}
     cells = [cell | {"source": answers.get(cell["id"], cell["source"])} for cell in notebook["cells"]]
     return json.dumps(notebook | {"cells": cells})
 
@@ -89,7 +108,7 @@ def imported(folder):
 def test_a_total_is_incomplete_until_the_answer_has_points(homework):
     code = GRADED["may-write"].points
     assert "A &lt;b&gt;fence&lt;/b&gt; costs $5 or $6." in page(homework, "index")
-    assert "raft-lab correct . Ada why-07 3" in page(homework, "index")
+    assert "raft-lab correct hw Ada why-07 3" in page(homework, "index")
     assert "incomplete" in lines_of(homework / "grades.csv")[0]["remarks"]
     assert "so far</h1>" in page(homework, "Ada")
     assert list(imported(homework)) == ["Ben", "Cleo"]
@@ -129,5 +148,31 @@ def test_a_second_assign_keeps_the_lessons_and_their_question(tmp_path):
 
     [lesson] = (tmp_path / "students").glob("*.ipynb")
     cells = nbformat.read(lesson, as_version=4).cells
-    assert [cell.id for cell in cells[-3:-1]] == ["written-written-1", "written-written-1-answer"]
+    assert [cell.id for cell in cells[-3:-1]] == [question_cell_of("written-1"), answer_cell_of("written-1")]
     assert not (tmp_path / "students/manual/grading-programs.md").exists()
+
+
+def test_a_question_that_is_not_in_the_notebook_is_reported(tmp_path):
+    assert "ends with the question" in succeed("assign", tmp_path, "--lessons", "07", "--written", 'Why "Zäune"?')
+    settings = tmp_path / "assignment.toml"
+    settings.write_text(settings.read_text(encoding="utf-8").replace("Why", "How"), encoding="utf-8")
+    assert "lacks the question written-1" in succeed("assign", tmp_path)
+
+
+@needs_a_sandbox
+def test_all_answers_of_a_group_are_shown_and_no_member_gets_the_page_of_another(tmp_path):
+    folder, roster, download = tmp_path / "hw", tmp_path / "class.csv", tmp_path / "submissions.zip"
+    groups = ["Group", "", "one", "one", "two", "two"]
+    lines = [f"{line},{group}" for line, group in zip(CANVAS.splitlines(), groups, strict=True)]
+    roster.write_text("\n".join(lines[:-1]), encoding="utf-8")
+    succeed("assign", folder, "--exercises", "may-write", "--written", "--roster", roster, "--group-work")
+    with zipfile.ZipFile(download, "w") as archive:
+        for start, text in {"ada_101_9001": "A fence.", "ben_102_9002": "See Ada.", "cleo_103_9003": "No."}.items():
+            archive.writestr(f"{start}_{LESSON}", filled_in(folder, text))
+
+    assert "Send them their pages" in succeed("grade", folder, download)
+
+    assert "A fence." in page(folder, "Ben")
+    assert "See Ada." in page(folder, "Ben")
+    with zipfile.ZipFile(folder / "feedback.zip") as feedback:
+        assert feedback.namelist() == [f"cleo_103_9003_{LESSON}"]

@@ -31,6 +31,7 @@ TOO_LATE = "Handed in too late to count."
 TOO_MANY = "There are too many answers to grade them all, so an instructor should look at this submission."
 UNTESTED = "An answer got no points although no case showed a mistake in it, so an instructor should look at it."
 SKIPPED = "A file that was not graded seems to contain an answer, so an instructor should look at it."
+BEFORE_A_REMARK = "\nRemark: "  # in the summary of an answer that has passed
 BY_HAND = "the instructor"  # the layer of a written answer, which no check judges
 NOT_STARTED = "not started"  # replaces the mistake in tables
 UNREAD = "notebook"  # replaces the exercise's name in tables if a whole notebook could not be read

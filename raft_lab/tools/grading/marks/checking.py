@@ -23,7 +23,7 @@ from raft_lab.raft import Outcome
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched
 from raft_lab.tools.grading.marks.precedents import Beginning, Precedent, follow, precedents_for, remember
 from raft_lab.tools.grading.register import OURS, Course
-from raft_lab.tools.grading.results import MAX_CODE_CHARS, UNTESTED, Doubt, Mark
+from raft_lab.tools.grading.results import BEFORE_A_REMARK, MAX_CODE_CHARS, UNTESTED, Doubt, Mark
 from raft_lab.tools.grading.sandbox.excerpt import Excerpt
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES, REPEATS
 from raft_lab.tools.grading.sandbox.sandbox import Exchange, Sandbox
@@ -264,7 +264,7 @@ def mark_of(exercise: Task | str, verdict: Verdict, course: Course = OURS) -> Ma
         points=points,
         max_points=max_points,
         passed=verdict.passed,
-        summary=f"{verdict.summary}\nRemark: {verdict.remark}" if verdict.remark else verdict.summary,
+        summary=f"{verdict.summary}{BEFORE_A_REMARK}{verdict.remark}" if verdict.remark else verdict.summary,
         layer=verdict.layer,
         states=verdict.states,
         looked=verdict.looked,

@@ -6,6 +6,7 @@ that it answers, or the student could not open it. This follows Canvas's source,
 """
 
 import json
+from collections import Counter
 from collections.abc import Mapping
 
 from raft_lab.course.lessons.nbgrader_cells import markdown_cell
@@ -18,21 +19,31 @@ _NOTEBOOK = ".ipynb"
 _ENDINGS = (_NOTEBOOK, ".html")
 
 
-def upload_to_answer(result: ScoredResult) -> str:
-    """Return Canvas's name for the student's latest notebook or exported page, or '' if Canvas has none."""
-    uploads = [name for name in result.files if upload_number(name) and "/" not in name]
-    return max((name for name in uploads if name.lower().endswith(_ENDINGS)), key=upload_number, default="")
+def uploads_to_answer(results: Results) -> dict[str, str]:
+    """Return Canvas's name for each student's latest notebook or exported page, if it has one.
+
+    A group's file gets no answer, because Canvas would show one member's page to all.
+    """
+    scored = [result for result in results.results if isinstance(result, ScoredResult)]
+    owners = Counter(name for result in scored for name in result.files)
+    uploads = {}
+    for result in scored:
+        own = [name for name in result.files if owners[name] == 1 and upload_number(name) and "/" not in name]
+        if readable := [name for name in own if name.lower().endswith(_ENDINGS)]:
+            uploads[result.student] = max(readable, key=upload_number)
+    return uploads
 
 
 def files_for_canvas(results: Results, pages: Mapping[str, str]) -> dict[str, str]:
     """Return the text of each file to upload, by its name. `pages` has each student's page."""
-    files: dict[str, str] = {}
+    uploads = uploads_to_answer(results)
+    files = {}
     for result in results.results:
-        if isinstance(result, ScoredResult) and (name := upload_to_answer(result)) and name not in files:
-            is_notebook = name.lower().endswith(_NOTEBOOK)
-            files[name] = (
-                _as_notebook(report_without_runs(result, results.course)) if is_notebook else pages[result.student]
-            )
+        name = uploads.get(result.student, "")
+        if name.lower().endswith(_NOTEBOOK):
+            files[name] = _as_notebook(report_without_runs(result, results.course))
+        elif name:
+            files[name] = pages[result.student]
     return files
 
 

@@ -6,11 +6,11 @@ saved marks, so no student's code runs.
 
 import json
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from raft_lab.tools.grading.marks.drafts import handed_out
-from raft_lab.tools.grading.reporting.anonymous_code import anonymous, has_a_name, names_in, words_of
+from raft_lab.tools.grading.reporting.anonymous_code import Vocabulary, anonymous, names_in, words_of
 from raft_lab.tools.grading.reporting.misconceptions import Misconception, misconceptions
 from raft_lab.tools.grading.reporting.templating import rendered, style_of
 from raft_lab.tools.grading.results import Mark, Results
@@ -36,34 +36,36 @@ def lecture_page(results: Results, title: str) -> str:
     if not examples:
         return ""
     body = rendered("lecture.html", title=title, examples=examples, title_of=results.course.title_of)
-    runs = [dict(example.mark.run) for example in examples if example.mark.run]
+    runs = [{**run, "title": f"In the end: {run['title']}"} for _, mark, _ in examples if (run := mark.run)]
     return page.with_runs(f"{title}: what can go wrong?", body, runs, style=style_of("lecture.css"))
 
 
 def _examples(results: Results) -> Iterator[_Example]:
-    names = names_in(result.student for result in results.results)
     for mistake in misconceptions(results):
-        if len(mistake.marks) >= MIN_STUDENTS and mistake.exercise in results.course.tasks:
-            common = _common_words(results, mistake.exercise, names)
-            if example := _best_example(mistake, common, names):
-                yield example
+        is_frequent = len(mistake.marks) >= MIN_STUDENTS and not mistake.has_passed
+        if not is_frequent or mistake.exercise not in results.course.tasks:
+            continue
+        if example := _best_example(mistake, _vocabulary(results, mistake.exercise)):
+            yield example
 
 
-def _common_words(results: Results, exercise: str, names: Collection[str]) -> set[str]:
-    """Return the words of the task itself, and those that several students have used, unless they contain a name."""
+def _vocabulary(results: Results, exercise: str) -> Vocabulary:
     by_hand_in = {result.key: result for result in results.results}  # the members of a group count once
     counts = words_of(mark.source for one in by_hand_in.values() for mark in one.marks if mark.exercise == exercise)
-    shared = {word for word, count in counts.items() if count > MIN_STUDENTS and not has_a_name(word, names)}
     task = [*handed_out(exercise, results.course).cells, results.course.tasks[exercise].solution]
-    return shared | words_of(task).keys()
+    return Vocabulary(
+        of_the_task=words_of(task),
+        shared={word for word, count in counts.items() if count > MIN_STUDENTS},
+        names=names_in(result.student for result in results.results),
+    )
 
 
-def _best_example(mistake: Misconception, common: Collection[str], names: Collection[str]) -> _Example | None:
+def _best_example(mistake: Misconception, vocabulary: Vocabulary) -> _Example | None:
     """Prefer an answer that has a run, then the most frequent one, and then one that needs few replacements."""
     frequency = Counter(mark.code for mark in mistake.marks.values())
     candidates = []
     for mark in mistake.marks.values():
-        shown = anonymous(mark.source, common, names) if mark.rule else None
+        shown = anonymous(mark.source, vocabulary) if mark.rule else None
         if shown is None or not 0 < len(shown.code.splitlines()) <= MAX_LINES:
             continue
         verdict = json.dumps([mark.summary, mark.situation, mark.expected, mark.found, mark.run], ensure_ascii=False)

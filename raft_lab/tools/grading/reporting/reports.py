@@ -7,6 +7,7 @@ import shlex
 import statistics
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from os import PathLike
 from pathlib import Path
 from urllib.parse import quote
@@ -88,19 +89,21 @@ def _asides_of(mark: Mark) -> list[str]:
     return asides
 
 
-def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool = False) -> str:
+def class_page(results: Results, links: Mapping[str, str], *, folder: str = "FOLDER", has_lecture: bool = False) -> str:
     """Return the class page: how the class did, what it misunderstood, and whom to look at.
 
     Args:
         results: the class's results.
         links: the address of each student's report, by name.
-        has_lecture: whether the folder above the page has lecture.html.
+        folder: the name of the assignment's folder, for the commands on the page.
+        has_lecture: whether that folder has lecture.html.
     """
     from raft_lab.view.lab import page
 
     counted = results.handed_in()
     title = results.title if isinstance(results, ScoredResults) else ""
-    graded = [result for result in counted.results if _has_work(result) and not _is_excused(result)]
+    not_excused = replace(counted, results=tuple(result for result in counted.results if not _is_excused(result)))
+    graded = [result for result in not_excused.results if _has_work(result)]
     submission_count = sum(result.has_submission for result in results.results)
     body = rendered(
         "class.html",
@@ -117,11 +120,13 @@ def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool 
         median=statistics.median(result.points for result in graded) if graded else 0,
         note_counts=Counter(note for result in counted.results for note in _notes_on(result)),
         passed_by=Counter(mark.exercise for result in graded for mark in result.marks if mark.passed),
-        misconceptions=misconceptions(counted),
+        misconceptions=misconceptions(not_excused),
+        folder=folder,
         has_lecture=has_lecture,
-        to_check=[result for result in counted.results if _needs_a_look(result)],
+        to_check=[result for result in not_excused.results if _needs_a_look(result)],
+        too_late=[one.student for one in graded if isinstance(one, ScoredResult) and one.has_uncounted_files],
         about_empty_hand_in=about_empty_hand_in,
-        written=_written_answers(counted),
+        written=_written_answers(not_excused),
         quoted=shlex.quote,
         exercises=counted.exercises,
         results=counted.results,

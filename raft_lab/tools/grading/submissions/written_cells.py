@@ -1,18 +1,23 @@
 """Find the text with which a notebook answers a written question.
 
-The question's cell ends with an invisible marker. The answer is all that follows it, up to the next question or the
-lesson's closing cell. So it may be in the question's own cell, in new cells, or in a cell that has become code.
+The question's cell is known by an invisible marker, or by its id. The answer is what the student has put into that cell
+and all later ones, up to the next question. So it may be in new cells, or in a cell that has become code.
 """
 
 import re
+from collections import defaultdict
 from collections.abc import Iterable
 
 MAX_ANSWER_CHARS = 10_000
+NAME = r"[A-Za-z0-9-]{1,40}"  # of a question; it becomes a part of a cell's id
+HEADING = "## Written question"
+INSTRUCTION = "Answer in a few sentences, in the cell below. Your instructor reads them, and gives the points."
 PLACEHOLDER = "*Double-click here, and replace this line with your answer.*"
-CLOSING_CALL = "course_map("
+CLOSING_CALL = re.compile(r"""(?:\b\w{1,20}\.)?course_map\(["']\d\d["']\)""")
 
-_MARKER = re.compile(r"<!-- The grader reads your answer to ([\w-]{1,40}) from here on\. -->")
-_ANSWER_CELL = re.compile(r"written-([\w-]{1,40})-answer")
+_MARKER = re.compile(rf"<!-- The grader reads your answer to ({NAME}) from here on\. -->")
+_OUR_CELL = re.compile(rf"(question|answer)-({NAME})-in-words")
+_PICTURE = re.compile(r"!\[[^\[\]\n]{0,200}\]\((?:attachment|data):[^()\n]*\)")
 
 
 def marker_of(name: str) -> str:
@@ -20,26 +25,38 @@ def marker_of(name: str) -> str:
     return f"<!-- The grader reads your answer to {name} from here on. -->"
 
 
+def question_cell_of(name: str) -> str:
+    """Return the id of the cell with the question."""
+    return f"question-{name}-in-words"
+
+
 def answer_cell_of(name: str) -> str:
-    """Return the id of the cell for the answer. The answer is found by it if the question's cell was deleted."""
-    return f"written-{name}-answer"
+    """Return the id of the cell for the answer. It counts wherever the student has moved it."""
+    return f"answer-{name}-in-words"
 
 
 def written_answers(cells: Iterable[tuple[str, str]]) -> dict[str, str]:
-    """Return the answer to each question in a notebook, or '' if it has none. `cells` has each cell's id and text."""
-    paragraphs: dict[str, list[str]] = {}
-    name = ""
+    """Return the text that belongs to each question in a notebook. `cells` has each cell's id and text.
+
+    That text still contains the question itself, unless the student has deleted it.
+    """
+    paragraphs: dict[str, list[str]] = defaultdict(list)
+    last_question = ""
     for cell_id, source in cells:
-        text = source
+        ours = _OUR_CELL.fullmatch(cell_id)
         if marker := _MARKER.search(source):
-            name, text = marker[1], source[marker.end() :]
-        elif answer_cell := _ANSWER_CELL.fullmatch(cell_id):
-            name = answer_cell[1]
-        elif CLOSING_CALL in source:
-            name = ""
-        if name:
-            paragraphs.setdefault(name, []).append(text.replace(PLACEHOLDER, "").strip())
+            last_question = marker[1]
+        elif ours and ours[1] == "question":
+            last_question = ours[2]
+        if name := ours[2] if ours and not marker else last_question:
+            paragraphs[name].append(_without_our_words(source))
     return {name: _shortened("\n\n".join(filter(None, texts))) for name, texts in paragraphs.items()}
+
+
+def _without_our_words(source: str) -> str:
+    text = source.replace(HEADING, "").replace(INSTRUCTION, "").replace(PLACEHOLDER, "")
+    text = CLOSING_CALL.sub("", _MARKER.sub("", text))
+    return _PICTURE.sub("[The notebook has a picture here.]", text).strip()
 
 
 def _shortened(answer: str) -> str:

@@ -4,6 +4,7 @@ import json
 from collections.abc import Mapping
 from dataclasses import replace
 
+from raft_lab.tools.grading.plain_text import without_accidental_markup
 from raft_lab.tools.grading.results import BY_HAND, Mark, Result
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of
@@ -22,8 +23,9 @@ def with_written_marks(result: Result, hand_in: Submission, questions: Mapping[s
 
 def _mark_of(hand_in: Submission, name: str, question: str) -> Mark:
     mark = Mark(name, 0.0, POINTS, passed=False, summary=_NO_ANSWER, layer=BY_HAND, situation=question, started=False)
+    as_asked = without_accidental_markup(question)
     found = [
-        (json.loads(cell.source.removeprefix("# ")), file.name)
+        (json.loads(cell.source.removeprefix("# ")).replace(as_asked, "").strip(), file.name)
         for file in hand_in.notebooks
         for cell in file.cells
         if cell.names == (answer_cell_of(name), "text")

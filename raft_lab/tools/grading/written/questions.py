@@ -1,5 +1,6 @@
 """Name the written questions of an assignment, and put them into the students' notebooks."""
 
+import json
 import tomllib
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -7,7 +8,15 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.course.lessons.nbgrader_cells import Json, markdown_cell
 from raft_lab.tools.grading.plain_text import without_accidental_markup
-from raft_lab.tools.grading.submissions.written_cells import CLOSING_CALL, PLACEHOLDER, answer_cell_of, marker_of
+from raft_lab.tools.grading.submissions.written_cells import (
+    CLOSING_CALL,
+    HEADING,
+    INSTRUCTION,
+    PLACEHOLDER,
+    answer_cell_of,
+    marker_of,
+    question_cell_of,
+)
 
 POINTS = 3.0
 """What a written answer is worth, unless the assignment's settings say otherwise."""
@@ -17,19 +26,19 @@ def named_questions(asked: Sequence[str], lessons: Sequence[str]) -> dict[str, s
     """Return the questions that the option --written asks for, by their names.
 
     Args:
-        asked: the instructor's own questions. An empty text stands for ours, one for each lesson that has one.
+        asked: the instructor's own questions, or the names of ours, such as "why-01". An empty text stands for
+            ours, one for each lesson that has one.
         lessons: the names of the assignment's lessons.
 
     Raises:
         RaftLabError: ours are asked for, but none of the lessons has one.
     """
-    questions = {}
-    if "" in asked:
-        ours = tomllib.loads(Path(__file__).with_name("questions.toml").read_text(encoding="utf-8"))
-        questions = {f"why-{lesson[:2]}": ours[lesson[:2]] for lesson in lessons if lesson[:2] in ours}
-        if not questions:
-            raise RaftLabError('only lessons 01 to 07 have a written question. Add your own: --written "Why …?"')
-    own = filter(None, asked)
+    ours = tomllib.loads(Path(__file__).with_name("questions.toml").read_text(encoding="utf-8"))
+    offered = {f"why-{lesson[:2]}": ours[lesson[:2]] for lesson in lessons if lesson[:2] in ours}
+    if "" in asked and not offered:
+        raise RaftLabError('only lessons 01 to 07 have a written question. Add your own: --written "Why …?"')
+    questions = {name: text for name, text in offered.items() if name in asked or "" in asked}
+    own = [text for text in asked if text and text not in offered]
     return questions | {f"written-{number}": question for number, question in enumerate(own, start=1)}
 
 
@@ -42,19 +51,21 @@ def questions_by_lesson(questions: Mapping[str, str], lessons: Sequence[str]) ->
     return by_lesson
 
 
+def is_asked_in(notebook: Path, name: str, question: str) -> bool:
+    """Return whether the file of a notebook has this question, in these words."""
+    saved = notebook.read_text(encoding="utf-8", errors="replace")
+    in_json = json.dumps(without_accidental_markup(question), ensure_ascii=False)[1:-1]
+    return marker_of(name) in saved and all(line in saved for line in in_json.split("\\n"))
+
+
 def with_questions(notebook: Json, questions: Mapping[str, str]) -> Json:
     """Return a lesson with two more cells for each question. They stand before its closing cell, if it has one."""
     cells = list(notebook["cells"])
-    place = len(cells) - (CLOSING_CALL in "".join(cells[-1]["source"]))
+    place = len(cells) - bool(CLOSING_CALL.search("".join(cells[-1]["source"])))
     cells[place:place] = [cell for name, question in questions.items() for cell in _cells_of(name, question)]
     return {**notebook, "cells": cells}
 
 
 def _cells_of(name: str, question: str) -> list[Json]:
-    paragraphs = [
-        "## Written question",
-        without_accidental_markup(question),
-        "Answer in a few sentences, in the cell below. Your instructor reads them, and gives the points.",
-        marker_of(name),
-    ]
-    return [markdown_cell(f"written-{name}", "\n\n".join(paragraphs)), markdown_cell(answer_cell_of(name), PLACEHOLDER)]
+    text = "\n\n".join([HEADING, without_accidental_markup(question), INSTRUCTION, marker_of(name)])
+    return [markdown_cell(question_cell_of(name), text), markdown_cell(answer_cell_of(name), PLACEHOLDER)]

@@ -93,8 +93,21 @@ def counting_mark(hand_ins: Sequence[Dated], name: str, task: Task | None, weigh
         best = _without_second_tries(attempts, task, latest)
     else:
         best = _best(_chosen_for_each_sender(attempts, task, latest))
+    if is_written(best.mark) and best.is_counted_answer:
+        best = _with_all_texts(best, attempts)
     hashes = sorted({_hash_of(attempt) for attempt in attempts if attempt.has_answer})
     return _scored(best, weight, all_answers=" ".join(hashes) or NO_ANSWERS)
+
+
+def _with_all_texts(best: _Attempt, attempts: list[_Attempt]) -> _Attempt:
+    """No check can say which written answer is best, so the instructor gets each one that counts, the latest first."""
+    others = {one.mark.source: one.hand_in.lateness for one in reversed(attempts) if one.is_counted_answer}
+    del others[best.mark.source]
+    further = (
+        f"[{'A late' if lateness.days_late else 'Another'} hand-in has this answer:]\n{text}"
+        for text, lateness in others.items()
+    )
+    return best.changed(source="\n\n".join([best.mark.source, *further]))
 
 
 def _has_answer(hand_in: Submission, mark: Mark, task: Task | None) -> bool:
@@ -148,8 +161,8 @@ def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attem
     if task and isinstance(task.exercise, Choice):
         return _with_doubt_about(without_answer, _answer_to_question(answers, task, task.exercise))
 
-    if is_written(answers[0].mark):  # no check can say which is best, so the instructor reads the last one on time
-        return _best(_latest([one for one in answers if not one.hand_in.lateness.days_late] or answers))
+    if is_written(answers[0].mark):
+        return _best(answers)
 
     candidates = answers
     if latest:  # a late answer replaces an earlier one only if it earns more
@@ -200,6 +213,8 @@ def _unless_too_late(attempt: _Attempt) -> _Attempt:
     mark = attempt.mark
     if attempt.hand_in.lateness.counts or not (attempt.has_answer or mark.shown):
         return attempt
+    if is_written(mark):
+        return attempt.changed(summary=TOO_LATE, source="", shown="", started=False)
     return attempt._replace(mark=Mark(mark.exercise, 0.0, mark.max_points, False, TOO_LATE, notebook=mark.notebook))
 
 

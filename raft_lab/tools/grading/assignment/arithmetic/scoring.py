@@ -68,17 +68,16 @@ def scored(
         has_chosen_tasks=bool(settings.lessons or settings.exercises),
     )
     results = corrected(results, settings, roster)
-    return replace(results, results=tuple(_with_what_is_missing(result, course) for result in results.results))
+    return replace(results, results=tuple(map(_with_what_is_missing, results.results)))
 
 
-def _with_what_is_missing(result: ScoredResult, course: Course) -> ScoredResult:
+def _with_what_is_missing(result: ScoredResult) -> ScoredResult:
     """Note that a student's files answer no task, or that written answers still wait for their points."""
     if waiting := [mark.exercise for mark in result.marks if waits_for_points(mark)]:
         remark = f"The total is incomplete: there are no points yet for {names(waiting)}."
         return replace(result, remarks=(*result.remarks, remark))
     all_was_read = result.has_submission and not (result.unread or result.has_uncounted_files)
-    has_nothing = all_was_read and not any(mark.started for mark in result.marks)
-    return replace(result, is_empty=has_nothing and not course.is_quiz)  # a quiz reports its empty sheets itself
+    return replace(result, is_empty=all_was_read and not any(mark.started for mark in result.marks))
 
 
 def owners_of(hand_ins: Sequence[Submission], roster: Roster | None, group_work: bool) -> dict[str, list[str]]:

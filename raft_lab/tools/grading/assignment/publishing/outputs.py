@@ -154,9 +154,9 @@ def _stage_reports(
     if not is_whole_class and outdated.kept and (folder / CLASS_PAGE).exists():
         return [*outdated.remarks(), f"{folder / CLASS_PAGE} was not updated, because it would lose these students."]
     links = {student: quote(name) for student, name in names.items()}
-    transaction.write(
-        folder / CLASS_PAGE, class_page(replace(results, results=tuple(here)), links, has_lecture=has_lecture)
-    )
+    assignment = folder.resolve().parent.name
+    page = class_page(replace(results, results=tuple(here)), links, folder=assignment, has_lecture=has_lecture)
+    transaction.write(folder / CLASS_PAGE, page)
     return list(outdated.remarks())
 
 

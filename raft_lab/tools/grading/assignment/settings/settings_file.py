@@ -1,5 +1,6 @@
 """Read assignment.toml. A line that is wrong or would have no effect stops the command, with advice."""
 
+import re
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import date, datetime, tzinfo
@@ -25,6 +26,7 @@ from raft_lab.tools.grading.assignment.settings.typed_toml import Place, TypedTo
 from raft_lab.tools.grading.classroom.dates import zoned
 from raft_lab.tools.grading.own.pitfalls import advice_on
 from raft_lab.tools.grading.register import OURS, Course
+from raft_lab.tools.grading.submissions.written_cells import NAME
 
 MAX_SETTINGS_BYTES = 2**20
 
@@ -244,6 +246,8 @@ def _refuse_unknown_tasks(toml: TypedToml, settings: Settings, course: Course) -
     for name in settings.written:
         if name in course.points:
             raise toml.mistake(("written", name), f"{name} is the name of a task. Give the question another one")
+        if not re.fullmatch(NAME, name):
+            raise toml.mistake(("written", name), "Name a question with up to 40 letters, digits and hyphens")
 
     assigned = settings.assigned(course)
     named: dict[Place, str] = {("points", name): name for name in settings.points}
