@@ -17,6 +17,7 @@ from raft_lab.tools.grading.submissions.names import upload_number
 
 _NOTEBOOK = ".ipynb"
 _ENDINGS = (_NOTEBOOK, ".html")
+_KERNEL = {"name": "python3", "display_name": "Python 3"}  # without one, JupyterLab asks the student to choose
 
 
 def uploads_to_answer(results: Results) -> dict[str, str]:
@@ -50,4 +51,5 @@ def files_for_canvas(results: Results, pages: Mapping[str, str]) -> dict[str, st
 def _as_notebook(html: str) -> str:
     """Put HTML into a text cell. It gets a single line without dollar signs, so that no part is read as Markdown."""
     line = html.strip().replace("\r", "").replace("\n", "&#10;").replace("$", "&#36;").replace("\\", "&#92;")
-    return json.dumps({"cells": [markdown_cell("feedback", line)], "metadata": {}, "nbformat": 4, "nbformat_minor": 5})
+    cells = [markdown_cell("feedback", line)]
+    return json.dumps({"cells": cells, "metadata": {"kernelspec": _KERNEL}, "nbformat": 4, "nbformat_minor": 5})
