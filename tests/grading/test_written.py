@@ -176,3 +176,16 @@ def test_all_answers_of_a_group_are_shown_and_no_member_gets_the_page_of_another
     assert "See Ada." in page(folder, "Ben")
     with zipfile.ZipFile(folder / "feedback.zip") as feedback:
         assert feedback.namelist() == [f"cleo_103_9003_{LESSON}"]
+
+
+@needs_a_sandbox
+def test_an_answer_that_came_too_late_is_called_so_and_waits_for_nothing(tmp_path):
+    folder, roster, download = tmp_path / "hw", tmp_path / "class.csv", tmp_path / f"ada_LATE_101_9001_{LESSON}"
+    roster.write_text(CANVAS, encoding="utf-8")
+    succeed("assign", folder, "--exercises=may-write", "--written", "--roster", roster, "--deadline=2026-10-05T23:59")
+    download.write_text(filled_in(folder, "A fence."), encoding="utf-8")
+
+    assert "answer no task or came too late: Ada." in succeed("grade", folder, download)
+
+    assert "not started" not in lines_of(folder / "grades.csv")[0]["remarks"]
+    assert imported(folder) == {"Ada": "0"}

@@ -290,7 +290,7 @@ def is_written(mark: Mark) -> bool:
 
 def waits_for_points(mark: Mark) -> bool:
     """Return whether a mark is for a written answer that the instructor has yet to read."""
-    return is_written(mark) and mark.started and not mark.corrected
+    return is_written(mark) and mark.started and not mark.corrected and mark.summary != TOO_LATE
 
 
 def broken_property(mark: Mark) -> str:

@@ -8,7 +8,7 @@ from raft_lab.tools.grading.classroom.tables import as_csv, number
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.gradebook_column import TITLE_IN_SETTINGS, Column, about_the_column, column_for
 from raft_lab.tools.grading.results import Mark, Result, Results, waits_for_points
-from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, about_empty_hand_in
+from raft_lab.tools.grading.scores import ScoredResult, ScoredResults
 
 _EXCUSED = "Excused in Canvas, so these points do not go to the gradebook."
 SECOND_UPLOAD = (
@@ -58,8 +58,11 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
     incomplete = {result.student for result in results.results if any(map(waits_for_points, result.marks))}
     if count := len(incomplete.intersection(left_out)):
         lines.append(f"The import leaves out {counted(count, 'student')} whose written answers have no points yet.")
-    if empty := [one.student for one in results.results if about_empty_hand_in(one) and one.student in imported]:
-        lines.append(f"The import gives 0 to these students, whose files answer no task: {listed(empty, _MAX_NAMES)}.")
+    if zeros := [one.student for one in results.results if _is_an_unchecked_zero(one) and one.student in imported]:
+        lines.append(
+            "The import gives 0 to these students, whose files answer no task or came too late: "
+            f"{listed(zeros, _MAX_NAMES)}."
+        )
     if left_out := [student for student in left_out if student not in incomplete]:
         lines.append(
             "No readable submission matches these students, so the import gives them no grade, not even 0: "
@@ -112,6 +115,10 @@ def _points_to_import(class_list: ClassList, results: Results, column: Column) -
         for result in results.results
         if result.student in students and _has_a_grade(result)
     }
+
+
+def _is_an_unchecked_zero(result: Result) -> bool:
+    return isinstance(result, ScoredResult) and not result.points and (result.is_empty or result.has_uncounted_files)
 
 
 def _has_a_grade(result: Result) -> bool:

@@ -32,7 +32,8 @@ def _mark_of(hand_in: Submission, name: str, question: str) -> Mark:
     ]
     answers = {text: file for text, file in found if text}
     if answers:
-        text = "\n\n[Another file has this answer:]\n\n".join(answers)
+        labelled = [f"[In {file}:]\n{text}" for text, file in answers.items()]
+        text = "\n\n".join(labelled if len(answers) > 1 else answers)
         return replace(mark, summary=_NOT_READ_YET, source=text, notebook=", ".join(answers.values()), started=True)
     if found:
         return replace(mark, notebook=found[0][1])

@@ -214,7 +214,7 @@ def _unless_too_late(attempt: _Attempt) -> _Attempt:
     if attempt.hand_in.lateness.counts or not (attempt.has_answer or mark.shown):
         return attempt
     if is_written(mark):
-        return attempt.changed(summary=TOO_LATE, source="", shown="", started=False)
+        return attempt.changed(summary=TOO_LATE, source="", shown="")
     return attempt._replace(mark=Mark(mark.exercise, 0.0, mark.max_points, False, TOO_LATE, notebook=mark.notebook))
 
 
