@@ -15,6 +15,8 @@ SOLUTION = """\
 
 
 def guess_and_then_change_the_experiment(lesson: Lesson) -> None:
+    window = lesson.page.viewport_size
+    lesson.page.set_viewport_size(LAPTOP)  # a tall window would show the chart at once
     for guess in ("150 to 160", "150 to 1000"):  # until the chart decides, it can change
         lesson.cell("l1-experiment-guess").get_by_role("radio", name=guess).check()
     expect(lesson.choice("l1-experiment-guess", "150 to 1000")).to_have_attribute("data-look", "guess")
@@ -29,6 +31,7 @@ def guess_and_then_change_the_experiment(lesson: Lesson) -> None:
     expect(experiment.locator(".dataframe")).to_contain_text("727")
     expect(experiment.locator(".points .point")).to_have_count(80)
     expect(experiment).not_to_contain_text("You guessed")
+    lesson.page.set_viewport_size(window)
 
 
 def come_back_after_a_restart(lesson: Lesson) -> None:

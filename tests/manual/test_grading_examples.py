@@ -53,7 +53,7 @@ def totals_in(assignment: Path) -> dict[str, str]:
 def test_every_setting_is_listed_with_a_valid_example() -> None:
     page = text_of("gradebook.md")
     lines = {key: line for line, key in re.findall(r"`((\w+) = .*?)`", page)}
-    tables = examples_of(page)[0].code
+    [tables] = [example.code for example in examples_of(page) if "[late]" in example.code]
     assert {*lines, *tomllib.loads(tables)} == {field.name for field in fields(Settings)}
     assert set(tomllib.loads(tables)["late"]) == {field.name for field in fields(Late)}
 
