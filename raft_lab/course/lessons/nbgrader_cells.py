@@ -122,6 +122,15 @@ def markdown_cell(cell_id: str, text: str) -> Json:
     return {"cell_type": "markdown", "id": cell_id, "metadata": {}, "source": text.splitlines(keepends=True)}
 
 
+def new_notebook(cells: list[Json]) -> Json:
+    """Return a new notebook with these cells. It names its kernel, so that JupyterLab does not ask for one."""
+    metadata = {
+        "kernelspec": {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"},
+        "language_info": {"name": "python"},
+    }
+    return {"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5}
+
+
 def _id_of(task: Task, part: str) -> str:
     """Return the id of a cell beside the answer's, such as "l1-tally-points" beside "l1-tally-answer"."""
     return f"{task.cell.removesuffix('-answer')}-{part}"

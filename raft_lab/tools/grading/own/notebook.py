@@ -10,7 +10,7 @@ from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import Puzzle
 from raft_lab.course.homework import Homework
 from raft_lab.course.lessons.answer_cells import BEGIN, END
-from raft_lab.course.lessons.nbgrader_cells import Json, code_cell, markdown_cell, nbgrader_metadata
+from raft_lab.course.lessons.nbgrader_cells import Json, code_cell, markdown_cell, nbgrader_metadata, new_notebook
 from raft_lab.tools.grading.marks.choices import line_with_options
 from raft_lab.tools.grading.own.declared import OwnTask
 from raft_lab.tools.grading.plain_text import (
@@ -23,10 +23,6 @@ from raft_lab.tools.grading.plain_text import (
 ANSWER_CELL = re.compile(r"own-(?P<task>.+)-answer")
 _PLACE_OF_A_TASK = re.compile(r"(?:#\s*)?TASK:\s*(?P<task>\S+)", re.IGNORECASE)
 _SECRET = re.compile(r"BEGIN (SOLUTION|HIDDEN TESTS|MARK SCHEME)")  # nbgrader's marks
-_METADATA = {
-    "kernelspec": {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"},
-    "language_info": {"name": "python"},
-}
 
 
 def answer_cell_of(task: str) -> str:
@@ -60,7 +56,7 @@ def notebook_of(homework: Homework, module: str, points: Sequence[tuple[OwnTask,
             raise RaftLabError(f"a cell says {place[0]!r}, but the lesson has no such task, or it has a place already")
     for task_cells in unplaced.values():
         cells += task_cells
-    return json.dumps({"cells": cells, "metadata": _METADATA, "nbformat": 4, "nbformat_minor": 5})
+    return json.dumps(new_notebook(cells))
 
 
 def _cleaned_cells(written: str) -> list[Json]:

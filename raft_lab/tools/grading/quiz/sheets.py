@@ -3,7 +3,7 @@
 import json
 from collections.abc import Sequence
 
-from raft_lab.course.lessons.nbgrader_cells import code_cell, markdown_cell
+from raft_lab.course.lessons.nbgrader_cells import code_cell, markdown_cell, new_notebook
 from raft_lab.course.quiz.codes import PuzzleCode, task_name, title_of
 from raft_lab.game.level import Level
 from raft_lab.game.personal.puzzle import MOVES
@@ -61,11 +61,6 @@ _ENDING = (
     "Check that, and then **save the notebook** with Ctrl+S or ⌘S."
 )
 
-_METADATA = {
-    "kernelspec": {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"},
-    "language_info": {"name": "python"},
-}
-
 
 def sheet(name: str, codes: Sequence[PuzzleCode]) -> str:
     """Return the notebook of the student with this `name`, as JSON."""
@@ -77,8 +72,7 @@ def sheet(name: str, codes: Sequence[PuzzleCode]) -> str:
         cells.append(markdown_cell(f"{task}-text", _text_of(level)))
         cells.append(code_cell(task, _CELL.format(code=code), {"deletable": False}))
     cells.append(markdown_cell("quiz-ending", _ENDING))
-    notebook = {"cells": cells, "metadata": _METADATA, "nbformat": 4, "nbformat_minor": 5}
-    return json.dumps(notebook, indent=1, ensure_ascii=False) + "\n"
+    return json.dumps(new_notebook(cells), indent=1, ensure_ascii=False) + "\n"
 
 
 def without_introduction(text: str) -> str:

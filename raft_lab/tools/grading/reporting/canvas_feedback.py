@@ -9,7 +9,7 @@ import json
 from collections import Counter
 from collections.abc import Mapping
 
-from raft_lab.course.lessons.nbgrader_cells import markdown_cell
+from raft_lab.course.lessons.nbgrader_cells import markdown_cell, new_notebook
 from raft_lab.tools.grading.reporting.reports import report_without_runs
 from raft_lab.tools.grading.results import Results
 from raft_lab.tools.grading.scores import ScoredResult
@@ -17,7 +17,6 @@ from raft_lab.tools.grading.submissions.names import upload_number
 
 _NOTEBOOK = ".ipynb"
 _ENDINGS = (_NOTEBOOK, ".html")
-_KERNEL = {"name": "python3", "display_name": "Python 3"}  # without one, JupyterLab asks the student to choose
 
 
 def uploads_to_answer(results: Results) -> dict[str, str]:
@@ -52,4 +51,4 @@ def _as_notebook(html: str) -> str:
     """Put HTML into a text cell. It gets a single line without dollar signs, so that no part is read as Markdown."""
     line = html.strip().replace("\r", "").replace("\n", "&#10;").replace("$", "&#36;").replace("\\", "&#92;")
     cells = [markdown_cell("feedback", line)]
-    return json.dumps({"cells": cells, "metadata": {"kernelspec": _KERNEL}, "nbformat": 4, "nbformat_minor": 5})
+    return json.dumps(new_notebook(cells))
