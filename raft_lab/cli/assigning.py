@@ -25,7 +25,8 @@ from raft_lab.tools.grading.quiz.owners import HANDOUT, SHEETS
 from raft_lab.tools.grading.quiz.printed import write_sheet
 from raft_lab.tools.grading.quiz.secret import FILE_NAME
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, about_the_column
-from raft_lab.tools.grading.written.questions import is_asked_in, questions_by_lesson
+from raft_lab.tools.grading.written.answers import is_asked_in
+from raft_lab.tools.grading.written.questions import questions_by_lesson
 
 # Names of options
 _FOR_CODE = ("exercises", "written", "program", "levels", "partial_credit", "group_work")

@@ -8,7 +8,10 @@ import nbformat
 import pytest
 
 from grading.term_files import RIGHT, lines_of, raft_lab, succeed
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.submissions.written_cells import (
     HEADING,
     MAX_ANSWER_CHARS,
@@ -152,8 +155,18 @@ def test_a_second_assign_keeps_the_lessons_and_their_question(tmp_path):
     assert not (tmp_path / "students/manual/grading-programs.md").exists()
 
 
+def test_a_question_for_a_lesson_that_is_not_assigned_is_refused(tmp_path):
+    with pytest.raises(RaftLabError, match="no assigned notebook has that name"):
+        assign(original_lessons(), tmp_path, ["07"], written={"01-leader-election": {"why": "Why?"}})
+    assert list(tmp_path.iterdir()) == []
+
+
 def test_a_question_that_is_not_in_the_notebook_is_reported(tmp_path):
     assert "ends with the question" in succeed("assign", tmp_path, "--lessons", "07", "--written", 'Why "Zäune"?')
+    lesson = tmp_path / "students" / LESSON
+    lesson.write_text(json.dumps(json.loads(lesson.read_bytes())), encoding="ascii")  # another program has saved it
+    assert "ends with the question" in succeed("assign", tmp_path)
+
     settings = tmp_path / "assignment.toml"
     settings.write_text(settings.read_text(encoding="utf-8").replace("Why", "How"), encoding="utf-8")
     assert "lacks the question written-1" in succeed("assign", tmp_path)

@@ -71,8 +71,8 @@ def assign(
         page: whether students also get the manual's pages on teaching and grading, except those with answers.
         tasks: a Python file with your own lessons, and with other points for ours; see `raft_lab.course.Homework`.
         say: is called with each remark about your tasks, and about files that were there already.
-        written: questions that students answer in words, by the names of their lessons and then by their own names.
-            Only the students' copies get them.
+        written: questions that students answer in words, such as `{"01-leader-election": {"why": "Why vote only
+            once?"}}`. Only the students' copies get them. To grade them, name them in the settings' `[written]`.
 
     Returns:
         All files of the assignment, including those that were there already.
@@ -92,6 +92,8 @@ def assign(
     texts = _texts_by_path(lessons, out, wanted, seed, page, course)
     for lesson, questions in (written or {}).items():
         copy = out / "students" / f"{lesson}.ipynb"
+        if copy not in texts:
+            raise RaftLabError(f"`written` has questions for {lesson!r}, but no assigned notebook has that name")
         texts[copy] = _text(with_questions(json.loads(texts[copy]), questions))
     for path in texts:  # check all files before the first one is written
         if not path.is_file():

@@ -1,11 +1,14 @@
 """Make the mark of a written answer. It has the text, and no points until the instructor gives some."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from pathlib import Path
 
+from raft_lab.base.files import Unreadable
 from raft_lab.tools.grading.plain_text import without_accidental_markup
 from raft_lab.tools.grading.results import BY_HAND, Mark, Result
+from raft_lab.tools.grading.submissions.forms import Cell, code_cells
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of
 from raft_lab.tools.grading.written.questions import POINTS
@@ -21,14 +24,28 @@ def with_written_marks(result: Result, hand_in: Submission, questions: Mapping[s
     return replace(result, marks=(*result.marks, *marks))
 
 
+def is_asked_in(notebook: Path, name: str, question: str) -> bool:
+    """Return whether the grader finds this question, in these words, in the file of a notebook."""
+    try:
+        cells = code_cells(notebook.name, notebook.read_bytes())
+    except Unreadable:
+        return False
+    return any(without_accidental_markup(question) in text for text in _texts_for(name, cells))
+
+
+def _texts_for(name: str, cells: Iterable[Cell]) -> list[str]:
+    """Return what a notebook has for the question with this name. `code_cells` has wrapped it in a comment."""
+    ours = (cell for cell in cells if cell.names == (answer_cell_of(name), "text"))
+    return [json.loads(cell.source.removeprefix("# ")) for cell in ours]
+
+
 def _mark_of(hand_in: Submission, name: str, question: str) -> Mark:
     mark = Mark(name, 0.0, POINTS, passed=False, summary=_NO_ANSWER, layer=BY_HAND, situation=question, started=False)
     as_asked = without_accidental_markup(question)
     found = [
-        (json.loads(cell.source.removeprefix("# ")).replace(as_asked, "").strip(), file.name)
+        (text.replace(as_asked, "").strip(), file.name)
         for file in hand_in.notebooks
-        for cell in file.cells
-        if cell.names == (answer_cell_of(name), "text")
+        for text in _texts_for(name, file.cells)
     ]
     answers = {text: file for text, file in found if text}
     if answers:

@@ -1,6 +1,5 @@
 """Name the written questions of an assignment, and put them into the students' notebooks."""
 
-import json
 import tomllib
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -49,13 +48,6 @@ def questions_by_lesson(questions: Mapping[str, str], lessons: Sequence[str]) ->
         lesson = next((lesson for lesson in lessons if name == f"why-{lesson[:2]}"), lessons[-1])
         by_lesson.setdefault(lesson, {})[name] = question
     return by_lesson
-
-
-def is_asked_in(notebook: Path, name: str, question: str) -> bool:
-    """Return whether the file of a notebook has this question, in these words."""
-    saved = notebook.read_text(encoding="utf-8", errors="replace")
-    in_json = json.dumps(without_accidental_markup(question), ensure_ascii=False)[1:-1]
-    return marker_of(name) in saved and all(line in saved for line in in_json.split("\\n"))
 
 
 def with_questions(notebook: Json, questions: Mapping[str, str]) -> Json:
