@@ -70,6 +70,7 @@ def course_map(lesson: int | str | None = None) -> CourseMap:
         >>> from raft_lab.course import course_map
         >>> [card.stop.title for card in course_map().cards[:3]]
         ['Start here', 'Leader election', 'Log replication']
+        >>> end_of_lesson = course_map("01")  # as in the last cell of lesson 01
     """
     stops = outline.stops()
     addresses = [places.address_of_lesson(stop.notebook) for stop in stops]

@@ -2,8 +2,13 @@
 
 The files:
 
-    similar.py    students who gave the same answers
-    reports.py    web pages for students and for the instructor, from templates/
-    outdated.py   the pages that earlier runs have left behind
-    gradebook.py  the points in the form that Canvas and Moodle import, in the column that gradebook_column.py finds
+    similar.py          students who gave the same answers
+    misconceptions.py   the class's mistakes, grouped by the rule that they break
+    reports.py          web pages for students and for the instructor
+    lecture.py          slides about the frequent mistakes
+    anonymous_code.py   a student's code, as these slides show it
+    templating.py       fills the files in templates/
+    outdated.py         the pages that earlier runs have left behind
+    canvas_feedback.py  the students' pages in the form that Canvas takes back
+    gradebook.py        the points that Canvas and Moodle import, in the column that gradebook_column.py finds
 """

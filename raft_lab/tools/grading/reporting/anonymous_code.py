@@ -106,8 +106,10 @@ class _Cleaner(ast.NodeTransformer):
         if not (is_a_text or may_be_an_id):
             return node
         own = set(_WORD.findall(str(node.value))).difference(self._harmless)
+        if not own:
+            return node
         self.replaced |= own
-        return ast.Constant("…" if is_a_text else ...) if own else node
+        return ast.Constant("…" if is_a_text else ...)
 
     def generic_visit(self, node: ast.AST) -> ast.AST:
         super().generic_visit(node)

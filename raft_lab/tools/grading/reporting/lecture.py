@@ -36,7 +36,8 @@ def lecture_page(results: Results, title: str) -> str:
     if not examples:
         return ""
     body = rendered("lecture.html", title=title, examples=examples, title_of=results.course.title_of)
-    runs = [{**run, "title": f"In the end: {run['title']}"} for _, mark, _ in examples if (run := mark.run)]
+    saved_runs = [example.mark.run for example in examples if example.mark.run]
+    runs = [{**run, "title": f"In the end: {run['title']}"} for run in saved_runs]  # a lab opens at the run's start
     return page.with_runs(f"{title}: what can go wrong?", body, runs, style=style_of("lecture.css"))
 
 

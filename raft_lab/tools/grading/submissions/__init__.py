@@ -10,6 +10,7 @@ The files:
     one_student.py    the files that --student means
     archives.py       a student's own zip or tar file
     forms.py          the code cells of a notebook, a script or an exported page
+    written_cells.py  the text that answers a written question
     notebooks.py      one student's notebooks
     program_files.py  one student's programs
     skipped_files.py  one student's texts and backups, which are not graded

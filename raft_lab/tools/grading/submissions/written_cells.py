@@ -16,7 +16,8 @@ PLACEHOLDER = "*Double-click here, and replace this line with your answer.*"
 CLOSING_CALL = re.compile(r"""(?:\b\w{1,20}\.)?course_map\(["']\d\d["']\)""")
 
 _MARKER = re.compile(rf"<!-- The grader reads your answer to ({NAME}) from here on\. -->")
-_OUR_CELL = re.compile(rf"(question|answer)-({NAME})-in-words")
+_QUESTION_CELL = re.compile(rf"question-({NAME})-in-words")
+_ANSWER_CELL = re.compile(rf"answer-({NAME})-in-words")
 _PICTURE = re.compile(r"!\[[^\[\]\n]{0,200}\]\((?:attachment|data):[^()\n]*\)")
 
 
@@ -43,12 +44,13 @@ def written_answers(cells: Iterable[tuple[str, str]]) -> dict[str, str]:
     paragraphs: dict[str, list[str]] = defaultdict(list)
     last_question = ""
     for cell_id, source in cells:
-        ours = _OUR_CELL.fullmatch(cell_id)
-        if marker := _MARKER.search(source):
-            last_question = marker[1]
-        elif ours and ours[1] == "question":
-            last_question = ours[2]
-        if name := ours[2] if ours and not marker else last_question:
+        if question := _MARKER.search(source) or _QUESTION_CELL.fullmatch(cell_id):
+            name = last_question = question[1]
+        elif answer := _ANSWER_CELL.fullmatch(cell_id):
+            name = answer[1]
+        else:
+            name = last_question
+        if name:
             paragraphs[name].append(_without_our_words(source))
     return {name: _shortened("\n\n".join(filter(None, texts))) for name, texts in paragraphs.items()}
 

@@ -53,9 +53,10 @@ def questions_by_lesson(questions: Mapping[str, str], lessons: Sequence[str]) ->
 def with_questions(notebook: Json, questions: Mapping[str, str]) -> Json:
     """Return a lesson with two more cells for each question. They stand before its closing cell, if it has one."""
     cells = list(notebook["cells"])
-    place = len(cells) - bool(CLOSING_CALL.search("".join(cells[-1]["source"])))
-    cells[place:place] = [cell for name, question in questions.items() for cell in _cells_of(name, question)]
-    return {**notebook, "cells": cells}
+    closing = [cells.pop()] if CLOSING_CALL.search("".join(cells[-1]["source"])) else []
+    for name, question in questions.items():
+        cells += _cells_of(name, question)
+    return {**notebook, "cells": cells + closing}
 
 
 def _cells_of(name: str, question: str) -> list[Json]:

@@ -100,7 +100,7 @@ def counting_mark(hand_ins: Sequence[Dated], name: str, task: Task | None, weigh
 
 
 def _with_all_texts(best: _Attempt, attempts: list[_Attempt]) -> _Attempt:
-    """No check can say which written answer is best, so the instructor gets each one that counts, the latest first."""
+    """No check can say which written answer is best, so the instructor gets each one that counts."""
     others = {one.mark.source: one.hand_in.lateness for one in reversed(attempts) if one.is_counted_answer}
     del others[best.mark.source]
     further = (
