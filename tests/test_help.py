@@ -18,7 +18,8 @@ PACKAGE = Path(__file__).parents[1] / "raft_lab"
 FRONT_DOORS = (
     "raft_lab",
     *(f"raft_lab.{name}" for name in ("raft", "sim", "sim.scenarios", "histories", "kv", "kube", "kube.scenarios")),
-    *(f"raft_lab.{name}" for name in ("recordings", "programs", "course", "grading", "serve", "view.lab")),
+    *(f"raft_lab.{name}" for name in ("course", "view.lab")),
+    *(f"raft_lab.tools.{name}" for name in ("replay", "programs", "grading", "serve")),
 )
 
 EXPLAINED_ELSEWHERE = (

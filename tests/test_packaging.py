@@ -89,7 +89,8 @@ def test_a_fresh_installation_without_jupyterlab_says_so_in_one_line(fresh_venv:
 
 SERVE = """
 import json, urllib.request
-from raft_lab import Cluster, serve
+from raft_lab import Cluster
+from raft_lab.tools import serve
 from raft_lab.kv import KV, KVServer
 
 cluster = Cluster(1, server=KVServer)

@@ -58,12 +58,12 @@ cluster.timeline().shwo()
 cluster.operations.operatons
 TALLY.chekc
 
-from raft_lab import serve
-from raft_lab.grading import grade
-from raft_lab.grading.assign import assign
+from raft_lab.tools import serve
+from raft_lab.tools.grading import grade
+from raft_lab.tools.grading.assign import assign
 from raft_lab.kube import lease_report
-from raft_lab.recordings import Replay
-from raft_lab.serve.etcd_api.port import PortTaken
+from raft_lab.tools.replay import Replay
+from raft_lab.tools.serve.etcd_api.port import PortTaken
 
 serve.etcd(cluster)
 serve.etcd(cluster, prot=0)

@@ -125,4 +125,6 @@ attempt("KV.connect", lambda: raft_lab.kv.KV.connect("127.0.0.1:1"))
 
 def test_a_public_name_works_or_says_what_to_install(python: Python) -> None:
     done = python("-c", EVERY_NAME)
-    assert done.stdout.split() == ["raft_lab.serve.etcd", "raft_lab.serve.kubernetes", "KV.connect"], done.stderr
+    assert done.stdout.split() == ["raft_lab.tools.serve.etcd", "raft_lab.tools.serve.kubernetes", "KV.connect"], (
+        done.stderr
+    )

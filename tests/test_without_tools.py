@@ -9,8 +9,10 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[1]
-NOT_CORE = ("tools", "cli", "__main__", "grading", "programs", "recordings", "serve", "website")
-"""The tools, the command that calls them, and their stubs for editors."""
+NOT_CORE = [
+    ROOT / "raft_lab" / path for path in ("tools", "cli", "__main__.py", "earlier/grade_options", "kube/lease_tool.py")
+]
+"""The tools, and what calls them."""
 IMPORT_ALL = """
 import importlib, pathlib, raft_lab
 
@@ -25,7 +27,7 @@ def copy(tmp_path: Path) -> Path:
     """A folder with the core and the lessons."""
 
     def left_out(folder: str, names: list[str]) -> list[str]:
-        return [name for name in names if Path(folder) == ROOT / "raft_lab" and Path(name).stem in NOT_CORE]
+        return [name for name in names if Path(folder, name) in NOT_CORE]
 
     for folder in ("raft_lab", "lessons"):
         shutil.copytree(ROOT / folder, tmp_path / folder, ignore=left_out)

@@ -1,4 +1,4 @@
-"""`raft-lab grade FOLDER [DOWNLOAD…]`. Without an assignment's folder, `grade_with_options.py` takes over."""
+"""`raft-lab grade FOLDER [DOWNLOAD…]`. Without an assignment's folder, `earlier/grade_options/` takes over."""
 
 import argparse
 from collections.abc import Iterator
@@ -11,10 +11,10 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.terminal import own_command
 from raft_lab.base.values import FrozenMap
-from raft_lab.cli import grade_with_options
 from raft_lab.cli.argument_types import NO_SEED, comma_separated
 from raft_lab.cli.grade_news import about_class, about_student
 from raft_lab.cli.output import say
+from raft_lab.earlier.grade_options import command as grade_with_options
 from raft_lab.tools.grading.assignment.commands.folder import FEEDBACK, GRADEBOOK, GRADES, MISTAKES, REPORTS, Assignment
 from raft_lab.tools.grading.assignment.commands.updating import SAVED, Machines
 from raft_lab.tools.grading.assignment.commands.wrong_folder import (

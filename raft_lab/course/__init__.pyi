@@ -1,6 +1,5 @@
 from .card.picture import rule_card as rule_card
 from .claims import review as review
-from .earlier_cells import needs as needs
 from .exercises.exercise import Exercise as Exercise
 from .exercises.function import FunctionExercise as FunctionExercise
 from .exercises.puzzle import Puzzle as Puzzle, Standing as Standing, ever as ever
@@ -55,6 +54,7 @@ from .lessons.lesson_08 import AGREE as AGREE, FIND_THE_STEP as FIND_THE_STEP, H
 from .lessons.lesson_11 import CHOOSE as CHOOSE
 from .lessons.lesson_14 import YOUR_RAFT as YOUR_RAFT
 from .majorities import two_majorities_picture as two_majorities_picture
+from .missing_cells import needs as needs
 from .problems.widget import practice as practice
 from .progress.answers import my_answer as my_answer
 from .progress.map import course_map as course_map

@@ -23,6 +23,7 @@ from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from raft_lab.base.lessons_folder import PACKAGE
 from raft_lab.sim import Cluster
 from raft_lab.sim.schedule import draw
 from raft_lab.view.questions import Decision, Option as Option, Question as Question
@@ -31,7 +32,7 @@ if TYPE_CHECKING:
     from raft_lab.view.quiz import Quiz
 
 
-_FOLDERS = (Path(__file__).with_name("predictions"), Path(__file__).with_name("earlier") / "predictions")
+_FOLDERS = (PACKAGE / "course" / "predictions", PACKAGE / "earlier" / "predictions")
 _FILES = [path for folder in _FOLDERS for path in sorted(folder.glob("*.toml"))]  # one for each lesson in each folder
 
 
@@ -84,7 +85,7 @@ def _run_of(name: str, function: str) -> Callable[[Cluster], object]:
     """Return a function from the runs of the lesson that asks the question `name`."""
     runs = import_module(f"raft_lab.course.runs.lesson_{name[:2]}")
     if not hasattr(runs, function):
-        runs = import_module(f"raft_lab.course.earlier.runs.lesson_{name[:2]}")
+        runs = import_module(f"raft_lab.earlier.runs.lesson_{name[:2]}")
     run: Callable[[Cluster], object] = getattr(runs, function)
     return run
 

@@ -13,7 +13,7 @@ from .api.requests import (
 from .api.watch import events as events
 from .election.settings import Settings as Settings
 from .explain import explain as explain
-from .lease import lease_report as lease_report
+from .lease_tool import lease_report as lease_report
 from .pods.electors import Electors as Electors
 from .pods.network import Faults as Faults
 from .search.answer import can_two_work as can_two_work

@@ -13,7 +13,7 @@ REFUSED = "an error that promises no effect"
 
 
 class ExternalServer(Server):
-    """The base class of servers that are processes (`raft_lab.programs`).
+    """The base class of servers that are processes (`raft_lab.tools.programs`).
 
     We know only what such a server reports about itself. Its states cannot be made up, and each step is slow.
 

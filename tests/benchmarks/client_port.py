@@ -15,7 +15,8 @@ from benchmarks.processor_time import message, method, used_seconds
 REQUESTS, ROUNDS = 500, 9
 SERVER = """
 import time
-from raft_lab import Cluster, serve
+from raft_lab import Cluster
+from raft_lab.tools import serve
 from raft_lab.kv.server import KVServer
 from raft_lab.cli.serve import AS_ETCD
 

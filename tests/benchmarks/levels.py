@@ -24,7 +24,7 @@ HERE = Path(__file__).parents[2]
 PROGRAM = """\
 import json, os, sys
 from raft_lab.cli.dispatch import main
-from raft_lab.programs import levels
+from raft_lab.tools.programs import levels
 levels.supported = lambda server: levels.LEVELS[:6]
 code = main(sys.argv[1:])
 print(json.dumps(os.times()[:4]))

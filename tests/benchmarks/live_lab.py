@@ -20,7 +20,8 @@ from browser.jupyter import Jupyter, running_jupyter
 from browser.notebook import Notebook, write_notebook
 
 SERVE = """
-from raft_lab import Cluster, serve
+from raft_lab import Cluster
+from raft_lab.tools import serve
 from raft_lab.kv import KVServer
 cluster = Cluster(3, server=KVServer, seed=1)
 serving = serve.etcd(cluster)

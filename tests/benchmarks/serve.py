@@ -18,9 +18,10 @@ from pathlib import Path
 import grpc
 
 from kv.real_etcd import RealEtcd
-from raft_lab import Cluster, Timing, serve
+from raft_lab import Cluster, Timing
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.server import KVServer
+from raft_lab.tools import serve
 
 SECONDS = 4
 CLIENTS = 20

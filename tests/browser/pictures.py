@@ -143,7 +143,7 @@ def any_language(studio: Studio) -> Image.Image:
 
 def incident(studio: Studio) -> Image.Image:
     """The logs of a real etcd in which one member has lost its data."""
-    log = TESTS / "recordings" / "etcd_clusters" / "wiped.3.5-json.log.gz"
+    log = TESTS / "replay" / "etcd_clusters" / "wiped.3.5-json.log.gz"
     (studio.jupyter.root / "etcd.log.gz").write_bytes(log.read_bytes())
     studio.command("replay etcd.log.gz --output incident.html")
     return studio.shoot_page("incident.html", down_to=".rl-band", margin=0)
@@ -153,7 +153,7 @@ def kubernetes(studio: Studio) -> Image.Image:
     """The real kubectl reads the Lease, after a paused pod and its successor have both worked."""
     cells = studio.run(
         "kubernetes",
-        "from raft_lab import serve\nfrom raft_lab.kube import lease_trial\n"
+        "from raft_lab.tools import serve\nfrom raft_lab.kube import lease_trial\n"
         f"%env KUBECACHEDIR={studio.jupyter.root / 'cache'}\n"
         'pods = lease_trial(fencing="resourceVersion")',
         "with serve.kubernetes(pods.cluster) as k8s:\n"

@@ -92,7 +92,7 @@ def test_the_kubectl_of_lesson_07_is_installed_and_reaches_the_lab(image: binder
         needs.missing("Binder's kubectl needs micromamba, mamba or conda")
     program = (
         "import subprocess, sys\n"
-        "from raft_lab import serve\n"
+        "from raft_lab.tools import serve\n"
         "from raft_lab.kube import scenarios\n"
         "with serve.kubernetes(scenarios.three_pods().cluster) as k8s:\n"
         "    options = ['--kubeconfig', k8s.kubeconfig, '--cache-dir', 'cache']\n"

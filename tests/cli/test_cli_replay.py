@@ -13,7 +13,7 @@ from raft_lab import Cluster
 from raft_lab.cli import dispatch as cli
 from raft_lab.cli.output import say, spell_out_missing_symbols
 from raft_lab.tools.replay import replaying
-from recordings.packing import as_zip, saved
+from replay.packing import as_zip, saved
 
 
 def log(server, *roles):

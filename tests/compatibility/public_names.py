@@ -30,7 +30,6 @@ from typing import Any
 
 import raft_lab
 from compatibility.releases import release, releases_with
-from raft_lab._moved import PUBLIC_PATHS
 from raft_lab.base.values import NEVER
 from raft_lab.cli import dispatch
 
@@ -79,10 +78,10 @@ def added(listing: Iterable[str], earlier: Iterable[str]) -> Iterator[str]:
 
 
 def packages() -> set[str]:
-    """The package and its folders. The tools count under their public paths."""
+    """The package and its folders. Of a tool, only the outermost folder counts."""
     found = pkgutil.walk_packages(raft_lab.__path__, "raft_lab.")
-    folders = {module.name for module in found if module.ispkg and not module.name.startswith("raft_lab.tools")}
-    return {"raft_lab", *folders, *PUBLIC_PATHS}
+    private = re.compile(r"raft_lab\.(earlier|tools\.(archives|layout|\w+\.))")
+    return {"raft_lab", *(module.name for module in found if module.ispkg and not private.match(module.name))}
 
 
 def imported() -> set[str]:

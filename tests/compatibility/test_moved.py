@@ -10,7 +10,7 @@ import pytest
 
 from compatibility.public_names import imported
 from raft_lab import Cluster
-from raft_lab._moved import MOVED, PUBLIC_PATHS
+from raft_lab.earlier.names import MOVED
 from raft_lab.sim import scenarios
 
 pytestmark = pytest.mark.slow
@@ -64,35 +64,40 @@ def test_a_name_that_never_was_there_is_an_import_error():
 
 
 def test_the_package_itself_uses_no_old_path():
-    sources = {path: path.read_text(encoding="utf-8") for path in PACKAGE.rglob("*.py") if path.name != "_moved.py"}
+    sources = {path: path.read_text(encoding="utf-8") for path in PACKAGE.rglob("*.py") if path.name != "names.py"}
 
     assert [(path.name, old) for path, text in sources.items() for old in MOVED if f"from {old} " in text] == []
 
 
-@pytest.mark.parametrize("public", PUBLIC_PATHS)
-def test_a_public_path_gives_the_tool_itself(public):
-    tool = importlib.import_module(public)
+@pytest.mark.parametrize("name", ["grading", "kube.lease", "programs", "recordings", "serve", "website"])
+def test_the_old_path_of_a_tool_gives_the_tool_itself(name):
+    old = f"raft_lab.{name}"
+    tool = importlib.import_module(old)
 
-    assert tool is sys.modules[PUBLIC_PATHS[public]]
-    assert tool.__spec__.name == PUBLIC_PATHS[public]
-    with pytest.raises(ModuleNotFoundError, match=f"{public}.nothing"):
-        importlib.import_module(f"{public}.nothing")
+    assert tool is sys.modules[MOVED[old]]
+    assert tool.__spec__.name == MOVED[old]
+
+
+@pytest.mark.parametrize("old", MOVED)
+def test_a_module_that_never_was_there_is_not_found(old):
+    with pytest.raises(ModuleNotFoundError, match=f"{old}.nothing"):
+        importlib.import_module(f"{old}.nothing")
 
 
 def test_the_modules_of_a_tool_are_loaded_only_once():
     program = (
         "import raft_lab.serve.live, raft_lab.tools.serve.live as real\n"
+        "from raft_lab import serve\n"
         "from raft_lab.recordings import incidents\n"
         "from raft_lab.serve.live import Live\n"
-        "print(raft_lab.serve.live is real, Live is real.Live, incidents.Incidents.__name__)"
+        "print(raft_lab.serve.live is serve.live is real, Live is real.Live, incidents.Incidents.__name__)"
     )
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, cwd=PACKAGE.parent)
 
     assert done.stdout == "True True Incidents\n", done.stderr
 
 
-def test_each_documented_import_is_public_and_has_a_file_for_editors():
+def test_each_documented_import_has_a_file_for_editors():
     for module in imported():
         path = PACKAGE.parent.joinpath(*module.split("."))
-        assert not module.startswith("raft_lab.tools")
         assert path.with_suffix(".py").is_file() or (path / "__init__.py").is_file(), module

@@ -37,7 +37,7 @@ def test_an_old_lesson_runs_and_its_answers_earn_their_points(path: Path, tmp_pa
 
 @pytest.mark.parametrize("version", ["d5bcf69a", "c3f801fa"])
 def test_no_cell_of_an_old_lesson_counts_as_the_students_own(version: str) -> None:
-    """Otherwise, an untouched draft would be listed as a mistake. Add such a cell to earlier_cells.toml."""
+    """Otherwise, an untouched draft would be listed as a mistake. Add such a cell to earlier/cells.toml."""
     for name, task in GRADED.items():
         for file in release(version).glob(f"lessons/{task.lesson}.ipynb"):
             cells = code_cells(file.name, file.read_bytes())

@@ -16,10 +16,10 @@ from lessons.cells import LESSONS, code_cells, with_its_scenes
 from raft_lab import Cluster
 from raft_lab.course import question, scenes
 from raft_lab.course.claims import CLAIMS
-from raft_lab.course.earlier import scenes as earlier_scenes
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.questions import questions
+from raft_lab.earlier import scenes as earlier_scenes
 from raft_lab.view.lab import Lab
 from raft_lab.view.lab.ask import asked
 

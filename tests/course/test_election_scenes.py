@@ -18,7 +18,7 @@ def test_the_stored_runs_are_those_of_the_engine(position: int) -> None:
 
     recorded = json.loads(json.dumps({"longest_ms": longest_ms, **timeouts.record(longest_ms, seed)}))
 
-    assert recorded in timeouts.stored_runs(), "run: python -m raft_lab.course.earlier.timeouts"
+    assert recorded in timeouts.stored_runs(), "run: python -m raft_lab.earlier.timeouts"
 
 
 def test_a_stored_run_is_won_in_term_1_exactly_if_a_candidate_has_three_votes() -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from raft_lab import Cluster
-from raft_lab.course.earlier.scenes.compaction import _reopening, you_are_on_call
+from raft_lab.earlier.scenes.compaction import _reopening, you_are_on_call
 
 
 @pytest.fixture

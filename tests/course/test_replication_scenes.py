@@ -6,12 +6,12 @@ import pytest
 
 from raft_lab import AppendEntries, AppendEntriesReply, Cluster, Server, Shop, without
 from raft_lab.course import APPEND_ENTRIES, BACK_UP, FIGURE_8_RUN
-from raft_lab.course.earlier.scenes.replication import attack_on_ben, cheating_ben
 from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.lessons.lesson_02 import BEN_LOSES_HIS_SEAT
 from raft_lab.course.scenes import replication
 from raft_lab.course.scenes.replication.mos_shop import after_bens_ticket, before_bens_order
 from raft_lab.course.scenes.replication.postman import after_bens_order, serving_ben
+from raft_lab.earlier.scenes.replication import attack_on_ben, cheating_ben
 from raft_lab.sim.scenarios import Director
 
 EARLIER_SOLUTION = (
@@ -130,7 +130,7 @@ class NeverCommits(Shop):
 def test_the_readers_commit_rule_decides_who_gets_a_ticket(
     server: type[Shop], holders: list[str], ending: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("raft_lab.course.earlier.scenes.replication.my_shop", lambda _: server)
+    monkeypatch.setattr("raft_lab.earlier.scenes.replication.my_shop", lambda _: server)
     cluster = replication.your_commit_rule().cluster
     assert ticket_holders(cluster) == []
     tour = attack_on_ben(cluster)

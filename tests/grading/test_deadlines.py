@@ -11,7 +11,7 @@ from grading.handed_in import cell, notebook
 from grading.scored_files import due_at, scored_folder
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
-from raft_lab.cli.grade_summary import summary
+from raft_lab.earlier.grade_options.summary import summary
 from raft_lab.tools.grading.assignment.arithmetic.choosing import THE_LATEST
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.classroom.dates import read_deadline

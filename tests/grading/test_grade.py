@@ -20,7 +20,7 @@ import needs
 from grading.handed_in import RIGHT, cell, hand_in, notebook
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
-from raft_lab.cli.grade_summary import summary
+from raft_lab.earlier.grade_options.summary import summary
 from raft_lab.tools.grading import workers
 from raft_lab.tools.grading.assignment.commands import updating
 from raft_lab.tools.grading.grader import grade

@@ -13,9 +13,8 @@ from grading.quizzes import SECRET
 from raft_lab import RaftLabError, __version__
 from raft_lab.cli import main
 from raft_lab.course.lessons import lesson_01
-from raft_lab.grading import grade
 from raft_lab.raft import election
-from raft_lab.tools.grading import grader, result_keys, workers
+from raft_lab.tools.grading import grade, grader, result_keys, workers
 from raft_lab.tools.grading.marks import marking
 from raft_lab.tools.grading.reporting.reports import class_page, student_page
 from raft_lab.tools.grading.results import Result, Results

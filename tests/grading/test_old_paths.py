@@ -4,9 +4,9 @@ import os
 
 import pytest
 
-from raft_lab._moved import MOVED
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.earlier.names import MOVED
 from raft_lab.tools.grading.marks.marking import FROM_THE_RECORD, grade_answer
 from raft_lab.tools.grading.results import Mark
 from raft_lab.tools.grading.submissions.forms import Cell
@@ -15,8 +15,8 @@ from raft_lab.tools.grading.submissions.submission import Submission
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
-FOR_INSTRUCTORS = ("raft_lab.course.grading", "raft_lab.course.sandbox", "raft_lab.course.site")
-FOR_ANSWERS = [path for path in MOVED if not path.startswith(FOR_INSTRUCTORS)]
+FOR_INSTRUCTORS = tuple(f"raft_lab.tools.{tool}" for tool in ("grading", "programs", "serve", "website"))
+FOR_ANSWERS = [old for old, new in MOVED.items() if not new.startswith(FOR_INSTRUCTORS)]
 
 UP_TO_DATE = """
 from raft_lab.course.tasks import LOG_IS_UP_TO_DATE as EXERCISE

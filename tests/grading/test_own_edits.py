@@ -8,7 +8,7 @@ from grading.own_tasks import EXAMPLE, LESSONS, write_example
 from raft_lab import Cluster, RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.course import ever
-from raft_lab.grading import grade
+from raft_lab.tools.grading import grade
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.own.loading import course_of

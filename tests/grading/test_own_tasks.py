@@ -24,8 +24,7 @@ from raft_lab.cli.dispatch import main
 from raft_lab.course.exercises.record import Record
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.graded import GRADED
-from raft_lab.grading import grade, known_names
-from raft_lab.tools.grading import grader
+from raft_lab.tools.grading import grade, grader, known_names
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.marks.checking import mark_of
 from raft_lab.tools.grading.marks.marking import FROM_THE_LAB, FROM_THE_RECORD, grade_answer

@@ -10,7 +10,7 @@ import pytest
 from raft_lab import replay
 from raft_lab.kube import lease_report
 
-WIPED = Path(__file__).parents[1] / "recordings" / "etcd_clusters" / "wiped.3.5-json.log.gz"
+WIPED = Path(__file__).parents[1] / "replay" / "etcd_clusters" / "wiped.3.5-json.log.gz"
 
 
 def words_of(text):

@@ -4,7 +4,7 @@ import pytest
 
 from lessons.cells import LESSONS, code_cells, run_alone, source_of
 from raft_lab import Cluster
-from raft_lab.course.earlier_cells import EarlierCellNeeded
+from raft_lab.course.missing_cells import EarlierCellNeeded
 from raft_lab.sim.saved import links
 from raft_lab.sim.saved.limits import OF_LINKS
 from raft_lab.view.elections.widget import ElectorsLab

@@ -13,9 +13,9 @@ import pytest
 
 from lessons.cells import code_cells, run_alone, source_of
 from raft_lab import Cluster, RaftLabError
-from raft_lab.course.earlier_cells import EarlierCellNeeded
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.missing_cells import EarlierCellNeeded
 from raft_lab.course.questions import questions
 from raft_lab.sim.cluster.simulation import Simulation
 

@@ -12,11 +12,12 @@ from pathlib import Path
 import pytest
 
 import needs
-from raft_lab import Cluster, serve
+from raft_lab import Cluster
 from raft_lab.kube.api.kinds import KINDS
 from raft_lab.kv import KV, KVServer
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError
+from raft_lab.tools import serve
 from raft_lab.tools.serve.etcd_api import auth
 from raft_lab.tools.serve.etcd_api.service import service_name
 from raft_lab.tools.serve.kubernetes_api.discovery import VERBS

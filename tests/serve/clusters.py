@@ -11,8 +11,9 @@ from pathlib import Path
 
 import needs
 from kv.real_etcd import Member, local_url
-from raft_lab import Cluster, Timing, serve
+from raft_lab import Cluster, Timing
 from raft_lab.kv.server import KVServer
+from raft_lab.tools import serve
 
 FAST = Timing(latency_us=(200, 500), heartbeat_us=20_000)
 LONG = 60

@@ -14,9 +14,10 @@ import grpc
 import pytest
 
 from kv.real_etcd import RealEtcd
-from raft_lab import Cluster, RaftLabError, serve
+from raft_lab import Cluster, RaftLabError
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.server import KVServer
+from raft_lab.tools import serve
 from serve.clusters import FAST, LONG, OurCluster, wait_until
 
 pytestmark = pytest.mark.slow
@@ -261,7 +262,8 @@ def test_only_a_cluster_of_the_store_is_served():
 MISSING = """
 import sys
 sys.modules[{library!r}] = None
-from raft_lab import Cluster, RaftLabError, serve
+from raft_lab import Cluster, RaftLabError
+from raft_lab.tools import serve
 from raft_lab.kv.server import KVServer
 try:
     with serve.etcd(Cluster(3, server=KVServer)):

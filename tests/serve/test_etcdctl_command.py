@@ -6,7 +6,7 @@ from subprocess import CompletedProcess
 
 import pytest
 
-from raft_lab.serve import etcdctl
+from raft_lab.tools.serve import etcdctl
 
 
 @pytest.mark.parametrize(

@@ -11,10 +11,11 @@ import urllib.request
 import grpc
 import pytest
 
-from raft_lab import Cluster, RaftLabError, Timing, serve
+from raft_lab import Cluster, RaftLabError, Timing
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.requests import Put
 from raft_lab.kv.server import KVServer
+from raft_lab.tools import serve
 from raft_lab.tools.serve.journal import Journal
 from raft_lab.tools.serve.live import Live
 from serve.clusters import FAST, LONG, wait_until

@@ -5,9 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from raft_lab import Cluster, RaftLabError, serve
+from raft_lab import Cluster, RaftLabError
 from raft_lab.cli import main
 from raft_lab.kv import KVServer
+from raft_lab.tools import serve
 from raft_lab.tools.serve.kubernetes_api import apiserver
 from raft_lab.tools.serve.kubernetes_api.kubeconfig import write_kubeconfig
 

@@ -8,9 +8,10 @@ from pathlib import Path
 import pytest
 
 from kv.real_etcd import RealEtcd
-from raft_lab import Cluster, serve
+from raft_lab import Cluster
 from raft_lab.kv import KVServer, Range
 from raft_lab.kv.clients.process import Program
+from raft_lab.tools import serve
 from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 from serve.kubectl import Kubectl, fits, session
 

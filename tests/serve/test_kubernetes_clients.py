@@ -17,8 +17,9 @@ from lightkube.models.coordination_v1 import LeaseSpec
 from lightkube.models.meta_v1 import ObjectMeta
 from lightkube.resources.coordination_v1 import Lease
 
-from raft_lab import Cluster, serve
+from raft_lab import Cluster
 from raft_lab.kv import KVServer
+from raft_lab.tools import serve
 from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 from serve.real_time import RealElector
 

@@ -7,7 +7,7 @@ import threading
 
 import pytest
 
-from raft_lab import ActionRefused, Cluster, RaftLabError, Timing, check_linearizable, serve
+from raft_lab import ActionRefused, Cluster, RaftLabError, Timing, check_linearizable
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.clients import clients_of
 from raft_lab.kv.clients.forwarding import ForwardingCaller
@@ -17,6 +17,7 @@ from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.requests import LeaseExpire, LeaseExtend, LeaseGrant, LeaseRevoke, Put, Range, WatchCreate
 from raft_lab.kv.server import KVServer
 from raft_lab.raft.log import Command
+from raft_lab.tools import serve
 from raft_lab.tools.serve.live import Live, Stopped, living
 from raft_lab.view.lab import Lab
 from serve.clusters import wait_until

@@ -10,8 +10,9 @@ import aiohttp
 import pytest
 
 import needs
-from raft_lab import Cluster, serve
+from raft_lab import Cluster
 from raft_lab.kv import KVServer
+from raft_lab.tools import serve
 from serve.clusters import wait_until
 
 WATCHES, CHANGES = 1000, 5

@@ -7,9 +7,10 @@ from pathlib import Path
 import kubernetes
 import pytest
 
-from raft_lab import Cluster, serve
+from raft_lab import Cluster
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kv import KVServer
+from raft_lab.tools import serve
 from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 from serve.kubectl import Kubectl
 from serve.real_time import RealElector

@@ -13,12 +13,13 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from raft_lab import Cluster, RaftLabError, serve
+from raft_lab import Cluster, RaftLabError
 from raft_lab.base.terminal import shell_command
 from raft_lab.kube.api.errors import timeout
 from raft_lab.kube.api.requests import ApiResponse, Delete, Request
 from raft_lab.kv import KV, KVServer
 from raft_lab.kv.protocol.errors import EtcdError
+from raft_lab.tools import serve
 from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"

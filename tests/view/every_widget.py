@@ -7,7 +7,6 @@ from importlib import import_module
 
 from raft_lab import Cluster, examine, explore, play
 from raft_lab.course import FIGURE_8_RUN, ask, practice, quiz_puzzle, rule_card
-from raft_lab.course.earlier.timeouts import timeout_slider
 from raft_lab.course.examining.examination import picture_for
 from raft_lab.course.leases import lease_picture
 from raft_lab.course.majorities import two_majorities_picture
@@ -17,6 +16,7 @@ from raft_lab.course.scenes import clients, design, etcd, incident, kubernetes, 
 from raft_lab.course.scenes.breaking import pictures
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from raft_lab.course.scenes.breaking.search_chart import chart
+from raft_lab.earlier.timeouts import timeout_slider
 from raft_lab.game.personal.puzzle import PersonalPuzzle
 from raft_lab.view.assets import STATIC
 from raft_lab.view.pair import side_by_side

@@ -264,7 +264,7 @@ def test_a_client_of_etcd_has_its_name():
 
 @pytest.mark.tools
 def test_a_program_answers_its_client():
-    from raft_lab.programs import program
+    from raft_lab.tools.programs import program
 
     cluster = led(server=program([sys.executable, str(RAFT_PROGRAM)]))
     cluster.propose("set seat14 Ben")

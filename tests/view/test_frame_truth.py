@@ -94,7 +94,7 @@ def test_a_client_whose_entry_is_committed_after_a_crash_has_not_been_told():
 
 @pytest.mark.tools
 def test_a_majority_is_not_enough_before_a_program_has_committed():
-    from raft_lab.programs import program
+    from raft_lab.tools.programs import program
 
     cluster = led(server=program([sys.executable, str(RAFT_PROGRAM)]))
     cluster.propose("set x 1")

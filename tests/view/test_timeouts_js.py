@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from browser.driver import expect
-from raft_lab.course.earlier.timeouts import MAX_TIMEOUTS_MS, stored_runs, timeout_slider
+from raft_lab.earlier.timeouts import MAX_TIMEOUTS_MS, stored_runs, timeout_slider
 from view.picture_page import show
 
 

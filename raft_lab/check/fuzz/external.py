@@ -1,4 +1,4 @@
-"""Say what random runs need to know about servers that are programs. `raft_lab.programs` provides it."""
+"""Say what random runs need to know about servers that are programs. `raft_lab.tools.programs` provides it."""
 
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, ClassVar

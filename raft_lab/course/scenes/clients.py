@@ -3,9 +3,9 @@
 from dataclasses import replace
 
 from raft_lab import Cluster, Shop, history_of, without
-from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.leases import lease_picture
 from raft_lab.course.questions import question
+from raft_lab.earlier.names import earlier_scenes
 from raft_lab.raft import Server
 from raft_lab.sim.scenarios.director import Director, led_by_s1
 from raft_lab.sim.scenarios.elections import led

@@ -2,8 +2,8 @@
 
 from raft_lab.check.explore import explore
 from raft_lab.course.claims import CLAIMS
-from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.questions import question
+from raft_lab.earlier.names import earlier_scenes
 from raft_lab.sim import Cluster
 from raft_lab.view.lab import Lab
 from raft_lab.view.payload import Json

@@ -1,6 +1,6 @@
 """The scenes of lesson 06: Ada moves her shop to etcd."""
 
-from raft_lab.course.earlier import earlier_scenes
+from raft_lab.earlier.names import earlier_scenes
 from raft_lab.kv import KV, KVServer, Put, create_revision
 from raft_lab.sim import Cluster
 from raft_lab.view.colour_demo import ColourDemo

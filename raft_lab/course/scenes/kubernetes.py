@@ -1,9 +1,9 @@
 """The scenes of lesson 07: three pods elect the one that prints Ada's tickets."""
 
-from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.lessons.lesson_07 import MAY_WRITE
 from raft_lab.course.progress.answers import passed_answer
 from raft_lab.course.questions import question
+from raft_lab.earlier.names import earlier_scenes
 from raft_lab.kube import Electors, scenarios
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.view.demo import Demo

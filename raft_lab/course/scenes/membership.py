@@ -4,8 +4,8 @@ from functools import partial
 from typing import ClassVar
 
 from raft_lab import Cluster, Shop
-from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.questions import question
+from raft_lab.earlier.names import earlier_scenes
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.membership import SwitchesAtOnce

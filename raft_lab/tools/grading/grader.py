@@ -268,7 +268,7 @@ def known_names(
         RaftLabError: a name is unknown, or `exercises` is empty.
 
     Example:
-        >>> from raft_lab.grading import known_names
+        >>> from raft_lab.tools.grading import known_names
         >>> known_names(["may-write", "request-vote"])
         ('request-vote', 'may-write')
     """

@@ -16,7 +16,7 @@ def etcdctl(endpoints: object, *words: str) -> str:
         *words: the rest of the command.
 
     Example:
-        >>> from raft_lab import serve
+        >>> from raft_lab.tools import serve
         >>> serve.etcdctl("127.0.0.1:23790", "put", "greeting", "hello world").splitlines()[0]
         'etcdctl --endpoints 127.0.0.1:23790 put greeting "hello world"'
     """

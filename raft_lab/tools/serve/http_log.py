@@ -15,5 +15,5 @@ def _is_worth_logging(record: logging.LogRecord) -> bool:
     return not isinstance(error, MISTAKES_OF_CLIENTS)
 
 
-LOG = logging.getLogger("raft_lab.serve.http_log")  # the public path, by which users configure it
+LOG = logging.getLogger("raft_lab.serve.http_log")  # users configure it by this name
 LOG.addFilter(_is_worth_logging)

@@ -89,7 +89,8 @@ class Live:
         ValueError: `speed` is out of range.
 
     Example:
-        >>> from raft_lab import Cluster, serve
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.tools import serve
         >>> from raft_lab.kv import KVServer, Put, Range
         >>> def write_and_read():
         ...     yield Put("greeting", "hello")
@@ -519,7 +520,8 @@ def living(cluster: Cluster | Live, **options: Unpack[LiveOptions]) -> Iterator[
         ValueError: `speed` is out of range.
 
     Example:
-        >>> from raft_lab import Cluster, serve
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.tools import serve
         >>> from raft_lab.kv import KVServer
         >>> cluster = Cluster(3, server=KVServer)
         >>> with serve.living(cluster) as first, serve.living(cluster) as second:

@@ -27,9 +27,10 @@ from urllib.parse import urlsplit
 
 from benchmarks.client_go import attacks
 from benchmarks.client_go.copies import Copy
-from raft_lab import Cluster, serve
+from raft_lab import Cluster
 from raft_lab.kube import Settings, can_two_work, scenarios
 from raft_lab.kv import KVServer
+from raft_lab.tools import serve
 from raft_lab.tools.lease import figures
 
 QUESTIONS: list[tuple[tuple[float, float, float], dict[str, Any], dict[str, int]]] = [

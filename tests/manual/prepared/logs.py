@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from recordings.record_etcd import ENDINGS
-from recordings.variants import recorded
+from replay.record_etcd import ENDINGS
+from replay.variants import recorded
 
 
 def prepare(folder: Path) -> None:

@@ -1,11 +1,11 @@
 """The scenes of lesson 08, break it."""
 
-from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.scenes.breaking.decisions import hiding_places
 from raft_lab.course.scenes.breaking.fuzz_chart import watch
 from raft_lab.course.scenes.breaking.labs import after_a_partition, figure_8, quiet_day, ravis_check, suspect
 from raft_lab.course.scenes.breaking.pictures import ravis_bugs, ravis_test
 from raft_lab.course.scenes.breaking.search_chart import chart
+from raft_lab.earlier.names import earlier_scenes
 
 __getattr__ = earlier_scenes(__name__)
 

@@ -1,6 +1,5 @@
 """The scenes of lesson 02, log replication."""
 
-from raft_lab.course.earlier import earlier_scenes
 from raft_lab.course.scenes.replication.labs import (
     a_little_later,
     mos_plan,
@@ -8,6 +7,7 @@ from raft_lab.course.scenes.replication.labs import (
     you_deliver_the_messages,
     your_follower,
 )
+from raft_lab.earlier.names import earlier_scenes
 
 __getattr__ = earlier_scenes(__name__)
 

@@ -1,6 +1,6 @@
 """Find out whether a student has begun an exercise, or handed in the draft unchanged.
 
-A student may have an earlier edition of a lesson. `earlier_cells.toml` has those of its cells that matter here.
+A student may have an earlier edition of a lesson. `earlier/cells.toml` has those of its cells that matter here.
 """
 
 import ast
@@ -8,10 +8,9 @@ import re
 import textwrap
 import tomllib
 from functools import cache, lru_cache
-from pathlib import Path
 from typing import NamedTuple
 
-from raft_lab.base.lessons_folder import original_lessons
+from raft_lab.base.lessons_folder import PACKAGE, original_lessons
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.answer_cells import BEGIN, between, split
 from raft_lab.course.lessons.declaration import OWN_MODULES
@@ -134,7 +133,7 @@ def earlier(task: str, kind: str) -> list[str]:
 
 @cache
 def _earlier_cells() -> dict[str, dict[str, list[str]]]:
-    return tomllib.loads(Path(__file__).with_name("earlier_cells.toml").read_text(encoding="utf-8"))
+    return tomllib.loads((PACKAGE / "earlier" / "cells.toml").read_text(encoding="utf-8"))
 
 
 def _bare_code(source: str) -> str:

@@ -16,11 +16,11 @@ import sys
 import time
 
 import raft_lab
-from raft_lab._moved import MOVED, PUBLIC_PATHS
 from raft_lab.compare.situations.drawn import sample_runs
 from raft_lab.compare.situations.small import KINDS, small_situations
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.earlier.names import MOVED
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.tools.grading.sandbox import confinement
 from raft_lab.tools.grading.sandbox.answer_process import AnswerProcess
@@ -39,6 +39,8 @@ _FOR_ANSWERS = (
     "kv",
     "kube",
     "course",
+    "earlier.runs",
+    "earlier.scenes",
     "one_page",
     "tools.lease",
 )
@@ -111,8 +113,8 @@ def _import_our_folders() -> None:
 
 
 def _import_old_paths() -> None:
-    """Import the public and the earlier names of the loaded modules. Notebooks and records use them."""
-    for old_path, new_path in (PUBLIC_PATHS | MOVED).items():
+    """Import the earlier names of the loaded modules. Notebooks and records use them."""
+    for old_path, new_path in MOVED.items():
         if new_path in sys.modules:
             importlib.import_module(old_path)
 

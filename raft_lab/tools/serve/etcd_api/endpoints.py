@@ -224,7 +224,8 @@ def etcd(
         MissingLibrary: a package is not installed. The message says how to install it.
 
     Example:
-        >>> from raft_lab import Cluster, serve
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.tools import serve
         >>> from raft_lab.kv import KV, KVServer
         >>> cluster = Cluster(3, server=KVServer)
         >>> with serve.etcd(cluster) as endpoints:

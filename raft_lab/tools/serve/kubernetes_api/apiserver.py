@@ -61,7 +61,8 @@ def kubernetes(store: Store, **options: Unpack[KubernetesOptions]) -> "Kubernete
         ValueError: `port` is not a port number.
 
     Example:
-        >>> from raft_lab import Cluster, serve
+        >>> from raft_lab import Cluster
+        >>> from raft_lab.tools import serve
         >>> from raft_lab.kv import KVServer
         >>> with serve.kubernetes(Cluster(3, server=KVServer)) as k8s:
         ...     k8s.kubeconfig.exists()  # pass this file to kubectl --kubeconfig
@@ -74,7 +75,7 @@ class Kubernetes:
     """The Kubernetes API over a store. Use it in a `with`, or call `start` and `close`.
 
     Args:
-        store: a cluster of `KVServer`s, which then runs in real time (`raft_lab.serve.live`), a client of a real etcd
+        store: a cluster of `KVServer`s, which then runs in real time (see `living`), a client of a real etcd
             (`KV.connect`), or the address of one. If no etcd answers there, starting raises `ConnectionError`.
         port: the port; 0 for any free port. A port that is in use raises `OSError`.
         host: an address of this machine. Unless it is a loopback address, everyone who can reach it has access.

@@ -101,18 +101,17 @@ LOADED_LATER = (
     "course/quiz/",
     "course/records/",
     "course/sweeps.py",
-    "course/earlier/runs/",
-    "course/earlier/scenes/",
-    "course/earlier/timeouts.json",
-    "course/earlier/timeouts.py",
+    "earlier/runs/",
+    "earlier/scenes/",
+    "earlier/timeouts.json",
+    "earlier/timeouts.py",
     "histories/first_values.py",
     "histories/readings.py",
 )
 """The folders and files of raft_lab that are in the second pack: etcd, Kubernetes, real logs, grading, the capstone,
 whatever only these need, and what only earlier editions of the lessons use."""
-_STUBS_FOR_EDITORS = ("grading/", "programs.py", "recordings.py", "serve/", "website.py")
 UNUSED_FOLDERS = (
-    *_STUBS_FOR_EDITORS,
+    "earlier/grade_options/",
     "tools/programs/",
     "tools/serve/",
     "cli/",

@@ -6,8 +6,5 @@ The files:
     own_copy.py          the copy of an instructor's own tasks
     folder.py            `grade` and `correct` in an assignment's folder
     wrong_folder.py      which folders are not taken for an assignment
-    without_folder.py    `grade` with its settings as options
-    last_run.py          what those options must not drop
-    origins.py           which run each of their outputs shows
-    updating.py          the steps that both forms of `grade` share
+    updating.py          the steps from facts to grades
 """

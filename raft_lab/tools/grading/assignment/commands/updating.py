@@ -1,4 +1,4 @@
-"""Turn the facts of an assignment into grades. `folder.py` and `without_folder.py` both take these steps.
+"""Turn the facts of an assignment into grades. `folder.py` and `earlier/grade_options/` both take these steps.
 
 Grading can take hours. So `remarks_on` first checks all that can be checked, and only then does `marks_for` run the
 answers that have no saved mark. The rest is arithmetic.

@@ -12,7 +12,7 @@ import { TimeAxis } from "./time_axis.js";
 
 /** @typedef {[server: string, timeoutMs: number, votedFor: string, votedAtMs: number]} Vote */
 /**
- * A run, as course/earlier/timeouts.py records it.
+ * A run, as earlier/timeouts.py records it.
  * @typedef {object} Run
  * @property {number} longest_ms the longest election timeout
  * @property {number} seed

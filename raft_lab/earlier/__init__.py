@@ -1,0 +1,11 @@
+"""What only earlier versions' notebooks, imports and commands need. You can skip this folder.
+
+Students keep their notebooks, and instructors their scripts, so all of this must keep working.
+
+    names.py         old import paths and old names of scenes
+    scenes/, runs/   scenes and runs that no lesson shows any more, under the names of their modules in `course/`
+    predictions/     questions that no lesson asks any more
+    timeouts.py      the slider that lesson 01 once had
+    cells.toml       the drafts and solutions of earlier editions, which the grader must recognize
+    grade_options/   `raft-lab grade SUBMISSIONS --out …`, without an assignment's folder
+"""

@@ -1,3 +1,0 @@
-"""A stub for editors; see `_moved.py`. The code is in `tools/grading/`."""
-
-from raft_lab.tools.grading import *  # noqa: F403

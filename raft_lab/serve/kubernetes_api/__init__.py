@@ -1,1 +1,0 @@
-"""A stub for editors; see `_moved.py`. The code is in `tools/serve/kubernetes_api/`."""
