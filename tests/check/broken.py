@@ -40,14 +40,6 @@ from bugs.replication import (
 from raft_lab import Configuration, Entry, Leader, Noop, Progress, RequestVote, RequestVoteReply, Server
 from raft_lab.raft.state import Applied
 
-# --- Elections ----------------------------------------------------------------------------------------------
-
-
-# --- Replication --------------------------------------------------------------------------------------------
-
-
-# --- More, so that every invariant has something to find ------------------------------------------------------
-
 
 class SendsTheNextTerm(Server):
     """Ask for votes in a term that the server has not entered."""
@@ -135,9 +127,6 @@ class RefusesInTheOldTerm(Server):
             self._outbox[-1] = replace(last, term=last.term - 1)
 
 
-# --- Members, snapshots, reads --------------------------------------------------------------------------------
-
-
 class StaysAfterRemoval(Server):
     """Continue to lead although the committed configuration does not include the leader."""
 
@@ -180,3 +169,48 @@ class AnswersAtOnce(Server):
         if isinstance(self.role, Leader) and self.last_applied < index <= self.log.last_index and not request.client:
             reply = self.apply(self.machine.data, request.op)[1]
             self.answer(Applied(index, self.log.entry(index).value, reply))
+
+
+BY_WALKING = [
+    (VotesTwice, "Votes Stay"),
+    (ForgetsVoteWhenLed, "Votes Stay"),
+    (VoteNotDurable, "Votes Stay"),
+    (TermNotDurable, "Terms Only Grow"),
+    (CountsOldVotes, "Votes Are Real"),
+    (InventsVotes, "Votes Are Real"),
+    (HalfIsEnough, "Elected by a Majority"),
+    (AnyLogMayLead, "Leader Completeness"),
+    (LaterTermMayLead, "Leader Completeness"),
+    (TermGoesBack, "Terms Only Grow"),
+    (CrownsItself, "Role Moves"),
+    (SendsTheNextTerm, "Message Terms"),
+    (LabelsWithTheNextTerm, "Log Terms"),
+    (HeartbeatsAlwaysSucceed, "Progress Is True"),
+    (GapAccepted, "Progress Is True"),
+    (TermBeforeNotCompared, "Log Matching"),
+    (KeepsConflicts, "Progress Is True"),
+    (AlwaysTruncates, "Committed Stays"),
+    (SendsWhatItDoesNotHold, "Leader Owns Its Term"),
+    (LeaderTidiesUp, "Leader Append-Only"),
+    (MatchGoesBack, "Match Only Grows"),
+    (TakesAllAsStored, "Commit Rule"),
+    (CommitsAtOnce, "Commit Rule"),
+    (CommitsByCounting, "Commit Rule"),
+    (CommitGoesBack, "Committed Stays"),
+    (CommitsBeyondItsLog, "Index Order"),
+    (LogNotDurable, "Crash Keeps the Disk"),
+    (LeadsAfterACrash, "Crash Keeps the Disk"),
+    (TellsWhoApplied, "Same Data"),
+    (CommitsAtOnce, "A Quorum Has It"),
+    (CrownsItself, "Candidate's Term Is Unused"),
+    (StaysAfterRemoval, "Removed Leader Goes"),
+    (ChangesAtOnce, "Configurations Overlap"),
+    (ChangesTooSoon, "Own Commit Before Change"),
+    (ChangesTwice, "One Change at a Time"),
+    (ForgetsInSnapshots, "Snapshot Is the Prefix"),
+    (ReadsAtOnce, "Fresh Reads"),
+    (SaysDoneTheSecondTime, "Stored Reply"),
+    (AnswersAtOnce, "Stored Reply"),
+    (TermNotDurable, "Crash Keeps the Disk"),
+]
+"""Each class, and an invariant that random runs show it to break. tests/bugs has scenarios, and the shortest runs."""

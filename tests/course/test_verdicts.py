@@ -7,7 +7,7 @@ from html import unescape
 import pytest
 
 from course import answer_cells
-from raft_lab import INVARIANTS, InstallSnapshotReply, Log
+from raft_lab import InstallSnapshotReply, Log
 from raft_lab.course import INSTALL_SNAPSHOT, LOG_IS_UP_TO_DATE
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.exercises.feedback import harms
@@ -86,10 +86,6 @@ def test_a_random_run_has_orders_too(name):
 def test_a_lost_order_names_its_customer():
     assert harms.harm_of(on_the_draft("commit-rule").counterexample.violation).startswith("Ben may already have")
     assert "Ben's order for seat 14" in on_the_draft("commit-rule").summary
-
-
-def test_the_harms_name_only_invariants_that_exist():
-    assert set(harms._BY_INVARIANT) - {invariant.name for invariant in INVARIANTS} == {"Progress"}
 
 
 def test_sources_are_links():

@@ -16,6 +16,7 @@ from raft_lab.raft import ReadDone
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Restart
 from raft_lab.sim.invariants import of_raft
+from raft_lab.sim.invariants.alarms import ALARMS, risks
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.violations import broken_by, broken_in
@@ -463,3 +464,7 @@ def test_a_lost_entry_is_reported_when_it_is_lost_and_not_at_every_later_step():
     assert "A Quorum Has It" in {violation.invariant for violation in step.violations}
 
     assert "A Quorum Has It" not in {violation.invariant for violation in cluster.heartbeat("S1").violations}
+
+
+def test_each_alarm_names_a_risk_and_each_risk_is_used():
+    assert {alarm.risk for alarm in ALARMS.values()} == risks().keys()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from browser.moments import tape_of
-from raft_lab import Cluster
+from raft_lab import INVARIANTS, Cluster
 from raft_lab.sim import scenarios
 from view import sample_tapes
 from view.lab_page import PAGE, LabPage, Recorded
@@ -57,7 +57,7 @@ def test_of_many_broken_invariants_one_stands_there_and_the_others_on_demand(lab
     lab.show(Recorded(cluster))
     broken = lab.page.locator(".rl-chip[data-broken]")
     assert [one.split(":")[0] for one in broken.all_inner_texts()] == ["✗ Election Safety"]
-    lab.button("✗ 6 of 34 invariants broken, among them").click()
+    lab.button(f"✗ 6 of {len(INVARIANTS)} invariants broken, among them").click()
     assert broken.count() == 6
 
 

@@ -9,6 +9,7 @@ from functools import partial
 from raft_lab.raft import Log
 from raft_lab.raft.state import State
 from raft_lab.sim.ghosts import Ghosts
+from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.counting import commits_as_leader, electing_group, too_few_copies, too_few_votes
 from raft_lab.sim.invariants.reading import (
     begins_to_lead,
@@ -43,7 +44,9 @@ def _stores_commands(state: State, log: Log, index: int) -> bool:
     return _first_missing(state.on_disk.log, log, index) is None
 
 
-@_invariant("Same Commands", Scope.HISTORY)
+@_invariant(
+    "Same Commands", Scope.HISTORY, alarm=Alarm("TWO HISTORIES", "Two commands. One index.", risk="two_histories")
+)
 def same_commands(state: State, ghosts: Ghosts) -> Reasons:
     """No two servers ever commit different commands at the same index."""
     log, committed = state.log, ghosts.committed
@@ -54,7 +57,11 @@ def same_commands(state: State, ghosts: Ghosts) -> Reasons:
         )
 
 
-@_invariant("Leader Has the Commands", Scope.HISTORY)
+@_invariant(
+    "Leader Has the Commands",
+    Scope.HISTORY,
+    alarm=Alarm("COMMIT LOST", "The leader lacks a committed command.", risk="lost_write"),
+)
 def leader_has_the_commands(state: State, ghosts: Ghosts) -> Reasons:
     """A leader's log has every command that was committed in its own term or an earlier one, at the same index."""
     if not state.is_leader:
@@ -81,7 +88,11 @@ def leader_has_the_commands(state: State, ghosts: Ghosts) -> Reasons:
         )
 
 
-@_invariant("Committed Commands Stay", Scope.STEP)
+@_invariant(
+    "Committed Commands Stay",
+    Scope.STEP,
+    alarm=Alarm("COMMIT UNDONE", "A server took back a commit.", risk="lost_write"),
+)
 def committed_commands_stay(change: Change) -> Reasons:
     """A running server's commit_index and last_applied never decrease, and committed commands stay in its log."""
     if is_restart(change):
@@ -114,14 +125,24 @@ def _must_keep(change: Change, index: int) -> bool:
     return index <= change.old.commit_index or entry.term >= ghosts.commit_term(index)
 
 
-@_invariant("Enough Copies", Scope.WHOLE, matters=commits)
+@_invariant(
+    "Enough Copies",
+    Scope.WHOLE,
+    alarm=Alarm("UNSAFE COMMIT", "This commit is not safe.", risk="lost_write"),
+    matters=commits,
+)
 def enough_copies(change: Change, after: World) -> Reasons:
     """A leader commits an entry only if as many servers as a commit needs store the commands up to that entry."""
     if commits_as_leader(change):
         yield from too_few_copies(change, after, _stores_commands)
 
 
-@_invariant("A Quorum Has the Commands", Scope.SERVERS, matters=writes_or_commits)
+@_invariant(
+    "A Quorum Has the Commands",
+    Scope.SERVERS,
+    alarm=Alarm("TOO FEW COPIES", "Too few servers have a committed command.", risk="lost_write"),
+    matters=writes_or_commits,
+)
 def a_quorum_has_the_commands(world: World) -> Reasons:
     """Every group that can elect a leader includes a server that stores all committed commands."""
     committed = world.ghosts.committed
@@ -134,7 +155,11 @@ def a_quorum_has_the_commands(world: World) -> Reasons:
         )
 
 
-@_invariant("Followers Have the Commands", Scope.PAIR)
+@_invariant(
+    "Followers Have the Commands",
+    Scope.PAIR,
+    alarm=Alarm("FALSE COUNT", "The leader is wrong about a follower’s log.", risk="lost_write"),
+)
 def followers_have_the_commands(a: State, b: State) -> Reasons:
     """A follower stores the leader's commands up to match_index, which is lower than next_index."""
     for leader, follower in ((a, b), (b, a)):
@@ -150,7 +175,11 @@ def followers_have_the_commands(a: State, b: State) -> Reasons:
             yield f"{leader.id} believes that {follower.id} stores its commands up to {index}, but it does not."
 
 
-@_invariant("One Command per Term", Scope.PAIR)
+@_invariant(
+    "One Command per Term",
+    Scope.PAIR,
+    alarm=Alarm("LOGS DIFFER", "Two commands have the same index and term.", risk="two_histories"),
+)
 def one_command_per_term(a: State, b: State) -> Reasons:
     """If two logs have an entry with the same index and term, both entries have the same command."""
     if a.log.same_prefix(b.log, min(a.log.last_index, b.log.last_index)):
@@ -165,7 +194,12 @@ def one_command_per_term(a: State, b: State) -> Reasons:
             )
 
 
-@_invariant("Elected by a Quorum", Scope.WHOLE, matters=begins_to_lead)
+@_invariant(
+    "Elected by a Quorum",
+    Scope.WHOLE,
+    alarm=Alarm("TOO FEW VOTES", "A leader without enough votes.", risk="lost_write"),
+    matters=begins_to_lead,
+)
 def elected_by_a_quorum(change: Change, after: World) -> Reasons:
     """A server becomes leader of a term only with as many votes in that term as an election needs."""
     yield from too_few_votes(change, after)
@@ -175,7 +209,12 @@ def _campaigns(change: Change) -> bool:
     return change.new.current_term > change.old.current_term and change.new.voted_for == change.new.id
 
 
-@_invariant("One Candidate per Term", Scope.WHOLE, matters=_campaigns)
+@_invariant(
+    "One Candidate per Term",
+    Scope.WHOLE,
+    alarm=Alarm("SHARED TERM", "Two candidates. One term.", risk="shared_term"),
+    matters=_campaigns,
+)
 def one_candidate_per_term(change: Change, after: World) -> Reasons:
     """No two servers ever start an election in the same term."""
     candidate, term = change.new.id, change.new.current_term

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 
 from raft_lab.base.values import ABSENT
 from raft_lab.raft import Applied, State
+from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.registry import Change, Invariant, Reason, Reasons, Scope, listed_in
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
@@ -22,7 +23,14 @@ def _applies_entries(change: Change) -> bool:
     return change.new.last_applied != change.old.last_applied
 
 
-@listed_in(PROGRAM_INVARIANTS, "Same Data", Scope.WHOLE, "§2", matters=_applies_entries)
+@listed_in(
+    PROGRAM_INVARIANTS,
+    "Same Data",
+    Scope.WHOLE,
+    "§2",
+    alarm=Alarm("DRIFTED APART", "The same log, but different data.", risk="named_by_the_reason"),
+    matters=_applies_entries,
+)
 def same_data(change: Change, after: World) -> Reasons:
     """Servers that have applied the same entries have the same data, and a command's reply follows from them."""
     from raft_lab.raft.guard.drift import cause_of_drift  # only a user's code needs the guard

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator
 
 from raft_lab.base.values import FrozenMap
+from raft_lab.sim.invariants.alarms import ALARMS, Alarm
 from raft_lab.sim.invariants.registry import Change, Invariant, Reason, Scope
 from raft_lab.sim.shop import harms
 from raft_lab.sim.shop.customers import Customers, Visit, changed_visits, ticket_holders
@@ -10,7 +11,10 @@ from raft_lab.sim.shop.orders import FREE, UNKNOWN_TICKET
 
 
 def _promise(
-    name: str, find: Callable[[Customers], Iterator[harms.Harm]], may_harm: Callable[[Customers, Visit], bool]
+    name: str,
+    find: Callable[[Customers], Iterator[harms.Harm]],
+    may_harm: Callable[[Customers, Visit], bool],
+    alarm: Alarm,
 ) -> Invariant:
     """Return the invariant that a step breaks if it adds a harm of this kind. The docstring of `find` states it.
 
@@ -27,6 +31,7 @@ def _promise(
         known = set(find(change.customers_before)) if found else set()
         return next((Reason(harm.reason, harm.servers) for harm in found if harm not in known), None)
 
+    ALARMS[name] = alarm
     return Invariant(name, Scope.STEP, section="the shop", statement=find.__doc__ or name, ask=ask)
 
 
@@ -42,12 +47,18 @@ def _has_overpaid(diary: Customers, visit: Visit) -> bool:
 
 
 SHOP_INVARIANTS = (
-    _promise(harms.TWO_TICKETS, harms.two_tickets, _shares_its_seat),
+    _promise(harms.TWO_TICKETS, harms.two_tickets, _shares_its_seat, Alarm("SOLD TWICE", "Two tickets. One seat.")),
     _promise(
         harms.UNKNOWN_AT_THE_DOOR,
         harms.unknown_tickets,
         lambda _, visit: visit.after_sale and visit.answer == UNKNOWN_TICKET,
+        Alarm("TURNED AWAY", "A real ticket, and the door stays shut."),
     ),
-    _promise(harms.PAID_TWICE, harms.double_payments, _has_overpaid),
-    _promise(harms.TOLD_FREE, harms.told_free, lambda _, visit: visit.after_sale and visit.answer == FREE),
+    _promise(harms.PAID_TWICE, harms.double_payments, _has_overpaid, Alarm("PAID TWICE", "One order. Two payments.")),
+    _promise(
+        harms.TOLD_FREE,
+        harms.told_free,
+        lambda _, visit: visit.after_sale and visit.answer == FREE,
+        Alarm("STALE ANSWER", "The shop calls a sold seat free."),
+    ),
 )

@@ -16,6 +16,7 @@ from raft_lab.raft.state import Answer, State
 from raft_lab.sim.actions import Action
 from raft_lab.sim.behaviour import Behaviour
 from raft_lab.sim.ghosts import Ghosts
+from raft_lab.sim.invariants.alarms import ALARMS, ANY_PROMISE, Alarm
 from raft_lab.sim.questions import takes_arguments, why_no_answer
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
 from raft_lab.sim.tape import ViolationKind
@@ -159,14 +160,22 @@ INVARIANTS = Invariants()
 
 
 def raft_invariant(
-    name: str, scope: Scope, section: str, matters: Callable[[Change], bool] = _always
+    name: str, scope: Scope, section: str, matters: Callable[[Change], bool] = _always, alarm: Alarm = ANY_PROMISE
 ) -> Callable[[Check], Check]:
-    """Return a decorator that adds one of Raft's invariants. The function's docstring becomes its statement."""
-    return listed_in(INVARIANTS, name, scope, section, matters)
+    """Return a decorator that adds one of Raft's invariants. The function's docstring becomes its statement.
+
+    `Invariant` explains the arguments, and `Alarm` what people read when it is broken.
+    """
+    return listed_in(INVARIANTS, name, scope, section, matters, alarm)
 
 
 def listed_in(
-    invariants: list[Invariant], name: str, scope: Scope, section: str, matters: Callable[[Change], bool] = _always
+    invariants: list[Invariant],
+    name: str,
+    scope: Scope,
+    section: str,
+    matters: Callable[[Change], bool] = _always,
+    alarm: Alarm = ANY_PROMISE,
 ) -> Callable[[Check], Check]:
     """Return a decorator that adds an invariant to a list. The function's docstring becomes its statement."""
 
@@ -176,6 +185,7 @@ def listed_in(
 
         statement = " ".join((reasons.__doc__ or "").split())
         invariants.append(Invariant(name, scope, section, statement, ask, matters, reasons))
+        ALARMS[name] = alarm
         return reasons
 
     return register

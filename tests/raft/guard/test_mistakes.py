@@ -6,56 +6,12 @@ import pytest
 
 from bugs.catalogue import CATALOGUE
 from check import broken
+from check.broken import BY_WALKING
 from raft_lab import INVARIANTS, HandlerError, Server
 from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.sim.invariants.of_own_programs import PROGRAM_INVARIANTS
 from raft_lab.sim.violations import broken_by
 from repetitions import batches
-
-# --- Random walks find most of them without any scenario; tests/bugs has scenarios, and the shortest runs ------------
-
-BY_WALKING = [
-    (broken.VotesTwice, "Votes Stay"),
-    (broken.ForgetsVoteWhenLed, "Votes Stay"),
-    (broken.VoteNotDurable, "Votes Stay"),
-    (broken.TermNotDurable, "Terms Only Grow"),
-    (broken.CountsOldVotes, "Votes Are Real"),
-    (broken.InventsVotes, "Votes Are Real"),
-    (broken.HalfIsEnough, "Elected by a Majority"),
-    (broken.AnyLogMayLead, "Leader Completeness"),
-    (broken.LaterTermMayLead, "Leader Completeness"),
-    (broken.TermGoesBack, "Terms Only Grow"),
-    (broken.CrownsItself, "Role Moves"),
-    (broken.SendsTheNextTerm, "Message Terms"),
-    (broken.LabelsWithTheNextTerm, "Log Terms"),
-    (broken.HeartbeatsAlwaysSucceed, "Progress Is True"),
-    (broken.GapAccepted, "Progress Is True"),
-    (broken.TermBeforeNotCompared, "Log Matching"),
-    (broken.KeepsConflicts, "Progress Is True"),
-    (broken.AlwaysTruncates, "Committed Stays"),
-    (broken.SendsWhatItDoesNotHold, "Leader Owns Its Term"),
-    (broken.LeaderTidiesUp, "Leader Append-Only"),
-    (broken.MatchGoesBack, "Match Only Grows"),
-    (broken.TakesAllAsStored, "Commit Rule"),
-    (broken.CommitsAtOnce, "Commit Rule"),
-    (broken.CommitsByCounting, "Commit Rule"),
-    (broken.CommitGoesBack, "Committed Stays"),
-    (broken.CommitsBeyondItsLog, "Index Order"),
-    (broken.LogNotDurable, "Crash Keeps the Disk"),
-    (broken.LeadsAfterACrash, "Crash Keeps the Disk"),
-    (broken.TellsWhoApplied, "Same Data"),
-    (broken.CommitsAtOnce, "A Quorum Has It"),
-    (broken.CrownsItself, "Candidate's Term Is Unused"),
-    (broken.StaysAfterRemoval, "Removed Leader Goes"),
-    (broken.ChangesAtOnce, "Configurations Overlap"),
-    (broken.ChangesTooSoon, "Own Commit Before Change"),
-    (broken.ChangesTwice, "One Change at a Time"),
-    (broken.ForgetsInSnapshots, "Snapshot Is the Prefix"),
-    (broken.ReadsAtOnce, "Fresh Reads"),
-    (broken.SaysDoneTheSecondTime, "Stored Reply"),
-    (broken.AnswersAtOnce, "Stored Reply"),
-    (broken.TermNotDurable, "Crash Keeps the Disk"),
-]
 
 
 def walked(engine: type[Server], wanted: str, walks: int = 120, actions: int = 200) -> str | None:

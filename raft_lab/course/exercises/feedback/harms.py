@@ -1,14 +1,15 @@
-"""Say what a mistake means for the shop, without the invariant's name. harms.toml has the sentences."""
+"""Say what a mistake means for the shop, without the invariant's name."""
 
 import re
 import tomllib
 from pathlib import Path
 
+from raft_lab.check.fuzz.recovery.liveness import PROGRESS
 from raft_lab.sim import Violation
+from raft_lab.sim.invariants.alarms import risk_of
 from raft_lab.sim.invariants.reading import order_in
 
 _TEXTS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
-_BY_INVARIANT = {invariant: harm for harm in _TEXTS["harm"] for invariant in harm["invariants"]}
 _ORDINARY_FIRST_WORD = re.compile(r"(A|An|After|At|Entry|For|In|No|The)\b")  # unlike the name of a server or a class
 
 
@@ -20,16 +21,18 @@ def what_went_wrong(violation: Violation) -> str:
 
 def needs_logs(violation: Violation) -> bool:
     """Return whether a picture must show the logs, because the crowns and the customers alone do not show the harm."""
-    return bool(_BY_INVARIANT.get(violation.invariant, {}).get("needs_logs", True))
+    return risk_of(violation.invariant).needs_logs
 
 
 def harm_of(violation: Violation) -> str:
     """Return how the violation can harm customers, or '' if it has no direct consequence for them."""
-    harm = _BY_INVARIANT.get(violation.invariant, {})
+    if violation.invariant == PROGRESS:
+        return str(_TEXTS["no_progress"])
+    risk = risk_of(violation.invariant)
     order = order_in(violation.entry) if violation.entry else None
-    if order and "with_a_customer" in harm:
-        return str(harm["with_a_customer"].format(customer=order.customer, seat=order.seat))
-    return str(harm.get("words", ""))
+    if order and risk.with_a_customer:
+        return risk.with_a_customer.format(customer=order.customer, seat=order.seat)
+    return risk.in_the_shop
 
 
 def harm_of_step(about: str) -> str:

@@ -12,7 +12,8 @@ The functions yield how the invariant is broken, in words, and nothing if it hol
 so the code after a `yield` runs only if that check has passed.
 
 Each invariant has a `Scope`, which says what its function looks at. All arguments are values, so a search can remember
-the results. registry.py has the machinery, and violations.py does the checking.
+the results. registry.py has the machinery, and violations.py does the checking. A new invariant need not be
+exported here.
 """
 
 from raft_lab.sim.invariants.of_raft.clients import (

@@ -5,13 +5,19 @@ from raft_lab.raft.clients import ANSWERED
 from raft_lab.raft.state import Applied, ReadDone, State
 from raft_lab.sim.actions import Read
 from raft_lab.sim.ghosts import Ghosts
+from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
 from raft_lab.sim.shop.orders import Ticket
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
-@raft_invariant("State Is the Fold", Scope.HISTORY, "§5.3, §8; dissertation 6.3")
+@raft_invariant(
+    "State Is the Fold",
+    Scope.HISTORY,
+    "§5.3, §8; dissertation 6.3",
+    alarm=Alarm("WRONG DATA", "A server’s data is not what it should be.", risk="wrong_data"),
+)
 def state_is_the_fold(state: State, ghosts: Ghosts) -> Reasons:
     """A state machine is the result of the committed entries, in order, with each client's command applied once."""
     is_known = ghosts.committed.snapshot.last_included_index <= state.last_applied <= ghosts.committed.last_index
@@ -19,7 +25,12 @@ def state_is_the_fold(state: State, ghosts: Ghosts) -> Reasons:
         yield f"{state.id} has applied the log up to entry {state.last_applied}, but its state does not match."
 
 
-@raft_invariant("Snapshot Is the Prefix", Scope.HISTORY, "§7")
+@raft_invariant(
+    "Snapshot Is the Prefix",
+    Scope.HISTORY,
+    "§7",
+    alarm=Alarm("WRONG SNAPSHOT", "A snapshot does not match the committed entries.", risk="wrong_data"),
+)
 def snapshot_is_the_prefix(state: State, ghosts: Ghosts) -> Reasons:
     """A snapshot contains the last term, configuration, state and sessions that the entries up to its index lead to."""
     snapshot, committed = state.log.snapshot, ghosts.committed
@@ -43,7 +54,12 @@ def snapshot_is_the_prefix(state: State, ghosts: Ghosts) -> Reasons:
         yield f"{state.id}'s snapshot does not contain the result of the entries up to {index}."
 
 
-@raft_invariant("Fresh Reads", Scope.STEP, "§8; dissertation 6.4")
+@raft_invariant(
+    "Fresh Reads",
+    Scope.STEP,
+    "§8; dissertation 6.4",
+    alarm=Alarm("STALE READ", "A read got an old answer.", risk="stale_read"),
+)
 def fresh_reads(change: Change) -> Reasons:
     """A strong read returns the state at some entry, and includes everything committed before the read began."""
     name, ghosts = change.new.id, change.ghosts
@@ -82,7 +98,12 @@ def reply_in_words(reply: object) -> str:
     return f"a {reply}" if isinstance(reply, Ticket) else repr(reply)
 
 
-@raft_invariant("Stored Reply", Scope.STEP, "§8; dissertation 6.3")
+@raft_invariant(
+    "Stored Reply",
+    Scope.STEP,
+    "§8; dissertation 6.3",
+    alarm=Alarm("WRONG ANSWER", "A command got a wrong answer.", risk="wrong_reply"),
+)
 def stored_reply(change: Change) -> Reasons:
     """A client gets a reply only after its command is committed, and the same reply if it sends the command again."""
     name, committed = change.new.id, change.ghosts.committed
@@ -108,7 +129,13 @@ def _reads_by_lease(change: Change) -> bool:
     return asks_for_lease and any(isinstance(answer, ReadDone) for answer in change.answers)
 
 
-@raft_invariant("Lease", Scope.WHOLE, "dissertation 6.4.1", matters=_reads_by_lease)
+@raft_invariant(
+    "Lease",
+    Scope.WHOLE,
+    "dissertation 6.4.1",
+    alarm=Alarm("OLD LEASE", "A replaced leader trusts its lease.", risk="old_lease"),
+    matters=_reads_by_lease,
+)
 def lease(change: Change, after: World) -> Reasons:
     """While a leader answers reads by its lease, no other server leads a later term, unless a timer ran out early."""
     term = change.new.current_term

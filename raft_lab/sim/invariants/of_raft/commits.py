@@ -2,6 +2,7 @@
 
 from raft_lab.raft.state import State
 from raft_lab.sim.ghosts import Ghosts
+from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.counting import commits_as_leader, electing_group, too_few_copies
 from raft_lab.sim.invariants.reading import (
     commits,
@@ -18,7 +19,12 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
-@raft_invariant("State Machine Safety", Scope.HISTORY, "Figure 3, §5.4.3")
+@raft_invariant(
+    "State Machine Safety",
+    Scope.HISTORY,
+    "Figure 3, §5.4.3",
+    alarm=Alarm("TWO HISTORIES", "Two commits. One index.", risk="two_histories"),
+)
 def state_machine_safety(state: State, ghosts: Ghosts) -> Reasons:
     """No two servers ever commit or apply different entries at the same index."""
     log, committed = state.log, ghosts.committed
@@ -32,7 +38,12 @@ def state_machine_safety(state: State, ghosts: Ghosts) -> Reasons:
         )
 
 
-@raft_invariant("Leader Completeness", Scope.HISTORY, "Figure 3, §5.4")
+@raft_invariant(
+    "Leader Completeness",
+    Scope.HISTORY,
+    "Figure 3, §5.4",
+    alarm=Alarm("COMMIT LOST", "The leader lacks a committed entry.", risk="lost_write"),
+)
 def leader_completeness(state: State, ghosts: Ghosts) -> Reasons:
     """A leader's log contains every entry that was committed in its own term or an earlier one."""
     if not state.is_leader:
@@ -50,7 +61,12 @@ def leader_completeness(state: State, ghosts: Ghosts) -> Reasons:
         )
 
 
-@raft_invariant("Committed Stays", Scope.STEP, "§5.4.3")
+@raft_invariant(
+    "Committed Stays",
+    Scope.STEP,
+    "§5.4.3",
+    alarm=Alarm("COMMIT UNDONE", "A server took back a commit.", risk="lost_write"),
+)
 def committed_stays(change: Change) -> Reasons:
     """A running server's commit_index and last_applied never decrease, and committed entries stay in its log."""
     if is_restart(change):
@@ -82,7 +98,13 @@ def _lost_committed_entries(change: Change) -> Reasons:
         )
 
 
-@raft_invariant("Commit Rule", Scope.WHOLE, "§5.3, §5.4.2", matters=commits)
+@raft_invariant(
+    "Commit Rule",
+    Scope.WHOLE,
+    "§5.3, §5.4.2",
+    alarm=Alarm("UNSAFE COMMIT", "This commit is not safe.", risk="unsafe_commit"),
+    matters=commits,
+)
 def commit_rule(change: Change, after: World) -> Reasons:
     """A leader commits an entry if a majority stores it and it is of its own term, or if every server stores it."""
     leader, log, last = change.new, change.new.log, change.new.commit_index
@@ -109,7 +131,13 @@ def _all_voters_store(world: World, leader: State, index: int) -> bool:
     return all(has_on_disk(voter, leader.log, index) for voter in voters)
 
 
-@raft_invariant("A Quorum Has It", Scope.SERVERS, "§5.3, §5.4", matters=writes_or_commits)
+@raft_invariant(
+    "A Quorum Has It",
+    Scope.SERVERS,
+    "§5.3, §5.4",
+    alarm=Alarm("TOO FEW COPIES", "Too few servers have a committed entry.", risk="lost_write"),
+    matters=writes_or_commits,
+)
 def a_quorum_has_it(world: World) -> Reasons:
     """Every majority includes a server that stores all committed entries."""
     committed = world.ghosts.committed

@@ -2,10 +2,16 @@
 
 from raft_lab.raft.state import Disk, State
 from raft_lab.sim.actions import Crash, Restart
+from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.registry import Change, Reasons, Scope, raft_invariant
 
 
-@raft_invariant("Crash Keeps the Disk", Scope.STEP, "Figure 2")
+@raft_invariant(
+    "Crash Keeps the Disk",
+    Scope.STEP,
+    "Figure 2",
+    alarm=Alarm("WRONG RESTART", "A crash left the wrong state behind.", risk="lost_write"),
+)
 def crash_keeps_the_disk(change: Change) -> Reasons:
     """After a crash, a server still has its current term, vote and log. Of the rest, only commit_index may be kept."""
     old, new = change.old, change.new

@@ -5,6 +5,7 @@ from raft_lab.raft.state import Candidate, Follower, PreCandidate, State
 from raft_lab.relatives.paxos import OwnTerms
 from raft_lab.sim.actions import Crash
 from raft_lab.sim.ghosts import Ghosts
+from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.counting import has_durable_vote, too_few_votes
 from raft_lab.sim.invariants.reading import begins_to_lead
 from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
@@ -12,7 +13,12 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 
-@raft_invariant("Election Safety", Scope.HISTORY, "Figure 3, §5.2")
+@raft_invariant(
+    "Election Safety",
+    Scope.HISTORY,
+    "Figure 3, §5.2",
+    alarm=Alarm("TWO LEADERS", "Two leaders. One term.", risk="two_sellers"),
+)
 def election_safety(state: State, ghosts: Ghosts) -> Reasons:
     """At most one server ever leads a given term."""
     first_leader = ghosts.leader_of.get(state.current_term)
@@ -22,7 +28,9 @@ def election_safety(state: State, ghosts: Ghosts) -> Reasons:
         )
 
 
-@raft_invariant("One Vote", Scope.HISTORY, "§5.2")
+@raft_invariant(
+    "One Vote", Scope.HISTORY, "§5.2", alarm=Alarm("VOTED TWICE", "Two votes from one server.", risk="two_leaders")
+)
 def one_vote(state: State, ghosts: Ghosts) -> Reasons:
     """A server votes for at most one candidate per term, even if it crashes in between."""
     first_vote = ghosts.votes.get((state.id, state.current_term), state.voted_for)
@@ -33,7 +41,12 @@ def one_vote(state: State, ghosts: Ghosts) -> Reasons:
         )
 
 
-@raft_invariant("Terms Only Grow", Scope.STEP, "§5.1")
+@raft_invariant(
+    "Terms Only Grow",
+    Scope.STEP,
+    "§5.1",
+    alarm=Alarm("TERM FORGOTTEN", "A server went back to an earlier term.", risk="two_leaders"),
+)
 def terms_only_grow(change: Change) -> Reasons:
     """A server's current term never decreases, even after a crash."""
     old, new = change.old, change.new
@@ -42,7 +55,12 @@ def terms_only_grow(change: Change) -> Reasons:
         yield f"{new.id} went back from term {old.current_term} to term {new.current_term}."
 
 
-@raft_invariant("Votes Stay", Scope.STEP, "§5.2")
+@raft_invariant(
+    "Votes Stay",
+    Scope.STEP,
+    "§5.2",
+    alarm=Alarm("VOTE NOT KEPT", "A server did not keep its vote.", risk="two_leaders"),
+)
 def votes_stay(change: Change) -> Reasons:
     """Within a term, a server never changes or forgets its vote."""
     old, new = change.old, change.new
@@ -71,7 +89,13 @@ def _is_changed_candidate(change: Change) -> bool:
     return (new.role, new.current_term, new.voted_for) != (old.role, old.current_term, old.voted_for)
 
 
-@raft_invariant("Votes Are Real", Scope.WHOLE, "§5.2, Figure 2", matters=_is_changed_candidate)
+@raft_invariant(
+    "Votes Are Real",
+    Scope.WHOLE,
+    "§5.2, Figure 2",
+    alarm=Alarm("FALSE VOTE", "A candidate counts a vote that it does not have.", risk="two_leaders"),
+    matters=_is_changed_candidate,
+)
 def votes_are_real(change: Change, after: World) -> Reasons:
     """Every vote that a candidate counts was given to it in its current term, and is on the voter's disk."""
     candidate, term = change.new, change.new.current_term
@@ -92,13 +116,24 @@ def votes_are_real(change: Change, after: World) -> Reasons:
             yield Reason(f"{counted}, but {voter} has not voted in that term.", [candidate.id, voter])
 
 
-@raft_invariant("Elected by a Majority", Scope.WHOLE, "§5.2", matters=begins_to_lead)
+@raft_invariant(
+    "Elected by a Majority",
+    Scope.WHOLE,
+    "§5.2",
+    alarm=Alarm("NO MAJORITY", "A leader without a majority.", risk="two_leaders"),
+    matters=begins_to_lead,
+)
 def elected_by_a_majority(change: Change, after: World) -> Reasons:
     """A server becomes leader of a term only with votes from a majority in that term."""
     yield from too_few_votes(change, after)
 
 
-@raft_invariant("Role Moves", Scope.STEP, "Figure 4")
+@raft_invariant(
+    "Role Moves",
+    Scope.STEP,
+    "Figure 4",
+    alarm=Alarm("WRONG ROLE", "A server changed its role in a way that {algorithm} forbids.", risk="two_leaders"),
+)
 def role_moves(change: Change) -> Reasons:
     """A follower must be a candidate before it can lead, and a leader can only become a follower."""
     old, new = change.old, change.new
@@ -112,7 +147,9 @@ def role_moves(change: Change) -> Reasons:
         yield f"{new.id} became leader of term {new.current_term} without being a candidate first."
 
 
-@raft_invariant("Message Terms", Scope.STEP, "§5.1")
+@raft_invariant(
+    "Message Terms", Scope.STEP, "§5.1", alarm=Alarm("WRONG TERM", "A message claims a term that its sender is not in.")
+)
 def message_terms(change: Change) -> Reasons:
     """No message has a higher term than its sender; only pre-votes may name the next term."""
     term = change.new.current_term
@@ -138,7 +175,13 @@ def _votes_or_writes(change: Change) -> bool:
     return (new.current_term, new.voted_for, type(new.role)) != (old.current_term, old.voted_for, type(old.role))
 
 
-@raft_invariant("Candidate's Term Is Unused", Scope.SERVERS, "§5.2", matters=_votes_or_writes)
+@raft_invariant(
+    "Candidate's Term Is Unused",
+    Scope.SERVERS,
+    "§5.2",
+    alarm=Alarm("TERM IN USE", "A candidate can win a term that is already in use.", risk="two_leaders"),
+    matters=_votes_or_writes,
+)
 def candidates_term_is_unused(world: World) -> Reasons:
     """While a candidate can still win its term, no log has an entry of that term."""
     for candidate in world.servers.values():

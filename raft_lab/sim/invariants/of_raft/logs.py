@@ -2,13 +2,19 @@
 
 from raft_lab.raft import Server
 from raft_lab.raft.state import Leader, State
+from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.reading import entry_in_words, first_difference, has_on_disk, progress_of, still_leads
 from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
 
 _RECENT_ENTRIES = 2 * Server.max_entries_per_message  # a step appends fewer; earlier entries were checked already
 
 
-@raft_invariant("Log Terms", Scope.SERVER, "§5.3")
+@raft_invariant(
+    "Log Terms",
+    Scope.SERVER,
+    "§5.3",
+    alarm=Alarm("WRONG TERM", "A log has an entry with an impossible term.", risk="two_histories"),
+)
 def log_terms(state: State) -> Reasons:
     """Terms never decrease along a log, and none is higher than the server's own term."""
     log, snapshot = state.log, state.log.snapshot
@@ -29,7 +35,12 @@ def log_terms(state: State) -> Reasons:
         )
 
 
-@raft_invariant("Index Order", Scope.SERVER, "Figure 2")
+@raft_invariant(
+    "Index Order",
+    Scope.SERVER,
+    "Figure 2",
+    alarm=Alarm("OUT OF STEP", "A server’s log and its counters disagree.", risk="wrong_data"),
+)
 def index_order(state: State) -> Reasons:
     """A server's last_applied <= commit_index <= last index of the log."""
     snapshot_end = state.log.snapshot.last_included_index
@@ -42,7 +53,12 @@ def index_order(state: State) -> Reasons:
         )
 
 
-@raft_invariant("Log Matching", Scope.PAIR, "Figure 3, §5.3")
+@raft_invariant(
+    "Log Matching",
+    Scope.PAIR,
+    "Figure 3, §5.3",
+    alarm=Alarm("LOGS DIFFER", "Two logs seem to match, but they differ.", risk="two_histories"),
+)
 def log_matching(a: State, b: State) -> Reasons:
     """If two logs have an entry with the same index and term, they are identical up to that entry."""
     first = max(a.log.first_index, b.log.first_index)
@@ -58,7 +74,12 @@ def log_matching(a: State, b: State) -> Reasons:
         )
 
 
-@raft_invariant("Leader Owns Its Term", Scope.PAIR, "§5.2, §5.3")
+@raft_invariant(
+    "Leader Owns Its Term",
+    Scope.PAIR,
+    "§5.2, §5.3",
+    alarm=Alarm("FOREIGN ENTRY", "An entry did not come from its term’s leader.", risk="two_histories"),
+)
 def leader_owns_its_term(a: State, b: State) -> Reasons:
     """No server has later entries of a term than that term's leader."""
     for leader, other in ((a, b), (b, a)):
@@ -71,7 +92,12 @@ def leader_owns_its_term(a: State, b: State) -> Reasons:
                 )
 
 
-@raft_invariant("Progress Is True", Scope.PAIR, "Figure 2")
+@raft_invariant(
+    "Progress Is True",
+    Scope.PAIR,
+    "Figure 2",
+    alarm=Alarm("FALSE COUNT", "The leader is wrong about a follower’s log.", risk="lost_write"),
+)
 def progress_is_true(a: State, b: State) -> Reasons:
     """A follower's log matches the leader's up to match_index, which is lower than next_index."""
     for leader, follower in ((a, b), (b, a)):
@@ -87,7 +113,12 @@ def progress_is_true(a: State, b: State) -> Reasons:
             yield f"{leader.id} believes that {follower.id}'s log matches its own up to {index}, but it does not."
 
 
-@raft_invariant("Leader Append-Only", Scope.STEP, "Figure 3, §5.3")
+@raft_invariant(
+    "Leader Append-Only",
+    Scope.STEP,
+    "Figure 3, §5.3",
+    alarm=Alarm("LOG REWRITTEN", "A leader has changed its own log.", risk="lost_write"),
+)
 def leader_append_only(change: Change) -> Reasons:
     """A leader never deletes or overwrites entries of its own log; it only appends."""
     old, new = change.old, change.new
@@ -95,7 +126,9 @@ def leader_append_only(change: Change) -> Reasons:
         yield f"{new.id} deleted or changed entries of its own log while it was leader of term {new.current_term}."
 
 
-@raft_invariant("Match Only Grows", Scope.STEP, "Figure 2")
+@raft_invariant(
+    "Match Only Grows", Scope.STEP, "Figure 2", alarm=Alarm("COUNT WENT BACK", "The leader forgot what a follower has.")
+)
 def match_only_grows(change: Change) -> Reasons:
     """Within a term, a leader's match_index for a follower never decreases."""
     old, new = change.old, change.new

@@ -5,13 +5,19 @@ from typing import NamedTuple, cast
 from raft_lab.raft import Configuration, Log, Server
 from raft_lab.raft.state import State
 from raft_lab.sim.actions import Crash
+from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.counting import waits_for_commit
 from raft_lab.sim.invariants.reading import begins_to_lead, still_leads
 from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
 from raft_lab.sim.traits import ServerTraits
 
 
-@raft_invariant("Configuration in Use", Scope.SERVER, "§6; dissertation 4.1")
+@raft_invariant(
+    "Configuration in Use",
+    Scope.SERVER,
+    "§6; dissertation 4.1",
+    alarm=Alarm("WRONG VOTERS", "A server uses the wrong list of voters.", risk="two_majorities"),
+)
 def configuration_in_use(state: State) -> Reasons:
     """A server uses the latest configuration in its log, committed or not. If there is none, its snapshot has it."""
     latest = state.log.configuration_at(state.log.last_index)
@@ -22,7 +28,12 @@ def configuration_in_use(state: State) -> Reasons:
         )
 
 
-@raft_invariant("Removed Leader Goes", Scope.SERVER, "dissertation 4.2.2")
+@raft_invariant(
+    "Removed Leader Goes",
+    Scope.SERVER,
+    "dissertation 4.2.2",
+    alarm=Alarm("STILL LEADING", "A removed leader has not stepped down.", risk="wrong_leader"),
+)
 def removed_leader_goes(state: State) -> Reasons:
     """A leader steps down once it has committed a configuration that does not include it."""
     if not state.is_leader:
@@ -43,7 +54,12 @@ def _configurations_from(log: Log, index: int) -> list[Configuration]:
     return [log.configuration_at(index), *(value for value in later if isinstance(value, Configuration))]
 
 
-@raft_invariant("Only Voters Lead", Scope.STEP, "dissertation 4.2.1, 4.2.2")
+@raft_invariant(
+    "Only Voters Lead",
+    Scope.STEP,
+    "dissertation 4.2.1, 4.2.2",
+    alarm=Alarm("NOT A VOTER", "A server without a vote became leader.", risk="wrong_leader"),
+)
 def only_voters_lead(change: Change) -> Reasons:
     """A server becomes leader only if it is a voter, or was one before a change that it has not applied yet."""
     if not begins_to_lead(change):
@@ -60,7 +76,12 @@ def only_voters_lead(change: Change) -> Reasons:
     )
 
 
-@raft_invariant("Configuration Rolls Back", Scope.STEP, "dissertation 4.1")
+@raft_invariant(
+    "Configuration Rolls Back",
+    Scope.STEP,
+    "dissertation 4.1",
+    alarm=Alarm("WRONG VOTERS", "A server uses a list of voters that it has deleted.", risk="two_majorities"),
+)
 def configuration_rolls_back(change: Change) -> Reasons:
     """A server that deletes the entry of a configuration stops using that configuration."""
     old, new = change.old, change.new
@@ -105,7 +126,12 @@ def _reconfiguration_in(change: Change) -> _Reconfiguration | None:
     return None
 
 
-@raft_invariant("One Change at a Time", Scope.STEP, "dissertation 4.1, 4.3")
+@raft_invariant(
+    "One Change at a Time",
+    Scope.STEP,
+    "dissertation 4.1, 4.3",
+    alarm=Alarm("UNSAFE CHANGE", "Two changes of members overlap.", risk="two_majorities"),
+)
 def one_change_at_a_time(change: Change) -> Reasons:
     """A leader starts a change only after the last one is committed, and only C_new may follow C_old,new."""
     appended = _reconfiguration_in(change)
@@ -126,7 +152,12 @@ def one_change_at_a_time(change: Change) -> Reasons:
         )
 
 
-@raft_invariant("Configurations Overlap", Scope.STEP, "§6; dissertation 4.1")
+@raft_invariant(
+    "Configurations Overlap",
+    Scope.STEP,
+    "§6; dissertation 4.1",
+    alarm=Alarm("UNSAFE CHANGE", "Too many voters change at once.", risk="two_majorities"),
+)
 def configurations_overlap(change: Change) -> Reasons:
     """Every majority of a configuration overlaps with every majority of the next one."""
     appended = _reconfiguration_in(change)
@@ -143,7 +174,12 @@ def configurations_overlap(change: Change) -> Reasons:
         )
 
 
-@raft_invariant("Own Commit Before Change", Scope.STEP, "dissertation 4.1; raft-dev, July 2015")
+@raft_invariant(
+    "Own Commit Before Change",
+    Scope.STEP,
+    "dissertation 4.1; raft-dev, July 2015",
+    alarm=Alarm("UNSAFE CHANGE", "A leader changes the voters too early.", risk="two_majorities"),
+)
 def own_commit_before_change(change: Change) -> Reasons:
     """A leader adds or removes a single voter only after it has committed an entry of its own term."""
     appended = _reconfiguration_in(change)

@@ -1,4 +1,7 @@
-"""Put Raft's invariants in order. If a step breaks several of one scope, they are reported in this order."""
+"""Put Raft's invariants in order. If a step breaks several of one scope, they are reported in this order.
+
+A new invariant need not be listed here. It then comes last.
+"""
 
 from raft_lab.sim.invariants.of_raft import clients, commits, crashes, elections, logs, membership
 from raft_lab.sim.invariants.registry import INVARIANTS
@@ -39,7 +42,8 @@ _ORDER = (
     clients.stored_reply,
     clients.lease,
 )
-INVARIANTS.sort(key=lambda invariant: _ORDER.index(invariant.reasons))
+_POSITIONS: dict[object, int] = {check: position for position, check in enumerate(_ORDER)}
+INVARIANTS.sort(key=lambda invariant: _POSITIONS.get(invariant.reasons, len(_ORDER)))
 
 RAFT_INVARIANTS = tuple(INVARIANTS)
 """Raft's invariants, whatever users add to `INVARIANTS` or remove from it."""

@@ -1,4 +1,4 @@
-"""Broken promises, in words for a person. disasters.toml has the texts."""
+"""Broken promises, in words for a person. The texts are the invariants' alarms, and disasters.toml."""
 
 import tomllib
 from collections.abc import Sequence
@@ -9,6 +9,7 @@ from typing import NamedTuple
 from raft_lab.raft.state import Answer, ReadDone
 from raft_lab.relatives.promises import NOTHING_LOST
 from raft_lab.sim import Step, World, actions
+from raft_lab.sim.invariants.alarms import Alarm, alarm_of, risk_of
 from raft_lab.sim.invariants.of_raft.order import SAFETY
 from raft_lab.sim.invariants.registry import INVARIANTS, Scope
 from raft_lab.sim.shop.harms import TOLD_FREE, TWO_TICKETS, Harm, harms
@@ -87,8 +88,7 @@ def _first_of_the_worst(disasters: Sequence[Disaster]) -> Disaster:
 
 
 def _most_telling_first(violations: Sequence[Violation]) -> list[Violation]:
-    """Sort the violations of one step in the order of their texts."""
-    positions = {name: position for position, name in enumerate(_TEXTS["invariants"])}
+    positions = {name: position for position, name in enumerate(_TEXTS["most_telling_first"])}
     return sorted(violations, key=lambda violation: positions.get(violation.invariant, len(positions)))
 
 
@@ -106,26 +106,29 @@ def _of_violation(
 ) -> Disaster:
     name, reason = violation.invariant, violation.reason
     gravity = _gravity_of(name)
-    texts = _TEXTS["other"] | _TEXTS["invariants"].get(name, {})
+    alarm = alarm_of(name)
     if name == "Fresh Reads" and not any(_is_stale(answer, world) for answer in answers):
-        texts = _TEXTS["wrong_read"]
+        alarm = Alarm(**_TEXTS["wrong_read"])
     reads = [request for request in answered if request.command is None]
     victims = (reads[0].client,) if name == "Fresh Reads" and len(reads) == 1 else ()
-    algorithm, stakes = ServerTraits(world.behaviour).algorithm, _TEXTS["stakes"]
-    if algorithm == "Paxos":
-        stakes = stakes | _TEXTS["stakes_in_paxos"]
-    stake = "" if victims or gravity is Gravity.USERS_OWN else stakes[texts.get("stake", "any")]
+    algorithm = ServerTraits(world.behaviour).algorithm
+    risk = "" if victims or gravity is Gravity.USERS_OWN else _what_can_follow(name, algorithm)
     if not violation.servers:  # the reason of a user's invariant begins in lowercase. Others may begin with a name.
         reason = reason[:1].upper() + reason[1:]
     return Disaster(
         gravity,
         name,
-        texts["stamp"],
-        headline=cut(texts["headline"].format(invariant=name, algorithm=algorithm)),
-        reason=f"{reason} {stake}".strip(),
+        alarm.stamp,
+        headline=cut(alarm.headline.format(invariant=name, algorithm=algorithm)),
+        reason=f"{reason} {risk}".strip(),
         victims=victims,
         servers=tuple(server for server in world.servers if server in violation.servers),
     )
+
+
+def _what_can_follow(invariant: str, algorithm: str) -> str:
+    risk = risk_of(invariant)
+    return risk.in_paxos if algorithm == "Paxos" and risk.in_paxos else risk.in_the_lab
 
 
 def _is_stale(answer: Answer, world: World) -> bool:
@@ -136,17 +139,17 @@ def _is_stale(answer: Answer, world: World) -> bool:
 def _of_harm(harm: Harm, step: Step) -> Disaster:
     # The step's violation may add why the shop could not keep its promise, as after a lost disk.
     reasons = (violation.reason for violation in step.violations if violation.reason.startswith(harm.reason))
-    texts = _TEXTS["invariants"][harm.invariant]
+    alarm = alarm_of(harm.invariant)
     victims = tuple(shortened(victim) for victim in harm.victims)
     reason = next(reasons, harm.reason)
     if harm.invariant == TOLD_FREE and isinstance(step.action, actions.Read) and step.action.how == "lease":
-        texts = texts | {"headline": _TEXTS["invariants"]["Lease"]["headline"]}
+        alarm = alarm._replace(headline=alarm_of("Lease").headline)
         reason = _TEXTS["reasons"]["lease"].format(server=step.action.server, seat=harm.seat, customer=victims[0])
     return Disaster(
         Gravity.SOLD_TWICE if harm.invariant == TWO_TICKETS else Gravity.CHEATED,
         harm.invariant,
-        texts["stamp"],
-        texts["headline"],
+        alarm.stamp,
+        alarm.headline,
         cut(reason),
         victims,
         servers=tuple(server for server in harm.servers if server in step.world.servers),
@@ -179,7 +182,7 @@ def _double_sales(sales: Sequence[Sale]) -> list[tuple[Sale, Sale]]:
 
 
 def _sold_twice(first: Sale, second: Sale, has_crashed: bool) -> Disaster:
-    texts = _TEXTS["invariants"][TWO_TICKETS]
+    alarm = alarm_of(TWO_TICKETS)
     first_server, second_server = first.request.server, second.request.server
     if first_server == second_server:
         kind = "one_seller"
@@ -197,8 +200,8 @@ def _sold_twice(first: Sale, second: Sale, has_crashed: bool) -> Disaster:
     return Disaster(
         Gravity.SOLD_TWICE,
         TWO_TICKETS,
-        texts["stamp"],
-        texts["headline"],
+        alarm.stamp,
+        alarm.headline,
         reason,
         victims=(first.customer, second.customer),
         servers=tuple(dict.fromkeys((first_server, second_server))),
