@@ -26,7 +26,7 @@ RUN = "a run saved by raft_lab"
 SHARE_LINE = "a share line"
 
 
-class Kind(NamedTuple):
+class FileKind(NamedTuple):
     """A kind of text.
 
     Attributes:
@@ -39,16 +39,16 @@ class Kind(NamedTuple):
 
 
 _TEXTS = {  # by how they begin
-    r'\{\s*"format":\s*"raft_lab trace"': Kind(
+    r'\{\s*"format":\s*"raft_lab trace"': FileKind(
         RUN, "Open it with Cluster.load(path); check_linearizable(cluster) then checks its history"
     ),
-    r'\{\s*"format":\s*"raft_lab history"': Kind(
+    r'\{\s*"format":\s*"raft_lab history"': FileKind(
         "a history of clients' operations", "Check it with raft-lab check-history, or open it with History.load(path)"
     ),
-    r"[\s>`'\"]*raft-lab:\d": Kind(SHARE_LINE, "Open it with Cluster.from_share(line)"),
-    r"[\s>`'\"]*raft-lab-way:\d": Kind("the answer to a puzzle", "Paste it into the puzzle's answer cell"),
-    r"(?i)<!doctype html|<html": Kind("a web page", "Open it in a browser"),
-    r'\{\s*"cells":': Kind("a notebook", "Open it in Jupyter"),
+    r"[\s>`'\"]*raft-lab:\d": FileKind(SHARE_LINE, "Open it with Cluster.from_share(line)"),
+    r"[\s>`'\"]*raft-lab-way:\d": FileKind("the answer to a puzzle", "Paste it into the puzzle's answer cell"),
+    r"(?i)<!doctype html|<html": FileKind("a web page", "Open it in a browser"),
+    r'\{\s*"cells":': FileKind("a notebook", "Open it in Jupyter"),
 }
 
 
@@ -67,10 +67,10 @@ def why_not_text(data: bytes) -> str:
     return ""
 
 
-def kind_of(text: str) -> Kind:
+def kind_of(text: str) -> FileKind:
     """Return what a text is, and how to open it. Both are '' if its format is not known."""
     beginning = text[:1000].lstrip()
     for pattern, kind in _TEXTS.items():
         if re.match(pattern, beginning):
             return kind
-    return Kind("", "")
+    return FileKind("", "")

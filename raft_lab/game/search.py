@@ -10,15 +10,15 @@ from raft_lab.game.notation import Choice, line_of
 from raft_lab.game.position import Position
 from raft_lab.game.referee import Referee
 
-Line = tuple[Choice, ...]
+Choices = tuple[Choice, ...]
 
 MAX_POSITIONS = 300_000
 
 
-def reachable(referee: Referee, start: Position, within: int) -> Iterator[tuple[Position, Line]]:
+def reachable(referee: Referee, start: Position, within: int) -> Iterator[tuple[Position, Choices]]:
     """Yield each position that is 1 to `within` moves from `start`, nearest first, with a shortest line to it."""
     seen = {start}
-    layer: list[tuple[Position, Line]] = [(start, ())]
+    layer: list[tuple[Position, Choices]] = [(start, ())]
     for _ in range(within):
         if not layer:
             return
@@ -31,7 +31,9 @@ def reachable(referee: Referee, start: Position, within: int) -> Iterator[tuple[
                     yield layer[-1]
 
 
-def shortest(referee: Referee, start: Position, goal: Goal, within: int, positions: int | None = None) -> Line | None:
+def shortest(
+    referee: Referee, start: Position, goal: Goal, within: int, positions: int | None = None
+) -> Choices | None:
     """Return a shortest line from `start` to the goal, or None if the first `positions` positions have none."""
     if goal.is_met(start):
         return ()

@@ -12,7 +12,7 @@ from typing import Any
 from raft_lab.histories.growing_sets import SetOrder
 from raft_lab.histories.history import History
 from raft_lab.histories.operation import Operation
-from raft_lab.histories.search import Search
+from raft_lab.histories.search import OrderSearch
 from raft_lab.histories.shop_operations import order_in, reply_words
 from raft_lab.histories.texts import value_text
 
@@ -23,7 +23,7 @@ _MAX_ALTERNATIVES = 4  # a longer list of possible results would not help the re
 _QUOTED_STRING_OR_WORD = re.compile(r'"(?:[^"\\]|\\.)*"|[^\s:,"\[\]{}]+')
 
 
-def explain_failure(history: History, search: Search | SetOrder) -> str:
+def explain_failure(history: History, search: OrderSearch | SetOrder) -> str:
     """Return why the operation at which a search has failed fits nowhere."""
     ambiguous = _text_that_looks_like_another_value(history)
     explanation = _Explanation(search, quotes=bool(ambiguous)).sentence(history)
@@ -35,7 +35,7 @@ def explain_failure(history: History, search: Search | SetOrder) -> str:
 class _Explanation:
     """Builds the sentence about the impossible operation. Its clauses begin with their own punctuation."""
 
-    def __init__(self, search: Search | SetOrder, quotes: bool) -> None:
+    def __init__(self, search: OrderSearch | SetOrder, quotes: bool) -> None:
         self.search = search
         self.model = search.model
         self.quotes = quotes
@@ -134,7 +134,7 @@ class _Explanation:
 
     def _possible_results(self) -> list[str]:
         """Return the other results that the operation could have had, at any point in any order of the others."""
-        if not isinstance(self.search, Search) or self.model.reply is None:
+        if not isinstance(self.search, OrderSearch) or self.model.reply is None:
             return []
         states = self.search.states_before(self.search.furthest)
         results = dict.fromkeys(self._reply(self.model.reply(state, self.impossible)) for state in states)

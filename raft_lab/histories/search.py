@@ -51,7 +51,7 @@ class _Situation:
     order_length: int
 
 
-class Search:
+class OrderSearch:
     """The search for an order of one group of operations. It can pause, and continue later.
 
     Attributes:

@@ -9,7 +9,7 @@ from types import CodeType
 from typing import Any
 
 from raft_lab.one_page.fields import ROLES
-from raft_lab.one_page.mistakes import Mistake, closest, place_in, suggestion
+from raft_lab.one_page.mistakes import PageMistake, closest, place_in, suggestion
 from raft_lab.one_page.page import Page, instructions_of
 
 HANDLERS = {
@@ -32,9 +32,9 @@ _SUSPENDED = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENE
 
 
 def check_methods(page: Page, wanted: Collection[str]) -> None:
-    """Raise a `Mistake` if `__init__` or one of the `wanted` handlers is misspelled or cannot be called."""
+    """Raise a `PageMistake` if `__init__` or one of the `wanted` handlers is misspelled or cannot be called."""
     if page.cls.__init__ is object.__init__:
-        raise Mistake("no __init__")
+        raise PageMistake("no __init__")
     _check_signature(page.cls, "__init__", ("id", "peers", "host"))
     for name, parameters in HANDLERS.items():
         if name in wanted and hasattr(page.cls, name):
@@ -49,10 +49,10 @@ def check_methods(page: Page, wanted: Collection[str]) -> None:
         for name in missing:
             outside = getattr(global_names.get(name), "__code__", None)
             if outside and outside not in page.namespaces:
-                raise Mistake("outside the class", place_in(outside), name=name)
+                raise PageMistake("outside the class", place_in(outside), name=name)
         for inner in code.co_consts:
             if isinstance(inner, CodeType) and inner.co_name in missing:
-                raise Mistake("nested handler", place_in(inner), method=inner.co_name, outer=code.co_name)
+                raise PageMistake("nested handler", place_in(inner), method=inner.co_name, outer=code.co_name)
     for code in _reachable(page, wanted):
         _check_compared_roles(code)
         _check_identities(code)
@@ -77,10 +77,12 @@ def place_of_method(cls: type, name: str) -> str:
 
 def _check_signature(cls: type, name: str, parameters: tuple[str, ...]) -> None:
     if not takes(cls, name, parameters) or _are_swapped(getattr(cls, name), parameters):
-        raise Mistake("signature", place_of_method(cls, name), method=name, parameters=", ".join(("self", *parameters)))
+        raise PageMistake(
+            "signature", place_of_method(cls, name), method=name, parameters=", ".join(("self", *parameters))
+        )
     code = getattr(getattr(cls, name), "__code__", None)
     if code and code.co_flags & _SUSPENDED:
-        raise Mistake("suspended", place_in(code), method=name)
+        raise PageMistake("suspended", place_in(code), method=name)
 
 
 def _are_swapped(method: Any, parameters: tuple[str, ...]) -> bool:
@@ -98,7 +100,7 @@ def _check_unused_method(cls: type, name: str, missing: Collection[str]) -> None
     else:
         meant = as_handler if as_handler in HANDLERS and takes(cls, name, HANDLERS[as_handler]) else ""
     if meant in missing:
-        raise Mistake("misspelled handler", place_of_method(cls, name), method=name, meant=meant)
+        raise PageMistake("misspelled handler", place_of_method(cls, name), method=name, meant=meant)
 
 
 def _reachable(page: Page, handlers: Collection[str]) -> Iterator[CodeType]:
@@ -126,7 +128,7 @@ def _check_compared_roles(code: CodeType) -> None:
         for value in values:
             if isinstance(value, str) and value not in ROLES:
                 place = _place_of(code, constant)
-                raise Mistake("no such role", place, value=value, suggestion=suggestion(value, ROLES))
+                raise PageMistake("no such role", place, value=value, suggestion=suggestion(value, ROLES))
 
 
 def _check_identities(code: CodeType) -> None:
@@ -140,7 +142,7 @@ def _check_identities(code: CodeType) -> None:
         else:
             is_text = _reads_a_name(right) or (_reads_a_name(left) and right.opname.startswith("LOAD_FAST"))
         if is_text:
-            raise Mistake("identity", _place_of(code, operation))
+            raise PageMistake("identity", _place_of(code, operation))
 
 
 def _reads_a_name(instruction: dis.Instruction) -> bool:
@@ -152,13 +154,13 @@ def _check_global_names(code: CodeType, global_names: Mapping[str, Any]) -> None
     for instruction in instructions_of(code):
         name = instruction.argval
         if instruction.opname == "STORE_GLOBAL":
-            raise Mistake("shared", _place_of(code, instruction), what=f"the variable {name}")
+            raise PageMistake("shared", _place_of(code, instruction), what=f"the variable {name}")
         if instruction.opname != "LOAD_GLOBAL" or inspect.isfunction(global_names.get(name)):
             continue
         if name in _INTERACTIVE:
-            raise Mistake("interactive", _place_of(code, instruction), name=name)
+            raise PageMistake("interactive", _place_of(code, instruction), name=name)
         if name == "id":
-            raise Mistake("built-in id", _place_of(code, instruction))
+            raise PageMistake("built-in id", _place_of(code, instruction))
 
 
 def _place_of(code: CodeType, instruction: dis.Instruction) -> str:
@@ -166,23 +168,23 @@ def _place_of(code: CodeType, instruction: dis.Instruction) -> str:
 
 
 def check_persistent(page: Page, first_fields: Collection[str]) -> None:
-    """Raise a `Mistake` if `persistent` is misspelled or misplaced, or lists anything but the names of fields."""
+    """Raise a `PageMistake` if `persistent` is misspelled or misplaced, or lists anything but the names of fields."""
     if not hasattr(page.cls, "persistent"):
         if "persistent" in first_fields and "persistent" not in page.read:
-            raise Mistake("persistent in __init__")
+            raise PageMistake("persistent in __init__")
         for code, global_names in page.namespaces.items():
             if "persistent" in code.co_varnames:
-                raise Mistake("persistent in a method", method=code.co_name)
+                raise PageMistake("persistent in a method", method=code.co_name)
             if isinstance(global_names.get("persistent"), tuple | list | set):
-                raise Mistake("outside the class", name="persistent")
+                raise PageMistake("outside the class", name="persistent")
         for name in dir(page.cls):
             is_unused_list = isinstance(getattr(page.cls, name, None), tuple | list | set) and name not in page.read
             if is_unused_list and closest(name, ["persistent"]):
-                raise Mistake("misspelled persistent", field=name)
+                raise PageMistake("misspelled persistent", field=name)
         return
     names = page.cls.persistent
     if not isinstance(names, tuple | list | set | frozenset) or not all(isinstance(name, str) for name in names):
-        raise Mistake("persistent form", value=names)
+        raise PageMistake("persistent form", value=names)
     for name in sorted(names):
         if name not in first_fields and name not in page.written:
-            raise Mistake("persistent name", field=name, suggestion=suggestion(name, first_fields))
+            raise PageMistake("persistent name", field=name, suggestion=suggestion(name, first_fields))

@@ -11,7 +11,7 @@ from typing import Any
 
 from raft_lab.base.values import FrozenMap
 from raft_lab.one_page.freezing import ABSENT, MAPS, Freezer, Thawer, fields_of
-from raft_lab.one_page.mistakes import Mistake, closest, suggestion
+from raft_lab.one_page.mistakes import PageMistake, closest, suggestion
 from raft_lab.one_page.page import ATOMS, Page
 from raft_lab.one_page.wire import is_number, lab_entry
 from raft_lab.raft import Entry, Message, Server
@@ -31,7 +31,7 @@ def role_name(role: object) -> str:
     """Return "follower", "candidate" or "leader" for a page's role, which may be a member of an enum."""
     name = role.name.lower() if isinstance(role, Enum) else role
     if name not in ROLES:
-        raise Mistake("role", value=role, suggestion=suggestion(name, ROLES))
+        raise PageMistake("role", value=role, suggestion=suggestion(name, ROLES))
     return str(name)
 
 
@@ -54,18 +54,18 @@ def first_fields(page: Page, name: str, peers: tuple[str, ...], host: Any) -> di
 def _check_first_values(new: Any, twin: Any) -> None:
     for field in _REQUIRED:
         if isinstance(getattr(type(new), field, None), property):
-            raise Mistake("property", field=field)
+            raise PageMistake("property", field=field)
         if not hasattr(new, field):
-            raise Mistake("missing field", field=field)
+            raise PageMistake("missing field", field=field)
     for field, expected in {**dict.fromkeys(_NUMBERS, 0), "voted_for": None}.items():
         if getattr(new, field) != expected:
-            raise Mistake("first value", field=field, expected=expected, value=getattr(new, field))
+            raise PageMistake("first value", field=field, expected=expected, value=getattr(new, field))
     if role_name(new.role) != "follower":
-        raise Mistake("first value", field="role", expected='"follower"', value=new.role)
+        raise PageMistake("first value", field="role", expected='"follower"', value=new.role)
     if not isinstance(new.log, list) or len(new.log) != 1:
-        raise Mistake("first value", field="log", expected="[Entry(0, None)]", value=new.log)
+        raise PageMistake("first value", field="log", expected="[Entry(0, None)]", value=new.log)
     if new.log is twin.log:
-        raise Mistake("shared", what="the list in self.log")
+        raise PageMistake("shared", what="the list in self.log")
 
 
 class Instance:
@@ -186,17 +186,17 @@ class Instance:
     # From the page to the lab
 
     def check(self) -> dict[str, Any]:
-        """Return the page's frozen fields. Raise a `Mistake` if the lab cannot show them."""
+        """Return the page's frozen fields. Raise a `PageMistake` if the lab cannot show them."""
         fields = fields_of(self.object)
         for name in _REQUIRED:
             if name not in fields:
-                raise Mistake("missing field", field=name)
+                raise PageMistake("missing field", field=name)
         for name in _NUMBERS:
             if not is_number(fields[name]) or fields[name] < 0:
-                raise Mistake("number", field=name, value=fields[name])
+                raise PageMistake("number", field=name, value=fields[name])
         for name in ("voted_for", "leader_id"):
             if fields.get(name) not in (None, self._server.id, *self._peers):
-                raise Mistake("name", what=f"self.{name}", value=fields[name])
+                raise PageMistake("name", what=f"self.{name}", value=fields[name])
         role_name(fields["role"])
         for name in sorted(fields.keys() - self._first.keys()):
             self._check_new_field(name)
@@ -209,14 +209,14 @@ class Instance:
         if name in self._page.read or name in _OPTIONAL or hasattr(self._page.cls, name):
             return
         if meant := closest(name, self._first, _MISSPELLED):
-            raise Mistake("misspelled field", field=name, meant=meant)
+            raise PageMistake("misspelled field", field=name, meant=meant)
 
     def _entries(self, frozen_log: Any) -> tuple[Entry, ...]:
         log = self.object.log
         if not isinstance(log, list):
-            raise Mistake("log", value=log)
+            raise PageMistake("log", value=log)
         if not log or getattr(log[0], "term", 0) > 0:
-            raise Mistake("placeholder")
+            raise PageMistake("placeholder")
         tag, _, items = frozen_log
         if tag == "list" and set(map(type, items)) == {Entry}:  # freezing has already translated them
             return tuple(items[1:])

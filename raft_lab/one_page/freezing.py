@@ -12,7 +12,7 @@ from enum import Enum
 from types import CellType, FunctionType, MemberDescriptorType, MethodType, SimpleNamespace
 from typing import Any
 
-from raft_lab.one_page.mistakes import Mistake
+from raft_lab.one_page.mistakes import PageMistake
 from raft_lab.one_page.page import ATOMS, Page
 from raft_lab.one_page.sorted_set import SortedSet
 from raft_lab.raft import Command, Entry, Noop
@@ -144,9 +144,9 @@ class Freezer:
         elif kind.__new__ is object.__new__ or kind is SimpleNamespace:
             self._remember(value)
         else:
-            raise Mistake("cannot keep", kind=kind.__name__, field=self._field)
+            raise PageMistake("cannot keep", kind=kind.__name__, field=self._field)
         if content is None and kind.__module__ in ("builtins", "_thread"):  # such as a generator or a view of a dict
-            raise Mistake("cannot keep", kind=kind.__name__, field=self._field)
+            raise PageMistake("cannot keep", kind=kind.__name__, field=self._field)
         return "object", self._page.key_of(kind), (content, *map(self._each, fields_of(value).items()))
 
 

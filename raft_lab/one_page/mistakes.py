@@ -27,7 +27,7 @@ _TOO_MANY_FIELDS = re.compile(
 _USUAL_NAMES = {"term": "current_term", "state": "role", "leader": "leader_id", "vote": "voted_for"}
 
 
-class Mistake(BaseException):
+class PageMistake(BaseException):
     """A page has done something that the host cannot accept. The page's own `except Exception` does not catch it.
 
     Attributes:
@@ -92,7 +92,7 @@ def place_of(error: BaseException) -> str:
 
 def explain(error: BaseException) -> str:
     """Describe an error with the student's line. For a misspelled attribute, suggest the right one."""
-    if isinstance(error, Mistake):
+    if isinstance(error, PageMistake):
         return f"{error}{error.place or place_of(error)}"
     text = where_it_failed(error)
     if habit := _habit_of_earlier_lessons(error):
@@ -137,7 +137,7 @@ def place_that_causes(is_wrong: Callable[[], bool], run: Callable[[], object]) -
         return trace
 
     earlier = sys.gettrace()
-    with suppress(Mistake, Exception), redirect_stdout(StringIO()):
+    with suppress(PageMistake, Exception), redirect_stdout(StringIO()):
         sys.settrace(trace)
         try:
             run()

@@ -10,7 +10,7 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from raft_lab.one_page import raft
-from raft_lab.one_page.mistakes import Mistake
+from raft_lab.one_page.mistakes import PageMistake
 from raft_lab.raft import Entry, Noop
 from raft_lab.raft.guard.student_code import enclosing_variables, nested_code, outside_values, student_code
 
@@ -39,7 +39,7 @@ class Form:
 
     def __init__(self, name: str, cls: Any) -> None:
         if not isinstance(cls, type):
-            raise Mistake("tuple", kind=name)
+            raise PageMistake("tuple", kind=name)
         parameters = inspect.signature(cls).parameters
         self.cls: Any = cls
         self.fields = tuple(parameters)
@@ -49,7 +49,7 @@ class Form:
         for field in self.usual_fields:
             if field not in self.fields:
                 key = "tuple field" if issubclass(cls, tuple) else "tuple parameter"
-                raise Mistake(key, kind=name, field=field, fields=", ".join(self.usual_fields))
+                raise PageMistake(key, kind=name, field=field, fields=", ".join(self.usual_fields))
 
 
 class Page:
@@ -116,7 +116,7 @@ class Page:
         for namespace in self._scopes():
             for other in (f"{name}Args", f"{name}Request", f"{name}RPC", name.replace("Reply", "Response")):
                 if isinstance(namespace.get(other), type):
-                    raise Mistake("tuple name", kind=name, other=other)
+                    raise PageMistake("tuple name", kind=name, other=other)
         return getattr(raft, name)
 
     def _scopes(self) -> Iterator[Mapping[str, Any]]:
@@ -173,7 +173,7 @@ class Page:
     def constant(self, key: str) -> Any:
         """Return the constant with this key. A saved state can name nothing but what the page itself uses."""
         if key not in self._constants:
-            raise Mistake("unknown value", key=key)
+            raise PageMistake("unknown value", key=key)
         return self._constants[key]
 
     # What servers share
@@ -196,10 +196,10 @@ class Page:
         return {what: _copy(value) for what, value in (values | self._shared).items()}
 
     def check_shared(self, before: Mapping[str, Any]) -> None:
-        """Raise a `Mistake` if a shared value has changed since `shared_values` returned `before`."""
+        """Raise a `PageMistake` if a shared value has changed since `shared_values` returned `before`."""
         for what, value in self.shared_values().items():
             if what in before and value != before[what]:
-                raise Mistake("shared", what=what)
+                raise PageMistake("shared", what=what)
 
     def restore_shared(self, before: Mapping[str, Any]) -> None:
         """Undo a failed step's changes to shared values, so that it fails in the same way when it is repeated."""

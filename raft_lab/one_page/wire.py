@@ -5,7 +5,7 @@ from typing import Any
 
 from raft_lab.one_page.freezing import Freezer, Thawer, fields_of
 from raft_lab.one_page.messages import EXTENDED
-from raft_lab.one_page.mistakes import Mistake
+from raft_lab.one_page.mistakes import PageMistake
 from raft_lab.one_page.page import Page
 from raft_lab.raft import Command, Entry, Message, Noop, messages as rpc
 
@@ -27,15 +27,15 @@ def lab_command(command: object) -> Command | Noop:
         return command
     if command is None or (isinstance(command, str) and _NOOP.fullmatch(command)):
         return Noop()
-    raise Mistake("command", value=command)
+    raise PageMistake("command", value=command)
 
 
 def lab_entry(entry: Any) -> Entry:
     """Return the lab's entry for a page's."""
     if isinstance(entry, list):
-        raise Mistake("list as entry")
+        raise PageMistake("list as entry")
     if not hasattr(entry, "command") or not is_number(getattr(entry, "term", None)):
-        raise Mistake("entry", value=entry)
+        raise PageMistake("entry", value=entry)
     return Entry(entry.term, lab_command(entry.command))
 
 
@@ -56,7 +56,7 @@ def lab_message(page: Page, src: str, dst: str, message: object) -> Message:
     """Return the lab's message for a page's. What the lab's fields cannot express goes into `extra`."""
     kind = kind_of(page, message)
     if not kind:
-        raise Mistake("message", value=message)
+        raise PageMistake("message", value=message)
     form = page.messages[kind]
     own = {name: getattr(message, name) for name in form.fields} | fields_of(message)
     usual = {}
@@ -97,7 +97,7 @@ def _lab_value(page: Page, kind: str, name: str, message: Any) -> object:
             return 0
         expected = "a whole number"
     fields = ", ".join(page.messages[kind].fields)
-    raise Mistake("message field", kind=kind, field=name, value=value, expected=expected, fields=fields)
+    raise PageMistake("message field", kind=kind, field=name, value=value, expected=expected, fields=fields)
 
 
 def _may_be_empty(kind: str, name: str, message: Any) -> bool:

@@ -6,7 +6,7 @@ from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from raft_lab.base.showing import Parts, Shown, Words, shortened, text_of
+from raft_lab.base.showing import Parts, Shown, Unquoted, shortened, text_of
 from raft_lab.base.values import Chain, ShownValue, Value, extend
 from raft_lab.raft.machine import Machine
 from raft_lab.raft.membership import Configuration
@@ -373,6 +373,6 @@ class Log(Shown):
         end = self.snapshot.last_included_index
         lines = [f"snapshot up to {end} (term {self.snapshot.last_included_term})"] if end else []
         lines += [f"{index}: {entry}" for index, entry in self]
-        return Parts("Log[", [("", Words(line)) for line in shortened(lines)], "]")
+        return Parts("Log[", [("", Unquoted(line)) for line in shortened(lines)], "]")
 
     _repr_pretty_ = Shown._repr_pretty_  # IPython prefers a class's own `__repr__` to an inherited method

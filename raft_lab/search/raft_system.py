@@ -26,7 +26,7 @@ from raft_lab.raft.state import Candidate, Leader, PreCandidate, Rejected, State
 from raft_lab.search.memo import MemoizedServer
 from raft_lab.search.moves import Bounds, Moves
 from raft_lab.search.renaming import permuter
-from raft_lab.search.system import Bag, Interned, Move, Part, Renaming, Vector
+from raft_lab.search.system import Bag, Interned, Part, Renaming, SearchMove, Vector
 from raft_lab.sim.actions import Action, Deliver, Drop, Duplicate
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.registry import INVARIANTS, Change, Invariant
@@ -50,7 +50,7 @@ class Local(Value):
     votes: FrozenMap[tuple[str, int], str]
 
 
-class Doubt(NamedTuple):
+class PendingCheck(NamedTuple):
     """What is left to check about a step, because it depends on the other servers.
 
     Attributes:
@@ -144,27 +144,27 @@ class RaftSystem:
             parts.append(((bounds,), partial(self._network_faults, message)))
         return parts
 
-    def _own_moves(self, local_states: Vector) -> Iterator[Move]:
+    def _own_moves(self, local_states: Vector) -> Iterator[SearchMove]:
         server, ghosts, left = local_states
         for action, left_after in self._cached_options(server, left):
             if move := self._cached_move(server, ghosts, action):
                 yield move._replace(locals=(*move.locals, left_after))
 
-    def _arrivals(self, message: int, local_states: Vector) -> Iterator[Move]:
+    def _arrivals(self, message: int, local_states: Vector) -> Iterator[SearchMove]:
         receiver, ghosts = local_states
         if self.locals.seen[receiver].crashed:
             return
         if move := self._cached_move(receiver, ghosts, Deliver(self.messages.seen[message]), message):
             yield move
 
-    def _network_faults(self, message: int, local_states: Vector) -> Iterator[Move]:
+    def _network_faults(self, message: int, local_states: Vector) -> Iterator[SearchMove]:
         (bounds,) = local_states
         left: Bounds = self.locals.seen[bounds]
         sent = self.messages.seen[message]
         if left.drops:
-            yield Move(Drop(sent), (self.locals[left.less("drops")],), taken=message)
+            yield SearchMove(Drop(sent), (self.locals[left.less("drops")],), taken=message)
         if left.duplicates:
-            yield Move(Duplicate(sent), (self.locals[left.less("duplicates")],), sent=(message,))
+            yield SearchMove(Duplicate(sent), (self.locals[left.less("duplicates")],), sent=(message,))
 
     def _list_options(self, server: int, left: int) -> tuple[tuple[Action, int], ...]:
         """Return the actions of a server within what is `left` of the bounds, each with what is left after it."""
@@ -175,7 +175,7 @@ class RaftSystem:
             for action, bound in self.options.of(local.state, local.crashed, bounds)
         )
 
-    def _compute_move(self, server: int, ghosts: int, action: Action, taken: int | None = None) -> Move | None:
+    def _compute_move(self, server: int, ghosts: int, action: Action, taken: int | None = None) -> SearchMove | None:
         """Return the move for `action`, or None if the server refused it and nothing happened.
 
         If the action is a delivery, `taken` is the number of its message.
@@ -197,7 +197,7 @@ class RaftSystem:
         broken = self._step_breaks_invariant(change, next_server, next_ghosts)
         sent = tuple(self.messages[message] for message in done.sent)
         doubt = self._doubt_about(change, commits=after.ghosts.committed is not history.committed)
-        return Move(action, (next_server, next_ghosts), taken, sent, broken, doubt)
+        return SearchMove(action, (next_server, next_ghosts), taken, sent, broken, doubt)
 
     def _step_breaks_invariant(self, change: Change, next_server: int, next_ghosts: int) -> bool:
         """Return whether a step, or the state after it, breaks an invariant that needs no other server."""
@@ -223,10 +223,10 @@ class RaftSystem:
         self.doing = None
         return done
 
-    def _doubt_about(self, change: Change, commits: bool) -> Doubt | None:
+    def _doubt_about(self, change: Change, commits: bool) -> PendingCheck | None:
         """Return what must still be checked together with the other servers, or None if there is nothing."""
         whole = tuple(invariant for invariant in self._scopes["whole"] if invariant.matters(change))
-        return Doubt(change, commits, whole) if commits or whole else None
+        return PendingCheck(change, commits, whole) if commits or whole else None
 
     def after(self, bag: Bag, taken: int | None, sent: tuple[int, ...]) -> Bag | None:
         """Return the network after a move, or None if it has grown beyond the bound. Each copy of a message counts."""
@@ -294,7 +294,7 @@ class RaftSystem:
         # Comparing each server with those before it covers every pair once.
         return not any(self._clashes(server, servers[:position]) for position, server in enumerate(servers))
 
-    def breaks(self, doubt: Doubt, vector: Vector) -> bool:
+    def breaks(self, doubt: PendingCheck, vector: Vector) -> bool:
         """Return whether a step breaks an invariant that concerns more than its own server."""
         if doubt.commits and not all(self._cached_is_sound(server, vector[GHOSTS]) for server in vector[:GHOSTS]):
             return True

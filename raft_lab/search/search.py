@@ -38,7 +38,7 @@ from typing import Any, NamedTuple, Self, TypeAlias
 
 from raft_lab.base.cell_progress import note_work
 from raft_lab.search.symmetry import IDENTITY, Candidates, Symmetry
-from raft_lab.search.system import Bag, Footprint, Interned, Memoized, Move, MovesFrom, System, Vector
+from raft_lab.search.system import Bag, Footprint, Interned, Memoized, MovesFrom, SearchMove, System, Vector
 
 BAG_WIDTH = 32
 LOCAL_WIDTH = 20
@@ -266,7 +266,7 @@ class Search:
 
         return mask, Memoized(moves_for)
 
-    def _pack_moves(self, moves: Iterable[Move], bits_before: int, shifts: list[int]) -> _PackedMoves:
+    def _pack_moves(self, moves: Iterable[SearchMove], bits_before: int, shifts: list[int]) -> _PackedMoves:
         """Turn moves into differences and effects. Their footprint lies at `shifts`, and had `bits_before`."""
         changes: dict[tuple[int, Effect], None] = {}  # a set that keeps its order
         doubts = []
@@ -329,7 +329,7 @@ class Search:
         """Return the vector and the bag of a state within the bounds."""
         return self._unpack(state), self.bags.seen[state & BAG_BITS]
 
-    def moves(self, vector: Vector, bag: Bag) -> Iterator[tuple[Move, Vector, Bag | None]]:
+    def moves(self, vector: Vector, bag: Bag) -> Iterator[tuple[SearchMove, Vector, Bag | None]]:
         """Yield all moves from here, each with the vector and the bag after it. Beyond the bounds, the bag is None."""
         for message in _messages_and_none(bag):
             for footprint, moves_from in self.system.moves(message):
@@ -363,14 +363,14 @@ class Search:
             state = self.parents[state]
         return states[::-1]
 
-    def _move_to(self, goal: int, vector: Vector, bag: Bag) -> tuple[Move, Vector, Bag]:
+    def _move_to(self, goal: int, vector: Vector, bag: Bag) -> tuple[SearchMove, Vector, Bag]:
         """Return a move that leads to the state `goal` or a renaming of it, with the vector and the bag after it."""
         for move, next_vector, next_bag in self.moves(vector, bag):
             if self.state(next_vector, next_bag) == goal:
                 return move, next_vector, next_bag or ()  # a path ends beyond the bounds, so that bag is not needed
         raise AssertionError("the system's moves are not pure, or its renamings are no symmetries")
 
-    def _is_broken(self, move: Move, after: Vector) -> bool:
+    def _is_broken(self, move: SearchMove, after: Vector) -> bool:
         return move.broken or (move.doubt is not None and self.system.breaks(move.doubt, after))
 
     def memory(self) -> int:

@@ -47,7 +47,7 @@ class Memoized(dict[K, V]):
         return value
 
 
-class Move(NamedTuple):
+class SearchMove(NamedTuple):
     """One thing that can happen.
 
     Attributes:
@@ -68,7 +68,7 @@ class Move(NamedTuple):
     doubt: Any = None
 
 
-MovesFrom: TypeAlias = Callable[[Vector], Iterable[Move]]
+MovesFrom: TypeAlias = Callable[[Vector], Iterable[SearchMove]]
 """A function from the local states of a footprint to the moves that are possible in them."""
 
 Part: TypeAlias = tuple[Footprint, MovesFrom]
@@ -98,7 +98,7 @@ class System(Protocol):
         """Return whether these local states, taken together, break no property."""
 
     def breaks(self, doubt: Any, vector: Vector) -> bool:
-        """Return whether a move with this `Move.doubt` breaks a property if it leads to `vector`."""
+        """Return whether a move with this `SearchMove.doubt` breaks a property if it leads to `vector`."""
 
     def shape(self, local: int) -> Hashable:
         """Return features of a local state that no renaming changes. More features mean fewer renamings to try."""

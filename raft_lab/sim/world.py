@@ -9,7 +9,7 @@ from collections.abc import Container, Iterable
 from dataclasses import field, replace
 
 from raft_lab.base.shared_map import shares_maps
-from raft_lab.base.showing import Parts, Words, shown_fields
+from raft_lab.base.showing import Parts, Unquoted, shown_fields
 from raft_lab.base.values import FrozenMap, ShownValue
 from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import ReadIndex
@@ -47,7 +47,7 @@ class World(ShownValue):
     _details = ("crashed", "cuts", "behaviour", "paused")
 
     def _parts(self) -> Parts:
-        shown = shown_fields(self) | {"ghosts": Words("Ghosts(…)")}  # they repeat the whole run
+        shown = shown_fields(self) | {"ghosts": Unquoted("Ghosts(…)")}  # they repeat the whole run
         return Parts("World(", [(f"{name}=", item) for name, item in shown.items()], ")")
 
     @property

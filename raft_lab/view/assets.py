@@ -51,7 +51,7 @@ def bundle(entry: str | Path) -> str:
     Raises:
         CannotBundle: if a file has a form that the bundler cannot handle. The message names the file and the line.
     """
-    # The site's Python imports this module, but never downloads the bundler.
+    # Most kernels find their scripts in the cache, and never need the bundler.
     from raft_lab.view.bundler.scripts import joined_scripts
     from raft_lab.view.bundler.styles import scoped_styles
 

@@ -16,6 +16,7 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.answers import content_by_key
 from raft_lab.view.lab.story.proposed_again import is_committed_in
 from raft_lab.view.leaders import Period, periods_of
+from raft_lab.view.values import pieces
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -36,8 +37,6 @@ class Tables:
         return "\n".join(["Choose a table, as in cluster.tables.servers:", *lines])
 
     def _repr_html_(self) -> str:
-        from raft_lab.view.values import pieces  # so that a page with a chart does not need it
-
         rows = {name: pieces.safe(summary.replace("`", "")) for name, summary in _summaries().items()}
         title = f"{pieces.bold('Choose a table,')} as in {pieces.code('cluster.tables.servers')}"
         return pieces.card(title, pieces.in_a_column(rows))

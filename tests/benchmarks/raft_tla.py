@@ -29,7 +29,7 @@ from typing import Any, NamedTuple
 
 from benchmarks import tlc
 from raft_lab.search.search import Search
-from raft_lab.search.system import Bag, Interned, Memoized, Move, Part, Renaming, Vector
+from raft_lab.search.system import Bag, Interned, Memoized, Part, Renaming, SearchMove, Vector
 
 FOLLOWER, CANDIDATE, LEADER = "Follower", "Candidate", "Leader"
 NIL = -1
@@ -277,19 +277,19 @@ class RaftTla:
             return [((i,), self._actions) for i in range(self.bounds.servers)]
         return [((self.messages.seen[message].dst,), partial(self._receipts, message))]
 
-    def _actions(self, locals: Vector) -> Iterator[Move]:
+    def _actions(self, locals: Vector) -> Iterator[SearchMove]:
         for step in self._own[locals[0]]:
             yield self._move(None, step)
 
-    def _receipts(self, message: int, locals: Vector) -> Iterator[Move]:
+    def _receipts(self, message: int, locals: Vector) -> Iterator[SearchMove]:
         for step in self._received[locals[0], message]:
             yield self._move(message, step)
-        yield Move(("DuplicateMessage", message), locals, None, (message,))
-        yield Move(("DropMessage", message), locals, message)
+        yield SearchMove(("DuplicateMessage", message), locals, None, (message,))
+        yield SearchMove(("DropMessage", message), locals, message)
 
-    def _move(self, message: int | None, step: Any) -> Move:
+    def _move(self, message: int | None, step: Any) -> SearchMove:
         name, number, sent, takes, within = step
-        return Move(name, (number,), message if takes else None, sent if within else (*sent, BEYOND))
+        return SearchMove(name, (number,), message if takes else None, sent if within else (*sent, BEYOND))
 
     def sound(self, vector: Vector) -> bool:
         return all(self._go_together[pair] for pair in itertools.combinations(vector, 2))

@@ -24,18 +24,20 @@ ACTIONS = 200
 
 @pytest.mark.parametrize("seeds", batches(RUNS, CHUNK))
 def test_no_invariant_breaks_whatever_the_network_does_and_once_healed_the_cluster_goes_on(seeds):
-    nothing_goes_wrong(fuzz(Server, seeds, ACTIONS, mix="plain", progress=False))
+    nothing_goes_wrong(seeds, "plain")
 
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("seeds", batches(RUNS // 2, CHUNK))
 def test_nor_with_any_of_the_rules_that_raft_leaves_open(seeds):
-    nothing_goes_wrong(fuzz(Server, seeds, ACTIONS, mix="swarm", progress=False))
+    nothing_goes_wrong(seeds, "swarm")
 
 
-def nothing_goes_wrong(report):
+def nothing_goes_wrong(seeds, mix):
+    report = fuzz(Server, seeds, ACTIONS, mix=mix, progress=False)
     assert not report.findings, report
-    assert not report.missing, report
+    if 0 in seeds:  # one batch shows that the mix reaches every event; another may lack a rare one by chance
+        assert not report.missing, report
     assert report.runs == CHUNK
     assert report.actions >= CHUNK * ACTIONS
 

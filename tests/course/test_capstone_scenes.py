@@ -14,7 +14,7 @@ from raft_lab.course.capstone.stages import STAGES
 from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.course.card.contents import contents
 from raft_lab.course.exercises.feedback.card import card_of
-from raft_lab.course.exercises.feedback.lines import Line
+from raft_lab.course.exercises.feedback.lines import CodeLine
 from raft_lab.course.exercises.feedback.listing import listing_as_html
 from raft_lab.course.progress.answers import remember
 from raft_lab.course.progress.directing import catch_up, elect, sell
@@ -45,7 +45,7 @@ def test_the_card_says_all_that_the_next_stage_needs(stage):
 
 
 def test_the_listing_shows_code_values_and_prints_as_text():
-    listing = listing_as_html("Step 1", [Line(7, "vote", "if a <b> c:", values="a = '<i>'", printed="<u>")])
+    listing = listing_as_html("Step 1", [CodeLine(7, "vote", "if a <b> c:", values="a = '<i>'", printed="<u>")])
 
     assert all(escape(text) in listing for text in ("if a <b> c:", "a = '<i>'", "<u>"))
 

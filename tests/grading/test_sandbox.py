@@ -24,7 +24,7 @@ from raft_lab.compare.situations.small import small_situations
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import AnswerFailure
-from raft_lab.course.proxies.protocol import Request, StepInput
+from raft_lab.course.proxies.protocol import ProxyRequest, StepInput
 from raft_lab.course.proxies.proxy import for_class
 from raft_lab.raft.state import Disk
 from raft_lab.sim.cluster.cluster import Cluster
@@ -565,7 +565,7 @@ def test_a_sandbox_that_is_closed_remembers_nothing():
     """Classes are remembered here and there, by what they are asked; what is behind them must not be."""
     graded = GRADED["up-to-date"]
     cell = answer_cells.solved(graded)
-    request = (Request.LOAD_RECORDED, f"{cell}\n{graded.defines}", "up-to-date", True)
+    request = (ProxyRequest.LOAD_RECORDED, f"{cell}\n{graded.defines}", "up-to-date", True)
     with Sandbox() as box:
         answer = for_class(box.ask(*request), graded.exercise.base, box)
         answer.step(small_situations("RequestVote")[0].state, small_situations("RequestVote")[0].event)

@@ -12,7 +12,7 @@ from grading.own_tasks import EXAMPLE, write_example
 from grading.rewrites import written
 from raft_lab.base.errors import FailureKind, RaftLabError
 from raft_lab.course.lessons.graded import GRADED
-from raft_lab.course.proxies.protocol import Request
+from raft_lab.course.proxies.protocol import ProxyRequest
 from raft_lab.tools.grading import result_keys
 from raft_lab.tools.grading.grader import Marked, mark_all
 from raft_lab.tools.grading.levels.programs import LevelVerdict
@@ -180,7 +180,7 @@ may_write = forge()
 
 @pytest.mark.slow
 @with_and_without_workers
-@pytest.mark.parametrize("slow_request", [Request.FIND, Request.LOAD])
+@pytest.mark.parametrize("slow_request", [ProxyRequest.FIND, ProxyRequest.LOAD])
 def test_a_timeout_is_not_passed_on(slow_request, start, monkeypatch):
     timeouts = [FailureKind.TIMED_OUT] * 2  # each job gets a second chance
     exchange = Sandbox.exchange

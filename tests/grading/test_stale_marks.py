@@ -7,7 +7,7 @@ import pytest
 
 from grading.test_grade_command import CLASS, OPTIONS, RIGHT, SETTINGS, answer, points, run, write
 from raft_lab.base.errors import FailureKind
-from raft_lab.course.proxies.protocol import Request
+from raft_lab.course.proxies.protocol import ProxyRequest
 from raft_lab.tools.grading.assignment.commands import updating
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.result_keys import grader_version, hand_in_key
@@ -53,7 +53,7 @@ def test_marks_depend_on_the_minor_version_of_python(monkeypatch):
 
 @pytest.mark.sample(1)
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
-@pytest.mark.parametrize("slow_request", [Request.FIND, Request.LOAD])
+@pytest.mark.parametrize("slow_request", [ProxyRequest.FIND, ProxyRequest.LOAD])
 @pytest.mark.parametrize(
     ("command", "table"),
     [("grade hw1 --workers 1", "hw1/grades.csv"), (f"grade in {OPTIONS}", "grades.csv")],

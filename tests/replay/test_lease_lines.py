@@ -2,7 +2,7 @@
 
 import pytest
 
-from raft_lab.tools.replay.readers.lease_lines import Kind, lease_line
+from raft_lab.tools.replay.readers.lease_lines import LeaseLineKind, lease_line
 
 pytestmark = pytest.mark.slow
 
@@ -13,18 +13,22 @@ URL = "https://192.0.2.1/apis/coordination.k8s.io/v1/namespaces/shop/leases/bill
 @pytest.mark.parametrize(
     ("words", "kind", "lease"),
     [
-        ("attempting to acquire leader lease...", Kind.WAITS, ""),
-        ("attempting to acquire leader lease  shop/billing...", Kind.WAITS, "shop/billing"),
-        ('"Attempting to acquire leader lease..." lock="shop/billing"', Kind.WAITS, "shop/billing"),
-        ("successfully acquired lease shop/a1b2.example.com", Kind.TOOK, "shop/a1b2.example.com"),
-        ('"Successfully renewed lease" lock="shop/billing"', Kind.RENEWED, "shop/billing"),
-        ("lock is held by b_7 and has not yet expired", Kind.SAW_HOLDER, ""),
-        ("error retrieving resource lock shop/billing: Unauthorized", Kind.REQUEST_FAILED, "shop/billing"),
-        (f'Failed to update lock optimitically: Put "{URL}": EOF', Kind.REQUEST_FAILED, "shop/billing"),
-        ('"Error retrieving lease lock" err="EOF" lock="shop/billing"', Kind.REQUEST_FAILED, "shop/billing"),
-        ("Failed to release lock: resource name may not be empty", Kind.RELEASE_FAILED, ""),
-        ("failed to renew lease shop/billing: timed out waiting for the condition", Kind.GAVE_UP, "shop/billing"),
-        ('"Leaderelection lost"', Kind.REPORTED_LOSS, ""),
+        ("attempting to acquire leader lease...", LeaseLineKind.WAITS, ""),
+        ("attempting to acquire leader lease  shop/billing...", LeaseLineKind.WAITS, "shop/billing"),
+        ('"Attempting to acquire leader lease..." lock="shop/billing"', LeaseLineKind.WAITS, "shop/billing"),
+        ("successfully acquired lease shop/a1b2.example.com", LeaseLineKind.TOOK, "shop/a1b2.example.com"),
+        ('"Successfully renewed lease" lock="shop/billing"', LeaseLineKind.RENEWED, "shop/billing"),
+        ("lock is held by b_7 and has not yet expired", LeaseLineKind.SAW_HOLDER, ""),
+        ("error retrieving resource lock shop/billing: Unauthorized", LeaseLineKind.REQUEST_FAILED, "shop/billing"),
+        (f'Failed to update lock optimitically: Put "{URL}": EOF', LeaseLineKind.REQUEST_FAILED, "shop/billing"),
+        ('"Error retrieving lease lock" err="EOF" lock="shop/billing"', LeaseLineKind.REQUEST_FAILED, "shop/billing"),
+        ("Failed to release lock: resource name may not be empty", LeaseLineKind.RELEASE_FAILED, ""),
+        (
+            "failed to renew lease shop/billing: timed out waiting for the condition",
+            LeaseLineKind.GAVE_UP,
+            "shop/billing",
+        ),
+        ('"Leaderelection lost"', LeaseLineKind.REPORTED_LOSS, ""),
     ],
 )
 def test_old_and_new_wordings(words, kind, lease):
@@ -53,7 +57,7 @@ def test_old_and_new_wordings(words, kind, lease):
 )
 def test_each_wrapping_keeps_its_time_as_written_or_names_the_zone(text, time):
     line = lease_line(text)
-    assert (line.kind, line.lease, line.time) == (Kind.TOOK, "shop/billing", time)
+    assert (line.kind, line.lease, line.time) == (LeaseLineKind.TOOK, "shop/billing", time)
 
 
 @pytest.mark.parametrize(

@@ -6,12 +6,12 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.tools.replay import Coverage
-from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.account.levels import LogLevel
 
 pytestmark = pytest.mark.slow
 
 LEADS = '{"server": "S1", "term": 1, "role": "leader"}'
-WARNING, ERROR, FATAL = Level.WARNING, Level.ERROR, Level.FATAL
+WARNING, ERROR, FATAL = LogLevel.WARNING, LogLevel.ERROR, LogLevel.FATAL
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ import pytest
 
 from raft_lab import replay
 from raft_lab.tools.replay import Replay, ReplayError
-from raft_lab.tools.replay.account.levels import Level, level_of_text
+from raft_lab.tools.replay.account.levels import LogLevel, level_of_text
 
 A, B = "a1a1a1a1a1a1a1a1", "b2b2b2b2b2b2b2b2"
 
@@ -149,4 +149,4 @@ def test_times_have_dates_if_the_logs_span_several_days(replayed):
 
 @pytest.mark.parametrize("text", ["I20260201 09:00:00.1 7 s.cpp:3] level=fatal", "09:00:00 using log level: fatal"])
 def test_a_level_in_the_message_is_not_the_level_of_the_line(text):
-    assert level_of_text(text) in (Level.INFO, None)
+    assert level_of_text(text) in (LogLevel.INFO, None)

@@ -7,7 +7,7 @@ import pytest
 
 from benchmarks.raft_tla import Bounds, RaftTla, initial, plain_successors, renamed, within
 from raft_lab.search.search import BEYOND, Search
-from raft_lab.search.system import Move
+from raft_lab.search.system import SearchMove
 
 SMALL = [
     Bounds(servers=2, max_term=2, max_log=1, max_messages=1),
@@ -95,11 +95,11 @@ class Lamps:
     def moves(self, message):
         if message is None:
             return [((i,), partial(self.switch, i)) for i in range(3)]
-        return [((), lambda _: [Move(f"spark {message} dies", (), message)])]
+        return [((), lambda _: [SearchMove(f"spark {message} dies", (), message)])]
 
     def switch(self, i, lamp):
         if lamp == (0,):
-            yield Move(f"on {i}", (1,), None, (i,))
+            yield SearchMove(f"on {i}", (1,), None, (i,))
 
     def sound(self, vector):
         return not self.fragile or vector != (1, 1, 1)

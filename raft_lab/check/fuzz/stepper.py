@@ -5,6 +5,9 @@ from dataclasses import fields, replace
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.histories.linearizability import check_linearizable
+from raft_lab.histories.models import machine
+from raft_lab.histories.recorder import recorder_for
 from raft_lab.raft import Message
 from raft_lab.sim import Timing, Transition, UnknownName, Violation, World, actions as act
 from raft_lab.sim.actions import Action, OnMessage
@@ -27,9 +30,6 @@ class Stepper:
     """
 
     def __init__(self, world: World, timing: Timing | None = None, also: Collection[str] = ()) -> None:
-        # The lessons' labs import this module, and the site's first download has no room for the histories.
-        from raft_lab.histories.recorder import recorder_for
-
         self.also = also
         self.world = world
         self.timing = timing
@@ -102,9 +102,6 @@ class Stepper:
 
     def check_clients(self) -> Violation | None:
         """Return a violation if no order explains the clients' answers. Local reads promise nothing."""
-        from raft_lab.histories.linearizability import check_linearizable
-        from raft_lab.histories.models import machine
-
         history = self.clients.history(with_local_reads=False)
         server: Any = self.world.behaviour
         model = machine(server, history.start)

@@ -36,7 +36,7 @@ class Extent(NamedTuple):
     commands: int = 0
 
 
-class Moment(NamedTuple):
+class RunStep(NamedTuple):
     """A step of a run.
 
     Attributes:
@@ -75,7 +75,7 @@ class RecordedRun:
         self._server = server
         self.start = _new_world(extent.voters, _SPARE_SERVERS if Topic.MEMBERS in topics else 0, server)
         self.actions: list[act.Action] = []
-        self.moments: list[Moment] = []
+        self.moments: list[RunStep] = []
         self.sent_to: dict[str, list[Message]] = defaultdict(list)
         self._states = dict(self.start.servers)
         self._on_link: dict[tuple[str, str], list[Message]] = defaultdict(list)  # what the plan may deliver next
@@ -135,7 +135,7 @@ class RecordedRun:
         name = action.actor
         event = Receive(action.message) if isinstance(action, act.Deliver) else action.event
         now = self.time_at(len(self.actions))
-        self.moments.append(Moment(len(self.actions), self._states[name], event, len(self.sent_to[name])))
+        self.moments.append(RunStep(len(self.actions), self._states[name], event, len(self.sent_to[name])))
         self.actions.append(action)
         outcome = self._server.step(self._states[name], event, now)
         self._states[name] = outcome.state

@@ -6,7 +6,8 @@ search.py        plays the runs, and finds the first stage with a mistake
 partner.py       the engine that plays the missing stages
 page_answer.py   everything that touches the student's class. In the grader, this part runs in another process
 trial.py         a run on the student's servers, in which every step is judged
-moment.py        one such step, and what the servers have promised so far
+server_step.py   one such step
+ledger.py        what the servers have promised so far
 stories.py       the directed runs
 random_runs.py   the random ones
 promises/        what each step must keep

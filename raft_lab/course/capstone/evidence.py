@@ -11,8 +11,8 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.stepper import most_similar
 from raft_lab.course.capstone.harm import Harmed, harm_after, watch_for_harm
-from raft_lab.course.capstone.moment import Moment, sending_step
 from raft_lab.course.capstone.promises.stalls import match_indexes
+from raft_lab.course.capstone.server_step import ServerStep, sending_step
 from raft_lab.course.capstone.trial import Broken, Trial
 from raft_lab.course.exercises.feedback.shrinking import shrunk
 from raft_lab.raft import Message
@@ -33,7 +33,7 @@ class Evidence(NamedTuple):
     harmed: Harmed | None = None
 
     @property
-    def steps(self) -> tuple[Moment, ...]:
+    def steps(self) -> tuple[ServerStep, ...]:
         """The whole run."""
         return (self.harmed or self.broken).steps
 
@@ -51,14 +51,14 @@ def evidence_for(broken: Broken, start: Trial) -> Evidence:
     return shortener.best
 
 
-def _resumed(start: Trial, steps: Sequence[Moment]) -> Trial:
+def _resumed(start: Trial, steps: Sequence[ServerStep]) -> Trial:
     run = start.fork()
     for step in steps:
         run.follow(step)
     return run
 
 
-def _causes(steps: Sequence[Moment]) -> list[Action]:
+def _causes(steps: Sequence[ServerStep]) -> list[Action]:
     """Return the actions without those that neither changed a server nor sent a message that arrived."""
     arrived = {step.message for step in steps}
     useful = [step for step in steps[:-1] if step.after is not step.before or arrived & set(step.outcome.messages)]
@@ -151,7 +151,7 @@ def _first_shown(broken: Broken) -> int:
     return min([lead_in, *causes])
 
 
-def _earlier_causes(steps: Sequence[Moment]) -> Iterator[Moment]:
+def _earlier_causes(steps: Sequence[ServerStep]) -> Iterator[ServerStep]:
     """Yield the step that sent the last message, and those in which its receiver forgot or kept something hidden."""
     wrong = steps[-1]
     if sending := sending_step(steps):
@@ -168,7 +168,7 @@ def _earlier_causes(steps: Sequence[Moment]) -> Iterator[Moment]:
                 yield step
 
 
-def _world_before(steps: Sequence[Moment], first: int) -> World:
+def _world_before(steps: Sequence[ServerStep], first: int) -> World:
     """Return the world before a step, with its customers, and with only the messages that will still arrive."""
     world = steps[0].before
     for step in steps[:first]:
@@ -176,7 +176,7 @@ def _world_before(steps: Sequence[Moment], first: int) -> World:
     return replace(world, network=FrozenMap()).plus(_awaited(steps[first:]))
 
 
-def _awaited(steps: Sequence[Moment]) -> list[Message]:
+def _awaited(steps: Sequence[ServerStep]) -> list[Message]:
     """Return the messages that arrive in these steps, but must have been sent before them."""
     known: set[Message] = set()
     awaited = []

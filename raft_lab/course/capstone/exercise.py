@@ -10,7 +10,7 @@ from raft_lab.course.capstone.explanation import explained, failed_at
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.random_runs import random_stories
 from raft_lab.course.capstone.remarks import missing_term_test, remarks_on
-from raft_lab.course.capstone.search import Finding, Search
+from raft_lab.course.capstone.search import FoundMistake, MistakeSearch
 from raft_lab.course.capstone.stages import CANDIDATE, POINTS_PER_STAGE, STAGES, stages_written
 from raft_lab.course.capstone.stories import STORIES, WITH_A_BACKLOG
 from raft_lab.course.capstone.verdict import CapstoneVerdict
@@ -67,7 +67,7 @@ class Capstone:
         stories = [*STORIES, *random_stories(seed)]
         if without_term_test := list(missing_term_test(page, written)):
             stories.append(WITH_A_BACKLOG)
-        search = Search(page, stories[:1] if is_brief() else stories)
+        search = MistakeSearch(page, stories[:1] if is_brief() else stories)
         if is_at_once and (slip := _slip(page, search, written, obstacle)):
             return replace(slip, points=0.0, stages_passed=0, looked=_UNCHECKED if slip.stages_passed else "")
         if finding := search.first_mistake(written):
@@ -92,7 +92,7 @@ class Capstone:
         return replace(verdict, summary=summary, unwritten=unwritten, is_reminder=True)
 
 
-def _slip(page: PageAnswer, search: Search, written: int, obstacle: str) -> CapstoneVerdict | None:
+def _slip(page: PageAnswer, search: MistakeSearch, written: int, obstacle: str) -> CapstoneVerdict | None:
     """Return the verdict on a page that cannot run or raises an error. The earlier stages are not checked for it."""
     if obstacle:
         return failed_at(written + 1, obstacle)
@@ -100,7 +100,7 @@ def _slip(page: PageAnswer, search: Search, written: int, obstacle: str) -> Caps
     return finding and _explained(page, search, finding)
 
 
-def _explained(page: PageAnswer, search: Search, finding: Finding) -> CapstoneVerdict:
+def _explained(page: PageAnswer, search: MistakeSearch, finding: FoundMistake) -> CapstoneVerdict:
     start = search.start_of(finding.story, finding.playing)
     return explained(page, finding, Evidence(finding.broken) if is_brief() else evidence_for(finding.broken, start))
 

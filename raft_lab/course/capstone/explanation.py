@@ -6,7 +6,7 @@ from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
 from raft_lab.course.capstone.evidence import Evidence, shown_run
 from raft_lab.course.capstone.notes import caveat_on, notes_on
 from raft_lab.course.capstone.page_answer import PageAnswer
-from raft_lab.course.capstone.search import Finding
+from raft_lab.course.capstone.search import FoundMistake
 from raft_lab.course.capstone.stages import POINTS_PER_STAGE, STAGES
 from raft_lab.course.capstone.verdict import CapstoneVerdict
 from raft_lab.course.card.contents import contents
@@ -27,7 +27,7 @@ def failed_at(stage: int, mistake: str) -> CapstoneVerdict:
     )
 
 
-def explained(page: PageAnswer, finding: Finding, evidence: Evidence) -> CapstoneVerdict:
+def explained(page: PageAnswer, finding: FoundMistake, evidence: Evidence) -> CapstoneVerdict:
     """Return the verdict on a mistake, with the run in `evidence`."""
     mistake, wrong = evidence.broken.mistake, evidence.broken.steps[-1]
     sentence, kind = mistake.sentence(wrong), mistake.kind

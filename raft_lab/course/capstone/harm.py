@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from raft_lab.course.capstone.moment import Moment
+from raft_lab.course.capstone.server_step import ServerStep
 from raft_lab.course.capstone.trial import Broken, Trial
 from raft_lab.raft import State
 from raft_lab.raft.messages import RequestVote
@@ -27,12 +27,12 @@ class Harmed(Exception):
         violation: the property that is broken.
     """
 
-    def __init__(self, steps: Sequence[Moment], violation: Violation) -> None:
+    def __init__(self, steps: Sequence[ServerStep], violation: Violation) -> None:
         self.steps = tuple(steps)
         self.violation = violation
 
 
-def watch_for_harm(steps: Sequence[Moment]) -> None:
+def watch_for_harm(steps: Sequence[ServerStep]) -> None:
     """Raise `Harmed` if a term has two leaders after these steps, or if a committed order is missing."""
     step = steps[-1]
     ghosts = step.after.ghosts
@@ -67,7 +67,7 @@ def harm_after(mistaken: Trial) -> Harmed | None:
     random = Choices("harm")
     steps_left = _BUDGET
 
-    def watch(steps: Sequence[Moment]) -> None:
+    def watch(steps: Sequence[ServerStep]) -> None:
         nonlocal steps_left
         steps_left -= 1
         watch_for_harm(steps)
@@ -98,7 +98,7 @@ def _spread(run: Trial) -> None:
         run.do(Deliver(wrong.outcome.messages[0]))
 
 
-def _go_on(run: Trial, wrong: Moment, random: Choices) -> None:
+def _go_on(run: Trial, wrong: ServerStep, random: Choices) -> None:
     """Let a server lead and take an order, with as little help as possible. A crash that went wrong happens again."""
     leaders = [name for name in run.names if run[name].is_leader]
     likely = leaders or [wrong.new.id]

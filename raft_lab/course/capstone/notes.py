@@ -3,23 +3,23 @@
 from collections.abc import Iterator
 
 from raft_lab.base.words import names
-from raft_lab.course.capstone.moment import sending_step
 from raft_lab.course.capstone.page_answer import PageAnswer
-from raft_lab.course.capstone.search import Finding
+from raft_lab.course.capstone.search import FoundMistake
+from raft_lab.course.capstone.server_step import sending_step
 from raft_lab.course.capstone.stages import CANDIDATE, CRASH, LEADER
 from raft_lab.sim.actions import Crash
 
 _AFTER_A_BARE_START = ("fails", "never_commits", "alone_never_commits", "waits_for_later_entries")
 
 
-def notes_on(finding: Finding, page: PageAnswer) -> Iterator[str]:
+def notes_on(finding: FoundMistake, page: PageAnswer) -> Iterator[str]:
     """Yield sentences about the indexes, the page's own fields, and the message that arrived."""
     yield from _indexes(finding, page)
     yield from _own_fields(finding, page)
     yield from _message(finding)
 
 
-def caveat_on(finding: Finding, page: PageAnswer) -> str:
+def caveat_on(finding: FoundMistake, page: PageAnswer) -> str:
     """Name the student's own fields that may be stale, or return ''. Only state that handlers change can go stale."""
     if finding.playing >= CANDIDATE:
         return ""
@@ -33,7 +33,7 @@ def caveat_on(finding: Finding, page: PageAnswer) -> str:
     )
 
 
-def _indexes(finding: Finding, page: PageAnswer) -> Iterator[str]:
+def _indexes(finding: FoundMistake, page: PageAnswer) -> Iterator[str]:
     wrong = finding.broken.steps[-1]
     if finding.origin:
         if writers := [line for line in finding.lines(page, finding.origin) if "next_index" in line.effects]:
@@ -45,7 +45,7 @@ def _indexes(finding: Finding, page: PageAnswer) -> Iterator[str]:
         )
 
 
-def _own_fields(finding: Finding, page: PageAnswer) -> Iterator[str]:
+def _own_fields(finding: FoundMistake, page: PageAnswer) -> Iterator[str]:
     used = finding.own_fields(page)
     *earlier, wrong = finding.broken.steps
     crashes = [step for step in earlier if isinstance(step.action, Crash) and step.new.id == wrong.new.id]
@@ -55,7 +55,7 @@ def _own_fields(finding: Finding, page: PageAnswer) -> Iterator[str]:
             yield "Until you write stage 5, the engine saves none of your own fields."
 
 
-def _message(finding: Finding) -> Iterator[str]:
+def _message(finding: FoundMistake) -> Iterator[str]:
     steps = finding.broken.steps
     m, sending = steps[-1].message, sending_step(steps)
     if m is None or sending is None:

@@ -13,7 +13,7 @@ from raft_lab.course.capstone.own_work import borrowed
 from raft_lab.course.capstone.partner import partner
 from raft_lab.course.capstone.stages import CRASH, LEADER, names_up_to
 from raft_lab.course.exercises.allowed import not_allowed
-from raft_lab.course.exercises.feedback.lines import Line, lines_run
+from raft_lab.course.exercises.feedback.lines import CodeLine, lines_run
 from raft_lab.one_page.fields import first_fields
 from raft_lab.one_page.host import Host, hosted
 from raft_lab.one_page.page import Page, instructions_of
@@ -59,15 +59,15 @@ class PageAnswer:
         return hosted(self._page, partner(entries_per_message), only=names_up_to(stage))
 
     def lines(self, stage: int, entries_per_message: int, state: State, event: Event) -> tuple[tuple[Any, ...], ...]:
-        """Return the fields of each `Line` that runs when such a `server` handles an event."""
+        """Return the fields of each `CodeLine` that runs when such a `server` handles an event."""
         server = self.server(stage, entries_per_message)
         return tuple(tuple(line) for line in lines_run(lambda: server.step(state, event), ("on_", "become_")))
 
     def lines_of_persistent(self) -> tuple[tuple[Any, ...], ...]:
-        """Return the fields of each `Line` that assigns `persistent`, in the cell or file of the page's `__init__`."""
+        """Return the fields of each `CodeLine` that sets `persistent`, in the cell or file of the page's `__init__`."""
         code = getattr(self._page.__init__, "__code__", None)
         source = enumerate(linecache.getlines(code.co_filename) if code else [], start=1)
-        lines = (Line(number, f"class {self._page.__name__}", text.rstrip()) for number, text in source)
+        lines = (CodeLine(number, f"class {self._page.__name__}", text.rstrip()) for number, text in source)
         return tuple(tuple(line) for line in lines if re.match(r"\s+persistent\b.*=", line.text))
 
     def own_fields(self, functions: tuple[str, ...] | None = None) -> tuple[str, ...]:

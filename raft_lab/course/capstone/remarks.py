@@ -3,9 +3,9 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from raft_lab.course.capstone.moment import Moment
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.promises.mistake import Mistake
+from raft_lab.course.capstone.server_step import ServerStep
 from raft_lab.course.capstone.stages import LEADER
 from raft_lab.course.capstone.stories import figure_8
 from raft_lab.course.capstone.trial import Broken, Trial
@@ -14,7 +14,7 @@ from raft_lab.raft import AppendEntries, Outcome, State
 from raft_lab.sim.actions import Action
 
 
-def remarks_on(noted: Iterable[tuple[Mistake, Moment]]) -> str:
+def remarks_on(noted: Iterable[tuple[Mistake, ServerStep]]) -> str:
     """Return one line for each harm that can follow from what the runs have `noted`."""
     lines: dict[str, str] = {}
     for mistake, step in noted:
@@ -24,7 +24,7 @@ def remarks_on(noted: Iterable[tuple[Mistake, Moment]]) -> str:
     return "\n".join(lines.values())
 
 
-def missing_term_test(page: PageAnswer, written: int) -> Iterator[tuple[Mistake, Moment]]:
+def missing_term_test(page: PageAnswer, written: int) -> Iterator[tuple[Mistake, ServerStep]]:
     """Play Figure 8 with short messages. Other mistakes do not count: a right page may rely on whole messages.
 
     A leader that appends a no-op and sends all missing entries never meets Figure 8 by itself, because each

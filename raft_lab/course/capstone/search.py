@@ -11,13 +11,13 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from raft_lab.base.cell_progress import note_work
-from raft_lab.course.capstone.moment import Moment, sending_step
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.promises.mistake import Mistake
+from raft_lab.course.capstone.server_step import ServerStep, sending_step
 from raft_lab.course.capstone.stages import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER
 from raft_lab.course.capstone.stories import Story
 from raft_lab.course.capstone.trial import Broken, Trial, event_of
-from raft_lab.course.exercises.feedback.lines import Line
+from raft_lab.course.exercises.feedback.lines import CodeLine
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raft_lab.raft.state import Leader, State
 from raft_lab.sim.actions import Crash, Heartbeat, Propose, Restart, Timeout
@@ -35,7 +35,7 @@ _STAGE_OF: dict[type, int] = {
 }
 
 
-class Finding(NamedTuple):
+class FoundMistake(NamedTuple):
     """A mistake, and how it was found.
 
     Attributes:
@@ -49,7 +49,7 @@ class Finding(NamedTuple):
     playing: int
 
     @property
-    def origin(self) -> Moment | None:
+    def origin(self) -> ServerStep | None:
         """The earlier step that moved a next_index outside the log, if the wrong step may have tripped over that."""
         *earlier, wrong = self.broken.steps
         if self.broken.mistake.name not in ("fails", "prev_outside_log") or not _points_outside(wrong.old):
@@ -65,13 +65,13 @@ class Finding(NamedTuple):
         stage = next(stage for kind, stage in _STAGE_OF.items() if isinstance(wrong.message or wrong.action, kind))
         return min(stage, self.playing)
 
-    def lines(self, page: PageAnswer, step: Moment) -> tuple[Line, ...]:
+    def lines(self, page: PageAnswer, step: ServerStep) -> tuple[CodeLine, ...]:
         """Return the student's lines that ran in a step. For a crash, return the line that says what survives."""
         if isinstance(step.action, Crash):
             lines = page.lines_of_persistent() if self.playing == CRASH else ()
         else:
             lines = page.lines(self.playing, self.story.entries_per_message, step.old, event_of(step.action))
-        return tuple(Line(*line) for line in lines)
+        return tuple(CodeLine(*line) for line in lines)
 
     def own_fields(self, page: PageAnswer) -> tuple[str, ...]:
         """Return the fields that the student has added, and on which the mistake may depend."""
@@ -89,7 +89,7 @@ def _points_outside(state: State) -> bool:
     return any(not 1 <= progress.next_index <= state.log.last_index + 1 for progress in known)
 
 
-class Search:
+class MistakeSearch:
     """The runs of one check.
 
     Args:
@@ -105,7 +105,7 @@ class Search:
         self._page = page
         self._stories = stories
         self._starts: dict[tuple[int, int, int], Trial] = {}
-        self._findings: dict[tuple[Story, int], Finding | None] = {}
+        self._findings: dict[tuple[Story, int], FoundMistake | None] = {}
 
     @property
     def different_steps(self) -> int:
@@ -119,17 +119,17 @@ class Search:
             self._starts[key] = Trial(self._page.server(playing, story.entries_per_message), story.size)
         return self._starts[key].fork()
 
-    def remarks(self, written: int) -> list[tuple[Mistake, Moment]]:
+    def remarks(self, written: int) -> list[tuple[Mistake, ServerStep]]:
         """Return what deserves a remark in the runs in which all written stages have played."""
         starts = (start for (playing, _, _), start in self._starts.items() if playing == written)
         return [remark for start in starts for remark in start.remarks.values()]
 
-    def slip(self, written: int) -> Finding | None:
+    def slip(self, written: int) -> FoundMistake | None:
         """Return the first mistake if it is an error in the student's code, without a look at the earlier stages."""
         finding = self._any_mistake(written, written) if written else None
         return finding if finding and "error" in finding.broken.mistake.details else None
 
-    def first_mistake(self, written: int) -> Finding | None:
+    def first_mistake(self, written: int) -> FoundMistake | None:
         """Return a mistake in the earliest stage that has one, or None."""
         earliest = None
         playing = written
@@ -140,11 +140,11 @@ class Search:
             return self._unsafe_with_engine() or earliest
         return earliest
 
-    def needs_later_stages(self, finding: Finding) -> bool:
+    def needs_later_stages(self, finding: FoundMistake) -> bool:
         """Return whether a mistake's story shows nothing when the engine plays the stages after the one that fails."""
         return self._play(finding.story, finding.stage) is None
 
-    def _any_mistake(self, playing: int, written: int) -> Finding | None:
+    def _any_mistake(self, playing: int, written: int) -> FoundMistake | None:
         for story in self._stories:
             finding = self._play(story, playing) if story.first_stage <= playing else None
             if finding and playing < written:
@@ -153,7 +153,7 @@ class Search:
                 return finding
         return None
 
-    def _unsafe_with_engine(self) -> Finding | None:
+    def _unsafe_with_engine(self) -> FoundMistake | None:
         """Return an unsafe answer to one of the engine's requests, unless an added field may be the cause."""
         for story in self._stories:
             finding = self._play(story, FOLLOWER) if story.also_with_engine else None
@@ -164,7 +164,7 @@ class Search:
                 return finding
         return None
 
-    def _confirmed(self, mixed: Finding, written: int) -> Finding | None:
+    def _confirmed(self, mixed: FoundMistake, written: int) -> FoundMistake | None:
         """Play a story again with all written stages. Return None if the engine may have caused its mistake."""
         own = self._play(mixed.story, written)
         if own is None or own.stage <= mixed.playing:
@@ -175,7 +175,7 @@ class Search:
         ever_works = any(self._play(story, written) is None for story in self._stories if story.size > 1)
         return None if ever_works else mixed
 
-    def _play(self, story: Story, playing: int) -> Finding | None:
+    def _play(self, story: Story, playing: int) -> FoundMistake | None:
         if (story, playing) not in self._findings:
             note_work("runs")
             self.runs += 1
@@ -183,5 +183,5 @@ class Search:
             try:
                 story.play(self.start_of(story, playing))
             except Broken as broken:
-                self._findings[story, playing] = Finding(broken, story, playing)
+                self._findings[story, playing] = FoundMistake(broken, story, playing)
         return self._findings[story, playing]

@@ -13,10 +13,11 @@ from dataclasses import replace
 from typing import Self
 
 from raft_lab.base.errors import HandlerError
-from raft_lab.course.capstone.moment import Ledger, Moment
+from raft_lab.course.capstone.ledger import Ledger
 from raft_lab.course.capstone.promises.every_step import mistakes_in
 from raft_lab.course.capstone.promises.mistake import Mistake
 from raft_lab.course.capstone.promises.stalls import blame_for_stall
+from raft_lab.course.capstone.server_step import ServerStep
 from raft_lab.raft import Command, Event, Message, Outcome, Server, State
 from raft_lab.raft.messages import ANSWERS, RequestVote
 from raft_lab.raft.state import Receive
@@ -39,7 +40,7 @@ class Broken(Exception):
         mistake: what is wrong.
     """
 
-    def __init__(self, steps: Sequence[Moment], mistake: Mistake) -> None:
+    def __init__(self, steps: Sequence[ServerStep], mistake: Mistake) -> None:
         self.steps = tuple(steps)
         self.mistake = mistake
 
@@ -52,7 +53,7 @@ def event_of(action: Action) -> Event:
     return action.event
 
 
-def judge(steps: Sequence[Moment]) -> list[Mistake]:
+def judge(steps: Sequence[ServerStep]) -> list[Mistake]:
     """Raise `Broken` if the last of these steps breaks a promise. Otherwise, return what deserves a remark."""
     remarks = []
     for mistake in mistakes_in(steps[-1]):
@@ -82,11 +83,11 @@ class Trial:
     def __init__(self, server: type[Server], size: int) -> None:
         self.names = tuple(f"S{number}" for number in range(1, size + 1))
         self.world = first_world(self.names, server, logs={})
-        self.steps: list[Moment] = []
+        self.steps: list[ServerStep] = []
         self.sent: dict[Message, None] = {}
         self.pending: dict[Message, None] = {}
-        self.watch: Callable[[Sequence[Moment]], list[Mistake] | None] = judge
-        self.remarks: dict[str, tuple[Mistake, Moment]] = {}
+        self.watch: Callable[[Sequence[ServerStep]], list[Mistake] | None] = judge
+        self.remarks: dict[str, tuple[Mistake, ServerStep]] = {}
         self._outcomes: dict[tuple[State, Action], Outcome] = {}  # all forks share them
 
     def __getitem__(self, name: str) -> State:
@@ -119,17 +120,19 @@ class Trial:
         try:
             outcome = self._outcome(old, action)
         except HandlerError as error:
-            failed = Moment(action, message, old, old, Outcome(old), before, before, ledger)
+            failed = ServerStep(action, message, old, old, Outcome(old), before, before, ledger)
             raise Broken([*self.steps, failed], Mistake("fails", error=error)) from None
         after = before if outcome.state is old else before.with_state(outcome.state)
         if isinstance(action, Crash | Restart):
             after = replace(after, crashed=after.crashed ^ {old.id})
-        self.follow(Moment(action, message, old, outcome.state, outcome, before, after, ledger.after(action, outcome)))
+        self.follow(
+            ServerStep(action, message, old, outcome.state, outcome, before, after, ledger.after(action, outcome))
+        )
         for remark in self.watch(self.steps) or ():
             self.remarks.setdefault(remark.name, (remark, self.steps[-1]))
         return outcome.messages
 
-    def follow(self, step: Moment) -> None:
+    def follow(self, step: ServerStep) -> None:
         """Move on by a step whose effect on the present world is already known."""
         self.steps.append(step)
         self.world = step.after

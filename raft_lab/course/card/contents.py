@@ -65,7 +65,7 @@ class Promise(Value):
         return f"{self.builds_on} and {rules}" if self.builds_on else rules
 
 
-class Contents(Value):
+class CardContents(Value):
     """Everything on the card.
 
     Attributes:
@@ -86,9 +86,9 @@ class Contents(Value):
 
 
 @functools.cache
-def contents() -> Contents:
+def contents() -> CardContents:
     """Return everything on the card."""
     table = tomllib.loads(Path(__file__).with_name("card.toml").read_text(encoding="utf-8"))
     rules = tuple(CardRule(**rule) for rule in table.pop("rules"))
     promises = tuple(Promise(rules=tuple(promise.pop("rules")), **promise) for promise in table.pop("promises"))
-    return Contents(rules=rules, promises=promises, **table)
+    return CardContents(rules=rules, promises=promises, **table)

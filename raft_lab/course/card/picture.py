@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from itertools import groupby
 
-from raft_lab.course.card.contents import CardRule, Contents, Promise, contents
+from raft_lab.course.card.contents import CardContents, CardRule, Promise, contents
 from raft_lab.course.progress import answers, outline
 from raft_lab.course.progress.outline import Item
 from raft_lab.course.progress.saving import Achievement
@@ -67,7 +67,7 @@ def _promise_data(promise: Promise) -> Json:
     }
 
 
-def _as_text(card: Contents, found: Collection[int]) -> str:
+def _as_text(card: CardContents, found: Collection[int]) -> str:
     lines = [
         "Raft on one card",
         f"You have found {len(found)} of {len(card.rules)} rules. The page figure-2.md has them all.",

@@ -5,7 +5,7 @@ from typing import NamedTuple
 from raft_lab.sim.given_logs.contradictions import Impossibility, why_impossible
 from raft_lab.sim.given_logs.future import Takeover, lengths_in_leaders, takeovers
 from raft_lab.sim.given_logs.past import MAX_ENTRIES, Leaders, PartialLogs, known_logs, past_of
-from raft_lab.sim.given_logs.reigns import Stage
+from raft_lab.sim.given_logs.reigns import ReignWithLogs
 from raft_lab.sim.given_logs.terms import Logs, Terms, majority_of, shared_length, voters_for
 
 
@@ -50,7 +50,7 @@ class Findings(NamedTuple):
     contradictions: list[Impossibility]
     can_occur: bool | None
     can_occur_with_no_ops: bool | None
-    history: list[Stage]
+    history: list[ReignWithLogs]
     votes: dict[str, list[str]] | None
     future: Future | None
 

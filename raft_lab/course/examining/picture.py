@@ -10,7 +10,7 @@ from raft_lab.course.examining.findings import Findings, Future
 from raft_lab.course.examining.runs import Runs
 from raft_lab.course.problems import runs as problem_runs
 from raft_lab.course.problems.plans import reigns_of
-from raft_lab.course.problems.problem import Row, Slide
+from raft_lab.course.problems.problem import LogRow, Slide
 from raft_lab.sim.given_logs.terms import Logs, entries, indexes, shared_length
 from raft_lab.view.payload import Json
 from raft_lab.view.widget import Picture
@@ -65,11 +65,11 @@ def _overview(findings: Findings) -> Slide:
     return Slide(rows, headline, ASSUMPTIONS if findings.future else "", legend=legend)
 
 
-def _row(findings: Findings, name: str) -> Row:
+def _row(findings: Findings, name: str) -> LogRow:
     log = findings.given[name]
     if log is None:
-        return Row(name, (), note="any log", is_down=name in findings.down)
-    row = Row(name, log)
+        return LogRow(name, (), note="any log", is_down=name in findings.down)
+    row = LogRow(name, log)
     if findings.contradictions:
         reason = findings.contradictions[0]
         marked = [index for server, index in zip(reason.servers, reason.indexes, strict=True) if server == name]
@@ -110,7 +110,7 @@ def _proof(logs: Logs, future: Future) -> list[Json]:
         return []
     rows = []
     for name, log in logs.items():
-        row = Row(name, log, marked=indexes(1, future.safe[name]))
+        row = LogRow(name, log, marked=indexes(1, future.safe[name]))
         if future.safe[name] == length:
             rows.append(replace(row, note=f"has entry {length}", sign="yes"))
         else:
@@ -136,7 +136,7 @@ def _loss(logs: Logs, future: Future, loser: str) -> list[Slide]:
     before = helpers[-1].logs if helpers else logs
     rows = []
     for name, log in before.items():
-        row = Row(name, log, leads=name == last.leader, torn=indexes(shared_length(log, last.log) + 1, len(log)))
+        row = LogRow(name, log, leads=name == last.leader, torn=indexes(shared_length(log, last.log) + 1, len(log)))
         rows.append(
             replace(row, note="votes", sign="yes") if name in last.voters else replace(row, note="refuses", sign="no")
         )

@@ -9,7 +9,7 @@ from raft_lab.course.problems.problem import Slide
 from raft_lab.course.problems.runs import SMALL_STEPS, election, play, restart
 from raft_lab.sim import Cluster
 from raft_lab.sim.given_logs.future import Takeover
-from raft_lab.sim.given_logs.reigns import Stage
+from raft_lab.sim.given_logs.reigns import ReignWithLogs
 from raft_lab.sim.given_logs.terms import Logs
 
 
@@ -55,7 +55,7 @@ class Runs:
             cluster.crash(name)
 
 
-def _play(cluster: Cluster, stages: list[Stage], logs: Logs) -> None:
+def _play(cluster: Cluster, stages: list[ReignWithLogs], logs: Logs) -> None:
     """Play some reigns from these `logs` on. Afterwards, messages carry many entries again."""
     if stages:
         cluster.switch(SMALL_STEPS, on=True)

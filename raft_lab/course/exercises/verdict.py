@@ -7,7 +7,7 @@ from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.differences import Difference
 from raft_lab.course.exercises.feedback.card import card_for_lab, card_of, content_of
-from raft_lab.course.exercises.feedback.lines import Line
+from raft_lab.course.exercises.feedback.lines import CodeLine
 from raft_lab.course.exercises.feedback.listing import listing_as_html, listing_as_text
 from raft_lab.course.exercises.record import Record
 from raft_lab.raft.guard.printing import silence
@@ -76,7 +76,7 @@ class Verdict(Value):
     show: tuple[str, ...] = field(default=("logs",), compare=False)
     failure_kind: FailureKind | None = field(default=None, compare=False, kw_only=True)
     remark: str = field(default="", kw_only=True)
-    code: tuple[Line, ...] = field(default=(), compare=False, kw_only=True)
+    code: tuple[CodeLine, ...] = field(default=(), compare=False, kw_only=True)
 
     @property
     def headline(self) -> str:

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.options import OPTIONS, Guess, as_question, misconceptions_of, wrong_guesses
 from raft_lab.course.problems.plans import plan_history
-from raft_lab.course.problems.problem import Problem, Request, Row, Slide
+from raft_lab.course.problems.problem import DrawnRequest, LogRow, Problem, Slide
 from raft_lab.course.problems.runs import Played, play, terms_in
 from raft_lab.raft import Server
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply
@@ -39,7 +39,7 @@ _AT_THE_END = "New entries always go at the end of the log."
 _ONE_TOO_EARLY = "The first new entry goes at the previous index."
 
 
-class Result(NamedTuple):
+class FollowerResult(NamedTuple):
     """A follower's reply, and its log afterwards."""
 
     accepts: bool
@@ -63,13 +63,13 @@ def attempt(dice: Dice, case: Case) -> Problem | None:
     log = now.logs[name]
     prev = dice.between(1, len(sender.log))
     count = 0 if case is Case.HEARTBEAT else dice.between(1, 3)
-    request = Request(sender.term, prev, sender.log[prev - 1], sender.log[prev : prev + count])
+    request = DrawnRequest(sender.term, prev, sender.log[prev - 1], sender.log[prev : prev + count])
     if len(log) < 3 or len(request.entries) < count or _case_of(log, now.term, request) is not case:
         return None
     if case is Case.OLD_TERM and _case_of(log, request.term, request) not in (Case.CONFLICT, Case.EXTENSION):
         return None  # only its term must keep the message from changing the log
     spliced = _spliced(log, request)
-    right = Result(case not in _REFUSED, spliced if case in (Case.CONFLICT, Case.EXTENSION) else log)
+    right = FollowerResult(case not in _REFUSED, spliced if case in (Case.CONFLICT, Case.EXTENSION) else log)
     wrong = wrong_guesses(dice, right, _beliefs(log, request, case))
     if spliced == log or len(wrong) < OPTIONS - 1:
         return None
@@ -78,7 +78,7 @@ def attempt(dice: Dice, case: Case) -> Problem | None:
     assert _delivered(played, sender.leader, name, request) == right, "the engine must confirm the answer"
     wrong.sort(key=lambda guess: guess.answer.log != log)
     guesses = dice.shuffled([Guess(right), *wrong[: OPTIONS - 1]])
-    shown = Slide((Row(name, log, note=f"is in term {now.term}"),), request=request)
+    shown = Slide((LogRow(name, log, note=f"is in term {now.term}"),), request=request)
     reason = _reason(name, log, now.term, request)
     words = [(str(guess.answer), _because(guess, right, request, reason)) for guess in guesses]
     return Problem(
@@ -93,12 +93,12 @@ def attempt(dice: Dice, case: Case) -> Problem | None:
     )
 
 
-def _spliced(log: Terms, request: Request) -> Terms:
+def _spliced(log: Terms, request: DrawnRequest) -> Terms:
     """Return the log with the message's entries in place of everything after the previous entry."""
     return log[: request.prev_log_index] + request.entries
 
 
-def _case_of(log: Terms, term: int, request: Request) -> Case:
+def _case_of(log: Terms, term: int, request: DrawnRequest) -> Case:
     if request.term < term:
         return Case.OLD_TERM
     if request.prev_log_index > len(log):
@@ -114,7 +114,7 @@ def _case_of(log: Terms, term: int, request: Request) -> Case:
     return Case.EXTENSION if shared == len(log) else Case.CONFLICT
 
 
-def _delivered(played: Played, sender: str, follower: str, request: Request) -> Result:
+def _delivered(played: Played, sender: str, follower: str, request: DrawnRequest) -> FollowerResult:
     """Return what the engine does with the message."""
     prev = request.prev_log_index
     sent = played.leaders_logs[request.term].after(prev)[: len(request.entries)]
@@ -122,58 +122,60 @@ def _delivered(played: Played, sender: str, follower: str, request: Request) -> 
     outcome = Server.step(played.cluster[follower], Receive(message))
     (reply,) = outcome.messages
     assert isinstance(reply, AppendEntriesReply)
-    return Result(reply.success, terms_in(outcome.state.log))
+    return FollowerResult(reply.success, terms_in(outcome.state.log))
 
 
-def _beliefs(log: Terms, request: Request, case: Case) -> dict[str, Result]:
+def _beliefs(log: Terms, request: DrawnRequest, case: Case) -> dict[str, FollowerResult]:
     prev, new = request.prev_log_index, request.entries
     spliced = _spliced(log, request)
     beliefs = {}
     match case:
         case Case.OLD_TERM:
-            beliefs["If the logs match, the message's term does not matter."] = Result(True, spliced)
-            beliefs["A follower stores the entries before it checks the term."] = Result(False, spliced)
+            beliefs["If the logs match, the message's term does not matter."] = FollowerResult(True, spliced)
+            beliefs["A follower stores the entries before it checks the term."] = FollowerResult(False, spliced)
         case Case.GAP:
             filled = log + (request.prev_log_term,) * (prev - len(log)) + new
-            beliefs["A follower can fill a gap with the previous term."] = Result(True, filled)
-            beliefs["The follower goes back by one entry when it refuses."] = Result(False, log[:-1])
+            beliefs["A follower can fill a gap with the previous term."] = FollowerResult(True, filled)
+            beliefs["The follower goes back by one entry when it refuses."] = FollowerResult(False, log[:-1])
         case Case.MISMATCH:
             corrected = (*log[: prev - 1], request.prev_log_term, *new)
-            beliefs["Any entry at the previous index passes the check."] = Result(True, spliced)
-            beliefs["The message also overwrites the previous entry."] = Result(True, corrected)
-            beliefs["A follower deletes entries when the check fails."] = Result(False, log[: prev - 1])
+            beliefs["Any entry at the previous index passes the check."] = FollowerResult(True, spliced)
+            beliefs["The message also overwrites the previous entry."] = FollowerResult(True, corrected)
+            beliefs["A follower deletes entries when the check fails."] = FollowerResult(False, log[: prev - 1])
         case Case.CONFLICT:
             kept = log[: shared_length(log, spliced)]
-            beliefs["The entries after a conflict can stay."] = Result(True, spliced + log[len(spliced) :])
-            beliefs["A follower refuses entries that conflict with its own."] = Result(False, log)
-            beliefs["A follower skips every index that it already has."] = Result(True, log + spliced[len(log) :])
-            beliefs["After deleting, a follower needs another message."] = Result(False, kept)
-            beliefs["A follower stores entries only once they are committed."] = Result(True, log)
+            beliefs["The entries after a conflict can stay."] = FollowerResult(True, spliced + log[len(spliced) :])
+            beliefs["A follower refuses entries that conflict with its own."] = FollowerResult(False, log)
+            beliefs["A follower skips every index that it already has."] = FollowerResult(
+                True, log + spliced[len(log) :]
+            )
+            beliefs["After deleting, a follower needs another message."] = FollowerResult(False, kept)
+            beliefs["A follower stores entries only once they are committed."] = FollowerResult(True, log)
         case Case.HEARTBEAT | Case.NOTHING_NEW | Case.EXTENSION if prev < len(log):
-            beliefs["A follower's log must end where the message ends."] = Result(True, spliced)
-            beliefs["The previous entry must be the follower's last one."] = Result(False, log)
-            beliefs["A follower deletes extra entries, and asks again."] = Result(False, log[:prev])
-            beliefs["A follower ignores a message that repeats an entry."] = Result(True, log)
+            beliefs["A follower's log must end where the message ends."] = FollowerResult(True, spliced)
+            beliefs["The previous entry must be the follower's last one."] = FollowerResult(False, log)
+            beliefs["A follower deletes extra entries, and asks again."] = FollowerResult(False, log[:prev])
+            beliefs["A follower ignores a message that repeats an entry."] = FollowerResult(True, log)
     if case in _REFUSED:
-        beliefs["Accepting means only that the message arrived."] = Result(True, log)
-    beliefs[_AT_THE_END] = Result(True, log + new)
+        beliefs["Accepting means only that the message arrived."] = FollowerResult(True, log)
+    beliefs[_AT_THE_END] = FollowerResult(True, log + new)
     if new and case not in _REFUSED:
-        beliefs[_ONE_TOO_EARLY] = Result(True, log[: prev - 1] + new)
+        beliefs[_ONE_TOO_EARLY] = FollowerResult(True, log[: prev - 1] + new)
     return {belief: result for belief, result in beliefs.items() if 0 < len(result.log) <= _LONGEST_OPTION}
 
 
-def _because(guess: Guess[Result], right: Result, request: Request, reason: str) -> str:
+def _because(guess: Guess[FollowerResult], right: FollowerResult, request: DrawnRequest, reason: str) -> str:
     """Explain an option. The `reason` for the right one also refutes most of the others."""
     prev = request.prev_log_index
     if right.accepts and guess.misconception in (_AT_THE_END, _ONE_TOO_EARLY):
         return f"The previous index is {prev}, so the message's first entry belongs at index {prev + 1}."
-    if not right.accepts and guess.answer == Result(True, right.log):
+    if not right.accepts and guess.answer == FollowerResult(True, right.log):
         last = prev + len(request.entries)
         return f"By accepting, the follower would confirm the sender's log up to entry {last}, which it does not have."
     return reason
 
 
-def _reason(name: str, log: Terms, term: int, request: Request) -> str:
+def _reason(name: str, log: Terms, term: int, request: DrawnRequest) -> str:
     prev = request.prev_log_index
     spliced = _spliced(log, request)
     shared = shared_length(log, spliced)
@@ -200,7 +202,7 @@ def _reason(name: str, log: Terms, term: int, request: Request) -> str:
             return f"Entry {prev} matches, and nothing conflicts. {name} appends only what it lacks: {new}."
 
 
-def _run(shown: Slide, request: Request, case: Case, result: Result) -> tuple[Slide, ...]:
+def _run(shown: Slide, request: DrawnRequest, case: Case, result: FollowerResult) -> tuple[Slide, ...]:
     """Show the check that decides, and then the log before and after the message."""
     (row,) = shown.rows
     name, prev = row.name, request.prev_log_index
@@ -220,6 +222,6 @@ def _run(shown: Slide, request: Request, case: Case, result: Result) -> tuple[Sl
         headline = f"{name} accepts, and keeps its whole log."
     else:
         headline = f"{name} accepts, and stores {entries(kept + 1, len(result.log))}."
-    before = Row(name, row.log, note="before", detail=f"it {row.note}", torn=indexes(kept + 1, len(row.log)))
-    after = Row(name, result.log, note="afterwards", marked=indexes(kept + 1, len(result.log)))
+    before = LogRow(name, row.log, note="before", detail=f"it {row.note}", torn=indexes(kept + 1, len(row.log)))
+    after = LogRow(name, result.log, note="afterwards", marked=indexes(kept + 1, len(result.log)))
     return check, replace(check, rows=(before, after), headline=headline, remark=remark)

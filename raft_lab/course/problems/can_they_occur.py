@@ -12,7 +12,7 @@ from raft_lab.base.words import names
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.options import OPTIONS
 from raft_lab.course.problems.plans import Reign, plan_history
-from raft_lab.course.problems.problem import Problem, Row, Slide
+from raft_lab.course.problems.problem import LogRow, Problem, Slide
 from raft_lab.course.problems.runs import plain_rows, play
 from raft_lab.sim.given_logs.contradictions import Impossibility, why_impossible
 from raft_lab.sim.given_logs.terms import Logs, Terms, end_of, indexes, majority_of, shared_length
@@ -30,7 +30,7 @@ _LEADERS = "No: term {} would need two leaders"
 _ELECTION = "No: nobody could have won term {}"
 
 
-class Answer(NamedTuple):
+class PossibleAnswer(NamedTuple):
     """An option, with the mistaken belief that leads to it if it is wrong."""
 
     text: str
@@ -81,18 +81,18 @@ def attempt(dice: Dice, case: str) -> Problem | None:
 
     if refutation:
         fact = refutation.proof[0]
-        others = dice.shuffled([Answer(refutation.text, fact), *wrong[: OPTIONS - 2]])
-        rows = tuple(Row(name, log, marked=refutation.marked.get(name, ())) for name, log in logs.items())
+        others = dice.shuffled([PossibleAnswer(refutation.text, fact), *wrong[: OPTIONS - 2]])
+        rows = tuple(LogRow(name, log, marked=refutation.marked.get(name, ())) for name, log in logs.items())
         run = (Slide(rows, "No run can produce these logs.", fact),)
-        problem = _problem(logs, [Answer("Yes", fact, refutation.overlooked), *others], run)
+        problem = _problem(logs, [PossibleAnswer("Yes", fact, refutation.overlooked), *others], run)
         return replace(problem, proof=refutation.proof)
     leaders = names([f"{reign.leader} leads term {reign.term}" for reign in plan])
     ending = Slide(plain_rows(logs), "These logs can occur.", "Every step of this run follows the rules.")
-    yes = Answer("Yes", f"They arise if {leaders}, and some messages are lost.")
+    yes = PossibleAnswer("Yes", f"They arise if {leaders}, and some messages are lost.")
     return _problem(logs, [yes, *wrong[: OPTIONS - 1]], (*play(plan).slides, ending))
 
 
-def _problem(logs: Logs, answers: list[Answer], run: tuple[Slide, ...]) -> Problem:
+def _problem(logs: Logs, answers: list[PossibleAnswer], run: tuple[Slide, ...]) -> Problem:
     options = tuple(Option(answer.text, not answer.misconception, answer.because) for answer in answers)
     misconceptions = tuple(answer.misconception for answer in answers)
     return Problem(Question(_TEXT, options), _GIVEN, Slide(plain_rows(logs)), misconceptions, run)
@@ -191,27 +191,29 @@ def _is_sorted(log: Terms) -> bool:
     return list(log) == sorted(log)
 
 
-def _skipped_terms(logs: Logs) -> list[Answer]:
+def _skipped_terms(logs: Logs) -> list[PossibleAnswer]:
     found = []
     for name, log in logs.items():
         skipped = [earlier + 1 for earlier, later in pairwise((0, *log)) if later > earlier + 1]
         if skipped and _is_sorted(log):
             because = f"{name}'s terms never decrease. Term {skipped[0]} need not leave an entry in its log."
-            found.append(Answer(_TERMS.format(name), because, "A log cannot skip a term."))
+            found.append(PossibleAnswer(_TERMS.format(name), because, "A log cannot skip a term."))
     return found
 
 
-def _harmless_conflicts(logs: Logs) -> list[Answer]:
+def _harmless_conflicts(logs: Logs) -> list[PossibleAnswer]:
     found = []
     for a, b in combinations(logs, 2):
         index = shared_length(logs[a], logs[b]) + 1
         if index <= min(len(logs[a]), len(logs[b])) and not why_impossible({a: logs[a], b: logs[b]}):
             because = f"{a} and {b} differ at index {index}, and never agree after it. Log Matching allows that."
-            found.append(Answer(_MATCHING.format(a, b), because, "Entries at the same index must have the same term."))
+            found.append(
+                PossibleAnswer(_MATCHING.format(a, b), because, "Entries at the same index must have the same term.")
+            )
     return found
 
 
-def _uneven_terms(logs: Logs) -> list[Answer]:
+def _uneven_terms(logs: Logs) -> list[PossibleAnswer]:
     found = []
     for term in range(3, _HIGHEST_TERM + 1):  # a true objection hardly ever names an earlier term
         having = [log for log in logs.values() if term in log]
@@ -219,11 +221,13 @@ def _uneven_terms(logs: Logs) -> list[Answer]:
         if has_one_start and all(map(_is_sorted, having)) and len({log.count(term) for log in having}) > 1:
             start = having[0].index(term) + 1
             because = f"Term {term} always begins at index {start}. A log may have only some of its leader's entries."
-            found.append(Answer(_LEADERS.format(term), because, "A term must end at the same index in every log."))
+            found.append(
+                PossibleAnswer(_LEADERS.format(term), because, "A term must end at the same index in every log.")
+            )
     return found
 
 
-def _surprising_winner(logs: Logs, last: Reign) -> list[Answer]:
+def _surprising_winner(logs: Logs, last: Reign) -> list[PossibleAnswer]:
     """Object to the last election, if it really took place among servers whose logs are shown unchanged."""
     changed = [name for name in logs if logs[name] != last.logs[name]]
     voters = [name for name in last.voters if name not in changed]
@@ -234,4 +238,4 @@ def _surprising_winner(logs: Logs, last: Reign) -> list[Answer]:
     if all(shared_length(log, last.log) == len(log) for log in logs.values()):
         return []
     because = f"{last.leader} could win term {last.term} with the votes of {names(voters)}."
-    return [Answer(_ELECTION.format(last.term), because, "A winner needs every entry that another server has.")]
+    return [PossibleAnswer(_ELECTION.format(last.term), because, "A winner needs every entry that another server has.")]

@@ -6,7 +6,7 @@ from raft_lab.base.words import names
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.options import as_question, by_size, misconceptions_of
 from raft_lab.course.problems.plans import Reign, plan_history
-from raft_lab.course.problems.problem import Problem, Row, Slide
+from raft_lab.course.problems.problem import LogRow, Problem, Slide
 from raft_lab.course.problems.runs import play, takeover
 from raft_lab.sim import Cluster
 from raft_lab.sim.given_logs.terms import copied_up_to, entries, indexes, majority_of, rivals
@@ -105,13 +105,13 @@ def _because(reign: Reign, on_majority: int, guessed: tuple[int, ...]) -> str:
     )
 
 
-def _rows(reign: Reign) -> tuple[Row, ...]:
+def _rows(reign: Reign) -> tuple[LogRow, ...]:
     rows = []
     for name, match_index in _match_indexes(reign).items():
         if name == reign.leader:
-            rows.append(Row(name, reign.log, leads=True, note=f"leads term {reign.term}"))
+            rows.append(LogRow(name, reign.log, leads=True, note=f"leads term {reign.term}"))
         else:
-            rows.append(Row(name, reign.logs[name], note=f"match index {match_index}", match_index=match_index))
+            rows.append(LogRow(name, reign.logs[name], note=f"match index {match_index}", match_index=match_index))
     return tuple(rows)
 
 

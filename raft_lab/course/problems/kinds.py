@@ -21,7 +21,7 @@ MAX_ATTEMPTS = 2000
 """After this many histories, a seed gets its case's spare question. A test checks that every case has one."""
 
 
-class Kind(NamedTuple):
+class ProblemKind(NamedTuple):
     """A kind of question.
 
     Attributes:
@@ -49,11 +49,11 @@ class Kind(NamedTuple):
 
 
 KINDS = {
-    "win": Kind("Who can win?", who_can_win.CASES, who_can_win.attempt),
-    "append": Kind("After an AppendEntries", after_append_entries.CASES, after_append_entries.attempt),
-    "commit": Kind("How far to commit?", how_far_to_commit.CASES, how_far_to_commit.attempt),
-    "lost": Kind("What can be lost?", what_can_be_lost.CASES, what_can_be_lost.attempt),
-    "occur": Kind("Can these logs occur?", can_they_occur.CASES, can_they_occur.attempt),
+    "win": ProblemKind("Who can win?", who_can_win.CASES, who_can_win.attempt),
+    "append": ProblemKind("After an AppendEntries", after_append_entries.CASES, after_append_entries.attempt),
+    "commit": ProblemKind("How far to commit?", how_far_to_commit.CASES, how_far_to_commit.attempt),
+    "lost": ProblemKind("What can be lost?", what_can_be_lost.CASES, what_can_be_lost.attempt),
+    "occur": ProblemKind("Can these logs occur?", can_they_occur.CASES, can_they_occur.attempt),
 }
 
 

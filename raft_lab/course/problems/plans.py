@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from raft_lab.course.problems.dice import Dice
-from raft_lab.sim.given_logs.reigns import Stage
+from raft_lab.sim.given_logs.reigns import ReignWithLogs
 from raft_lab.sim.given_logs.terms import Logs, Terms, electable, shared_length, voters_for
 
 _FAILED_ELECTION = 0.15
@@ -51,7 +51,7 @@ class Reign(NamedTuple):
         return len(self.log) - self.log.count(self.term) + 1
 
 
-def reigns_of(stages: Iterable[Stage], logs: Logs) -> list[Reign]:
+def reigns_of(stages: Iterable[ReignWithLogs], logs: Logs) -> list[Reign]:
     """Return the plan for the `stages` that a search has found. They begin with these `logs`."""
     plan = []
     for term, leader, in_any_order in stages:

@@ -7,7 +7,7 @@ from raft_lab.sim.given_logs.terms import Terms
 from raft_lab.view.questions import Question
 
 
-class Row(Value):
+class LogRow(Value):
     """One server's log in a picture.
 
     Attributes:
@@ -37,7 +37,7 @@ class Row(Value):
     match_index: int = 0
 
 
-class Request(Value):
+class DrawnRequest(Value):
     """An AppendEntries in a picture. Its entries belong in the columns after `prev_log_index`."""
 
     term: int
@@ -58,11 +58,11 @@ class Slide(Value):
         legend: a few words on what the frames mean, or "".
     """
 
-    rows: tuple[Row, ...]
+    rows: tuple[LogRow, ...]
     headline: str = ""
     remark: str = ""
     column: int = 0
-    request: Request | None = None
+    request: DrawnRequest | None = None
     legend: str = ""
 
 

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from raft_lab.base.words import counted, inflected, names
 from raft_lab.course.problems.plans import Copy, Reign
-from raft_lab.course.problems.problem import Row, Slide
+from raft_lab.course.problems.problem import LogRow, Slide
 from raft_lab.raft import Log
 from raft_lab.sim import Cluster
 from raft_lab.sim.given_logs.terms import Logs, Terms, end_of, entries, indexes, majority_of, shared_length
@@ -28,9 +28,9 @@ def terms_in(log: Log) -> Terms:
     return tuple(entry.term for _, entry in log)
 
 
-def plain_rows(logs: Logs) -> tuple[Row, ...]:
+def plain_rows(logs: Logs) -> tuple[LogRow, ...]:
     """Return the logs without notes or highlights."""
-    return tuple(Row(name, log) for name, log in logs.items())
+    return tuple(LogRow(name, log) for name, log in logs.items())
 
 
 def _logs_of(cluster: Cluster) -> Logs:
@@ -98,7 +98,9 @@ def picture_of(reign: Reign) -> Slide:
     """Return the logs at the end of a reign, with what each server has appended or got."""
     rows = {row.name: row for row in plain_rows(reign.logs)}
     own = (reign.first_index, len(reign.log))
-    rows[reign.leader] = Row(reign.leader, reign.log, leads=True, note=f"appends {entries(*own)}", marked=indexes(*own))
+    rows[reign.leader] = LogRow(
+        reign.leader, reign.log, leads=True, note=f"appends {entries(*own)}", marked=indexes(*own)
+    )
     for name, first, last, _ in reign.copies:
         rows[name] = replace(rows[name], note=f"gets {entries(first, last)}", marked=indexes(first, last))
     reached = names([copy.follower for copy in reign.copies]) or "no other server"
@@ -115,14 +117,14 @@ def election(cluster: Cluster, candidate: str) -> Slide:
     rows = []
     for name, log in logs.items():
         if name in cluster.world.crashed:
-            rows.append(Row(name, log, note="is down", is_down=True))
+            rows.append(LogRow(name, log, note="is down", is_down=True))
         elif name == candidate:
             detail = f"its last term is {log[-1]}" if log else "its log is empty"
-            rows.append(Row(name, log, leads=has_won, note="votes for itself", detail=detail, sign="yes"))
+            rows.append(LogRow(name, log, leads=has_won, note="votes for itself", detail=detail, sign="yes"))
         elif cluster[name].voted_for == candidate:
-            rows.append(Row(name, log, note="votes", detail=_compared(log, logs[candidate]), sign="yes"))
+            rows.append(LogRow(name, log, note="votes", detail=_compared(log, logs[candidate]), sign="yes"))
         else:
-            rows.append(Row(name, log, note="refuses", detail=_compared(log, logs[candidate]), sign="no"))
+            rows.append(LogRow(name, log, note="refuses", detail=_compared(log, logs[candidate]), sign="no"))
     votes = counted(sum(row.sign == "yes" for row in rows), "vote")
     headline = f"{candidate} wins with {votes}." if has_won else f"{candidate} gets only {votes}."
     return Slide(tuple(rows), headline, f"A majority of {len(logs)} servers is {majority_of(logs)}.")

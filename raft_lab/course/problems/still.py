@@ -1,6 +1,6 @@
 """Draw a `Slide` in black and white, or write it as text. Nothing depends on colour, so it survives a photocopier."""
 
-from raft_lab.course.problems.problem import Request, Row, Slide
+from raft_lab.course.problems.problem import DrawnRequest, LogRow, Slide
 from raft_lab.sim.given_logs.terms import Terms
 from raft_lab.view.palette import FONT
 from raft_lab.view.picture.pen import CROWN, Font, box, element, escaped, label, placed
@@ -32,7 +32,7 @@ def _terms(log: Terms) -> str:
     return " ".join(map(str, log)) or "no entries"
 
 
-def _fields(request: Request) -> tuple[str, ...]:
+def _fields(request: DrawnRequest) -> tuple[str, ...]:
     return f"term {request.term}", f"prev_log_index {request.prev_log_index}", f"prev_log_term {request.prev_log_term}"
 
 
@@ -81,7 +81,7 @@ def _entry(index: int, term: int, *, is_marked: bool = False, is_torn: bool = Fa
     return placed(_left_of(index), 0, *parts)
 
 
-def _row(row: Row, notes_x: int) -> str:
+def _row(row: LogRow, notes_x: int) -> str:
     parts = [label(2, 17, row.name, _NAME_WIDTH, _LARGE), label(notes_x, 16, row.note, _NOTE_WIDTH - 4, _SMALL)]
     if row.leads:
         parts += [box(27, 4, 22, 16, 4, fill=_BLACK), placed(38, 12, CROWN)]
@@ -91,7 +91,7 @@ def _row(row: Row, notes_x: int) -> str:
     return "".join(parts)
 
 
-def _request(request: Request, notes_x: int) -> str:
+def _request(request: DrawnRequest, notes_x: int) -> str:
     width = notes_x + _NOTE_WIDTH - 16
     parts = [
         box(1, 0, width, _REQUEST_HEIGHT - 8, 6, fill="none", stroke=_BLACK, stroke_dasharray="4 3"),

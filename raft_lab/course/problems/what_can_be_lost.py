@@ -9,7 +9,7 @@ from raft_lab.base.words import names
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.options import as_question, by_size, misconceptions_of
 from raft_lab.course.problems.plans import plan_history
-from raft_lab.course.problems.problem import Problem, Row, Slide
+from raft_lab.course.problems.problem import LogRow, Problem, Slide
 from raft_lab.course.problems.runs import election, play, restart, takeover
 from raft_lab.sim import Cluster
 from raft_lab.sim.given_logs.terms import (
@@ -58,7 +58,7 @@ def attempt(dice: Dice, case: tuple[int, bool]) -> Problem | None:
     played = play(plan)
     restart(played.cluster, plan[-1].leader)
     words = [_words(logs, owner, safe, len(log) - len(guess.answer)) for guess in guesses]
-    rows = [Row(name, logs[name], marked=indexes(1, len(log)) if name == owner else ()) for name in logs]
+    rows = [LogRow(name, logs[name], marked=indexes(1, len(log)) if name == owner else ()) for name in logs]
     return Problem(
         as_question(f"Which of {owner}'s entries can still be lost?", guesses, words),
         _GIVEN,
@@ -138,8 +138,8 @@ def _safe_entries(logs: Logs, owner: str, safe: int) -> Slide:
     rows = []
     for name, log in logs.items():
         if name in having:
-            rows.append(Row(name, log, note=f"has entry {safe}", sign="yes", marked=indexes(1, safe)))
+            rows.append(LogRow(name, log, note=f"has entry {safe}", sign="yes", marked=indexes(1, safe)))
         else:
-            rows.append(Row(name, log, note="cannot win", detail="a majority refuses it", sign="no"))
+            rows.append(LogRow(name, log, note="cannot win", detail="a majority refuses it", sign="no"))
     remark = f"Every future leader has {entries(1, safe)}."
     return Slide(tuple(rows), f"{owner}'s log is safe up to entry {safe}.", remark, column=safe)

@@ -7,7 +7,7 @@ from raft_lab.base.words import counted, names
 from raft_lab.course.problems.dice import Dice
 from raft_lab.course.problems.options import as_question, by_size, misconceptions_of
 from raft_lab.course.problems.plans import plan_history
-from raft_lab.course.problems.problem import Problem, Row, Slide
+from raft_lab.course.problems.problem import LogRow, Problem, Slide
 from raft_lab.course.problems.runs import election, play, restart
 from raft_lab.sim import Cluster
 from raft_lab.sim.given_logs.terms import Logs, Terms, end_of, majority_of, voters_for
@@ -47,7 +47,9 @@ def attempt(dice: Dice, case: tuple[int, int, int]) -> Problem | None:
         played.cluster.crash(name)
     if down:
         given += f" {names(down)} will stay down."
-    rows = [Row(name, log, note="is down" if name in down else "", is_down=name in down) for name, log in logs.items()]
+    rows = [
+        LogRow(name, log, note="is down" if name in down else "", is_down=name in down) for name, log in logs.items()
+    ]
     words = [(names(guess.answer), _because(running, winners, guess.answer)) for guess in guesses]
     return Problem(
         as_question("Which servers can win the next election?", guesses, words),
@@ -117,11 +119,11 @@ def _closest_elections(cluster: Cluster, running: Logs, winners: Servers) -> lis
     return [election(Cluster.at(cluster.world), name) for name in ranked[max(0, losers - 1) : losers + 1]]
 
 
-def _summary(shown: list[Row], running: Logs, winners: Servers) -> Slide:
+def _summary(shown: list[LogRow], running: Logs, winners: Servers) -> Slide:
     rows = {row.name: row for row in shown}
     for name, log in running.items():
         voters = voters_for(running, name)
-        row = Row(name, log, detail=f"{counted(len(voters), 'vote')}: {', '.join(voters)}", marked=(len(log),))
+        row = LogRow(name, log, detail=f"{counted(len(voters), 'vote')}: {', '.join(voters)}", marked=(len(log),))
         if name in winners:
             rows[name] = replace(row, note="can win", sign="yes")
         else:

@@ -9,7 +9,7 @@ from typing import Any
 import traitlets
 
 from raft_lab.base.browser import on_a_page
-from raft_lab.course.problems import preview
+from raft_lab.course.problems import fallback
 from raft_lab.course.problems.drill import STREAK_TO_FINISH, Drill, Waiting
 from raft_lab.course.problems.kinds import KINDS
 from raft_lab.course.progress import answers, outline
@@ -98,7 +98,7 @@ class Practice(Widget):
     def _draw(self) -> dict[str, str]:
         if not self._first.waiting:  # another thread of the kernel is still making the next question
             return {"text/plain": KINDS[self._first.kind].title}
-        return preview.mimebundle(self._first.waiting[0].problem)
+        return fallback.mimebundle(self._first.waiting[0].problem)
 
 
 def practice(*kinds: str, seed: int | None = None) -> Practice:

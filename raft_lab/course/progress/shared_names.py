@@ -31,7 +31,7 @@ class Callers:
         return answer
 
 
-class Field:
+class RenamedField:
     """A server's field that is stored under another name.
 
     Attributes:
@@ -75,4 +75,4 @@ class SharedName:
         if isinstance(member, property):
             member.__set__(server, value)
         else:
-            vars(server)[member.name if isinstance(member, Field) else self._name] = value
+            vars(server)[member.name if isinstance(member, RenamedField) else self._name] = value

@@ -14,7 +14,7 @@ from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import RaftLabError
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.progress.answers import my_answer
-from raft_lab.course.progress.shared_names import Callers, Field, SharedName
+from raft_lab.course.progress.shared_names import Callers, RenamedField, SharedName
 from raft_lab.raft import Server
 from raft_lab.raft.guard.student_code import functions_in
 from raft_lab.sim.shop.server import Shop
@@ -103,7 +103,7 @@ def _private_names(answers: Answers, callers: Callers) -> dict[str, Any]:
         for name, member in _written_in(answer).items():
             meanings[name][answer] = member
         for name in (*answer.durable, *answer.volatile):
-            meanings[name][answer] = Field(f"{name}_of_{exercise.missing[0]}")
+            meanings[name][answer] = RenamedField(f"{name}_of_{exercise.missing[0]}")
 
     members: dict[str, Any] = {kind: {} for kind in _KINDS_OF_FIELDS}
     for name, by_answer in meanings.items():
@@ -111,7 +111,7 @@ def _private_names(answers: Answers, callers: Callers) -> dict[str, Any]:
             continue
         members[name] = SharedName(callers, by_answer, otherwise=next(iter(by_answer.values())))
         for answer, member in by_answer.items():
-            if isinstance(member, Field):
+            if isinstance(member, RenamedField):
                 kind = "durable" if name in answer.durable else "volatile"
                 members[kind][member.name] = getattr(answer, kind)[name]
     return members

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 
-class Finding(NamedTuple):
+class Insight(NamedTuple):
     """What the student knows once a group of tricks has failed.
 
     Attributes:
@@ -25,7 +25,7 @@ class Trick(NamedTuple):
 
     Attributes:
         name: the name of its script.
-        goal: that of its `Finding`.
+        goal: that of its `Insight`.
         title: the trick in a few words.
         rule: the rule that stops it.
         switch: what is switched off to let it work: that rule, or a part of it.
@@ -46,7 +46,7 @@ class Trick(NamedTuple):
     harm: str
 
 
-class Line(NamedTuple):
+class ProofLine(NamedTuple):
     """A line of the proof.
 
     Attributes:
@@ -68,7 +68,7 @@ class Line(NamedTuple):
     subject: str
 
 
-class Contents(NamedTuple):
+class ProofContents(NamedTuple):
     """Everything in proof.toml.
 
     Attributes:
@@ -77,17 +77,17 @@ class Contents(NamedTuple):
         lines: the lines, in the order of the lesson's text.
     """
 
-    findings: list[Finding]
+    findings: list[Insight]
     tricks: list[Trick]
-    lines: list[Line]
+    lines: list[ProofLine]
 
 
 @functools.cache
-def contents() -> Contents:
+def contents() -> ProofContents:
     """Return everything in proof.toml."""
     table = tomllib.loads(Path(__file__).with_name("proof.toml").read_text(encoding="utf-8"))
-    return Contents(
-        [Finding(**finding) for finding in table["findings"]],
+    return ProofContents(
+        [Insight(**finding) for finding in table["findings"]],
         [Trick(**trick) for trick in table["tricks"]],
-        [Line(**line) for line in table["lines"]],
+        [ProofLine(**line) for line in table["lines"]],
     )

@@ -1,6 +1,6 @@
 """Read from a trick's run what its picture shows: the logs, the two majorities, and who has a ticket."""
 
-from raft_lab.course.proof.scripts import SEAT, Run
+from raft_lab.course.proof.scripts import SEAT, TrickRun
 from raft_lab.raft import AppendEntries, Entry, Leader, State
 from raft_lab.raft.messages import RequestVoteReply
 from raft_lab.sim import Step
@@ -28,7 +28,7 @@ def moment_at(step: Step) -> Json:
     return {"servers": servers, "confirmed": _confirmed_until(step), "tickets": tickets}
 
 
-def held_message(run: Run) -> Json | None:
+def held_message(run: TrickRun) -> Json | None:
     """Describe the message that is on its way when the trick begins, and arrives first. Not every trick has one."""
     for step in run.cluster.now.path()[run.start.id + 1 :]:
         if isinstance(step.action, Deliver) and step.action.message in run.in_flight:

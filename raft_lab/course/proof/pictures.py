@@ -8,7 +8,7 @@ from raft_lab.course.progress import answers, outline
 from raft_lab.course.progress.saving import Achievement
 from raft_lab.course.proof.contents import Trick, contents
 from raft_lab.course.proof.moments import held_message, moment_at
-from raft_lab.course.proof.scripts import Run, play
+from raft_lab.course.proof.scripts import TrickRun, play
 from raft_lab.view.lab.encoding.frames import Recording, compress
 from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
@@ -93,7 +93,7 @@ def _runs_of(trick: Trick) -> Json:
     }
 
 
-def _encoded(run: Run, trick: Trick) -> Json:
+def _encoded(run: TrickRun, trick: Trick) -> Json:
     """Return the end of a run, and a tape that begins at the trick."""
     recording = Recording(run.cluster)
     recording.first = run.start.id

@@ -17,7 +17,7 @@ SEAT = 14
 _ROUNDS_TO_REPAIR_A_LOG = 6
 
 
-class Run(NamedTuple):
+class TrickRun(NamedTuple):
     """A finished run of a trick.
 
     Attributes:
@@ -31,11 +31,11 @@ class Run(NamedTuple):
     in_flight: tuple[Message, ...]
 
 
-def play(trick: Trick, *, switched_off: str = "") -> Run:
+def play(trick: Trick, *, switched_off: str = "") -> TrickRun:
     """Play a trick, with all rules or without one: a name in `RULES`, or "a majority elects"."""
     script = _SCRIPTS[trick.name](_shop_without(switched_off))
     cluster = next(script)
-    run = Run(cluster, cluster.now, tuple(cluster.messages))
+    run = TrickRun(cluster, cluster.now, tuple(cluster.messages))
     next(script, None)
     return run
 

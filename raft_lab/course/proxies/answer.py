@@ -17,7 +17,7 @@ from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.protocol import (
     Description,
     Failure,
-    Request,
+    ProxyRequest,
     Returned,
     Rules,
     Started,
@@ -43,16 +43,16 @@ class Answerer:
         self.answer = answer
         self.generators: list[Generator[Any, Any, Any]] = []  # those that calls have returned, by their numbers
         self.work_allowed = work_limit.work_done() + MAX_WORK
-        self.handlers: dict[Request, Callable[..., object]] = {
-            Request.STEPS: self.do_steps,
-            Request.METHOD: self.do_method,
-            Request.PAGE: self.do_page,
-            Request.CALL: self.do_call,
-            Request.SEND: self.do_send,
-            Request.THROW: self.do_throw,
+        self.handlers: dict[ProxyRequest, Callable[..., object]] = {
+            ProxyRequest.STEPS: self.do_steps,
+            ProxyRequest.METHOD: self.do_method,
+            ProxyRequest.PAGE: self.do_page,
+            ProxyRequest.CALL: self.do_call,
+            ProxyRequest.SEND: self.do_send,
+            ProxyRequest.THROW: self.do_throw,
         }
 
-    def reply(self, request: Request, *arguments: Any) -> str:
+    def reply(self, request: ProxyRequest, *arguments: Any) -> str:
         """Carry out a request, and return the reply as JSON."""
         try:
             return encoding.dumps(self.handlers[request](*arguments))

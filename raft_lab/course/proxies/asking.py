@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from raft_lab import HandlerError, TraceError
 from raft_lab.base.errors import FailureKind
 from raft_lab.course.proxies import encoding
-from raft_lab.course.proxies.protocol import BATCH, Request, Rules, StepInput, read_failure_kind
+from raft_lab.course.proxies.protocol import BATCH, ProxyRequest, Rules, StepInput, read_failure_kind
 from raft_lab.raft import Event, Outcome, State
 from raft_lab.sim.saved import outcomes
 
@@ -77,7 +77,7 @@ class Asker(ABC):
         return Ended(why)
 
     def ask(self, *request: Any) -> Any:
-        """Send a `Request` with its arguments, and return the reply.
+        """Send a `ProxyRequest` with its arguments, and return the reply.
 
         Raises:
             HandlerError: the answer has failed.
@@ -136,7 +136,7 @@ class Asker(ABC):
         """Ask for new steps, and add them to `known`. The answer stops at the first failure, unless `to_the_end`."""
         if not steps:
             return
-        replies = self.ask(Request.STEPS, steps, to_the_end)
+        replies = self.ask(ProxyRequest.STEPS, steps, to_the_end)
         if not isinstance(replies, list) or not 0 < len(replies) <= len(steps):
             raise self.give_up(NO_ANSWER)
         self.known |= {step: _read_outcome(step.state, reply) for step, reply in zip(steps, replies, strict=False)}
@@ -155,7 +155,7 @@ class Asker(ABC):
 
     def call(self, arguments: tuple[Any, ...]) -> Any:
         """Call the answer, which is a function, and return the result."""
-        result = self.value(Request.CALL, arguments)
+        result = self.value(ProxyRequest.CALL, arguments)
         if not isinstance(result, Generator):
             self._call_count += 1
             is_in_sample = self._call_count <= SAMPLED or self._call_count % SAMPLED == 0
@@ -165,7 +165,7 @@ class Asker(ABC):
 
     def _remote_generator(self, number: int) -> Generator[Any, Any, Any]:
         """Behave like a generator of the answer: pass on whatever is sent or thrown into this one."""
-        request: tuple[Request, int, Any] = (Request.SEND, number, None)
+        request: tuple[ProxyRequest, int, Any] = (ProxyRequest.SEND, number, None)
         while True:
             has_finished, value = self.value(*request)
             if has_finished:
@@ -173,9 +173,9 @@ class Asker(ABC):
             try:
                 received = yield value
             except Exception as error:
-                request = (Request.THROW, number, error)
+                request = (ProxyRequest.THROW, number, error)
             else:
-                request = (Request.SEND, number, received)
+                request = (ProxyRequest.SEND, number, received)
 
     def gives(self, arguments: tuple[Any, ...], wanted: Any) -> bool:
         """Return whether the function returns `wanted` for these arguments."""

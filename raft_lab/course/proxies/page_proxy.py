@@ -6,7 +6,7 @@ from typing import Any, ClassVar, cast
 from raft_lab.compare.situations.situation import Crash
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.proxies.asking import Asker
-from raft_lab.course.proxies.protocol import Request, StepInput, Variant
+from raft_lab.course.proxies.protocol import ProxyRequest, StepInput, Variant
 from raft_lab.one_page.host import Hosted
 from raft_lab.raft import Event, Log, Outcome, Server, State
 from raft_lab.relatives.fixed_members import FixedMembers
@@ -61,7 +61,7 @@ class PageProxy(PageAnswer):
                 setattr(self, method, functools.partial(self._forward, method))
 
     def _forward(self, method: str, *arguments: Any, **options: Any) -> Any:
-        return self._sandbox.value(Request.PAGE, method, arguments, options)
+        return self._sandbox.value(ProxyRequest.PAGE, method, arguments, options)
 
     def server(self, stage: int, entries_per_message: int) -> type[Server]:
         """See `PageAnswer.server`."""

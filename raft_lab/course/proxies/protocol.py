@@ -1,7 +1,7 @@
 """The messages between the grader and the process in which an answer runs.
 
-A request is a tuple of a `Request` and its arguments. The grader pickles all requests with one pickler, which remembers
-what they have in common and sends that only once.
+A request is a tuple of a `ProxyRequest` and its arguments. The grader pickles all requests with one pickler, which
+remembers what they have in common and sends that only once.
 
 A reply is JSON, preceded by its length. The grader never unpickles anything from an answer. A student's code can
 write any reply it likes, so the types below say what an honest process sends, and the grader still checks each field.
@@ -23,7 +23,7 @@ Rules = tuple[tuple[str, ...], tuple[str, ...]]  # the rules that are off, and t
 Variant = tuple[int, int]  # the arguments of `PageAnswer.server`
 
 
-class Request(StrEnum):
+class ProxyRequest(StrEnum):
     """What the grader can ask. The arguments are those of the method that replies, such as `do_steps` for STEPS.
 
     Attributes:

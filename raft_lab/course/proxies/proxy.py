@@ -25,7 +25,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import Asker, Here
-from raft_lab.course.proxies.protocol import Description, Request, Rules, StepInput, read_failure_kind, with_rules
+from raft_lab.course.proxies.protocol import Description, ProxyRequest, Rules, StepInput, read_failure_kind, with_rules
 from raft_lab.raft import Event, Outcome, Server, State
 
 if TYPE_CHECKING:  # the check of a function need not load the searches
@@ -239,7 +239,7 @@ def _forwarding_method(name: str) -> Any:
 
     def method(self: Any, *arguments: Any) -> Any:
         cls = type(self)
-        return cls.sandbox.value(Request.METHOD, cls._rules(), name, _state_of(self), self.now, arguments)
+        return cls.sandbox.value(ProxyRequest.METHOD, cls._rules(), name, _state_of(self), self.now, arguments)
 
     method.__name__ = name
     return method
@@ -255,7 +255,7 @@ def _forward_timers(cls: Any, state: State) -> tuple[str, ...]:
     """Call `timers(state)`. The request also needs a state and a time for a server, which a class method ignores."""
     now = 0
     arguments = (state,)
-    timers = cls.sandbox.value(Request.METHOD, cls._rules(), "timers", state, now, arguments)
+    timers = cls.sandbox.value(ProxyRequest.METHOD, cls._rules(), "timers", state, now, arguments)
     if not isinstance(timers, tuple):
         raise HandlerError(f"{cls.__name__}.timers returns {timers!r:.80}; it must be a tuple of timer names")
     return timers

@@ -1,5 +1,6 @@
 """The scenes of lesson 10: a night on call for the shop's etcd."""
 
+import re
 import tomllib
 from collections.abc import Sequence
 from dataclasses import replace
@@ -17,12 +18,12 @@ from raft_lab.course.runs.lesson_10 import (
     run_until_answered,
 )
 from raft_lab.course.runs.steps import run_until
-from raft_lab.course.scenes._incident_logs import MEMBERS, case_of
 from raft_lab.raft.state import PreCandidate
 from raft_lab.sim import World
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, Customers
 from raft_lab.view.lab import Lab
+from raft_lab.view.payload import Json
 from raft_lab.view.rehearsals.storyboards import log_reading_picture, mailer_picture
 from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Picture
@@ -32,6 +33,23 @@ PRE_VOTE = ("pre-vote", "leader stickiness")
 
 
 # --- Real logs ---
+LOGS = Path(__file__).parents[1] / "logs"
+"""Excerpts from the logs of a real etcd 3.4."""
+
+MEMBERS = ("etcd-0", "etcd-1", "etcd-2")
+
+MEMBER_NAMES = {
+    "64dcbc6263bb73dd": "etcd-0",
+    "d6701df659ff4559": "etcd-0",  # after it has joined again with a new disk
+    "933abbb2d27e407e": "etcd-1",
+    "7e32ef612e608551": "etcd-2",
+}
+"""The names of the members in those logs, by their IDs."""
+
+_LINE = re.compile(r"(?P<writer>\S+) +\| \S+ (?P<time>\d\d:\d\d:\d\d)\S* (?:INFO: |[WI] \| )?(?P<text>.*)")
+_NEW_ROLE = re.compile(r"(?:became (?P<role>\w+)|elected leader \S+) at term (?P<term>\d+)")
+
+
 def checkout_hangs() -> Picture:
     """Let you search the log of 22:22 for the reason why the leader changed."""
     return log_reading_picture(case_of("22-22"))
@@ -206,3 +224,23 @@ def _settle(cluster: Cluster) -> None:
     """Let all members store and apply what the first one has appended as leader."""
     cluster.deliver_all()
     Director(cluster).heartbeat(cluster.servers[0])
+
+
+# --- The real logs for `log_reading_picture`: each line is shortened, and gets its meaning ---
+
+
+def case_of(name: str) -> Json:
+    """Return the task, the lines and the faults of a log, such as "22-22"."""
+    case = tomllib.loads(Path(__file__).with_name("incident_logs.toml").read_text(encoding="utf-8"))[name]
+    log = (LOGS / f"{name}.txt").read_text(encoding="utf-8")
+    for member_id, member in MEMBER_NAMES.items():
+        log = log.replace(member_id, member)
+
+    lines = []
+    states: Json = {}
+    for line, note in zip(_LINE.finditer(log), case["notes"], strict=True):
+        if change := _NEW_ROLE.search(line["text"]):
+            state = {"role": change["role"] or "follower", "term": int(change["term"])}
+            states = {**states, line["writer"]: state}
+        lines.append({**line.groupdict(), **note, "states": states})
+    return {"task": case["task"], "members": list(MEMBERS), "lines": lines, "faults": case["faults"]}

@@ -12,7 +12,7 @@ from raft_lab.cli.argument_types import comma_separated
 from raft_lab.cli.grade_news import changed_grades
 from raft_lab.cli.output import say
 from raft_lab.earlier.grade_options.summary import summary
-from raft_lab.earlier.grade_options.without_folder import Outcome, Request, published
+from raft_lab.earlier.grade_options.without_folder import GradeOutcome, GradeRequest, published
 from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SKIPPED, Facts, Machines
 from raft_lab.tools.grading.assignment.publishing.outputs import CLASS_PAGE, Outputs
 from raft_lab.tools.grading.assignment.received.downloads import Download
@@ -64,7 +64,7 @@ def run(options: argparse.Namespace) -> None:
 def grade(submissions: Path, settings: Settings, course: Course, home: Path, options: argparse.Namespace) -> None:
     """Grade the submissions, write the files that the options ask for, and print a summary. `Facts` explains `home`."""
     tasks = settings.assigned(course)
-    request = Request(submissions, outputs_in(options), options.student or "", options.keep, options.corrections)
+    request = GradeRequest(submissions, outputs_in(options), options.student or "", options.keep, options.corrections)
     _check_outputs(options, request)
     roster = _read_roster(options)
     download = Download(submissions, request.student, worksheets=tuple(_given(options.roster)))
@@ -112,7 +112,7 @@ def _given(*paths: Path | None) -> list[Path]:
     return [path for path in paths if path is not None]
 
 
-def _check_outputs(options: argparse.Namespace, request: Request) -> None:
+def _check_outputs(options: argparse.Namespace, request: GradeRequest) -> None:
     """Check that everything can be written, and that no output would replace an input or another output."""
     files = _given(options.out, options.failures, options.gradebook)
     inputs = _given(options.roster, options.corrections, options.tasks, options.quiz)
@@ -146,7 +146,7 @@ def _read_roster(options: argparse.Namespace) -> Roster | None:
 # --- What is printed. Instructors' scripts may read these lines. ---
 
 
-def _report(outcome: Outcome, facts: Facts, request: Request) -> Iterator[str]:
+def _report(outcome: GradeOutcome, facts: Facts, request: GradeRequest) -> Iterator[str]:
     results, roster, outputs = outcome.results, facts.roster, request.outputs
     folder = request.results_folder()
     yield results.graded_with

@@ -28,7 +28,7 @@ _OLD_CORRECTION = re.compile(r"([\w-]+): Corrected from ")
 _OLD_DEADLINE = re.compile(r"Handed in late( \(.*?\))? and not counted")
 
 
-class Run(NamedTuple):
+class GradingRun(NamedTuple):
     """What a table of grades was made from.
 
     Attributes:
@@ -51,14 +51,14 @@ class Run(NamedTuple):
         """Return the content of `LAST_RUN`."""
         return FORMAT.text({"run": self._asdict()})
 
-    def of(self, students: list[str]) -> "Run":
+    def of(self, students: list[str]) -> "GradingRun":
         """Return the part that is about some students."""
         return self._replace(
             work={student: digest for student, digest in self.work.items() if student in students},
             corrected={student: tasks for student, tasks in self.corrected.items() if student in students},
         )
 
-    def updated_by(self, part: "Run") -> "Run":
+    def updated_by(self, part: "GradingRun") -> "GradingRun":
         """Return this run with the rows of a later one."""
         corrected = {student: tasks for student, tasks in self.corrected.items() if student not in part.work}
         return self._replace(
@@ -68,7 +68,7 @@ class Run(NamedTuple):
         )
 
 
-def run_of(facts: Facts, corrections_file: Path | None) -> Run:
+def run_of(facts: Facts, corrections_file: Path | None) -> GradingRun:
     """Return what to remember of this command."""
     settings, students, owners = facts.settings, facts.students(), facts.owners()
     files: defaultdict[str, list[str]] = defaultdict(list)
@@ -89,7 +89,7 @@ def run_of(facts: Facts, corrections_file: Path | None) -> Run:
         "--partial-credit": settings.partial_credit,
         "the version of raft_lab or Python": grader_version(),
     }
-    return Run(
+    return GradingRun(
         work={student: _digest(sorted(files[student])) if student in files else "" for student in students},
         corrected=dict(corrected),
         corrections_file=corrections_file.name if corrections_file else "",
@@ -103,16 +103,16 @@ def _digest(value: object) -> str:
     return hashlib.sha256(ascii(value).encode()).hexdigest()[:16]
 
 
-def read_last_run(saved: Path, table: Path | None) -> Run | None:
+def read_last_run(saved: Path, table: Path | None) -> GradingRun | None:
     """Return the run that is remembered in the folder `saved`, or else what the `table` of grades shows of it."""
     with suppress(FileNotFoundError, *DAMAGE):
         content = FORMAT.fields_in((saved / LAST_RUN).read_bytes())
-        return Run(**content["run"])
+        return GradingRun(**content["run"])
     lines = read_grades(table)
     if not lines:
         return None
     remarks = {line["student"]: line.get("remarks", "") for line in lines}
-    return Run(
+    return GradingRun(
         work={line["student"]: _UNKNOWN if number(line.get("points", "")) else "" for line in lines},
         corrected={student: _OLD_CORRECTION.findall(text) for student, text in remarks.items()},
         corrections_file="",
@@ -122,7 +122,7 @@ def read_last_run(saved: Path, table: Path | None) -> Run | None:
     )
 
 
-def losses(last: Run, now: Run, roster: Roster | None) -> Iterator[str]:
+def losses(last: GradingRun, now: GradingRun, roster: Roster | None) -> Iterator[str]:
     """Yield each thing that this run would drop from the last one, with the way to keep it."""
     if last.has_seed and not now.has_seed:
         yield "your secret seed. Add --seed."
@@ -145,7 +145,7 @@ def losses(last: Run, now: Run, roster: Roster | None) -> Iterator[str]:
         yield f"the grades of {listed(students, _MAX_NAMES)}. Give all submissions, and the same class list if any."
 
 
-def about_renamed(last: Run, now: Run, roster: Roster | None) -> Iterator[str]:
+def about_renamed(last: GradingRun, now: GradingRun, roster: Roster | None) -> Iterator[str]:
     """Yield a remark for each student who counts as renamed. That is a guess, since two students' code may be equal."""
     for student, new_names in _missing(last, now, roster).items():
         if new_names:
@@ -155,7 +155,7 @@ def about_renamed(last: Run, now: Run, roster: Roster | None) -> Iterator[str]:
             )
 
 
-def _missing(last: Run, now: Run, roster: Roster | None) -> dict[str, list[str]]:
+def _missing(last: GradingRun, now: GradingRun, roster: Roster | None) -> dict[str, list[str]]:
     """Return the students who would lose their row or their work, each with the new names that have the same code.
 
     Each new name can account for only one missing student. Any further ones get no names.

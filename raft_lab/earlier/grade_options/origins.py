@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.files import relative_path
-from raft_lab.earlier.grade_options.last_run import Run
+from raft_lab.earlier.grade_options.last_run import GradingRun
 from raft_lab.tools.grading.assignment.publishing.outputs import Outputs
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
@@ -23,7 +23,7 @@ FORMAT = JsonFormat("raft_lab origin", version=1)
 class _Origin(NamedTuple):
     """The run that an output shows, and the path from there to that command's main output."""
 
-    run: Run
+    run: GradingRun
     main: str
 
 
@@ -49,7 +49,7 @@ class Origins:
         """Return whether an output was last written by a command with another main output."""
         return path in self._known and self._known[path].main != self._main_from(path)
 
-    def replaced_runs(self) -> Iterator[tuple[Path, Run]]:
+    def replaced_runs(self) -> Iterator[tuple[Path, GradingRun]]:
         """Yield each output whose origin is known, with the part of its run that the command would replace."""
         # Deleting the main output is the way to drop something on purpose, also from the outputs that came with it.
         starts_again = not (self._outputs.main and self._outputs.main.exists())
@@ -71,7 +71,7 @@ class Origins:
                     "Check that this command has all your submissions and corrections, your seed and your deadline."
                 )
 
-    def stage(self, transaction: Transaction, run: Run) -> None:
+    def stage(self, transaction: Transaction, run: GradingRun) -> None:
         """Record that the outputs now show this run."""
         for path in self._paths:
             shown, main = run, self._main_from(path)
@@ -102,5 +102,5 @@ def _has_content(output: Path) -> bool:
 def _read(output: Path) -> _Origin | None:
     with suppress(OSError, *DAMAGE):
         content = FORMAT.fields_in(_file_for(output).read_bytes())
-        return _Origin(Run(**content["run"]), content["main"])
+        return _Origin(GradingRun(**content["run"]), content["main"])
     return None

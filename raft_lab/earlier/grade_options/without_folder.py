@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names, printable
-from raft_lab.earlier.grade_options.last_run import LAST_RUN, Run, about_renamed, losses, read_last_run, run_of
+from raft_lab.earlier.grade_options.last_run import LAST_RUN, GradingRun, about_renamed, losses, read_last_run, run_of
 from raft_lab.earlier.grade_options.origins import Origins
 from raft_lab.tools.grading.assignment.commands.updating import (
     CHANGES,
@@ -44,7 +44,7 @@ _LAST_SETTINGS = "last-settings.toml"
 _ONLY_A_RECORD = "# The options of the last `raft-lab grade`. Editing this file has no effect. Keep it private."
 
 
-class Request(NamedTuple):
+class GradeRequest(NamedTuple):
     """What the options say besides the settings.
 
     Attributes:
@@ -73,7 +73,7 @@ class Request(NamedTuple):
         return folder
 
 
-class Outcome(NamedTuple):
+class GradeOutcome(NamedTuple):
     """The results of the students who were graded, how they have changed, and remarks for the instructor."""
 
     results: ScoredResults
@@ -82,7 +82,7 @@ class Outcome(NamedTuple):
 
 
 @contextmanager
-def published(facts: Facts, request: Request, machines: Machines) -> Iterator[Outcome]:
+def published(facts: Facts, request: GradeRequest, machines: Machines) -> Iterator[GradeOutcome]:
     """Grade, and write the outputs. Ctrl-C then waits for the end of the context, so the caller can list the changes.
 
     Raises:
@@ -99,12 +99,12 @@ def published(facts: Facts, request: Request, machines: Machines) -> Iterator[Ou
 
 def _staged(
     facts: Facts,
-    request: Request,
+    request: GradeRequest,
     machines: Machines,
     transaction: Transaction,
     folder: Path,
     marks_folder: Path | None,
-) -> Outcome:
+) -> GradeOutcome:
     outputs, saved = request.outputs, folder / SAVED
     last = read_last_run(saved, outputs.table) if outputs.main and outputs.main.exists() else None
     if request.student:
@@ -152,7 +152,7 @@ def _staged(
             transaction.write(marks_folder / _json_name(result.student), result.text())
     about_seed = _about_seed(facts, last, run)
     remarks = [*about_pages, *remarks, *about_marking, *about_seed, *results.remarks, *changes.remarks]
-    return Outcome(results, changes._replace(is_first=changes.is_first or is_outdated), remarks)
+    return GradeOutcome(results, changes._replace(is_first=changes.is_first or is_outdated), remarks)
 
 
 def _about_settings(facts: Facts) -> Iterator[str]:
@@ -160,14 +160,16 @@ def _about_settings(facts: Facts) -> Iterator[str]:
         yield f"Files that came after {as_text(deadline)} do not count. This is the local time of this computer."
 
 
-def _about_seed(facts: Facts, last: Run | None, run: Run) -> Iterator[str]:
+def _about_seed(facts: Facts, last: GradingRun | None, run: GradingRun) -> Iterator[str]:
     if not run.has_seed and not facts.settings.quiz:
         yield "The seed is the public one, so students could try the very same cases. Add --seed with a secret number."
     elif last and last.has_seed and last.rules["--seed"] != run.rules["--seed"]:
         yield "The seed differs from that of the last run."
 
 
-def _refuse_losses(output: Path | None, last: Run, run: Run, facts: Facts, folder: Path | None = None) -> None:
+def _refuse_losses(
+    output: Path | None, last: GradingRun, run: GradingRun, facts: Facts, folder: Path | None = None
+) -> None:
     """Stop if the `output` would lose something of the `last` run, whose settings may be in `folder`."""
     lost = list(losses(last, run, facts.roster))
     if not lost:
@@ -182,7 +184,7 @@ def _refuse_losses(output: Path | None, last: Run, run: Run, facts: Facts, folde
 # --- One student ---
 
 
-def _for_one_student(facts: Facts, request: Request, last: Run | None) -> Facts:
+def _for_one_student(facts: Facts, request: GradeRequest, last: GradingRun | None) -> Facts:
     """File the work under the student's name in the table, and leave out the corrections for the other rows."""
     roster, asked = facts.roster, request.student
     known = list(last.work) if last else []
@@ -206,7 +208,9 @@ def _with_work(facts: Facts) -> list[str]:
     return sorted(students, key=lambda student: student not in facts.handed_in.by_student)
 
 
-def _other_rows(last: Run, run: Run, facts: Facts, request: Request, saved: Path) -> dict[str, Result]:
+def _other_rows(
+    last: GradingRun, run: GradingRun, facts: Facts, request: GradeRequest, saved: Path
+) -> dict[str, Result]:
     """Return the saved results of the students who are not graded now, if the new row fits into their table."""
     files = {student: saved / "rows" / _json_name(student) for student in last.work if student not in run.work}
     if not files:
@@ -233,7 +237,7 @@ def _json_name(student: str) -> str:
 
 
 def _remember(
-    transaction: Transaction, folder: Path, run: Run, results: ScoredResults, facts: Facts, request: Request
+    transaction: Transaction, folder: Path, run: GradingRun, results: ScoredResults, facts: Facts, request: GradeRequest
 ) -> None:
     transaction.write(folder / SAVED / LAST_RUN, run.text())
     for result in results.results:

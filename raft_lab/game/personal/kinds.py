@@ -11,7 +11,7 @@ from raft_lab.sim.shop.orders import ANY, Order
 Pattern = tuple[What, ...]
 
 
-class Kind(NamedTuple):
+class PuzzleKind(NamedTuple):
     """A board, and the goals that puzzles have on it.
 
     Attributes:
@@ -43,7 +43,7 @@ class Topic(NamedTuple):
     """One place on a sheet: its `title`, and the `kinds` of puzzles that can be there."""
 
     title: str
-    kinds: tuple[Kind, ...]
+    kinds: tuple[PuzzleKind, ...]
 
 
 _TWO_TICKETS = (What.TICKET, What.TICKET)
@@ -51,26 +51,30 @@ _THREE_BUYERS = (BEN, CLEO, DAN)
 _BUYERS_OF_ANY_SEAT = (Order("buy", ANY, "Ben"), Order("buy", ANY, "Cleo"))
 
 _WITH_ALL_RULES = (
-    Kind("erased-order", Board(customers=_THREE_BUYERS), ((What.TICKET, What.ERASED), (What.SOLD_OUT, What.ERASED))),
-    Kind("old-leader", Board(), ((What.TICKET, What.REPLACED), (What.SOLD_OUT, What.REPLACED))),
+    PuzzleKind(
+        "erased-order", Board(customers=_THREE_BUYERS), ((What.TICKET, What.ERASED), (What.SOLD_OUT, What.ERASED))
+    ),
+    PuzzleKind("old-leader", Board(), ((What.TICKET, What.REPLACED), (What.SOLD_OUT, What.REPLACED))),
 )
 _MISLEADING = (
-    Kind(
+    PuzzleKind(
         "stale-read",
         Board(without=("read-index round",), customers=(BEN, CLEO, NOOR)),
         ((What.STALE,), (What.TICKET, What.STALE)),
     ),
-    Kind(
+    PuzzleKind(
         "paid-twice",
         Board(without=("session de-duplication",), customers=_BUYERS_OF_ANY_SEAT),
         ((What.PAID_TWICE, What.TICKET), (What.PAID_TWICE, What.ERASED), (What.PAID_TWICE, What.REPLACED)),
     ),
 )
 _SELLING_TWICE = (
-    Kind("any-leader", Board(without=("election restriction",)), (_TWO_TICKETS,)),
-    Kind("longest-log", Board(without=("later term before longer log",), customers=_THREE_BUYERS), (_TWO_TICKETS,)),
-    Kind("unchecked-log", Board(without=("log consistency check",)), (_TWO_TICKETS,)),
-    Kind("two-changes", Board(without=("one change at a time",), tools=("dismiss",)), (_TWO_TICKETS,)),
+    PuzzleKind("any-leader", Board(without=("election restriction",)), (_TWO_TICKETS,)),
+    PuzzleKind(
+        "longest-log", Board(without=("later term before longer log",), customers=_THREE_BUYERS), (_TWO_TICKETS,)
+    ),
+    PuzzleKind("unchecked-log", Board(without=("log consistency check",)), (_TWO_TICKETS,)),
+    PuzzleKind("two-changes", Board(without=("one change at a time",), tools=("dismiss",)), (_TWO_TICKETS,)),
 )
 
 TOPICS = (

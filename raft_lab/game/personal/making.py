@@ -11,7 +11,7 @@ from typing import NamedTuple
 from raft_lab.game.moves import Timer
 from raft_lab.game.notation import Choice, line_of
 from raft_lab.game.personal.facts import AllOf
-from raft_lab.game.personal.kinds import Kind, Topic
+from raft_lab.game.personal.kinds import PuzzleKind, Topic
 from raft_lab.game.personal.odds import Guessing
 from raft_lab.game.personal.puzzle import MOVES, PersonalPuzzle
 from raft_lab.game.personal.seeded_random import SeededRandom
@@ -57,7 +57,7 @@ class PuzzleMaker:
         way = searcher.goals_at(MOVES, searcher.referee.start(puzzle.prepared))[puzzle.goal.facts]
         return Solved(puzzle, line_of(way.line), way.odds)
 
-    def _try_a_start(self, kind: Kind, rng: SeededRandom) -> list[Solved]:
+    def _try_a_start(self, kind: PuzzleKind, rng: SeededRandom) -> list[Solved]:
         """Return the puzzles of the right difficulty that begin in one random start."""
         searcher = self._searcher_for(kind)
         prepared, start = _random_start(searcher.referee, rng)
@@ -67,7 +67,7 @@ class PuzzleMaker:
             if WORST_ODDS <= way.odds <= BEST_ODDS
         ]
 
-    def _searcher_for(self, kind: Kind) -> Guessing:
+    def _searcher_for(self, kind: PuzzleKind) -> Guessing:
         if self._uses[kind.name] % _STARTS_PER_SEARCHER == 0:
             self._searchers[kind.name] = Guessing(kind)
         self._uses[kind.name] += 1

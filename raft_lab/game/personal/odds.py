@@ -13,26 +13,26 @@ from typing import NamedTuple
 from raft_lab.game.moves import Join, Move, PartitionMove, Send
 from raft_lab.game.notation import Choice
 from raft_lab.game.personal.facts import Facts, answers_in, facts_in
-from raft_lab.game.personal.kinds import Kind
+from raft_lab.game.personal.kinds import PuzzleKind
 from raft_lab.game.position import Interned, Position
 from raft_lab.game.referee import Referee
-from raft_lab.game.search import Line
+from raft_lab.game.search import Choices
 from raft_lab.raft import State
 from raft_lab.sim.shop.customers import Customers
 
 
-class Way(NamedTuple):
+class Chance(NamedTuple):
     """The `odds` that a guesser meets a goal, and one `line` of moves that does."""
 
     odds: Fraction
-    line: Line
+    line: Choices
 
 
 class _Crowd(NamedTuple):
     """How many `guessers` are in a position, and the `line` of the first one."""
 
     guessers: int
-    line: Line
+    line: Choices
 
 
 class Guessing:
@@ -43,12 +43,12 @@ class Guessing:
         referee: makes the moves. The starts must be positions of this referee.
     """
 
-    def __init__(self, kind: Kind) -> None:
+    def __init__(self, kind: PuzzleKind) -> None:
         self.kind = kind
         self.referee = Referee(kind.board)
         self._has_answers = cache(_has_answers)
 
-    def goals_at(self, moves: int, start: Position) -> dict[Facts, Way]:
+    def goals_at(self, moves: int, start: Position) -> dict[Facts, Chance]:
         """Return the goals that need this many `moves` from `start`, and a customer whom the player must still send."""
         # The guessers split evenly at each move, whatever the number of possible moves. So the odds are exact.
         divisible_by_all = lcm(*range(1, len(self.referee.moves) + 1))
@@ -74,7 +74,7 @@ class Guessing:
             for goal in goals_in(at.servers, at.diary):
                 winners[goal].append(crowd)
         return {
-            goal: Way(Fraction(sum(crowd.guessers for crowd in won), everyone), won[0].line)
+            goal: Chance(Fraction(sum(crowd.guessers for crowd in won), everyone), won[0].line)
             for goal, won in winners.items()
             if goal not in too_easy and any(fact.needs_the_player(start) for fact in goal)
         }

@@ -8,7 +8,7 @@ from raft_lab.game.level import Level, Words
 from raft_lab.game.levels import LEVELS
 from raft_lab.game.moves import PartitionMove
 from raft_lab.game.personal.facts import AllOf, Fact, What
-from raft_lab.game.personal.kinds import KINDS, Kind
+from raft_lab.game.personal.kinds import KINDS, PuzzleKind
 from raft_lab.game.position import Position
 from raft_lab.game.referee import Referee
 
@@ -27,7 +27,7 @@ class PersonalPuzzle(NamedTuple):
         goal: what wins.
     """
 
-    kind: Kind
+    kind: PuzzleKind
     prepared: str
     goal: AllOf
 

@@ -11,7 +11,7 @@ from raft_lab.base.file_kinds import kind_of
 from raft_lab.base.files import Unreadable, file_named, read_bytes
 from raft_lab.histories.errors import HistoryError, WrongFile
 from raft_lab.histories.formats import edn, jepsen, own_json, porcupine
-from raft_lab.histories.formats.records import Contents, Record, fields_of
+from raft_lab.histories.formats.records import FileContents, FileRecord, fields_of
 
 _FIRST_CHARACTER = re.compile(r"^\s*([^\s;])", flags=re.MULTILINE)  # in EDN, a semicolon begins a comment
 _START_OF_JSON = re.compile(r"\s*\[?\s*\{\s*(\"|$)")  # `{"` or `[{"`; in EDN, a map's keys are not in quotes
@@ -50,7 +50,7 @@ def is_our_own(text: str) -> bool:
     return _is_json(text) and f'"{own_json.FORMAT}"' in text[:100]
 
 
-def read_other_format(text: str) -> Contents:
+def read_other_format(text: str) -> FileContents:
     """Read a history of Jepsen, Porcupine or etcd's robustness tests."""
     first_character = _FIRST_CHARACTER.search(text)
     if first_character is None:
@@ -85,5 +85,5 @@ def _is_json(text: str) -> bool:
     return first_character is not None and _START_OF_JSON.match(text, first_character.start()) is not None
 
 
-def _records(text: str, tokens: re.Pattern[str]) -> list[Record]:
-    return [Record(line, fields_of(value, line)) for line, value in edn.read_values(text, tokens)]
+def _records(text: str, tokens: re.Pattern[str]) -> list[FileRecord]:
+    return [FileRecord(line, fields_of(value, line)) for line, value in edn.read_values(text, tokens)]

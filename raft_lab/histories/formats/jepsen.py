@@ -14,8 +14,8 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from raft_lab.histories.errors import WrongFile
-from raft_lab.histories.formats.jepsen_events import NEMESIS, Event, EventType, TxnPart, is_pair, read_events
-from raft_lab.histories.formats.records import KINDS_WITHOUT_RESULT, Contents, Record, client_name
+from raft_lab.histories.formats.jepsen_events import NEMESIS, EventType, JepsenEvent, TxnPart, is_pair, read_events
+from raft_lab.histories.formats.records import KINDS_WITHOUT_RESULT, FileContents, FileRecord, client_name
 from raft_lab.histories.operation import Mark, Operation
 from raft_lab.histories.texts import value_text
 from raft_lab.histories.transactions import Txn
@@ -43,14 +43,14 @@ def printed_events_as_edn(text: str) -> str:
     return "\n".join(lines).rstrip()
 
 
-def read(records: list[Record]) -> Contents:
+def read(records: list[FileRecord]) -> FileContents:
     """Join events to operations. The position of an event in the file is its moment."""
     events, is_versioned = read_events(records)
     joiner = _Joiner(is_versioned)
     for moment, event in enumerate(events):
         joiner.add(event, moment)
     joiner.check_that_drains_have_ended()
-    return Contents(tuple(joiner.operations), tuple(joiner.marks), _times_us(events), nil_is_unknown=True)
+    return FileContents(tuple(joiner.operations), tuple(joiner.marks), _times_us(events), nil_is_unknown=True)
 
 
 @dataclass
@@ -63,7 +63,7 @@ class _OpenCall:
         is_abandoned: whether its process has stopped waiting. The answer may still come, or never.
     """
 
-    event: Event
+    event: JepsenEvent
     index: int
     is_abandoned: bool = False
 
@@ -77,7 +77,7 @@ class _Joiner:
         self.marks: list[Mark] = []
         self.open_calls: dict[str, _OpenCall] = {}  # by process
 
-    def add(self, event: Event, moment: int) -> None:
+    def add(self, event: JepsenEvent, moment: int) -> None:
         is_remark = event.type is EventType.INFO and event.process not in self.open_calls
         if event.process == NEMESIS or is_remark:
             self.marks.append(_mark(event, moment))
@@ -94,7 +94,7 @@ class _Joiner:
                 problem = "this drain has no answer, so it may have removed any elements: nothing can be judged"
                 raise WrongFile(problem, call.event.line)
 
-    def _begin(self, event: Event, moment: int) -> None:
+    def _begin(self, event: JepsenEvent, moment: int) -> None:
         earlier = self.open_calls.get(event.process)
         if earlier is not None and not earlier.is_abandoned:
             problem = f"process {event.process} has not finished what it started in line {earlier.event.line}"
@@ -105,7 +105,7 @@ class _Joiner:
         self.open_calls[event.process] = _OpenCall(event, len(self.operations))
         self.operations.append(Operation(client_name(event.process), kind, key, argument, called=moment))
 
-    def _finish(self, event: Event, moment: int) -> None:
+    def _finish(self, event: JepsenEvent, moment: int) -> None:
         call = self._call_ended_by(event)
         del self.open_calls[event.process]
         operation = self.operations[call.index]
@@ -119,7 +119,7 @@ class _Joiner:
             result = _result(call.event, event, self.is_versioned)
             self.operations[call.index] = replace(operation, returned=moment, result=result)
 
-    def _call_ended_by(self, event: Event) -> _OpenCall:
+    def _call_ended_by(self, event: JepsenEvent) -> _OpenCall:
         """Return the open call of the event's process. The event must have the same kind, and the same key or none."""
         call = self.open_calls.get(event.process)
         if call is None or call.event.kind != event.kind or event.key not in (None, call.event.key):
@@ -127,14 +127,14 @@ class _Joiner:
         return call
 
 
-def _mark(event: Event, moment: int) -> Mark:
+def _mark(event: JepsenEvent, moment: int) -> Mark:
     text = f"{event.process} {event.kind}"
     if event.value is not None:
         text += f" {value_text(event.value)}"
     return Mark(moment, "", text)
 
 
-def _times_us(events: list[Event]) -> tuple[int, ...]:
+def _times_us(events: list[JepsenEvent]) -> tuple[int, ...]:
     """Return the time of each event, or no times if one is missing or they are out of order."""
     times_us = [event.time_us for event in events if event.time_us is not None]
     if len(times_us) < len(events) or times_us != sorted(times_us):
@@ -142,7 +142,7 @@ def _times_us(events: list[Event]) -> tuple[int, ...]:
     return tuple(times_us)
 
 
-def _request(call: Event) -> tuple[str, Any, Any]:
+def _request(call: JepsenEvent) -> tuple[str, Any, Any]:
     """Return the kind, the key and the argument of the operation that begins with this event."""
     if len(call.parts) == 1:  # a transaction with one part is a plain operation
         return _without_value_read(call.parts[0])
@@ -158,7 +158,7 @@ def _request(call: Event) -> tuple[str, Any, Any]:
     return call.kind, call.key, call.value
 
 
-def _transaction(call: Event) -> tuple[Any, ...]:
+def _transaction(call: JepsenEvent) -> tuple[Any, ...]:
     """Return the argument of a transaction, as plain tuples. Jepsen's transactions have no comparisons."""
     if call.value and not call.parts:
         raise WrongFile("a transaction consists of [:r key nil], [:w key value] and [:append key value]", call.line)
@@ -171,7 +171,7 @@ def _without_value_read(part: TxnPart) -> TxnPart:
     return part._replace(value=None) if part.kind == "get" else part
 
 
-def _steps_of_drain(drain: Operation, end: Event, moment: int) -> list[Operation]:
+def _steps_of_drain(drain: Operation, end: JepsenEvent, moment: int) -> list[Operation]:
     """Return one operation for each element that a drain removed, and one that found the queue empty."""
     if not isinstance(end.value, tuple):
         raise WrongFile("the value of a :drain must be the list of the elements that it removed", end.line)
@@ -179,7 +179,7 @@ def _steps_of_drain(drain: Operation, end: Event, moment: int) -> list[Operation
     return [replace(drain, argument=step, returned=moment, result=element) for step, element in steps]
 
 
-def _result(call: Event, end: Event, is_versioned: bool) -> Any:
+def _result(call: JepsenEvent, end: JepsenEvent, is_versioned: bool) -> Any:
     """Return the result of an operation that ended with `:ok`."""
     if call.parts or call.kind == "txn":
         return _result_of_transaction(call, end)
@@ -197,14 +197,14 @@ def _result(call: Event, end: Event, is_versioned: bool) -> Any:
     return end.value
 
 
-def _check_that_value_is_repeated(call: Event, end: Event) -> None:
+def _check_that_value_is_repeated(call: JepsenEvent, end: JepsenEvent) -> None:
     """Refuse an operation that begins with one value and ends with another. The first one is probably a key."""
     if call.value not in (None, end.value):
         before, after = value_text(call.value), value_text(end.value)
         raise WrongFile(f":value is {before}, then {after}: if {before} is a key, write it as :key", call.line)
 
 
-def _result_of_transaction(call: Event, end: Event) -> Any:
+def _result_of_transaction(call: JepsenEvent, end: JepsenEvent) -> Any:
     requested = [_without_value_read(part) for part in call.parts]
     executed = [_without_value_read(part) for part in end.parts]
     if requested != executed:

@@ -6,7 +6,7 @@ from typing import Any, Literal, NamedTuple
 
 from raft_lab.base.values import Value, freeze
 from raft_lab.histories.errors import WrongFile
-from raft_lab.histories.formats.records import KINDS_WITHOUT_RESULT, Record, kind_named
+from raft_lab.histories.formats.records import KINDS_WITHOUT_RESULT, FileRecord, kind_named
 from raft_lab.histories.texts import value_text
 
 NEMESIS = "nemesis"
@@ -32,7 +32,7 @@ class TxnPart(NamedTuple):
     value: Any
 
 
-class Event(Value):
+class JepsenEvent(Value):
     """One entry of Jepsen's history: the beginning or the end of an operation.
 
     Attributes:
@@ -58,7 +58,7 @@ class Event(Value):
     parts: tuple[TxnPart, ...] = ()
 
 
-def read_events(records: list[Record]) -> tuple[list[Event], bool]:
+def read_events(records: list[FileRecord]) -> tuple[list[JepsenEvent], bool]:
     """Return the events, and whether they belong to a versioned register.
 
     A value can be `[key value]`, `[version value]`, or both, nested. Only all calls together show which it is.
@@ -81,7 +81,7 @@ def _is_triple(value: Any) -> bool:
     return isinstance(value, tuple) and len(value) == 3
 
 
-def _read_event(record: Record) -> Event:
+def _read_event(record: FileRecord) -> JepsenEvent:
     line, fields = record
     value = freeze(fields.get("value"))
     parts = _parts_of_transaction(value)
@@ -100,7 +100,7 @@ def _read_event(record: Record) -> Event:
         key, old, new = value
         value = (key, (old, new))
     time_ns = fields.get("time")
-    return Event(
+    return JepsenEvent(
         line=line,
         type=event_type,
         kind=kind_named(function),
@@ -135,7 +135,7 @@ def _parts_of_transaction(value: Any) -> tuple[TxnPart, ...]:
     return tuple(parts)
 
 
-def _meaning_of_first_items(events: list[Event]) -> Literal["key", "version"] | None:
+def _meaning_of_first_items(events: list[JepsenEvent]) -> Literal["key", "version"] | None:
     """Return what the first item of each value is, or None if the values are not pairs that begin with a name."""
     calls = [event for event in events if _is_plain_call(event)]
     if not calls or not all(is_pair(call.value) for call in calls):
@@ -147,19 +147,19 @@ def _meaning_of_first_items(events: list[Event]) -> Literal["key", "version"] | 
     return "version" if all_names_are_nil else "key"
 
 
-def _pair_begins_with_name(call: Event) -> bool:
+def _pair_begins_with_name(call: JepsenEvent) -> bool:
     """Return whether the first item of a call's pair is a key or a version."""
     if call.kind == "cas":  # a plain cas has the pair [old new]; only [key [old new]] begins with a name
         return isinstance(call.value[1], tuple)
     return True
 
 
-def _is_plain_call(event: Event) -> bool:
+def _is_plain_call(event: JepsenEvent) -> bool:
     """Return whether a client begins an operation that is not a transaction."""
     return event.type is EventType.INVOKE and event.process != NEMESIS and not event.parts
 
 
-def _move_first_item(event: Event, field: Literal["key", "version"]) -> Event:
+def _move_first_item(event: JepsenEvent, field: Literal["key", "version"]) -> JepsenEvent:
     """Return the event with the first item of its value moved to `field`."""
     if event.parts:
         return event  # the parts of a transaction name their own keys

@@ -20,9 +20,9 @@ from raft_lab.histories.formats.etcd_unanswered import settle
 from raft_lab.histories.formats.records import (
     KINDS_WITHOUT_RESULT,
     ClientCall,
-    Contents,
     Fields,
-    Record,
+    FileContents,
+    FileRecord,
     client_name,
     fields_of,
     kind_named,
@@ -39,7 +39,7 @@ _ZERO_VALUES = (None, "", 0)  # what Go writes for a field that was never set
 _VERSION_MATCHED = {"OK": True, "ErrVersion": False, "ErrNoKey": False}  # by the answer to a versioned put
 
 
-def read(records: list[Record]) -> Contents:
+def read(records: list[FileRecord]) -> FileContents:
     """Read Porcupine's operations or events, or the requests of etcd's robustness tests."""
     are_events = records[0].fields.keys() >= {"kind", "id"}
     if are_events:
@@ -49,7 +49,7 @@ def read(records: list[Record]) -> Contents:
     if operations and operations[0].kind == ETCD_TXN:
         operations = settle(operations)
     operations, times_us = _replace_times_with_moments(operations)
-    return Contents(
+    return FileContents(
         tuple(operations),
         times_us=() if are_events else times_us,  # events have an order, but no real times
         start=0 if all(map(_is_from_porcupines_example, requests)) else None,
@@ -61,9 +61,9 @@ def _is_from_porcupines_example(request: Fields) -> bool:
     return type(request.get("op")) is bool and type(request.get("value")) is int
 
 
-def _join_events(events: list[Record]) -> list[Record]:
+def _join_events(events: list[FileRecord]) -> list[FileRecord]:
     """Join Porcupine's calls and returns to operations. The position of an event in the file is its time."""
-    operations: list[Record] = []
+    operations: list[FileRecord] = []
     unfinished: dict[Any, int] = {}  # by Id, the index in `operations` of each call that has not returned yet
     for time, (line, event) in enumerate(events):
         if not event.keys() >= {"kind", "id", "value"} or type(event["kind"]) is not bool:
@@ -80,11 +80,11 @@ def _join_events(events: list[Record]) -> list[Record]:
                 raise WrongFile(f"the operation with the Id {number!r} is called twice", line)
             unfinished[number] = len(operations)
             fields = {"clientid": event.get("clientid", number), "input": event["value"], "call": time}
-            operations.append(Record(line, fields))
+            operations.append(FileRecord(line, fields))
     return operations
 
 
-def _read_operations(records: list[Record], requests: list[Fields]) -> list[Operation]:
+def _read_operations(records: list[FileRecord], requests: list[Fields]) -> list[Operation]:
     """Return the operations with the file's times. `requests` has the fields of each record's input."""
     values_are_objects = any(isinstance(request.get("value"), dict) for request in requests)
     operations: list[Operation] = []

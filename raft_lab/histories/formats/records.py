@@ -1,4 +1,4 @@
-"""What the readers of other tools' formats share: they take `Record`s, and return `Contents`."""
+"""What the readers of other tools' formats share: they take `FileRecord`s, and return `FileContents`."""
 
 from typing import Any, NamedTuple
 
@@ -16,7 +16,7 @@ _SEPARATORS = str.maketrans("", "", ":_-")
 Fields = dict[str, Any]
 
 
-class Record(NamedTuple):
+class FileRecord(NamedTuple):
     """An operation or an event as a file describes it, with the number of the line in which it begins."""
 
     line: int
@@ -39,7 +39,7 @@ class ClientCall(NamedTuple):
         return Operation(self.client, kind, key, argument, self.called, self.returned, result)
 
 
-class Contents(Value):
+class FileContents(Value):
     """What a reader has found in a file. The fields mean the same as those of `History`."""
 
     operations: tuple[Operation, ...]

@@ -31,7 +31,7 @@ _FIELD = 2  # DescriptorProto.field
 _Descriptor = dict[str, Any]
 
 
-class Field(Value):
+class StructField(Value):
     """One field of a struct."""
 
     type: str  # its type in Go, such as "int32", "[]OwnerReference" or "map[string]string"
@@ -40,16 +40,16 @@ class Field(Value):
     text: str  # what it means
 
 
-def _read_structs(file: _Descriptor) -> dict[str, dict[str, Field]]:
+def _read_structs(file: _Descriptor) -> dict[str, dict[str, StructField]]:
     locations = file["sourceCodeInfo"]["location"]
     comments = {tuple(location["path"]): location["trailingComments"].strip() for location in locations}
-    structs: dict[str, dict[str, Field]] = {}
+    structs: dict[str, dict[str, StructField]] = {}
     for message_index, message in enumerate(file["messageType"]):
         if message["name"] in SCALARS:
             continue
         fields = {}
         for field_index, field in enumerate(message["field"]):
-            fields[field["name"]] = Field(
+            fields[field["name"]] = StructField(
                 type=_go_type(field, message),
                 pointer=field.get("proto3Optional", False),
                 required=field.get("options", {}).get("[raft_lab.kube.required]", False),

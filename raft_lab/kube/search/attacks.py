@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from raft_lab.kube.api.requests import Delete
 from raft_lab.kube.search.question import OLD, Patience, Question, Span, number
-from raft_lab.kube.search.stage import MESSAGE_S, MOMENT_S, Stage
+from raft_lab.kube.search.stage import MESSAGE_S, MOMENT_S, StagedElection
 
 _JUST_BEFORE_S = 0.01  # how long before a timeout a late reply arrives
 _LEAST_OVERLAP_S = 0.005
@@ -30,7 +30,7 @@ class Attack(NamedTuple):
     """
 
     reason: str
-    perform: Callable[[Stage], None]
+    perform: Callable[[StagedElection], None]
     remark: str = ""
     sure_overlap_s: float = 0
 
@@ -121,7 +121,7 @@ def _unseen_renewals(span: Span, wait_s: float) -> int:
 # The runs
 
 
-def _after_a_renewal(span: Span, stage: Stage) -> None:
+def _after_a_renewal(span: Span, stage: StagedElection) -> None:
     """Let the leader go on for this span after a renewal that the successor has seen at once."""
     stage.start_leader(is_slow=span.is_slow)
     if span.unseen:
@@ -144,7 +144,7 @@ def _after_a_renewal(span: Span, stage: Stage) -> None:
         stage.say(f"{OLD} is asked to shut down, just before its next renewal.")
 
 
-def _after_the_takeover(span: Span, stage: Stage) -> None:
+def _after_the_takeover(span: Span, stage: StagedElection) -> None:
     """Let the leader hear late that it has taken the lease."""
     stage.start_leader(is_slow=span.is_slow)
     stage.start_successor()
@@ -155,7 +155,7 @@ def _after_the_takeover(span: Span, stage: Stage) -> None:
         _cut(stage)
 
 
-def _pause(stage: Stage) -> None:
+def _pause(stage: StagedElection) -> None:
     stage.start_leader()
     _renew_and_start_successor(stage)
     stage.wait(MOMENT_S)
@@ -166,7 +166,7 @@ def _pause(stage: Stage) -> None:
     stage.say(f"{OLD} continues its work. It does not know that its lease has expired.")
 
 
-def _shut_down_and_release(stage: Stage) -> None:
+def _shut_down_and_release(stage: StagedElection) -> None:
     stage.start_leader()
     _renew(stage)
     stage.wait(MOMENT_S)
@@ -176,7 +176,7 @@ def _shut_down_and_release(stage: Stage) -> None:
     stage.start_successor()
 
 
-def _hold_the_reply_to_the_release(stage: Stage) -> None:
+def _hold_the_reply_to_the_release(stage: StagedElection) -> None:
     settings = stage.question.settings
     stage.start_leader()
     _renew(stage)
@@ -190,7 +190,7 @@ def _hold_the_reply_to_the_release(stage: Stage) -> None:
     stage.start_successor()
 
 
-def _delete(stage: Stage) -> None:
+def _delete(stage: StagedElection) -> None:
     stage.start_leader()
     _renew(stage)
     stage.electors.ask(Delete("leases", stage.electors.namespace, stage.electors.election))
@@ -201,24 +201,24 @@ def _delete(stage: Stage) -> None:
 # Their parts
 
 
-def _renew(stage: Stage) -> None:
+def _renew(stage: StagedElection) -> None:
     """Wait for the renewal that follows a takeover at once, and for the next one. Its reply is then on its way."""
     stage.wait_for_a_write()
     stage.wait_for_a_write()
     stage.say(f"{OLD} renews the lease.")
 
 
-def _renew_and_start_successor(stage: Stage) -> None:
+def _renew_and_start_successor(stage: StagedElection) -> None:
     _renew(stage)
     stage.start_successor()
 
 
-def _cut(stage: Stage, when: str = "") -> None:
+def _cut(stage: StagedElection, when: str = "") -> None:
     stage.electors.cut(OLD)
     stage.say(f"{OLD} is cut off from the API server{when}.")
 
 
-def _delay_the_reply(span: Span, stage: Stage) -> None:
+def _delay_the_reply(span: Span, stage: StagedElection) -> None:
     _cut(stage, ", before the reply arrives")
     stage.wait(span.late * span.slowdown)
     stage.electors.mend(OLD)

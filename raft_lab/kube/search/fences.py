@@ -8,7 +8,7 @@ from raft_lab.kube.pods.guarded import NONE, RESOURCE_VERSION, TRANSITIONS
 from raft_lab.kube.search.attacks import Attack
 from raft_lab.kube.search.proof import Proof, prove_no_overlap
 from raft_lab.kube.search.question import NEW, OLD, Fence, Question
-from raft_lab.kube.search.stage import FIRST_TOKEN, MOMENT_S, Stage
+from raft_lab.kube.search.stage import FIRST_TOKEN, MOMENT_S, StagedElection
 
 SAMPLE_TOKENS = ((FIRST_TOKEN, FIRST_TOKEN + 1), (FIRST_TOKEN, FIRST_TOKEN + 3), (1, 2), (10, 11), (999, 70_000))
 """The tokens of a leader and its successor with which a student's fence is tried."""
@@ -75,7 +75,7 @@ def prove_no_late_write(question: Question) -> Proof | None:
 # Runs
 
 
-def write_in_the_worst_order(stage: Stage, within_s: float, most: int) -> None:
+def write_in_the_worst_order(stage: StagedElection, within_s: float, most: int) -> None:
     """Let two pods that both work write in an order that gets a late write through the fence, if there is one."""
     electors = stage.electors
     tokens = [turn.token for turn in (electors[OLD].turn, electors[NEW].turn) if turn]
@@ -87,7 +87,7 @@ def write_in_the_worst_order(stage: Stage, within_s: float, most: int) -> None:
         stage.wait(max(MOMENT_S, min(within_s / len(writers), 2 * stage.question.settings.retry_period)))
 
 
-def _delay_writes(stage: Stage) -> None:
+def _delay_writes(stage: StagedElection) -> None:
     electors = stage.electors
     stage.start_leader()
     stage.wait_until_working(OLD)
@@ -112,7 +112,7 @@ DELAYED_WRITE = Attack(
 )
 
 
-def tell_writes(stage: Stage) -> bool:
+def tell_writes(stage: StagedElection) -> bool:
     """Add the writes to the story, up to the first late one that is accepted. Return whether there is one."""
     fence, guarded = _as_function(stage.question.fence), stage.electors.guarded
     calls = [call for call in stage.electors.network.calls if call.to == "store" and call.answered_us is not None]

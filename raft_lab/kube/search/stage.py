@@ -29,7 +29,7 @@ _USUAL_LEASE_S = 15
 _MAX_WAIT_IN_LEASES = 4  # a student's function may wait longer than the lease
 
 
-class Stage:
+class StagedElection:
     """An election with a leader, `OLD`, and a successor, `NEW`. Neither has started yet.
 
     Args:

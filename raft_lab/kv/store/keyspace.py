@@ -14,7 +14,7 @@ from typing import TypeAlias
 
 from rpds import HashTrieMap
 
-from raft_lab.base.showing import Parts, Shown, Words, shortened
+from raft_lab.base.showing import Parts, Shown, Unquoted, shortened
 from raft_lab.kv.protocol.responses import KeyValue
 
 BLOCK = 32
@@ -149,7 +149,7 @@ class KeySpace(Shown):
         return f"KeySpace({', '.join(str(kv) for kv in self)})"
 
     def _parts(self) -> Parts:
-        return Parts("KeySpace(", [("", Words(kv)) for kv in shortened(list(self))], ")")
+        return Parts("KeySpace(", [("", Unquoted(kv)) for kv in shortened(list(self))], ")")
 
 
 def _block_number(bounds: tuple[bytes, ...], key: bytes) -> int:

@@ -29,14 +29,14 @@ _SUSPECTS = {  # attributes that explain a drift which has happened, but do not 
 }
 
 
-class Source(NamedTuple):
+class DriftSource(NamedTuple):
     """A function whose result differs between servers, such as "time.time", and why that matters."""
 
     function: str
     cause: str
 
 
-def sources_of_drift(server: type) -> Iterator[Source]:
+def sources_of_drift(server: type) -> Iterator[DriftSource]:
     """Yield the clocks and the sources of chance that a program's code names."""
     code = student_code(server)
     values = [value for function in code.functions for value in outside_values(function).values()]
@@ -46,7 +46,7 @@ def sources_of_drift(server: type) -> Iterator[Source]:
     for module, functions, cause in _FUNCTIONS:
         is_seeded = module == "random" and not names.isdisjoint(_SEEDING)
         if module in modules and not is_seeded and (used := sorted(names.intersection(functions))):
-            yield Source(f"{module}.{used[0]}", cause)
+            yield DriftSource(f"{module}.{used[0]}", cause)
 
 
 def cause_of_drift(server: type) -> str:

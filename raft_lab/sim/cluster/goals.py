@@ -20,7 +20,7 @@ _RECENT_PROPOSALS = 20  # each status takes a walk through the whole run
 _FAILURES = {"lost": "another entry was committed in its place", "rejected": "the server refused it"}
 
 
-def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) -> "Goal":
+def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) -> "Awaited":
     """Check the arguments of `run_until`, and return what they ask for."""
     given = [argument for argument in (condition, leader, committed) if argument is not None]
     if len(given) != 1:
@@ -41,7 +41,7 @@ def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) ->
     raise ValueError(f"leader is True, False or a server's name, not {leader!r}"[:200])
 
 
-class Goal:
+class Awaited:
     """Something to wait for in a cluster."""
 
     def __init__(self, cluster: Simulation) -> None:
@@ -83,7 +83,7 @@ class Goal:
         return ""
 
 
-class _Condition(Goal):
+class _Condition(Awaited):
     """A function returns True. We cannot tell whether it ever will."""
 
     def __init__(self, cluster: Simulation, holds: Callable[[], bool]) -> None:
@@ -97,7 +97,7 @@ class _Condition(Goal):
         return self._why_a_command_failed()
 
 
-class _Led(Goal):
+class _Led(Awaited):
     """A server leads, and a quorum knows it. `name` is the server that should lead, or None for any."""
 
     def __init__(self, cluster: Simulation, name: str | None) -> None:
@@ -141,7 +141,7 @@ class _Led(Goal):
         return quorums.can_elect(seen_by.configuration, names) or quorums.can_commit(seen_by.configuration, names)
 
 
-class _Committed(Goal):
+class _Committed(Awaited):
     """An entry with the command `op` is committed."""
 
     def __init__(self, cluster: Simulation, op: Any) -> None:

@@ -12,7 +12,7 @@ from raft_lab.sim.given_logs.reigns import (
     GenerousReigns,
     Options,
     Reigns,
-    Stage,
+    ReignWithLogs,
     Victory,
     different_servers,
     hidden_endings,
@@ -34,7 +34,7 @@ class Takeover(NamedTuple):
     """
 
     log: Terms
-    stages: list[Stage]
+    stages: list[ReignWithLogs]
     no_ops: bool
 
 
@@ -91,7 +91,7 @@ def _victories(logs: Logs, last_term: int, *, no_ops: bool) -> Iterator[Victory]
         frontier = following
 
 
-def _stages(logs: Logs, last: Victory) -> list[Stage]:
+def _stages(logs: Logs, last: Victory) -> list[ReignWithLogs]:
     """Return the run up to the `last` victory, whose leader then appends an entry and sends its log to all."""
     [log] = last.voting[last.leader]
     return history_to(last, dict.fromkeys(logs, (*log, last.term)))

@@ -15,7 +15,7 @@ from raft_lab.sim.given_logs.reigns import (
     GenerousReigns,
     Options,
     Reigns,
-    Stage,
+    ReignWithLogs,
     Victory,
     different_servers,
     hidden_endings,
@@ -49,7 +49,7 @@ class Past(NamedTuple):
     """
 
     is_possible: bool | None
-    history: list[Stage]
+    history: list[ReignWithLogs]
 
 
 def known_logs(logs: PartialLogs) -> dict[str, Terms]:
@@ -153,7 +153,7 @@ class _Search:
                 heapq.heappush(waiting, (hidden, -following.position, -promise, next(order), following))
         return False
 
-    def history(self) -> list[Stage]:
+    def history(self) -> list[ReignWithLogs]:
         """Return the history that `run` has found. An unknown log is as short as it can be."""
         assert self._found is not None
         names, final = list(self._logs), {}

@@ -38,7 +38,7 @@ class Victory(NamedTuple):
     earlier: "Victory | None"
 
 
-class Stage(NamedTuple):
+class ReignWithLogs(NamedTuple):
     """One leader in a history, and the logs at the end of its term."""
 
     term: int
@@ -155,12 +155,12 @@ def hidden_endings(term: int, no_ops: bool, log: Terms) -> list[Terms]:
     return [(*log, term)] if no_ops else [log, (*log, term)]
 
 
-def history_to(last: Victory | None, final: Logs) -> list[Stage]:
+def history_to(last: Victory | None, final: Logs) -> list[ReignWithLogs]:
     """Return a history that ends with the `final` logs, which must be among the options after the `last` victory."""
     history = []
     logs = final
     while last is not None:
-        history.append(Stage(last.term, list(logs)[last.leader], logs))
+        history.append(ReignWithLogs(last.term, list(logs)[last.leader], logs))
         earlier_logs = {}
         for position, (name, log) in enumerate(logs.items()):
             options = last.voting[position]

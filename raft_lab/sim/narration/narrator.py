@@ -25,8 +25,7 @@ from raft_lab.sim.narration.facts.pages import true_of_page
 from raft_lab.sim.narration.facts.requests import Request, request_arrives
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.machine_words import MachineWords, has_own_words, words_of
-from raft_lab.sim.narration.rule_texts import with_rule_of
-from raft_lab.sim.narration.wording import OPENING, Fact, Sentence, entries_text, tell
+from raft_lab.sim.narration.wording import OPENING, Fact, Sentence, entries_text, main_wording, tell
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.traits import ServerTraits
@@ -195,3 +194,27 @@ def _regions(world: World, regions: Mapping[str, str]) -> Iterator[str]:
     for region, servers in by_region.items():
         text = OPENING["in_region_together"] if len(servers) > 1 else OPENING["in_region"]
         yield text.format(names=names(servers), region=region)
+
+
+# --- The rule under a sentence, for servers that do not run Raft with majorities ---
+
+
+def with_rule_of(behaviour: Behaviour, sentence: Sentence) -> Sentence:
+    """Return the sentence with the rule that these servers follow. Only a rule of Raft names a section."""
+    traits = ServerTraits(behaviour)
+    quorums = traits.quorums
+    wording = main_wording(sentence.facts)
+    if wording is None:
+        return sentence
+    if traits.algorithm == "Paxos" and wording.in_paxos is not None:
+        rule = wording.in_paxos
+    elif not quorums.are_majorities and wording.with_quorums is not None:
+        rule = wording.with_quorums
+    else:
+        return replace(sentence, section="") if traits.algorithm == "Paxos" else sentence
+    rule = rule.format(electors=_quorum_text(quorums.elect), holders=_quorum_text(quorums.commit))
+    return replace(sentence, rule=rule, section="")
+
+
+def _quorum_text(size: int | None) -> str:
+    return "a majority" if size is None else counted(size, "server")

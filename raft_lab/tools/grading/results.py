@@ -151,7 +151,7 @@ class Mark(Value):
         return bool(self.shown) and not self.corrected
 
 
-class Mistake(NamedTuple):
+class MistakeRow(NamedTuple):
     """A line in the table of mistakes.
 
     Attributes:
@@ -418,7 +418,7 @@ class Results(Value):
             return "it is unclear what they choose"
         return "the notebook shows a better result"
 
-    def mistakes(self, to_check: bool = False) -> dict[Mistake, list[str]]:
+    def mistakes(self, to_check: bool = False) -> dict[MistakeRow, list[str]]:
         """Return the students who made each mistake.
 
         The most frequent mistakes of an exercise come first. Notebooks that could not be read come before all others,
@@ -427,13 +427,13 @@ class Results(Value):
         Args:
             to_check: whether to include only those answers that an instructor should look at.
         """
-        students: dict[Mistake, list[str]] = defaultdict(list)
+        students: dict[MistakeRow, list[str]] = defaultdict(list)
         for result in self.results:
             for mistake in _mistakes_in(result, to_check):
                 students[mistake].append(result.student)
         exercises = (UNREAD, *self.exercises)
 
-        def rank(mistake: Mistake) -> tuple[int, int, Mistake]:
+        def rank(mistake: MistakeRow) -> tuple[int, int, MistakeRow]:
             return exercises.index(mistake.exercise), -len(students[mistake]), mistake
 
         return {mistake: students[mistake] for mistake in sorted(students, key=rank)}
@@ -474,9 +474,9 @@ def _remarks_on(result: Result) -> str:
     return "; ".join(without_full_stops + remarks[-1:])
 
 
-def _mistakes_in(result: Result, only_to_check: bool) -> Iterator[Mistake]:
+def _mistakes_in(result: Result, only_to_check: bool) -> Iterator[MistakeRow]:
     for reason in result.unread:
-        yield Mistake(UNREAD, reason, _NO_LAYER)
+        yield MistakeRow(UNREAD, reason, _NO_LAYER)
     for mark in result.marks:
         if (mark.passed or is_written(mark)) and not only_to_check:
             continue
@@ -487,8 +487,8 @@ def _mistakes_in(result: Result, only_to_check: bool) -> Iterator[Mistake]:
         yield _mistake_of(mark)
 
 
-def _mistake_of(mark: Mark) -> Mistake:
+def _mistake_of(mark: Mark) -> MistakeRow:
     if not mark.started:
-        return Mistake(mark.exercise, NOT_STARTED, _NO_LAYER)
+        return MistakeRow(mark.exercise, NOT_STARTED, _NO_LAYER)
     summary = re.sub(r" \(line \d+.*", "", mark.summary)  # the line is different for each student
-    return Mistake(mark.exercise, mark.property or mark.rule or summary, mark.layer or _NO_LAYER)
+    return MistakeRow(mark.exercise, mark.property or mark.rule or summary, mark.layer or _NO_LAYER)

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from html import escape
 
 from raft_lab.base.words import printable
-from raft_lab.tools.layout.sections import Bar, Quotation, Row, Section, Stretch
+from raft_lab.tools.layout.sections import Bar, LabelledRow, Quotation, Section, Stretch
 
 _LINE = "1px solid rgba(128,128,128,0.35)"
 _FRAME = (
@@ -87,7 +87,7 @@ def _table(table: tuple[tuple[str, ...], ...]) -> str:
     return f'<table style="{_TABLE}">{body}</table>'
 
 
-def _rows(rows: tuple[Row, ...]) -> str:
+def _rows(rows: tuple[LabelledRow, ...]) -> str:
     """Return the rows. Where there is little room, each sentence moves below its label."""
     label_width = max((len(row.label) for row in rows), default=0)
     parts = []

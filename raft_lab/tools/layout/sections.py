@@ -18,7 +18,7 @@ class Bar(NamedTuple):
     stretches: tuple[Stretch, ...]
 
 
-class Row(NamedTuple):
+class LabelledRow(NamedTuple):
     """A sentence with a label before it. It may have a verdict."""
 
     label: str
@@ -52,7 +52,7 @@ class Section(NamedTuple):
     sentences: Sequence[str] = ()
     bars: tuple[Bar, ...] = ()
     table: tuple[tuple[str, ...], ...] = ()
-    rows: tuple[Row, ...] = ()
+    rows: tuple[LabelledRow, ...] = ()
     quotations: Sequence[Quotations] = ()
     notes: Sequence[str] = ()
 

@@ -12,9 +12,9 @@ from raft_lab.base.words import printable
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.tools.lease.notes import notes_for
 from raft_lab.tools.lease.quoting import Message, message_of
-from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.account.levels import LogLevel
 from raft_lab.tools.replay.files.logs import Log
-from raft_lab.tools.replay.readers.lease_lines import Kind, LeaseLine, lease_line, time_in, writer_of
+from raft_lab.tools.replay.readers.lease_lines import LeaseLine, LeaseLineKind, lease_line, time_in, writer_of
 
 MAX_DISTANCE_S = 120
 MAX_DISTANCE_LINES = 20
@@ -130,7 +130,9 @@ def about_throttling(file: Log) -> list[str]:
 
 def _is_newest_first(lines: list[Numbered]) -> bool:
     """Return whether the times only fall. The program's own lines do not count, since they may have another format."""
-    times_us = [line.time_us for _, line in lines if line.time_us is not None and line.kind is not Kind.REPORTED_LOSS]
+    times_us = [
+        line.time_us for _, line in lines if line.time_us is not None and line.kind is not LeaseLineKind.REPORTED_LOSS
+    ]
     if len(times_us) < 2 or times_us != sorted(times_us, reverse=True):
         return False
     return 0 < times_us[0] - times_us[-1] < _HALF_A_YEAR_US  # klog writes no year, so its times also fall at New Year
@@ -188,7 +190,7 @@ def _rank(message: Message) -> int | None:
     if "FLAG: --" in message.quote:
         return None
     if _THROTTLING.search(message.quote):
-        return Level.FATAL + 1
-    if message.level > Level.INFO or _TELLING.search(message.quote):
+        return LogLevel.FATAL + 1
+    if message.level > LogLevel.INFO or _TELLING.search(message.quote):
         return message.level
     return None

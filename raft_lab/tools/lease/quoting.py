@@ -6,7 +6,7 @@ from typing import NamedTuple
 from raft_lab.base.words import printable
 from raft_lab.tools.replay.account.alarms import alarm_in_text
 from raft_lab.tools.replay.account.complaints import Complaint
-from raft_lab.tools.replay.account.levels import Level, level_of_fields, level_of_text
+from raft_lab.tools.replay.account.levels import LogLevel, level_of_fields, level_of_text
 from raft_lab.tools.replay.account.messages import duration_in, message_in, shortened, split_header, wording_of
 from raft_lab.tools.replay.readers.lease_lines import without_writer
 from raft_lab.tools.replay.readers.wrappers import Part, parts_of, without_prefixes
@@ -23,7 +23,7 @@ class Message(NamedTuple):
     If the line says how long something took, `duration` has that in seconds and as it was written.
     """
 
-    level: Level
+    level: LogLevel
     quote: str
     wording: str
     duration: tuple[float, str] | None
@@ -36,13 +36,13 @@ def message_of(text: str) -> Message:
         part = part.inner[0]
     if _is_json(part):
         level = level_of_fields(part.data)
-        words = Complaint(Level.INFO, message_in(part.data), part.data).words
+        words = Complaint(LogLevel.INFO, message_in(part.data), part.data).words
     else:
         line = without_prefixes(part.text)
         level = level_of_text(line)
-        words = Complaint(Level.INFO, line, {}).words
+        words = Complaint(LogLevel.INFO, line, {}).words
     if level is None:
-        level = alarm_in_text(words) or Level.INFO
+        level = alarm_in_text(words) or LogLevel.INFO
     quote = _URL.sub(lambda url: shortened(url[0], _MAX_URL_CHARS), words)
     wording = wording_of(words)
     if "/leases/" in words:  # a wording has no URLs, but other requests must not hide those for a Lease

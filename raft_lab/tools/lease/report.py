@@ -15,7 +15,7 @@ from raft_lab.tools.lease import figures
 from raft_lab.tools.lease.durations import NAMES, seconds_of
 from raft_lab.tools.lease.figures import Outage, Takeover
 from raft_lab.tools.lease.sources import CALLED, Origin, Sources
-from raft_lab.tools.lease.story import Story, story_of
+from raft_lab.tools.lease.story import LeaseStory, story_of
 from raft_lab.tools.lease.story_sections import story_sections
 from raft_lab.tools.lease.verdicts import FAULTS, ONE_CUT, STOP, TWO_CUTS, facts_from, premises, verdict_sections
 
@@ -47,7 +47,7 @@ class LeaseReport(Value):
     after_crash: Takeover
     after_stop: Takeover
     overlaps: Mapping[str, ElectionAnswer]
-    stories: tuple[Story, ...]
+    stories: tuple[LeaseStory, ...]
     remarks: tuple[str, ...]
     assumptions: tuple[str, ...]
 

@@ -19,7 +19,7 @@ from raft_lab.tools.lease.guesses import completed
 from raft_lab.tools.lease.pod_logs import ElectorLog, Numbered, about_throttling, split_by_pod
 from raft_lab.tools.lease.texts import PASTED, beginning_of, texts_in
 from raft_lab.tools.replay.files.logs import Log
-from raft_lab.tools.replay.readers.lease_lines import Kind, lease_line, writer_of
+from raft_lab.tools.replay.readers.lease_lines import LeaseLineKind, lease_line, writer_of
 
 CALLED = NAMES | {
     "release_on_cancel": "ReleaseOnCancel",
@@ -204,7 +204,7 @@ class Sources:
         for _, line in chosen:
             if not line.lease and len(leases) > 1:
                 continue
-            if line.kind is Kind.RELEASE_FAILED:
+            if line.kind is LeaseLineKind.RELEASE_FAILED:
                 self.add("release_on_cancel", True, Origin.LOG)
             self._read_timeout(line.detail)
 

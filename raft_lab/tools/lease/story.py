@@ -11,24 +11,24 @@ from raft_lab.base.words import counted
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.tools.lease.pod_logs import MAX_DISTANCE_S, ElectorLog, Numbered, Similar
 from raft_lab.tools.lease.quoting import message_of
-from raft_lab.tools.replay.readers.lease_lines import Kind
+from raft_lab.tools.replay.readers.lease_lines import LeaseLineKind
 
 MAX_LEASES = 3  # that a report shows for one pod
 _SENTENCES = {
-    Kind.WAITS: "It began to wait for {lease}.",
-    Kind.TOOK: "It took {lease}.",
-    Kind.RENEWED: "It renewed {lease}.",
-    Kind.SAW_HOLDER: "It saw another holder of {lease}.",
-    Kind.REQUEST_FAILED: "A request for {lease} failed.",
-    Kind.RELEASE_FAILED: "It could not release {lease}.",
-    Kind.GAVE_UP: "It gave up renewing {lease}.",
-    Kind.REPORTED_LOSS: "It reported that it had lost the election.",
+    LeaseLineKind.WAITS: "It began to wait for {lease}.",
+    LeaseLineKind.TOOK: "It took {lease}.",
+    LeaseLineKind.RENEWED: "It renewed {lease}.",
+    LeaseLineKind.SAW_HOLDER: "It saw another holder of {lease}.",
+    LeaseLineKind.REQUEST_FAILED: "A request for {lease} failed.",
+    LeaseLineKind.RELEASE_FAILED: "It could not release {lease}.",
+    LeaseLineKind.GAVE_UP: "It gave up renewing {lease}.",
+    LeaseLineKind.REPORTED_LOSS: "It reported that it had lost the election.",
 }
-_REPEATING = (Kind.RENEWED, Kind.SAW_HOLDER, Kind.REQUEST_FAILED)
-_WITHOUT_ERROR = (Kind.WAITS, Kind.TOOK, Kind.RENEWED)
+_REPEATING = (LeaseLineKind.RENEWED, LeaseLineKind.SAW_HOLDER, LeaseLineKind.REQUEST_FAILED)
+_WITHOUT_ERROR = (LeaseLineKind.WAITS, LeaseLineKind.TOOK, LeaseLineKind.RENEWED)
 
 
-class Event(NamedTuple):
+class LeaseEvent(NamedTuple):
     """A line of a log, which also stands for the lines that repeat its wording.
 
     Attributes:
@@ -52,7 +52,7 @@ class Event(NamedTuple):
     is_loss: bool = False
 
 
-class Story(NamedTuple):
+class LeaseStory(NamedTuple):
     """What one log says about leases.
 
     Attributes:
@@ -67,17 +67,17 @@ class Story(NamedTuple):
 
     log: str
     summary: str
-    events: tuple[Event, ...]
+    events: tuple[LeaseEvent, ...]
     coverage: str
     has_loss: bool
-    nearby: tuple[Event, ...] = ()
+    nearby: tuple[LeaseEvent, ...] = ()
     has_several_leases: bool = False
 
 
-def story_of(log: ElectorLog) -> Story:
+def story_of(log: ElectorLog) -> LeaseStory:
     """Return the story of one pod's lines."""
     losses = _losses(log.lines)
-    return Story(
+    return LeaseStory(
         log=log.pod or log.name,
         summary=_summary(losses),
         events=_events(log.lines),
@@ -88,7 +88,7 @@ def story_of(log: ElectorLog) -> Story:
     )
 
 
-def _events(lines: list[Numbered]) -> tuple[Event, ...]:
+def _events(lines: list[Numbered]) -> tuple[LeaseEvent, ...]:
     events = []
     last_losses: dict[str, Numbered] = {}
     for numbered, similar in _grouped(lines):
@@ -97,9 +97,9 @@ def _events(lines: list[Numbered]) -> tuple[Event, ...]:
         event = _quoted(similar)._replace(sentence=sentence, lease=line.lease, is_loss=line.kind.is_loss)
         if line.kind in _WITHOUT_ERROR:
             event = event._replace(error="")
-        elif line.kind is Kind.GAVE_UP and line.lease:
+        elif line.kind is LeaseLineKind.GAVE_UP and line.lease:
             last_losses[line.lease] = numbered
-        elif line.kind is Kind.RELEASE_FAILED and line.lease in last_losses:
+        elif line.kind is LeaseLineKind.RELEASE_FAILED and line.lease in last_losses:
             event = event._replace(calculation=_delay(last_losses.pop(line.lease), numbered))
         events.append(event)
     return tuple(events)
@@ -115,7 +115,7 @@ def _grouped(lines: list[Numbered]) -> list[tuple[Numbered, Similar]]:
         if line.kind not in _REPEATING:
             current.clear()
         # A wording leaves out names with digits, but another holder is news.
-        key = (line.lease, message.quote if line.kind is Kind.SAW_HOLDER else message.wording)
+        key = (line.lease, message.quote if line.kind is LeaseLineKind.SAW_HOLDER else message.wording)
         if key not in current:
             current[key] = Similar(number, line.time, message)
             groups.append((numbered, current[key]))
@@ -123,7 +123,7 @@ def _grouped(lines: list[Numbered]) -> list[tuple[Numbered, Similar]]:
     return groups
 
 
-def _quoted(similar: Similar) -> Event:
+def _quoted(similar: Similar) -> LeaseEvent:
     calculation = ""
     if similar.count > 1:
         calculation = f"{similar.count:,} such lines, up to {cited(*similar.last)}"
@@ -131,7 +131,7 @@ def _quoted(similar: Similar) -> Event:
         if duration:
             calculation += f"; line {number} reports {duration}"
     quote = similar.message.quote
-    return Event(similar.number, similar.time, "", f"line {similar.number}: {quote}", quote, calculation)
+    return LeaseEvent(similar.number, similar.time, "", f"line {similar.number}: {quote}", quote, calculation)
 
 
 def cited(number: int, time: str) -> str:
@@ -153,22 +153,22 @@ def _losses(lines: list[Numbered]) -> list[Numbered]:
     has_given_up = False
     for numbered in lines:
         kind = numbered.line.kind
-        if kind is Kind.GAVE_UP or (kind is Kind.REPORTED_LOSS and not has_given_up):
+        if kind is LeaseLineKind.GAVE_UP or (kind is LeaseLineKind.REPORTED_LOSS and not has_given_up):
             losses.append(numbered)
             has_given_up = True
-        elif kind in (Kind.WAITS, Kind.TOOK):
+        elif kind in (LeaseLineKind.WAITS, LeaseLineKind.TOOK):
             has_given_up = False
     return losses
 
 
 def _is_canceled(loss: Numbered) -> bool:
-    return loss.line.kind is Kind.GAVE_UP and "context canceled" in loss.line.detail
+    return loss.line.kind is LeaseLineKind.GAVE_UP and "context canceled" in loss.line.detail
 
 
 def _summary(losses: list[Numbered]) -> str:
     lines_saying: dict[str, list[Numbered]] = defaultdict(list)
     for loss in reversed(losses):
-        if loss.line.kind is Kind.GAVE_UP:
+        if loss.line.kind is LeaseLineKind.GAVE_UP:
             lines_saying[f"gave up renewing {loss.line.lease or 'a lease'}"].append(loss)
         else:
             lines_saying["reported that it had lost the election"].append(loss)

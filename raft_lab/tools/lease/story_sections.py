@@ -5,7 +5,7 @@ from collections import defaultdict
 from raft_lab.base.words import counted
 from raft_lab.tools.layout.sections import Quotation, Quotations, Section
 from raft_lab.tools.lease.notes import notes_for
-from raft_lab.tools.lease.story import MAX_LEASES, Event, Story, cited
+from raft_lab.tools.lease.story import MAX_LEASES, LeaseEvent, LeaseStory, cited
 
 _MAX_STORIES = 4
 _MAX_EVENTS = 8  # of one lease
@@ -15,7 +15,7 @@ _NEARBY = "Other lines nearby:"
 _PREVIOUS_LOG = "In general, `kubectl logs --previous POD` prints the log from before a container's restart."
 
 
-def story_sections(stories: tuple[Story, ...]) -> list[Section]:
+def story_sections(stories: tuple[LeaseStory, ...]) -> list[Section]:
     """Return a section for each of the first stories, and the notes on their words. Stories with a loss come first."""
     ordered = sorted(stories, key=lambda story: not story.has_loss)
     sections = [_section(story, is_one_of_several=len(stories) > 1) for story in ordered[:_MAX_STORIES]]
@@ -35,7 +35,7 @@ def story_sections(stories: tuple[Story, ...]) -> list[Section]:
     return [*sections, Section("", notes)] if notes else sections
 
 
-def _section(story: Story, *, is_one_of_several: bool) -> Section:
+def _section(story: LeaseStory, *, is_one_of_several: bool) -> Section:
     shown = {title: _around_last_loss(events) for title, events in _by_lease(story).items()}
     shown[_NEARBY] = sorted(story.nearby[:_MAX_NEARBY])
     quotations = tuple(Quotations(title, tuple(map(_quotation, events))) for title, events in shown.items() if events)
@@ -46,11 +46,11 @@ def _section(story: Story, *, is_one_of_several: bool) -> Section:
     return Section(heading, quotations=quotations, notes=(account,))
 
 
-def _by_lease(story: Story) -> dict[str, list[Event]]:
+def _by_lease(story: LeaseStory) -> dict[str, list[LeaseEvent]]:
     """Return the events under their titles. If there are too many leases, those that were lost last are kept."""
     if not story.has_several_leases:
         return {"": list(story.events)}
-    events_of: dict[str, list[Event]] = defaultdict(list)
+    events_of: dict[str, list[LeaseEvent]] = defaultdict(list)
     for event in story.events:
         events_of[event.lease].append(event)
     unnamed = events_of.pop("", [])
@@ -60,11 +60,11 @@ def _by_lease(story: Story) -> dict[str, list[Event]]:
     return titled | {"Other lines about an election:": unnamed}
 
 
-def _around_last_loss(events: list[Event]) -> list[Event]:
+def _around_last_loss(events: list[LeaseEvent]) -> list[LeaseEvent]:
     last_loss = max((index for index, event in enumerate(events) if event.is_loss), default=len(events))
     end = max(_MAX_EVENTS, last_loss + 1 + _MAX_EVENTS_AFTER_LOSS)
     return events[:end][-_MAX_EVENTS:]
 
 
-def _quotation(event: Event) -> Quotation:
+def _quotation(event: LeaseEvent) -> Quotation:
     return Quotation(cited(event.number, event.time), event.quote, event.calculation)

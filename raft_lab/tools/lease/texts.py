@@ -8,7 +8,7 @@ from raft_lab.kube.pasted.objects import MAX_TEXT_CHARS, PastedLock, locks_in_te
 from raft_lab.kube.pasted.texts import lines_in, names_a_file
 from raft_lab.kube.records import BadRecord
 from raft_lab.tools.replay.files.finding import log_of, logs_in
-from raft_lab.tools.replay.files.logs import Line, Log, Unread
+from raft_lab.tools.replay.files.logs import Log, RawLine, Unread
 
 PASTED = "the text"  # what messages call a text that is not from a file
 
@@ -54,6 +54,6 @@ def beginning_of(log: Log) -> str:
     return "\n".join(lines)
 
 
-def _numbered(lines: list[str]) -> Iterator[Line]:
+def _numbered(lines: list[str]) -> Iterator[RawLine]:
     for number, line in enumerate(lines, start=1):
-        yield Line(number, line)
+        yield RawLine(number, line)

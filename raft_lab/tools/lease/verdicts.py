@@ -12,7 +12,7 @@ from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.election.settings import Settings
 from raft_lab.kube.search.answer import ElectionAnswer, FaultCounts
 from raft_lab.kube.search.assumptions import joined
-from raft_lab.tools.layout.sections import Bar, Row, Section, Stretch
+from raft_lab.tools.layout.sections import Bar, LabelledRow, Section, Stretch
 from raft_lab.tools.lease import figures
 from raft_lab.tools.lease.durations import NAMES, written
 from raft_lab.tools.lease.figures import Takeover
@@ -192,9 +192,9 @@ def _overlap_section(settings: Settings, assumed: list[str], overlaps: Mapping[s
     for fault, answer in overlaps.items():
         is_certain = fault in FAULTS and _holds_without_assumptions(fault, answer, settings, assumed)
         if is_certain:
-            rows.append(Row(fault, answer.reason, _VERDICTS[answer.possible]))
+            rows.append(LabelledRow(fault, answer.reason, _VERDICTS[answer.possible]))
         else:
-            rows.append(Row(fault, f"Example: {answer.reason}", "Open"))
+            rows.append(LabelledRow(fault, f"Example: {answer.reason}", "Open"))
         if is_certain and answer.possible:
             harmful.append(fault)
         elif fault in FAULTS and (not is_certain or answer.possible is None):

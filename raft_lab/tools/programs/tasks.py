@@ -18,7 +18,7 @@ ACTIONS = (0, 30, 60, 120, 200)  # the lengths of the runs; the last one repeats
 _SEEDS_PER_ATTEMPT = 1_000_000
 
 
-class Result(Protocol):
+class TaskResult(Protocol):
     """What comes of a task."""
 
     @property
@@ -26,7 +26,7 @@ class Result(Protocol):
         """The run that goes wrong, or None."""
 
 
-R_co = TypeVar("R_co", bound=Result, covariant=True)
+R_co = TypeVar("R_co", bound=TaskResult, covariant=True)
 
 
 class Task(Protocol[R_co]):

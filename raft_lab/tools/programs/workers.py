@@ -25,9 +25,9 @@ from raft_lab.sim import Violation
 from raft_lab.sim.invariants.registry import INVARIANTS
 from raft_lab.tools.programs.processes.input_history import NotRepeatable, Runner
 from raft_lab.tools.programs.server import Program
-from raft_lab.tools.programs.tasks import Result, Task
+from raft_lab.tools.programs.tasks import Task, TaskResult
 
-R = TypeVar("R", bound=Result)
+R = TypeVar("R", bound=TaskResult)
 
 MAX_DEFAULT_WORKERS = 16  # each worker needs memory, and a level has too few runs to keep more of them busy
 _AHEAD = 200  # how many tasks are handed out at once

@@ -22,7 +22,7 @@ from raft_lab.tools.replay.report.writers import entries_in
 from raft_lab.tools.replay.result import Replay
 from raft_lab.tools.replay.sorting.clusters import clusters_in
 from raft_lab.tools.replay.sorting.order import in_order
-from raft_lab.tools.replay.sorting.separate_runs import Outcome, TestRun, runs_in, tests_in, unexplained_start
+from raft_lab.tools.replay.sorting.separate_runs import EndOfTest, TestRun, runs_in, tests_in, unexplained_start
 from raft_lab.tools.replay.symptoms import IN_ANY_PROGRAM
 from raft_lab.tools.replay.trouble.progress import first_errors
 
@@ -155,7 +155,7 @@ def _replay_best_test(tests: list[TestRun]) -> Replay:
         is_no_better = worst((candidate.verdict, result.verdict)) is candidate.verdict
         if candidate.violations or (is_no_better and not suspects):
             shown, result = test, candidate
-    if shown.outcome is Outcome.UNKNOWN and suspects:
+    if shown.outcome is EndOfTest.UNKNOWN and suspects:
         result._member_logs.unfinished_test = shown.name
     result._member_logs.new_start = unexplained_start(tests) or result._member_logs.new_start
     result._ignored = ignored
@@ -166,11 +166,11 @@ def _replay_best_test(tests: list[TestRun]) -> Replay:
 
 def _split_by_outcome(tests: list[TestRun]) -> tuple[list[TestRun], list[TestRun]]:
     """Return the suspects, which are the failed tests followed by the unfinished ones, and then all other tests."""
-    if all(test.outcome is Outcome.UNKNOWN for test in tests):
+    if all(test.outcome is EndOfTest.UNKNOWN for test in tests):
         return [], tests  # these logs report no outcomes, so a missing one means nothing
-    failed = [test for test in tests if test.outcome is Outcome.FAILED]
-    unfinished = [test for test in tests if test.outcome is Outcome.UNKNOWN]
-    passed = [test for test in tests if test.outcome is Outcome.PASSED]
+    failed = [test for test in tests if test.outcome is EndOfTest.FAILED]
+    unfinished = [test for test in tests if test.outcome is EndOfTest.UNKNOWN]
+    passed = [test for test in tests if test.outcome is EndOfTest.PASSED]
     return failed + unfinished, passed
 
 

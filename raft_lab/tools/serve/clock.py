@@ -14,7 +14,7 @@ MIN_SLEEP_SECONDS = 0.0005
 MAX_SLEEP_SECONDS = MAX_JUMP_US / 1e6 / 2  # so that waking a little late does not slow the cluster's time
 
 
-class Clock:
+class RealTimeClock:
     """Runs a cluster and its clients in real time.
 
     A cluster's own time moves only when something happens. This clock knows what time it should be, and performs all

@@ -27,7 +27,7 @@ from raft_lab.kv.protocol.responses import WatchResponse
 from raft_lab.raft import base, switched
 from raft_lab.sim import World
 from raft_lab.sim.actions import Swap
-from raft_lab.tools.serve.clock import Clock
+from raft_lab.tools.serve.clock import RealTimeClock
 from raft_lab.tools.serve.event_loop import LoopThread
 from raft_lab.tools.serve.inspector import Inspector
 from raft_lab.tools.serve.running_programs import Callback, RunningPrograms
@@ -109,7 +109,7 @@ class Live:
         self.keep = keep
         self.compact_above = compact_above
         self.clients = clients_of(cluster)
-        self.clock = Clock(cluster, self.clients)
+        self.clock = RealTimeClock(cluster, self.clients)
         self.speed = speed
         self.world = cluster.world
         self.persist: Persist | None = None
@@ -484,7 +484,7 @@ class Live:
     # --- Older names ---
 
     @property
-    def pace(self) -> Clock:
+    def pace(self) -> RealTimeClock:
         """An older name of `clock`."""
         return self.clock
 

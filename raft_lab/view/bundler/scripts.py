@@ -16,7 +16,7 @@ from collections import Counter
 from pathlib import Path
 from typing import NamedTuple
 
-from raft_lab.view.bundler.sources import Language, Source, read_with_imports
+from raft_lab.view.bundler.sources import Language, SourceFile, read_with_imports
 
 _NAME = re.compile(r"[\w$]+")
 _IMPORT = re.compile(r'^import \{(?P<names>(?:\s*[\w$]+,)*\s*[\w$]*\s*)\} from "(?P<path>\.[^"]*\.js)";$', re.MULTILINE)
@@ -64,7 +64,7 @@ def has_default_export(script: Path) -> bool:
     return _DEFAULT_EXPORT.search(script.read_text(encoding="utf-8")) is not None
 
 
-def _check_forms(source: Source, *, is_entry: bool) -> None:
+def _check_forms(source: SourceFile, *, is_entry: bool) -> None:
     """Refuse what cannot be joined. The first widget waits for this, so the patterns run only where they may match."""
     rest = source.without(_KNOWN_FORMS)
     if "import" in rest.text or "export" in rest.text:
@@ -73,12 +73,12 @@ def _check_forms(source: Source, *, is_entry: bool) -> None:
         rest.refuse(_REFUSED_IF_IMPORTED)
 
 
-def _imported_by(statement: re.Match[str], source: Source) -> list[_Export]:
+def _imported_by(statement: re.Match[str], source: SourceFile) -> list[_Export]:
     path = source.target_of(statement)
     return [_Export(path, name) for name in _NAME.findall(statement["names"])]
 
 
-def _count_importers(sources: list[Source]) -> Counter[_Export]:
+def _count_importers(sources: list[SourceFile]) -> Counter[_Export]:
     """Return how many scripts import each export, and check that it exists."""
     exports = {_Export(source.path, name) for source in sources for name in _EXPORT.findall(source.text)}
     importers: Counter[_Export] = Counter()
@@ -92,7 +92,7 @@ def _count_importers(sources: list[Source]) -> Counter[_Export]:
     return importers
 
 
-def _name_constants(sources: list[Source]) -> dict[Path, dict[str, str]]:
+def _name_constants(sources: list[SourceFile]) -> dict[Path, dict[str, str]]:
     """Return the module's constant for each export that is used, by its script and its name."""
     mentions = Counter(word for source in sources for word in set(_NAME.findall(source.text)))
     constants: dict[Path, dict[str, str]] = {source.path: {} for source in sources}
@@ -103,7 +103,7 @@ def _name_constants(sources: list[Source]) -> dict[Path, dict[str, str]]:
     return constants
 
 
-def _without_imports(source: Source, constants: dict[Path, dict[str, str]]) -> str:
+def _without_imports(source: SourceFile, constants: dict[Path, dict[str, str]]) -> str:
     """Return a script that uses the module's constants in place of its imports."""
 
     def aliases(statement: re.Match[str]) -> str:
@@ -124,7 +124,7 @@ def _with_less_space(script: str) -> str:
     return "".join(line if number in kept else line.lstrip() for number, line in enumerate(lines))
 
 
-def _in_own_scope(source: Source, constants: dict[Path, dict[str, str]]) -> str:
+def _in_own_scope(source: SourceFile, constants: dict[Path, dict[str, str]]) -> str:
     """Return code that runs a script inside a function, and keeps its exports in the module's constants."""
     body = _EXPORT.sub("", _without_imports(source, constants))
     body = _DEFAULT_EXPORT.sub("void ", body)  # only the entry is the widget

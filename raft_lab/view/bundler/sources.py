@@ -25,7 +25,7 @@ class Language:
 
 
 @dataclass(frozen=True)
-class Source:
+class SourceFile:
     """A file's path, and its text without comments. Each line still has its number."""
 
     path: Path
@@ -40,13 +40,13 @@ class Source:
         line = place.string.count("\n", 0, place.start()) + 1
         return CannotBundle(f"{self.path}:{line}: {reason}")
 
-    def without(self, pattern: re.Pattern[str]) -> "Source":
+    def without(self, pattern: re.Pattern[str]) -> "SourceFile":
         """Return this file without the matches of a pattern, but with their line breaks."""
 
         def remains_of(match: re.Match[str]) -> str:
             return match[0] if match.lastgroup == "string" else "\n" * match[0].count("\n")
 
-        return Source(self.path, pattern.sub(remains_of, self.text))
+        return SourceFile(self.path, pattern.sub(remains_of, self.text))
 
     def refuse(self, forms: dict[str, str]) -> None:
         """Raise `CannotBundle` if the text matches a key of `forms`. The value is the reason."""
@@ -60,16 +60,16 @@ def _resolve(importer: Path, relative_path: str) -> Path:
     return Path(os.path.normpath(importer.parent / relative_path))
 
 
-def read_with_imports(entry: Path, language: Language) -> list[Source]:
+def read_with_imports(entry: Path, language: Language) -> list[SourceFile]:
     """Return a file and all that it needs. Each comes once, and after those that it imports.
 
     Raises:
         CannotBundle: if an imported file is missing, or if files import each other.
     """
-    sources: dict[Path, Source] = {}
+    sources: dict[Path, SourceFile] = {}
 
     def read(path: Path, importers: list[Path]) -> None:
-        source = Source(path, path.read_text(encoding="utf-8")).without(language.comments)
+        source = SourceFile(path, path.read_text(encoding="utf-8")).without(language.comments)
         chain = [*importers, path]
         for statement in language.imports.finditer(source.text):
             target = source.target_of(statement)

@@ -9,7 +9,7 @@ import zlib
 from pathlib import Path
 from typing import NamedTuple
 
-from raft_lab.view.bundler.sources import Language, Source, read_with_imports
+from raft_lab.view.bundler.sources import Language, SourceFile, read_with_imports
 
 _STRING = r""""(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'"""
 _IMPORT = re.compile(r'^@import "(?P<path>\.[^"]*\.css)";[ ]*$', re.MULTILINE)
@@ -68,7 +68,7 @@ def scoped_styles(entry: Path) -> ScopedStyles:
     return ScopedStyles(scope, _compact(f":where(.{scope}) {{ {_KEYFRAMES.sub('', text)} }} {keyframes}"))
 
 
-def _read(entry: Path) -> list[Source]:
+def _read(entry: Path) -> list[SourceFile]:
     sheets = [sheet.without(_IMPORT) for sheet in read_with_imports(entry, Language(_IMPORT, _COMMENT))]
     for sheet in sheets:
         sheet.refuse(_REFUSED)
@@ -76,7 +76,7 @@ def _read(entry: Path) -> list[Source]:
     return sheets
 
 
-def _check_braces(sheet: Source) -> None:
+def _check_braces(sheet: SourceFile) -> None:
     """Refuse a stray brace. It would swallow the following sheets, or let their rules out of the scope."""
     unclosed = []
     for token in re.finditer(rf"{_STRING}|[{{}}]", sheet.text):

@@ -1,7 +1,7 @@
 """Questions in the lab: the built-in predictions, and `Question`s with answers to choose from.
 
 The reader guesses, and "Find out" plays the run to the step that decides the question. That run goes to the browser
-with the question; see `routes.py`.
+with the question; see `previews.py`.
 
 The browser judges the built-in predictions itself, on whatever run follows; see `outcomes.js`.
 """
@@ -10,7 +10,7 @@ from collections.abc import Callable
 from functools import partial
 
 from raft_lab.sim import ActionRefused, Cluster, Step
-from raft_lab.view.lab import requests, routes
+from raft_lab.view.lab import previews, requests
 from raft_lab.view.lab.encoding.frames import Recording
 from raft_lab.view.lab.story.proposed_again import is_committed_in
 from raft_lab.view.payload import Json
@@ -35,12 +35,12 @@ def asked(cluster: Cluster, question: str | Question, recording: Recording | Non
         ActionRefused: if the question makes no sense at the cluster's current step.
     """
     if isinstance(question, Question):
-        encoded, route = _with_answers(cluster, question)
+        encoded, preview = _with_answers(cluster, question)
     else:
         encoded = _prediction(cluster, question)
-        route = routes.rehearse(cluster, partial(_run_until_judged, prediction=encoded))
-    if route:
-        encoded["route"] = routes.pack(route, recording or Recording(cluster))
+        preview = previews.rehearse(cluster, partial(_run_until_judged, prediction=encoded))
+    if preview:
+        encoded["route"] = previews.pack(preview, recording or Recording(cluster))
     return {**encoded, "at": cluster.now.id}
 
 
@@ -75,11 +75,11 @@ def _with_answers(cluster: Cluster, question: Question) -> tuple[Json, list[Step
         if question.deciding_run:
             encoded["decision"] = {}
         return encoded, []
-    route = routes.rehearse(cluster, decision.run)
-    does_not_fit = routes.can_rehearse(cluster) and not route  # such as a lesson's question about another cluster
+    preview = previews.rehearse(cluster, decision.run)
+    does_not_fit = previews.can_rehearse(cluster) and not preview  # such as a lesson's question about another cluster
     if not does_not_fit:
         encoded["decision"] = decision.encode()
-    return encoded, route
+    return encoded, preview
 
 
 # --- Built-in predictions ---

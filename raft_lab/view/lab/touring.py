@@ -1,19 +1,19 @@
 """A `Tour` in the lab: what the browser gets, and what happens when the reader makes a move."""
 
 from raft_lab.sim import ActionRefused, Cluster
-from raft_lab.view.lab import routes
+from raft_lab.view.lab import previews
 from raft_lab.view.lab.encoding.frames import Recording
 from raft_lab.view.payload import Json
 from raft_lab.view.tours import Detour, Move, Tour
 
 
 def encoded(cluster: Cluster, tour: Tour, recording: Recording) -> Json:
-    """Return a tour for the browser, with its route. A move's "end" counts the route's steps up to its last one.
+    """Return a tour for the browser, with its preview. A move's "end" counts the preview's steps up to its last one.
 
     Raises:
         ActionRefused: if a move is impossible or takes no step, or if the cluster cannot be copied.
     """
-    if not routes.can_rehearse(cluster):
+    if not previews.can_rehearse(cluster):
         raise ActionRefused("a tour needs a cluster that is not live and has no clients")
     copy = Cluster.resume(cluster.world, cluster.schedule)
     moves = []
@@ -22,18 +22,18 @@ def encoded(cluster: Cluster, tour: Tour, recording: Recording) -> Json:
         _play(copy, move)
         words = {"text": move.text, "label": move.label, "at": move.at, "watch": move.watch}
         moves.append({**words, "end": len(copy.now.path()) - 1, "detours": detours})
-    route = routes.pack(routes.continuation(cluster, copy), recording)
-    return {"task": tour.task, "moves": moves, "ending": tour.ending, "route": route, "at": cluster.now.id}
+    preview = previews.pack(previews.continuation(cluster, copy), recording)
+    return {"task": tour.task, "moves": moves, "ending": tour.ending, "route": preview, "at": cluster.now.id}
 
 
 def _encoded_detour(cluster: Cluster, copy: Cluster, detour: Detour, recording: Recording) -> Json:
-    """Return a detour whose route begins at the copy's present step. The copy is there again afterwards."""
+    """Return a detour whose preview begins at the copy's present step. The copy is there again afterwards."""
     fork = copy.now
     _play(copy, detour)
-    steps = routes.continuation(cluster, copy)
+    steps = previews.continuation(cluster, copy)
     copy.goto(fork)
     own_steps = steps[len(fork.path()) - 1 :]
-    return {"label": detour.label, "result": detour.result, "route": routes.pack(own_steps, recording)}
+    return {"label": detour.label, "result": detour.result, "route": previews.pack(own_steps, recording)}
 
 
 def _play(copy: Cluster, choice: Move | Detour) -> None:

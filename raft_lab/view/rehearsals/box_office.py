@@ -5,7 +5,7 @@ import json
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.protocol.keys import shown
 from raft_lab.view.payload import Json
-from raft_lab.view.rehearsals.office import CRASH, FREEZE, Move, Office, Rehearsal, Worker
+from raft_lab.view.rehearsals.office import CRASH, FREEZE, Office, OfficeMove, Rehearsal, Worker
 from raft_lab.view.rehearsals.words import words_of
 from raft_lab.view.rehearsals.workers import Sell
 from raft_lab.view.widget import Picture
@@ -73,7 +73,7 @@ class _Frames:
         self._by_office[office.identity] = position
         return position
 
-    def _encode_move(self, move: Move, before: Office) -> Json:
+    def _encode_move(self, move: OfficeMove, before: Office) -> Json:
         words = words_of(move, before)._asdict()
         return {"kind": move.kind, "customer": move.customer, "to": self.add(move.after), **words}
 

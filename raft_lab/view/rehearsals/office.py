@@ -66,7 +66,7 @@ class Office(NamedTuple):
         return self._replace(workers=workers)
 
 
-class Move(NamedTuple):
+class OfficeMove(NamedTuple):
     """Something that happens to the worker of a customer, and the office after it. Only a `CALL` has a request."""
 
     kind: str
@@ -91,7 +91,7 @@ class Rehearsal:
         """Return whether a worker waits for a change in etcd. Until then, it would only get the same answer again."""
         return self.next_call(worker).follows_wait and worker.revision == office.store.revision
 
-    def moves(self, office: Office) -> Iterator[Move]:
+    def moves(self, office: Office) -> Iterator[OfficeMove]:
         """Yield everything that can happen next. A double sale ends the run."""
         if office.seat_sold_twice is not None:
             return
@@ -104,13 +104,13 @@ class Rehearsal:
                     yield _call(worker, request, office)
                 if self._fault and not office.had_fault and _holds_a_key(worker, office.store):
                     after = office.with_worker(replace(worker, fault=self._fault))
-                    yield Move(self._fault, worker.customer, after._replace(had_fault=True))
+                    yield OfficeMove(self._fault, worker.customer, after._replace(had_fault=True))
 
-    def _moves_after_fault(self, worker: Worker, office: Office) -> Iterator[Move]:
+    def _moves_after_fault(self, worker: Worker, office: Office) -> Iterator[OfficeMove]:
         if any(lease in office.store.leases for lease in worker.leases):
-            yield Move(EXPIRE, worker.customer, office._replace(store=self._after_expiry(office)))
+            yield OfficeMove(EXPIRE, worker.customer, office._replace(store=self._after_expiry(office)))
         if worker.fault == FREEZE:
-            yield Move(WAKE, worker.customer, office.with_worker(replace(worker, fault="")))
+            yield OfficeMove(WAKE, worker.customer, office.with_worker(replace(worker, fault="")))
 
     def _after_expiry(self, office: Office) -> Store:
         """Return the store without the leases that nobody renews."""
@@ -126,7 +126,7 @@ def _holds_a_key(worker: Worker, store: Store) -> bool:
     return any(kv.lease in worker.leases for kv in store.keys)
 
 
-def _call(worker: Worker, request: Any, office: Office) -> Move:
+def _call(worker: Worker, request: Any, office: Office) -> OfficeMove:
     """Carry out a worker's request at the hall or in etcd."""
     store, tickets = office.store, office.tickets
     answer: Any = None
@@ -142,4 +142,4 @@ def _call(worker: Worker, request: Any, office: Office) -> Move:
             store, answer = apply(store, request)
     served = replace(worker, answers=(*worker.answers, answer), revision=store.revision)
     after = office.with_worker(served)._replace(store=store, tickets=tickets)
-    return Move(CALL, worker.customer, after, request, answer)
+    return OfficeMove(CALL, worker.customer, after, request, answer)

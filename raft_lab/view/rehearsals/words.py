@@ -7,11 +7,11 @@ from raft_lab.kv import EtcdError
 from raft_lab.kv.protocol import requests as etcd
 from raft_lab.kv.protocol.keys import shown
 from raft_lab.kv.vocabulary import EtcdVocabulary
-from raft_lab.view.rehearsals.office import CRASH, EXPIRE, FREEZE, WAKE, Move, Office
+from raft_lab.view.rehearsals.office import CRASH, EXPIRE, FREEZE, WAKE, Office, OfficeMove
 from raft_lab.view.rehearsals.workers import IsFree, PrintTicket
 
 
-class Words(NamedTuple):
+class MoveWords(NamedTuple):
     """How a move is shown.
 
     Attributes:
@@ -27,27 +27,29 @@ class Words(NamedTuple):
     reason: str = ""
 
 
-def words_of(move: Move, before: Office) -> Words:
+def words_of(move: OfficeMove, before: Office) -> MoveWords:
     """Describe a move that happens in the office `before`."""
     worker = f"{move.customer}'s worker"
     if move.kind == CRASH:
         reason = "Its key is still in etcd, but nobody renews its lease. What happens if you let time pass?"
-        return Words("Crash", "", f"{worker} crashes.", reason)
+        return MoveWords("Crash", "", f"{worker} crashes.", reason)
     if move.kind == FREEZE:
-        return Words("Freeze", "", f"{worker} freezes.", "The whole process stops, so nobody renews its lease.")
+        return MoveWords("Freeze", "", f"{worker} freezes.", "The whole process stops, so nobody renews its lease.")
     if move.kind == WAKE:
-        return Words("Wake up", "", f"{worker} wakes up.", "It has noticed nothing, and goes on with its next call.")
+        return MoveWords(
+            "Wake up", "", f"{worker} wakes up.", "It has noticed nothing, and goes on with its next call."
+        )
     if move.kind == EXPIRE:
         return _expiry_words(move, before)
     label, answer, does, reason = _call_words(move, before)
     if isinstance(move.answer, EtcdError):
-        return Words(label, "error", f"etcd refuses the request of {worker}.", str(move.answer))
-    return Words(label, answer, f"{worker} {does}.", reason)
+        return MoveWords(label, "error", f"etcd refuses the request of {worker}.", str(move.answer))
+    return MoveWords(label, answer, f"{worker} {does}.", reason)
 
 
-def _expiry_words(move: Move, before: Office) -> Words:
+def _expiry_words(move: OfficeMove, before: Office) -> MoveWords:
     ended = [lease for lease in before.store.leases.values() if lease.id not in move.after.store.leases]
-    return Words(
+    return MoveWords(
         f"Let {max(lease.ttl for lease in ended)} s pass",
         "",
         f"The lease of {move.customer}'s worker runs out.",
@@ -55,41 +57,43 @@ def _expiry_words(move: Move, before: Office) -> Words:
     )
 
 
-def _call_words(move: Move, before: Office) -> Words:
+def _call_words(move: OfficeMove, before: Office) -> MoveWords:
     """Describe a call. The headline lacks its subject."""
     request, answer = move.request, move.answer
     match request:
         case IsFree(seat):
             state = "free" if answer else "taken"
-            return Words(f"is seat {seat} free?", "yes" if answer else "no", f"hears that seat {seat} is {state}")
+            return MoveWords(f"is seat {seat} free?", "yes" if answer else "no", f"hears that seat {seat} is {state}")
         case PrintTicket(seat, customer):
-            return Words(f"print {customer}'s ticket", "printed", f"prints a ticket for seat {seat}")
+            return MoveWords(f"print {customer}'s ticket", "printed", f"prints a ticket for seat {seat}")
         case etcd.LeaseGrant(ttl):
-            return Words(f"grant a lease of {ttl} s", "OK", "gets a lease", "No key is attached to it yet.")
+            return MoveWords(f"grant a lease of {ttl} s", "OK", "gets a lease", "No key is attached to it yet.")
         case etcd.LeaseRevoke():
-            return Words("revoke the lease", "OK", "gives up its lease", "etcd deletes any key attached to it.")
+            return MoveWords("revoke the lease", "OK", "gives up its lease", "etcd deletes any key attached to it.")
     if isinstance(answer, EtcdError):
-        return Words(_label(request), "", "")
+        return MoveWords(_label(request), "", "")
     return _key_words(request, answer, before)
 
 
-def _key_words(request: Any, answer: Any, before: Office) -> Words:
+def _key_words(request: Any, answer: Any, before: Office) -> MoveWords:
     label, heard = _label(request), EtcdVocabulary().answer(request, answer)
     match request:
         case etcd.Range(key) if not answer.kvs:
-            return Words(label, "no such key", f"finds no key {shown(key)}")
+            return MoveWords(label, "no such key", f"finds no key {shown(key)}")
         case etcd.Range():
-            return Words(label, heard, f"reads {heard}")
+            return MoveWords(label, heard, f"reads {heard}")
         case etcd.Put(key, value):
             replaced = [f"That replaces {kv}. A put checks nothing." for kv in before.store.keys if kv.key == key]
-            return Words(label, heard, f"writes {shown(key)} = {shown(value)}", "".join(replaced))
+            return MoveWords(label, heard, f"writes {shown(key)} = {shown(value)}", "".join(replaced))
         case etcd.Txn() if answer.succeeded:
-            return Words(
+            return MoveWords(
                 label, "succeeded", "sends its transaction", "The condition is true, so etcd acts in the same step."
             )
         case etcd.Txn():
-            return Words(label, "failed", "sends its transaction", "The condition is false, so etcd writes nothing.")
-    return Words(label, heard, f"hears “{heard}”")
+            return MoveWords(
+                label, "failed", "sends its transaction", "The condition is false, so etcd writes nothing."
+            )
+    return MoveWords(label, heard, f"hears “{heard}”")
 
 
 def _label(request: Any) -> str:

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import fields
 from typing import Any
 
-from raft_lab.base.showing import Words, shortened, shown_fields, text_of
+from raft_lab.base.showing import Unquoted, shortened, shown_fields, text_of
 from raft_lab.base.values import ShownValue
 from raft_lab.base.words import inflected
 from raft_lab.raft import Accepted, Configuration, Entry, Log, Machine, Rejected, State
@@ -146,7 +146,7 @@ def _slips(entries: Sequence[tuple[int | None, Entry]], max_slips: int, commit_i
     """Return entries side by side, each with its index if that is known."""
     slips = []
     for item in shortened(entries, max_slips):
-        if isinstance(item, Words):
+        if isinstance(item, Unquoted):
             slips.append(quiet(item))
             continue
         index, entry = item
@@ -170,7 +170,7 @@ def _messages(messages: Sequence[Envelope]) -> str:
     """Return a row for each message, with its position in the list."""
     rows: list[Sequence[str]] = []
     for item in shortened(list(enumerate(messages)), _MAX_ROWS):
-        if isinstance(item, Words):
+        if isinstance(item, Unquoted):
             rows.append(item)
             continue
         position, message = item

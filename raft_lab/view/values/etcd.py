@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from raft_lab.base.showing import Words, shortened
+from raft_lab.base.showing import Unquoted, shortened
 from raft_lab.view.values.pieces import bold, card, code, in_a_row, name, quiet, table
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ def watch_card(watch: BaseWatch) -> str:
 def _keys_table(attribute: str, labelled_keys: list[tuple[str, KeyValue]]) -> str:
     if not labelled_keys:
         return f"{name(attribute)} {quiet('is empty')}"
-    rows = [item if isinstance(item, Words) else _row(*item) for item in shortened(labelled_keys)]
+    rows = [item if isinstance(item, Unquoted) else _row(*item) for item in shortened(labelled_keys)]
     return table([name(column) for column in (attribute, *_COLUMNS)], rows)
 
 

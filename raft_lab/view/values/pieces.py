@@ -7,7 +7,7 @@ brings its own ground, so it is readable in light and dark themes. An argument n
 from collections.abc import Iterable, Mapping, Sequence
 from html import escape
 
-from raft_lab.base.showing import Words
+from raft_lab.base.showing import Unquoted
 from raft_lab.base.words import printable
 from raft_lab.view import palette
 from raft_lab.view.paper import paper_for
@@ -88,11 +88,11 @@ def in_a_column(fields: Mapping[str, str]) -> str:
 
 
 def table(columns: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
-    """Return a table whose rows begin with their headings. `Words` in the place of a row say what is left out."""
+    """Return a table whose rows begin with their headings. `Unquoted` in the place of a row say what is left out."""
     cell_style = f"{_CELL};border-top:{_LINE}" if columns else _CELL
     lines = ["".join(f'<th scope="col" style="{_CELL}">{column}</th>' for column in columns)]
     for row in rows:
-        if isinstance(row, Words):
+        if isinstance(row, Unquoted):
             lines.append(f'<td colspan="{len(columns)}" style="{cell_style}">{quiet(row)}</td>')
             continue
         heading, *others = row

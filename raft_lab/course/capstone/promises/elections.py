@@ -1,13 +1,13 @@
 """What voters and candidates promise."""
 
-from raft_lab.course.capstone.moment import Moment
 from raft_lab.course.capstone.promises.mistake import Mistake, Mistakes
+from raft_lab.course.capstone.server_step import ServerStep
 from raft_lab.raft.messages import RequestVote, RequestVoteReply
 from raft_lab.raft.state import Candidate, Follower
 from raft_lab.sim.actions import Timeout
 
 
-def vote(step: Moment, m: RequestVote) -> Mistakes:
+def vote(step: ServerStep, m: RequestVote) -> Mistakes:
     """Check the answer to a candidate."""
     log = step.old.log
     is_up_to_date = (m.last_log_term, m.last_log_index) >= (log.last_term, log.last_index)
@@ -17,7 +17,7 @@ def vote(step: Moment, m: RequestVote) -> Mistakes:
         yield from _refuse(step, m, is_up_to_date)
 
 
-def _grant(step: Moment, m: RequestVote, is_up_to_date: bool) -> Mistakes:
+def _grant(step: ServerStep, m: RequestVote, is_up_to_date: bool) -> Mistakes:
     if m.term < step.old.current_term:
         yield Mistake("vote_for_old_term")
     if step.after.ghosts.leader_of.get(m.term) == m.src:
@@ -33,7 +33,7 @@ def _grant(step: Moment, m: RequestVote, is_up_to_date: bool) -> Mistakes:
         yield Mistake("no_timer_at_vote")
 
 
-def _refuse(step: Moment, m: RequestVote, is_up_to_date: bool) -> Mistakes:
+def _refuse(step: ServerStep, m: RequestVote, is_up_to_date: bool) -> Mistakes:
     old, new = step.old, step.new
     is_newer = m.term > old.current_term
     is_undecided = m.term == old.current_term and m.term not in step.after.ghosts.leader_of
@@ -55,11 +55,11 @@ def _end(index: int, term: int) -> str:
     return f"ends with entry {index} of term {term}" if index else "is empty"
 
 
-def _own_end(step: Moment) -> str:
+def _own_end(step: ServerStep) -> str:
     return _end(step.old.log.last_index, step.old.log.last_term)
 
 
-def keep_vote(step: Moment) -> Mistakes:
+def keep_vote(step: ServerStep) -> Mistakes:
     """Check that a server remembers its vote. It may replace it with the server that has won the term."""
     ballot = step.ledger.ballots.get(step.key)
     winner = step.after.ghosts.leader_of.get(step.new.current_term, ballot)
@@ -67,7 +67,7 @@ def keep_vote(step: Moment) -> Mistakes:
         yield Mistake("vote_forgotten", first=ballot)
 
 
-def campaign(step: Moment) -> Mistakes:
+def campaign(step: ServerStep) -> Mistakes:
     """Check the beginning of an election."""
     new = step.new
     if new.current_term <= step.old.current_term:
@@ -86,14 +86,14 @@ def campaign(step: Moment) -> Mistakes:
         yield Mistake("no_timer_at_election")
 
 
-def ask_for_vote(step: Moment, sent: RequestVote) -> Mistakes:
+def ask_for_vote(step: ServerStep, sent: RequestVote) -> Mistakes:
     """Check that a candidate describes its log correctly."""
     log = step.old.log
     if (sent.last_log_index, sent.last_log_term) != (log.last_index, log.last_term):
         yield Mistake("wrong_log_described", sent=sent, own=_own_end(step))
 
 
-def win(step: Moment) -> Mistakes:
+def win(step: ServerStep) -> Mistakes:
     """Check that a candidate becomes leader if a majority has voted for it, and only then."""
     old, new = step.old, step.new
     has_won = new.is_leader and not step.still_leads
@@ -110,13 +110,13 @@ def win(step: Moment) -> Mistakes:
         yield Mistake("alone_not_leading" if len(step.after.servers) == 1 else "majority_ignored", count=votes)
 
 
-def _voters(step: Moment) -> list[str]:
+def _voters(step: ServerStep) -> list[str]:
     """Return the servers that have really voted for this one in its term."""
     me, term = step.key
     return [name for name in step.after.servers if step.ledger.ballots.get((name, term)) == me]
 
 
-def _count(step: Moment) -> Mistakes:
+def _count(step: ServerStep) -> Mistakes:
     """Check the votes that a candidate lists, or the reply that has made it a leader too early."""
     role, m, voters = step.new.role, step.message, _voters(step)
     false_votes = sorted(role.votes.difference(voters)) if isinstance(role, Candidate) else []

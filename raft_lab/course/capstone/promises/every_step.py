@@ -1,8 +1,8 @@
 """What all servers promise in every step."""
 
-from raft_lab.course.capstone.moment import Moment
 from raft_lab.course.capstone.promises import elections, replication
 from raft_lab.course.capstone.promises.mistake import Mistake, Mistakes
+from raft_lab.course.capstone.server_step import ServerStep
 from raft_lab.raft import Message
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raft_lab.raft.state import Applied, Candidate, Follower
@@ -11,7 +11,7 @@ from raft_lab.sim.actions import Crash, Deliver, Heartbeat, Propose, Restart, Ti
 _REPLY_TO: dict[type, type] = {RequestVote: RequestVoteReply, AppendEntries: AppendEntriesReply}
 
 
-def mistakes_in(step: Moment) -> Mistakes:
+def mistakes_in(step: ServerStep) -> Mistakes:
     """Yield the promises that a step breaks, causes before their effects."""
     if isinstance(step.action, Crash | Restart):
         yield from _crash(step)
@@ -40,7 +40,7 @@ def mistakes_in(step: Moment) -> Mistakes:
     yield from _messages(step)
 
 
-def _term(step: Moment) -> Mistakes:
+def _term(step: ServerStep) -> Mistakes:
     """Check that the term changes when a message has a higher one, and otherwise only for an election."""
     old, new, m = step.old, step.new, step.message
     if m and m.term > old.current_term:
@@ -52,7 +52,7 @@ def _term(step: Moment) -> Mistakes:
         yield Mistake("term_changed")
 
 
-def _role(step: Moment, m: Message) -> Mistakes:
+def _role(step: ServerStep, m: Message) -> Mistakes:
     """Check that a message without a higher term deposes no leader, and that an older one has no authority."""
     old, new = step.old, step.new
     is_older = m.term < old.current_term
@@ -66,7 +66,7 @@ def _role(step: Moment, m: Message) -> Mistakes:
         yield Mistake("timer_for_old_term")
 
 
-def _replies(step: Moment) -> Mistakes:
+def _replies(step: ServerStep) -> Mistakes:
     """Check that the sender of a request gets a reply, and that no other server gets one."""
     m = step.message
     for request, reply in _REPLY_TO.items():
@@ -83,7 +83,7 @@ def _replies(step: Moment) -> Mistakes:
                 yield Mistake("unasked_reply", reply=reply.__name__, peer=sent.dst)
 
 
-def _messages(step: Moment) -> Mistakes:
+def _messages(step: ServerStep) -> Mistakes:
     """Check that each message tells the truth about its sender."""
     for sent in step.outcome.messages:
         if sent.term != step.new.current_term:
@@ -94,7 +94,7 @@ def _messages(step: Moment) -> Mistakes:
             yield from replication.send_entries(step, sent)
 
 
-def _apply(step: Moment) -> Mistakes:
+def _apply(step: ServerStep) -> Mistakes:
     """Check that the state machine has received exactly the committed entries up to last_applied."""
     old, new, ghosts = step.old, step.new, step.after.ghosts
     if new.last_applied < old.last_applied:
@@ -114,7 +114,7 @@ def _apply(step: Moment) -> Mistakes:
         previous = answer.index
 
 
-def _crash(step: Moment) -> Mistakes:
+def _crash(step: ServerStep) -> Mistakes:
     """Check what survives a crash. A server may save more than Figure 2 asks for, as long as it stays true."""
     old, new = step.old, step.new
     if new.current_term != old.current_term:

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from raft_lab.course.capstone.moment import Moment
+from raft_lab.course.capstone.server_step import ServerStep
 
 
-class Kind(NamedTuple):
+class MistakeKind(NamedTuple):
     """A kind of mistake.
 
     Attributes:
@@ -30,11 +30,11 @@ class Kind(NamedTuple):
 
 
 @functools.cache
-def kinds() -> dict[str, Kind]:
+def kinds() -> dict[str, MistakeKind]:
     """Return all kinds of mistakes by name."""
     table = tomllib.loads(Path(__file__).with_name("mistakes.toml").read_text(encoding="utf-8"))
     harms = table.pop("harms")
-    return {name: Kind(**{**fields, "harm": harms[fields["harm"]]}) for name, fields in table.items()}
+    return {name: MistakeKind(**{**fields, "harm": harms[fields["harm"]]}) for name, fields in table.items()}
 
 
 class Mistake:
@@ -50,11 +50,11 @@ class Mistake:
         self.details = details
 
     @property
-    def kind(self) -> Kind:
+    def kind(self) -> MistakeKind:
         """What all mistakes of this name have in common."""
         return kinds()[self.name]
 
-    def sentence(self, step: Moment) -> str:
+    def sentence(self, step: ServerStep) -> str:
         """Describe the mistake, which was made in this step."""
         known = {"me": step.new.id, "term": step.new.current_term, "size": len(step.after.servers)}
         return self.kind.text.format(old=step.old, new=step.new, m=step.message, **known, **self.details)

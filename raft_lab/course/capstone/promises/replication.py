@@ -1,7 +1,7 @@
 """What followers and leaders promise."""
 
-from raft_lab.course.capstone.moment import Moment
 from raft_lab.course.capstone.promises.mistake import Mistake, Mistakes
+from raft_lab.course.capstone.server_step import ServerStep
 from raft_lab.raft import Command, Log
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply
 from raft_lab.raft.state import Follower, Leader, Rejected
@@ -11,7 +11,7 @@ from raft_lab.sim.shop.orders import shop_order_of
 # Followers
 
 
-def follow(step: Moment, m: AppendEntries) -> Mistakes:
+def follow(step: ServerStep, m: AppendEntries) -> Mistakes:
     """Check the answer to a leader."""
     old, new = step.old, step.new
     successes = [reply for reply in step.sent(AppendEntriesReply) if reply.success]
@@ -32,7 +32,7 @@ def follow(step: Moment, m: AppendEntries) -> Mistakes:
         yield Mistake("no_timer_at_leader")
 
 
-def _consistency_check(step: Moment, m: AppendEntries, has_accepted: bool) -> Mistakes:
+def _consistency_check(step: ServerStep, m: AppendEntries, has_accepted: bool) -> Mistakes:
     log, prev = step.old.log, m.prev_log_index
     matches = log.matches(prev, m.prev_log_term)
     if has_accepted and prev > log.last_index:
@@ -44,7 +44,7 @@ def _consistency_check(step: Moment, m: AppendEntries, has_accepted: bool) -> Mi
         yield Mistake("match_refused")
 
 
-def _store(step: Moment, leaders_log: Log) -> Mistakes:
+def _store(step: ServerStep, leaders_log: Log) -> Mistakes:
     """Check the new log. A follower may delete entries that its leader lacks at any time, but no others."""
     old, new = step.old.log, step.new.log
     if new is old:
@@ -56,7 +56,7 @@ def _store(step: Moment, leaders_log: Log) -> Mistakes:
         yield Mistake("logs_mixed", index=shared + 1)
 
 
-def _confirm(step: Moment, m: AppendEntries, reply: AppendEntriesReply, leaders_log: Log) -> Mistakes:
+def _confirm(step: ServerStep, m: AppendEntries, reply: AppendEntriesReply, leaders_log: Log) -> Mistakes:
     shared = step.new.log.common_with(leaders_log)
     reach = m.prev_log_index + len(m.entries)
     skips_committed = m.prev_log_index < step.old.commit_index == reply.match_index  # as etcd does
@@ -71,7 +71,7 @@ def _confirm(step: Moment, m: AppendEntries, reply: AppendEntriesReply, leaders_
 # Leaders
 
 
-def serve(step: Moment, command: str) -> Mistakes:
+def serve(step: ServerStep, command: str) -> Mistakes:
     """Check that a leader appends a client's command, and that other servers send the client on."""
     old, new = step.old, step.new
     redirects = [answer for answer in step.outcome.answers if isinstance(answer, Rejected)]
@@ -94,19 +94,19 @@ def serve(step: Moment, command: str) -> Mistakes:
         yield Mistake("timer_at_client")
 
 
-def _new_commands(step: Moment) -> list[object]:
+def _new_commands(step: ServerStep) -> list[object]:
     old, new = step.old.log, step.new.log
     added = new.after(min(old.last_index, new.last_index))
     return [entry.value.op for entry in added if isinstance(entry.value, Command)]
 
 
-def heartbeat(step: Moment) -> Mistakes:
+def heartbeat(step: ServerStep) -> Mistakes:
     """Check that every peer gets a heartbeat."""
     if step.new.is_leader and (peers := step.left_out(AppendEntries)):
         yield Mistake("no_heartbeat", peer=peers[0])
 
 
-def keep_log(step: Moment) -> Mistakes:
+def keep_log(step: ServerStep) -> Mistakes:
     """Check that a log changes only through a leader, which only appends entries of its own term."""
     old, new = step.old.log, step.new.log
     if new is old or isinstance(step.message, AppendEntries) or new == old:
@@ -122,7 +122,7 @@ def keep_log(step: Moment) -> Mistakes:
         yield Mistake("order_invented")
 
 
-def send_entries(step: Moment, sent: AppendEntries) -> Mistakes:
+def send_entries(step: ServerStep, sent: AppendEntries) -> Mistakes:
     """Check that an AppendEntries comes from a leader, and describes its log correctly."""
     log, prev = step.new.log, sent.prev_log_index
     if not step.new.is_leader:
@@ -137,7 +137,7 @@ def send_entries(step: Moment, sent: AppendEntries) -> Mistakes:
         yield Mistake("wrong_commit_sent", sent=sent)
 
 
-def know_followers(step: Moment) -> Mistakes:
+def know_followers(step: ServerStep) -> Mistakes:
     """Check each match_index that a leader has just set: the follower has confirmed it, or at least it is true."""
     old, new, m = step.old, step.new, step.message
     if not isinstance(new.role, Leader) or new.role is old.role:
@@ -161,7 +161,7 @@ def know_followers(step: Moment) -> Mistakes:
 # Both
 
 
-def commit(step: Moment) -> Mistakes:
+def commit(step: ServerStep) -> Mistakes:
     """Check that a higher commit_index covers only entries that can never be lost."""
     new, index = step.new, step.new.commit_index
     if index <= step.old.commit_index or new.log.same_prefix(step.before.ghosts.committed, index):

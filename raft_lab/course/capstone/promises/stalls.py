@@ -5,17 +5,17 @@ A server may put these duties off, for example until the next heartbeat. So they
 
 from collections.abc import Sequence
 
-from raft_lab.course.capstone.moment import Moment
 from raft_lab.course.capstone.promises.mistake import Mistake
+from raft_lab.course.capstone.server_step import ServerStep
 from raft_lab.raft import State
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply
 from raft_lab.raft.state import Leader
 from raft_lab.sim.actions import Crash
 
-Blame = tuple[Moment, Mistake]
+Blame = tuple[ServerStep, Mistake]
 
 
-def blame_for_stall(steps: Sequence[Moment], first: int, leader: State, followers: Sequence[State]) -> Blame:
+def blame_for_stall(steps: Sequence[ServerStep], first: int, leader: State, followers: Sequence[State]) -> Blame:
     """Follow the leader's last entry on its way, and return the first step that fails to move it on.
 
     Args:
@@ -45,11 +45,11 @@ def blame_for_stall(steps: Sequence[Moment], first: int, leader: State, follower
     return step, Mistake("follower_never_commits", index=last)
 
 
-def _last_step_of(server: str, steps: Sequence[Moment]) -> Moment:
+def _last_step_of(server: str, steps: Sequence[ServerStep]) -> ServerStep:
     return next(step for step in reversed(steps) if step.new.id == server)
 
 
-def _last_confirmation(steps: Sequence[Moment], leader: State, followers: Sequence[State]) -> Moment | None:
+def _last_confirmation(steps: Sequence[ServerStep], leader: State, followers: Sequence[State]) -> ServerStep | None:
     """Return the step in which a leader learned that these followers have its log. Later replies tell it nothing."""
     known = match_indexes(leader)
     if any(known[follower.id] < leader.log.last_index for follower in followers):
@@ -58,7 +58,7 @@ def _last_confirmation(steps: Sequence[Moment], leader: State, followers: Sequen
     return next((step for step in with_this_log if match_indexes(step.new) == known), None)
 
 
-def _last_commit(steps: Sequence[Moment], state: State) -> Moment | None:
+def _last_commit(steps: Sequence[ServerStep], state: State) -> ServerStep | None:
     """Return the step in which a server reached its commit_index, unless it has applied entries since."""
     for step in reversed(steps):
         if step.new.id == state.id and step.old.commit_index != state.commit_index:
@@ -66,7 +66,7 @@ def _last_commit(steps: Sequence[Moment], state: State) -> Moment | None:
     return None
 
 
-def _crash_that_kept_commit(steps: Sequence[Moment], state: State) -> Moment | None:
+def _crash_that_kept_commit(steps: Sequence[ServerStep], state: State) -> ServerStep | None:
     """Return the crash that a server's commit_index has survived, if the server has applied nothing since."""
     for step in reversed(steps):
         if step.new.id == state.id and isinstance(step.action, Crash):
@@ -75,7 +75,7 @@ def _crash_that_kept_commit(steps: Sequence[Moment], state: State) -> Moment | N
     return None
 
 
-def _not_copied(last_round: Sequence[Moment], peer: str, index: int) -> Blame:
+def _not_copied(last_round: Sequence[ServerStep], peer: str, index: int) -> Blame:
     followers_step = _last_step_of(peer, last_round)
     request = followers_step.message
     leaders_step = next(step for step in reversed(last_round) if step.message and step.message.src == peer)

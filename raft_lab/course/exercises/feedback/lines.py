@@ -29,7 +29,7 @@ _MAX_PRINTED_CHARS = 300  # of a line
 _MAX_ROUNDS = 4  # of a loop, whose values are shown
 
 
-class Line(NamedTuple):
+class CodeLine(NamedTuple):
     """One of the student's lines that ran in a step.
 
     Attributes:
@@ -53,7 +53,7 @@ class Line(NamedTuple):
         return f"{place}: {self.text.strip()}" if self.text else place
 
 
-def lines_run(step: Callable[[], object], handlers: tuple[str, ...] = ("",), last_call: bool = False) -> list[Line]:
+def lines_run(step: Callable[[], object], handlers: tuple[str, ...] = ("",), last_call: bool = False) -> list[CodeLine]:
     """Call `step`, and return the student's lines that it runs, each once, function by function.
 
     Args:
@@ -87,12 +87,12 @@ class _Visit:
         before: the local variables when it began.
         after: the local variables and the server's fields when it ended, and what it returned.
         changed: the names in `after` that it set to a new value.
-        effects: as in `Line`.
+        effects: as in `CodeLine`.
         printed: what it printed.
     """
 
     call: FrameType
-    line: Line
+    line: CodeLine
     read: dict[str, str]
     before: dict[str, str]
     after: dict[str, str] = field(default_factory=dict)
@@ -101,7 +101,7 @@ class _Visit:
     printed: str = ""
 
 
-def _summed_up(visits: list[_Visit]) -> Line:
+def _summed_up(visits: list[_Visit]) -> CodeLine:
     if len(visits) > 1 and visits[0].line.text.lstrip().startswith("for ") and not visits[-1].changed:
         visits = visits[:-1]  # it only ends the loop
     read = _in_words((name for visit in visits for name in visit.read), [visit.read for visit in visits])
@@ -178,7 +178,7 @@ class _Tracer(io.TextIOBase):
             self._running.pop(frame, None)
         elif kind == "line":
             text = linecache.getline(frame.f_code.co_filename, frame.f_lineno).rstrip()
-            line = Line(frame.f_lineno, frame.f_code.co_name, text)
+            line = CodeLine(frame.f_lineno, frame.f_code.co_name, text)
             self.visits.append(_Visit(next(iter(self._running)), line, _values_in(text, frame.f_locals), variables))
             self._running[frame] = self.visits[-1]
         return self._on_line

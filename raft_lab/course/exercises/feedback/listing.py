@@ -7,7 +7,7 @@ from html import escape
 from itertools import groupby
 
 from raft_lab.course.exercises.feedback.card import CODE_FONT, LINE, SOFT, element, paragraph, with_inline_styles
-from raft_lab.course.exercises.feedback.lines import Line
+from raft_lab.course.exercises.feedback.lines import CodeLine
 
 _ROW = f"display:flex;flex-wrap:wrap;gap:0 12px;border-top:1px solid {LINE};padding:1px 0"
 _CODE = "flex:3 1 340px;min-width:0;box-sizing:border-box;white-space:pre-wrap"
@@ -16,7 +16,7 @@ _BETWEEN_VALUES = re.compile("(?<=;) | (?=→)")  # where a row may wrap
 _NUMBER_WIDTH = 5  # characters, with the gap after them
 
 
-def listing_as_text(title: str, code: Sequence[Line]) -> str:
+def listing_as_text(title: str, code: Sequence[CodeLine]) -> str:
     """Return the lines as plain text, or '' if there are none."""
     rows = [f"{title}:"] if code else []
     for function, lines in _by_function(code):
@@ -27,7 +27,7 @@ def listing_as_text(title: str, code: Sequence[Line]) -> str:
     return "\n".join(rows)
 
 
-def listing_as_html(title: str, code: Sequence[Line]) -> str:
+def listing_as_html(title: str, code: Sequence[CodeLine]) -> str:
     """Return the lines as a box with inline styles, or '' if there are none. Lines with an effect are bold."""
     if not code:
         return ""
@@ -40,7 +40,7 @@ def listing_as_html(title: str, code: Sequence[Line]) -> str:
     return with_inline_styles(element("div", "case", paragraph(escape(title), "heading") + table))
 
 
-def _by_function(code: Sequence[Line]) -> Iterator[tuple[str, list[Line]]]:
+def _by_function(code: Sequence[CodeLine]) -> Iterator[tuple[str, list[CodeLine]]]:
     """Yield each function's name and lines, without the indentation that they share."""
     for function, group in groupby(code, key=lambda line: line.function):
         lines = list(group)
@@ -48,14 +48,14 @@ def _by_function(code: Sequence[Line]) -> Iterator[tuple[str, list[Line]]]:
         yield function, [line._replace(text=text) for line, text in zip(lines, texts, strict=False)]
 
 
-def _row(line: Line) -> str:
+def _row(line: CodeLine) -> str:
     hanging = _NUMBER_WIDTH + len(line.text) - len(line.text.lstrip()) + 2  # a long line continues to the right
     style = f"{_CODE};padding-left:{hanging}ch;text-indent:-{hanging}ch;font-weight:{700 if line.effects else 400}"
     code = f'<span style="{style}">{line.number:<{_NUMBER_WIDTH}}{escape(line.text)}</span>'
     return f'<div style="{_ROW}">{code}<span style="{_VALUES}">{_beside(line)}</span></div>'
 
 
-def _beside(line: Line) -> str:
+def _beside(line: CodeLine) -> str:
     """Return the HTML of a line's values, and below them of what it printed."""
     notes = []
     if line.values:

@@ -14,7 +14,7 @@ from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 
 
-class Story(NamedTuple):
+class BrokenRun(NamedTuple):
     """A rule, a starting point, and what must happen from there so that Raft without this rule does harm."""
 
     rule: str
@@ -78,16 +78,16 @@ def _let_both_replicate(director: Director) -> None:
 
 
 STORIES = (
-    Story("current-term commit", figure_8, _overwrite_an_old_entry),
-    Story("election restriction", scenarios.committed_without_s3, _elect_a_server_that_is_behind),
-    Story("log consistency check", scenarios.log_conflict_start, _append_after_a_conflict),
-    Story("log consistency check", _committed_without_s2, _deliver_the_heartbeat),
-    Story("step down on a higher term", led_by_three, _let_the_old_leader_go_on),
-    Story("one vote per term", two_candidates, _let_both_replicate),
+    BrokenRun("current-term commit", figure_8, _overwrite_an_old_entry),
+    BrokenRun("election restriction", scenarios.committed_without_s3, _elect_a_server_that_is_behind),
+    BrokenRun("log consistency check", scenarios.log_conflict_start, _append_after_a_conflict),
+    BrokenRun("log consistency check", _committed_without_s2, _deliver_the_heartbeat),
+    BrokenRun("step down on a higher term", led_by_three, _let_the_old_leader_go_on),
+    BrokenRun("one vote per term", two_candidates, _let_both_replicate),
 )
 
 
 @functools.cache
-def broken_run(story: Story) -> Cluster:
+def broken_run(story: BrokenRun) -> Cluster:
     """Return the cluster after servers without the rule have played a story. It is shared, so do not change it."""
     return story.played_by(without(Server, story.rule))

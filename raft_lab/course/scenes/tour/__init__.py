@@ -5,5 +5,5 @@ They ask none of the lessons' predictions, and solve none of their tasks.
 
 import lazy_loader
 
-# The site loads etcd and Kubernetes only when the reader gets there.
+# The first lab need not wait until etcd and Kubernetes are imported.
 __getattr__, __dir__, __all__ = lazy_loader.attach_stub(__name__, __file__)

@@ -17,7 +17,7 @@ from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.proxies.asking import NO_ANSWER, AnswerFailure, Ended
-from raft_lab.course.proxies.protocol import Description, Request, StepInput, read_failure_kind
+from raft_lab.course.proxies.protocol import Description, ProxyRequest, StepInput, read_failure_kind
 from raft_lab.course.proxies.proxy import verdict_on
 from raft_lab.raft import Outcome
 from raft_lab.tools.grading.marks.jobs import CheckAnswer, Checked, FindAnswers, Grading, Searched
@@ -51,7 +51,7 @@ def find_answers(job: FindAnswers, grading: Grading) -> Searched:
     def search() -> Searched:
         with Sandbox(JUDGES, grading.silence_s) as sandbox:
             _import_checks(sandbox, job.exercises[0], grading.course)
-            return Searched(sandbox.ask(Request.FIND, job.cells, job.exercises, job.count))
+            return Searched(sandbox.ask(ProxyRequest.FIND, job.cells, job.exercises, job.count))
 
     try:
         return _with_second_chance(search)
@@ -97,7 +97,7 @@ def _with_second_chance(attempt: Callable[[], _Result]) -> _Result:
 
 def _import_checks(sandbox: Sandbox, task: str, course: Course) -> None:
     if handout := course.handouts.get(course.tasks[task].lesson):  # the answer's process must never see a solution
-        sandbox.ask(Request.IMPORT_CHECKS, handout.module, handout.checks)
+        sandbox.ask(ProxyRequest.IMPORT_CHECKS, handout.module, handout.checks)
 
 
 class _Checker:
@@ -184,12 +184,12 @@ class _Checker:
             mark,
             shows_a_mistake=bool(mark.layer or is_endless or is_replayed_puzzle),
             reached_step_limit=FailureKind.STEP_LIMIT in failures,
-            obstacle="" if mark.points else str(sandbox.ask(Request.OBSTACLE) or "")[:300],
+            obstacle="" if mark.points else str(sandbox.ask(ProxyRequest.OBSTACLE) or "")[:300],
         )
 
     def _load(self, sandbox: Sandbox, describe: bool) -> Any:
         _import_checks(sandbox, self.task.name, self.grading.course)
-        request = Request.LOAD if isinstance(self.code, Excerpt) else Request.LOAD_RECORDED
+        request = ProxyRequest.LOAD if isinstance(self.code, Excerpt) else ProxyRequest.LOAD_RECORDED
         return sandbox.ask(request, self.code, self.task.name, describe)
 
     @contextmanager

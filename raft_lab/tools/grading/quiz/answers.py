@@ -20,7 +20,7 @@ _TYPED = re.compile(
 _NOT_PART_OF_A_MOVE = re.compile(rf"[{_QUOTES}()\[\]]")
 
 
-class Answer(NamedTuple):
+class PuzzleAnswer(NamedTuple):
     """What one notebook has for one puzzle.
 
     Attributes:
@@ -34,7 +34,7 @@ class Answer(NamedTuple):
     lines: list[str]
 
 
-def answer_in(notebook: Notebook, place: int) -> Answer | None:
+def answer_in(notebook: Notebook, place: int) -> PuzzleAnswer | None:
     """Return what a notebook has for the puzzle with this number, or None if it has no trace of it."""
     task = task_name(place)
     cells = [cell for cell in notebook.cells if _codes_of(cell, place) or _has_lost_its_code(cell, task)]
@@ -43,7 +43,7 @@ def answer_in(notebook: Notebook, place: int) -> Answer | None:
         return None
     codes = [code for cell in cells for code in _codes_of(cell, place)]
     lines = [*recorded, *(line for cell in cells for line in _typed_in(cell.source))]
-    return Answer(notebook, list(dict.fromkeys(codes)), list(dict.fromkeys(filter(None, lines))))
+    return PuzzleAnswer(notebook, list(dict.fromkeys(codes)), list(dict.fromkeys(filter(None, lines))))
 
 
 def stray_moves(notebook: Notebook) -> Iterator[str]:

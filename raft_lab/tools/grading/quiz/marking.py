@@ -18,7 +18,7 @@ from raft_lab.game.personal.making import PuzzleMaker
 from raft_lab.game.personal.puzzle import PersonalPuzzle
 from raft_lab.tools.grading.classroom.deadlines import order_of_arrival
 from raft_lab.tools.grading.classroom.roster import Roster
-from raft_lab.tools.grading.quiz.answers import Answer, answer_in, stray_moves
+from raft_lab.tools.grading.quiz.answers import PuzzleAnswer, answer_in, stray_moves
 from raft_lab.tools.grading.quiz.owners import Owners
 from raft_lab.tools.grading.quiz.replay import UNREADABLE, replayed, without_points
 from raft_lab.tools.grading.quiz.sheets import NAME, POINTS
@@ -125,7 +125,7 @@ def _all_codes(hand_ins: list[Submission]) -> list[PuzzleCode]:
     return [code for cell in cells for code in codes_in(cell.source)]
 
 
-def _answers_in(hand_ins: list[Submission], place: int) -> list[Answer]:
+def _answers_in(hand_ins: list[Submission], place: int) -> list[PuzzleAnswer]:
     return [answer for hand_in in hand_ins for file in hand_in.notebooks if (answer := answer_in(file, place))]
 
 
@@ -173,7 +173,7 @@ class _Grader:
         """Both tags follow from the secret. If either one fits, the code is only damaged."""
         return code.quiz != self._secret.quiz_tag and not self._owners.student_with(code.owner)
 
-    def _may_be_own(self, answer: Answer, student: str) -> bool:
+    def _may_be_own(self, answer: PuzzleAnswer, student: str) -> bool:
         if student not in self._roster.rows:
             return False
         return not answer.codes or not all(self._is_foreign(code, student) for code in answer.codes)
@@ -187,7 +187,7 @@ class _Grader:
         tag = own_codes[0].owner if own_codes else self._owners.tag_of(student)
         return self._maker.make(TOPICS[place - 1], self._secret.seed(tag, place)).puzzle
 
-    def _doubts(self, answer: Answer, student: str) -> list[str]:
+    def _doubts(self, answer: PuzzleAnswer, student: str) -> list[str]:
         """Return a sentence about each code that is not the student's own."""
         if not answer.codes:
             return [CHANGED]
@@ -201,7 +201,7 @@ class _Grader:
         owner = self._owners.student_with(code.owner) or "a student whom this class list does not identify"
         return f"The submission has the puzzle that was made for {owner}."
 
-    def _on_a_foreign_sheet(self, answer: Answer, place: int, student: str) -> Mark:
+    def _on_a_foreign_sheet(self, answer: PuzzleAnswer, place: int, student: str) -> Mark:
         """Return a mark without points that tells the instructor what the moves would earn on that sheet."""
         is_listed = student in self._roster.rows
         mark = without_points(place, NOT_OWN if is_listed else NOT_LISTED)
@@ -222,7 +222,7 @@ def _with_stray_moves(mark: Mark, stray: list[str]) -> Mark:
     return replace(mark, shown=f"{mark.shown} {remark}".strip(), started=True)
 
 
-def _best_mark(puzzle: PersonalPuzzle, place: int, answers: list[Answer], tried: set[str]) -> Mark:
+def _best_mark(puzzle: PersonalPuzzle, place: int, answers: list[PuzzleAnswer], tried: set[str]) -> Mark:
     """Return the mark for the best of a student's attempts at their own puzzle, and add them to those `tried`."""
     files = {line: answer.notebook.name for answer in answers for line in answer.lines}
     new_lines = [line for line in files if line not in tried]

@@ -22,7 +22,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies.answer import Answerer, error_message
-from raft_lab.course.proxies.protocol import NEW_PICKLER, REPLY_LENGTH, Description, Request
+from raft_lab.course.proxies.protocol import NEW_PICKLER, REPLY_LENGTH, Description, ProxyRequest
 from raft_lab.course.records.program import run_program
 from raft_lab.raft.guard.work_limit import work_done
 from raft_lab.tools.grading.own.modules import run_as_module
@@ -50,12 +50,12 @@ class AnswerProcess(Answerer):
         self.obstacle: str | None = None  # None until the answer fails for the first time
         self.handlers = {request: functools.partial(self._watched, do) for request, do in self.handlers.items()}
         self.handlers |= {
-            Request.IMPORT_CHECKS: self.do_import_checks,
-            Request.PROTECTIONS: self.do_protections,
-            Request.FIND: self.do_find,
-            Request.LOAD: self.do_load,
-            Request.LOAD_RECORDED: self.do_load_recorded,
-            Request.OBSTACLE: self.do_obstacle,
+            ProxyRequest.IMPORT_CHECKS: self.do_import_checks,
+            ProxyRequest.PROTECTIONS: self.do_protections,
+            ProxyRequest.FIND: self.do_find,
+            ProxyRequest.LOAD: self.do_load,
+            ProxyRequest.LOAD_RECORDED: self.do_load_recorded,
+            ProxyRequest.OBSTACLE: self.do_obstacle,
         }
 
     def serve(self) -> None:

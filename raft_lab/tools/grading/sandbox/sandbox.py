@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import FailureKind
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import NO_ANSWER, SAMPLED as SAMPLED, AnswerFailure, Asker, Ended, Here as Here
-from raft_lab.course.proxies.protocol import NEW_PICKLER, REPLY_LENGTH, Request
+from raft_lab.course.proxies.protocol import NEW_PICKLER, REPLY_LENGTH, ProxyRequest
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES, give_back, take
 from raft_lab.tools.grading.sandbox.limits import PROCESSOR_S, missing_protections
 
@@ -139,7 +139,7 @@ class Sandbox(Asker, AbstractContextManager["Sandbox"]):
 def unprotected() -> list[str]:
     """Return what this machine's system does not protect from an answer; see `confinement.py`."""
     with Sandbox() as box:
-        return missing_protections(box.ask(Request.PROTECTIONS))
+        return missing_protections(box.ask(ProxyRequest.PROTECTIONS))
 
 
 def _ending(how: str) -> AnswerFailure:

@@ -11,7 +11,7 @@ from raft_lab.sim import Step
 from raft_lab.sim.narration.wording import Entries
 from raft_lab.tools.programs.narration.events import event_in_words
 from raft_lab.tools.programs.processes.input_history import InputHistory
-from raft_lab.tools.programs.reporting.standstill import Moment, Standstill, standstill_after
+from raft_lab.tools.programs.reporting.standstill import HealthyStep, Standstill, standstill_after
 from raft_lab.tools.programs.reporting.transcript import transcript
 
 WIDTH = 80
@@ -124,7 +124,7 @@ def _waiting(run: Counterexample, standstill: Standstill) -> list[str]:
     return lines
 
 
-def _moments(moments: list[Moment]) -> list[str]:
+def _moments(moments: list[HealthyStep]) -> list[str]:
     return [line for moment in moments for line in _numbered(moment.number, moment.text)]
 
 

@@ -20,7 +20,7 @@ _MAX_REPEATED_STEPS = 6
 _NUMBER = re.compile(r"\b\d+\b")  # a term or an index, but not the end of a name such as S1
 
 
-class Moment(NamedTuple):
+class HealthyStep(NamedTuple):
     """A step of a healthy server after the last fault.
 
     Attributes:
@@ -52,14 +52,14 @@ class Standstill(NamedTuple):
     """
 
     waiting: Sequence[Action]
-    last_changes: list[Moment]
-    repeated: list[Moment]
+    last_changes: list[HealthyStep]
+    repeated: list[HealthyStep]
     states: list[State]
     stuck_servers: frozenset[str]
     stuck: str
 
     @property
-    def telling_moment(self) -> Moment | None:
+    def telling_moment(self) -> HealthyStep | None:
         """The step whose lines are worth showing: the last one, and that of a stuck server if there is one."""
         shown = self.repeated or self.last_changes
         candidates = [moment for moment in shown if moment.step.new.id in self.stuck_servers] or shown
@@ -97,7 +97,7 @@ def _after(run: Counterexample) -> Stepper:
     return stepper
 
 
-def _moments(run: Counterexample, waiting: Sequence[Action], healthy: frozenset[str]) -> list[Moment]:
+def _moments(run: Counterexample, waiting: Sequence[Action], healthy: frozenset[str]) -> list[HealthyStep]:
     stepper = _after(run)
     moments = []
     for number, action in enumerate(waiting, start=len(run.actions) + 1):
@@ -105,7 +105,7 @@ def _moments(run: Counterexample, waiting: Sequence[Action], healthy: frozenset[
         done = stepper.perform(action)
         if action.actor in healthy and isinstance(action, actions.Deliver | actions.OnServer):
             step = ServerStep(before, action, done)
-            moments.append(Moment(number, step, explain(step).text))
+            moments.append(HealthyStep(number, step, explain(step).text))
     return moments
 
 
@@ -116,7 +116,7 @@ def _is_news(step: ServerStep) -> bool:
     return has_changed or isinstance(step.action, actions.Propose)
 
 
-def _one_round(moments: list[Moment], stuck: frozenset[str]) -> list[Moment]:
+def _one_round(moments: list[HealthyStep], stuck: frozenset[str]) -> list[HealthyStep]:
     """Return the first timer and the steps that follow from it. If some servers are stuck, leave out the others."""
     if not moments:
         return []

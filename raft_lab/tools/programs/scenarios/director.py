@@ -12,14 +12,14 @@ from raft_lab.base.words import names
 from raft_lab.raft import Accepted, Candidate
 from raft_lab.sim import World, actions as act
 from raft_lab.sim.ghosts import ballot_of
-from raft_lab.tools.programs.scenarios.stage import Condition, NotReached, Stage
+from raft_lab.tools.programs.scenarios.stage import Condition, NotReached, StagedCluster
 
 CAMPAIGNS = 2  # a candidate that is behind in terms needs one campaign to learn that, and one to win
 HEARTBEATS = 10  # how long to wait for a goal
 HEARTBEATS_PER_ENTRY = 3  # a leader may go back one entry per heartbeat, and then send one entry per heartbeat
 
 
-class Director(Stage):
+class Director(StagedCluster):
     """A stage with goals. Each method stops at the very step that reaches its goal; later messages stay fresh."""
 
     def __init__(self, start: World) -> None:

@@ -25,7 +25,7 @@ PLAYBOOK = Playbook(ANSWERS)
 HEARTBEATS_PER_COPY = 5  # how long a client waits before it sends its request again
 
 
-class Request(NamedTuple):
+class SessionRequest(NamedTuple):
     """A request in a client's session."""
 
     client: str
@@ -34,24 +34,24 @@ class Request(NamedTuple):
 
 
 # Three requests that `_ask_three` sends in this order. If any of them is carried out again later, clients can tell.
-WRITE = Request("alice", 2, "set x 7")
-SWAP = Request("bob", 1, "cas x 7 8")
-FAILING_SWAP = Request("carol", 1, "cas x 9 10")
+WRITE = SessionRequest("alice", 2, "set x 7")
+SWAP = SessionRequest("bob", 1, "cas x 7 8")
+FAILING_SWAP = SessionRequest("carol", 1, "cas x 9 10")
 
 
-def _send(director: Director, server: str, *requests: Request) -> None:
+def _send(director: Director, server: str, *requests: SessionRequest) -> None:
     """Send one copy of each request to a server."""
     for request in requests:
         director.perform(act.Propose(server, request.command, request.client, request.sequence))
 
 
-def _expect_results(director: Director, group: Sequence[str], *requests: Request) -> None:
+def _expect_results(director: Director, group: Sequence[str], *requests: SessionRequest) -> None:
     """Check that the leader of a majority answers these requests, one after the other, even if it has before."""
     for request in requests:
         _expect_result(director, group, request)
 
 
-def _expect_result(director: Director, group: Sequence[str], request: Request) -> None:
+def _expect_result(director: Director, group: Sequence[str], request: SessionRequest) -> None:
     clients = cast("ProgramRecorder", director.stepper.clients)
     begun = clients.moment
     heartbeats = itertools.count()
@@ -85,7 +85,7 @@ def _repeat_three(director: Director, group: Sequence[str]) -> None:
         director.check_answers()
 
 
-def _repeat_after_overwrite(director: Director, group: Sequence[str], write: Request) -> None:
+def _repeat_after_overwrite(director: Director, group: Sequence[str], write: SessionRequest) -> None:
     """Send a write again after its key has changed, so that a program which ignores sessions earns no credit."""
     key = write.command.split()[1]
     expect_answers(director, group, f"set {key} 9")
@@ -115,16 +115,16 @@ def copies_before_commit(director: Director) -> None:
 def late_copy(director: Director) -> None:
     """A client has gone on to other requests when copies of its earlier ones arrive."""
     everyone = director.running
-    first = Request("alice", 1, "set x 7")
-    second = Request("alice", 2, "set x 8")
-    read = Request("alice", 5, "get x")
+    first = SessionRequest("alice", 1, "set x 7")
+    second = SessionRequest("alice", 2, "set x 8")
+    read = SessionRequest("alice", 5, "get x")
     _expect_results(director, everyone, first, second, read, read)
     leader = expect_leader(director, everyone)
     _send(director, leader, first)
     expect_answers(director, everyone, "set y 1", "get x")
     director.check_answers()
-    previous = Request("alice", 6, "set y 2")
-    latest = Request("alice", 7, "cas x 7 9")
+    previous = SessionRequest("alice", 6, "set y 2")
+    latest = SessionRequest("alice", 7, "cas x 7 9")
     _expect_results(director, everyone, previous)
     _send(director, leader, previous, latest, second)  # the latest must not get the answer to one of the others
     director.settle(leader)
@@ -191,7 +191,9 @@ def retry_after_snapshot(director: Director) -> None:
 def retry_after_installing(director: Director) -> None:
     """A server knows the first copies only from its leader's snapshot, becomes leader, and gets them again."""
     director.begin_with_leader(S1)
-    _expect_results(director, director.running, Request("alice", 1, "set y 1"))  # S3 will have an outdated row for her
+    _expect_results(
+        director, director.running, SessionRequest("alice", 1, "set y 1")
+    )  # S3 will have an outdated row for her
     director.settle(S1)
     _ask_three(director, [S1, S2])
     director.compact(S1)
@@ -204,9 +206,9 @@ def retry_after_installing(director: Director) -> None:
 def request_after_snapshot(director: Director) -> None:
     """Servers that begin with an earlier snapshot must not take a later request for a copy, and skip it."""
     director.begin_with_leader(S1)
-    _expect_results(director, [S1, S2], Request("alice", 1, "set y 1"))
+    _expect_results(director, [S1, S2], SessionRequest("alice", 1, "set y 1"))
     director.compact(S1)
-    later = Request("alice", 2, "set y 2")
+    later = SessionRequest("alice", 2, "set y 2")
     _expect_results(director, [S1, S2], later)
     director.settle(S1)
     read_at(director, [S3], keys="y")

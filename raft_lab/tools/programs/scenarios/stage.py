@@ -33,7 +33,7 @@ class WentWrong(Exception):
         self.violation = violation
 
 
-class Stage:
+class StagedCluster:
     """A cluster in which nothing happens by itself. Every method raises `WentWrong` if a step breaks a rule.
 
     A message is *fresh* at first. An exchange delivers the fresh messages within a group of servers, and holds back

@@ -6,7 +6,7 @@ This is only a guess, so it errs on the side of caution. The worst result is a q
 import re
 from collections.abc import Mapping
 
-from raft_lab.tools.replay.account.levels import COLOUR, Level, error_in, level_of_word
+from raft_lab.tools.replay.account.levels import COLOUR, LogLevel, error_in, level_of_word
 
 _LOOK_WITHIN = 2000  # characters
 _DEEPEST_FIELD = 3
@@ -36,25 +36,25 @@ _BEGINS_ERROR = re.compile(r"fail: |crit: |not ok \d|goroutine \d+ \[|\s+at [\w.
 _BEGINS_WARNING = re.compile(r"\[?W[\]/]|\[W ")
 
 
-def alarm_in_text(text: str) -> Level | None:
+def alarm_in_text(text: str) -> LogLevel | None:
     """Return how serious the words of a line sound, or None if they sound calm."""
     words = COLOUR.sub("", text[:_LOOK_WITHIN])
     has_stem = _STEMS.search(words.lower()) is not None
     if _BEGINS_ERROR.match(words) or (has_stem and _ERROR.search(words)):
-        return Level.ERROR
+        return LogLevel.ERROR
     if _BEGINS_WARNING.match(words) or (has_stem and _WARNING.search(words)):
-        return Level.WARNING
+        return LogLevel.WARNING
     return None
 
 
-def alarm_in_fields(fields: Mapping[str, object], depth: int = 1) -> Level | None:
+def alarm_in_fields(fields: Mapping[str, object], depth: int = 1) -> LogLevel | None:
     """Return how serious the values of a line of JSON sound, whatever their names are."""
     if error_in(fields):
-        return Level.ERROR
+        return LogLevel.ERROR
     levels = []
     for value in fields.values():
         if isinstance(value, str):
-            levels.append(Level.ERROR if value == "fail" else level_of_word(value) or alarm_in_text(value))
+            levels.append(LogLevel.ERROR if value == "fail" else level_of_word(value) or alarm_in_text(value))
         elif isinstance(value, dict) and depth < _DEEPEST_FIELD:
             levels.append(alarm_in_fields(value, depth + 1))
     return max(filter(None, levels), default=None)

@@ -4,7 +4,7 @@ import re
 from typing import Any, NamedTuple
 
 from raft_lab.base.words import printable
-from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.account.levels import LogLevel
 from raft_lab.tools.replay.account.messages import compact, shortened, split_header, with_fields
 
 _TIME_AND_LEVEL = ("ts", "@timestamp", "timestamp", "time", "level", "@level")
@@ -22,7 +22,7 @@ class Complaint(NamedTuple):
         prefix: what syslog or a container has put before it. It may have the only time.
     """
 
-    level: Level
+    level: LogLevel
     text: str
     fields: dict[str, Any]
     prefix: str = ""

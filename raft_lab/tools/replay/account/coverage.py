@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from raft_lab.base.values import Value
 from raft_lab.base.words import counted, inflected, names, printable
-from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.account.levels import LogLevel
 from raft_lab.tools.replay.files.logs import Unread
 from raft_lab.tools.replay.observation import Source
 
@@ -23,7 +23,7 @@ class Wording(Value):
         source: its file and its number.
     """
 
-    level: Level
+    level: LogLevel
     count: int
     text: str
     source: Source
@@ -143,7 +143,7 @@ class Coverage(Value, repr=False):
         yield from _indented([*map(str, quoted)])
         if left_out := len(self.unexplained) - len(quoted):
             yield f"  … and {counted(left_out, 'more kind')}. To see more, add --coverage or print run.coverage."
-        if self.unexplained[0].level < Level.FATAL:
+        if self.unexplained[0].level < LogLevel.FATAL:
             yield "  If such lines are routine in your program, give them the level INFO."
 
     def _account(self, *, lists_unused: bool = True) -> Iterator[str]:
@@ -162,7 +162,7 @@ class Coverage(Value, repr=False):
         total = sum(file.unexplained for file in self.files)
         if total > sum(wording.count for wording in self.unexplained):  # there were too many wordings to keep them all
             return f"{total:,} warnings or errors"
-        warnings = sum(wording.count for wording in self.unexplained if wording.level is Level.WARNING)
+        warnings = sum(wording.count for wording in self.unexplained if wording.level is LogLevel.WARNING)
         counts = {"error": total - warnings, "warning": warnings}
         return names([counted(count, noun) for noun, count in counts.items() if count])
 

@@ -11,7 +11,7 @@ from raft_lab.tools.replay.account.complaints import CLOCK, Complaint
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.account.levels import (
     EXCEPTION,
-    Level,
+    LogLevel,
     error_in,
     later_record,
     level_of_fields,
@@ -35,7 +35,7 @@ _LINES_FOR_END = 50  # the last lines may have no time
 _LINES_FOR_HINT = 200  # a file that gives nothing shows the cause within its first lines
 
 
-class Outcome(Enum):
+class LineOutcome(Enum):
     """What the readers have made of a line."""
 
     SKIPPED = auto()
@@ -66,18 +66,18 @@ class FileAccount:
         self._tally.lines += 1
         self._ledger.add_damaged(source, hint="")
 
-    def add(self, source: Source, stream: str, parts: Sequence[Part], outcome: Outcome) -> None:
+    def add(self, source: Source, stream: str, parts: Sequence[Part], outcome: LineOutcome) -> None:
         """Count a line, which consists of these parts."""
         self._tally.lines += 1
         line = parts[0].innermost
         self._last_lines.append(line)
         self._ends.pop(stream, None)  # this keeps the streams in the order of their latest lines
         self._ends[stream] = (source, parts[0])
-        if outcome is not Outcome.SKIPPED:
+        if outcome is not LineOutcome.SKIPPED:
             self._tally.taken.add(hash(line.text.rstrip()))
         text = without_prefixes(line.text)
-        self._ledger.mentions.add(text, source, is_state=outcome is Outcome.STATE)
-        stated = _worst_stated(parts, may_infer=outcome is not Outcome.ACCEPTED)
+        self._ledger.mentions.add(text, source, is_state=outcome is LineOutcome.STATE)
+        stated = _worst_stated(parts, may_infer=outcome is not LineOutcome.ACCEPTED)
         glued = _glued_complaint(line)
         complaint = _most_serious(glued, stated)
         if "lease" in text or "lection" in text:
@@ -87,26 +87,28 @@ class FileAccount:
 
         has_level = bool(complaint or (stated and "PRIORITY" not in stated.fields))  # journald gives one to any line
         if has_level or line.data:
-            self._traces.begin_record(complaint.level if complaint else Level.INFO)
+            self._traces.begin_record(complaint.level if complaint else LogLevel.INFO)
         may_alarm = not has_level and not self._traces.continues_complaint(text)
         is_serious = complaint is not None
         complaint = self._traces.own_complaint(text, complaint, source)
         repeats_failure = is_serious and complaint is None
-        self._follows_failed_test = complaint is not None and outcome is Outcome.STATE and "--- FAIL" in text
-        if outcome is Outcome.ACCEPTED:
+        self._follows_failed_test = complaint is not None and outcome is LineOutcome.STATE and "--- FAIL" in text
+        if outcome is LineOutcome.ACCEPTED:
             self._traces.forget_previous()
-        if complaint and outcome is Outcome.SKIPPED:
+        if complaint and outcome is LineOutcome.SKIPPED:
             self._ledger.add_complaint(source, complaint)
         elif complaint:
-            self._ledger.add_taken(source, complaint, may_be_explained=outcome is Outcome.ACCEPTED and not glued)
-        elif outcome is not Outcome.ACCEPTED:
+            self._ledger.add_taken(source, complaint, may_be_explained=outcome is LineOutcome.ACCEPTED and not glued)
+        elif outcome is not LineOutcome.ACCEPTED:
             complaint = self._add_without_complaint(source, parts[0], outcome, may_alarm=may_alarm)
-        if complaint or not (repeats_failure or outcome is Outcome.STATE):
+        if complaint or not (repeats_failure or outcome is LineOutcome.STATE):
             self._offer_for_quoting(source, stream, parts[0], complaint or stated or _without_level(line), outcome)
 
-    def _offer_for_quoting(self, source: Source, stream: str, line: Part, message: Complaint, outcome: Outcome) -> None:
+    def _offer_for_quoting(
+        self, source: Source, stream: str, line: Part, message: Complaint, outcome: LineOutcome
+    ) -> None:
         transcript = self._ledger.transcript
-        if outcome is Outcome.ACCEPTED:
+        if outcome is LineOutcome.ACCEPTED:
             transcript.accepted.append(self._candidate(source, stream, line, message))
         elif message.level:
             weight = Weight.ROUTINE if self._ledger.is_harmless(message) else Weight.UNEXPLAINED
@@ -133,7 +135,7 @@ class FileAccount:
         if self._traces.unfinished:
             source, complaint = self._traces.unfinished
             self._ledger.add_complaint(source, complaint)
-            self._offer_for_quoting(source, "", Part(complaint.text, {}), complaint, Outcome.SKIPPED)
+            self._offer_for_quoting(source, "", Part(complaint.text, {}), complaint, LineOutcome.SKIPPED)
 
     def _with_lost_lease(self, text: str, complaint: Complaint | None) -> Complaint | None:
         """Note a line about a Kubernetes lease. Its loss is an error, although client-go gives it the level info."""
@@ -144,21 +146,21 @@ class FileAccount:
         if not line.kind.is_loss:
             return complaint
         self._ledger.has_lost_lease = True
-        return complaint or Complaint(Level.ERROR, text, {})
+        return complaint or Complaint(LogLevel.ERROR, text, {})
 
     def _add_lost_state(self, source: Source, hint: str) -> None:
         self._ledger.add_damaged(source, hint)
         self._lost_state = source
 
     def _add_without_complaint(
-        self, source: Source, line: Part, outcome: Outcome, *, may_alarm: bool
+        self, source: Source, line: Part, outcome: LineOutcome, *, may_alarm: bool
     ) -> Complaint | None:
         """Count a line if it was meant for us but is damaged, or if it sounds like trouble. Return that alarm."""
         alarm = None
         part = line.innermost
         if hint := hints.lost_in(part):
             self._add_lost_state(source, hint)
-        elif outcome is Outcome.STATE:
+        elif outcome is LineOutcome.STATE:
             if alarm := _alarm_in_field(part, "event"):
                 self._ledger.add_taken(source, alarm, may_be_explained=False)
         elif hints.is_damaged(part):
@@ -172,9 +174,9 @@ class FileAccount:
 
 def _without_level(line: Part) -> Complaint:
     if message := message_in(line.data):
-        return Complaint(Level.INFO, message, line.data)
+        return Complaint(LogLevel.INFO, message, line.data)
     text = without_prefixes(line.text)
-    return Complaint(Level.INFO, text, {}, prefix=line.text.removesuffix(text))
+    return Complaint(LogLevel.INFO, text, {}, prefix=line.text.removesuffix(text))
 
 
 def _time_of_line(line: Part) -> int | None:
@@ -183,7 +185,7 @@ def _time_of_line(line: Part) -> int | None:
 
 def _most_serious(*complaints: Complaint | None) -> Complaint | None:
     """Return the first of the most serious complaints, or None if none is at least a warning."""
-    serious = (complaint for complaint in complaints if complaint and complaint.level > Level.INFO)
+    serious = (complaint for complaint in complaints if complaint and complaint.level > LogLevel.INFO)
     return max(serious, key=lambda complaint: complaint.level, default=None)
 
 
@@ -219,7 +221,7 @@ def _worst_stated(parts: Sequence[Part], *, may_infer: bool) -> Complaint | None
     for part in parts:
         stated = _stated(part)
         if stated is None and may_infer and error_in(part.data):
-            stated = Complaint(Level.ERROR, message_in(part.data), part.data)
+            stated = Complaint(LogLevel.ERROR, message_in(part.data), part.data)
         if stated and (worst is None or stated.level > worst.level):
             worst = stated
     return worst
@@ -241,5 +243,5 @@ def _stated(part: Part) -> Complaint | None:
 
 def _is_log_line(wrapped: Complaint) -> bool:
     """Return whether a text is a log line or a crash, and not a message that has a word such as INFO by chance."""
-    is_crash = wrapped.level is Level.FATAL or EXCEPTION.match(wrapped.text)
+    is_crash = wrapped.level is LogLevel.FATAL or EXCEPTION.match(wrapped.text)
     return bool(is_crash or wrapped.fields or CLOCK.search(wrapped.text))

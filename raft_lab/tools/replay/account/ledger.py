@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 
 from raft_lab.tools.replay.account.complaints import Complaint, searchable
 from raft_lab.tools.replay.account.coverage import Coverage, FileCoverage, Wording
-from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.account.levels import LogLevel
 from raft_lab.tools.replay.account.mentions import Mentions
 from raft_lab.tools.replay.account.messages import wording_of
 from raft_lab.tools.replay.account.transcript import Transcript
@@ -61,7 +61,7 @@ class Ledger:
         self._taken: list[tuple[Source, Complaint]] = []
         self._alarms: list[tuple[Source, Complaint]] = []
         self._ignored: set[Place] = set()  # taken lines that stay unexplained
-        self._wordings: dict[Level, dict[str, Wording]] = defaultdict(dict)
+        self._wordings: dict[LogLevel, dict[str, Wording]] = defaultdict(dict)
 
     def add_damaged(self, source: Source, hint: str) -> None:
         """Count a line that looks important, but cannot be read."""
@@ -102,7 +102,7 @@ class Ledger:
 
     def is_harmless(self, complaint: Complaint) -> bool:
         """Return whether healthy servers write this warning, too."""
-        if complaint.level is Level.FATAL:
+        if complaint.level is LogLevel.FATAL:
             return False
         text = searchable(complaint.text, complaint.fields)
         return len(text) <= _MAX_HARMLESS_LINE_CHARS and any(pattern.search(text) for pattern in self._harmless)

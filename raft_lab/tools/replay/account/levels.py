@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from enum import IntEnum
 
 
-class Level(IntEnum):
+class LogLevel(IntEnum):
     """How serious a line is, according to its writer. `FATAL` also covers crashes, kills and failed tests."""
 
     INFO = 0
@@ -15,10 +15,10 @@ class Level(IntEnum):
 
 
 _SPELLINGS = {
-    Level.INFO: "trace debug dbg debu fine info inf information notice i d n",
-    Level.WARNING: "warn warning wrn w",
-    Level.ERROR: "error err erro eror severe dpanic e",
-    Level.FATAL: "fatal fata ftl panic pani crit critical alert emerg emergency f c",
+    LogLevel.INFO: "trace debug dbg debu fine info inf information notice i d n",
+    LogLevel.WARNING: "warn warning wrn w",
+    LogLevel.ERROR: "error err erro eror severe dpanic e",
+    LogLevel.FATAL: "fatal fata ftl panic pani crit critical alert emerg emergency f c",
 }
 _BY_WORD = {word: level for level, words in _SPELLINGS.items() for word in words.split()}
 LEVEL_WORD = "|".join(word for word in _BY_WORD if len(word) > 1)
@@ -28,8 +28,9 @@ _LEVEL_FIELDS = (
     *("Severity", "LogLevel", "log_level", "level_name", "severity_text", "@l"),
 )
 _ERROR_FIELDS = ("error", "err", "exception", "Error")
-_BY_NUMBER = {40: Level.WARNING, 50: Level.ERROR, 60: Level.FATAL}  # of pino and Bunyan
-_BY_PRIORITY = (*[Level.FATAL] * 3, Level.ERROR, Level.WARNING, *[Level.INFO] * 3)  # of syslog and journald, from 0
+_BY_NUMBER = {40: LogLevel.WARNING, 50: LogLevel.ERROR, 60: LogLevel.FATAL}  # of pino and Bunyan
+# The priorities of syslog and journald, from 0
+_BY_PRIORITY = (*[LogLevel.FATAL] * 3, LogLevel.ERROR, LogLevel.WARNING, *[LogLevel.INFO] * 3)
 
 _LEVEL_COMES_WITHIN = 200  # characters
 _FIRST_LEVEL = re.compile(
@@ -73,19 +74,19 @@ EXCEPTION = re.compile(r"(?:[\w$]+\.)*(?:[A-Z]\w*)?(?:Error|Exception)(?:: |\s*$
 """The line of a stack trace that names the exception, in Python, Java and JavaScript."""
 
 
-def level_of_text(text: str) -> Level | None:
+def level_of_text(text: str) -> LogLevel | None:
     """Return the level of a line without a prefix such as syslog's, or None if it shows no level."""
     if _CRASH.match(text):
-        return Level.FATAL
+        return LogLevel.FATAL
     beginning = text[:_LEVEL_COMES_WITHIN].replace("#011", "\t")  # syslog writes tabs as #011
     if "[" in beginning:
         beginning = COLOUR.sub("", beginning)
     if match := _FIRST_LEVEL.search(beginning):
         return _BY_WORD[match[match.lastindex or 0].lower()]
     if _KILL.search(beginning) or is_aftermath(beginning):
-        return Level.FATAL
+        return LogLevel.FATAL
     if EXCEPTION.match(beginning):
-        return Level.ERROR
+        return LogLevel.ERROR
     if match := _SYSLOG_PRIORITY.match(beginning):
         return _BY_PRIORITY[int(match[1] or match[2]) % len(_BY_PRIORITY)]
     if match := _ANNOUNCED.search(beginning):
@@ -94,7 +95,7 @@ def level_of_text(text: str) -> Level | None:
     return None
 
 
-def later_record(text: str) -> tuple[Level, str] | None:
+def later_record(text: str) -> tuple[LogLevel, str] | None:
     """Return the level and the rest of a warning or crash that begins within another line, after that line's level."""
     if not _LATER_RECORD.search(text):  # a quick test, because the next pattern is slow
         return None
@@ -103,11 +104,11 @@ def later_record(text: str) -> tuple[Level, str] | None:
     if later is None:
         return None
     if later.lastgroup is None:
-        return Level.FATAL, f"… {text[later.start() :]}"
+        return LogLevel.FATAL, f"… {text[later.start() :]}"
     return _BY_WORD[later[later.lastgroup].lower()], f"… {text[later.end() :].lstrip(']:| ')}"
 
 
-def level_of_word(word: str) -> Level | None:
+def level_of_word(word: str) -> LogLevel | None:
     """Return the level that a whole word such as "Error" names. A single letter may mean anything."""
     return _BY_WORD.get(word.lower()) if len(word) > 1 else None
 
@@ -117,7 +118,7 @@ def is_aftermath(text: str) -> bool:
     return _AFTERMATH.match(text) is not None
 
 
-def level_of_fields(fields: Mapping[str, object]) -> Level | None:
+def level_of_fields(fields: Mapping[str, object]) -> LogLevel | None:
     """Return the level that a line of JSON states, or None if it states none."""
     for name in filter(fields.__contains__, _LEVEL_FIELDS):
         value = fields[name]

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from raft_lab.tools.replay.account.complaints import CLOCK, Complaint
-from raft_lab.tools.replay.account.levels import Level, error_in, level_of_fields, level_of_text
+from raft_lab.tools.replay.account.levels import LogLevel, error_in, level_of_fields, level_of_text
 from raft_lab.tools.replay.account.messages import (
     QUANTITY,
     duration_in,
@@ -74,7 +74,7 @@ class Quotation:
 
     origin: Origin
     member: str
-    level: Level
+    level: LogLevel
     wording: str
     shown: QuotedLine
     first: QuotedLine
@@ -112,7 +112,7 @@ class Candidate(NamedTuple):
         """Return a quotation of this line alone."""
         level, text, fields, _ = self.message
         words = self.message.words or "…"  # a line of JSON may have only a level
-        is_fatal = level is Level.FATAL and level in (level_of_fields(fields), level_of_text(split_header(text)[0]))
+        is_fatal = level is LogLevel.FATAL and level in (level_of_fields(fields), level_of_text(split_header(text)[0]))
         line = QuotedLine(self.source, self.time, shortened(words), weight, duration_in(words), is_fatal)
         values: list[tuple[str, ...]] = [(value,) for value in values_in(words)]
         member = writer_in(words, fields)
@@ -135,10 +135,10 @@ class Transcript:
     def __init__(self, has_note: Callable[[str], object] = lambda _: False) -> None:
         self.accepted: list[Candidate] = []
         self.ends: dict[Origin, QuotedLine] = {}
-        self.others: dict[tuple[Origin, str, Level, str], Quotation] = {}
+        self.others: dict[tuple[Origin, str, LogLevel, str], Quotation] = {}
         self.dropped = 0
         self._has_note = has_note
-        self._sizes: Counter[tuple[Level, Weight]] = Counter()
+        self._sizes: Counter[tuple[LogLevel, Weight]] = Counter()
         self._weights: dict[bytes, Weight] = {}
 
     def add(self, candidate: Candidate, weight: Weight) -> None:

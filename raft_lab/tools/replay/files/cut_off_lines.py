@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 from itertools import chain, islice
 
-from raft_lab.tools.replay.files.logs import Line
+from raft_lab.tools.replay.files.logs import RawLine
 
 _LINES_TO_MEASURE = 200  # this many lines show whether a terminal has cut off the lines
 _WIDEST_TERMINAL = 2_000  # in characters
@@ -12,13 +12,13 @@ _CUT_OFF_MARKS = ("…", "...", ">")
 _NUMBER_AT_END = re.compile(r"(?<![\w-])[\da-f]++(?:…|\.\.\.|>)?\s*$")
 
 
-def without_cut_off_numbers(lines: Iterator[Line]) -> Iterator[Line]:
+def without_cut_off_numbers(lines: Iterator[RawLine]) -> Iterator[RawLine]:
     """Replace the last number of a cut-off line with "…". A part of an id or a term would look like another one."""
     first_lines = list(islice(lines, _LINES_TO_MEASURE))
     width = _terminal_width([line.text for line in first_lines])
     for line in chain(first_lines, lines):
         if len(line.text) == width or line.text.rstrip().endswith(_CUT_OFF_MARKS):
-            yield Line(line.number, _NUMBER_AT_END.sub("…", line.text))
+            yield RawLine(line.number, _NUMBER_AT_END.sub("…", line.text))
         else:
             yield line
 

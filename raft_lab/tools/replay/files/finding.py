@@ -12,7 +12,7 @@ from raft_lab.tools.replay.files.copies import originals_of_copies
 from raft_lab.tools.replay.files.cut_off_lines import without_cut_off_numbers
 from raft_lab.tools.replay.files.folders import files_under
 from raft_lab.tools.replay.files.indented_json import with_json_joined
-from raft_lab.tools.replay.files.logs import Line, Log, Unread, plain_lines
+from raft_lab.tools.replay.files.logs import Log, RawLine, Unread, plain_lines
 from raft_lab.tools.replay.files.names import numbered, short_names
 from raft_lab.tools.replay.files.rotation import series_in
 from raft_lab.tools.replay.files.texts import Text
@@ -63,12 +63,12 @@ def _read_all(paths: list[Path]) -> list[Text | Gap]:
     return list(dict.fromkeys(unpacker.found))
 
 
-def log_of(name: str, series: str, lines: Callable[[], Iterator[Line]]) -> Log:
+def log_of(name: str, series: str, lines: Callable[[], Iterator[RawLine]]) -> Log:
     """Return the log with these raw lines. A text means the same wherever it comes from, so all texts pass here."""
     return Log(name, series, partial(_prepared, lines), partial(plain_lines, lines))
 
 
-def _prepared(lines: Callable[[], Iterator[Line]]) -> Iterator[Line]:
+def _prepared(lines: Callable[[], Iterator[RawLine]]) -> Iterator[RawLine]:
     return without_cut_off_numbers(with_json_joined(plain_lines(lines)))
 
 

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 
 from raft_lab.tools.replay.files.limits import MAX_LINE_BYTES
-from raft_lab.tools.replay.files.logs import Line
+from raft_lab.tools.replay.files.logs import RawLine
 
 _BEFORE_ITEM = re.compile(r"[\s\[,]*+(?=\{)")  # an item of a list may follow the list's bracket, or a comma
 _FIRST_LINE = re.compile(r'[\s\[,]*+\{\s*"|.*\{\s*$')
@@ -40,12 +40,12 @@ class _OpenObject:
         self._size += len(text) + 1
         return None
 
-    def joined(self) -> Line:
+    def joined(self) -> RawLine:
         """Return the object as one line."""
-        return Line(self._number, _without_list_syntax(" ".join(self._parts)))
+        return RawLine(self._number, _without_list_syntax(" ".join(self._parts)))
 
 
-def with_json_joined(lines: Iterator[Line]) -> Iterator[Line]:
+def with_json_joined(lines: Iterator[RawLine]) -> Iterator[RawLine]:
     """Yield each object as one line, with the number of its first line. Yield all other lines as they are."""
     open_object = None
     for line in lines:
@@ -66,7 +66,7 @@ def with_json_joined(lines: Iterator[Line]) -> Iterator[Line]:
             open_object = _OpenObject(line.number, _indent_of(text))
             open_object.add(text)
         else:
-            yield Line(line.number, _without_list_syntax(text))
+            yield RawLine(line.number, _without_list_syntax(text))
     if open_object:
         yield open_object.joined()
 

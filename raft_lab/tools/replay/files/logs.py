@@ -10,14 +10,14 @@ RAW_COLOUR = re.compile(r"\x1b(?:\[[\d;]*[mK]|\(B)")
 _NUMBER = re.compile(r"\d{1,9}(?=:(?!\d\d\b| ))")  # as `grep -n` writes it, and not the beginning of a time
 
 
-class Line(NamedTuple):
+class RawLine(NamedTuple):
     """A line of a log. JSON that was indented over several lines counts as one, with the number of the first."""
 
     number: int
     text: str
 
 
-def plain_lines(lines: Callable[[], Iterator[Line]]) -> Iterator[Line]:
+def plain_lines(lines: Callable[[], Iterator[RawLine]]) -> Iterator[RawLine]:
     """Undo what copying adds: colours, non-breaking spaces, and a margin or a line number that all lines have."""
     texts = (line.text for line in lines() if line.text.strip("> \t\xa0"))
     first = next(texts, "")
@@ -27,10 +27,10 @@ def plain_lines(lines: Callable[[], Iterator[Line]]) -> Iterator[Line]:
     is_numbered = _is_numbered(lines())
     for number, text in lines():
         bare = text.partition(":")[2] if is_numbered else text.removeprefix(margin)
-        yield Line(number, RAW_COLOUR.sub("", bare).replace("\xa0", " "))
+        yield RawLine(number, RAW_COLOUR.sub("", bare).replace("\xa0", " "))
 
 
-def _is_numbered(lines: Iterator[Line]) -> bool:
+def _is_numbered(lines: Iterator[RawLine]) -> bool:
     """Return whether all lines begin with rising numbers. Readers would take each of them for another writer."""
     numbers = (_NUMBER.match(line.text) for line in lines)
     rises = (bool(earlier and later and int(earlier[0]) < int(later[0])) for earlier, later in pairwise(numbers))
@@ -51,8 +51,8 @@ class Log:
 
     name: str
     series: str
-    lines: Callable[[], Iterator[Line]] = field(repr=False)
-    unjoined_lines: Callable[[], Iterator[Line]] = field(repr=False)
+    lines: Callable[[], Iterator[RawLine]] = field(repr=False)
+    unjoined_lines: Callable[[], Iterator[RawLine]] = field(repr=False)
 
 
 @dataclass(frozen=True)

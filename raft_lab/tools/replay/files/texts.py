@@ -13,7 +13,7 @@ from typing import NamedTuple
 from raft_lab.tools.archives.obstacles import Gap, Obstacle, Place
 from raft_lab.tools.replay.files.decoding import HOLE, LONG_LINE
 from raft_lab.tools.replay.files.limits import MAX_LINE_BYTES, MIB
-from raft_lab.tools.replay.files.logs import Line
+from raft_lab.tools.replay.files.logs import RawLine
 
 _LINE_END = re.compile(r"\r{1,3}\n")  # each copy in text mode on Windows adds a carriage return
 _CONTROL = re.compile(r"[\x01-\x06\x0e-\x1a\x1c-\x1f]")  # without those that programs send to terminals
@@ -66,17 +66,17 @@ class Text:
         self.size += len(data)
         self.is_blank = self.is_blank and not block.strip()
 
-    def lines(self) -> Iterator[Line]:
+    def lines(self) -> Iterator[RawLine]:
         """Yield the lines, without their ends. A lone carriage return starts a new line with the same number."""
         number = 1
         for block in self._blocks:
             *whole_lines, unfinished = zlib.decompress(block).decode().split("\n")
             for line in whole_lines:
                 for part in line.split("\r"):
-                    yield Line(number, part)
+                    yield RawLine(number, part)
                 number += 1
             for part in filter(None, unfinished.split("\r")):
-                yield Line(number, part)
+                yield RawLine(number, part)
 
     def digest(self) -> bytes:
         """Return a value that only equal texts have in common."""

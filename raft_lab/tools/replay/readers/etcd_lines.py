@@ -7,7 +7,7 @@ from enum import Enum, auto
 from raft_lab.tools.replay.members import MEMBER_ID, is_member_id
 from raft_lab.tools.replay.observation import Clue, LogLine
 from raft_lab.tools.replay.readers.symptom_patterns import symptoms_in
-from raft_lab.tools.replay.sorting.order import Moment
+from raft_lab.tools.replay.sorting.order import ServerPosition
 from raft_lab.tools.replay.symptoms import SymptomKind
 
 
@@ -99,12 +99,12 @@ class EtcdLine(LogLine):
         return self.parts["other"]
 
     @property
-    def moment(self) -> Moment | None:
+    def moment(self) -> ServerPosition | None:
         """Where the line belongs among the lines of its member. None if it does not name the term."""
         if self.term is None:
             return None
         progress = _ORDER_IN_TERM.get(self.parts.get("role", ""), 0)
-        return Moment(self.member, self.term, progress, starts=self.kind is LineKind.STARTS)
+        return ServerPosition(self.member, self.term, progress, starts=self.kind is LineKind.STARTS)
 
 
 def parse(line: LogLine) -> EtcdLine | None:

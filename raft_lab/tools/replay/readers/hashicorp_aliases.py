@@ -4,13 +4,13 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from raft_lab.tools.replay.readers.hashicorp_lines import Event, HashicorpLine
+from raft_lab.tools.replay.readers.hashicorp_lines import HashicorpLine, Reported
 from raft_lab.tools.replay.sorting.joined_files import by_stream
 
 _NUMERIC = re.compile(r"(?<![\w.])(?:\d{1,3}(?:\.\d{1,3}){3}|\[[\da-f:]{2,39}\]):\d+")
 _EVERYWHERE = ("0.0.0.0:", "[::]:")
 _LEADERS_ID = re.compile(r"leader-id=\"?([^\s\"]+)")
-_ABOUT_OTHERS = (Event.ADDS_PEER, Event.REACHES, Event.FAILS, Event.RESENDS)
+_ABOUT_OTHERS = (Reported.ADDS_PEER, Reported.REACHES, Reported.FAILS, Reported.RESENDS)
 
 
 def use_host_names(lines: Sequence[HashicorpLine]) -> None:
@@ -51,9 +51,9 @@ def _links(lines: Sequence[HashicorpLine], ids: dict[str, str]) -> Iterator[tupl
 
 def _own_host_name(stream: Sequence[HashicorpLine], ids: dict[str, str]) -> str:
     """Return the host name of a stream's writer: by its id, or as the only listed server to which it sends nothing."""
-    own_ids = {line.own_id for line in stream if line.event is Event.NAMES_ITSELF}
+    own_ids = {line.own_id for line in stream if line.event is Reported.NAMES_ITSELF}
     names = {name for name, server_id in ids.items() if server_id in own_ids}
-    if not names and any(line.event is Event.CAMPAIGNS for line in stream):  # a candidate is in its own list
+    if not names and any(line.event is Reported.CAMPAIGNS for line in stream):  # a candidate is in its own list
         others = {peer.address for line in stream if line.event in _ABOUT_OTHERS and (peer := line.peer)}
         names = {peer.address for line in stream for peer in line.listed} - others
     return names.pop() if len(names) == 1 and names <= ids.keys() else ""

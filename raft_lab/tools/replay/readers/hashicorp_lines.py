@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from raft_lab.tools.replay.observation import LogLine
 
 
-class Event(Enum):
+class Reported(Enum):
     """What a line reports. "It" is the server that wrote the line."""
 
     STARTS = auto()  # its Raft starts, and lists the servers
@@ -52,28 +52,30 @@ class Event(Enum):
 
 
 _LIBRARY_WORDINGS = {
-    Event.STARTS: "[Ii]nitial configuration",
-    Event.LISTS: "[Uu]pdating configuration|[Ff]ound expected number of peers, attempting (?:to )?bootstrap",
-    Event.FOLLOWS: "entering [Ff]ollower state",
-    Event.MAY_NOT_VOTE: r"(?:no known peers|not part of (?:a )?stable configuration).{0,40}(?:borting|not triggering)",
-    Event.TIMES_OUT: r"[Hh]eartbeat timeout (?:from \S+ )?reached, starting election",
-    Event.CAMPAIGNS: "entering [Cc]andidate state",
-    Event.TRIES_AGAIN: "Election timeout reached, restarting election",
-    Event.WINS_PRE_VOTE: "pre-vote successful, starting election",
-    Event.ABOUT_PRE_VOTE: "pre-vote (?:campaign failed|received|granted|denied):?,? |asking for pre-vote:",
-    Event.GETS_VOTE: "[Vv]ote granted",
-    Event.WINS: "[Ee]lection won",
-    Event.LEADS: "entering [Ll]eader state",
-    Event.ADDS_PEER: r"[Aa]dded peer(?: \S+)?, starting replication",
-    Event.REMOVES_PEER: r"[Rr]emoved peer(?: \S+)?, stopping replication",
-    Event.REACHES: "pipelining replication",
-    Event.FAILS: "[Ff]ailed to (?:make [Rr]equestVote|heartbeat to|(?:pipeline )?[Aa]ppendEntries)",
-    Event.STEPS_DOWN: "[Ff]ailed to contact quorum of nodes, stepping down",
-    Event.MISSES: r"[Ff]ailed to contact(?:: server-id=| \S+ in \d)",
-    Event.KEEPS_LEADER: r"[Rr]ejecting (?:pre-)?vote (?:request )?(?:from \S+ )?since we have a leader",
-    Event.NAMES_ITSELF: "accepted connection: local-address=|voting for self:|creating Raft:",
-    Event.LACKS_ENTRIES: "[Ff]ailed to get previous log:.*log not found|[Pp]revious log term mis-match",
-    Event.RESENDS: "[Aa]ppendEntries (?:to .{1,200} )?rejected, sending older logs",
+    Reported.STARTS: "[Ii]nitial configuration",
+    Reported.LISTS: "[Uu]pdating configuration|[Ff]ound expected number of peers, attempting (?:to )?bootstrap",
+    Reported.FOLLOWS: "entering [Ff]ollower state",
+    Reported.MAY_NOT_VOTE: (
+        r"(?:no known peers|not part of (?:a )?stable configuration).{0,40}(?:borting|not triggering)"
+    ),
+    Reported.TIMES_OUT: r"[Hh]eartbeat timeout (?:from \S+ )?reached, starting election",
+    Reported.CAMPAIGNS: "entering [Cc]andidate state",
+    Reported.TRIES_AGAIN: "Election timeout reached, restarting election",
+    Reported.WINS_PRE_VOTE: "pre-vote successful, starting election",
+    Reported.ABOUT_PRE_VOTE: "pre-vote (?:campaign failed|received|granted|denied):?,? |asking for pre-vote:",
+    Reported.GETS_VOTE: "[Vv]ote granted",
+    Reported.WINS: "[Ee]lection won",
+    Reported.LEADS: "entering [Ll]eader state",
+    Reported.ADDS_PEER: r"[Aa]dded peer(?: \S+)?, starting replication",
+    Reported.REMOVES_PEER: r"[Rr]emoved peer(?: \S+)?, stopping replication",
+    Reported.REACHES: "pipelining replication",
+    Reported.FAILS: "[Ff]ailed to (?:make [Rr]equestVote|heartbeat to|(?:pipeline )?[Aa]ppendEntries)",
+    Reported.STEPS_DOWN: "[Ff]ailed to contact quorum of nodes, stepping down",
+    Reported.MISSES: r"[Ff]ailed to contact(?:: server-id=| \S+ in \d)",
+    Reported.KEEPS_LEADER: r"[Rr]ejecting (?:pre-)?vote (?:request )?(?:from \S+ )?since we have a leader",
+    Reported.NAMES_ITSELF: "accepted connection: local-address=|voting for self:|creating Raft:",
+    Reported.LACKS_ENTRIES: "[Ff]ailed to get previous log:.*log not found|[Pp]revious log term mis-match",
+    Reported.RESENDS: "[Aa]ppendEntries (?:to .{1,200} )?rejected, sending older logs",
 }
 _SIDE_EFFECTS = (
     r"rejecting (?:pre-)?vote request since our last \w+ is greater",
@@ -90,17 +92,17 @@ _SIDE_EFFECTS = (
 )
 """Servers write these warnings when a leader changes, or when a server stops."""
 _PROGRAM_WORDINGS = {
-    Event.MEETS: "serf: EventMemberJoin:",
-    Event.JOINS: "retry join completed|Join cluster completed|core: vault is unsealed|returning from raft join",
-    Event.HEARS_OF_LEADER: r"(?:consul|agent\.server): New leader elected: ",
-    Event.INITIALIZES: "core: security barrier initialized",
-    Event.STOPS: "agent: [Rr]equesting shutdown|core: marked as sealed",
-    Event.SIDE_EFFECT: "|".join(_SIDE_EFFECTS),
-    Event.FAILS_TO_JOIN: (
+    Reported.MEETS: "serf: EventMemberJoin:",
+    Reported.JOINS: "retry join completed|Join cluster completed|core: vault is unsealed|returning from raft join",
+    Reported.HEARS_OF_LEADER: r"(?:consul|agent\.server): New leader elected: ",
+    Reported.INITIALIZES: "core: security barrier initialized",
+    Reported.STOPS: "agent: [Rr]equesting shutdown|core: marked as sealed",
+    Reported.SIDE_EFFECT: "|".join(_SIDE_EFFECTS),
+    Reported.FAILS_TO_JOIN: (
         r"joiner: join failed|Join cluster failed, will retry|\(LAN\) couldn't join"
         "|core: failed to (?:get raft challenge|retry join raft cluster)"
     ),
-    Event.CORRECTS_GOSSIP: "Refuting an? (?:alive|suspect) message|Failed to re-join any previously known node",
+    Reported.CORRECTS_GOSSIP: "Refuting an? (?:alive|suspect) message|Failed to re-join any previously known node",
 }
 PROGRAM_EVENTS = frozenset(_PROGRAM_WORDINGS)
 """Agents that are no servers write these lines, too."""
@@ -134,7 +136,7 @@ class Peer(NamedTuple):
 class HashicorpLine(LogLine):
     """A line whose `text` is in the library's text format, together with the `event` that it reports."""
 
-    event: Event
+    event: Reported
 
     @property
     def term(self) -> int | None:
@@ -145,7 +147,7 @@ class HashicorpLine(LogLine):
     @property
     def own_address(self) -> str:
         """The writer's address. JSON lacks it in most lines: there, the server is written as {}."""
-        return "" if self.event is Event.INITIALIZES else _first_group(_OWN_ADDRESS, self.text)
+        return "" if self.event is Reported.INITIALIZES else _first_group(_OWN_ADDRESS, self.text)
 
     @property
     def own_id(self) -> str:
@@ -155,7 +157,7 @@ class HashicorpLine(LogLine):
     @property
     def leader(self) -> str:
         """The address of the writer's leader, or of the one that it has just lost. Gossip has the node's name."""
-        return _first_group(_LEADERS_NAME if self.event is Event.HEARS_OF_LEADER else _LEADER, self.text)
+        return _first_group(_LEADERS_NAME if self.event is Reported.HEARS_OF_LEADER else _LEADER, self.text)
 
     @property
     def peer(self) -> Peer | None:
@@ -169,7 +171,7 @@ class HashicorpLine(LogLine):
     @property
     def listed(self) -> list[Peer]:
         """All servers of the cluster, if the line lists them."""
-        if self.event not in (Event.STARTS, Event.LISTS):
+        if self.event not in (Reported.STARTS, Reported.LISTS):
             return []
         if founders := _first_group(_FOUNDERS, self.text):
             return [Peer("", address) for address in founders.split(",")]

@@ -7,9 +7,9 @@ from itertools import chain, groupby, pairwise
 
 from raft_lab.tools.replay.observation import NOTHING, Clue, LoggedRole, MessageId, Observation, ReportedState
 from raft_lab.tools.replay.readers.hashicorp_aliases import use_host_names
-from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, Event, HashicorpLine, parse
+from raft_lab.tools.replay.readers.hashicorp_lines import PROGRAM_EVENTS, HashicorpLine, Reported, parse
 from raft_lab.tools.replay.readers.hashicorp_names import Names, Streams
-from raft_lab.tools.replay.readers.hashicorp_warnings import HARMLESS, Situation
+from raft_lab.tools.replay.readers.hashicorp_warnings import HARMLESS, Surroundings
 from raft_lab.tools.replay.sorting.joined_files import by_stream, oldest_first, separate_writers
 from raft_lab.tools.replay.sorting.order import by_clock
 from raft_lab.tools.replay.symptoms import SymptomKind
@@ -19,8 +19,8 @@ __all__ = ["HARMLESS", "parse", "read_logs"]
 _ELECTION_TIMEOUT_US = 1_000_000  # the minimum in Consul, Nomad and Vault
 _MAX_LEAVE_US = 3_000_000
 _TEMPORARY_ADDRESS = re.compile(r'storage\.raft: entering \w+ state: \w+="Node at [^\s:]+ \[')  # it has no port
-_ABOUT_PRE_VOTES = (Event.ABOUT_PRE_VOTE, Event.WINS_PRE_VOTE)
-_BEFORE_VICTORY = (Event.STARTS, Event.TIMES_OUT, Event.CAMPAIGNS, Event.WINS_PRE_VOTE, Event.WINS)
+_ABOUT_PRE_VOTES = (Reported.ABOUT_PRE_VOTE, Reported.WINS_PRE_VOTE)
+_BEFORE_VICTORY = (Reported.STARTS, Reported.TIMES_OUT, Reported.CAMPAIGNS, Reported.WINS_PRE_VOTE, Reported.WINS)
 
 _Symptoms = dict[SymptomKind, Clue]
 
@@ -30,7 +30,7 @@ def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Observation]]:
     use_host_names(lines)
     streams = _streams_of_servers(lines)
     names = Names(streams)
-    situation = Situation(streams, names)
+    situation = Surroundings(streams, names)
     for stream in streams.values():
         log = _HashicorpLog(names, _uses_pre_vote(stream))
         results = []
@@ -69,14 +69,14 @@ def _with_victories_last(stream: Sequence[HashicorpLine]) -> Iterator[HashicorpL
     """Among lines with equal times, put a victory after its campaign. A leader must step down before it campaigns."""
     for time_us, group in groupby(stream, key=lambda line: line.time_us):
         lines = list(group)
-        victories = [line for line in lines if line.event is Event.LEADS]
+        victories = [line for line in lines if line.event is Reported.LEADS]
         is_one_election = len(victories) == 1 and len({line.term for line in lines} - {None}) <= 1
         if time_us is not None and is_one_election and len({line.own_address for line in lines} - {""}) <= 1:
             won = lines.index(victories[0])
-            has_started = any(line.event is Event.STARTS for line in lines)  # a server starts as a follower
-            before = (*_BEFORE_VICTORY, Event.FOLLOWS) if has_started else _BEFORE_VICTORY
+            has_started = any(line.event is Reported.STARTS for line in lines)  # a server starts as a follower
+            before = (*_BEFORE_VICTORY, Reported.FOLLOWS) if has_started else _BEFORE_VICTORY
             last = max((index for index, line in enumerate(lines) if line.event in before), default=0)
-            if last > won and all(line.event is not Event.STEPS_DOWN for line in lines):
+            if last > won and all(line.event is not Reported.STEPS_DOWN for line in lines):
                 lines.insert(last, lines.pop(won))
         yield from lines
 
@@ -85,22 +85,22 @@ def _mark_temporary_rafts(lines: Sequence[HashicorpLine]) -> None:
     """Make the Raft that Vault runs during its initialization a part of that event. Its end is no crash."""
     since_start: dict[str, list[HashicorpLine]] = {}
     for line in chain.from_iterable(map(oldest_first, by_stream(lines).values())):
-        if line.event is Event.STARTS:
+        if line.event is Reported.STARTS:
             since_start[line.stream] = [line]
-        elif line.event is Event.INITIALIZES:
+        elif line.event is Reported.INITIALIZES:
             temporary = since_start.pop(line.stream, [])
             if temporary and len(temporary[0].listed) == 1:
                 for earlier in temporary:
-                    earlier.event = Event.INITIALIZES
+                    earlier.event = Reported.INITIALIZES
         elif _TEMPORARY_ADDRESS.search(line.text):  # this holds even if the line about the initialization is missing
-            line.event = Event.INITIALIZES
+            line.event = Reported.INITIALIZES
         elif line.stream in since_start and line.event not in PROGRAM_EVENTS:
             since_start[line.stream].append(line)
 
 
 def _uses_pre_vote(stream: Sequence[HashicorpLine]) -> bool:
     """Return whether a stream mentions pre-votes, or has a candidate that names the same term twice in a row."""
-    campaigns = [(line.own_address, line.term) for line in stream if line.event is Event.CAMPAIGNS]
+    campaigns = [(line.own_address, line.term) for line in stream if line.event is Reported.CAMPAIGNS]
     repeats_a_term = any(first == second for first, second in pairwise(campaigns))
     return repeats_a_term or any(line.event in _ABOUT_PRE_VOTES for line in stream)
 
@@ -126,19 +126,19 @@ class _HashicorpLog:
     def read(self, line: HashicorpLine) -> Observation | None:
         """Return what a line says, or None if it says nothing that we understand."""
         match line.event:
-            case Event.FOLLOWS:
+            case Reported.FOLLOWS:
                 return self._read_follower(line)
-            case Event.CAMPAIGNS:
+            case Reported.CAMPAIGNS:
                 return self._read_candidate(line)
-            case Event.WINS_PRE_VOTE if line.term and self._names.has_one_writer(line.stream):
+            case Reported.WINS_PRE_VOTE if line.term and self._names.has_one_writer(line.stream):
                 self._last_with_votes = line
                 return self.observe(line, ReportedState(term=line.term, role=LoggedRole.CANDIDATE))
-            case Event.GETS_VOTE | Event.WINS if line.term is not None:
+            case Reported.GETS_VOTE | Reported.WINS if line.term is not None:
                 self._last_with_votes = line
                 return None
-            case Event.LEADS:
+            case Reported.LEADS:
                 return self._read_leader(line)
-            case Event.KEEPS_LEADER | Event.HEARS_OF_LEADER:
+            case Reported.KEEPS_LEADER | Reported.HEARS_OF_LEADER:
                 return replace(self.observe(line), stays_unexplained=True)
         symptoms = self._symptoms_in(line)
         return self.observe(line, symptoms=symptoms) if symptoms else None
@@ -149,7 +149,7 @@ class _HashicorpLog:
         """Return what a line shows. Without a state or symptoms, this says only that the line was understood."""
         writer = self._names.of_writer(line)
         reported = self._without_old_term(writer, reported)
-        mentions_leader = line.event in (Event.KEEPS_LEADER, Event.HEARS_OF_LEADER)
+        mentions_leader = line.event in (Reported.KEEPS_LEADER, Reported.HEARS_OF_LEADER)
         return Observation(
             writer if reported else "",
             line.source,
@@ -228,19 +228,19 @@ class _HashicorpLog:
 
     def _symptoms_in(self, line: HashicorpLine) -> _Symptoms:
         match line.event:
-            case Event.STARTS:
+            case Reported.STARTS:
                 self._has_started_since_campaign = True
                 self._leaders.discard(self._names.of_writer(line))
                 return {SymptomKind.STARTS: Clue()}
-            case Event.LISTS if line.listed:
+            case Reported.LISTS if line.listed:
                 return {SymptomKind.CLUSTER: Clue()}
-            case Event.STOPS:
+            case Reported.STOPS:
                 return {SymptomKind.STOPS: Clue()}
-            case Event.TIMES_OUT | Event.TRIES_AGAIN:
+            case Reported.TIMES_OUT | Reported.TRIES_AGAIN:
                 return self._symptoms_of_timeout(line)
-            case Event.STEPS_DOWN:
+            case Reported.STEPS_DOWN:
                 return {SymptomKind.CUT_OFF: Clue()}
-            case Event.MAY_NOT_VOTE:
+            case Reported.MAY_NOT_VOTE:
                 return {SymptomKind.NOT_A_MEMBER: Clue()}
         return self._symptoms_about_peer(line)
 
@@ -256,15 +256,15 @@ class _HashicorpLog:
             return {}
         server = self._names.of_peer(peer)
         match line.event:
-            case Event.FAILS:
+            case Reported.FAILS:
                 self._first_failures.setdefault(server, line)
                 return {SymptomKind.UNREACHED: Clue(server)}
-            case Event.MISSES:
+            case Reported.MISSES:
                 return {SymptomKind.UNREACHED: Clue(server)}
-            case Event.REACHES:
+            case Reported.REACHES:
                 self._first_failures.pop(server, None)
                 return {SymptomKind.FOLLOWED: Clue(server)}
-            case Event.REMOVES_PEER:
+            case Reported.REMOVES_PEER:
                 return self._symptoms_of_removal(server, line)
         return {}
 
@@ -279,5 +279,5 @@ class _HashicorpLog:
 def _is_same_election(earlier: HashicorpLine, victory: HashicorpLine) -> bool:
     if earlier.time_us is None or victory.time_us is None:
         # Without times, any number of elections may be missing between two lines. But these two always come together.
-        return earlier.event is Event.WINS and earlier.source.line == victory.source.line - 1
+        return earlier.event is Reported.WINS and earlier.source.line == victory.source.line - 1
     return 0 <= victory.time_us - earlier.time_us < _ELECTION_TIMEOUT_US

@@ -11,7 +11,7 @@ from itertools import chain, pairwise, permutations
 
 from raft_lab.tools.replay.account.origins import label_in
 from raft_lab.tools.replay.grouping import grouped
-from raft_lab.tools.replay.readers.hashicorp_lines import Event, HashicorpLine, Peer
+from raft_lab.tools.replay.readers.hashicorp_lines import HashicorpLine, Peer, Reported
 
 # The parts of a name such as "the server in a.log" or "[::]:8300 in a.log"
 NO_ADDRESS = "the server"
@@ -20,7 +20,14 @@ IN_LOG = " in "
 _LISTENS_EVERYWHERE = re.compile(r"(?:\[::\]|0\.0\.0\.0|):\d+")
 _LOOPBACK = re.compile(r"(?:127(?:\.\d+){3}|localhost|\[::1\]):\d+")
 _GOSSIP_HOST = re.compile(r"EventMemberJoin: \S+ (\S+?):? *$")
-_ABOUT_A_PEER = (Event.ADDS_PEER, Event.REMOVES_PEER, Event.REACHES, Event.FAILS, Event.MISSES, Event.RESENDS)
+_ABOUT_A_PEER = (
+    Reported.ADDS_PEER,
+    Reported.REMOVES_PEER,
+    Reported.REACHES,
+    Reported.FAILS,
+    Reported.MISSES,
+    Reported.RESENDS,
+)
 _SHORTEST_RESTART_US = 200_000
 
 Streams = Mapping[str, Sequence[HashicorpLine]]
@@ -82,7 +89,7 @@ class Names:
         if not writer:
             return ""
         peers = {self.of_peer(peer) for line in lines for peer in _peers_in(line)}
-        if any(line.event is Event.FAILS and self.of_peer(line.peer or Peer()) == writer for line in lines):
+        if any(line.event is Reported.FAILS and self.of_peer(line.peer or Peer()) == writer for line in lines):
             return stream  # the lines of several servers were probably pasted together
         stated = {self._name_in(stream, line.own_address) for line in lines} | {self._address_by_own_id(stream)}
         listed = {self.of_peer(peer) for peer in self._listed}
@@ -112,14 +119,14 @@ class Names:
         """Yield the addresses that a stream gives its writer, each with the line of the latest start before it."""
         is_stated = any(line.own_address for line in lines)
         others = {self._address_of(peer) for line in lines for peer in _peers_in(line)}
-        meetings = grouped((line for line in lines if line.event is Event.MEETS), lambda line: line.time_us)
+        meetings = grouped((line for line in lines if line.event is Reported.MEETS), lambda line: line.time_us)
         start, has_met_itself = None, True
         for line in lines:
-            if line.event is Event.STARTS:
+            if line.event is Reported.STARTS:
                 start, has_met_itself = line, False
             elif line.own_address:
                 yield start, line.own_address
-            elif line.event is Event.MEETS and not has_met_itself and not is_stated:
+            elif line.event is Reported.MEETS and not has_met_itself and not is_stated:
                 has_met_itself = True  # the first member that the gossip protocol finds is the server itself
                 simultaneous = [line] if line.time_us is None else meetings[line.time_us]
                 met = {self._address_in_gossip(meeting) for meeting in simultaneous} - others
@@ -173,7 +180,7 @@ class Names:
         """Return whether a stream has several own ids or simultaneous starts, or replicates to its own address."""
         if _has_simultaneous_starts(self._streams[stream]):
             return True
-        replicating = (line for line in self._streams[stream] if line.event in (Event.ADDS_PEER, Event.REACHES))
+        replicating = (line for line in self._streams[stream] if line.event in (Reported.ADDS_PEER, Reported.REACHES))
         followers = {self.of_peer(peer) for line in replicating for peer in _peers_in(line)}
         return bool(own_addresses & followers) or (not own_addresses and len(self._own_ids(stream)) > 1)
 
@@ -187,7 +194,7 @@ class Names:
         return self._address_of_id.get(ids.pop(), "") if len(ids) == 1 else ""
 
     def _own_ids(self, stream: str) -> set[str]:
-        return {line.own_id for line in self._streams[stream] if line.event is Event.NAMES_ITSELF} - {""}
+        return {line.own_id for line in self._streams[stream] if line.event is Reported.NAMES_ITSELF} - {""}
 
     def _address_by_elimination(self, stream: str) -> str:
         """Return the only server that a stream never mentions as another one, if its writer must be among them.
@@ -198,8 +205,10 @@ class Names:
         lines = self._streams[stream]
         others = {self.of_peer(peer) for line in lines for peer in _peers_in(line)}
         listed = {peer.address for line in lines for peer in line.listed}
-        followers = {self.of_peer(peer) for line in lines if line.event is Event.ADDS_PEER for peer in _peers_in(line)}
-        if listed and any(line.event is Event.CAMPAIGNS for line in lines):
+        followers = {
+            self.of_peer(peer) for line in lines if line.event is Reported.ADDS_PEER for peer in _peers_in(line)
+        }
+        if listed and any(line.event is Reported.CAMPAIGNS for line in lines):
             remaining = listed - others
         elif followers and followers <= self._mentioned and not self._have_members_changed():
             remaining = self._mentioned - followers
@@ -209,7 +218,7 @@ class Names:
 
     def _have_members_changed(self) -> bool:
         lines = chain.from_iterable(self._streams.values())
-        return any(line.event is Event.REMOVES_PEER or "pdating configuration" in line.text for line in lines)
+        return any(line.event is Reported.REMOVES_PEER or "pdating configuration" in line.text for line in lines)
 
 
 def _name_of_log(line: HashicorpLine) -> str:
@@ -221,9 +230,9 @@ def _name_of_log(line: HashicorpLine) -> str:
 
 def _has_simultaneous_starts(lines: Sequence[HashicorpLine]) -> bool:
     """Return whether Consul or Nomad starts twice in less time than a restart takes. Vault really does that."""
-    starts_us = [line.time_us for line in lines if line.event is Event.STARTS and line.time_us is not None]
+    starts_us = [line.time_us for line in lines if line.event is Reported.STARTS and line.time_us is not None]
     are_close = any(0 <= later - earlier < _SHORTEST_RESTART_US for earlier, later in pairwise(starts_us))
-    return are_close and any(line.event is Event.MEETS for line in lines)
+    return are_close and any(line.event is Reported.MEETS for line in lines)
 
 
 def _overlap(first: Sequence[HashicorpLine], second: Sequence[HashicorpLine]) -> bool:
@@ -235,6 +244,6 @@ def _peers_in(line: HashicorpLine) -> list[Peer]:
     """Return the servers that a line names, and that are certainly not its writer."""
     if line.event in _ABOUT_A_PEER and line.peer:
         return [line.peer]
-    if line.event in (Event.FOLLOWS, Event.TIMES_OUT) and line.leader:
+    if line.event in (Reported.FOLLOWS, Reported.TIMES_OUT) and line.leader:
         return [Peer(address=line.leader)]
     return []

@@ -14,7 +14,7 @@ from raft_lab.tools.replay.files.logs import RAW_COLOUR
 from raft_lab.tools.replay.sorting.times import date_of, is_date, time_of
 
 
-class Kind(Enum):
+class LeaseLineKind(Enum):
     """What a line says."""
 
     WAITS = auto()  # the elector has started
@@ -29,7 +29,7 @@ class Kind(Enum):
     @property
     def is_loss(self) -> bool:
         """Whether the line says that the program no longer tries to keep its lease."""
-        return self in (Kind.GAVE_UP, Kind.REPORTED_LOSS)
+        return self in (LeaseLineKind.GAVE_UP, LeaseLineKind.REPORTED_LOSS)
 
 
 class LeaseLine(NamedTuple):
@@ -45,7 +45,7 @@ class LeaseLine(NamedTuple):
         text: the line as it was written.
     """
 
-    kind: Kind
+    kind: LeaseLineKind
     lease: str
     detail: str
     time: str
@@ -55,17 +55,17 @@ class LeaseLine(NamedTuple):
 
 
 _WORDINGS = {
-    Kind.WAITS: r"attempting to acquire leader lease",
-    Kind.TOOK: r"successfully acquired lease",
-    Kind.RENEWED: r"successfully renewed lease",
-    Kind.SAW_HOLDER: r"(?:lock|lease) is held (?:by|and)",
-    Kind.REQUEST_FAILED: (
+    LeaseLineKind.WAITS: r"attempting to acquire leader lease",
+    LeaseLineKind.TOOK: r"successfully acquired lease",
+    LeaseLineKind.RENEWED: r"successfully renewed lease",
+    LeaseLineKind.SAW_HOLDER: r"(?:lock|lease) is held (?:by|and)",
+    LeaseLineKind.REQUEST_FAILED: (
         r"error retrieving (?:resource|lease) lock|failed to update (?:lock|lease)"
         r"|error initially creating (?:leader election record|lease lock)"
     ),
-    Kind.RELEASE_FAILED: r"failed to release (?:lock|lease)",
-    Kind.GAVE_UP: r"failed to renew lease",
-    Kind.REPORTED_LOSS: r"leader ?election lost",
+    LeaseLineKind.RELEASE_FAILED: r"failed to release (?:lock|lease)",
+    LeaseLineKind.GAVE_UP: r"failed to renew lease",
+    LeaseLineKind.REPORTED_LOSS: r"leader ?election lost",
 }
 _WORDING = re.compile("|".join(f"(?P<{kind.name}>{words})" for kind, words in _WORDINGS.items()), re.IGNORECASE)
 
@@ -110,7 +110,9 @@ def lease_line(written: str) -> LeaseLine | None:
     named = named or _NAME_IN_URL.search(text)
     lease = "/".join(named.groups()).rstrip(".") if named else ""
     detail = text[wording.start() :].partition('"stacktrace"')[0].strip()
-    return LeaseLine(Kind[str(wording.lastgroup)], lease, detail, *time_in(written), writer_of(written), written)
+    return LeaseLine(
+        LeaseLineKind[str(wording.lastgroup)], lease, detail, *time_in(written), writer_of(written), written
+    )
 
 
 def writer_of(text: str) -> str:

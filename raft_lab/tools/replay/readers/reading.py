@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Any, NamedTuple, Protocol
 
-from raft_lab.tools.replay.account.file_account import FileAccount, Outcome
+from raft_lab.tools.replay.account.file_account import FileAccount, LineOutcome
 from raft_lab.tools.replay.account.ledger import Ledger
 from raft_lab.tools.replay.files.logs import Log
 from raft_lab.tools.replay.observation import LogLine, Observation, Source
@@ -115,10 +115,10 @@ def _read_file(file: Log, ledger: Ledger) -> Iterator[Observation | _Accepted]:
     account.finish()
 
 
-def _outcome_of(results: list[Observation | _Accepted]) -> Outcome:
+def _outcome_of(results: list[Observation | _Accepted]) -> LineOutcome:
     if not results:
-        return Outcome.SKIPPED
-    return Outcome.ACCEPTED if isinstance(results[0], _Accepted) else Outcome.STATE
+        return LineOutcome.SKIPPED
+    return LineOutcome.ACCEPTED if isinstance(results[0], _Accepted) else LineOutcome.STATE
 
 
 def _read_parts(

@@ -1,14 +1,16 @@
 """Put the log's own words under their writers, each with its line and its time."""
 
-from collections.abc import Iterable, Sequence
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import ceil
 from typing import NamedTuple
 
 from raft_lab.base.words import names
 from raft_lab.tools.layout import sections as layout
 from raft_lab.tools.layout.text import MAX_WIDTH
-from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.account.levels import LogLevel
 from raft_lab.tools.replay.account.messages import term_in
+from raft_lab.tools.replay.account.origins import Origin
 from raft_lab.tools.replay.account.transcript import (
     MAX_EXCERPT_LINES,
     MAX_NAMES,
@@ -19,15 +21,16 @@ from raft_lab.tools.replay.account.transcript import (
 )
 from raft_lab.tools.replay.account.weights import Weight
 from raft_lab.tools.replay.grouping import grouped
+from raft_lab.tools.replay.observation import Source
 from raft_lab.tools.replay.report.citing import Citer
-from raft_lab.tools.replay.report.legend import legend
 from raft_lab.tools.replay.report.notes import note_paragraphs
 from raft_lab.tools.replay.report.ranking import chosen
-from raft_lab.tools.replay.report.writers import Entry, Writer, headings_of
+from raft_lab.tools.replay.report.writers import QuotedEntry, Writer, headings_of
 
 MAX_LISTED = 200  # kinds of lines that --coverage adds
 _MAX_DIFFERENCES = 3  # lists of names after one count
 _USUAL_MARGIN = 30  # columns that a row loses to its line, its time and the wrapping
+_MAX_MEMBERS = 5
 
 
 class Quotations(NamedTuple):
@@ -45,7 +48,7 @@ class Quotations(NamedTuple):
 
 
 def quotations_of(
-    entries: Sequence[Entry], transcript: Transcript, citer: Citer, *, is_clear: bool = False
+    entries: Sequence[QuotedEntry], transcript: Transcript, citer: Citer, *, is_clear: bool = False
 ) -> Quotations:
     """Choose among the entries, and arrange them."""
     shown = chosen(entries, _rows_needed, is_clear=is_clear)
@@ -63,7 +66,7 @@ def quotations_of(
     )
 
 
-def _rows_needed(entry: Entry) -> int:
+def _rows_needed(entry: QuotedEntry) -> int:
     quotation, width = entry.quotation, MAX_WIDTH - _USUAL_MARGIN
     rows = ceil(len(quotation.shown.words) / width)
     has_remarks = quotation.count > 1 or quotation.shown.has_fatal_level
@@ -72,15 +75,15 @@ def _rows_needed(entry: Entry) -> int:
     return rows
 
 
-def _words_to_explain(shown: Sequence[Entry]) -> list[str]:
+def _words_to_explain(shown: Sequence[QuotedEntry]) -> list[str]:
     """Return the words that may get a note. Advice about a settled warning would distract from known trouble."""
     quotations = [entry.quotation for entry in shown]
     if any(each.shown.weight is Weight.TROUBLE for each in quotations):
-        quotations = [each for each in quotations if each.shown.weight > Weight.SETTLED or each.level is Level.FATAL]
+        quotations = [each for each in quotations if each.shown.weight > Weight.SETTLED or each.level is LogLevel.FATAL]
     return [quotation.shown.words for quotation in quotations]
 
 
-def _about_left_out(shown: Sequence[Entry], left_out: Sequence[Entry], transcript: Transcript) -> str:
+def _about_left_out(shown: Sequence[QuotedEntry], left_out: Sequence[QuotedEntry], transcript: Transcript) -> str:
     if transcript.dropped or any(_is_open(entry.quotation) for entry in left_out):
         return "Some lines that can mean trouble are not quoted"
     covered = max(MAX_EXCERPT_LINES, sum(entry.quotation.count for entry in shown))
@@ -96,7 +99,7 @@ def _is_open(quotation: Quotation) -> bool:
 class _Table:
     """Turns entries into rows. The times have dates only if the entries span several days."""
 
-    def __init__(self, entries: Sequence[Entry]) -> None:
+    def __init__(self, entries: Sequence[QuotedEntry]) -> None:
         self._entries = sorted(entries, key=lambda entry: entry.quotation.shown.source.place)
         quotations = [entry.quotation for entry in self._entries]
         self._timed = with_times(line for each in quotations for line in (each.first, each.shown, each.last))
@@ -109,7 +112,7 @@ class _Table:
         groups = [layout.Quotations(title, tuple(map(self._row, by_heading[title]))) for title in sorted(by_heading)]
         return layout.Section(quotations=groups, notes=list(below))
 
-    def _row(self, entry: Entry) -> layout.Quotation:
+    def _row(self, entry: QuotedEntry) -> layout.Quotation:
         quotation, line = entry.quotation, entry.quotation.shown
         remarks = ["at a level such as fatal or panic"] if line.has_fatal_level else []
         if quotation.count > 1:
@@ -141,3 +144,36 @@ class _Table:
 def _about_names(quotation: Quotation) -> str:
     lists = [names(each if len(each) <= MAX_NAMES else (*each[:2], "others")) for each in quotation.differences]
     return ", and ".join(f"with {listed}" for listed in lists[:_MAX_DIFFERENCES])
+
+
+# --- Who the members without a heading are, and where their logs are ---
+
+
+def legend(
+    shown: Sequence[QuotedEntry], entries: Sequence[QuotedEntry], ends: Mapping[Origin, QuotedLine], citer: Citer
+) -> Iterator[str]:
+    """Yield a paragraph for each such member. `ends` has the last line of each origin."""
+    listed = [name for entry in shown for names in entry.quotation.differences for name in names]
+    words = " ".join([entry.quotation.shown.words for entry in shown] + listed)
+    known = {*citer.names, *(entry.writer.member for entry in entries)}
+    without_heading = known - {"", *(entry.writer.member for entry in shown)}
+    mentioned = sorted(member for member in without_heading if re.search(rf"\b{re.escape(member)}\b", words))
+    for member in mentioned[:_MAX_MEMBERS]:
+        origins = {entry.writer.origin for entry in entries if entry.writer.member == member}
+        log = [entry for entry in entries if entry.writer.origin in origins]
+        has_own_log = len({entry.writer for entry in log}) == 1
+        name = citer.member(member)
+        sentences = [f"{member} is {name}."] if name != member else []
+        if has_own_log and (end := _end_of(log[0], ends)):
+            sentences.append(f"The last line that was attributed to {name} is {citer.line_and_time(end)}.")
+        yield " ".join(sentences)
+
+
+def _end_of(entry: QuotedEntry, ends: Mapping[Origin, QuotedLine]) -> Source | None:
+    """Return the last line of an entry's origin, unless it has no time, or the newest lines come first."""
+    last = ends.get(entry.writer.origin)
+    if last is None:
+        return None
+    timed = with_times((entry.quotation.first, last))
+    earlier, end = timed[entry.quotation.first.source], timed[last.source]
+    return end if end.time_us and end.time_us >= (earlier.time_us or 0) else None

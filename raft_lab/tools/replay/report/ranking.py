@@ -3,11 +3,11 @@
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 
-from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.account.levels import LogLevel
 from raft_lab.tools.replay.account.transcript import MAX_EXCERPT_LINES
 from raft_lab.tools.replay.account.weights import Weight, weight_of_words
 from raft_lab.tools.replay.report.notes import note_for
-from raft_lab.tools.replay.report.writers import Entry
+from raft_lab.tools.replay.report.writers import QuotedEntry
 
 MAX_ROWS = 40  # of quotations, without their headings
 _MAX_WRITERS = 12  # each needs a row for its heading
@@ -19,10 +19,12 @@ _DECISIVE = Weight.TROUBLE + 2
 _WORDS_COMPARED = 3
 
 
-def chosen(entries: Sequence[Entry], rows_of: Callable[[Entry], int], *, is_clear: bool) -> list[Entry]:
+def chosen(
+    entries: Sequence[QuotedEntry], rows_of: Callable[[QuotedEntry], int], *, is_clear: bool
+) -> list[QuotedEntry]:
     """Return the entries to show, the most important first. After an all-clear, only the turning points matter."""
     is_excerpt = sum(entry.quotation.count for entry in entries) <= MAX_EXCERPT_LINES
-    shown: list[Entry] = []
+    shown: list[QuotedEntry] = []
     rows = 0
     for score, entry in sorted(_scored(entries), key=lambda scored: -scored[0]):
         if is_clear:
@@ -35,7 +37,7 @@ def chosen(entries: Sequence[Entry], rows_of: Callable[[Entry], int], *, is_clea
     return shown
 
 
-def _room_for(entry: Entry, score: float, shown: Sequence[Entry]) -> int:
+def _room_for(entry: QuotedEntry, score: float, shown: Sequence[QuotedEntry]) -> int:
     """Return up to how many rows this entry may fill the report about a long log."""
     is_warning_with_note = entry.quotation.level and score >= Weight.SETTLED and note_for(entry.quotation.shown.words)
     if max(score, _importance(entry)) < Weight.UNEXPLAINED and not is_warning_with_note:
@@ -44,7 +46,7 @@ def _room_for(entry: Entry, score: float, shown: Sequence[Entry]) -> int:
     return MAX_ROWS if is_new or score >= Weight.CHANGE else _MAX_ROWS_WITH_CONTEXT
 
 
-def _scored(entries: Sequence[Entry]) -> Iterator[tuple[float, Entry]]:
+def _scored(entries: Sequence[QuotedEntry]) -> Iterator[tuple[float, QuotedEntry]]:
     """Yield each entry with its importance, less a penalty for each better entry that begins or ends like it."""
     seen: Counter[tuple[str, ...]] = Counter()
     clues: Counter[int] = Counter()
@@ -63,17 +65,17 @@ def _scored(entries: Sequence[Entry]) -> Iterator[tuple[float, Entry]]:
         yield importance - penalty, entry
 
 
-def _is_single_change(entry: Entry) -> bool:
+def _is_single_change(entry: QuotedEntry) -> bool:
     """Return whether an entry is one line of trouble such as a step-down. Another member's is no mere repeat of it."""
     line = entry.quotation.shown
     return entry.quotation.count == 1 and line.weight is Weight.TROUBLE and weight_of_words(line.words) is Weight.CHANGE
 
 
-def _importance(entry: Entry) -> float:
+def _importance(entry: QuotedEntry) -> float:
     """Return a number on the scale of `Weight`. Within one weight, errors and lines with a note come first."""
     quotation = entry.quotation
     note = note_for(quotation.shown.words)
-    if quotation.level is Level.FATAL or (note and note.repair):
+    if quotation.level is LogLevel.FATAL or (note and note.repair):
         return _DECISIVE
     if entry.is_cited:
         return _CITED

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from raft_lab.tools.replay.account.ledger import Ledger
-from raft_lab.tools.replay.account.levels import Level
+from raft_lab.tools.replay.account.levels import LogLevel
 from raft_lab.tools.replay.account.origins import Origin
 from raft_lab.tools.replay.account.transcript import MAX_EXCERPT_LINES, Candidate, Quotation, Transcript
 from raft_lab.tools.replay.account.weights import Weight
@@ -26,7 +26,7 @@ class Writer(NamedTuple):
     member: str
 
 
-class Entry(NamedTuple):
+class QuotedEntry(NamedTuple):
     """A quotation and what is known about it.
 
     Attributes:
@@ -44,7 +44,7 @@ class Entry(NamedTuple):
 
 def entries_in(
     ledger: Ledger, lines: Sequence[Observation], unsettled: Collection[Place], cited: Collection[Place]
-) -> list[Entry]:
+) -> list[QuotedEntry]:
     """Return one entry for each writer and wording, and one for each cited line.
 
     Args:
@@ -53,8 +53,8 @@ def entries_in(
         unsettled: the lines with trouble that no line settles.
         cited: the lines that must be shown themselves, and not only counted.
     """
-    kinds: dict[tuple[Writer, Level, str], Quotation] = {}
-    cited_kinds: dict[tuple[Writer, Level, str], list[Quotation]] = defaultdict(list)
+    kinds: dict[tuple[Writer, LogLevel, str], Quotation] = {}
+    cited_kinds: dict[tuple[Writer, LogLevel, str], list[Quotation]] = defaultdict(list)
     writers = _Writers(ledger.transcript, lines)
     for quotation in _weighed(ledger, lines, unsettled):
         key = (writers.of(quotation), quotation.level, quotation.wording)
@@ -70,11 +70,11 @@ def entries_in(
     for key, kind in kinds.items():
         writer, singles = key[0], cited_kinds.get(key, [])
         is_cited = any(single.shown == kind.shown for single in singles)
-        entries += [Entry(writer, single, is_cited=True) for single in singles if single.shown != kind.shown]
+        entries += [QuotedEntry(writer, single, is_cited=True) for single in singles if single.shown != kind.shown]
         is_excerpt = ledger.files[kind.origin.file].lines <= MAX_EXCERPT_LINES
         if is_cited or kind.shown.weight >= (Weight.OTHER if is_excerpt else Weight.ROUTINE):
             is_in_shutdown = kind.first.source.line > shutdowns.get(kind.origin, math.inf)
-            entries.append(Entry(writer, kind, is_cited, is_in_shutdown))
+            entries.append(QuotedEntry(writer, kind, is_cited, is_in_shutdown))
     return entries
 
 
@@ -130,7 +130,7 @@ class _Writers:
     def of(self, quotation: Quotation) -> Writer:
         """Return the writer of these lines."""
         origin, members = quotation.origin, self._members[quotation.origin]
-        may_be_foreign_crash = quotation.level is Level.FATAL and quotation.shown.source.place not in self._member_at
+        may_be_foreign_crash = quotation.level is LogLevel.FATAL and quotation.shown.source.place not in self._member_at
         if quotation.member or len(members) != 1 or may_be_foreign_crash or origin.program in _SUPERVISORS:
             return Writer(origin, quotation.member)
         return Writer(origin, *members)

@@ -52,7 +52,7 @@ _NEEDS_NO_OTHER_LINES = ("Election Safety", "Log Matching", "Leader Completeness
 _TOO_MANY_ORDERS = "Do the servers' clocks agree? If so, {violation.invariant} is broken: {violation.reason} {remedy}"
 
 
-class Doubt(NamedTuple):
+class DoubtfulProblem(NamedTuple):
     """A rule that looks broken, although there may be another explanation.
 
     Attributes:
@@ -80,7 +80,7 @@ class Judge:
     def __init__(self, ballots: Ballots, servers: Sequence[str], knows_size: bool) -> None:
         lines = ballots.lines
         self._ballots = ballots
-        self.doubts: list[Doubt] = []
+        self.doubts: list[DoubtfulProblem] = []
         self.restarts = Restarts()
         self._knows_size = knows_size
         self._order = OrderOfLines(lines)
@@ -112,10 +112,10 @@ class Judge:
         server = line.server
         self._lines_to_come[server].remove(line)
         if question := self._order.question_about_clock(line):
-            self.doubts.append(Doubt("Terms Only Grow", question, line.source))
+            self.doubts.append(DoubtfulProblem("Terms Only Grow", question, line.source))
         self._order.note(line)
         if question := self._extents.add(line):
-            self.doubts.append(Doubt(_COMMITTED_STAYS, question, line.source))
+            self.doubts.append(DoubtfulProblem(_COMMITTED_STAYS, question, line.source))
         term = line.reported.term_or(old.current_term)
         self._first_terms.setdefault(server, term)
         if line.reported.vote is not None:
@@ -134,11 +134,11 @@ class Judge:
             if loss and violation.invariant == _COMMITTED_STAYS:
                 continue  # the restart may explain it, and the question below asks about that
             if question := self._question_about(violation, line, step):
-                self.doubts.append(Doubt(violation.invariant, question, line.source))
+                self.doubts.append(DoubtfulProblem(violation.invariant, question, line.source))
             else:
                 certain.append(violation)
         if loss:
-            self.doubts.append(Doubt(_COMMITTED_STAYS, loss, line.source))
+            self.doubts.append(DoubtfulProblem(_COMMITTED_STAYS, loss, line.source))
         if step.action.restarts:
             self._note_restart(line.server)
         return tuple(certain)

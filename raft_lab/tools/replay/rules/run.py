@@ -14,14 +14,14 @@ from raft_lab.sim.world import World
 from raft_lab.tools.replay.observation import LoggedRole, MessageId, Observation, ReplayError
 from raft_lab.tools.replay.rules.ballots import Ballots
 from raft_lab.tools.replay.rules.checkable import behaviour_of, in_natural_order
-from raft_lab.tools.replay.rules.judging import Doubt, Judge
+from raft_lab.tools.replay.rules.judging import DoubtfulProblem, Judge
 from raft_lab.tools.replay.rules.knowledge import Knowledge
 from raft_lab.tools.replay.rules.states import changes_in_words, check_log, next_state, words_for
 
 MAX_STEPS = 100_000  # lines that change a server; others, such as most lines of etcd, do not count
 
 
-def run_of(lines: list[Observation]) -> tuple[Cluster, list[Doubt]]:
+def run_of(lines: list[Observation]) -> tuple[Cluster, list[DoubtfulProblem]]:
     """Return the run that these lines describe, and doubts about it. The lines are in the order of their times.
 
     Raises:

@@ -8,7 +8,7 @@ from statistics import median_low
 from raft_lab.tools.replay.grouping import grouped
 from raft_lab.tools.replay.observation import LogLine, Observation
 from raft_lab.tools.replay.sorting.guesses import add_guess
-from raft_lab.tools.replay.sorting.times import DAY_US, HOUR_US, PLAIN, Clock, Day, date_of
+from raft_lab.tools.replay.sorting.times import DAY_US, HOUR_US, PLAIN, Day, TimeOfDay, date_of
 
 _USE_FULL_DATES = "Times with a full date, such as 2026-03-14T15:09:26Z, would settle it."
 _MAX_CERTAIN_SPAN_US = 6 * HOUR_US  # if all times of day are this close together, they are from one day or night
@@ -27,7 +27,7 @@ class Timed:
     """
 
     line: Observation | LogLine
-    clock: Clock
+    clock: TimeOfDay
     day: Day | None = None
     local_us: int = 0
 

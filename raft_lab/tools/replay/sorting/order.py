@@ -16,7 +16,7 @@ _SHORTEST_RUN_US = 50_000
 _Line = TypeVar("_Line", bound=Observation | LogLine)
 
 
-class Moment(NamedTuple):
+class ServerPosition(NamedTuple):
     """How far a server had come when it wrote a line. This shows the order of its lines where their times do not.
 
     Attributes:
@@ -40,10 +40,12 @@ class _Stamp(NamedTuple):
 
     position: int  # its index among the lines as they were saved
     time_us: int
-    moment: Moment | None
+    moment: ServerPosition | None
 
 
-def by_clock(lines: Sequence[_Line], moment_of: Callable[[_Line], Moment | None] = lambda _: None) -> list[_Line]:
+def by_clock(
+    lines: Sequence[_Line], moment_of: Callable[[_Line], ServerPosition | None] = lambda _: None
+) -> list[_Line]:
     """Return the lines of one clock in the order in which they were written.
 
     People save logs newest first, or join their parts in any order. So times usually count more than positions in the
@@ -107,14 +109,14 @@ def _time_begins_again_at_restarts(stamps: list[_Stamp]) -> bool:
 
 def _count_setbacks(order: list[_Stamp]) -> int:
     """Count how often a running server goes back to an earlier term, or to an earlier point within its term."""
-    moments_by_server: dict[str, list[tuple[int, Moment]]] = defaultdict(list)
+    moments_by_server: dict[str, list[tuple[int, ServerPosition]]] = defaultdict(list)
     for _, time_us, moment in order:
         if moment is not None:
             moments_by_server[moment.server].append((time_us, moment))
     return sum(map(_count_setbacks_of_one_server, moments_by_server.values()))
 
 
-def _count_setbacks_of_one_server(timed_moments: list[tuple[int, Moment]]) -> int:
+def _count_setbacks_of_one_server(timed_moments: list[tuple[int, ServerPosition]]) -> int:
     setbacks = 0
     last_time_us = last_term = last_progress = 0
     for time_us, (_, term, progress, starts) in timed_moments:

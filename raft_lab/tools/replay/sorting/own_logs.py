@@ -6,7 +6,7 @@ from itertools import chain, pairwise
 
 from raft_lab.tools.replay.observation import LoggedRole, Observation
 from raft_lab.tools.replay.sorting.joined_files import oldest_first, without_repeats
-from raft_lab.tools.replay.sorting.order import Moment, by_clock
+from raft_lab.tools.replay.sorting.order import ServerPosition, by_clock
 from raft_lab.tools.replay.sorting.separate_runs import begins_go_test
 from raft_lab.tools.replay.sorting.times import is_date
 
@@ -131,7 +131,7 @@ def _sorted_within_each_test(log: list[Observation]) -> list[Observation]:
     return lines
 
 
-def _moment_of(line: Observation) -> Moment | None:
+def _moment_of(line: Observation) -> ServerPosition | None:
     reported = line.reported
     if reported.term is None:
         return None
@@ -139,4 +139,4 @@ def _moment_of(line: Observation) -> Moment | None:
     progress = 0
     if reported.commit_index is not None:
         progress = 2 * reported.commit_index + (1 if reported.vote else 0)
-    return Moment(line.server, reported.term, progress, reported.restarts)
+    return ServerPosition(line.server, reported.term, progress, reported.restarts)

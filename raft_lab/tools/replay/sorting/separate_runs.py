@@ -87,7 +87,7 @@ def _begins_in_first_term(log: list[Observation]) -> bool:
 # --- Tests in one file ---
 
 
-class Outcome(StrEnum):
+class EndOfTest(StrEnum):
     """How a test ended."""
 
     PASSED = "passed"
@@ -107,13 +107,13 @@ class TestRun:
     """
 
     name: str = ""
-    outcome: Outcome = Outcome.UNKNOWN
+    outcome: EndOfTest = EndOfTest.UNKNOWN
     lines: list[Observation] = field(default_factory=list)
     late_start: Source | None = None
 
     def __str__(self) -> str:
         name = self.name or f"the run that begins in {self.lines[0].source}"
-        return name if self.outcome is Outcome.UNKNOWN else f"{name} ({self.outcome})"
+        return name if self.outcome is EndOfTest.UNKNOWN else f"{name} ({self.outcome})"
 
 
 def tests_in(lines: Sequence[Observation]) -> list[TestRun]:
@@ -132,7 +132,7 @@ def tests_in(lines: Sequence[Observation]) -> list[TestRun]:
 def unexplained_start(tests: Sequence[TestRun]) -> Source | None:
     """Return a line in which servers begin again, although no test begins there. They may have lost their state."""
     for test in tests[1:]:
-        if not test.name and test.outcome is Outcome.UNKNOWN:
+        if not test.name and test.outcome is EndOfTest.UNKNOWN:
             return test.lines[0].source
         if test.late_start:
             return test.late_start
@@ -181,7 +181,7 @@ def _split_at_new_beginnings(lines: Sequence[Observation]) -> list[TestRun]:
 def _add_line(test: TestRun, line: Observation) -> None:
     """Add a line to a test. If it shows that the program has crashed, the test has failed."""
     if line.error.startswith(_ENDS_GO_PROGRAM):
-        test.outcome = Outcome.FAILED
+        test.outcome = EndOfTest.FAILED
     test.lines.append(line)
 
 
@@ -197,7 +197,7 @@ def _record_result(test: TestRun, marker: re.Match[str], line: Observation) -> N
     """Record how a test ended, and keep the line that says so."""
     if marker["ended"]:  # Go repeats the name here, but MIT's tests do not
         test.name = marker["ended"]
-    test.outcome = Outcome.FAILED if marker["result"] == "FAIL" else Outcome.PASSED
+    test.outcome = EndOfTest.FAILED if marker["result"] == "FAIL" else EndOfTest.PASSED
     test.lines.append(line)
 
 

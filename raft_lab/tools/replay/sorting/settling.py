@@ -6,7 +6,7 @@ from datetime import UTC
 from raft_lab.tools.replay.observation import LogLine, Observation, Source, TimeStyle
 from raft_lab.tools.replay.sorting.dates import Timed, settle_dates
 from raft_lab.tools.replay.sorting.guesses import add_guess
-from raft_lab.tools.replay.sorting.times import DAY_US, HOUR_US, SECOND_US, Clock, WrittenTime, date_of
+from raft_lab.tools.replay.sorting.times import DAY_US, HOUR_US, SECOND_US, TimeOfDay, WrittenTime, date_of
 from raft_lab.tools.replay.sorting.units import Numbered, settle_units
 from raft_lab.tools.replay.sorting.zones import settle_zones, zone_of
 
@@ -18,7 +18,7 @@ def settle_times(lines: Iterable[Observation | LogLine]) -> None:
     for line in lines:
         if isinstance(line.time_us, WrittenTime):
             shown = line.time_us.shown
-            if isinstance(shown, Clock):
+            if isinstance(shown, TimeOfDay):
                 with_clock.append(Timed(line, shown))
             else:
                 with_number.append(Numbered(line, shown))
@@ -75,7 +75,7 @@ def time_after(source: Source, written: int) -> int:
     shown = written.shown if isinstance(written, WrittenTime) else None
     if source.time is None or source.time_us is None:  # the unit of the number is not known here
         return source.time_us or 0
-    if not isinstance(shown, Clock):
+    if not isinstance(shown, TimeOfDay):
         return max(int(written), source.time_us)
     earlier_us = round(source.time.replace(tzinfo=UTC).timestamp() * SECOND_US)
     steps_us = [day.begins_us(source.time.year) + shown.since_midnight_us - earlier_us for day in shown.days.values()]

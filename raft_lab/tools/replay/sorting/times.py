@@ -16,7 +16,7 @@ HOUR_US = 60 * MINUTE_US
 DAY_US = 24 * HOUR_US
 
 PLAIN = ""
-"""The key in `Clock.days` for a date that can be read in only one way."""
+"""The key in `TimeOfDay.days` for a date that can be read in only one way."""
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _FIRST_DATE_US = 946_684_800 * SECOND_US  # the year 2000
@@ -68,7 +68,7 @@ class Day(NamedTuple):
         return (first_of_month.toordinal() - _EPOCH.toordinal() + self.day - 1) * DAY_US
 
 
-class Clock(NamedTuple):
+class TimeOfDay(NamedTuple):
     """A time of day as a line shows it.
 
     Attributes:
@@ -91,9 +91,9 @@ class WrittenTime(int):
         shown: the time of day, or the number.
     """
 
-    shown: Clock | float
+    shown: TimeOfDay | float
 
-    def __new__(cls, time_us: int, shown: Clock | float = 0) -> Self:
+    def __new__(cls, time_us: int, shown: TimeOfDay | float = 0) -> Self:
         time = super().__new__(cls, time_us)
         time.shown = shown
         return time
@@ -128,7 +128,7 @@ def in_microseconds(number: float, unit_ns: int) -> int:
     return round(number * (unit_ns / 1000))
 
 
-def _clock_in(text: str) -> Clock | None:
+def _clock_in(text: str) -> TimeOfDay | None:
     """Return the first time of day in a text. If that is syslog's and the program's own follows, prefer the latter."""
     first = _CLOCK.search(text)
     if first is None:
@@ -142,11 +142,11 @@ def _clock_in(text: str) -> Clock | None:
     return clock
 
 
-def _has_year(clock: Clock) -> bool:
+def _has_year(clock: TimeOfDay) -> bool:
     return any(day.year for day in clock.days.values())
 
 
-def _read_clock(match: re.Match[str]) -> Clock:
+def _read_clock(match: re.Match[str]) -> TimeOfDay:
     hour = int(match["hour"])
     has_am_or_pm = bool(match["half"]) and hour <= 12
     if has_am_or_pm:
@@ -154,7 +154,9 @@ def _read_clock(match: re.Match[str]) -> Clock:
     fraction_us = int((match["fraction"] or "")[:6].ljust(6, "0"))
     since_midnight_us = hour * HOUR_US + int(match["minute"]) * MINUTE_US + int(match["second"]) * SECOND_US
     before = match.string[max(0, match.start() - _MAX_DATE_CHARS) : match.start()]
-    return Clock(since_midnight_us + fraction_us, _days_at_end_of(before, match["year"]), _zone_us(match), has_am_or_pm)
+    return TimeOfDay(
+        since_midnight_us + fraction_us, _days_at_end_of(before, match["year"]), _zone_us(match), has_am_or_pm
+    )
 
 
 def _zone_us(match: re.Match[str]) -> int | None:

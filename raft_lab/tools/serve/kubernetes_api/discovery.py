@@ -5,7 +5,7 @@ import tomllib
 from pathlib import Path
 from typing import Any
 
-from raft_lab.kube.api.fields import STRUCTS, Field
+from raft_lab.kube.api.fields import STRUCTS, StructField
 from raft_lab.kube.api.kinds import KINDS, Kind
 
 _TABLE = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
@@ -112,7 +112,7 @@ def _struct_schema(struct: str) -> dict[str, Any]:
     return schema
 
 
-def _clients_must_send(name: str, field: Field) -> bool:
+def _clients_must_send(name: str, field: StructField) -> bool:
     # Structs have defaults, and events need not say who reports them.
     return field.required and field.type in ("string", "int32") and not name.startswith("reporting")
 

@@ -1,14 +1,15 @@
 """The pages of the site: the first page, and one for each lesson and for each Markdown file."""
 
 import shutil
+from collections.abc import Mapping
 from pathlib import Path
 
 from raft_lab.tools.website.addresses import addresses_in
 from raft_lab.tools.website.content.front import write_front_pages
 from raft_lab.tools.website.content.lesson_pages import read_lesson, write_lessons
 from raft_lab.tools.website.content.playground import write_playground
-from raft_lab.tools.website.content.text_pages import write_texts
-from raft_lab.tools.website.manual.pages import write_manual
+from raft_lab.tools.website.content.prose import Prose
+from raft_lab.tools.website.manual.pages import is_in_manual, write_manual
 from raft_lab.tools.website.site import HERE, Site
 
 
@@ -32,3 +33,24 @@ def write_pages(site: Site, folder: Path) -> None:
     site.write("notebook", "notebook.html", title="Full notebook", titles=titles)
     write_front_pages(site, titles)
     write_playground(site)
+
+
+# --- A page for each Markdown file that is not in the manual, such as an instructor's own ---
+
+
+def write_texts(site: Site, folder: Path, addresses: Mapping[str, str]) -> None:
+    """Write the pages.
+
+    Args:
+        site: the site.
+        folder: the folder with the Markdown files that the public may read.
+        addresses: see `addresses_in`.
+    """
+    for path in sorted(folder.glob("*.md")):
+        if is_in_manual(path.name):
+            continue
+        prose = Prose(addresses, path.name)
+        text = prose.to_html(path.read_text(encoding="utf-8"))
+        page = path.stem
+        section = "teach" if page == "teach" else "manual"
+        site.write(page, "text.html", title=prose.title or page, headings=prose.headings, text=text, section=section)

@@ -85,7 +85,6 @@ LOADED_LATER = (
     "course/scenes/kubernetes.py",
     "course/scenes/tour/systems.py",
     "course/scenes/incident.py",
-    "course/scenes/_incident_logs.py",
     "course/runs/lesson_10.py",
     "course/lessons/lesson_06/",
     "course/lessons/lesson_07/",
@@ -124,11 +123,12 @@ USED_FIRST = (
     "raft_lab.tools.website.kernel.conversation",
     "raft_lab.tools.website.kernel.cells",
     "raft_lab.tools.website.kernel.links",
+    "raft_lab.check.fuzz.stepper",
     "raft_lab.view.game.widget",
     "raft_lab.course.scenes.start",
     "raft_lab.course.scenes.election",
 )
-"""The first pack has all libraries that these modules import."""
+"""The first pack has everything that these modules import, whatever the lists above say."""
 USED_BY_ADVANCED = ("statistics",)
 """The libraries in the pack "advanced". Without them, lesson 05 would wait for the large second pack."""
 USED_BY_CHECKS = ("_ast_unparse", "multiprocessing.synchronize", "tqdm.auto")
@@ -178,9 +178,9 @@ def make_packs() -> dict[str, bytes]:
     ours = [path for path in files if path.startswith(_OURS) and not _is_in(UNUSED_FOLDERS, path)]
 
     encodings = _take(files, _paths_of([name for name in sys.modules if name.startswith("encodings")], libraries))
+    first = _take(files, _paths_of(_loaded_with(USED_FIRST), [*libraries, *ours]))
     advanced = _take(files, [path for path in ours if _is_in(ADVANCED, path) and not _is_in(LOADED_LATER, path)])
-    first = _take(files, [path for path in ours if not _is_in(LOADED_LATER, path)])
-    first |= _take(files, _paths_of(_loaded_with(USED_FIRST), libraries))
+    first |= _take(files, [path for path in ours if not _is_in(LOADED_LATER, path)])
     first[generated_code.SAVED] = generated_code.saved()
     advanced |= _take(files, _paths_of(_loaded_with(USED_BY_ADVANCED), libraries))
     # The modules that are named here count even if their import fails.

@@ -9,7 +9,7 @@ from raft_lab.base.page_links import entry_in
 _FOR_UNLISTED_PAGES = "More"
 
 
-class Entry(NamedTuple):
+class ListedPage(NamedTuple):
     """A page in the manual's list of pages.
 
     Attributes:
@@ -25,7 +25,7 @@ class Entry(NamedTuple):
     parent: str = ""
 
 
-def entries_of(sources: Mapping[str, str], titles: Mapping[str, str]) -> list[Entry]:
+def entries_of(sources: Mapping[str, str], titles: Mapping[str, str]) -> list[ListedPage]:
     """Return an entry for each page. If a page is listed several times, the first place counts.
 
     A page such as `python.md` may list further pages such as `python-logs.md`, which then follow it.
@@ -34,23 +34,23 @@ def entries_of(sources: Mapping[str, str], titles: Mapping[str, str]) -> list[En
         sources: the Markdown of each page, by its path.
         titles: the title of each page, by its path.
     """
-    entries = {CONTENTS: Entry(CONTENTS, "Contents", "")}
+    entries = {CONTENTS: ListedPage(CONTENTS, "Contents", "")}
     in_contents = [entry for entry in _listed_in(sources[CONTENTS], CONTENTS) if entry.file in sources]
     others = sources.keys() - {entry.file for entry in in_contents}
     for entry in in_contents:
         entries.setdefault(entry.file, entry)
         for child in _listed_in(sources[entry.file], entry.file):
             if child.file in others and child.file.startswith(entry.file.removesuffix(".md")):
-                entries.setdefault(child.file, Entry(child.file, child.words, entry.group, parent=entry.file))
+                entries.setdefault(child.file, ListedPage(child.file, child.words, entry.group, parent=entry.file))
     for file, title in titles.items():
-        entries.setdefault(file, Entry(file, title, _FOR_UNLISTED_PAGES))
+        entries.setdefault(file, ListedPage(file, title, _FOR_UNLISTED_PAGES))
     return list(entries.values())
 
 
-def _listed_in(source: str, page: str) -> Iterator[Entry]:
+def _listed_in(source: str, page: str) -> Iterator[ListedPage]:
     group = ""
     for line in source.splitlines():
         if line.startswith("## "):
             group = line.removeprefix("## ")
         elif (link := entry_in(line, page)) and not link.anchor:
-            yield Entry(link.file, link.words.replace("`", ""), group)
+            yield ListedPage(link.file, link.words.replace("`", ""), group)

@@ -1,15 +1,16 @@
 """Write the manual's pages."""
 
-from collections.abc import Mapping
+import re
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from urllib.parse import quote
 
 from raft_lab.base.instructors_pages import ABOUT_TEACHING, INSTRUCTORS_PAGE
 from raft_lab.base.lessons_folder import CONTENTS, MANUAL, REFERENCE
 from raft_lab.tools.website.content.code_pages import GUIDE_TO_THE_CODE, write_code
+from raft_lab.tools.website.content.prose import words_in
 from raft_lab.tools.website.manual.navigation import entries_of
 from raft_lab.tools.website.manual.prose import ManualProse
-from raft_lab.tools.website.manual.search import sections_of
 from raft_lab.tools.website.site import Site
 
 _BESIDE_THE_LESSONS = ("glossary.md", GUIDE_TO_THE_CODE)
@@ -30,6 +31,8 @@ _MOVED_SECTIONS = {
     },
 }
 """Anchors that other sites may link to, with the page that has their topic."""
+_HEADING = re.compile(r'<h\d id="([^"]*)">(.*?)</h\d>', re.DOTALL)
+_END_OF_A_CELL = re.compile(r"</t[dh]>")
 
 
 def is_in_manual(file: str) -> bool:
@@ -88,3 +91,24 @@ def _moved_from(file: str, text: str, addresses: Mapping[str, str]) -> dict[str,
         for anchor, target in moved.items()
         if target in addresses and f'id="{anchor}"' not in text
     }
+
+
+# --- The index in which static/manual/search.js looks for words ---
+
+
+def sections_of(text: str, title: str, address: str) -> Iterator[dict[str, str]]:
+    """Yield a `ManualSection` (see types.d.ts) for a page's beginning, and for each heading.
+
+    Args:
+        text: the page's text, as HTML.
+        title: its title.
+        address: its address.
+    """
+    beginning, *rest = _HEADING.split(text)
+    yield {"page": title, "heading": title, "address": address, "text": _plain(beginning)}
+    for anchor, heading, body in zip(rest[::3], rest[1::3], rest[2::3], strict=True):
+        yield {"page": title, "heading": _plain(heading), "address": f"{address}#{anchor}", "text": _plain(body)}
+
+
+def _plain(text: str) -> str:
+    return " ".join(words_in(_END_OF_A_CELL.sub(" ·", text)).split())

@@ -9,8 +9,8 @@ from raft_lab.sim.shop.orders import ANY, SOLD_OUT, UNKNOWN_TICKET, WANTED_SEAT,
 from raft_lab.view.lab.encoding.copies import encode_copies
 from raft_lab.view.lab.encoding.slips import shortened
 from raft_lab.view.lab.story.disasters import Disaster
-from raft_lab.view.lab.story.requests import Request, Status
-from raft_lab.view.lab.story.story import Story, story_of
+from raft_lab.view.lab.story.requests import SentRequest, Status
+from raft_lab.view.lab.story.story import ClientStory, story_of
 from raft_lab.view.payload import Json
 
 MAX_CLIENTS = 6
@@ -40,7 +40,7 @@ def _depends_on(step: Step) -> tuple[object, ...]:
     return clients, servers, world.crashed, world.paused, world.behaviour
 
 
-def _layer(story: Story, world: World) -> Json:
+def _layer(story: ClientStory, world: World) -> Json:
     layer: Json = {}
     victims = story.disaster.victims if story.disaster else ()
     latest = {request.client: request for request in story.requests}
@@ -60,7 +60,7 @@ def _layer(story: Story, world: World) -> Json:
     return layer
 
 
-def _urgency(request: Request, victims: Collection[str]) -> tuple[bool, bool, int]:
+def _urgency(request: SentRequest, victims: Collection[str]) -> tuple[bool, bool, int]:
     """Sort victims first, then those who wait, and then the others. In each group, the latest comes first."""
     return request.client not in victims, not request.is_waiting, -(request.ended_at or request.number)
 
@@ -77,7 +77,7 @@ def _encode_disaster(disaster: Disaster) -> Json:
     }
 
 
-def _encode_idle(name: str, story: Story) -> Json:
+def _encode_idle(name: str, story: ClientStory) -> Json:
     return {
         "rank": story.ranks[name],
         "server": "",
@@ -93,7 +93,7 @@ def _encode_idle(name: str, story: Story) -> Json:
     }
 
 
-def _encode_client(request: Request, story: Story, world: World) -> Json:
+def _encode_client(request: SentRequest, story: ClientStory, world: World) -> Json:
     tickets = [sale.seat for sale in story.sales if sale.customer == request.client]
     state = _state(request, tickets)
     client = {
@@ -113,7 +113,7 @@ def _encode_client(request: Request, story: Story, world: World) -> Json:
     return client
 
 
-def _state(request: Request, tickets: Collection[str]) -> str:
+def _state(request: SentRequest, tickets: Collection[str]) -> str:
     match request.status:
         case Status.OPEN if not request.has_left:
             return "at risk" if request.is_cut_off or request.is_overwritten else "waiting"
@@ -124,11 +124,11 @@ def _state(request: Request, tickets: Collection[str]) -> str:
     return "refused"
 
 
-def _has_lost_the_seat(request: Request, tickets: Collection[str]) -> bool:
+def _has_lost_the_seat(request: SentRequest, tickets: Collection[str]) -> bool:
     return request.replaced_by is not None and request.order is not None and request.order.seat not in tickets
 
 
-def _words(request: Request, state: str, tickets: Collection[str], world: World) -> str:
+def _words(request: SentRequest, state: str, tickets: Collection[str], world: World) -> str:
     """Return a few words that follow the client's name."""
     if request.is_open and request.is_cut_off:
         return "has given up" if request.has_left else "has no answer"
@@ -151,7 +151,7 @@ def _words(request: Request, state: str, tickets: Collection[str], world: World)
     return f"lost the seat to {request.replaced_by}" if request.is_granted else "gets no ticket"
 
 
-def _has_missed_the_seat(request: Request) -> bool:
+def _has_missed_the_seat(request: SentRequest) -> bool:
     return request.status is Status.LOST or (request.status is Status.ANSWERED and not request.is_granted)
 
 
@@ -160,7 +160,7 @@ def _about_missed_seat(seat: str, tickets: Collection[str]) -> str:
     return "gets no new ticket" if seat in tickets else f"does not get seat {shortened(seat)}"
 
 
-def _why_rejected(request: Request, world: World) -> str:
+def _why_rejected(request: SentRequest, world: World) -> str:
     """Say what a client has learned from a server that did not take the request."""
     rejection = request.rejection
     if rejection is not None and request.member is None:  # a member of etcd does not pass on the leader's name

@@ -7,11 +7,11 @@ from raft_lab.sim import World
 from raft_lab.sim.shop.orders import FREE, look
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.slips import is_retry
-from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.requests import SentRequest, Status
 from raft_lab.view.payload import Json
 
 
-def encode_copies(request: Request, world: World) -> Json | None:
+def encode_copies(request: SentRequest, world: World) -> Json | None:
     """Return the voters that have a request's entry or have confirmed its read. Return None if none are counted."""
     if request.status in (Status.REJECTED, Status.LOST):
         return None
@@ -33,7 +33,7 @@ def encode_copies(request: Request, world: World) -> Json | None:
     return {"about": about, "counts": counts, "why": why, "is_committed": request.is_committed}
 
 
-def _copies_of_entry(request: Request, world: World) -> tuple[str, set[str]]:
+def _copies_of_entry(request: SentRequest, world: World) -> tuple[str, set[str]]:
     """Return the words before the count, and the servers whose copies count.
 
     If an entry was proposed again, only copies of one term can commit it together. Afterwards, all of them keep it.
@@ -58,7 +58,7 @@ def _with_terms(count: Json, index: int, world: World) -> Json:
     return count | {"members": members}
 
 
-def _noun(request: Request, world: World) -> str:
+def _noun(request: SentRequest, world: World) -> str:
     if request.ticket and any(request.index < state.log.first_index for state in world.servers.values()):
         return "seat"  # a snapshot keeps the seat, but not the order
     logs = (state.log for state in world.servers.values() if request.is_in(state.log))
@@ -69,7 +69,7 @@ def _noun(request: Request, world: World) -> str:
     return "write" if request.text.startswith(("put ", "set ", "add ", "del ")) else "command"
 
 
-def _has_on_disk(state: State, request: Request) -> bool:
+def _has_on_disk(state: State, request: SentRequest) -> bool:
     """Return whether a disk has the request's entry. A snapshot counts for a sale only if it contains the seat."""
     log = state.on_disk.log
     if not request.is_in(log):
@@ -78,7 +78,7 @@ def _has_on_disk(state: State, request: Request) -> bool:
     return not is_compacted_sale or look(log.snapshot.machine.data, request.ticket) != FREE
 
 
-def _deciding_server(request: Request, world: World) -> State:
+def _deciding_server(request: SentRequest, world: World) -> State:
     """Return the newest leader that has the request's entry, or else the server that the client asked."""
     leaders = [state for state in world.servers.values() if state.is_leader and request.is_in(state.log)]
     return max(leaders, key=lambda state: state.current_term, default=world.servers[request.server])
@@ -101,7 +101,7 @@ def _count(name: str, voters: frozenset[str], supporters: Collection[str], world
     }
 
 
-def _why_waiting(request: Request, world: World) -> str:
+def _why_waiting(request: SentRequest, world: World) -> str:
     """Say why a client has no answer, although enough servers support its request."""
     if request.command is None:
         return _why_read_waits(request, world)
@@ -110,7 +110,7 @@ def _why_waiting(request: Request, world: World) -> str:
     return _why_not_committed(request, world)
 
 
-def _why_not_told(request: Request, world: World) -> str:
+def _why_not_told(request: SentRequest, world: World) -> str:
     """Say why the client of a committed entry has no answer, for the end of a sentence."""
     name = request.server
     if request.has_left:
@@ -128,7 +128,7 @@ def _why_not_told(request: Request, world: World) -> str:
     return f"{name} has not answered yet"
 
 
-def _why_not_committed(request: Request, world: World) -> str:
+def _why_not_committed(request: SentRequest, world: World) -> str:
     name = request.server
     counter = _deciding_server(request, world) if request.may_get_new_term else world.servers[name]
     if counter.id not in world.paused and _lacks_acknowledgements(counter, request, world):
@@ -149,12 +149,12 @@ def _why_not_committed(request: Request, world: World) -> str:
     return f"{name} has not committed it yet."
 
 
-def _leads_term_of_entry(request: Request, world: World) -> bool:
+def _leads_term_of_entry(request: SentRequest, world: World) -> bool:
     server = world.servers[request.server]
     return server.is_leader and request.entry is not None and request.entry.term == server.current_term
 
 
-def _lacks_acknowledgements(server: State, request: Request, world: World) -> bool:
+def _lacks_acknowledgements(server: State, request: SentRequest, world: World) -> bool:
     """Return whether the server is a leader that counts the entry's copies, and does not know of enough."""
     role = server.role
     if not isinstance(role, Leader) or request.entry is None:
@@ -169,7 +169,7 @@ def _lacks_acknowledgements(server: State, request: Request, world: World) -> bo
     return not traits.quorums.can_commit(server.configuration, known | {server.id})
 
 
-def _later_leader(request: Request, world: World) -> State | None:
+def _later_leader(request: SentRequest, world: World) -> State | None:
     """Return the newest leader of a later term, which must not count the entry's copies, or None."""
     if request.entry is None or not ServerTraits(world.behaviour).has_standard_commit_rule:
         return None
@@ -177,7 +177,7 @@ def _later_leader(request: Request, world: World) -> State | None:
     return max(leaders, key=lambda state: state.current_term, default=None)
 
 
-def _why_read_waits(request: Request, world: World) -> str:
+def _why_read_waits(request: SentRequest, world: World) -> str:
     name = request.server
     if request.has_left:
         return "No answer came in time."

@@ -4,6 +4,7 @@ import json
 from typing import Any, NamedTuple
 
 from raft_lab.base.values import NEVER
+from raft_lab.one_page.freezing import in_words
 from raft_lab.raft import Command, Snapshot, messages as rpc
 from raft_lab.sim import World
 from raft_lab.sim.flights import Flight
@@ -86,8 +87,6 @@ def _fields(message: rpc.Message) -> Json:
         return body
     fields = {name: getattr(message, name) for name in message.__dataclass_fields__}
     if own_fields := fields.pop("extra", ()):
-        from raft_lab.one_page.freezing import in_words  # the site loads this only for a lesson that runs a page
-
         fields |= {name: in_words(value) for name, value in own_fields if name != "entries"}
     return fields
 

@@ -5,15 +5,15 @@ from functools import lru_cache
 from itertools import islice
 from typing import Any
 
-from raft_lab.raft import Command, Log, state as raft
+from raft_lab.one_page.freezing import in_words
+from raft_lab.raft import Command, Entry, Log, State, state as raft
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.copies import Copy
 from raft_lab.sim.schedule import TIMERS, Schedule
-from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.shop.backup import has_backup, latest_sale, was_backup
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.answers import content_by_key, content_in_one_line
-from raft_lab.view.lab.encoding.backups import encode_backup_fields
-from raft_lab.view.lab.encoding.slips import encode_entry, encode_snapshot, is_retry
+from raft_lab.view.lab.encoding.slips import SOLD, encode_entry, encode_snapshot, is_retry
 from raft_lab.view.lab.encoding.stores import MAX_KEYS, holds_store
 from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.payload import Json, cut
@@ -58,8 +58,6 @@ def _encode_extra(state: raft.State) -> dict[str, str]:
     """Return the fields that the server's class has added, as texts."""
     if raft.OWN_FIELDS not in state.extra:
         return {name: repr(value) for name, value in state.extra.items()}
-    from raft_lab.one_page.freezing import in_words  # the site loads this only for a lesson that runs a page
-
     return {name: in_words(value) for name, value in state.extra[raft.OWN_FIELDS] if name != "log"}
 
 
@@ -198,3 +196,31 @@ def _encode_entry(state: raft.State, step: Step, index: int) -> Json:
     if "customer" in encoded and is_retry(state.log, index):  # or the two tries would look like copies of one entry
         encoded["lines"] = [encoded["customer"], "retry"]
     return encoded
+
+
+# --- What the cards of a primary and its backup say, in place of terms and logs ---
+
+
+def encode_backup_fields(state: State, world: World) -> Json:
+    """Return "note", "thought" and "latest" for a server of `PrimaryAndBackup`, as far as it has them."""
+    encoded: Json = {}
+    if was_backup(state):
+        encoded["note"] = "was backup"
+    if thought := _thought(state, world):
+        encoded["thought"] = thought
+    if sale := latest_sale(state):
+        encoded["latest"] = encode_entry(Entry(0, Command(sale)), world.behaviour, SOLD)
+    return encoded
+
+
+def _thought(state: State, world: World) -> list[str]:
+    """Return what a running server concludes if the other cannot reach it. A cut and a crash look the same to it."""
+    others = [name for name in state.configuration.members if name != state.id]
+    if world.standstill(state.id) or len(others) != 1:
+        return []
+    (other,) = others
+    if (other, state.id) not in world.cuts and not world.standstill(other):
+        return []
+    if not state.is_leader:
+        return [f"{other} is silent.", "Has it crashed?"]
+    return [f"{other} is silent.", "I take over." if was_backup(state) else "I keep selling."]

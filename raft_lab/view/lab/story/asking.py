@@ -12,13 +12,15 @@ from raft_lab.sim.shop.orders import question_of
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.slips import OPEN_SESSION, client_name, opens_session, order_in, shortened
 from raft_lab.view.lab.story.callers import Callers, announced_request, with_caller
-from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.requests import SentRequest, Status
 from raft_lab.view.lab.story.visits import with_latest_visit
 
 _UPKEEP = ("LeaseExpire", "LeaseExtend")  # the requests that a leader of etcd proposes without any client
 
 
-def new_request(before: World, step: Step, number: int, earlier: Sequence[Request], callers: Callers) -> Request | None:
+def new_request(
+    before: World, step: Step, number: int, earlier: Sequence[SentRequest], callers: Callers
+) -> SentRequest | None:
     """Return the request that a client sends at this step, or None."""
     action = step.action
     if isinstance(action, actions.Instruct):
@@ -35,12 +37,12 @@ def new_request(before: World, step: Step, number: int, earlier: Sequence[Reques
     return with_latest_visit(_with_reply(request, step), step.world)
 
 
-def _new_command(action: actions.Propose, before: World, number: int) -> Request:
+def _new_command(action: actions.Propose, before: World, number: int) -> SentRequest:
     behaviour = before.behaviour
     command = Command(action.op, action.client, action.seq)
     order = order_in(command, behaviour)
     traits = ServerTraits(behaviour)
-    return Request(
+    return SentRequest(
         number,
         client=shortened(order.customer) if order else client_name(action.client),
         is_nameless=False,
@@ -54,11 +56,11 @@ def _new_command(action: actions.Propose, before: World, number: int) -> Request
     )
 
 
-def _new_read(action: actions.Read, before: World, number: int) -> Request:
+def _new_read(action: actions.Read, before: World, number: int) -> SentRequest:
     client, _, _ = action.id.rpartition("#")  # the reads of etcd's clients are called "alice#1" and so on
     text = "read" if action.how == "read-index" else f"{action.how} read"
     question = question_of(action.id) if before.is_shop else None
-    return Request(
+    return SentRequest(
         number,
         client=shortened(question.customer) if question else client_name(client),
         is_nameless=False,
@@ -70,13 +72,13 @@ def _new_read(action: actions.Read, before: World, number: int) -> Request:
     )
 
 
-def _free_name(requests: Sequence[Request]) -> str:
+def _free_name(requests: Sequence[SentRequest]) -> str:
     """Return the first of "client 1", "client 2" and so on that no longer waits."""
     taken = {request.client for request in requests if request.is_open or not request.is_nameless}
     return next(name for number in itertools.count(1) if (name := f"client {number}") not in taken)
 
 
-def _with_reply(request: Request, step: Step) -> Request:
+def _with_reply(request: SentRequest, step: Step) -> SentRequest:
     """Return the request after the server has accepted or rejected it. Servers without a log may do neither."""
     log = step.world.servers[request.server].log
     match step.transition.reply:

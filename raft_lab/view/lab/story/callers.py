@@ -13,7 +13,7 @@ from raft_lab.sim import Step, actions
 from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.view.lab.encoding.slips import client_name, shortened
 from raft_lab.view.lab.encoding.stores import holds_store
-from raft_lab.view.lab.story.requests import Request
+from raft_lab.view.lab.story.requests import SentRequest
 
 _SESSION_SUFFIX = re.compile(r"( after \d+|\.\d+)$")  # a client's later sessions are "kv.1" or "kv after 12"
 _SERVED_CLIENT = re.compile(r"c\d+|.* \d+")  # a live cluster numbers the calls that it gets from outside
@@ -38,7 +38,7 @@ class Caller(NamedTuple):
 Callers = Mapping[str, Caller]  # by name
 
 
-def callers_after(callers: Callers, step: Step, asked: Request | None) -> Callers:
+def callers_after(callers: Callers, step: Step, asked: SentRequest | None) -> Callers:
     """Return the callers after a step, in which a client may have `asked` a server."""
     action = step.action
     if isinstance(action, actions.Instruct) and action.what == "run":
@@ -58,12 +58,12 @@ def _instructed(action: actions.Instruct, step: Step) -> Caller:
     return Caller(member, start, step.schedule.now_us + USUAL.deadline_us)
 
 
-def announced_request(action: actions.Instruct, step: Step, number: int) -> Request | None:
+def announced_request(action: actions.Instruct, step: Step, number: int) -> SentRequest | None:
     """Return the request that a user has asked a client to send, which no server has got yet; or None."""
     caller = _instructed(action, step) if action.what == "run" else None
     if caller is None or caller.request is None:
         return None
-    return Request(
+    return SentRequest(
         number,
         client=client_name(action.client),
         is_nameless=False,
@@ -75,7 +75,7 @@ def announced_request(action: actions.Instruct, step: Step, number: int) -> Requ
     )
 
 
-def with_caller(request: Request, step: Step, callers: Callers) -> Request:
+def with_caller(request: SentRequest, step: Step, callers: Callers) -> SentRequest:
     """Return a new request with the name and the member of the client of etcd that has sent it, if one has."""
     if not step.timed or not holds_store(step.world):  # a user has sent it to this very server
         return request
@@ -88,7 +88,7 @@ def with_caller(request: Request, step: Step, callers: Callers) -> Request:
     return replace(request, client=name, text=text, member=caller.member, gives_up_us=caller.gives_up_us)
 
 
-def _name_of_sender(request: Request, callers: Callers) -> str:
+def _name_of_sender(request: SentRequest, callers: Callers) -> str:
     """Return the name of the only client that can have sent a request, or ''."""
     if request.command is None or request.client in callers:
         return request.client

@@ -16,7 +16,7 @@ from raft_lab.sim.shop.harms import TOLD_FREE, TWO_TICKETS, Harm, harms
 from raft_lab.sim.tape import Violation
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.slips import shortened
-from raft_lab.view.lab.story.requests import Request
+from raft_lab.view.lab.story.requests import SentRequest
 from raft_lab.view.lab.story.tickets import Sale
 from raft_lab.view.payload import cut
 
@@ -52,7 +52,7 @@ class Disaster(NamedTuple):
 
 
 def disaster_after(
-    earlier: Disaster | None, step: Step, sales: Sequence[Sale], answered: Sequence[Request], has_crashed: bool
+    earlier: Disaster | None, step: Step, sales: Sequence[Sale], answered: Sequence[SentRequest], has_crashed: bool
 ) -> Disaster | None:
     """Return the disaster that the picture shows after a step.
 
@@ -102,7 +102,7 @@ def _gravity_of(name: str) -> Gravity:
 
 
 def _of_violation(
-    violation: Violation, world: World, answered: Sequence[Request], answers: Sequence[Answer] = ()
+    violation: Violation, world: World, answered: Sequence[SentRequest], answers: Sequence[Answer] = ()
 ) -> Disaster:
     name, reason = violation.invariant, violation.reason
     gravity = _gravity_of(name)

@@ -2,19 +2,19 @@
 
 from collections.abc import Collection, Sequence
 
-from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.requests import SentRequest, Status
 
 LINGER_STEPS = 120  # how long a nameless client stays after its request has ended
 MAX_ENDED_CLIENTS = 24  # how many clients are remembered whose requests have ended, besides those with tickets
 MAX_OPEN_REQUESTS = 200  # how many requests are remembered that can still be answered
 
 
-def has_lingered(request: Request, number: int) -> bool:
+def has_lingered(request: SentRequest, number: int) -> bool:
     """Return whether it is time for a nameless client to leave, after `number` steps."""
     return request.is_nameless and request.ended_at is not None and number - request.ended_at > LINGER_STEPS
 
 
-def remembered(requests: Sequence[Request], number: int, staying: Collection[str]) -> tuple[Request, ...]:
+def remembered(requests: Sequence[SentRequest], number: int, staying: Collection[str]) -> tuple[SentRequest, ...]:
     """Return the requests that the picture may show again after `number` steps. No client of `staying` leaves."""
     requests = _best_attempts_last(requests, number)
     latest = {request.client: request for request in requests}
@@ -33,7 +33,7 @@ def remembered(requests: Sequence[Request], number: int, staying: Collection[str
     return tuple(kept)
 
 
-def _best_attempts_last(requests: Sequence[Request], number: int) -> Sequence[Request]:
+def _best_attempts_last(requests: Sequence[SentRequest], number: int) -> Sequence[SentRequest]:
     """Of a client's attempts, show one that was just answered, and an open one rather than a lost one."""
     for ended in [request for request in requests if request.ended_at == number]:
         attempts = [request for request in requests if request.client == ended.client]
@@ -46,5 +46,5 @@ def _best_attempts_last(requests: Sequence[Request], number: int) -> Sequence[Re
     return requests
 
 
-def _moved_to_end(moved: Request, requests: Sequence[Request]) -> list[Request]:
+def _moved_to_end(moved: SentRequest, requests: Sequence[SentRequest]) -> list[SentRequest]:
     return [*(request for request in requests if request is not moved), moved]

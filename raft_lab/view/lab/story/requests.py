@@ -21,7 +21,7 @@ class Status(Enum):
     LOST = auto()  # no server and no message has it
 
 
-class Request(Value):
+class SentRequest(Value):
     """A command or a read that a client has sent to one server.
 
     Attributes:
@@ -103,7 +103,7 @@ class Request(Value):
         """Whether it orders a seat, and does not just ask about one or show a ticket."""
         return self.order is not None and self.order.kind in ("buy", "set")
 
-    def repeats(self, other: "Request") -> bool:
+    def repeats(self, other: "SentRequest") -> bool:
         """Return whether both are attempts of one client at the same thing."""
         return (self.client, self.text, self._seq) == (other.client, other.text, other._seq)
 
@@ -135,7 +135,7 @@ class Request(Value):
             return False
         return self.entry.term == end_term if self.index == end else self.entry.term <= end_term
 
-    def after_compaction(self, old: Log, new: Log, received: Collection[Entry]) -> "Request":
+    def after_compaction(self, old: Log, new: Log, received: Collection[Entry]) -> "SentRequest":
         """Note if a server has made a snapshot of another history. Before that, it may have `received` entries."""
         if self.entry is None or self.index >= new.first_index or self.is_in(old) or self.entry in received:
             return self

@@ -16,14 +16,14 @@ from raft_lab.view.lab.story.asking import new_request
 from raft_lab.view.lab.story.callers import Callers, callers_after
 from raft_lab.view.lab.story.disasters import Disaster, disaster_after
 from raft_lab.view.lab.story.leaving import has_lingered, remembered
-from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.requests import SentRequest, Status
 from raft_lab.view.lab.story.tickets import Sale, sets_seat, still_valid, with_new_sales, with_replacement
 from raft_lab.view.lab.story.unknown import Unknown, unknown_after, unknown_at_start
 from raft_lab.view.lab.story.visits import requests_in_diary
 from raft_lab.view.lab.story.waiting import followed, open_positions
 
 
-class Story(NamedTuple):
+class ClientStory(NamedTuple):
     """What has happened to the clients up to a step.
 
     A lab needs the stories of all earlier steps before it can open, so each must be quick to work out.
@@ -50,7 +50,7 @@ class Story(NamedTuple):
     """
 
     length: int = 0
-    requests: tuple[Request, ...] = ()
+    requests: tuple[SentRequest, ...] = ()
     open_positions: tuple[int, ...] = ()
     idle: tuple[str, ...] = ()
     expected: tuple[str, ...] = ()
@@ -65,18 +65,18 @@ class Story(NamedTuple):
     has_set_seat: bool = False
     broken: Mapping[str, str] = FrozenMap()
     disaster: Disaster | None = None
-    asked: Request | None = None
-    answered: tuple[Request, ...] = ()
+    asked: SentRequest | None = None
+    answered: tuple[SentRequest, ...] = ()
 
     def work_of(self, server: str) -> Work:
         """Return what a server has applied."""
         return self.work.get(server, NO_WORK)
 
 
-_stories: WeakKeyDictionary[Step, Story] = WeakKeyDictionary()
+_stories: WeakKeyDictionary[Step, ClientStory] = WeakKeyDictionary()
 
 
-def story_of(step: Step) -> Story:
+def story_of(step: Step) -> ClientStory:
     """Return the story up to a step, which need not be on a tape. It is worked out only once."""
     if story := _stories.get(step):
         return story
@@ -92,7 +92,7 @@ def story_of(step: Step) -> Story:
     return story
 
 
-def _beginning(step: Step) -> Story:
+def _beginning(step: Step) -> ClientStory:
     """Return the story of a first step. Its logs can have orders, and its diary can have customers."""
     world = step.world
     in_diary = requests_in_diary(world)
@@ -105,7 +105,7 @@ def _beginning(step: Step) -> Story:
     sales = with_new_sales((), in_diary, in_silence=False)
     disaster = disaster_after(None, step, sales, answered=in_diary, has_crashed=True)
     requests = remembered(in_diary, 0, _staying(sales, disaster))
-    return Story(
+    return ClientStory(
         requests=requests,
         open_positions=open_positions(requests),
         idle=expected or _still_idle(regulars, orders, world),
@@ -136,13 +136,13 @@ def _still_idle(idle: tuple[str, ...], orders: Sequence[Order], world: World) ->
     return tuple(name for name in idle if all(order.customer != name for order in orders))
 
 
-def _idle_after(story: Story, order: Order, world: World) -> tuple[str, ...]:
+def _idle_after(story: ClientStory, order: Order, world: World) -> tuple[str, ...]:
     if story.expected:
         return tuple(name for name in story.idle if name != order.customer)
     return _still_idle(story.idle, [order], world)
 
 
-def _continued(story: Story, before: World, step: Step) -> Story:
+def _continued(story: ClientStory, before: World, step: Step) -> ClientStory:
     world, number = step.world, story.length + 1
     asked = None
     if not ServerTraits(world.behaviour).is_read_from_logs:
@@ -161,7 +161,7 @@ def _continued(story: Story, before: World, step: Step) -> Story:
         if has_set_seat and story.seat and _has_decided_something(old, new, asked):
             requests = tuple(with_replacement(request, old, new) for request in requests)
             sales = still_valid(sales, old, new)
-    answered: tuple[Request, ...] = ()
+    answered: tuple[SentRequest, ...] = ()
     if requests is not earlier:
         answered = tuple(requests[position] for position in positions if requests[position].status is Status.ANSWERED)
         sales = with_new_sales(sales, answered, in_silence=len(world.servers) == 2 and len(world.cuts) == 2)
@@ -171,7 +171,7 @@ def _continued(story: Story, before: World, step: Step) -> Story:
         requests = remembered(requests, number, _staying(sales, disaster))
         positions = open_positions(requests)
     ranks, client_count = _ranks_after(story, requests, asked)
-    return Story(
+    return ClientStory(
         length=number,
         requests=requests,
         open_positions=positions,
@@ -193,19 +193,19 @@ def _continued(story: Story, before: World, step: Step) -> Story:
     )
 
 
-def _has_decided_something(old: State, new: State, asked: Request | None) -> bool:
+def _has_decided_something(old: State, new: State, asked: SentRequest | None) -> bool:
     is_only_a_copy = new.log.last_index == 0 and asked is None  # copies arrive in any order, and prove nothing
     return new.machine is not old.machine and not is_only_a_copy
 
 
-def _with_new_request(requests: Sequence[Request], asked: Request) -> tuple[Request, ...]:
+def _with_new_request(requests: Sequence[SentRequest], asked: SentRequest) -> tuple[SentRequest, ...]:
     """Add a request. It takes the place of one that the same client was only about to send."""
     return (*(request for request in requests if request.server or request.client != asked.client), asked)
 
 
 def _after_compaction(
-    requests: tuple[Request, ...], sales: tuple[Sale, ...], old: State, new: State, step: Step
-) -> tuple[tuple[Request, ...], tuple[Sale, ...]]:
+    requests: tuple[SentRequest, ...], sales: tuple[Sale, ...], old: State, new: State, step: Step
+) -> tuple[tuple[SentRequest, ...], tuple[Sale, ...]]:
     """If a server has made a snapshot of its own, note whose entries it lacks."""
     message = getattr(step.action, "message", None)
     if new.log.first_index <= old.log.first_index or hasattr(message, "snapshot"):
@@ -228,7 +228,9 @@ def _broken_after(broken: Mapping[str, str], step: Step) -> Mapping[str, str]:
     return {violation.invariant: violation.reason for violation in reversed(step.violations)} | {**broken}
 
 
-def _ranks_after(story: Story, requests: Sequence[Request], asked: Request | None) -> tuple[Mapping[str, int], int]:
+def _ranks_after(
+    story: ClientStory, requests: Sequence[SentRequest], asked: SentRequest | None
+) -> tuple[Mapping[str, int], int]:
     """Return the ranks of the clients, and how many clients have appeared."""
     if asked is None:
         return story.ranks, story.client_count
@@ -239,7 +241,7 @@ def _ranks_after(story: Story, requests: Sequence[Request], asked: Request | Non
     return ranks, story.client_count + 1 if is_new else story.client_count
 
 
-def _seat_after(seat: str, world: World, asked: Request | None, answered: Sequence[Request]) -> str:
+def _seat_after(seat: str, world: World, asked: SentRequest | None, answered: Sequence[SentRequest]) -> str:
     """Return the seat that the latest order is about. For "buy any", only the ticket says which one that is."""
     for request in answered:
         if request.ticket and request.order and request.order.seat == ANY:

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from raft_lab.raft import State
 from raft_lab.sim.shop.orders import key_of
 from raft_lab.view.lab.encoding.slips import shortened
-from raft_lab.view.lab.story.requests import Request
+from raft_lab.view.lab.story.requests import SentRequest
 
 MAX_SALES = 100  # how many tickets are remembered
 
@@ -25,7 +25,7 @@ class Sale(NamedTuple):
         was_in_silence: whether there were two servers then, and neither could reach the other.
     """
 
-    request: Request
+    request: SentRequest
     was_in_silence: bool = False
 
     @property
@@ -39,7 +39,7 @@ class Sale(NamedTuple):
         return self.request.client
 
 
-def with_new_sales(sales: tuple[Sale, ...], answered: Sequence[Request], in_silence: bool) -> tuple[Sale, ...]:
+def with_new_sales(sales: tuple[Sale, ...], answered: Sequence[SentRequest], in_silence: bool) -> tuple[Sale, ...]:
     """Add the tickets that were just sent. A second ticket for the same seat and customer replaces the first."""
     for request in answered:
         if request.ticket and request.replaced_by is None:
@@ -49,7 +49,7 @@ def with_new_sales(sales: tuple[Sale, ...], answered: Sequence[Request], in_sile
     return sales
 
 
-def sets_seat(request: Request | None) -> bool:
+def sets_seat(request: SentRequest | None) -> bool:
     """Return whether this is a `set` of a seat. A later command can undo no other kind of order."""
     return request is not None and request.order is not None and request.order.kind == "set"
 
@@ -64,7 +64,7 @@ def still_valid(sales: Sequence[Sale], old: State, new: State) -> tuple[Sale, ..
     )
 
 
-def with_replacement(request: Request, old: State, new: State) -> Request:
+def with_replacement(request: SentRequest, old: State, new: State) -> SentRequest:
     """Note if a server that has carried out the request's `set` has since given the seat another value."""
     order = request.order
     if order is None or order.kind != "set" or request.replaced_by is not None:

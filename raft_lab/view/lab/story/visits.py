@@ -9,10 +9,10 @@ from raft_lab.sim.shop import customers as diary
 from raft_lab.sim.shop.orders import COME_IN
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.slips import shortened
-from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.requests import SentRequest, Status
 
 
-def with_latest_visit(request: Request, world: World) -> Request:
+def with_latest_visit(request: SentRequest, world: World) -> SentRequest:
     """Connect a request that a customer has just sent with its visit, if the diary has one."""
     if request.order is None or not world.is_shop:
         return request
@@ -20,7 +20,7 @@ def with_latest_visit(request: Request, world: World) -> Request:
     return replace(request, visit=len(visits) - 1) if visits else request
 
 
-def visit_of(request: Request, world: World) -> diary.Visit | None:
+def visit_of(request: SentRequest, world: World) -> diary.Visit | None:
     """Return what the diary says about a request, or None if it does not keep track of it."""
     if request.order is None or request.visit is None or not world.is_shop:
         return None
@@ -28,7 +28,7 @@ def visit_of(request: Request, world: World) -> diary.Visit | None:
     return visits[request.visit] if request.visit < len(visits) else None
 
 
-def as_told(request: Request, visit: diary.Visit, world: World, number: int) -> Request:
+def as_told(request: SentRequest, visit: diary.Visit, world: World, number: int) -> SentRequest:
     """Return an open request with the end that the diary has for it, if it has one."""
     match visit.status:
         case diary.Status.ANSWERED:
@@ -49,7 +49,7 @@ def as_told(request: Request, visit: diary.Visit, world: World, number: int) -> 
     return request
 
 
-def requests_in_diary(world: World) -> tuple[Request, ...]:
+def requests_in_diary(world: World) -> tuple[SentRequest, ...]:
     """Return the requests of a run that begins in the middle of the shop's day."""
     requests = []
     for visits in world.customers.visits.values() if world.is_shop else ():
@@ -58,9 +58,9 @@ def requests_in_diary(world: World) -> tuple[Request, ...]:
     return tuple(requests)
 
 
-def _request_of(visit: diary.Visit, position: int, world: World) -> Request:
+def _request_of(visit: diary.Visit, position: int, world: World) -> SentRequest:
     command = None if visit.read else Command(str(visit.order), visit.client, visit.seq)
-    request = Request(
+    request = SentRequest(
         number=0,
         client=shortened(visit.customer),
         is_nameless=False,
@@ -78,7 +78,7 @@ def _request_of(visit: diary.Visit, position: int, world: World) -> Request:
     return replace(request, is_committed=_is_committed(request, visit, world.ghosts.committed))
 
 
-def _is_committed(request: Request, visit: diary.Visit, committed: Log) -> bool:
+def _is_committed(request: SentRequest, visit: diary.Visit, committed: Log) -> bool:
     if not visit.index:
         return False
     if request.may_get_new_term and request.is_in(committed):

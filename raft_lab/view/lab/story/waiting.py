@@ -13,18 +13,18 @@ from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.state_diff import StateDiff
 from raft_lab.view.lab.encoding.answers import content_in_one_line
 from raft_lab.view.lab.encoding.slips import opens_session, shortened
-from raft_lab.view.lab.story.requests import Request, Status
+from raft_lab.view.lab.story.requests import SentRequest, Status
 from raft_lab.view.lab.story.visits import as_told, visit_of
 
 
-def open_positions(requests: Sequence[Request]) -> tuple[int, ...]:
+def open_positions(requests: Sequence[SentRequest]) -> tuple[int, ...]:
     """Return the positions of the open requests. In a long run, these are few among many."""
     return tuple(position for position, request in enumerate(requests) if request.is_open)
 
 
 def followed(
-    requests: tuple[Request, ...], positions: Sequence[int], before: World, step: Step, number: int
-) -> tuple[Request, ...]:
+    requests: tuple[SentRequest, ...], positions: Sequence[int], before: World, step: Step, number: int
+) -> tuple[SentRequest, ...]:
     """Return the requests after a step, in the same order. If none has changed, return the very same tuple.
 
     Args:
@@ -42,7 +42,7 @@ def followed(
     return requests
 
 
-def _followed(request: Request, before: World, step: Step, number: int, unclaimed: list[Answer]) -> Request:
+def _followed(request: SentRequest, before: World, step: Step, number: int, unclaimed: list[Answer]) -> SentRequest:
     """Return an open request after a step. If one of the `unclaimed` answers is for it, remove that from the list."""
     world = step.world
     if request.gives_up_us is not None and step.schedule.now_us >= request.gives_up_us and not request.has_left:
@@ -71,14 +71,14 @@ def _followed(request: Request, before: World, step: Step, number: int, unclaime
     return request
 
 
-def _after_crash(request: Request, server: str, number: int) -> Request:
+def _after_crash(request: SentRequest, server: str, number: int) -> SentRequest:
     is_forwarded_write = request.member is not None and request.command is not None  # any leader may commit it
     if request.server != server or request.is_cut_off or is_forwarded_write:
         return request
     return replace(request, is_cut_off=True, ended_at=number)
 
 
-def _with_fate_of_entry(request: Request, old: State, new: State, step: Step) -> Request:
+def _with_fate_of_entry(request: SentRequest, old: State, new: State, step: Step) -> SentRequest:
     """Note whether a server has committed or deleted the request's entry."""
     if request.entry is None or request.is_committed:
         return request
@@ -95,7 +95,7 @@ def _with_fate_of_entry(request: Request, old: State, new: State, step: Step) ->
     return request
 
 
-def _with_confirmations(read: Request, old: State, new: State) -> Request:
+def _with_confirmations(read: SentRequest, old: State, new: State) -> SentRequest:
     """Note which servers have answered the round of heartbeats that a read waits for."""
     if not isinstance(new.role, Leader):
         return read
@@ -107,7 +107,7 @@ def _with_confirmations(read: Request, old: State, new: State) -> Request:
     return replace(read, configuration=new.configuration, confirmed_by=frozenset((new.id, *peers)))
 
 
-def _claim_answer(request: Request, sender: str, unclaimed: list[Answer]) -> Applied | ReadDone | None:
+def _claim_answer(request: SentRequest, sender: str, unclaimed: list[Answer]) -> Applied | ReadDone | None:
     for position, answer in enumerate(unclaimed):
         if isinstance(answer, Applied | ReadDone) and _is_answer_to(request, answer, sender):
             del unclaimed[position]
@@ -115,7 +115,7 @@ def _claim_answer(request: Request, sender: str, unclaimed: list[Answer]) -> App
     return None
 
 
-def _is_answer_to(request: Request, answer: Applied | ReadDone, sender: str) -> bool:
+def _is_answer_to(request: SentRequest, answer: Applied | ReadDone, sender: str) -> bool:
     """Return whether the client hears this answer."""
     command = request.command
     if command and request.address:  # a program names only the client, and any server may answer
@@ -131,7 +131,7 @@ def _is_answer_to(request: Request, answer: Applied | ReadDone, sender: str) -> 
     return answer.command == request.entry.value
 
 
-def _passed_on(request: Request, answer: Applied | ReadDone, step: Step, number: int) -> Request:
+def _passed_on(request: SentRequest, answer: Applied | ReadDone, step: Step, number: int) -> SentRequest:
     """Return a request after a leader has answered. If the client talks to another member, it may not hear that yet."""
     world, member = step.world, request.member
     if not member or member not in world.servers:
@@ -144,7 +144,7 @@ def _passed_on(request: Request, answer: Applied | ReadDone, step: Step, number:
     return _answered(request, answer, world, number)
 
 
-def _answered(request: Request, answer: Applied | ReadDone, world: World, number: int) -> Request:
+def _answered(request: SentRequest, answer: Applied | ReadDone, world: World, number: int) -> SentRequest:
     answered = replace(request, status=Status.ANSWERED, ended_at=number)
     if isinstance(answer, ReadDone):
         return replace(answered, answer=shortened(_what_was_read(answer.data)), is_granted=True)
@@ -170,7 +170,7 @@ def _what_was_told(answer: Applied, world: World) -> str:
     return words_of(world.behaviour).answer(answer.command.op, answer.reply)
 
 
-def _is_lost(request: Request, world: World) -> bool:
+def _is_lost(request: SentRequest, world: World) -> bool:
     """Return whether nothing is left of a request that could still lead to an answer."""
     if request.command is not None:
         return request.entry is not None and not request.is_anywhere_in(world)
@@ -179,6 +179,6 @@ def _is_lost(request: Request, world: World) -> bool:
     return request.address not in world.waiting_reads()
 
 
-def _was_applied_in_silence(request: Request, world: World) -> bool:
+def _was_applied_in_silence(request: SentRequest, world: World) -> bool:
     """Return whether the server has applied the entry without answering, as one does that no longer leads."""
     return request.is_committed and world.servers[request.server].last_applied >= request.index

@@ -2,7 +2,7 @@
  * The reader's guess at a lab's question, from the click to the mark. All views of a session share it.
  *
  * A guess is marked only after the run on screen has reached the step that decides the question. A notebook's own
- * question is about one particular run, its route. A built-in prediction is judged on whatever run follows.
+ * question is about one particular run, its preview. A built-in prediction is judged on whatever run follows.
  */
 
 import { prefersReducedMotion } from "../common/theme.js";
@@ -10,7 +10,7 @@ import { choicesAmong, rightKeysAmong } from "../frame/question_state.js";
 import { unpackSteps } from "../run/saved_tape.js";
 import { NO_STEP } from "../run/tape.js";
 import { choicesOf, NO_ENTRY, outcomeOf } from "./outcomes.js";
-import { addRoute, stepsAlong } from "./route.js";
+import { addPreview, stepsAlong } from "./preview.js";
 
 /** @typedef {import("./outcomes.js").Choice} Choice */
 /**
@@ -73,9 +73,9 @@ export class Guess {
   /** Did "Find out" need steps that were not recorded, in a lab without a kernel? */
   lacksSteps = false;
   /** @type {Step[]} */
-  #route = [];
+  #preview = [];
   /**
-   * The decisive step as the kernel has reported it. It is needed if the route was not known in advance.
+   * The decisive step as the kernel has reported it. It is needed if the preview was not known in advance.
    * @type {number | undefined}
    */
   #reportedStep;
@@ -100,7 +100,7 @@ export class Guess {
     this.stopListening = session.listen((news) => {
       if (news === "cursor" || news === "steps" || news === "play" || news === "repaint") this.#update();
     });
-    this.routeLoaded = this.#loadRoute();
+    this.previewLoaded = this.#loadPreview();
     session.guide = { isOpen: !question.result, flags: [] };
   }
 
@@ -180,13 +180,13 @@ export class Guess {
 
   /** Play to the decisive step. If the run is already playing there, skip the rest. */
   async findOut() {
-    await this.routeLoaded;
+    await this.previewLoaded;
     const { session, question } = this;
     if (this.isFindingOut && this.#upcoming) {
       session.pause();
       return session.go(this.#upcoming.step, { skips: true });
     }
-    if (!this.#upcoming && session.isReadOnly) this.#useRecordedRoute();
+    if (!this.#upcoming && session.isReadOnly) this.#useRecordedPreview();
     if (this.#upcoming) return this.#playTo(this.#upcoming.step);
     if (session.isReadOnly) return this.#doWithoutRun();
 
@@ -224,17 +224,17 @@ export class Guess {
 
   // Following the run
 
-  async #loadRoute() {
-    const { route } = this.question;
-    this.#route = await unpackSteps(route ? [route] : []).catch(() => []); // if it is damaged, we do without it
+  async #loadPreview() {
+    const preview = this.question.route;
+    this.#preview = await unpackSteps(preview ? [preview] : []).catch(() => []); // if it is damaged, we do without it
     if (guesses.get(this.session) === this) this.#update();
   }
 
-  #useRecordedRoute() {
+  #useRecordedPreview() {
     const { session, question } = this;
-    if (!this.#route.length) return;
-    addRoute(session.tape, question.at, this.#route);
-    session.tape.chooseBranch(stepsAlong(session.tape, question.at, this.#route).at(-1) ?? question.at);
+    if (!this.#preview.length) return;
+    addPreview(session.tape, question.at, this.#preview);
+    session.tape.chooseBranch(stepsAlong(session.tape, question.at, this.#preview).at(-1) ?? question.at);
     if (!session.tape.isOnBranch(session.cursor)) session.visit(question.at);
     session.notify("steps");
   }
@@ -291,8 +291,8 @@ export class Guess {
   #findResult() {
     const { question, session: { tape } } = this;
     if (question.kind !== "answers") return outcomeOf(question, tape, tape.tip);
-    const steps = stepsAlong(tape, question.at, this.#route);
-    const isComplete = this.#route.length > 0 && steps.length > this.#route.length;
+    const steps = stepsAlong(tape, question.at, this.#preview);
+    const isComplete = this.#preview.length > 0 && steps.length > this.#preview.length;
     const step = isComplete ? steps.at(-1) : this.#reportedStep;
     return step !== undefined && tape.has(step) ? this.#resultOfOwn(question, step) : undefined;
   }
@@ -316,10 +316,10 @@ export class Guess {
     if (decisiveStep !== undefined && this.#leadsTo(decisiveStep, cursor)) return "decided";
     if (!this.hasRun || this.#leadsTo(cursor, question.at)) return "before";
     if (decisiveStep !== undefined && this.#leadsTo(cursor, decisiveStep)) return "on the way";
-    const isOnRoute = question.kind === "answers"
-      ? stepsAlong(tape, question.at, this.#route).includes(cursor)
+    const isOnPreview = question.kind === "answers"
+      ? stepsAlong(tape, question.at, this.#preview).includes(cursor)
       : this.#leadsTo(question.at, cursor);
-    return isOnRoute ? "on the way" : "elsewhere";
+    return isOnPreview ? "on the way" : "elsewhere";
   }
 
   /** Stop at the decisive step, and leave time to look at it before the mark appears. */

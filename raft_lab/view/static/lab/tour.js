@@ -7,7 +7,7 @@
 import { emphasised } from "../common/controls.js";
 import { fill, make, markup, setData, setVisible } from "../common/dom.js";
 import { unpackSteps } from "../run/saved_tape.js";
-import { addRoute, stepsAlong } from "./route.js";
+import { addPreview, stepsAlong } from "./preview.js";
 
 /**
  * A tour as view/lab/touring.py sends it.
@@ -23,9 +23,9 @@ const PAUSE_MS = 700;
 export class Tour {
   element = make("section", { class: "rl-tour", "aria-label": "Task", hidden: "" });
   /** @type {Step[]} */
-  #route = [];
+  #preview = [];
   /** @type {Map<Detour, Step[]>} */
-  #detourRoutes = new Map();
+  #detourPreviews = new Map();
   /**
    * The step at which the move that is playing ends.
    * @type {number | undefined}
@@ -47,28 +47,28 @@ export class Tour {
     this.plan = plan;
     this.onChange = onChange;
     this.close = session.listen((news) => this.#onNews(news));
-    if (plan) this.#loadRoute(plan);
+    if (plan) this.#loadPreview(plan);
   }
 
   /** @param {Plan} plan */
-  async #loadRoute(plan) {
+  async #loadPreview(plan) {
     setVisible(this.element, true); // at once, so that the stage does not move later
     for (const detour of plan.moves.flatMap((move) => move.detours ?? [])) {
-      this.#detourRoutes.set(detour, await unpackSteps([detour.route]).catch(() => []));
+      this.#detourPreviews.set(detour, await unpackSteps([detour.route]).catch(() => []));
     }
-    this.#route = await unpackSteps([plan.route]).catch(() => []);
+    this.#preview = await unpackSteps([plan.route]).catch(() => []);
     setVisible(this.element, this.#isReady);
     this.update();
     this.onChange();
   }
 
   get #isReady() {
-    return this.#route.length > 0;
+    return this.#preview.length > 0;
   }
 
   // Where the reader is
 
-  /** Is a move still to be made, or playing? While the route loads, that is assumed. */
+  /** Is a move still to be made, or playing? While the preview loads, that is assumed. */
   get isOpen() {
     return !this.element.hidden && (!this.#isReady || this.#isMoving || this.#nextMove() !== undefined);
   }
@@ -85,7 +85,7 @@ export class Tour {
 
   /** Return the steps of the tour that are on the tape. The first is the one at which it begins. */
   #stepsOnTape() {
-    return stepsAlong(this.session.tape, this.plan?.at ?? 0, this.#route);
+    return stepsAlong(this.session.tape, this.plan?.at ?? 0, this.#preview);
   }
 
   /** Return how many moves lead to the step on screen, and whether the reader has done something else since. */
@@ -115,8 +115,8 @@ export class Tour {
    * @returns {number | undefined}
    */
   #endOf(detour) {
-    const route = this.#detourRoutes.get(detour) ?? [];
-    return route.length ? stepsAlong(this.session.tape, this.#fork(), route)[route.length] : undefined;
+    const preview = this.#detourPreviews.get(detour) ?? [];
+    return preview.length ? stepsAlong(this.session.tape, this.#fork(), preview)[preview.length] : undefined;
   }
 
   /** Return the detour of the next move that has led to the step on screen. */
@@ -185,7 +185,7 @@ export class Tour {
     this.#watchWords = move.watch;
     const number = plan.moves.indexOf(move);
     const start = plan.moves[number - 1]?.end ?? 0;
-    if (session.isReadOnly) addRoute(session.tape, plan.at, this.#route.slice(0, move.end));
+    if (session.isReadOnly) addPreview(session.tape, plan.at, this.#preview.slice(0, move.end));
     const steps = this.#stepsOnTape();
     /** @param {number} lastStep */
     const play = (lastStep) => {
@@ -208,7 +208,7 @@ export class Tour {
     const number = this.#position().done;
     const fork = this.#fork();
     this.#watchWords = move.watch;
-    if (session.isReadOnly) addRoute(session.tape, fork, this.#detourRoutes.get(detour) ?? []);
+    if (session.isReadOnly) addPreview(session.tape, fork, this.#detourPreviews.get(detour) ?? []);
     const end = this.#endOf(detour);
     if (end !== undefined) return this.#play(fork, end);
     this.#request(fork, { number, detour: detourNumber }, (lastStep) => this.#play(fork, lastStep));

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from datetime import datetime
 
 from raft_lab.base.words import counted, in_points
-from raft_lab.tools.grading.assignment.publishing.last_table import Cell, Row
+from raft_lab.tools.grading.assignment.publishing.last_table import Cell, StudentRow
 
 HANDED_IN = "handed in"
 UNKNOWN = "the cause is not known"
@@ -23,7 +23,7 @@ _RULES_FOR_MARKS = {
 }
 
 
-def causes_of(task: str, old: Row, new: Row, in_both_tables: Collection[str]) -> list[str]:
+def causes_of(task: str, old: StudentRow, new: StudentRow, in_both_tables: Collection[str]) -> list[str]:
     """Return why the points for a task differ between a student's rows.
 
     Args:
@@ -55,7 +55,7 @@ def causes_of(task: str, old: Row, new: Row, in_both_tables: Collection[str]) ->
     return causes or [UNKNOWN]
 
 
-def _about_files(old: Row, new: Row, in_both_tables: Collection[str]) -> Iterator[str]:
+def _about_files(old: StudentRow, new: StudentRow, in_both_tables: Collection[str]) -> Iterator[str]:
     before, now = dict(old.hand_ins).keys(), dict(new.hand_ins).keys()
     if any(digest not in in_both_tables for digest in now - before):
         yield "a new file" if before else HANDED_IN
@@ -67,7 +67,7 @@ def _about_files(old: Row, new: Row, in_both_tables: Collection[str]) -> Iterato
         yield "a file has another time"
 
 
-def _about_rules(old: Row, new: Row, before: Cell, now: Cell) -> Iterator[str]:
+def _about_rules(old: StudentRow, new: StudentRow, before: Cell, now: Cell) -> Iterator[str]:
     changed = {name for name, _ in (old.rules or {}).items() ^ (new.rules or {}).items()}
     if old.was_late or new.was_late:
         if before.account.due != now.account.due:
@@ -99,7 +99,7 @@ def penalty_of(cells: Collection[Cell]) -> str:
     return f"{in_points(on_time)}, {counted(max(days), 'day')} late"
 
 
-def first_arrival(row: Row) -> str:
+def first_arrival(row: StudentRow) -> str:
     """Describe a student's first hand-in, if it has no penalty."""
     if row.was_late:
         return "handed in late"

@@ -21,7 +21,7 @@ from raft_lab.tools.grading.assignment.publishing.last_table import (
     SAVED_TABLE,
     Cell,
     Line,
-    Row,
+    StudentRow,
     Table,
     last_table,
     read_grades,
@@ -36,7 +36,7 @@ from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredResults
 
 _MAX_EDITS_NAMED = 5
-_NO_ROW = Row({})
+_NO_ROW = StudentRow({})
 
 
 class TaskChange(NamedTuple):
@@ -122,7 +122,7 @@ def record_changes(
     return Changes(students, is_first=not any(row.cells for row in last.rows.values()), remarks=tuple(remarks))
 
 
-def _changes_between(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[StudentChange]:
+def _changes_between(old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow]) -> Iterator[StudentChange]:
     in_both_tables = _hand_ins_in(old_rows) & _hand_ins_in(new_rows)
     for student in new_rows | old_rows:
         old, new = old_rows.get(student, _NO_ROW), new_rows.get(student, _NO_ROW)
@@ -140,33 +140,35 @@ def _changes_between(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iter
             yield StudentChange(student, old.total, new.total, cause, tuple(tasks))
 
 
-def _hand_ins_in(rows: dict[str, Row]) -> set[str]:
+def _hand_ins_in(rows: dict[str, StudentRow]) -> set[str]:
     return {digest for row in rows.values() for digest, _ in row.hand_ins}
 
 
-def _points_for(task: str, row: Row) -> float | None:
+def _points_for(task: str, row: StudentRow) -> float | None:
     return row.cells[task].points if task in row.cells else None
 
 
-def _joined(causes: list[str], penalty: str, row: Row) -> str:
+def _joined(causes: list[str], penalty: str, row: StudentRow) -> str:
     if set(causes) == {HANDED_IN}:
         return penalty or first_arrival(row)
     return "; ".join(dict.fromkeys(filter(None, [*causes, penalty])))
 
 
-def _about_maximum(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[str]:
+def _about_maximum(old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow]) -> Iterator[str]:
     """Yield a remark if the possible points have changed. That alters even the grades whose points stay the same."""
     before, now = _possible_points(old_rows), _possible_points(new_rows)
     if before and now and _as_cell(before) != _as_cell(now):
         yield f"The possible points have changed from {before:g} to {now:g}."
 
 
-def _possible_points(rows: dict[str, Row]) -> float:
+def _possible_points(rows: dict[str, StudentRow]) -> float:
     with_work = [row for row in rows.values() if row.hand_ins]
     return max((sum(cell.max_points for cell in row.cells.values()) for row in with_work), default=0)
 
 
-def _corrected_in_both(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[tuple[str, str, Cell, Cell]]:
+def _corrected_in_both(
+    old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow]
+) -> Iterator[tuple[str, str, Cell, Cell]]:
     """Yield the student, the task, and the old and new cell, wherever both tables have a correction."""
     for student, row in new_rows.items():
         for task, now in row.cells.items():
@@ -175,7 +177,7 @@ def _corrected_in_both(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> It
                 yield student, task, before, now
 
 
-def _about_reweighted_corrections(old_rows: dict[str, Row], new_rows: dict[str, Row]) -> Iterator[str]:
+def _about_reweighted_corrections(old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow]) -> Iterator[str]:
     """Yield a remark for each correction whose task has a new weight. Its points stay, so their share changes."""
     for student, task, before, now in _corrected_in_both(old_rows, new_rows):
         if before.points == now.points > 0 and before.max_points != now.max_points:
@@ -185,7 +187,7 @@ def _about_reweighted_corrections(old_rows: dict[str, Row], new_rows: dict[str, 
             )
 
 
-def _about_withdrawn_grades(changes: Collection[StudentChange], rows: dict[str, Row]) -> Iterator[str]:
+def _about_withdrawn_grades(changes: Collection[StudentChange], rows: dict[str, StudentRow]) -> Iterator[str]:
     """Yield a remark if students stay in the table without a grade. The gradebook has no lines for them."""
     if students := [change.student for change in changes if change.new is None and change.student in rows]:
         yield (
@@ -194,7 +196,9 @@ def _about_withdrawn_grades(changes: Collection[StudentChange], rows: dict[str, 
         )
 
 
-def _about_hidden_answers(old_rows: dict[str, Row], new_rows: dict[str, Row], settings: Settings) -> Iterator[str]:
+def _about_hidden_answers(
+    old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow], settings: Settings
+) -> Iterator[str]:
     """Yield a remark if a student's only answer is newer than a correction that the instructor wrote by hand.
 
     Such a correction does not record the answers, so only the last table can tell. `correcting.py` has all other cases.
@@ -227,7 +231,9 @@ def _as_cell(points: float | None) -> str:
     return "" if points is None else f"{points:g}"
 
 
-def _keep_edits(transaction: Transaction, table: Path, old_rows: dict[str, Row], new_rows: dict[str, Row]) -> list[str]:
+def _keep_edits(
+    transaction: Transaction, table: Path, old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow]
+) -> list[str]:
     """If the new table would overwrite what the instructor has typed, stage a copy and return a remark."""
     edits = []
     for line in read_grades(table):
@@ -284,7 +290,7 @@ def _keep_copy(transaction: Transaction, table: Path, edits: list[str]) -> list[
     ]
 
 
-def _could_be_ours(text: str, column: str, row: Row) -> bool:
+def _could_be_ours(text: str, column: str, row: StudentRow) -> bool:
     """Return whether a cell of `grades.csv` agrees with a row. Only points and added columns are compared."""
     if column in COLUMNS_BESIDE_TASKS and column != "points":
         return True

@@ -34,7 +34,7 @@ class Cell(NamedTuple):
     account: Account = Account()
 
 
-class Row(NamedTuple):
+class StudentRow(NamedTuple):
     """One student's points, and what they depend on.
 
     Attributes:
@@ -60,7 +60,7 @@ class Row(NamedTuple):
 class Table(NamedTuple):
     """The row of each student, and the number of the last run that has changed any points."""
 
-    rows: dict[str, Row]
+    rows: dict[str, StudentRow]
     run: int = 0
 
     def text(self) -> str:
@@ -68,7 +68,7 @@ class Table(NamedTuple):
         return FORMAT.text({"run": self.run, "rows": self.rows})
 
 
-def rows_of(results: ScoredResults, settings: Settings) -> dict[str, Row]:
+def rows_of(results: ScoredResults, settings: Settings) -> dict[str, StudentRow]:
     """Return what must be remembered of each student's result."""
     values = {
         "seed": settings.seed,
@@ -88,7 +88,7 @@ def rows_of(results: ScoredResults, settings: Settings) -> dict[str, Row]:
             if result.has_submission or mark.corrected
         }
         tasks = tuple(mark.exercise for mark in result.marks)
-        rows[result.student] = Row(cells, rules, result.hand_ins, result.was_late, tasks)
+        rows[result.student] = StudentRow(cells, rules, result.hand_ins, result.was_late, tasks)
     return rows
 
 
@@ -150,9 +150,9 @@ def _unescaped(cell: str) -> str:
 
 
 def _added_up(log: list[Line]) -> Table:
-    rows: dict[str, Row] = {}
+    rows: dict[str, StudentRow] = {}
     for line in sorted(log, key=lambda line: int(line["run"])):
-        cells = rows.setdefault(line["student"], Row({})).cells
+        cells = rows.setdefault(line["student"], StudentRow({})).cells
         if (points := number(line["new"])) is None:
             cells.pop(line["task"], None)
         else:
@@ -161,9 +161,9 @@ def _added_up(log: list[Line]) -> Table:
     return Table({student: row for student, row in rows.items() if row.cells}, last_run)
 
 
-def _row_in_grades(line: Line) -> Row:
+def _row_in_grades(line: Line) -> StudentRow:
     by_task = {column: number(text) for column, text in line.items() if column not in COLUMNS_BESIDE_TASKS}
-    return Row({task: Cell(points) for task, points in by_task.items() if points is not None})
+    return StudentRow({task: Cell(points) for task, points in by_task.items() if points is not None})
 
 
 def _read_saved(file: Path) -> Table | None:
@@ -173,10 +173,10 @@ def _read_saved(file: Path) -> Table | None:
     return None
 
 
-def _saved_row(values: list[Any]) -> Row:
+def _saved_row(values: list[Any]) -> StudentRow:
     saved_cells, rules, hand_ins, was_late, tasks = values
     cells = {
         task: Cell(points, max_points, is_corrected, Account(**account))
         for task, (points, max_points, is_corrected, account) in saved_cells.items()
     }
-    return Row(cells, rules, tuple(map(tuple, hand_ins)), was_late, tuple(tasks))
+    return StudentRow(cells, rules, tuple(map(tuple, hand_ins)), was_late, tuple(tasks))

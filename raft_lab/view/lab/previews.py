@@ -1,6 +1,7 @@
-"""Routes: steps that are tried on a copy of the cluster, and go to the browser before they happen.
+"""Previews: steps that are tried on a copy of the cluster, and go to the browser before they happen.
 
-With a route, the browser recognizes a run when the reader steps through it, and can play it without a kernel.
+With a preview, the browser recognizes a run when the reader steps through it, and can play it without a kernel.
+Its key in the JSON is "route", because saved notebooks contain that.
 """
 
 from collections.abc import Callable
@@ -39,7 +40,7 @@ def continuation(cluster: Cluster, copy: Cluster) -> list[Step]:
     return steps[1:]
 
 
-def pack(route: list[Step], recording: Recording) -> str:
+def pack(preview: list[Step], recording: Recording) -> str:
     """Return the steps as one compressed chunk of a saved tape."""
     recording.steps(beyond_now=0)  # a step's patch builds on the steps before it
-    return compress([recording.encoded(step) for step in route])
+    return compress([recording.encoded(step) for step in preview])
