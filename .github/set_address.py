@@ -1,9 +1,9 @@
-"""Write the address of your repository into the README and the manual.
+"""Add direct links to your site and to Binder, in the README and the manual.
 
-    python3 .github/set_address.py OWNER/REPO        # on Windows, type py instead of python3
+    python3 .github/set_address.py YOU/YOUR-FORK        # on Windows, type py instead of python3
 
-The links to GitHub, to the site and to Binder then lead to your repository. Run it again in a fork, or after you have
-renamed the repository. It needs only Python.
+The pages mark the places with comments, such as `<!-- links --><!-- /links -->`. Run it again in a fork, or after you
+have renamed the repository. It needs only Python.
 """
 
 import argparse
@@ -12,26 +12,16 @@ import sys
 from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[1]
-README = CHECKOUT / "README.md"
-PLACEHOLDER = "OWNER/REPO"
 NAME = r"\w[\w-]*/[\w.-]+?"
 GITHUB = r"(?:https?://|ssh://)?(?:git@|www\.)?github\.com[/:]"
-END_OF_NAME = r"(?![\w-]|\.(?!git\b)\w)"  # so that "ada/raft" matches neither "ada/raft-talk" nor "ada/raft.js"
+FIRST_LESSON = "urlpath=lab%2Ftree%2Flessons%2F00-start-here.ipynb"
 
 
 def repository(text: str) -> str:
-    """Return OWNER/REPO from that form, or from the repository's address."""
+    """Return a name such as "ada/raft-course" from that form, or from the repository's address."""
     found = re.fullmatch(rf"(?:{GITHUB})?({NAME})(?:\.git)?/?(?:[?#].*)?", text.strip(), re.ASCII | re.IGNORECASE)
     if not found or found[1].endswith(("/.", "/..")):
         raise argparse.ArgumentTypeError(f"{text!r} is not the name of a repository on GitHub, such as ada/raft-course")
-    return found[1]
-
-
-def present_repository() -> str:
-    """Return the repository to which the README leads now."""
-    found = re.search(rf"mybinder\.org/v2/gh/({NAME})/", README.read_text(encoding="utf-8"))
-    if not found:
-        sys.exit("README.md has no link to Binder, so its present address is not known. Nothing was changed.")
     return found[1]
 
 
@@ -43,24 +33,29 @@ def site_of(name: str) -> str:
     return f"https://{owner}.github.io/{repo}/"
 
 
-def readdressed(text: str, old: str, new: str) -> str:
-    """Return the text with links to the new repository in place of those to the old one."""
-    for host in ("github.com/", "mybinder.org/v2/gh/"):
-        text = re.sub(re.escape(host + old) + END_OF_NAME, host + new, text)
-    return text.replace(site_of(old), site_of(new))
+def addressed(page: str, name: str) -> str:
+    """Return the page with the sentences for this repository between its marks, in place of any earlier ones."""
+    binder = f"https://mybinder.org/v2/gh/{name}/HEAD?{FIRST_LESSON}"
+    sentences = {
+        "links": f"Direct links: **[the course's site]({site_of(name)})** and **[Binder]({binder})**.",
+        "address": f"It is `https://github.com/{name}`.",
+    }
+    for mark, sentence in sentences.items():
+        page = re.sub(f"<!-- {mark} -->.*?<!-- /{mark} -->", f"<!-- {mark} --> {sentence}<!-- /{mark} -->", page)
+    return page
 
 
 def main() -> None:
     """Change the pages, and name those that have changed."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("repository", type=repository, metavar=PLACEHOLDER, help="its name on GitHub, or its address")
+    parser.add_argument(
+        "repository", type=repository, metavar="YOU/YOUR-FORK", help="its name on GitHub, or its address"
+    )
     new = parser.parse_args().repository
-    old = present_repository()
     report = []
-    # The README records the old address, so it comes last. If this is interrupted, a second run finishes the work.
-    for page in [*sorted((CHECKOUT / "lessons").rglob("*.md")), README]:
+    for page in [CHECKOUT / "README.md", *sorted((CHECKOUT / "lessons" / "manual").glob("*.md"))]:
         before = page.read_bytes().decode()  # bytes keep the line endings of a checkout on Windows
-        after = readdressed(readdressed(before, old, new), PLACEHOLDER, new)
+        after = addressed(before, new)
         if after != before:
             page.write_bytes(after.encode())
             report.append(f"Changed {page.relative_to(CHECKOUT).as_posix()}")

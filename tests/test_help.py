@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 import raft_lab
+from docstring_examples import FLAGS, modules_with_examples
 from raft_lab import Cluster
 
 PACKAGE = Path(__file__).parents[1] / "raft_lab"
@@ -128,21 +129,12 @@ def test_what_notebooks_call_has_an_example():
     assert [name_of(thing) for thing in called if ">>>" not in inspect.getdoc(thing)] == []
 
 
-WITH_EXAMPLES = sorted(
-    ".".join(path.relative_to(PACKAGE.parent).with_suffix("").parts).removesuffix(".__init__")
-    for path in PACKAGE.rglob("*.py")
-    if re.search(r"^ *>>> ", path.read_text(encoding="utf-8"), flags=re.MULTILINE)
-)
-
-
 @pytest.mark.slow
-@pytest.mark.parametrize("module", WITH_EXAMPLES)
+@pytest.mark.parametrize("module", modules_with_examples())
 def test_the_examples_print_what_they_say(module, tmp_path, monkeypatch):
     """Each example starts without any names, as in a new notebook."""
     monkeypatch.chdir(tmp_path)
-    result = doctest.testmod(
-        import_module(module), globs={}, optionflags=doctest.NORMALIZE_WHITESPACE | doctest.ELLIPSIS
-    )
+    result = doctest.testmod(import_module(module), globs={}, optionflags=FLAGS)
 
-    assert result.failed == 0
+    assert result.failed == 0, "if the new output is right, run: cd tests && python -m renew"
     assert result.attempted > 0

@@ -4,15 +4,11 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from urllib.parse import parse_qs, urlsplit
 
 import pytest
 from packaging.requirements import Requirement
 
-from manual.links import pages_of_the_manual
 from raft_lab.course.progress.outline import stops
-from raft_lab.game import LEVELS
-from raft_lab.tools.programs.level_mixes import LEVELS as LEVELS_FOR_PROGRAMS
 
 ROOT = Path(__file__).parents[1]
 LESSONS = ROOT / "lessons"
@@ -46,7 +42,7 @@ def test_the_first_command_and_the_tests_are_those_that_ci_runs() -> None:
 
 def test_the_example_gives_what_its_picture_and_caption_say() -> None:
     shown = []
-    exec(block_after("### Drive a cluster from Python"), {"display": lambda *values: shown.extend(values)})
+    exec(block_after("## Drive a cluster from Python"), {"display": lambda *values: shown.extend(values)})
     lab, table, chart = shown
 
     assert [ticket.customer for ticket in lab.cluster.world.customers.tickets()] == ["Ben"]
@@ -60,37 +56,34 @@ def test_no_command_is_cut_off() -> None:
     assert max(map(len, lines)) <= CHARACTERS_ON_GITHUB
 
 
-def test_the_link_to_binder_opens_the_first_lesson_and_needs_no_tag() -> None:
-    [link] = map(urlsplit, re.findall(r"(?m)^\[binder\]: (.*)$", README))
-    assert link.path.endswith("/HEAD")
-    assert parse_qs(link.query) == {"urlpath": ["lab/tree/lessons/00-start-here.ipynb"]}
-    assert (LESSONS / "00-start-here.ipynb").is_file()
+def test_the_question_gets_the_answer_that_the_text_gives() -> None:
+    names = {}
+    exec(block_after("the next election?").replace("\nexamine(", "\nanswer = examine("), names)
+
+    assert "Can these logs occur? Yes." in str(names["answer"])
+    assert "Who can win the next election? S2 and S3." in str(names["answer"])
+
+
+def test_it_is_short() -> None:
+    assert len(README.split()) <= 800
 
 
 def test_the_line_for_colab_installs_what_all_lessons_need() -> None:
-    [asked] = map(Requirement, re.findall(r'%pip install "(.*?)"', INSTALLING))
+    [asked] = map(Requirement, re.findall(r'%pip install "(.*?)"', INSTALLING.replace("ADDRESS", "https://a.org/b")))
     assert (asked.name, asked.extras) == ("raft_lab", {"serve"})
     assert asked.url.startswith("git+https://")
 
 
-def test_the_table_lists_every_lesson_in_order() -> None:
+def test_it_lists_every_lesson_after_the_tour_in_order() -> None:
     listed = re.findall(r"\(lessons/([\w-]+\.ipynb)\)", section("The lessons"))
-    assert listed == [f"{stop.notebook}.ipynb" for stop in stops()]
+    assert listed == [f"{stop.notebook}.ipynb" for stop in stops()[1:]]
     optional = re.findall(r"\(lessons/(\d\d)", section("The lessons").partition("**Go further,**")[2])
     assert optional == [stop.number for stop in stops() if stop.is_optional]
 
 
-def test_the_table_lists_every_page_of_the_manual() -> None:
-    listed = set(re.findall(r"\(lessons/manual/([\w/-]+\.md)", section("The manual")))
-    assert listed == {page for page in pages_of_the_manual() if not page.startswith("reference/python-")}
-
-
-def test_the_counts_are_those_of_the_course() -> None:
+def test_the_hours_are_those_of_the_course() -> None:
     [hours] = re.findall(r"\*\*course\*\* \| \| \*\*(\d+ hours)", (MANUAL / "teaching.md").read_text(encoding="utf-8"))
     assert hours in section("The lessons")
-    assert set(re.findall(r"(\d+) levels", README)) == {str(len(LEVELS))}
-    assert "Seven levels" in README
-    assert len(LEVELS_FOR_PROGRAMS) == 7
 
 
 def figures_in(page: str) -> dict[str, list[str]]:

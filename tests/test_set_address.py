@@ -12,7 +12,6 @@ import pytest
 
 ROOT = Path(__file__).parents[1]
 SCRIPT = Path(".github", "set_address.py")
-ADDRESS = re.compile(r"(?:github\.com|/v2/gh)/OWNER|OWNER\.github\.io")
 
 pytestmark = [
     pytest.mark.slow,
@@ -22,12 +21,11 @@ pytestmark = [
 
 @pytest.fixture
 def checkout(tmp_path: Path) -> Path:
-    """A copy of the pages, with the placeholder even if this repository has been published."""
+    """A copy of the pages."""
     for file in [ROOT / SCRIPT, ROOT / "README.md", *(ROOT / "lessons").rglob("*.md")]:
         copy = tmp_path / file.relative_to(ROOT)
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(file, copy)
-    assert set_address(tmp_path, "OWNER/REPO").returncode == 0
     return tmp_path
 
 
@@ -45,11 +43,11 @@ def test_all_links_lead_to_the_publisher(checkout: Path) -> None:
     said = set_address(checkout, "ada/raft").stdout
 
     assert "Changed README.md" in said
-    assert [page.name for page, text in pages(checkout).items() if ADDRESS.search(text)] == []
-    readme = pages(checkout)[checkout / "README.md"]
-    assert "git clone https://github.com/ada/raft.git" in readme
-    assert "[site]: https://ada.github.io/raft/" in readme
-    assert "[binder]: https://mybinder.org/v2/gh/ada/raft/HEAD?" in readme
+    readme, installing = (pages(checkout)[checkout / page] for page in ("README.md", "lessons/manual/installing.md"))
+    for page in (readme, installing):
+        assert "(https://ada.github.io/raft/)" in page
+        assert "(https://mybinder.org/v2/gh/ada/raft/HEAD?urlpath=lab%2Ftree%2Flessons%2F00-start-here.ipynb)" in page
+    assert "`https://github.com/ada/raft`" in installing
 
 
 @pytest.mark.parametrize("first", ["ada/raft", "Ada/ada.github.io", "ada/raft.js", "mboye/raft"])
@@ -67,7 +65,7 @@ def test_a_fork_gets_the_same_pages_as_if_it_were_the_first(checkout: Path, firs
 
 def test_the_owners_main_site_has_no_path(checkout: Path) -> None:
     set_address(checkout, "ada/ada.github.io")
-    assert "[site]: https://ada.github.io/" in pages(checkout)[checkout / "README.md"].splitlines()
+    assert "(https://ada.github.io/)" in pages(checkout)[checkout / "README.md"]
 
 
 @pytest.mark.parametrize(
@@ -86,11 +84,12 @@ def test_a_second_run_changes_nothing_however_the_address_is_written(checkout: P
     assert set_address(checkout, address).stdout == "The pages already lead to github.com/ada/raft.\n"
 
 
-def test_line_endings_and_the_placeholder_in_a_commands_usage_stay(checkout: Path) -> None:
-    page = checkout / "lessons" / "mine.md"
-    page.write_bytes("→ github.com/OWNER/REPO.\r\n`--repository OWNER/REPO`\r\n".encode())
+def test_line_endings_and_all_other_text_stay(checkout: Path) -> None:
+    page = checkout / "lessons" / "manual" / "mine.md"
+    page.write_bytes("→ Here.<!-- address --><!-- /address --> There.\r\n".encode())
     set_address(checkout, "ada/raft")
-    assert page.read_bytes().decode() == "→ github.com/ada/raft.\r\n`--repository OWNER/REPO`\r\n"
+    wanted = "→ Here.<!-- address --> It is `https://github.com/ada/raft`.<!-- /address --> There.\r\n"
+    assert page.read_bytes().decode() == wanted
 
 
 @pytest.mark.parametrize("name", ["ada", "ada/raft/tree/main", "ada/my raft", "ada/..", "https://example.org/ada/raft"])
@@ -102,8 +101,6 @@ def test_a_wrong_name_changes_nothing(checkout: Path, name: str) -> None:
     assert pages(checkout) == before
 
 
-def test_no_address_is_in_a_text_that_the_step_skips_or_that_is_generated() -> None:
-    skipped = [file for suffix in ("md", "toml", "html") for file in (ROOT / "raft_lab").rglob(f"*.{suffix}")]
-    skipped += (ROOT / "lessons").glob("*.ipynb")
-    generated = list(ROOT.glob("lessons/manual/reference/*.md"))
-    assert [file for file in skipped + generated if ADDRESS.search(file.read_text("utf-8"))] == []
+def test_no_page_needs_this_step() -> None:
+    texts = [ROOT / "README.md", *ROOT.glob("lessons/*.ipynb"), *ROOT.glob("lessons/**/*.md")]
+    assert [file.name for file in texts if re.search(r"OWNER[/.]", file.read_text("utf-8"))] == []

@@ -1,1 +1,10 @@
-"""The lowest layer: values, errors, files, words and terminal commands, which every other folder uses."""
+"""The lowest layer, which every other folder uses. It knows nothing about Raft.
+
+values.py, shared_map.py     immutable values, and maps that share their past
+showing.py, painters.py      a value as text, and how it finds its picture
+errors.py, short_errors.py   our errors, and how a notebook shows them
+words.py                     plurals and lists in sentences
+files.py, decoding.py        reading and writing whole files, and finding a text's encoding
+cell_progress.py             the line that a slow cell shows
+lessons_folder.py            where the lessons and the manual are
+"""

@@ -42,7 +42,7 @@ def add_command(commands: Commands) -> None:
     parser.add_argument(
         "--repository",
         default="",
-        metavar="OWNER/REPO",
+        metavar="YOU/YOUR-FORK",
         help="the repository on GitHub, for links to Binder and for link previews",
     )
 

@@ -1,4 +1,17 @@
-"""Exercises, puzzles and questions of the lessons, and how answers are checked and graded."""
+"""Exercises, puzzles and questions of the lessons, and how answers are checked.
+
+lessons/             each lesson's tasks and points, and their solutions
+scenes/              what each lesson's cells show
+predictions/, runs/  each lesson's questions, and the runs that answer them
+exercises/           the kinds of tasks and their checks; feedback/ draws a verdict
+capstone/            the check of lesson 14
+progress/            ticks, the map of the course, and the folder `my_raft`
+problems/            practice questions, made from a seed
+examining/           `examine`
+card/, proof/        the rule card, and the proof of lesson 13
+records/, proxies/   how an answer gets to the grader, and runs there in another process
+quiz/, homework.py   a quiz in a student's notebook, and an instructor's own tasks
+"""
 
 import lazy_loader
 

@@ -9,6 +9,9 @@ Objects are keys, resource versions are revisions, and updates are transactions.
   and when two pods can work at once.
 - `explain` explains a Lease, field by field.
 - `lease_trial` pauses a leader at the worst moment, and `can_two_work` proves or refutes that two never work at once.
+
+The API is in `api/`, client-go's elector in `election/`, the simulated pods in `pods/`, `can_two_work` in `search/`,
+and the readers of kubectl's output in `pasted/`.
 """
 
 import lazy_loader

@@ -92,7 +92,7 @@ class Studio:
 def python(studio: Studio) -> Image.Image:
     """The lab, the table and the chart that the README's example gives."""
     readme = (TESTS.parent / "README.md").read_text(encoding="utf-8")
-    [code] = [example.code for example in examples_of(readme) if example.language == "python"]
+    code = next(example.code for example in examples_of(readme) if example.language == "python")
     cell = studio.run("python", code)
     style = studio.page.add_style_tag(content=_TABLE_BESIDE_CHART)
     studio.notebook.run_all()  # a chart takes its width when it is drawn
@@ -176,15 +176,9 @@ def grading(studio: Studio) -> Image.Image:
     return studio.shoot_page("reports/Dara.html", down_to="text=A server votes only once per term")
 
 
-def joint(studio: Studio) -> Image.Image:
-    """An order that needs the majorities of the old and of the new servers."""
-    studio.run("joint", 'from raft_lab.sim import scenarios\nscenarios.moving_house().lab(show="ring")')
-    return studio.shoot(studio.notebook.lab().root)
-
-
 SUBJECTS: dict[str, Callable[[Studio], Image.Image]] = {
     take.__name__.replace("_", "-"): take
-    for take in (python, shortest_run, game, any_language, incident, kubernetes, grading, joint)
+    for take in (python, shortest_run, game, any_language, incident, kubernetes, grading)
 }
 
 

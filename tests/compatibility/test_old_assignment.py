@@ -11,7 +11,6 @@ import pytest
 
 from compatibility.coursework import command, rows_in
 from compatibility.releases import release
-from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION
 
 SAVED = release("c3f801fa") / "saved" / "assignment"
 
@@ -25,7 +24,6 @@ def edit(file: Path, old: str, new: str) -> None:
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 def test_an_assignment_keeps_its_grades_and_its_history(tmp_path):
     folder = shutil.copytree(SAVED, tmp_path / "hw1")
-    edit(folder / "assignment.toml", 'version = "1.1"', f'version = "{THIS_VERSION}"')  # as a later version asks
     edit(folder / "assignment.toml", "percent_per_day = 10", "percent_per_day = 20")
 
     command(tmp_path, "grade", "hw1", "--workers", "1")

@@ -1,4 +1,4 @@
-"""What the instructors' pages say of the tasks is true. `python -m course.test_instructors` in `tests` updates them."""
+"""What the instructors' pages say of the tasks is true. `python -m renew` in `tests` updates them."""
 
 from __future__ import annotations
 
@@ -91,7 +91,7 @@ def rows_of_weeks(schedule: re.Match[str]) -> str:
 def test_the_table_and_the_counts_are_those_of_the_exercises(path: Path) -> None:
     page = path.read_text(encoding="utf-8")
     assert f"{len(SHORT_TASKS)} tasks" in page
-    assert page == up_to_date(page), "run `python -m course.test_instructors` in the folder tests"
+    assert page == up_to_date(page), "run `python -m renew` in the folder tests"
 
 
 def test_the_schedule_and_the_lecture_notes_follow_the_path() -> None:

@@ -82,10 +82,10 @@ page_at = cache(Page)
 
 
 def pages_of_the_manual() -> list[str]:
-    """Return the paths in lessons/manual of the guides and of the reference, without the signposts to the reference."""
+    """Return the paths in lessons/manual of the guides and of the reference."""
     manual = Path(__file__).parents[2] / "lessons" / "manual"
     reference = sorted(page.name for page in manual.glob("reference/*.md"))
-    guides = sorted(page.name for page in manual.glob("*.md") if page.name not in reference)
+    guides = sorted(page.name for page in manual.glob("*.md"))
     return [*guides, *(f"reference/{name}" for name in reference)]
 
 

@@ -22,16 +22,18 @@ from typing import Any
 
 from manual.commands import commands_in, complaint_about, lines_of, needs_its_own_test, run_command
 from manual.examples import Example, ExampleError, examples_of, missing_line
+from manual.outputs import renewed_line
 
 TESTS = Path(__file__).parents[1]
 ROOT = TESTS.parent
 PATIENCE_S = 300
 
+_HOW_TO_RENEW = "If that output is right, run: cd tests && python -m renew"
 _SAY_WHY = "Put `<!-- tested in: tests/FILE.py -->` or `<!-- not run: WHY -->` before the block."
 
 
-def check_page(page: Path, folder: Path) -> None:
-    """Check the form of a page's examples, and run them in a new process.
+def check_page(page: Path, folder: Path, renew: bool = False) -> None:
+    """Check the form of a page's examples, and run them in a new process. With `renew`, correct their output.
 
     Raises:
         ExampleError: an example is wrong, or would be skipped without a reason.
@@ -48,7 +50,7 @@ def check_page(page: Path, folder: Path) -> None:
         "COLUMNS": "120",
     }
     done = subprocess.run(
-        [sys.executable, "-m", "manual.running", str(page)],
+        [sys.executable, "-m", "manual.running", str(page), *(["--renew"] if renew else [])],
         cwd=folder,
         env=os.environ | settings,
         stdin=subprocess.DEVNULL,
@@ -96,7 +98,7 @@ def _check_commands(example: Example) -> None:
             raise example.error(f"Nothing tests this line: {' '.join(line)}\n{advice}")
 
 
-def _run_page(page: Path) -> None:
+def _run_page(page: Path, renew: bool) -> None:
     name = page.stem.replace("-", "_")
     if (TESTS / "manual" / "prepared" / f"{name}.py").exists():
         importlib.import_module(f"manual.prepared.{name}").prepare(Path.cwd())
@@ -107,10 +109,14 @@ def _run_page(page: Path) -> None:
             _write_file(example)
         elif "uncomment in" in example.comments:
             _uncomment(example)
-        elif example.runs and example.language == "python":
-            _compare(example, _run_python(example, f"<example {number}>", vars(notebook)))
         elif example.runs:
-            _compare(example, _run_commands(example))
+            is_python = example.language == "python"
+            printed = (
+                _run_python(example, f"<example {number}>", vars(notebook)) if is_python else _run_commands(example)
+            )
+            if renew:
+                _renew(page, example, printed)
+            _compare(example, printed)
 
 
 def _write_file(example: Example) -> None:
@@ -173,14 +179,25 @@ def _run_commands(example: Example) -> str:
     return printed
 
 
+def _renew(page: Path, example: Example, printed: str) -> None:
+    """Correct the lines of an example's output that were not printed, both there and on the page."""
+    shown = "\n".join(example.output)
+    example.output = [
+        line if missing_line([line], printed) is None else renewed_line(line, printed) for line in example.output
+    ]
+    if (corrected := "\n".join(example.output)) != shown:
+        text = page.read_text(encoding="utf-8")
+        page.write_text(text.replace(f"```text\n{shown}\n", f"```text\n{corrected}\n", 1), encoding="utf-8")
+
+
 def _compare(example: Example, printed: str) -> None:
     if (line := missing_line(example.output, printed)) is not None:
-        raise example.error(f"The page shows this line:\n{line}\n\nBut the output is:\n{printed}")
+        raise example.error(f"The page shows this line:\n{line}\n\nBut the output is:\n{printed}\n{_HOW_TO_RENEW}")
 
 
 if __name__ == "__main__":
     this_module = sys.modules["__main__"]  # keeps it alive when the page's namespace takes its name
     try:
-        _run_page(Path(sys.argv[1]))
+        _run_page(Path(sys.argv[1]), renew="--renew" in sys.argv)
     except ExampleError as wrong:
         sys.exit(str(wrong))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 import pytest
@@ -15,7 +14,6 @@ pytestmark = pytest.mark.slow
 
 PAGES = [ROOT / "lessons" / "manual" / page for page in pages_of_the_manual()]
 MAX_LINE_CHARS = 88
-REPOSITORY = re.compile(r"(?<=github\.com/)[\w-]+/[\w.-]+|[\w-]+\.github\.io/[\w.-]*")  # a publisher's may be long
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
@@ -28,7 +26,7 @@ def test_code_fits_on_the_page(page: Path) -> None:
     examples = examples_of(page.read_text(encoding="utf-8"))
     code = [example.code for example in examples if example.language in ("python", "sh")]
     lines = [line for block in code for line in block.splitlines()]
-    assert [line for line in lines if len(REPOSITORY.sub("OWNER/REPO", line)) > MAX_LINE_CHARS] == []
+    assert [line for line in lines if len(line) > MAX_LINE_CHARS] == []
 
 
 def check(markdown: str, folder: Path) -> None:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import json
 import re
 from pathlib import Path
 
 import pytest
 
+from compatibility.releases import RELEASES, release
 from manual.links import broken_links, page_at, pages_of_the_manual, problem_with
 
 pytestmark = pytest.mark.slow
@@ -21,9 +21,7 @@ TEMPLATES = (
 OLD_LESSONS = ROOT / "tests" / "browser" / "saved"
 COMPATIBILITY = ROOT / "tests" / "compatibility" / "README.md"
 PLACEHOLDER = re.compile(r"NN|NAME|VERSION|COURSE|SITE|my_raft")
-MOVED = ("for-instructors", "write-your-own-raft", "your-own-raft", "your-own-tasks")
-SIGNPOSTS = [f"lessons/{name}.md" for name in MOVED]
-SIGNPOSTS += [f"lessons/manual/{page.name}" for page in MANUAL.glob("reference/*.md")]
+SIGNPOSTS = [f"lessons/{name}.md" for name in ("for-instructors", "write-your-own-raft", "your-own-raft")]
 NOT_OURS = {"my_raft", ".ipynb_checkpoints", "__pycache__", "node_modules"}
 
 
@@ -90,17 +88,22 @@ def test_the_pages_that_the_source_names_exist() -> None:
 
 
 def test_the_contents_list_every_page_of_the_manual() -> None:
-    listed = {address.partition("#")[0] for address in page_at(MANUAL / "README.md").addresses}
+    indexes = {"": MANUAL / "README.md", "reference/": MANUAL / "reference" / "python.md"}
+    listed = {folder + address for folder, index in indexes.items() for address in page_at(index).addresses}
     assert set(pages_of_the_manual()) - listed - {"README.md"} == set()
 
 
-PUBLISHED = json.loads((Path(__file__).parent / "published_anchors.json").read_text(encoding="utf-8"))
+def test_the_pages_that_released_notebooks_link_to_still_exist_and_no_other_signpost_does() -> None:
+    notebooks = [path for version in RELEASES for path in release(version).glob("lessons/*.ipynb")]
+    linked = {address for path in notebooks for address in page_at(path).addresses if re.match(r"[\w/-]+\.md", address)}
+
+    assert [address for address in linked if problem_with(address, LESSONS, ROOT)] == []
+    assert {page.name for page in LESSONS.glob("*.md")} <= linked
 
 
-@pytest.mark.parametrize("page", PUBLISHED)
-def test_links_that_people_have_saved_still_lead_somewhere(page: str) -> None:
-    addresses = [page, *(f"{page}#{anchor}" for anchor in PUBLISHED[page])]
-    assert [address for address in addresses if problem_with(address, ROOT, ROOT)] == []
+def test_the_manual_is_short() -> None:
+    """If this fails, cut a fact that stands twice, or leave details to `help()` and `--help`."""
+    assert sum(len(page.read_text(encoding="utf-8").split()) for page in MANUAL.glob("*.md")) <= 35_000
 
 
 OTHER_PAGE = '# Votes & `terms`\n## Again\n## Again\n<a id="old"></a>\n\n```sh\n# no heading\n```\n'

@@ -1,7 +1,5 @@
 """Directed scenarios fail programs that only pretend, find rare mistakes, and accuse no correct program."""
 
-from pathlib import Path
-
 import pytest
 
 from programs.designs import COMBINATIONS
@@ -12,7 +10,6 @@ from raft_lab.tools.programs.scenarios.catalog import Scenario, play, scenarios_
 from raft_lab.tools.programs.scenarios.stage import S1, S2, S3
 
 SCENARIOS = {scenario.name: scenario for level in LEVELS for scenario in scenarios_of(level)}
-PAGE = Path(__file__).parents[2] / "lessons" / "manual" / "write-your-own-raft.md"
 
 
 def ignoring(handler):
@@ -175,9 +172,3 @@ def test_a_right_program_reaches_and_passes_every_scenario(go, python, designs):
     server = program(*python) if designs is None else program(*go, *designs)
     results = [play(scenario, server, shorten=False) for scenario in SCENARIOS.values()]
     assert [result for result in results if not result.passed] == []
-
-
-@pytest.mark.parametrize("level", LEVELS, ids=str)
-def test_the_page_lists_the_scenarios_of_a_level(level):
-    names = " · ".join(scenario.name for scenario in scenarios_of(level))
-    assert f"| {level.number} | {names} |" in PAGE.read_text(encoding="utf-8")

@@ -29,11 +29,6 @@ def test_each_page_lists_itself_and_the_guides_and_has_no_anchor_twice_and_no_co
         assert not re.search(r"<!--|&lt;!--(?![^<]*</(code|span)>)", html), name
 
 
-def test_a_signpost_does_not_replace_its_page_of_the_reference(live_site):
-    assert "This page is now" in (live_site / "files/manual/rules.md").read_text(encoding="utf-8")
-    assert "This page is now" not in (live_site / "manual-rules.html").read_text(encoding="utf-8")
-
-
 def test_the_copy_for_the_full_notebook_has_no_dead_link(live_site):
     assert dead_links(live_site / "files/manual") == []
 
@@ -45,8 +40,6 @@ def test_the_copy_for_the_full_notebook_has_no_dead_link(live_site):
         ("[it](../../README.md#install)", "ada/raft", "[it](https://github.com/ada/raft/blob/HEAD/README.md#install)"),
         ("[it](../03-left-out.ipynb)", "ada/raft", "it"),
         ("[it](lecture-notes.md#one)", "ada/raft", "it (in the repository: `lessons/manual/lecture-notes.md`)"),
-        ("[it](https://OWNER.github.io/REPO/play.html)", "ada/raft", "[it](https://ada.github.io/raft/play.html)"),
-        ("[it](https://github.com/OWNER/REPO)", "", "it"),
     ],
 )
 def test_a_link_to_something_that_the_site_lacks_is_not_dead(tmp_path, monkeypatch, link, repository, expected):
@@ -71,7 +64,6 @@ def test_an_instructors_own_pages_keep_their_addresses(tmp_path):
         "manual/README.md": "manual.html",
         "manual/teaching.md": "manual-teaching.html",
         "manual/grading.md": "manual-grading.html",
-        "manual/rules.md": "manual-rules.html",
         "manual/reference/rules.md": "manual-rules.html",
     }
     assert expected.items() <= addresses_in(tmp_path).items()
@@ -105,8 +97,8 @@ def test_old_addresses_lead_to_their_topics(open_page, server):
     expect(page).to_have_url(f"{server.address}manual-installing.html")
     page.goto(f"{server.address}teach.html#grade-homework")
     expect(page).to_have_url(f"{server.address}manual-grading.html")
-    page.goto(f"{server.address}your-own-raft.html#loggers")
-    expect(page.locator(":target + a")).to_have_attribute("href", re.compile("^manual-your-own-raft.html#"))
+    page.goto(f"{server.address}your-own-raft.html")
+    expect(page.get_by_role("link", name="in the manual")).to_have_attribute("href", "manual-your-own-raft.html")
 
 
 def test_the_keyboard_alone_searches_and_only_then_is_the_index_loaded(open_page, server):

@@ -104,7 +104,7 @@ def test_the_pages_and_the_notebook_use_the_same_pyodide():
 def test_what_cannot_be_published_is_said_at_once(tmp_path):
     with pytest.raises(RaftLabError, match="there is no lesson '77'; there are 00, 01"):
         publish(LESSONS, tmp_path / "site", ["77"])
-    with pytest.raises(RaftLabError, match="OWNER/REPO"):
+    with pytest.raises(RaftLabError, match="YOU/YOUR-FORK"):
         publish(LESSONS, tmp_path / "site", repository="https://github.com/ada/course")
     with pytest.raises(RaftLabError, match=r"has no pyodide-lock\.json"):
         publish(LESSONS, tmp_path / "site", pyodide=tmp_path)

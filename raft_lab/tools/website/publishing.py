@@ -39,7 +39,8 @@ def publish(
         wanted: lessons by number ("01"). If empty, all notebooks in the folder.
         pyodide: a folder with Pyodide and its packages, which then becomes part of the site. Otherwise its core is
             downloaded for the pages, and the full notebook loads Pyodide from its CDN.
-        repository: OWNER/REPO on GitHub, for links to Binder and to its files, and for the picture in link previews.
+        repository: its name on GitHub, such as "ada/raft", for links to Binder and to its files, and for the picture in
+            link previews.
 
     Returns:
         The notebooks in `lessons` that were published.
@@ -90,7 +91,7 @@ def _check_installation() -> None:
 
 def _check_arguments(out: Path, repository: str) -> None:
     if not re.fullmatch(r"([\w-]+/[\w.-]+)?", repository):
-        raise CannotPublish(f"name the repository as OWNER/REPO, not {repository!r}")
+        raise CannotPublish(f"name the repository as YOU/YOUR-FORK, not {repository!r}")
     if out.exists() and not out.is_dir():
         raise CannotPublish(f"{out} is a file; name a folder")
     if out.exists() and any(out.iterdir()):

@@ -35,7 +35,7 @@ class Site:
     Args:
         folder: the folder, which must exist.
         pyodide: a folder with Pyodide's core.
-        repository: OWNER/REPO on GitHub, or "".
+        repository: its name on GitHub, such as "ada/raft", or "".
         cache: a folder in which to keep the compiled Python between builds, or None.
 
     Attributes:

@@ -17,6 +17,8 @@ from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.invariants.of_own_programs import PROGRAM_INVARIANTS, RERUN_THE_PROGRAM
 from raft_lab.sim.invariants.of_raft import RAFT_INVARIANTS
 from raft_lab.sim.invariants.of_the_shop import SHOP_INVARIANTS
+from raft_lab.tools.programs.level_mixes import LEVELS
+from raft_lab.tools.programs.scenarios.catalog import scenarios_of
 
 SOURCES = """\
 Sections and figures are those of the Raft paper: Ongaro and Ousterhout, *In Search of an Understandable Consensus
@@ -193,7 +195,13 @@ def scenarios_page() -> list[str]:
     blocks = [SCENARIOS_OPENING]
     for topic, functions in _by_topic(filter(inspect.isfunction, exported), lambda function: function).items():
         blocks += [f"## {topic}", md.table(["Scenario", "Situation", "Servers", "Steps"], map(_scenario, functions))]
-    return blocks
+    of_levels = [(str(level), " · ".join(one.name for one in scenarios_of(level))) for level in LEVELS]
+    return [
+        *blocks,
+        "## Scenarios for programs",
+        "Each level of [your own Raft](../write-your-own-raft.md#scenarios) plays these before its random runs.",
+        md.table(["Level", "Scenarios"], of_levels),
+    ]
 
 
 def _scenario(scenario: Callable[..., Cluster]) -> tuple[str, str, str, str]:

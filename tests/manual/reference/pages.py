@@ -3,10 +3,10 @@
 from functools import cache
 from pathlib import Path
 
-from manual.reference import catalogs, commands, python
+from manual.reference import catalogs, commands, limits, python
 
 REFERENCE = Path(__file__).parents[3] / "lessons" / "manual" / "reference"
-COMMAND = "cd tests && python -m manual.reference"
+COMMAND = "cd tests && python -m renew"
 NOTICE = f"<!-- This page is generated from the code. Do not edit it, but run: {COMMAND} -->"
 
 
@@ -15,6 +15,7 @@ def generated_pages() -> dict[str, str]:
     """Return the pages as the code describes them now."""
     pages = python.pages() | {
         "commands.md": commands.page(),
+        "all-limits.md": limits.page(),
         "rules.md": catalogs.rules_page(),
         "invariants.md": catalogs.invariants_page(),
         "scenarios.md": catalogs.scenarios_page(),

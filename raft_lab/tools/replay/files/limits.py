@@ -1,4 +1,4 @@
-"""How much `replay` reads. `lessons/manual/limits.md` lists these limits for users."""
+"""How much `replay` reads. `lessons/manual/reference/all-limits.md` lists these limits for users."""
 
 MIB = 2**20
 

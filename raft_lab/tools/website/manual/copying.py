@@ -4,18 +4,15 @@ It is always the manual of this raft_lab, because that is the one that runs on t
 """
 
 import posixpath
-import re
 import shutil
 from pathlib import Path, PurePosixPath
 
 from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
 from raft_lab.base.lessons_folder import MANUAL, REFERENCE, original_lessons
 from raft_lab.base.page_links import Link, links_in, with_links
-from raft_lab.tools.website.github import address_on_github_pages
 
 _SIGNPOSTS = ("write-your-own-raft.md", "your-own-raft.md")
-"""These pages lead from the addresses that other sites may link to, into the manual."""
-_LINK_WITH_PLACEHOLDER = re.compile(r"\[([^\[\]]*)\]\(https://[^)\s]*\bOWNER\b[^)\s]*\)")
+"""Old notebooks link to these pages, which lead into the manual."""
 
 
 def public_pages() -> list[str]:
@@ -30,7 +27,7 @@ def copy_manual(target: Path, repository: str) -> None:
 
     Args:
         target: the folder. No file in it is replaced.
-        repository: OWNER/REPO on GitHub, or "".
+        repository: its name on GitHub, such as "ada/raft", or "".
     """
     source = original_lessons()
     texts = {page: (source / page).read_text(encoding="utf-8") for page in (*public_pages(), *_SIGNPOSTS)}
@@ -48,7 +45,7 @@ def copy_manual(target: Path, repository: str) -> None:
     (target / REFERENCE).mkdir(parents=True, exist_ok=True)
     for page, text in texts.items():
         if not (target / page).exists():
-            (target / page).write_text(_with_address(with_links(text, page, rewritten), repository), encoding="utf-8")
+            (target / page).write_text(with_links(text, page, rewritten), encoding="utf-8")
 
 
 def _instead_of(link: Link, repository: str) -> str:
@@ -59,13 +56,3 @@ def _instead_of(link: Link, repository: str) -> str:
     if repository and not link.file.endswith(".ipynb"):  # a lesson was left out on purpose
         return f"[{link.words}](https://github.com/{repository}/blob/HEAD/{in_repository}{link.anchor})"
     return link.words
-
-
-def _with_address(text: str, repository: str) -> str:
-    """Fill in the repository where a page has a placeholder. Without a repository, remove the links that have one."""
-    if not repository:
-        return _LINK_WITH_PLACEHOLDER.sub(r"\1", text)
-    text = text.replace("https://OWNER.github.io/REPO/", address_on_github_pages(repository))
-    for start in ("github.com/", "mybinder.org/v2/gh/"):
-        text = text.replace(f"{start}OWNER/REPO", start + repository)
-    return text

@@ -6,7 +6,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 from raft_lab.base.instructors_pages import ABOUT_TEACHING, INSTRUCTORS_PAGE
-from raft_lab.base.lessons_folder import CONTENTS, MANUAL, REFERENCE
+from raft_lab.base.lessons_folder import CONTENTS, MANUAL
 from raft_lab.tools.website.content.code_pages import GUIDE_TO_THE_CODE, write_code
 from raft_lab.tools.website.content.prose import words_in
 from raft_lab.tools.website.manual.navigation import entries_of
@@ -48,9 +48,7 @@ def write_manual(site: Site, folder: Path, addresses: Mapping[str, str]) -> None
         folder: the folder with the files that the public may read.
         addresses: see `addresses_in`.
     """
-    # A signpost has the same address on the site as the page of the reference to which it leads.
-    signposts = {f"{MANUAL}/{path.name}" for path in (folder / REFERENCE).glob("*.md")}
-    pages = [file for file in addresses if is_in_manual(file) and file not in signposts]
+    pages = [file for file in addresses if is_in_manual(file)]
     sources = {file: (folder / file).read_text(encoding="utf-8") for file in pages}
     proses = {
         file: ManualProse(addresses, file, write_code(site, source) if file == GUIDE_TO_THE_CODE else {})

@@ -16,7 +16,9 @@ from raft_lab.tools.grading.written.questions import POINTS as WRITTEN_POINTS
 SETTINGS_FILE = "assignment.toml"
 CLASS_LIST = "class.csv"
 THIS_VERSION = ".".join(__version__.split(".")[:2])
-"""The part of raft_lab's version that an assignment depends on, such as 1.1."""
+"""The part of raft_lab's version that an assignment depends on, such as 1.2."""
+VERSIONS_WITH_THESE_TASKS = ("1.1", THIS_VERSION)
+"""An assignment from any of these opens unchanged, because they have the same tasks and points."""
 
 _DEFAULT_LEVELS = (1, 2, 3, 4)
 
@@ -62,7 +64,7 @@ class Settings(Value):
         title: names the assignment on its pages, and its column in Canvas.
         lessons: the numbers or names of the lessons that count. Without lessons and exercises, all but the capstone do.
         exercises: single tasks that count. If it has some tasks of one of the `lessons`, only those count.
-        version: the version of raft_lab that the assignment was made with, such as 1.1.
+        version: the version of raft_lab that the assignment was made with, such as 1.2.
         seed: chooses the random cases of the checks. 0 is the public seed, which students' notebooks use.
         deadline: the last minute that is on time, with its time zone.
         class_list: the path of the class list, relative to the assignment's folder, or ''.

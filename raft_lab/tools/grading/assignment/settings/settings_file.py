@@ -13,7 +13,14 @@ from raft_lab.base.files import Unreadable, read_bytes
 from raft_lab.base.terminal import own_command
 from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assignment.settings import settings_values
-from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, THIS_VERSION, Correction, Late, Settings
+from raft_lab.tools.grading.assignment.settings.settings import (
+    SETTINGS_FILE,
+    THIS_VERSION,
+    VERSIONS_WITH_THESE_TASKS,
+    Correction,
+    Late,
+    Settings,
+)
 from raft_lab.tools.grading.assignment.settings.settings_values import (
     CORRECTION,
     LATE,
@@ -201,7 +208,7 @@ def _corrections(toml: TypedToml) -> tuple[Correction, ...]:
 
 def _refuse_other_version(toml: TypedToml) -> None:
     version = str(toml.values.get("version", THIS_VERSION))
-    if version.split(".")[:2] != THIS_VERSION.split("."):
+    if ".".join(version.split(".")[:2]) not in VERSIONS_WITH_THESE_TASKS:
         raise toml.mistake(
             ("version",),
             f"this assignment is for raft_lab {version}, but you have {THIS_VERSION}, whose checks may give other "
