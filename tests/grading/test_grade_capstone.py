@@ -66,10 +66,13 @@ def both_verdicts(page: str):
         kernel.run(source.replace("YOUR_RAFT.check(", "verdict = YOUR_RAFT.check("))
         verdict = kernel.shell.user_ns["verdict"]
     mark = mark_of(lesson_with(source))
-    assert (mark.passed, mark.summary.partition("\nRemark: ")[0]) == (verdict.passed, verdict.summary)
+    graders_words = mark.summary.partition("\nRemark: ")[0]
     if "The grader always checks them" in verdict.looked:  # the notebook has shown a slip at once
-        assert verdict.points == 0
+        assert (verdict.points, mark.passed, verdict.passed) == (0, False, False)
+        stage, graders_stage = (re.match(r"Stage (\d)", words)[1] for words in (verdict.summary, graders_words))
+        assert graders_words == verdict.summary or graders_stage < stage  # an earlier stage may meet the slip, too
     else:
+        assert (mark.passed, graders_words) == (verdict.passed, verdict.summary)
         assert mark.points == verdict.points
     assert [record.warning for record in kernel.records] == ([""] if verdict.points else [])
     return verdict, mark

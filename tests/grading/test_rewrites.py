@@ -26,7 +26,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.register import OURS
-from raft_lab.tools.grading.results import Mark
+from raft_lab.tools.grading.results import BEFORE_A_REMARK, Mark
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -82,7 +82,8 @@ def difference(homework: Written, is_right: bool) -> str:
     said = re.sub(" at 0x[0-9a-f]+", "", notebook.summary)
     if not (is_right or notebook.points or grader.started):  # some wrong answers are the drafts that students get
         return ""
-    if notebook.passed == grader.passed == is_right and (notebook.points, said) == (grader.points, grader.summary):
+    graders_words = grader.summary.partition(BEFORE_A_REMARK)[0]  # a notebook shows a remark apart
+    if notebook.passed == grader.passed == is_right and (notebook.points, said) == (grader.points, graders_words):
         return ""
     return "\n".join(
         [f"The notebook says: {notebook.points:g}, {said}", f"The grader says: {grader.points:g}, {grader.summary}"]
@@ -154,6 +155,11 @@ def test_a_helper_may_be_corrected_in_a_lower_cell() -> None:
     )
     homework = replace(written(GRADED["may-write"], "allowed = True"), cells=cells, order=(0, 1, 2, 1), own=1)
     assert not difference(homework, is_right=True)
+
+
+def test_the_grader_runs_a_wrong_answer_about_sessions_in_a_shop_as_the_notebook_does() -> None:
+    answer = WRONG["sessions"]["in a field that a crash takes (52)"]
+    assert not difference(written(GRADED["sessions"], answer), is_right=False)
 
 
 def test_raft_itself_may_fail_in_a_state_that_an_answer_has_damaged() -> None:

@@ -24,7 +24,7 @@ from raft_lab.compare.situations.small import small_situations
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies import encoding
 from raft_lab.course.proxies.asking import AnswerFailure
-from raft_lab.course.proxies.protocol import ProxyRequest, StepInput
+from raft_lab.course.proxies.protocol import ProxyRequest, Rules, StepInput
 from raft_lab.course.proxies.proxy import for_class
 from raft_lab.raft.state import Disk
 from raft_lab.sim.cluster.cluster import Cluster
@@ -577,7 +577,7 @@ def test_what_was_not_done_since_all_took_too_long_is_not_compared_with_what_ano
     program = "\n".join([SETUP["request-vote"], RIGHT["request-vote"], "Mine"])
     checker = _Checker(CheckAnswer("request-vote", program), Grading(OURS, ("request-vote",), 0, 20.0))
     situation = small_situations("RequestVote")[0]
-    asked = StepInput(((), ()), situation.state, situation.event, 0)
+    asked = StepInput(Rules(), situation.state, situation.event, 0)
     with Sandbox() as box:
         box.known[asked] = AnswerFailure("it did too much", FailureKind.TOTAL_LIMIT)
         assert not checker._differs_elsewhere(box)[0]

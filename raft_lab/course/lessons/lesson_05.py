@@ -29,6 +29,7 @@ from raft_lab.raft.state import Receive
 from raft_lab.sim import Step, World, scenarios
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.sim.shop.harms import told_free
+from raft_lab.sim.shop.server import as_shop
 from raft_lab.sim.traits import ServerTraits
 
 if TYPE_CHECKING:
@@ -100,9 +101,7 @@ def _taken_over(begin: Callable[[type[Server]], Cluster], answer: type[Server]) 
     """Let Raft create a situation, and the answer take over. In the run that a verdict shows, both run a `Shop`."""
     is_for_the_verdict = ServerTraits(answer).takes_orders
     cluster = begin(Shop if is_for_the_verdict else Server)
-    if is_for_the_verdict:
-        answer = type(answer.__name__, (answer, Shop), {"__module__": answer.__module__})
-    cluster.swap(answer)
+    cluster.swap(as_shop(answer) if is_for_the_verdict else answer)
     return cluster
 
 

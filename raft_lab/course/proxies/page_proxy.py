@@ -6,7 +6,7 @@ from typing import Any, ClassVar, cast
 from raft_lab.compare.situations.situation import Crash
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.proxies.asking import Asker
-from raft_lab.course.proxies.protocol import ProxyRequest, StepInput, Variant
+from raft_lab.course.proxies.protocol import ProxyRequest, Rules, StepInput, Variant
 from raft_lab.one_page.host import Hosted
 from raft_lab.raft import Event, Log, Outcome, Server, State
 from raft_lab.relatives.fixed_members import FixedMembers
@@ -36,7 +36,7 @@ class _RemoteShop(FixedMembers, Shop):
     @classmethod
     def step(cls, state: State, event: Event, now: int = 0) -> Outcome:
         """See `Server.step`."""
-        return cls.sandbox.outcome_of(StepInput((cls.rules_off, cls.rules_on), state, event, now, cls.variant))
+        return cls.sandbox.outcome_of(StepInput(Rules(cls.rules_off, cls.rules_on), state, event, now, cls.variant))
 
     @classmethod
     def crashed(cls, state: State) -> State:

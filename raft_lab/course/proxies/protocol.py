@@ -14,13 +14,27 @@ from typing import Any, Literal, NamedTuple, TypedDict
 
 from raft_lab.base.errors import TOO_MUCH_WORK, FailureKind
 from raft_lab.raft import Event, Server, State, switched
+from raft_lab.sim.shop.server import as_shop
 
 REPLY_LENGTH = struct.Struct(">I")  # the number of bytes in the reply that follows
 NEW_PICKLER = None  # sent in place of a request, without a reply: later requests do not refer to earlier ones
 BATCH = 50  # the number of steps that are sent in one request, if they are known beforehand
 
-Rules = tuple[tuple[str, ...], tuple[str, ...]]  # the rules that are off, and the optional ones that are on
 Variant = tuple[int, int]  # the arguments of `PageAnswer.server`
+
+
+class Rules(NamedTuple):
+    """How a check has changed the answer's class. The answer's process must do the same to the original.
+
+    Attributes:
+        off: the rules that are off.
+        on: the optional rules that are on.
+        is_shop: whether it has the shop's state machine.
+    """
+
+    off: tuple[str, ...] = ()
+    on: tuple[str, ...] = ()
+    is_shop: bool = False
 
 
 class ProxyRequest(StrEnum):
@@ -135,6 +149,5 @@ def read_failure_kind(sent: object) -> FailureKind | None:
 
 @functools.lru_cache(maxsize=256)
 def with_rules(server: type, rules: Rules) -> type[Server]:
-    """Return a class of servers with rules switched."""
-    off, on = rules
-    return switched(server, off=off, on=on)
+    """Return a class of servers with these changes."""
+    return switched(as_shop(server) if rules.is_shop else server, off=rules.off, on=rules.on)

@@ -16,7 +16,7 @@ import functools
 from collections.abc import Callable, Collection, Generator, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, NoReturn, cast
 
-from raft_lab import TraceError
+from raft_lab import Shop, TraceError
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import FrozenMap
 from raft_lab.compare.situations.situation import Crash
@@ -66,7 +66,7 @@ class ClassProxy:
 
     @classmethod
     def _rules(cls) -> Rules:
-        return cls.rules_off, cls.rules_on
+        return Rules(cls.rules_off, cls.rules_on, is_shop=issubclass(cls, Shop))
 
     @classmethod
     def _here(cls, state: State, event: Event, now: int) -> Outcome | None:

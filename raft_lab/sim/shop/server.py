@@ -1,5 +1,6 @@
 """The shop's state machine. Its data says who owns each seat: {"seat14": "Ben"}."""
 
+from functools import lru_cache
 from typing import Any, ClassVar
 
 from raft_lab.base.values import FrozenMap
@@ -68,6 +69,14 @@ class Shop(Server):
             return _sell(data, order)
         is_owner = data.get(key_of(order.seat)) == order.customer
         return data, COME_IN if is_owner else UNKNOWN_TICKET
+
+
+@lru_cache(maxsize=128)
+def as_shop(server: type[Server]) -> type[Server]:
+    """Return a class with the handlers of `server`, and the shop's state machine."""
+    if issubclass(server, Shop):
+        return server
+    return Shop if server is Server else type(server.__name__, (server, Shop), {"__module__": server.__module__})
 
 
 def _sell(data: Seats, order: Order) -> tuple[Seats, Ticket | str]:

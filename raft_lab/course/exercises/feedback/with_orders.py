@@ -17,6 +17,7 @@ from raft_lab.check.fuzz.runs import random_runs
 from raft_lab.check.fuzz.short_search import explore_from
 from raft_lab.compare.purity import share_verdict
 from raft_lab.sim import actions
+from raft_lab.sim.shop.server import as_shop
 from raft_lab.sim.traits import ServerTraits
 
 # The standard state machine never refuses an order, so each is for a seat of its own.
@@ -68,7 +69,7 @@ def retold_random_run(found: Finding, plan: Plan) -> Counterexample | None:
     mix = plan.mix_of(found.seed)
     server = _taking_orders(plan.server)
     if found.counterexample and _needs_a_shop(found.counterexample) and not issubclass(server, Shop):
-        server = type(server.__name__, (server, Shop), {"__module__": server.__module__})
+        server = as_shop(server)
     elif mix.commands == USUAL_COMMANDS:
         mix = replace(mix, commands=_RANDOM_ORDERS)
     with contextlib.suppress(RaftLabError):  # the answer may fail where it did not before

@@ -111,8 +111,22 @@ class Director(StagedCluster):
             self.heartbeat(leader, to=[by], until=has_stepped_down)
         if not has_stepped_down():  # a program need not answer an outdated leader
             self.time_out(by)
-            if not self.exchange([leader, by], has_stepped_down):
-                raise NotReached(f"{leader} did not step down when it heard from {by}")
+            self.exchange([leader, by], has_stepped_down)
+        if not has_stepped_down():  # a leader may ignore candidates, but not the reply to its own heartbeat
+            self._leave_behind(leader, by)
+            self.heartbeat(leader, to=[by], until=has_stepped_down)
+        if not has_stepped_down():
+            raise NotReached(f"{leader} did not step down when it heard from {by}")
+        self.hold_back()
+
+    def _leave_behind(self, leader: str, server: str) -> None:
+        """Bring a server into a later term than the leader's. Any pre-votes come from the other followers."""
+
+        def is_ahead() -> bool:
+            return self.state(server).current_term > self.state(leader).current_term
+
+        if not is_ahead():
+            self._campaign_until(server, self.others(server, leader), is_ahead)
         self.hold_back()
 
     def find_leader(self, group: Sequence[str]) -> str:
