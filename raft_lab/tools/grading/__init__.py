@@ -2,7 +2,7 @@
 
 The parts, in the order in which homework passes through them:
 
-    assignment/        settings, downloads and the table: all that `raft-lab grade` does
+    assignment/        all that `raft-lab grade` does: settings, downloads, late penalties (arithmetic/), the table
     register.py        a course: the tasks that can be graded, and their points
     own/               a course with an instructor's own tasks
     quiz/              personal puzzles: handing them out, and replaying the students' moves
@@ -10,7 +10,7 @@ The parts, in the order in which homework passes through them:
     assign.py          copies of the lessons for students and for nbgrader
     students_pages.py  the pages that students get with these copies
     submissions/       reading what was handed in
-    classroom/         the class list, deadlines and corrections
+    classroom/         reading class lists, dates and files of corrections
     grader.py          the marks of the whole class
     workers.py         the processes or the Dask cluster that grade
     result_keys.py     whether a saved mark or result is still valid
@@ -18,7 +18,7 @@ The parts, in the order in which homework passes through them:
     sandbox/           the process in which an answer runs
     levels/            the mark for a program
     results.py         marks and results, and their tables and files
-    scores.py          results after deadlines, weights and corrections
+    scores.py          the values that `assignment/` computes: marks with their final points
     plain_text.py      names, titles and options in a Markdown cell, as they were written
     json_format.py     the name and version in each file that a command leaves for the next
     long_lists.py      how a remark names many files or tasks

@@ -158,6 +158,8 @@ def read_outlives_leader(director: Director) -> None:
     director.hold_back()
     director.ask(S1, "get x")
     director.release(late)
+    if director.state(S1).log.last_index < director.state(S3).log.last_index:  # S2 began behind its own no-op
+        director.replicate(S2, to=[S1])
     director.elect(S1, by=[S3])
     director.settle(S1, on=[S3])
 
