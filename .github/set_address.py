@@ -12,6 +12,7 @@ import sys
 from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[1]
+PLACEHOLDER = "YOU/YOUR-FORK"
 NAME = r"\w[\w-]*/[\w.-]+?"
 GITHUB = r"(?:https?://|ssh://)?(?:git@|www\.)?github\.com[/:]"
 FIRST_LESSON = "urlpath=lab%2Ftree%2Flessons%2F00-start-here.ipynb"
@@ -20,7 +21,7 @@ FIRST_LESSON = "urlpath=lab%2Ftree%2Flessons%2F00-start-here.ipynb"
 def repository(text: str) -> str:
     """Return a name such as "ada/raft-course" from that form, or from the repository's address."""
     found = re.fullmatch(rf"(?:{GITHUB})?({NAME})(?:\.git)?/?(?:[?#].*)?", text.strip(), re.ASCII | re.IGNORECASE)
-    if not found or found[1].endswith(("/.", "/..")):
+    if not found or found[1].endswith(("/.", "/..", "/.git")) or found[1] == PLACEHOLDER:
         raise argparse.ArgumentTypeError(f"{text!r} is not the name of a repository on GitHub, such as ada/raft-course")
     return found[1]
 
@@ -48,10 +49,10 @@ def addressed(page: str, name: str) -> str:
 def main() -> None:
     """Change the pages, and name those that have changed."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument(
-        "repository", type=repository, metavar="YOU/YOUR-FORK", help="its name on GitHub, or its address"
-    )
+    parser.add_argument("repository", type=repository, metavar=PLACEHOLDER, help="its name on GitHub, or its address")
     new = parser.parse_args().repository
+    if "<!-- links -->" not in (CHECKOUT / "README.md").read_text(encoding="utf-8"):
+        sys.exit("README.md lacks the mark <!-- links --><!-- /links -->. Nothing was changed.")
     report = []
     for page in [CHECKOUT / "README.md", *sorted((CHECKOUT / "lessons" / "manual").glob("*.md"))]:
         before = page.read_bytes().decode()  # bytes keep the line endings of a checkout on Windows

@@ -27,38 +27,46 @@ MAX_LINE_CHARS = 120
 
 
 class Differences(doctest.DocTestRunner):
-    """Runs examples, and collects for each that differs the output that it shows, and the one that it should show."""
+    """Runs examples. For each that differs, it collects the index of its first line of output, and what it printed."""
 
     def __init__(self) -> None:
         super().__init__(optionflags=FLAGS)
-        self.outputs: list[tuple[doctest.Example, str]] = []
+        self.found: list[tuple[int, doctest.Example, str]] = []
 
     def report_failure(self, out: object, test: doctest.DocTest, example: doctest.Example, got: str) -> None:
-        self.outputs.append((example, renewed(example.want, got, gap="...")))
+        self.found.append(((test.lineno or 0) + example.lineno + example.source.count("\n"), example, got))
 
 
 def renew_docstrings(module: ModuleType) -> None:
-    """Run a module's examples in an empty folder, and correct their output in its file."""
+    """Run a module's examples in an empty folder, and correct their output in its file, or say that it cannot."""
     file, differences = Path(module.__file__), Differences()
     with tempfile.TemporaryDirectory() as folder, chdir(folder):
         for test in doctest.DocTestFinder().find(module, globs={}):
             differences.run(test)
-    before = after = file.read_text(encoding="utf-8")
-    for example, output in differences.outputs:
-        after = with_output(after, example, output)
-    if after != before:
-        file.write_text(after, encoding="utf-8")
-        print(f"Renewed the examples in {file.name}.")
+    lines = file.read_text(encoding="utf-8").splitlines(keepends=True)
+    for start, example, printed in sorted(differences.found, key=lambda found: found[0], reverse=True):
+        place = slice(start, start + example.want.count("\n"))
+        is_as_written = "".join(lines[place]) == textwrap.indent(example.want, " " * example.indent)
+        if is_as_written and (output := corrected(example, printed)):
+            lines[place] = output.splitlines(keepends=True)
+            file.write_text("".join(lines), encoding="utf-8")
+            print(f"Renewed the example at {file.name}:{start}.")
+        else:
+            print(f"Repair this by hand: the example at {file.name}:{start} prints\n{printed}")
 
 
-def with_output(source: str, example: doctest.Example, output: str) -> str:
-    """Return a file's text with another output for one of its examples. Lines that are too long get broken."""
-    indent, code_end = " " * example.indent, example.source.splitlines()[-1]
-    lines = [
-        textwrap.fill(line, MAX_LINE_CHARS, subsequent_indent=indent) if len(line) > MAX_LINE_CHARS else line
-        for line in textwrap.indent(output, indent).splitlines()
-    ]
-    return source.replace(f"{code_end}\n{textwrap.indent(example.want, indent)}", "\n".join([code_end, *lines, ""]), 1)
+def corrected(example: doctest.Example, printed: str) -> str:
+    """Return an example's output as its docstring should have it, or '' if more than plain words would change."""
+    if example.exc_msg or "\\" in printed or '"""' in printed:
+        return ""
+    output = renewed(example.want, printed, gap="...")
+    if not doctest.OutputChecker().check_output(output, printed, FLAGS):
+        return ""
+    indent = " " * example.indent
+    wrapper = textwrap.TextWrapper(
+        MAX_LINE_CHARS, subsequent_indent=indent, break_long_words=False, break_on_hyphens=False
+    )
+    return "".join(f"{wrapper.fill(indent + line)}\n" for line in output.splitlines())
 
 
 def renew_page(page: Path) -> None:

@@ -92,7 +92,9 @@ def test_line_endings_and_all_other_text_stay(checkout: Path) -> None:
     assert page.read_bytes().decode() == wanted
 
 
-@pytest.mark.parametrize("name", ["ada", "ada/raft/tree/main", "ada/my raft", "ada/..", "https://example.org/ada/raft"])
+@pytest.mark.parametrize(
+    "name", ["ada", "ada/raft/tree/main", "ada/my raft", "ada/..", "YOU/YOUR-FORK", "https://example.org/ada/raft"]
+)
 def test_a_wrong_name_changes_nothing(checkout: Path, name: str) -> None:
     before = pages(checkout)
     result = set_address(checkout, name)

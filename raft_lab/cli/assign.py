@@ -31,7 +31,11 @@ def add_command(commands: Commands) -> None:
         help="the assignment's folder, such as hw1/; with nbgrader, its course directory. No notebook is overwritten",
     )
     parser.add_argument(
-        "--lessons", type=lesson_numbers, default=[], metavar="01,04", help="the lessons to include (default: all)"
+        "--lessons",
+        type=lesson_numbers,
+        default=[],
+        metavar="01,04",
+        help="the lessons to include (default: all; then the capstone does not count)",
     )
     parser.add_argument(
         "--exercises", metavar="A,B", help="the tasks that count, by name (default: all of the lessons)"

@@ -101,3 +101,11 @@ def test_each_documented_import_has_a_file_for_editors():
     for module in imported():
         path = PACKAGE.parent.joinpath(*module.split("."))
         assert path.with_suffix(".py").is_file() or (path / "__init__.py").is_file(), module
+
+
+@pytest.mark.parametrize(("topic", "scene"), [("replication", "figure_7"), ("breaking", "patch_1")])
+def test_a_star_import_still_gives_the_retired_scenes(topic, scene):
+    names = {}
+    exec(f"from raft_lab.course.scenes.{topic} import *", names)
+
+    assert callable(names[scene])

@@ -7,7 +7,10 @@ from pathlib import Path
 from nbformat import NotebookNode
 from nbformat.v4 import new_code_cell
 
-from raft_lab.tools.website.recording import NotebookRunner
+try:
+    from raft_lab.tools.website.recording import NotebookRunner
+except ModuleNotFoundError:  # test_without_tools.py runs the lessons in a copy that has only the core
+    from nbclient import NotebookClient as NotebookRunner
 
 TESTS = Path(__file__).parents[1]
 AS_ON_WINDOWS = f"import sys; sys.path.insert(0, {str(TESTS)!r}); import like_windows; del sys.path[0], sys"

@@ -12,6 +12,15 @@ def renewed(shown: str, printed: str, gap: str) -> str:
         printed: the real output.
         gap: what stands for left-out words in `shown`, such as "…".
     """
+    shown_lines, printed_lines = shown.splitlines(keepends=True), printed.splitlines()
+    if len(printed_lines) == 1:  # a docstring may have broken it
+        return _with_words(shown, printed, gap)
+    if len(shown_lines) != len(printed_lines):  # it is not clear which lines belong together
+        return shown
+    return "".join(_with_words(line, real, gap) for line, real in zip(shown_lines, printed_lines, strict=True))
+
+
+def _with_words(shown: str, printed: str, gap: str) -> str:
     words, real_words = list(re.finditer(r"\S+", shown)), printed.split()
     changes = SequenceMatcher(a=[word[0] for word in words], b=real_words, autojunk=False).get_opcodes()
     for kind, start, end, real_start, real_end in reversed(changes):
@@ -29,10 +38,11 @@ def renewed(shown: str, printed: str, gap: str) -> str:
 
 
 def renewed_line(shown: str, printed: str) -> str:
-    """Return one line of a page's output, corrected after the printed line that resembles it most."""
+    """Return one line of a page's output, corrected after the printed line that begins alike and resembles it most."""
     words = shown.split()
+    alike = [line for line in printed.splitlines() if line.split()[:1] == words[:1]]
 
     def shared_words(line: str) -> int:
         return sum(block.size for block in SequenceMatcher(a=words, b=line.split()).get_matching_blocks())
 
-    return renewed(shown, max(printed.splitlines(), key=shared_words, default=""), gap="…")
+    return renewed(shown, max(alike, key=shared_words, default=""), gap="…")

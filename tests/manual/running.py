@@ -186,8 +186,11 @@ def _renew(page: Path, example: Example, printed: str) -> None:
         line if missing_line([line], printed) is None else renewed_line(line, printed) for line in example.output
     ]
     if (corrected := "\n".join(example.output)) != shown:
-        text = page.read_text(encoding="utf-8")
-        page.write_text(text.replace(f"```text\n{shown}\n", f"```text\n{corrected}\n", 1), encoding="utf-8")
+        before, code, after = page.read_text(encoding="utf-8").partition(f"\n{example.code}```")
+        if f"```text\n{shown}\n" not in after:
+            raise example.error("Its output differs, but was not found on the page.")
+        after = after.replace(f"```text\n{shown}\n", f"```text\n{corrected}\n", 1)
+        page.write_text(before + code + after, encoding="utf-8")
 
 
 def _compare(example: Example, printed: str) -> None:

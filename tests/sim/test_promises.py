@@ -44,12 +44,13 @@ def own_invariants():
 # The attribute
 
 
-def test_paxos_leaves_out_only_the_invariants_that_compare_terms():
+def test_paxos_leaves_out_the_invariants_that_compare_terms():
     assert names(promised_by(Paxos)) == OF_PAXOS
-    assert not_promised_by(Paxos) == [
+    assert set(not_promised_by(Paxos)) == names(INVARIANTS) - OF_PAXOS
+    assert OF_PAXOS.isdisjoint([
         "Log Terms", "State Machine Safety", "Leader Completeness", "Log Matching", "Progress Is True",
         "Committed Stays", "Commit Rule", "A Quorum Has It",
-    ]  # fmt: skip
+    ])  # fmt: skip
 
 
 @pytest.mark.parametrize("kind", [set, frozenset, list, tuple])

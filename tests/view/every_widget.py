@@ -62,6 +62,7 @@ def every_widget() -> list[Widget]:
         two_majorities_picture(),
         clients.monday(),
         shop_page,
+        etcd.the_demo_of_the_talk(),
         etcd.follow_one_put(),
         etcd.the_last_rehearsal(),
         incident.checkout_hangs(),

@@ -1,7 +1,7 @@
 """The invariants: what must hold in every run.
 
     registry.py      what an invariant is, and the list `INVARIANTS`
-    alarms.py        what people read when one is broken
+    alarms.py        the `Alarm` that each declares beside its function: what people read when it is broken
     of_raft/         Raft's invariants, by subject
     of_consensus.py  invariants that compare only commands, and so also hold in Paxos
     of_the_shop.py   the shop's promises to its customers

@@ -21,3 +21,5 @@ __all__ = [
     "suspect",
     "watch",
 ]
+# These are retired, but `import *` has always given them.
+__all__ += ["patch_1", "patch_2"]  # noqa: F822

@@ -12,3 +12,5 @@ from raft_lab.earlier.names import earlier_scenes
 __getattr__ = earlier_scenes(__name__)
 
 __all__ = ["a_little_later", "mos_plan", "two_logs", "you_deliver_the_messages", "your_follower"]
+# These are retired, but `import *` has always given them.
+__all__ += ["bens_order_arrives", "figure_7", "ticket_after", "your_commit_rule"]  # noqa: F822

@@ -5,7 +5,7 @@ The files:
     downloads.py      the zip file of a whole class
     listing.py        the files in a folder or in such a zip file
     inventory.py      everything in a download, to recognize it and to copy it
-    names.py          students' names and times in the names of files
+    names.py          students' names and times in the names of files, as Canvas and other platforms write them
     folders.py        which files belong to which student
     one_student.py    the files that --student means
     archives.py       a student's own zip or tar file
