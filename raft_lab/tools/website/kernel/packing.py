@@ -178,7 +178,8 @@ def make_packs() -> dict[str, bytes]:
     ours = [path for path in files if path.startswith(_OURS) and not _is_in(UNUSED_FOLDERS, path)]
 
     encodings = _take(files, _paths_of([name for name in sys.modules if name.startswith("encodings")], libraries))
-    first = _take(files, _paths_of(_loaded_with(USED_FIRST), [*libraries, *ours]))
+    used_first = _loaded_with(USED_FIRST)
+    first = _take(files, [*_paths_of(used_first, libraries), *_with_their_data(_paths_of(used_first, ours), ours)])
     advanced = _take(files, [path for path in ours if _is_in(ADVANCED, path) and not _is_in(LOADED_LATER, path)])
     first |= _take(files, [path for path in ours if not _is_in(LOADED_LATER, path)])
     first[generated_code.SAVED] = generated_code.saved()
@@ -225,6 +226,12 @@ def _module_in(path: str) -> str:
 
 def _paths_of(modules: Collection[str], paths: Iterable[str]) -> list[str]:
     return [path for path in paths if _module_in(path) in modules]
+
+
+def _with_their_data(modules: Iterable[str], paths: Iterable[str]) -> list[str]:
+    """Return the paths of some modules, and of the files that have their names, such as `mistakes.toml`."""
+    names = {Path(module).with_suffix("") for module in modules}
+    return [path for path in paths if Path(path).with_suffix("") in names]
 
 
 def _loaded_with(modules: Iterable[str]) -> set[str]:
