@@ -39,7 +39,9 @@ _OUTPUTS_WITH_ERRORS = f"""async () => {{ {_PANEL}
 _SHOW = f"""async (id) => {{ {_PANEL}
   const number = panel.content.widgets.findIndex((cell) => cell.model.id === id);
   panel.content.activeCellIndex = number;
-  await panel.content.scrollToItem(number, "start");
+  // A lab that has just appeared can ask for a scroll of its own, which cancels this one.
+  const scroll = () => panel.content.scrollToItem(number, "start");
+  await scroll().catch(scroll);
   return number;
 }}"""
 _CODE_CELLS = f"""async () => {{ {_PANEL}

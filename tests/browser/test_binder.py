@@ -113,6 +113,6 @@ def test_a_lesson_runs_and_the_kernel_still_answers(own_page: Page, page: Page, 
 
     cells = [cell for cell in lesson.save()["cells"] if cell["cell_type"] == "code" and cell["source"]]
     assert [cell["id"] for cell in cells if cell["execution_count"] is None] == []
-    first_lab = next(cell for cell in cells if "image/svg+xml" in json.dumps(cell["outputs"]))
+    first_lab = next(cell for cell in cells if "widget-view+json" in json.dumps(cell["outputs"]))
     expect(lesson.cell(first_lab["id"]).locator(".raft-lab").first).to_be_visible()
     assert lesson.value("1 + 1") == 2

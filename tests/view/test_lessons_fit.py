@@ -5,6 +5,7 @@ The lessons' tests in `tests/browser` check in JupyterLab that it comes into vie
 
 import pytest
 
+from browser.driver import expect
 from view.fit import fit_problems, phone_problems
 from view.gallery import LESSONS, NOTEBOOK_ON_A_LAPTOP, PHONE, Shown, widgets_of
 
@@ -56,7 +57,11 @@ def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson):
     problems = {}
     for cell, widget in widgets_of(lesson):
         # The card of rules is a page to read. The stack from the pods down to etcd scrolls behind its caption.
-        if not cell.endswith(("-card", "-pods-lab", "-frozen-lab")):
+        if cell.endswith("-own-logs"):  # its answers are a page to read, too, so a press scrolls back to the logs
+            root = Shown(lab.page, widget).root
+            root.locator(".ex-stories button").last.click()
+            expect(root.locator(".ex-logs")).to_be_in_viewport(ratio=0.9)
+        elif not cell.endswith(("-card", "-pods-lab", "-frozen-lab")):
             shown = Shown(lab.page, widget)
             problems |= {(cell, moment): phone_problems(shown.root) for moment in shown.moments()}
     assert problems, "the lesson shows no widget"

@@ -99,7 +99,8 @@ def test_no_link_is_broken_on_a_site_of_the_students_copies_without_a_repository
 
     assert broken_links(site) == []
     check_lessons(site)
-    assert "Press <strong>Check</strong>" in (site / "04-membership-changes.html").read_text(encoding="utf-8")
+    assert "first code cell" in (tmp_path / "course/students/04-membership-changes.ipynb").read_text(encoding="utf-8")
+    assert "first code cell" not in (site / "04-membership-changes.html").read_text(encoding="utf-8")  # see `on_page`
 
 
 def test_each_page_but_the_embedded_ones_has_the_header(live_site):
@@ -133,9 +134,9 @@ def scroll_like_safari(page) -> None:
 def test_a_link_to_a_heading_stays_there_while_the_pictures_above_it_are_drawn(open_page, server):
     page = open_page("manual.html", viewport={"width": 390, "height": 800})
     scroll_like_safari(page)
-    page.goto(server.address + "01-leader-election.html#Friday:-a-server-comes-back")
+    page.goto(server.address + "01-leader-election.html#Noor-picks-the-candidate")
     page.locator("html[data-drawn]").wait_for(state="attached")
-    heading = page.get_by_role("heading", name="Friday: a server comes back")
+    heading = page.get_by_role("heading", name="Noor picks the candidate")
     expect(heading).to_be_in_viewport()
     assert re.findall(r".*\b(?:cells?|kernel|recording)\b.*", page.locator("main").inner_text()) == [
         page.locator(".notebook-link").inner_text()
@@ -156,8 +157,8 @@ def test_a_reader_who_has_jumped_ahead_stays_there_while_the_pictures_above_are_
     page.route("**/outputs.*.json", lambda route: held.append(route))
     page.goto(server.address + "01-leader-election.html")
     page.get_by_text("Contents", exact=True).click()
-    page.get_by_role("link", name="Friday: a server comes back").click()
-    heading = page.get_by_role("heading", name="Friday: a server comes back")
+    page.get_by_role("link", name="Noor picks the candidate").click()
+    heading = page.get_by_role("heading", name="Noor picks the candidate")
     expect(heading).to_be_in_viewport()
     top = heading.bounding_box()["y"]
 

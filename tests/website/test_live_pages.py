@@ -107,7 +107,7 @@ def test_a_reader_who_returns_finds_the_same_picture_at_the_top(open_page, serve
     server.refused.append("python/")
     page = open_page("07-kubernetes.html")
     drawn = page.locator("html[data-drawn]")
-    picture = page.locator(".cell").filter(has_text="Will two pods work at the same time?")
+    picture = page.locator("#l7-one-lab")
     drawn.wait_for(state="attached")
     picture.evaluate("picture => scrollBy({top: picture.getBoundingClientRect().top + 150, behavior: 'instant'})")
     page.get_by_role("link", name="Previous lesson").dispatch_event("click")

@@ -26,7 +26,7 @@ export const STYLE_OF_SAVED_SLIDERS = `
  * @param {any} notebook
  */
 export function* outputsWithWidgets(notebook) {
-  for (const { sharedModel: cell } of notebook.cells) {
+  for (const { sharedModel: cell } of notebook.cells ?? []) { // a closed notebook has no cells
     for (const [index, output] of (cell.getOutputs?.() ?? []).entries()) {
       const view = output.data?.[VIEW_MIME_TYPE];
       if (view) yield { cell, index, output, id: String(view.model_id) };
@@ -41,6 +41,7 @@ export function* outputsWithWidgets(notebook) {
  */
 export function writeWidgets(manager, ours) {
   const notebook = manager.context.model;
+  if (notebook.isDisposed) return;
   const outputs = [...outputsWithWidgets(notebook)];
   const metadata = notebook.getMetadata("widgets");
   /** @type {Record<string, SavedModel>} */

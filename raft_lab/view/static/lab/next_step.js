@@ -13,11 +13,12 @@
  */
 export function nextStepOf({ session, tour, parts, model }) {
   const { guide, cursor } = session;
-  const { verdict, ask } = model.get("options") ?? {};
+  const { verdict, ask, hasOwnButton } = model.get("options") ?? {};
   /** @type {import("./tasks.js").GoalProgress | undefined} */
   const goal = model.get("progress");
   const mayHideControls = !parts.showsAll && !parts.showsPlayback;
 
+  if (hasOwnButton) return { asksFor: "", isGuided: false }; // the widget around the lab has the dark button
   if (tour.isOpen) return { asksFor: tour.invited, isGuided: mayHideControls && !tour.hasBeenLeft };
   if (goal?.task && !goal.solved && !guide.action?.isReady) {
     return { asksFor: askedByGoal(goal, session), isGuided: false };

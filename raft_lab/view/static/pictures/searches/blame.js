@@ -20,7 +20,9 @@ class Inquiry {
     this.films = films;
     this.tapes = tapes;
     /** @type {FoundRun} */
-    this.run = new FoundRun(container, "Find the step with the bug", tapes[0], () => this.#stripPart());
+    this.run = new FoundRun(container, "Find the step with the bug", tapes[0], () => this.#stripPart(), {
+      hasOwnButton: true,
+    });
   }
 
   get #film() {

@@ -21,10 +21,11 @@ export class FoundRun {
    * @param {string} label what screen readers call the widget
    * @param {TapeState} tape
    * @param {(run: FoundRun) => Value} stripPart describes the strip, again for each step
+   * @param {{hasOwnButton?: boolean}} [options] whether the strip has the dark button, in place of the lab
    */
-  constructor(container, label, tape, stripPart) {
+  constructor(container, label, tape, stripPart, options = {}) {
     this.#stripPart = stripPart;
-    this.lab = new Lab(recordedLabModel(tape, { show: ["large-logs", "votes"] }), container, { label });
+    this.lab = new Lab(recordedLabModel(tape, { show: ["large-logs", "votes"], ...options }), container, { label });
     this.lab.widgetFrame.head.append(this.#strip);
     this.session = this.lab.session;
     this.session.listen((news) => {
