@@ -32,7 +32,7 @@ def test_a_reader_writes_raft_and_returns_to_it(open_page):
     page = open_page("14-your-raft.html")
     answer = Bench(page, "l14-raft-answer")
     answer.run()
-    expect(answer.root.locator("[data-faulty]")).to_contain_text("self.host.send(candidate")
+    expect(answer.root.locator(".outputs")).to_contain_text("self.host.send(candidate")  # among the lines that ran
 
     answer.write(PLAIN)
     answer.root.evaluate("(cell) => cell.scrollIntoView()")

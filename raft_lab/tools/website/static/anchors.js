@@ -28,15 +28,19 @@ function wayToFirstPlace() {
   return target && (() => target.scrollIntoView());
 }
 
-function holdAnchor() {
+/** Stay at the first place until all pictures are drawn, or the reader takes over. */
+async function holdAnchor() {
   const scrollToPlace = wayToFirstPlace();
-  if (!scrollToPlace) return;
-  const observer = new ResizeObserver(() => {
-    scrollToPlace();
-    if ("drawn" in document.documentElement.dataset) observer.disconnect();
+  if (!scrollToPlace) return await takenOver; // until then, the browser may be restoring a place that counts on the pictures
+  await new Promise((resolve) => {
+    const observer = new ResizeObserver(() => {
+      scrollToPlace();
+      if ("drawn" in document.documentElement.dataset) release();
+    });
+    const release = () => resolve(observer.disconnect());
+    observer.observe(document.body);
+    takenOver.then(release);
   });
-  observer.observe(document.body);
-  takenOver.then(() => observer.disconnect());
 }
 
 /** When a cell above the window grows or shrinks, scroll by as much. */
@@ -57,6 +61,5 @@ function holdPlace() {
   for (const cell of cells) observer.observe(cell);
 }
 
-holdAnchor();
+holdAnchor().then(holdPlace); // a picture can still change its height after it has been drawn
 rememberPlace();
-takenOver.then(holdPlace); // until then, the browser may be restoring a place that counts on the pictures
