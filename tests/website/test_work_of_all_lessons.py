@@ -84,7 +84,7 @@ def test_drafts_and_solutions_get_the_same_verdicts_everywhere(open_page, live_s
             root.evaluate("(cell) => cell.scrollIntoView()")
             expect(root.locator(".output").last).to_be_visible(timeout=PATIENCE_MS)
         expect(root.locator(".output.error, [data-kind=trouble]")).to_have_count(0)
-    expect_to_see(page, f"l{int(lesson[:2])}-map", f"You have {len(tasks)} of")
+    expect_to_see(page, f"l{int(lesson[:2])}-map", f"Lesson {lesson[:2]}: {sum(task.points for task in tasks):g} of")
 
 
 def test_a_puzzle_that_is_solved_by_clicks_counts_after_a_reload(open_page, tmp_path):
