@@ -10,15 +10,15 @@ import json
 from pathlib import Path
 
 import pytest
+from raft_lab.recordings import Replay
 from raft_lab.recordings.incidents import Incidents
+from raft_lab.serve import Live
 
 from check.broken import VotesTwice
 from raft_lab import Cluster, Server, fuzz, replay
 from raft_lab.check.fuzz import Plan, play
 from raft_lab.kv import KVServer, Pause, Put, Range
 from raft_lab.kv.clients import Clients, Program, clients_of
-from raft_lab.recordings import Replay
-from raft_lab.serve import Live
 
 PATIENT = 60
 

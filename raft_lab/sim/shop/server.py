@@ -72,7 +72,7 @@ class Shop(Server):
 
 
 @lru_cache(maxsize=128)
-def as_shop(server: type[Server]) -> type[Server]:
+def as_shop(server: type) -> type[Server]:
     """Return a class with the handlers of `server`, and the shop's state machine."""
     if issubclass(server, Shop):
         return server
