@@ -115,7 +115,7 @@ def attempt(name, use):
         print(name)
 
 for found in pkgutil.walk_packages(raft_lab.__path__, "raft_lab."):
-    if found.ispkg and not found.name.startswith("raft_lab.tools.serve"):  # it is also found under its public path
+    if found.ispkg:
         package = importlib.import_module(found.name)
         for name in getattr(package, "__all__", ()):
             attempt(f"{found.name}.{name}", lambda: getattr(package, name))
