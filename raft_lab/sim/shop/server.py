@@ -71,11 +71,13 @@ class Shop(Server):
         return data, COME_IN if is_owner else UNKNOWN_TICKET
 
 
-@lru_cache(maxsize=128)
 def as_shop(server: type) -> type[Server]:
     """Return a class with the handlers of `server`, and the shop's state machine."""
-    if issubclass(server, Shop):
-        return server
+    return server if issubclass(server, Shop) else _with_the_shop(server)
+
+
+@lru_cache(maxsize=128)
+def _with_the_shop(server: type) -> type[Server]:
     return Shop if server is Server else type(server.__name__, (server, Shop), {"__module__": server.__module__})
 
 
