@@ -73,7 +73,7 @@ class Shop(Server):
 
 def as_shop(server: type) -> type[Server]:
     """Return a class with the handlers of `server`, and the shop's state machine."""
-    return server if issubclass(server, Shop) else _with_the_shop(server)
+    return server if issubclass(server, Shop) else _with_the_shop(server)  # type: ignore[arg-type]  # it is hashable
 
 
 @lru_cache(maxsize=128)
