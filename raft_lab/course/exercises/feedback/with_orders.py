@@ -9,7 +9,7 @@ import inspect
 from collections.abc import Callable
 from dataclasses import replace
 
-from raft_lab import Bounds, Cluster, Counterexample, RaftLabError, Server, Shop
+from raft_lab import Bounds, Cluster, Counterexample, RaftLabError, Server
 from raft_lab.check.fuzz.mixes import USUAL_COMMANDS
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.report import Finding
@@ -68,7 +68,7 @@ def retold_random_run(found: Finding, plan: Plan) -> Counterexample | None:
     """
     mix = plan.mix_of(found.seed)
     server = _taking_orders(plan.server)
-    if found.counterexample and _needs_a_shop(found.counterexample) and not issubclass(server, Shop):
+    if found.counterexample and _needs_a_shop(found.counterexample):
         server = as_shop(server)
     elif mix.commands == USUAL_COMMANDS:
         mix = replace(mix, commands=_RANDOM_ORDERS)
