@@ -158,7 +158,8 @@ def read_outlives_leader(director: Director) -> None:
     director.hold_back()
     director.ask(S1, "get x")
     director.release(late)
-    if director.state(S1).log.last_index < director.state(S3).log.last_index:  # S2 began behind its own no-op
+    # S3 votes for S1 only if S1's log has caught up, and the late messages may not have been enough.
+    if director.state(S1).log.last_index < director.state(S3).log.last_index:
         director.replicate(S2, to=[S1])
     director.elect(S1, by=[S3])
     director.settle(S1, on=[S3])

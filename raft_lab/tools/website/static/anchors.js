@@ -31,13 +31,19 @@ function wayToFirstPlace() {
 /** Stay at the first place until all pictures are drawn, or the reader takes over. */
 async function holdAnchor() {
   const scrollToPlace = wayToFirstPlace();
-  if (!scrollToPlace) return await takenOver; // until then, the browser may be restoring a place that counts on the pictures
+  if (!scrollToPlace) {
+    await takenOver; // until then, the browser may still be restoring the reader's place
+    return;
+  }
   await new Promise((resolve) => {
     const observer = new ResizeObserver(() => {
       scrollToPlace();
       if ("drawn" in document.documentElement.dataset) release();
     });
-    const release = () => resolve(observer.disconnect());
+    const release = () => {
+      observer.disconnect();
+      resolve(undefined);
+    };
     observer.observe(document.body);
     takenOver.then(release);
   });
