@@ -12,9 +12,11 @@ import pytest
 from raft_lab import INVARIANTS, Cluster, Server, Shop
 from raft_lab.kv import KV, KVServer, Unknown
 from raft_lab.sim import scenarios
+from raft_lab.sim.invariants import of_consensus, of_own_programs, of_the_shop  # noqa: F401  # they declare alarms
+from raft_lab.sim.invariants.alarms import ALARMS
 from raft_lab.sim.tape import Violation
 from raft_lab.view.lab.encoding import frames
-from raft_lab.view.lab.story.disasters import _of_violation
+from raft_lab.view.lab.story.disasters import _TEXTS, _of_violation
 from view.test_frame_clients import RAFT_PROGRAM, led, shown
 from view.test_lab import merged
 
@@ -30,6 +32,10 @@ def unfolded(cluster: Cluster) -> list[dict[str, Any]]:
 
 
 # disasters
+
+
+def test_the_order_of_disasters_names_only_invariants_that_exist():
+    assert set(_TEXTS["most_telling_first"]) <= ALARMS.keys()
 
 
 class VotesForEveryone(Server):
