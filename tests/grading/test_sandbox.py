@@ -183,6 +183,31 @@ def test_an_answer_ends_nobody_elses_process(kernel):
     assert (tries.returncode, ended) == (0, None)
 
 
+DAMAGES_A_FILE = """
+import contextlib, os, sys
+from raft_lab.tools.grading.sandbox import confinement, landlock
+file = sys.argv[1]
+if landlock._version_of_this_kernel() > 0:
+    landlock._version_of_this_kernel = lambda: 1  # as in Linux 5.13
+confinement.confine(os.dup(1))
+for damage in (lambda: os.truncate(file, 0), lambda: os.chmod(file, 0), lambda: os.utime(file, (0, 0))):
+    with contextlib.suppress(PermissionError):
+        damage()
+os._exit(0)
+"""
+
+
+@pytest.mark.skipif(sys.platform != "linux" or os.uname().machine not in seccomp.AUDIT_ARCH, reason="numbers of Linux")
+def test_an_answer_cannot_damage_a_file_without_opening_it(within_reach):
+    exam = Path(within_reach("FOLDER/exam"))
+    if os.geteuid() == 0:
+        os.chown(exam, confinement.NOBODY, confinement.NOBODY)  # as if the answer ran as the instructor
+    before = exam.stat()
+    subprocess.run([sys.executable, "-c", DAMAGES_A_FILE, exam], timeout=60, check=True)
+    after = exam.stat()
+    assert (after.st_size, after.st_mode, after.st_mtime) == (before.st_size, before.st_mode, before.st_mtime)
+
+
 @pytest.mark.parametrize("what", ["print('x' * 100_000)", "__import__('time').sleep(1e6)"])
 def test_printing_and_sleeping_cost_nothing(what):
     assert doing(what).passed

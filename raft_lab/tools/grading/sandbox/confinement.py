@@ -60,7 +60,7 @@ def _confine_answer_on_linux() -> list[Protection]:
     landlock_version = landlock.restrict(allowed=())
     calls_are_filtered = seccomp.install(seccomp.system_call_filter(for_program=False))
     protections = []
-    if landlock_version:
+    if landlock_version and calls_are_filtered:  # Landlock alone lets a process change a file's mode, or even empty it
         protections.append(Protection.FILES)
     if calls_are_filtered or landlock_version >= landlock.VERSION_WITH_SCOPES:
         protections.append(Protection.SIGNALS)

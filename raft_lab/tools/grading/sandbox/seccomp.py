@@ -54,7 +54,9 @@ def system_call_filter(for_program: bool) -> bytes:
     is_64_bit_python = sys.maxsize >= 2**32
     if machine not in AUDIT_ARCH or not is_64_bit_python:
         return b""
-    rules = _RULES["answers"] + _RULES["programs"] if for_program else _RULES["answers"]
+    rules = _RULES["answers_and_programs"]
+    if not for_program:
+        rules = rules + _RULES["only_answers"]
     instructions = [*_refuse_other_architectures(machine), *_refuse_new_calls()]
     for rule in rules:
         if machine in rule:
