@@ -4,17 +4,18 @@ It corrects the output that the examples in docstrings and in the manual show, a
 An example that prints something wrong gets that output, too, so read the changes with `git diff`.
 """
 
+import ast
 import doctest
 import os
 import subprocess
 import sys
 import tempfile
 import textwrap
+import traceback
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import chdir
 from importlib import import_module
 from pathlib import Path
-from types import ModuleType
 
 from docstring_examples import FLAGS, modules_with_examples
 from manual.examples import ExampleError
@@ -27,37 +28,71 @@ MAX_LINE_CHARS = 120
 
 
 class Differences(doctest.DocTestRunner):
-    """Runs examples. For each that differs, it collects the index of its first line of output, and what it printed."""
+    """Runs a docstring's examples, and collects those that differ, each with what it printed."""
 
     def __init__(self) -> None:
         super().__init__(optionflags=FLAGS)
-        self.found: list[tuple[int, doctest.Example, str]] = []
+        self.found: list[tuple[doctest.Example, str]] = []
+        self.has_raised = False
 
     def report_failure(self, out: object, test: doctest.DocTest, example: doctest.Example, got: str) -> None:
-        self.found.append(((test.lineno or 0) + example.lineno + example.source.count("\n"), example, got))
+        self.found.append((example, got))
+
+    def report_unexpected_exception(
+        self, out: object, test: doctest.DocTest, example: doctest.Example, exc_info: tuple
+    ) -> None:
+        self.has_raised = True
+        self.found.append((example, "".join(traceback.format_exception_only(exc_info[1]))))
 
 
-def renew_docstrings(module: ModuleType) -> None:
-    """Run a module's examples in an empty folder, and correct their output in its file, or say that it cannot."""
-    file, differences = Path(module.__file__), Differences()
+def docstrings_in(source: str) -> list[ast.Constant]:
+    """Return a module's docstrings, the last one first. doctest's own finder gives wrong lines for properties."""
+    statements = (node.value for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Expr))
+    texts = [node for node in statements if isinstance(node, ast.Constant) and isinstance(node.value, str)]
+    return sorted(texts, key=lambda text: text.lineno, reverse=True)
+
+
+def differences_in(docstring: str) -> Differences:
+    """Run a docstring's examples in an empty folder."""
+    differences = Differences()
+    test = doctest.DocTestParser().get_doctest(docstring, {"__name__": "__main__"}, "example", None, 0)
     with tempfile.TemporaryDirectory() as folder, chdir(folder):
-        for test in doctest.DocTestFinder().find(module, globs={}):
-            differences.run(test)
-    lines = file.read_text(encoding="utf-8").splitlines(keepends=True)
-    for start, example, printed in sorted(differences.found, key=lambda found: found[0], reverse=True):
-        place = slice(start, start + example.want.count("\n"))
-        is_as_written = "".join(lines[place]) == textwrap.indent(example.want, " " * example.indent)
-        if is_as_written and (output := corrected(example, printed)):
-            lines[place] = output.splitlines(keepends=True)
-            file.write_text("".join(lines), encoding="utf-8")
-            print(f"Renewed the example at {file.name}:{start}.")
-        else:
-            print(f"Repair this by hand: the example at {file.name}:{start} prints\n{printed}")
+        differences.run(test)
+    return differences
+
+
+def renew_docstrings(file: Path) -> bool:
+    """Correct the output of a module's examples, and name those that need a repair by hand.
+
+    Returns:
+        Whether all examples are right now.
+    """
+    source, is_right = file.read_text(encoding="utf-8"), True
+    lines = source.splitlines(keepends=True)
+    for docstring in docstrings_in(source):
+        differences = differences_in(docstring.value)
+        for example, printed in reversed(differences.found):
+            prompt = docstring.lineno - 1 + example.lineno
+            start = prompt + example.source.count("\n")
+            place = slice(start, start + example.want.count("\n"))
+            is_as_written = (  # it is not, if the docstring has escapes such as \n
+                lines[prompt].strip() == f">>> {example.source.splitlines()[0]}"
+                and "".join(lines[place]) == textwrap.indent(example.want, " " * example.indent)
+            )
+            output = corrected(example, printed)
+            if output and is_as_written and not differences.has_raised:  # after an error, all output is suspect
+                lines[place] = output.splitlines(keepends=True)
+                file.write_text("".join(lines), encoding="utf-8")
+                print(f"Renewed the example at {file.name}:{prompt + 1}.")
+            else:
+                print(f"Repair this by hand: the example at {file.name}:{prompt + 1} prints\n{printed}")
+                is_right = False
+    return is_right
 
 
 def corrected(example: doctest.Example, printed: str) -> str:
     """Return an example's output as its docstring should have it, or '' if more than plain words would change."""
-    if example.exc_msg or "\\" in printed or '"""' in printed:
+    if example.exc_msg or any(special in printed for special in ("\\", '"""', "\n\n")):
         return ""
     output = renewed(example.want, printed, gap="...")
     if not doctest.OutputChecker().check_output(output, printed, FLAGS):
@@ -69,26 +104,34 @@ def corrected(example: doctest.Example, printed: str) -> str:
     return "".join(f"{wrapper.fill(indent + line)}\n" for line in output.splitlines())
 
 
-def renew_page(page: Path) -> None:
-    """Run the examples of one of the manual's pages, and correct their output. Say what needs a repair by hand."""
-    before = page.read_bytes()
+def renew_page(page: Path) -> bool:
+    """Correct the output of a page's examples, up to one that needs a repair by hand.
+
+    Returns:
+        Whether all examples are right now.
+    """
+    before, is_right = page.read_bytes(), True
     with tempfile.TemporaryDirectory() as folder:
         try:
             check_page(page, Path(folder), renew=True)
         except ExampleError as error:
             print(f"Repair this by hand: {error}")
+            is_right = False
     if page.read_bytes() != before:
         print(f"Renewed the examples in {page.name}.")
+    return is_right
 
 
 def main() -> None:
-    for module in modules_with_examples():
-        renew_docstrings(import_module(module))
+    print("Running all examples. This takes a minute or two.", flush=True)
+    are_right = [renew_docstrings(Path(import_module(module).__file__)) for module in modules_with_examples()]
     for generator in GENERATORS:  # in new processes, which see the new docstrings
         subprocess.run([sys.executable, "-m", generator], cwd=TESTS, check=True)
     pages = [ROOT / "lessons" / "manual" / page for page in pages_of_the_manual()]
     with ThreadPoolExecutor(os.cpu_count()) as threads:
-        list(threads.map(renew_page, pages))
+        are_right += threads.map(renew_page, pages)
+    if not all(are_right):
+        sys.exit("Some examples need a repair by hand; see above.")
 
 
 if __name__ == "__main__":

@@ -116,7 +116,7 @@ def _run_page(page: Path, renew: bool) -> None:
             )
             if renew:
                 _renew(page, example, printed)
-            _compare(example, printed)
+            _compare(example, printed, advice="" if renew else _HOW_TO_RENEW)
 
 
 def _write_file(example: Example) -> None:
@@ -180,22 +180,21 @@ def _run_commands(example: Example) -> str:
 
 
 def _renew(page: Path, example: Example, printed: str) -> None:
-    """Correct the lines of an example's output that were not printed, both there and on the page."""
-    shown = "\n".join(example.output)
-    example.output = [
-        line if missing_line([line], printed) is None else renewed_line(line, printed) for line in example.output
-    ]
-    if (corrected := "\n".join(example.output)) != shown:
-        before, code, after = page.read_text(encoding="utf-8").partition(f"\n{example.code}```")
-        if f"```text\n{shown}\n" not in after:
-            raise example.error("Its output differs, but was not found on the page.")
-        after = after.replace(f"```text\n{shown}\n", f"```text\n{corrected}\n", 1)
-        page.write_text(before + code + after, encoding="utf-8")
+    """Correct the lines of an example's output that were not printed, there and on the page, if it then passes."""
+    lines = [line if missing_line([line], printed) is None else renewed_line(line, printed) for line in example.output]
+    if lines == example.output or missing_line(lines, printed) is not None:
+        return
+    shown, corrected = ("```text\n" + "\n".join(output) + "\n" for output in (example.output, lines))
+    before, code, after = page.read_text(encoding="utf-8").partition(f"\n{example.code}```")
+    if shown not in after or code in after:
+        raise example.error(f"Its output differs, but its place on the page is not clear. It prints:\n{printed}")
+    page.write_text(before + code + after.replace(shown, corrected, 1), encoding="utf-8")
+    example.output = lines
 
 
-def _compare(example: Example, printed: str) -> None:
+def _compare(example: Example, printed: str, advice: str) -> None:
     if (line := missing_line(example.output, printed)) is not None:
-        raise example.error(f"The page shows this line:\n{line}\n\nBut the output is:\n{printed}\n{_HOW_TO_RENEW}")
+        raise example.error(f"The page shows this line:\n{line}\n\nBut the output is:\n{printed}\n{advice}")
 
 
 if __name__ == "__main__":
