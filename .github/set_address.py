@@ -14,14 +14,16 @@ from pathlib import Path
 CHECKOUT = Path(__file__).resolve().parents[1]
 PLACEHOLDER = "YOU/YOUR-FORK"
 NAME = r"\w[\w-]*/[\w.-]+?"
-GITHUB = r"(?:https?://|ssh://)?(?:git@|www\.)?github\.com[/:]"
+GITHUB = r"(?:https?://|ssh://)?(?:[\w-]+@|www\.)?github\.com[/:]"
+PLACE_IN_IT = r"/(?:tree|blob)/.*|/"
 FIRST_LESSON = "urlpath=lab%2Ftree%2Flessons%2F00-start-here.ipynb"
 
 
 def repository(text: str) -> str:
     """Return a name such as "ada/raft-course" from that form, or from the repository's address."""
-    found = re.fullmatch(rf"(?:{GITHUB})?({NAME})(?:\.git)?/?(?:[?#].*)?", text.strip(), re.ASCII | re.IGNORECASE)
-    if not found or found[1].endswith(("/.", "/..", "/.git")) or found[1] == PLACEHOLDER:
+    address = rf"(?:{GITHUB})?({NAME})(?:\.git)?(?:{PLACE_IN_IT})?(?:[?#].*)?"
+    found = re.fullmatch(address, text.strip(), re.ASCII | re.IGNORECASE)
+    if not found or found[1].endswith((".", "/.git")) or found[1] == PLACEHOLDER:
         raise argparse.ArgumentTypeError(f"{text!r} is not the name of a repository on GitHub, such as ada/raft-course")
     return found[1]
 
@@ -35,15 +37,36 @@ def site_of(name: str) -> str:
 
 
 def addressed(page: str, name: str) -> str:
-    """Return the page with the sentences for this repository between its marks, in place of any earlier ones."""
+    """Return the page with the sentences for this repository between its marks, in place of any earlier ones.
+
+    Raises:
+        ValueError: a mark lacks its partner.
+    """
     binder = f"https://mybinder.org/v2/gh/{name}/HEAD?{FIRST_LESSON}"
     sentences = {
         "links": f"Direct links: **[the course's site]({site_of(name)})** and **[Binder]({binder})**.",
         "address": f"It is `https://github.com/{name}`.",
     }
     for mark, sentence in sentences.items():
-        page = re.sub(f"<!-- {mark} -->.*?<!-- /{mark} -->", f"<!-- {mark} --> {sentence}<!-- /{mark} -->", page)
+        start, end = f"<!-- {mark} -->", f"<!-- /{mark} -->"
+        page, pairs = re.subn(f"{start}[^<]*{end}", f"{start} {sentence}{end}", page)
+        if not pairs == page.count(start) == page.count(end):
+            raise ValueError(f"each {start} needs its {end} after it")
     return page
+
+
+def changed_pages(name: str) -> dict[Path, bytes]:
+    """Return the new content of each page that changes, or exit if a page's marks are damaged."""
+    changed = {}
+    for page in [CHECKOUT / "README.md", *sorted((CHECKOUT / "lessons" / "manual").glob("*.md"))]:
+        before = page.read_bytes().decode("latin-1")  # keeps every byte, whatever the encoding and the line endings
+        try:
+            after = addressed(before, name)
+        except ValueError as problem:
+            sys.exit(f"In {page.relative_to(CHECKOUT).as_posix()}, {problem}. Nothing was changed.")
+        if after != before:
+            changed[page] = after.encode("latin-1")
+    return changed
 
 
 def main() -> None:
@@ -51,15 +74,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("repository", type=repository, metavar=PLACEHOLDER, help="its name on GitHub, or its address")
     new = parser.parse_args().repository
-    if "<!-- links -->" not in (CHECKOUT / "README.md").read_text(encoding="utf-8"):
+    if b"<!-- links -->" not in (CHECKOUT / "README.md").read_bytes():
         sys.exit("README.md lacks the mark <!-- links --><!-- /links -->. Nothing was changed.")
     report = []
-    for page in [CHECKOUT / "README.md", *sorted((CHECKOUT / "lessons" / "manual").glob("*.md"))]:
-        before = page.read_bytes().decode()  # bytes keep the line endings of a checkout on Windows
-        after = addressed(before, new)
-        if after != before:
-            page.write_bytes(after.encode())
-            report.append(f"Changed {page.relative_to(CHECKOUT).as_posix()}")
+    for page, content in changed_pages(new).items():
+        page.write_bytes(content)
+        report.append(f"Changed {page.relative_to(CHECKOUT).as_posix()}")
     if report:
         report.append(f"The pages now lead to github.com/{new} and {site_of(new)}. Commit and push them.")
     else:

@@ -77,6 +77,8 @@ def test_the_owners_main_site_has_no_path(checkout: Path) -> None:
         "ssh://git@github.com/ada/raft.git",
         "HTTP://www.GitHub.com/ada/raft.GIT ",
         "https://github.com/ada/raft?tab=readme-ov-file#install",
+        "https://github.com/ada/raft/blob/main/README.md",
+        "https://ada@github.com/ada/raft.git",
     ],
 )
 def test_a_second_run_changes_nothing_however_the_address_is_written(checkout: Path, address: str) -> None:
@@ -93,13 +95,30 @@ def test_line_endings_and_all_other_text_stay(checkout: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "name", ["ada", "ada/raft/tree/main", "ada/my raft", "ada/..", "YOU/YOUR-FORK", "https://example.org/ada/raft"]
+    "name", ["ada", "ada/raft.", "ada/my raft", "ada/..", "YOU/YOUR-FORK", "https://example.org/ada/raft"]
 )
 def test_a_wrong_name_changes_nothing(checkout: Path, name: str) -> None:
     before = pages(checkout)
     result = set_address(checkout, name)
     assert result.returncode == 2
     assert "such as ada/raft-course" in result.stderr
+    assert pages(checkout) == before
+
+
+def test_a_line_may_be_wrapped_between_the_marks(checkout: Path) -> None:
+    readme = checkout / "README.md"
+    set_address(checkout, "ada/raft")
+    readme.write_bytes(readme.read_bytes().replace(b"Direct links: ", b"Direct links:\n"))
+    set_address(checkout, "ben/course")
+    assert "ada/raft" not in pages(checkout)[readme]
+
+
+def test_a_mark_without_its_partner_is_named_and_nothing_changes(checkout: Path) -> None:
+    (checkout / "lessons" / "manual" / "mine.md").write_text("Here.<!-- address --> There.\n")
+    before = pages(checkout)
+    result = set_address(checkout, "ada/raft")
+    assert result.returncode == 1
+    assert "lessons/manual/mine.md" in result.stderr
     assert pages(checkout) == before
 
 
