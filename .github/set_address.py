@@ -15,7 +15,7 @@ CHECKOUT = Path(__file__).resolve().parents[1]
 PLACEHOLDER = "YOU/YOUR-FORK"
 NAME = r"\w[\w-]*/[\w.-]+?"
 GITHUB = r"(?:https?://|ssh://)?(?:[\w-]+@|www\.)?github\.com[/:]"
-PLACE_IN_IT = r"/(?:tree|blob)/.*|/"
+PLACE_IN_IT = r"/(?:tree|blob|settings|actions)\b.*|/"
 FIRST_LESSON = "urlpath=lab%2Ftree%2Flessons%2F00-start-here.ipynb"
 
 

@@ -78,6 +78,7 @@ def test_the_owners_main_site_has_no_path(checkout: Path) -> None:
         "HTTP://www.GitHub.com/ada/raft.GIT ",
         "https://github.com/ada/raft?tab=readme-ov-file#install",
         "https://github.com/ada/raft/blob/main/README.md",
+        "https://github.com/ada/raft/settings/pages",
         "https://ada@github.com/ada/raft.git",
     ],
 )
