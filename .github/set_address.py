@@ -50,7 +50,7 @@ def addressed(page: str, name: str) -> str:
     for mark, sentence in sentences.items():
         start, end = f"<!-- {mark} -->", f"<!-- /{mark} -->"
         page, pairs = re.subn(f"{start}[^<]*{end}", f"{start} {sentence}{end}", page)
-        if not pairs == page.count(start) == page.count(end):
+        if page.count(start) != pairs or page.count(end) != pairs:
             raise ValueError(f"each {start} needs its {end} after it")
     return page
 

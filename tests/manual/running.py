@@ -184,12 +184,17 @@ def _renew(page: Path, example: Example, printed: str) -> None:
     lines = [line if missing_line([line], printed) is None else renewed_line(line, printed) for line in example.output]
     if lines == example.output or missing_line(lines, printed) is not None:
         return
-    shown, corrected = ("```text\n" + "\n".join(output) + "\n" for output in (example.output, lines))
+    shown, corrected = _block_of(example.output), _block_of(lines)
     before, code, after = page.read_text(encoding="utf-8").partition(f"\n{example.code}```")
     if shown not in after or code in after:
         raise example.error(f"Its output differs, but its place on the page is not clear. It prints:\n{printed}")
     page.write_text(before + code + after.replace(shown, corrected, 1), encoding="utf-8")
     example.output = lines
+
+
+def _block_of(output: list[str]) -> str:
+    """Return these lines as a page has them, from the opening fence on."""
+    return "```text\n" + "".join(f"{line}\n" for line in output)
 
 
 def _compare(example: Example, printed: str, advice: str) -> None:
