@@ -9,6 +9,8 @@ import pytest
 from xdist.scheduler import LoadFileScheduling, LoadScheduling
 
 SITE = "tests/website/"
+LONGEST_WITH_BROWSER = (SITE, "tests/view/test_lessons_fit.py")
+"""Each of these keeps one worker busy for minutes. If it began late, the other workers would wait for it at the end."""
 
 
 class WholeFiles(LoadFileScheduling):
@@ -35,8 +37,7 @@ def _is_single_file(config: pytest.Config) -> bool:
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None]:
     """Move the files that use the browser to the end: while it is open, Playwright prevents `asyncio.run`.
 
-    Of those, the site's come first, because they keep one worker busy for longest. For that reason, the type
-    checker is the first of the others.
+    In both groups, the longest come first: the type checker, and `LONGEST_WITH_BROWSER`.
     """
     yield
     with_browser = {item.path for item in items if item.get_closest_marker("browser")}
@@ -44,7 +45,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None]:
     def turn(item: pytest.Item) -> int:
         if item.path.name == "test_quality.py":
             return -1
-        if item.nodeid.startswith(SITE):
+        if item.nodeid.startswith(LONGEST_WITH_BROWSER):
             return 1
         return 2 if item.path in with_browser else 0
 
