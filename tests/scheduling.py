@@ -9,8 +9,8 @@ import pytest
 from xdist.scheduler import LoadFileScheduling, LoadScheduling
 
 SITE = "tests/website/"
-LONGEST_WITH_BROWSER = (SITE, "tests/view/test_lessons_fit.py")
-"""Each of these keeps one worker busy for minutes. If it began late, the other workers would wait for it at the end."""
+LONGEST = ("tests/test_quality.py", SITE, "tests/view/test_lessons_fit.py")
+"""Each of these keeps one worker busy for a minute or more. They start early, so that the workers finish together."""
 
 
 class WholeFiles(LoadFileScheduling):
@@ -37,16 +37,14 @@ def _is_single_file(config: pytest.Config) -> bool:
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None]:
     """Move the files that use the browser to the end: while it is open, Playwright prevents `asyncio.run`.
 
-    In both groups, the longest come first: the type checker, and `LONGEST_WITH_BROWSER`.
+    Among those files, and among the others, the ones in `LONGEST` come first.
     """
     yield
     with_browser = {item.path for item in items if item.get_closest_marker("browser")}
 
-    def turn(item: pytest.Item) -> int:
-        if item.path.name == "test_quality.py":
-            return -1
-        if item.nodeid.startswith(LONGEST_WITH_BROWSER):
-            return 1
-        return 2 if item.path in with_browser else 0
+    def turn(item: pytest.Item) -> tuple[bool, bool]:
+        uses_browser = item.path in with_browser or item.nodeid.startswith(SITE)
+        is_short = not item.nodeid.startswith(LONGEST)
+        return uses_browser, is_short
 
     items.sort(key=turn)
