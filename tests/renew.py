@@ -67,8 +67,9 @@ def renew_docstrings(file: Path) -> bool:
     Returns:
         Whether all examples are right now.
     """
-    source, is_right = file.read_text(encoding="utf-8"), True
+    source = file.read_text(encoding="utf-8")
     lines = source.splitlines(keepends=True)
+    is_right = True
     for docstring in docstrings_in(source):
         differences = differences_in(docstring.value)
         for example, printed in reversed(differences.found):
@@ -110,7 +111,8 @@ def renew_page(page: Path) -> bool:
     Returns:
         Whether all examples are right now.
     """
-    before, is_right = page.read_bytes(), True
+    before = page.read_bytes()
+    is_right = True
     with tempfile.TemporaryDirectory() as folder:
         try:
             check_page(page, Path(folder), renew=True)
