@@ -1,7 +1,4 @@
-"""An assignment's folder from version 1.1.0 gives the same grades, and continues its list of changes.
-
-Ada was on time, Ben has a correction, Cleo's file came late by email, and Dan has an extension.
-"""
+"""An assignment's folder from an earlier version gives the same grades, and continues its list of changes."""
 
 import os
 import shutil
@@ -12,6 +9,8 @@ import pytest
 from compatibility.coursework import command, rows_in
 from compatibility.releases import release
 
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
+
 SAVED = release("c3f801fa") / "saved" / "assignment"
 
 
@@ -20,9 +19,8 @@ def edit(file: Path, old: str, new: str) -> None:
     file.write_text(before + new + after, encoding="utf-8")
 
 
-@pytest.mark.slow
-@pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 def test_an_assignment_keeps_its_grades_and_its_history(tmp_path):
+    """Ada was on time, Ben has a correction, Cleo's file came late by email, and Dan has an extension."""
     folder = shutil.copytree(SAVED, tmp_path / "hw1")
     edit(folder / "assignment.toml", "percent_per_day = 10", "percent_per_day = 20")
 
@@ -35,3 +33,16 @@ def test_an_assignment_keeps_its_grades_and_its_history(tmp_path):
     assert (change["student"], change["old"], change["new"]) == ("Cleo", "9", "8")
     assert "rules for late work" in change["cause"]  # only the saved table knows the earlier penalty
     assert "file" not in change["cause"]  # the saved hashes of the hand-ins still match
+
+
+def test_written_answers_keep_their_marks_and_the_rest_can_still_be_marked(tmp_path):
+    """Ada's answer has 2 points, Ben wrote none, and Cleo's waits for its mark. Their code is worth 3 points."""
+    saved = release("6ffd0607") / "saved" / "assignment"
+    folder = shutil.copytree(saved, tmp_path / "hw")
+
+    command(tmp_path, "grade", "hw", "--workers", "1")
+    assert rows_in(folder / "grades.csv") == rows_in(saved / "grades.csv")
+
+    command(tmp_path, "correct", "hw", "Cleo", "why-07", "3", "Well put")
+    points = {row["student"]: row["points"] for row in rows_in(folder / "grades.csv")}
+    assert points == {"Ada": "5", "Ben": "3", "Cleo": "6", "Dan": "0"}
