@@ -19,6 +19,8 @@ EXTRAS = {
     "test": "raft_lab and the packages for all of its tests",
 }
 """The extras that a command may need, and what users read while they wait. Each includes the ones above it."""
+TESTED_VERSIONS = "binder/requirements.txt"
+"""Binder installs this list, and we keep to its versions. So new releases of other packages cannot break a course."""
 WARM_UP = "import plotly.express, raft_lab; raft_lab.styled(plotly.express.strip(x=[1])); raft_lab.Cluster(3).lab()"
 """Python compiles a module when it is first imported. For pandas and plotly, that takes seconds."""
 
@@ -35,8 +37,9 @@ def installed(checkout: Path, extra: str = "serve") -> str:
         return python
     was_moved = recorded and not recorded.startswith(f"{checkout}\n")  # then its programs do not start any more
     if was_moved or not _is_usable(python):
-        _create_environment(folder)
-    _install(checkout, extra, python)
+        _install_from_scratch(checkout, extra, python)
+    else:
+        _install(checkout, extra, python)
     _make_path_file_relative(checkout)
     if extra == "serve":
         sys.stderr.write("Preparing tables and charts, so that no lesson has to wait for them.\n")
@@ -48,13 +51,31 @@ def installed(checkout: Path, extra: str = "serve") -> str:
 def _record_of(checkout: Path, extra: str) -> str:
     """Return a text that changes whenever the installation has to be repeated."""
     project = (checkout / "pyproject.toml").read_text(encoding="utf-8")
-    return f"{checkout}\n{extra}\n{project}"
+    versions = checkout / TESTED_VERSIONS
+    tested = versions.read_text(encoding="utf-8") if versions.exists() else ""
+    return f"{checkout}\n{extra}\n{project}{tested}"
 
 
 def _is_usable(python: str) -> bool:
-    """Return whether this Python exists and is new enough."""
+    """Return whether this Python exists, is new enough, and has a whole environment around it."""
+    programs = Path(python).parent
+    if (programs.parent / "pyvenv.cfg").exists() and not any(programs.glob("activate*")):  # venv writes these last
+        return False
     fail_if_old = f"import sys; sys.exit(sys.version_info < {OLDEST_PYTHON})"
     return os.access(python, os.X_OK) and _call(python, "-c", fail_if_old) == 0
+
+
+def _install_from_scratch(checkout: Path, extra: str, python: str) -> None:
+    """Create the environment and fill it, or else leave none. Editors and shells would take half of one for whole."""
+    if not shutil.which("uv"):
+        check_python()
+    folder = checkout / ".venv"
+    try:
+        _create_environment(folder)
+        _install(checkout, extra, python)
+    except BaseException:
+        shutil.rmtree(folder, ignore_errors=True)
+        raise
 
 
 def _create_environment(folder: Path) -> None:
@@ -67,23 +88,38 @@ def _create_environment(folder: Path) -> None:
             return
     check_python()
     if _call(sys.executable, "-m", "venv", "--clear", str(folder)) != 0:
-        sys.exit(f"{folder} could not be created. If it exists, delete it, and run this command again.")
+        sys.exit(f"{folder} could not be created. lessons/manual/installing.md lists the usual causes.")
 
 
 def _install(checkout: Path, extra: str, python: str) -> None:
-    """Install the checkout into the environment of `python`, with uv if it is there. Stop if that fails."""
+    """Install the checkout into the environment of `python`, with the tested versions if possible, or else stop."""
     sys.stderr.write(f"Installing {EXTRAS[extra]} into the folder .venv.\n")
     has_grpc = "ARM64" not in sys.version  # on Windows, grpcio has no package for this processor
     requirement = "." if extra == "serve" and not has_grpc else f".[{extra}]"  # uv would misread a "#" in a path
+    tested = ["--constraint", TESTED_VERSIONS]
+    if extra != "test":  # some tools of that extra come only as source
+        tested.append("--only-binary=:all:")  # a later Python must not spend an hour on compiling an old pandas
+    if _has_installed(["-e", requirement, *tested], python, checkout):
+        return
+    sys.stderr.write(
+        f"\nThe versions with which raft_lab was tested ({TESTED_VERSIONS}) could not be installed. "
+        "Trying others instead.\n"
+    )
+    if not _has_installed(["-e", requirement], python, checkout):
+        sys.exit("raft_lab could not be installed. Check your network and the lines above, and run this command again.")
+    sys.stderr.write("raft_lab is installed, with other versions than the tested ones. They usually work, too.\n")
+
+
+def _has_installed(arguments: "list[str]", python: str, checkout: Path) -> bool:
+    """Run `pip install` with these arguments, through uv if it is there. Return whether that has worked."""
     uv = shutil.which("uv")
     if uv:
-        if _call(uv, "pip", "install", "--python", python, "-e", requirement, "pip", cwd=checkout) == 0:  # for `%pip`
-            return
+        if _call(uv, "pip", "install", "--python", python, *arguments, "pip", cwd=checkout) == 0:  # for `%pip`
+            return True
         sys.stderr.write("uv failed. Trying pip instead.\n")  # a proxy or a mirror may be set up only for pip
     _call(python, "-m", "ensurepip", stdout=subprocess.DEVNULL)  # uv creates environments without pip
     # Python compiles the few modules that are used. Compiling all of them would double the wait.
-    if _call(python, "-m", "pip", "install", "--no-compile", "-e", requirement, cwd=checkout) != 0:
-        sys.exit(1)
+    return _call(python, "-m", "pip", "install", "--no-compile", *arguments, cwd=checkout) == 0
 
 
 def _make_path_file_relative(checkout: Path) -> None:

@@ -24,6 +24,7 @@ class Checkout:
         self.has_uv = False
         self.failing: set[str] = set()
         self.python_is_usable = True
+        self.has_tested_versions = True
         (folder / "pyproject.toml").write_text("dependencies = []", encoding="utf-8")
 
     def which(self, program: str) -> str | None:
@@ -36,7 +37,7 @@ class Checkout:
             return 0
         tool = f"uv {command[1]}" if command[0] == "uv" else command[2]
         self.done.append(tool)
-        if tool in self.failing:
+        if tool in self.failing or ("--constraint" in command and not self.has_tested_versions):
             return 1
         if tool.endswith("venv"):
             self.python_is_usable = True
@@ -126,12 +127,53 @@ def test_it_installs_once_and_again_if_the_requirements_change(checkout):
     assert checkout.install() == ["pip"]
 
 
-def test_it_installs_again_after_a_failure(checkout):
+def test_a_failed_first_installation_leaves_no_environment(checkout):
     checkout.failing = {"pip"}
     with pytest.raises(SystemExit):
         checkout.install()
+    assert not (checkout.folder / ".venv").exists()
     checkout.failing = set()
+    assert checkout.install() == ["venv", "pip"]
+
+
+def test_a_later_failure_leaves_the_environment_that_worked(checkout):
+    checkout.install()
+    checkout.failing = {"pip"}
+    with pytest.raises(SystemExit):
+        checkout.install("quick-test")
+    assert checkout.install() == []
+
+
+def test_half_an_environment_of_an_earlier_version_is_replaced(checkout):
+    """Without Debian's python3-venv, it has a Python, but nothing to activate it with."""
+    checkout.call("python3", "-m", "venv")
+    (checkout.folder / ".venv" / "pyvenv.cfg").touch()
+    assert checkout.install() == ["venv", "pip"]
+
+
+def test_without_the_tested_versions_it_says_so_and_installs_others(checkout, capsys):
+    checkout.has_tested_versions = False
+    assert checkout.install() == ["venv", "pip", "pip"]
+    assert "other versions than the tested ones" in capsys.readouterr().err
+    assert checkout.install() == []
+
+
+def test_a_new_list_of_tested_versions_is_installed(checkout):
+    checkout.install()
+    (checkout.folder / "binder").mkdir()
+    (checkout.folder / first_command.TESTED_VERSIONS).write_text("pandas==4.0", encoding="utf-8")
     assert checkout.install() == ["pip"]
+
+
+@pytest.mark.slow
+def test_plain_pytest_names_the_command_that_installs_its_plugins():
+    program = "import sys, pytest; sys.modules['xdist'] = None; pytest.main([])"
+    variables = os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+    root = Path(__file__).parents[1]
+    done = subprocess.run([sys.executable, "-c", program], cwd=root, env=variables, capture_output=True, text=True)
+    assert done.returncode == 1
+    [line] = done.stderr.splitlines()
+    assert line.endswith("python3 raft_lab test")
 
 
 def test_an_environment_with_an_old_python_is_replaced(checkout):

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.13"
-      - run: pip install ".[site]" axe-playwright-python
+      - run: pip install --constraint binder/requirements.txt ".[site]" axe-playwright-python
       - run: raft-lab site public --repository "$GITHUB_REPOSITORY"
       - name: Open a lesson in the runner's Chrome, make a live click, and start the full notebook
         run: python -m website.try_out ../public
