@@ -6,8 +6,7 @@ from typing import TYPE_CHECKING
 
 from raft_lab.base.values import Value
 from raft_lab.course import claim_harms as harms
-from raft_lab.course.progress import tick
-from raft_lab.course.progress.earning import on_reached_by_hand, on_right_guess
+from raft_lab.course.progress.earning import give_tick, on_reached_by_hand, tick_for_right_guess
 from raft_lab.course.questions import question
 from raft_lab.sim import Cluster, Timing, World, scenarios
 from raft_lab.sim.scenarios import Director
@@ -94,8 +93,8 @@ def review(name: str) -> "Lab":
     lab: Lab = cluster.lab(goal=claim.progress, ask=question(name), show=parts, title=_TITLES.get(name, ""))
     lab.options = {**lab.options, **lab_options(name)}
     if name in _FALSE_CLAIMS:
-        on_right_guess(lab, partial(tick, 9, name))
-        on_reached_by_hand(lab, partial(claim.refuted_at, cluster), partial(tick, 9, name))
+        tick_for_right_guess(lab, 9, name)
+        on_reached_by_hand(lab, partial(claim.refuted_at, cluster), partial(give_tick, lab, 9, name))
     return lab
 
 

@@ -1,6 +1,9 @@
-"""Tell a student which earlier cell must run first, instead of failing with a `NameError`."""
+"""Spare a student the `NameError` when an earlier cell has not run: repeat its imports, or name that cell."""
 
+import ast
+import contextlib
 import sys
+from collections.abc import Collection, Iterator, Sequence
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.base.errors import RaftLabError
@@ -44,3 +47,29 @@ def needs(*variables: str, made_in: str) -> None:
             f"This cell continues an earlier one. Run the cell under “{made_in}”, which makes `{variable}`. "
             "Then run this cell again."
         )
+
+
+def import_missing(words: Collection[str], imports: Sequence[str]) -> None:
+    """Give a notebook the imported names that its next cell uses. `labextensions/raft-lab-lessons` calls this.
+
+    Names that the notebook already has keep their values.
+
+    Args:
+        words: all words in the code of that cell.
+        imports: the import statements of the cells above it, from the top down.
+    """
+    variables = sys._getframe(1).f_globals
+    for statement in reversed(imports):  # the nearest one counts
+        with contextlib.suppress(SyntaxError, ImportError):  # a reader's slip, which its own cell reports
+            for name, code in _one_by_one(statement):
+                if name in words and name not in variables:
+                    exec(code, variables)  # noqa: S102  only an import, from the notebook that the reader is running
+
+
+def _one_by_one(statement: str) -> Iterator[tuple[str, str]]:
+    """Yield each name that a statement imports, with code that imports only this name."""
+    match ast.parse(statement).body:
+        case [ast.Import(names=aliases) | ast.ImportFrom(names=aliases) as node, *_]:
+            for alias in aliases:
+                node.names = [alias]
+                yield alias.asname or alias.name.partition(".")[0], ast.unparse(node)

@@ -13,10 +13,8 @@ import traitlets
 from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 
-_PREVIEW = """<p><small>This is only a preview. To use it, run this cell in Jupyter. If the preview stays, install
-<code>anywidget</code> in the environment of Jupyter itself, or run
-<code>from raft_lab.view.extensions import copy_extensions; copy_extensions()</code>. Then reload the page, and run the
-cell again.</small></p>"""
+_PREVIEW = """<p><small>This is only a preview. To use it, run this cell in Jupyter. If the preview stays, see “If labs
+have no buttons” in raft_lab’s manual.</small></p>"""
 
 
 class Widget(anywidget.AnyWidget):
@@ -39,6 +37,9 @@ class Widget(anywidget.AnyWidget):
     _model_module_version = _view_module_version = traitlets.Unicode(anywidget.__version__.split(".")[0]).tag(sync=True)
     own_id = traitlets.Unicode().tag(sync=True)
     still: Any = traitlets.Dict().tag(sync=True)
+    # The script keeps the reader's guesses here (`memory.js`), and the course its ticks (`progress/earning.py`).
+    _memory: Any = traitlets.Dict().tag(sync=True)
+    _ticks: Any = traitlets.Dict().tag(sync=True)
 
     def __init__(self, **state: Any) -> None:
         own_id = secrets.token_hex(16)
@@ -63,10 +64,13 @@ class Widget(anywidget.AnyWidget):
         self.still = {**still, "text/html": preview + _PREVIEW}
 
     def _handle_custom_msg(self, content: Any, buffers: Any) -> None:
-        if content == {"do": "draw"}:
-            self._redraw()
-        else:
-            super()._handle_custom_msg(content, buffers)
+        match content:
+            case {"do": "draw"}:
+                self._redraw()
+            case {"do": "remember", "memory": dict(memory)}:
+                self._memory.update(memory)  # in place, because an echo could undo the reader's next click
+            case _:
+                super()._handle_custom_msg(content, buffers)
 
     def _repr_mimebundle_(self, **kwargs: Any) -> Any:
         self._redraw()

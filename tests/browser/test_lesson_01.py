@@ -38,10 +38,7 @@ def come_back_after_a_restart(lesson: Lesson) -> None:
     lesson.page.evaluate("jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
     lesson.await_session()
     lesson.run_cell("l1-map")
-    closing = lesson.cell("l1-map")
-    expect(closing).to_contain_text("“course” comes from the first code cell")
-    closing.get_by_role("button", name="Run that cell").click()
-    expect(closing).to_contain_text("Lesson 01: 5 of 12 points", timeout=60_000)
+    expect(lesson.cell("l1-map")).to_contain_text("Lesson 01: 5 of 12 points")
 
 
 def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, jupyter: Jupyter) -> None:

@@ -3,7 +3,7 @@
 import pytest
 
 from raft_lab import explore
-from raft_lab.course import claims, question, review
+from raft_lab.course import question, review
 from raft_lab.course.claims import CLAIMS
 from raft_lab.course.scenes import design
 from raft_lab.view.lab import requests
@@ -171,7 +171,7 @@ ATTACK_BY_HAND = [act(0, "crash", "S2"), act(1, "restart", "S2"), act(2, "read",
 )
 def test_a_tick_takes_a_right_guess_or_an_attack_by_hand(monkeypatch, name, clicks, earns_a_tick):
     ticks = []
-    monkeypatch.setattr(claims, "tick", lambda *goal: ticks.append(goal))
+    monkeypatch.setattr("raft_lab.course.progress.answers.tick", lambda *goal: ticks.append(goal))
     lab = review(name)
     for click in clicks:
         lab._handle_custom_msg(click, [])

@@ -266,3 +266,31 @@ class TestTwoNotebooksInOneFolder:
             (home / "renamed.ipynb").write_text(json.dumps({"cells": [kernel.run(self.PLAY)]}))
         with opened("renamed.ipynb") as kernel:
             assert records_in(json.dumps(kernel.run(self.PLAY)))
+
+
+@pytest.mark.parametrize(
+    "place", ["lessons/07-kubernetes (1).ipynb", "lessons/Copy of 07-kubernetes.ipynb", "07-kubernetes.ipynb"]
+)
+def test_an_uploaded_notebook_brings_its_ticks_back(home, tmp_path, place):
+    (tmp_path / "raft_lab").mkdir()  # as on Binder, the lessons are in a checkout
+    (tmp_path / "pyproject.toml").touch()
+    with Kernel() as kernel:
+        (tmp_path / place).write_text(json.dumps({"cells": [solve(kernel, "may-write")]}), encoding="utf-8")
+    with new_kernel(home):
+        assert ticks() == ["may-write"]
+
+
+@pytest.mark.parametrize(
+    ("memory", "is_shown", "earned"),
+    [({"has_ended_story": True}, True, ["sold twice"]), ({}, True, []), ({"has_ended_story": True}, False, [])],
+    ids=["played to the end", "only opened", "cleared"],
+)
+def test_a_saved_story_has_its_tick(home, memory, is_shown, earned):
+    """This is version 1 of the ticks in a saved lab."""
+    lab = {"state": {"_ticks": {"lesson_00_sold_twice": "has_ended_story"}, "_memory": memory}}
+    widgets = {"application/vnd.jupyter.widget-state+json": {"state": {"a1b2": lab}}}
+    outputs = [{"data": {"application/vnd.jupyter.widget-view+json": {"model_id": "a1b2"}}}] if is_shown else []
+    notebook = {"cells": [{"outputs": outputs}], "metadata": {"widgets": widgets}}
+    (home / "00-start-here (1).ipynb").write_text(json.dumps(notebook), encoding="utf-8")
+    with new_kernel(home):
+        assert ticks() == earned

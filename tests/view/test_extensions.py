@@ -16,7 +16,13 @@ from raft_lab.view import extensions
 from raft_lab.view.charts import commit_latency
 from raft_lab.view.extensions import copy_extensions
 
-NAMES = ["@jupyter-widgets/jupyterlab-manager", "anywidget", "jupyterlab-plotly"]
+NAMES = [
+    "@jupyter-widgets/jupyterlab-manager",
+    "anywidget",
+    "jupyterlab-plotly",
+    "raft-lab-anchors",
+    "raft-lab-lessons",
+]
 
 
 @pytest.fixture
@@ -31,7 +37,7 @@ def contents(folder: Path) -> dict[Path, int]:
     return {path: path.stat().st_size for path in folder.rglob("*") if path.is_file()}
 
 
-def test_three_extensions_are_copied(own_folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_all_extensions_are_copied(own_folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
     copy_extensions()
 
     assert sorted(path.parent.relative_to(own_folder).as_posix() for path in own_folder.rglob("package.json")) == NAMES

@@ -13,6 +13,7 @@ from raft_lab.course.problems import fallback
 from raft_lab.course.problems.drill import STREAK_TO_FINISH, Drill, Waiting
 from raft_lab.course.problems.kinds import KINDS
 from raft_lab.course.progress import answers, outline
+from raft_lab.course.progress.earning import give_tick
 from raft_lab.course.progress.saving import Achievement
 from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
@@ -81,7 +82,7 @@ class Practice(Widget):
         if drill := self._drills.get(kind):
             drill.answer(number, option)
             if self._earns_ticks and drill.streak == STREAK_TO_FINISH:
-                answers.tick(_LESSON, _goal_of(kind))
+                give_tick(self, _LESSON, _goal_of(kind))
 
     def _make_questions(self) -> None:
         """Fill the queues while the student reads. Every kind gets its first question before any gets a second."""

@@ -3,8 +3,8 @@
     answers.py         remembers what was checked and what has passed; start here
     folder.py          finds the folder `my_raft`, and says when there is none
     saving.py          writes and reads the files in that folder
-    notebooks.py       reads saved notebooks: their headings, and the answers that their outputs record
-    earning.py         tells a right guess or the reader's own move from a run that was only watched
+    notebooks.py       reads saved notebooks: their headings, their passed answers, and the ticks of their labs
+    earning.py         gives a tick for a story, a right guess or the reader's own move
     outline.py         lists the lessons, with everything that can earn a tick
     shop.py            combines several answers into one class of servers
       shared_names.py  keeps their helpers and fields apart

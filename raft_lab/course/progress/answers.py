@@ -9,6 +9,7 @@ import contextlib
 import functools
 import linecache
 import sys
+from pathlib import Path
 from types import ModuleType
 from typing import Any
 
@@ -104,19 +105,21 @@ def achieved(item: Item) -> Achievement | Unusable | None:
         return None
     if saved := saving.load(my_raft, item.key):
         return saved
-    # The answer may have passed before there was such a folder. Then the notebook's output has recorded it.
-    record = notebooks.recorded_in(my_raft.with_name(f"{item.notebook}.ipynb")).get(item.name)
+    # A notebook has its own record of what was achieved in it, perhaps on another computer.
+    for notebook in folder.copies_of_lesson(item.notebook):
+        if achievement := _achieved_in(notebook, item):
+            with contextlib.suppress(TraceError):  # the notebook still has it
+                saving.save(my_raft, achievement)
+            return achievement
+    return None
+
+
+def _achieved_in(notebook: Path, item: Item) -> Achievement | None:
+    record = notebooks.recorded_in(notebook).get(item.name)
     if record is None:
-        return None
-    achievement = _from_record(item, record)
-    with contextlib.suppress(TraceError):  # the notebook still has it
-        saving.save(my_raft, achievement)
-    return achievement
-
-
-def _from_record(item: Item, record: Record) -> Achievement:
+        return Achievement(item.key) if item.task is None and item.key in notebooks.ticks_in(notebook) else None
     if _is_puzzle(item):
-        return Achievement(item.key, line=record.line, solved_in=f"{item.notebook}.ipynb")
+        return Achievement(item.key, line=record.line, solved_in=notebook.name)
     return Achievement(item.key, module=_module_of(item, record))
 
 

@@ -1,22 +1,52 @@
-"""Tell when the reader has earned a tick in a lab that asks a question. Watching "Find out" alone earns none."""
+"""Give a tick for what the reader does in a lab. Watching "Find out" alone earns none.
+
+The lab also notes its ticks in its own state, which is saved with the notebook, and `notebooks.py` finds them there.
+So they travel with a download. And a reader can finish a saved story on the next day, when it has no kernel.
+"""
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from raft_lab.course.progress import answers, outline
+
 if TYPE_CHECKING:
+    from raft_lab.sim import Cluster
     from raft_lab.view.lab import Lab
+    from raft_lab.view.tours import Tour
+    from raft_lab.view.widget import Widget
 
 
-def on_right_guess(lab: "Lab", reward: Callable[[], object]) -> None:
-    """Call `reward` when the reader presses "Find out" with the right answer chosen."""
-    answers = lab.options["ask"]["answers"]
-    right_keys = [str(number) for number, answer in enumerate(answers) if answer["right"]]
+def give_tick(widget: "Widget", lesson: int, goal: str) -> None:
+    """Give the tick for a goal that the reader has reached in this widget."""
+    answers.tick(lesson, goal)
+    _note(widget, lesson, goal, earned=True)
+
+
+def _note(widget: "Widget", lesson: int, goal: str, earned: bool | str) -> None:
+    """Note that a tick is earned, or name the fact in the widget's memory that will earn it."""
+    widget._ticks = {**widget._ticks, outline.goal(lesson, goal).key: earned}
+
+
+def story_with_tick(cluster: "Cluster", tour: "Tour", lesson: int, goal: str, speed: float = 1) -> "Lab":
+    """Return a lab that leads the reader through a story, and gives a tick at its end."""
+    rewarded = replace(tour, on_end=lambda: give_tick(lab, lesson, goal))
+    lab: Lab = cluster.lab(show="ring", goal=rewarded, speed=speed)
+    _note(lab, lesson, goal, earned="has_ended_story")
+    return lab
+
+
+def tick_for_right_guess(lab: "Lab", lesson: int, goal: str) -> None:
+    """Give a tick when the reader presses "Find out" with the right answer chosen."""
+    choices = lab.options["ask"]["answers"]
+    right_keys = [str(number) for number, choice in enumerate(choices) if choice["right"]]
 
     def listen(_lab: object, request: object, _buffers: object) -> None:
         match request:
             case {"do": "run", "until": "decided", "guess": [key]} if key in right_keys:
-                reward()
+                give_tick(lab, lesson, goal)
 
+    _note(lab, lesson, goal, earned="has_guessed_right")
     lab.on_msg(listen)
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from raft_lab.base.browser import IN_BROWSER, on_a_page
+from raft_lab.base.lessons_folder import has_the_originals
 
 NAME = "my_raft"
 THIS_LESSON = "this-lesson.txt"  # on a page of the site, this file has the name of its lesson
@@ -69,6 +70,20 @@ def with_lesson(notebook: str) -> Path | None:
     folders = (home, home.parent / notebook)
     # Unlike `Path.is_file`, this raises no error if the folder may not be read.
     return next((folder for folder in folders if os.path.isfile(folder / file_of_lesson(notebook))), None)  # noqa: PTH113
+
+
+def copies_of_lesson(notebook: str) -> list[Path]:
+    """Return the files in which the student may have worked on a lesson. The one with its exact name comes first.
+
+    A browser calls a second download "NAME (1).ipynb". On Binder, an upload can also land above the lessons.
+    """
+    home = with_lesson(notebook) or beside_the_notebooks()
+    if home is None:
+        return []
+    folders = [home, home.parent] if has_the_originals(home) else [home]
+    copies = [file for folder in folders for file in sorted(folder.glob(f"*{notebook}*.ipynb"))]
+    candidates = [home / f"{notebook}.ipynb", running_notebook(), *copies]
+    return [file for file in dict.fromkeys(candidates) if file]
 
 
 def my_raft(notebook: str) -> Path | None:

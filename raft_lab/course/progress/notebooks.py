@@ -1,18 +1,17 @@
-"""Read the lessons' notebooks as they are saved: for their headings, and for the answers in their outputs."""
+"""Read the lessons' notebooks as they are saved: for their headings, and for what was achieved in them."""
 
 import functools
 import json
 import re
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
-import raft_lab
 from raft_lab.base.files import Unreadable, read_whole
+from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.course.progress import outline
 
-_PACKAGE = Path(raft_lab.__file__).parent
-_ORIGINALS = (_PACKAGE / "_lessons", _PACKAGE.parent / "lessons")  # in an installation, and in a checkout
+_SAVED_WIDGETS = "application/vnd.jupyter.widget-state+json"
 _HEADING = re.compile(r"^#{2,4} +(.+)$", re.MULTILINE)
 # What reading a notebook raises if its file is missing or damaged
 _DAMAGED = (OSError, Unreadable, ValueError, LookupError, TypeError, AttributeError, RecursionError)
@@ -20,7 +19,7 @@ _DAMAGED = (OSError, Unreadable, ValueError, LookupError, TypeError, AttributeEr
 
 def heading_above(call: re.Pattern[str], notebook: str, home: Path | None) -> str:
     """Return the last heading above the first cell with a call, or ''. The student's copy in `home` comes first."""
-    folders = (home, *_ORIGINALS) if home else _ORIGINALS
+    folders = (home, original_lessons()) if home else (original_lessons(),)
     headings = (_heading_in(folder / f"{notebook}.ipynb", call) for folder in folders)
     return next(filter(None, headings), "")
 
@@ -43,22 +42,44 @@ def _heading_in(file: Path, call: re.Pattern[str]) -> str:
     return ""
 
 
+class _Progress(NamedTuple):
+    records: dict[str, Record]
+    ticks: set[str]
+
+
 def recorded_in(file: Path) -> dict[str, Record]:
     """Return the last record of each exercise in a saved notebook, if that answer has passed."""
+    return _progress_in(file).records
+
+
+def ticks_in(file: Path) -> set[str]:
+    """Return the keys of the goals that were reached in the labs of a saved notebook; see `earning.py`."""
+    return _progress_in(file).ticks
+
+
+def _progress_in(file: Path) -> _Progress:
     try:
         status = file.stat()
-    except OSError:
-        return {}
-    return _recorded_in(file, (status.st_mtime_ns, status.st_size))
-
-
-@functools.lru_cache(maxsize=16)
-def _recorded_in(file: Path, _version: tuple[int, int]) -> dict[str, Record]:
-    try:
-        cells = [json.dumps(cell.get("outputs"), ensure_ascii=False) for cell in _cells_of(file)]
+        return _read_progress(file, (status.st_mtime_ns, status.st_size))
     except _DAMAGED:
-        return {}
-    return {record.task: record for output in cells for record in records_in(output) if _has_passed(record, output)}
+        return _Progress({}, set())
+
+
+@functools.lru_cache(maxsize=128)
+def _read_progress(file: Path, _version: tuple[int, int]) -> _Progress:
+    notebook = json.loads(read_whole(file))
+    outputs = [json.dumps(cell.get("outputs"), ensure_ascii=False) for cell in notebook["cells"]]
+    passed = [record for output in outputs for record in records_in(output) if _has_passed(record, output)]
+    widgets = notebook.get("metadata", {}).get("widgets", {}).get(_SAVED_WIDGETS, {}).get("state", {})
+    # A widget's state can stay in the file after its output was cleared.
+    shown = [widget for model_id, widget in widgets.items() if any(model_id in output for output in outputs)]
+    ticks = {key for widget in shown for key in _ticks_of(widget["state"])}
+    return _Progress({record.task: record for record in passed}, ticks)
+
+
+def _ticks_of(widget: dict[str, Any]) -> list[str]:
+    memory = widget.get("_memory", {})
+    return [key for key, earned in widget.get("_ticks", {}).items() if earned is True or memory.get(earned)]
 
 
 def _has_passed(record: Record, output: str) -> bool:

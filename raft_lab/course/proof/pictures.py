@@ -5,6 +5,7 @@ from collections.abc import Sequence
 
 from raft_lab.course.card.contents import contents as card_contents
 from raft_lab.course.progress import answers, outline
+from raft_lab.course.progress.earning import give_tick
 from raft_lab.course.progress.saving import Achievement
 from raft_lab.course.proof.contents import Trick, contents
 from raft_lab.course.proof.moments import held_message, moment_at
@@ -35,7 +36,7 @@ class _Ticks:
             case {"reached": list(reported)}:
                 for goal in self._goals:
                     if goal in reported:
-                        answers.tick(_LESSON, goal)
+                        give_tick(picture, _LESSON, goal)
         reached = [goal for goal in self._goals if _has_tick(goal)]
         picture.send(self._numbers.stamped({"reached": reached}))
 

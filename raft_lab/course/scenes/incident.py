@@ -8,8 +8,7 @@ from functools import partial
 from pathlib import Path
 
 from raft_lab import Cluster, Shop
-from raft_lab.course.progress import tick
-from raft_lab.course.progress.earning import on_right_guess
+from raft_lab.course.progress.earning import story_with_tick, tick_for_right_guess
 from raft_lab.course.questions import question
 from raft_lab.course.runs.lesson_10 import (
     FLAPPING_MEMBER,
@@ -96,8 +95,8 @@ def the_same_link_with_pre_vote() -> Lab:
         ),
     )
     ending = "The switch is as bad as before, but *term 1 never ended*, and every customer got a ticket."
-    tour = Tour("Play the dying switch", moves, ending, on_end=partial(tick, 10, "10-flapping"))
-    return one_member_cut_off(PRE_VOTE).lab(goal=tour, show="ring", speed=4)
+    tour = Tour("Play the dying switch", moves, ending)
+    return story_with_tick(one_member_cut_off(PRE_VOTE), tour, 10, "10-flapping", speed=4)
 
 
 def two_links_break() -> Lab:
@@ -111,7 +110,7 @@ def the_same_links_with_check_quorum() -> Lab:
     cluster = leader_reaches_one([*PRE_VOTE, "check-quorum"])
     title = "Two broken links, with pre-vote and check-quorum"
     lab = cluster.lab(ask=question("10-check-quorum"), title=title, show="ring", speed=4)
-    on_right_guess(lab, partial(tick, 10, "10-check-quorum"))
+    tick_for_right_guess(lab, 10, "10-check-quorum")
     return lab
 
 
@@ -177,7 +176,7 @@ def the_mailer_reconnects() -> Picture:
 def the_last_rehearsal() -> Lab:
     """Ask where to find the lost sales, and enter Ben's again before the shop opens."""
     lab = _restored_shop().lab(ask=question("10-lost-sales"), title="Restored once more", show="ring", speed=2)
-    on_right_guess(lab, partial(tick, 10, "10-restore"))
+    tick_for_right_guess(lab, 10, "10-restore")
     return lab
 
 

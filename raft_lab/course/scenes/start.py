@@ -3,7 +3,7 @@
 from functools import partial
 
 from raft_lab import Cluster, Shop
-from raft_lab.course.progress import tick
+from raft_lab.course.progress.earning import story_with_tick
 from raft_lab.course.questions import question
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab
@@ -54,8 +54,8 @@ def shop() -> Lab:
         "You did it, and both servers followed their rules. To S2, *a broken cable and a dead server look the same*: "
         "silence. Now scroll down, and see what Ada tries next."
     )
-    tour = Tour("Sell seat 14 twice", moves, ending, on_end=partial(tick, 0, "sold twice"))
-    return scenarios.cable_start().lab(show="ring", goal=tour)
+    tour = Tour("Sell seat 14 twice", moves, ending)
+    return story_with_tick(scenarios.cable_start(), tour, 0, "sold twice")
 
 
 def two_servers_vote() -> Lab:
@@ -101,8 +101,8 @@ def three_servers() -> Lab:
         "The trick failed: Cleo has the only ticket. S1 still believes that it leads, but it cannot sell alone. "
         "*At most one side of a broken network has a majority.*"
     )
-    tour = Tour("Try to sell seat 14 twice", moves, ending, on_end=partial(tick, 0, "three servers"))
-    return scenarios.led(3, Shop).lab(show="ring", goal=tour)
+    tour = Tour("Try to sell seat 14 twice", moves, ending)
+    return story_with_tick(scenarios.led(3, Shop), tour, 0, "three servers")
 
 
 def _cut_off_s1(cluster: Cluster) -> None:

@@ -22,12 +22,15 @@ export async function initialize({ model }) {
   const widget = await manager.get_model(id);
   allowMessagesWhileCellsRun(widget);
   repairConnection(widget);
+  widget.on("change:_memory", () => { // after a reload, the widget gets its state from the kernel
+    if (widget.comm_live) widget.send({ do: "remember", memory: widget.get("_memory") });
+  });
 
   const isJupyterLabOrNotebook = Boolean(manager.context?.model?.setMetadata);
   if (!isJupyterLabOrNotebook) return;
   keepStillPictureFresh(widget);
   widget.on("change", () => {
-    if (widget.comm_live) manager.context.model.dirty = true;
+    if (widget.comm_live || widget.hasChanged("_memory")) manager.context.model.dirty = true;
   });
   widgetsSavedBy(manager).set(id, widget);
 }

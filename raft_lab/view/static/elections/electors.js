@@ -61,7 +61,7 @@ class ElectorsView {
       onKey: ({ key }) => this.timeBar.runShortcut(key),
       remote: { back: () => session.stepBack(), forward: () => this.#turnForward() },
     });
-    if (this.question) session.lookAt(asked.at_us);
+    if (this.question?.isOpen) session.lookAt(asked.at_us);
     session.connect();
     this.#paint();
     this.frame.measure();

@@ -13,7 +13,7 @@ export class ElectionQuestion {
   constructor(asked, session) {
     this.asked = asked;
     this.session = session;
-    this.card = new SimpleQuestion(asked, { onFindOut: () => this.#findOut() });
+    this.card = new SimpleQuestion(asked, { model: session.model, onFindOut: () => this.#findOut() });
     /** Have other lease settings replaced the pods that the question is about? */
     this.isGone = false;
   }

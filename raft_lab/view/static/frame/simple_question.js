@@ -1,10 +1,12 @@
 /** The question of a picture or a quiz: a card, together with the reader's guess. */
 
+import { recall, remember } from "../common/memory.js";
 import { QuestionCard } from "./question.js";
 import { markInWords, SimpleGuess } from "./question_state.js";
 
 /**
  * @typedef {object} SimpleQuestionOptions
+ * @property {import("../common/memory.js").Rememberer} [model] remembers the guess, and whether it is marked
  * @property {() => void} [onFindOut] plays what shows the answer; call `mark` at its end. Without this and
  *   `whileKept`, a guess is marked at once.
  * @property {string} [whileKept] what to say about a guess that waits for `mark`, if no button leads there
@@ -27,6 +29,7 @@ export class SimpleQuestion {
     this.#text = text;
     this.#options = options;
     this.#guess = new SimpleGuess(answers);
+    Object.assign(this.#guess, recall(options.model, "guess"));
     this.#card = new QuestionCard({
       onChoose: (key) => {
         this.choose(Number(key));
@@ -84,6 +87,7 @@ export class SimpleQuestion {
 
   #paint() {
     const { answers, choices, keys, mark, isLocked } = this.#guess;
+    if (keys.length) remember(this.#options.model, { guess: { keys, isLocked, ...mark && { mark } } });
     const hints = answers.filter(({ is_hint }) => is_hint);
     const note = keys.length && !mark ? this.#options.whileKept : undefined;
     this.#card.show({ text: this.#text, choices, keys, mark, isLocked, hints, note, action: this.#action() });

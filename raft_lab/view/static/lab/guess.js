@@ -5,6 +5,7 @@
  * question is about one particular run, its preview. A built-in prediction is judged on whatever run follows.
  */
 
+import { recall, remember } from "../common/memory.js";
 import { prefersReducedMotion } from "../common/theme.js";
 import { choicesAmong, rightKeysAmong } from "../frame/question_state.js";
 import { unpackSteps } from "../run/saved_tape.js";
@@ -27,7 +28,7 @@ import { addPreview, stepsAlong } from "./preview.js";
  * @property {{server?: string, index?: number, headline?: string, remark?: string, is_example?: boolean}} [decision]
  */
 /**
- * A question as view/lab/ask.py sends it. We add `guess` and `result`, so that the notebook saves them.
+ * A question as view/lab/ask.py sends it. We add `guess` and `result`.
  * @typedef {(PredictionQuestion | OwnQuestion) & {route?: string, guess?: string[], result?: Result}} LabQuestion
  */
 /**
@@ -47,13 +48,17 @@ const guesses = new WeakMap();
  * Return the guess at a session's question. A new question ends the one before it.
  * @param {Session} session
  * @param {LabQuestion | undefined} question
+ * @param {Model} [model] it may remember an earlier guess
  */
-export function guessAt(session, question) {
+export function guessAt(session, question, model) {
   const earlier = guesses.get(session);
   if (earlier?.question === question) return earlier;
   earlier?.close();
   guesses.delete(session);
-  if (question) guesses.set(session, new Guess(session, question));
+  if (!question) return undefined;
+  const remembered = recall(model, "question");
+  if (remembered?.text === question.text && remembered.at === question.at) Object.assign(question, remembered);
+  guesses.set(session, new Guess(session, question));
   return guesses.get(session);
 }
 
@@ -279,12 +284,20 @@ export class Guess {
       this.#markOnceDecided();
       this.#isUnderWay &&= this.isFindingOut || this.position === "decided";
     }
+    this.#remember();
     const guide = this.isAsked ? this.#guide() : { isOpen: false, flags: [] };
     const asText = JSON.stringify([guide, this.keys, this.position, this.isFindingOut, this.lacksSteps]);
     if (asText === this.#shownGuide) return;
     this.#shownGuide = asText;
     session.guide = guide;
     session.notify("repaint");
+  }
+
+  #remember() {
+    const { text, at, guess, result } = this.question;
+    if (!guess) return;
+    const question = { text, at, guess, ...result && { result } };
+    remember(this.session.link.model, { question, has_guessed_right: Boolean(result) && this.isRight });
   }
 
   /** @returns {Result | undefined} */

@@ -146,7 +146,7 @@ export class Lab {
   /** Show what the model and the session have now, and follow their changes. */
   #connect() {
     const { model, session } = this;
-    const updateQuestion = () => this.prediction.ask(model.get("options")?.ask);
+    const updateQuestion = () => this.prediction.ask(model.get("options")?.ask, model);
     let wasSolved = false;
     const updateGoal = () => {
       const progress = model.get("progress");

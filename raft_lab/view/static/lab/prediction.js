@@ -43,9 +43,10 @@ export class Prediction {
   /**
    * Show the notebook's question, in place of any earlier one.
    * @param {import("./guess.js").LabQuestion | undefined} question
+   * @param {Model} model
    */
-  ask(question) {
-    this.#guess = guessAt(this.session, question);
+  ask(question, model) {
+    this.#guess = guessAt(this.session, question, model);
     this.update();
   }
 

@@ -6,6 +6,7 @@
 
 import { emphasised } from "../common/controls.js";
 import { fill, make, markup, setData, setVisible } from "../common/dom.js";
+import { remember } from "../common/memory.js";
 import { unpackSteps } from "../run/saved_tape.js";
 import { addPreview, stepsAlong } from "./preview.js";
 
@@ -260,6 +261,7 @@ export class Tour {
     if (!plan || !this.#isReady || !session.isReady) return;
     const { done, isDetour } = this.#position();
     const move = this.#nextMove();
+    if (done === plan.moves.length) remember(session.link.model, { has_ended_story: true });
     const count = move ? `move ${done + 1} of ${plan.moves.length}` : "the end";
     const taken = this.#detourTaken();
     const words = taken?.result ?? (move ? `${move.text} ${isDetour ? DETOUR : ""}` : plan.ending);

@@ -12,12 +12,12 @@ export const WIDE = 900;
 
 /**
  * Return the function `render` of a picture's widget.
- * @param {new (container: HTMLElement, data: any) => PictureView} View
- * @returns {(context: {model: Pick<Model, "get">, el: HTMLElement}) => () => void}
+ * @param {new (container: HTMLElement, data: any, model: Model) => PictureView} View
+ * @returns {(context: {model: Model, el: HTMLElement}) => () => void}
  */
 export function rendererOf(View) {
   return ({ model, el }) => {
-    const { frame, autoplay } = new View(el, model.get("data"));
+    const { frame, autoplay } = new View(el, model.get("data"), model);
     frame.measure();
     return () => {
       autoplay?.stop();

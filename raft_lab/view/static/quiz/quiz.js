@@ -13,6 +13,7 @@ const KEPT = "We keep your guess. The chart of the experiment below decides.";
 function render({ model, el }) {
   const frame = new WidgetFrame(el, { label: "Quiz", kind: "rl-quiz" });
   const question = new SimpleQuestion({ text: model.get("question"), answers: model.get("answers") }, {
+    model,
     onChoose,
     onRun,
     whileKept: model.get("waits_for_chart") ? KEPT : undefined,

@@ -67,16 +67,6 @@ export function goToCell({ content: notebook }, id) {
 }
 
 /**
- * Run the imports of a lesson's first code cell, for a reader who begins further down.
- * @param {any} panel
- */
-export async function runImports({ content: notebook, sessionContext }) {
-  const first = notebook.widgets.find((/** @type {any} */ cell) => cell.model.type === "code");
-  const imports = first?.model.sharedModel.getSource().match(/^(from \S+ )?import (\([^)]*\)|.*)/gm) ?? [];
-  await sessionContext.session?.kernel?.requestExecute({ code: imports.join("\n"), silent: true }).done;
-}
-
-/**
  * Call a function if Python's start fails. JupyterLite only shows this by a rejected promise whose reason is a text.
  * @param {HTMLIFrameElement} frame
  * @param {() => void} listener

@@ -5,7 +5,7 @@
 
 import { keepOffline, startServiceWorker } from "../keeping.js";
 import { askToKeepWork } from "../workbook/store.js";
-import { goToCell, isPythonComplete, makeRoom, onPythonFailed, runImports, startJupyterLab } from "./jupyterlab.js";
+import { goToCell, isPythonComplete, makeRoom, onPythonFailed, startJupyterLab } from "./jupyterlab.js";
 import { Work } from "./work.js";
 
 /** How long the start waits for the service worker, which stores JupyterLab's files as they arrive. */
@@ -117,7 +117,6 @@ async function main() {
   try {
     const work = await open(lesson, cell);
     if (!(await isPythonComplete(work.panel))) return show("blocked");
-    if (cell) await runImports(work.panel);
     show("ready");
     keepOffline("notebook");
     keepOffline("pages");

@@ -41,10 +41,11 @@ class LogReading {
   /**
    * @param {HTMLElement} container
    * @param {{case: LogCase, question: {text: string, answers: QuizAnswer[]} | null}} data
+   * @param {Model} model
    */
-  constructor(container, { case: logCase, question }) {
+  constructor(container, { case: logCase, question }, model) {
     this.case = logCase;
-    this.question = question && new SimpleQuestion(question);
+    this.question = question && new SimpleQuestion(question, { model });
     this.frame = new WidgetFrame(container, {
       label: "A log to read",
       onRoom: () => this.#paint(),

@@ -33,11 +33,13 @@ class Mailer {
   /**
    * @param {HTMLElement} container
    * @param {{storyboard: Storyboard, question: {text: string, answers: QuizAnswer[]}}} data
+   * @param {Model} model
    */
-  constructor(container, { storyboard, question }) {
+  constructor(container, { storyboard, question }, model) {
     this.storyboard = storyboard;
     this.restore = storyboard.plain;
-    this.question = new SimpleQuestion(question, { onFindOut: () => this.#play(storyboard.plain, 1) });
+    this.question = new SimpleQuestion(question, { model, onFindOut: () => this.#play(storyboard.plain, 1) });
+    if (this.question.isMarked) this.#position = this.restore.frames.length - 1;
     this.frame = new WidgetFrame(container, {
       label: "The mailer after a restore",
       onRoom: () => this.#paint(),

@@ -23,10 +23,12 @@ class PutRoute {
   /**
    * @param {HTMLElement} container
    * @param {{frames: RouteFrame[], question: {text: string, answers: QuizAnswer[]}}} data
+   * @param {Model} model
    */
-  constructor(container, { frames, question }) {
+  constructor(container, { frames, question }, model) {
     this.steps = frames;
-    this.question = new SimpleQuestion(question, { onFindOut: () => this.#findOut() });
+    this.question = new SimpleQuestion(question, { model, onFindOut: () => this.#findOut() });
+    if (this.question.isMarked) this.#position = frames.length - 1;
     this.frame = new WidgetFrame(container, {
       label: "The way of a put",
       onRoom: () => this.#paint(),

@@ -1,0 +1,44 @@
+/**
+ * Reopen a lesson at the cell that the reader has used last.
+ *
+ * The notebook's metadata has that cell's id, so it also travels with a download. It is written only when the notebook
+ * is saved for another reason: reading a lesson must not change it.
+ */
+
+import { cellAround } from "./lesson.js";
+
+const PLACE = "raft_lab_place";
+const GESTURES = ["wheel", "keydown", "pointerdown"];
+/** The id of the cell that was used last, by panel. */
+const places = new WeakMap();
+
+export function notePlace(panel, cell) {
+  if (cell?.model.type === "code") places.set(panel, cell.model.id);
+}
+
+export async function keepPlace(panel) {
+  const { content: notebook, context } = panel;
+  for (const event of ["click", "input"]) {
+    notebook.node.addEventListener(event, ({ target }) => notePlace(panel, cellAround(target, notebook)), true);
+  }
+  context.saveState.connect((_sender, stage) => {
+    if (stage === "started" && places.has(panel)) context.model.setMetadata(PLACE, places.get(panel));
+  });
+  await panel.revealed;
+  const index = notebook.widgets.findIndex((cell) => cell.model.id === context.model.getMetadata(PLACE));
+  const hasFollowedLink = notebook.activeCellIndex > 0;
+  if (index >= 0 && !hasFollowedLink) goTo(notebook, index);
+}
+
+/** Show a cell. Select the one below it, because Shift+Enter must go on, and not erase a played lab. */
+function goTo(notebook, index) {
+  const cell = notebook.widgets[index];
+  notebook.activeCellIndex = cell.model.outputs?.length ? index + 1 : index;
+  // The labs above are drawn later, and push the cell down. So follow it until the reader does something.
+  const sizes = new ResizeObserver(() => notebook.scrollToItem(index, "start").catch(() => {}));
+  const stop = () => sizes.disconnect();
+  sizes.observe(notebook.viewportNode);
+  for (const event of GESTURES) notebook.node.addEventListener(event, stop, { once: true, capture: true });
+  notebook.activeCellChanged.connect(stop);
+  notebook.disposed.connect(stop);
+}

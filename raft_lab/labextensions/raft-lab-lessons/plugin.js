@@ -1,0 +1,64 @@
+/**
+ * An extension of JupyterLab that lets a student come back to a lesson, and go on.
+ *
+ *     any_cell_first.js   gives a cell what it needs from the cells above
+ *     stills.js           runs a cell when its still picture is clicked
+ *     place.js            reopens a lesson where the reader stopped
+ *     notice.js           shows what `raft-lab lessons` has to say about a lesson
+ *
+ * It leaves other notebooks alone, and sends no code to a kernel before the reader runs a cell.
+ */
+
+import { importWhatIsMissing, runWhatIsMissing } from "./any_cell_first.js";
+import { cellAround, isLesson } from "./lesson.js";
+import { showNotice } from "./notice.js";
+import { keepPlace, notePlace } from "./place.js";
+import { describeStills, trustStills, wakeOnClick } from "./stills.js";
+
+const TEXT_FIELDS = "textarea, input:is(:not([type]), [type=text])";
+
+/** Return the plugin, given what the package @jupyterlab/notebook exports. */
+export function pluginFor({ INotebookTracker, NotebookActions }) {
+  async function run({ content: notebook, sessionContext }, cell) {
+    await sessionContext.ready;
+    return NotebookActions.runCells(notebook, [cell], sessionContext);
+  }
+
+  async function onOpened(panel) {
+    await panel.context.ready;
+    if (!isLesson(panel.content)) return;
+    wakeOnClick(panel, run);
+    describeStills(panel);
+    trustStills(panel);
+    showNotice(panel);
+    keepPlace(panel);
+  }
+
+  function activate(_app, notebooks) {
+    /** Return a listener for a signal about a cell, which passes on only the code cells of lessons. */
+    const inLessons = (listener) => (_sender, { notebook, cell, error }) => {
+      const panel = notebooks.find(({ content }) => content === notebook);
+      if (panel && cell.model?.type === "code" && isLesson(notebook)) listener(panel, cell, error);
+    };
+    NotebookActions.executionScheduled.connect(inLessons(importWhatIsMissing));
+    NotebookActions.executionScheduled.connect(inLessons(notePlace));
+    NotebookActions.executed.connect(inLessons((panel, cell, error) => runWhatIsMissing(panel, cell, error, run)));
+    notebooks.forEach(onOpened);
+    notebooks.widgetAdded.connect((_sender, panel) => onOpened(panel));
+    addEventListener("keydown", (event) => leaveLab(notebooks.currentWidget?.content, event), { capture: true });
+  }
+
+  return { id: "raft-lab-lessons:plugin", autoStart: true, requires: [INotebookTracker], activate };
+}
+
+/** Let Shift+Enter inside a lab go on to the next cell. JupyterLab would run the lab again, and erase its result. */
+function leaveLab(notebook, event) {
+  const isShiftEnter = event.key === "Enter" && event.shiftKey && !(event.ctrlKey || event.metaKey || event.altKey);
+  if (!isShiftEnter || !event.target.closest?.(".jp-Notebook .raft-lab") || event.target.matches(TEXT_FIELDS)) return;
+  event.preventDefault();
+  event.stopImmediatePropagation();
+  notebook.deselectAll();
+  notebook.activeCellIndex = notebook.widgets.indexOf(cellAround(event.target, notebook)) + 1;
+  notebook.activeCell.node.focus({ preventScroll: true });
+  notebook.scrollToItem(notebook.activeCellIndex).catch(() => {}); // other scrolling can cancel this
+}

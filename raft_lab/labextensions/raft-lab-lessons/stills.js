@@ -1,0 +1,74 @@
+/** The pictures with which the tour is stored, and the previews of labs in a notebook that Jupyter does not trust. */
+
+import { cellAround, codeCellsOf } from "./lesson.js";
+
+const WIDGET = "application/vnd.jupyter.widget-view+json";
+const PICTURES = ".jp-RenderedImage > img, .jp-RenderedHTML > :is(img, pre)";
+/** Jupyter shows these in the same way, whether it trusts them or not. They cannot contain a script. */
+const INERT = ["image/png", "text/plain"];
+
+/** Run a cell when the reader clicks its still picture or its preview. */
+export function wakeOnClick(panel, run) {
+  const notebook = panel.content;
+  const starting = new Set();
+  const sleepingCellAt = (element) => {
+    const cell = element.matches(PICTURES) && cellAround(element, notebook);
+    const isAsleep = cell && outputsOf(cell).some((output) => isStill(output) || output.data?.[WIDGET]);
+    return isAsleep && !starting.has(cell) ? cell : undefined;
+  };
+  notebook.node.addEventListener("pointerover", ({ target }) => {
+    if (sleepingCellAt(target)) target.style.cursor = "pointer";
+  });
+  notebook.node.addEventListener("click", ({ target }) => {
+    const cell = sleepingCellAt(target);
+    if (!cell) return;
+    target.style.cursor = "progress"; // the kernel may still be starting
+    starting.add(cell);
+    run(panel, cell).finally(() => starting.delete(cell));
+  });
+}
+
+/**
+ * Keep the tour's stills from spoiling the labs beside them.
+ *
+ * Jupyter restores saved labs only in a notebook that it has signed, and it signs one only if the reader has made every
+ * output. So a half-played tour would come back as previews. A cell that has only inert outputs is as safe as an empty
+ * one, and we mark it so. Any other output from elsewhere still keeps Jupyter from signing.
+ */
+export function trustStills({ content: notebook, context }) {
+  const isInert = (output) => isStill(output) && Object.keys(output.data ?? {}).every((type) => INERT.includes(type));
+  context.saveState.connect((_sender, stage) => {
+    if (stage !== "started" || notebook.isDisposed) return;
+    for (const cell of codeCellsOf(notebook)) {
+      const outputs = outputsOf(cell);
+      if (outputs.length && outputs.every(isInert)) cell.model.setMetadata("trusted", true);
+    }
+  });
+}
+
+/** Give each still its text for screen readers, which JupyterLab ignores. */
+export function describeStills({ content: notebook }) {
+  const describe = (cell) => {
+    const images = cell.node.querySelectorAll(".jp-RenderedImage > img");
+    for (const [number, still] of outputsOf(cell).filter(isStill).entries()) {
+      images[number]?.setAttribute("alt", `A still picture. Run its cell to use it. ${textOf(still)}`);
+    }
+  };
+  for (const cell of codeCellsOf(notebook)) {
+    cell.node.addEventListener("load", () => describe(cell), { capture: true });
+    describe(cell);
+  }
+}
+
+function outputsOf(cell) {
+  return cell.model.sharedModel.getOutputs?.() ?? [];
+}
+
+function textOf(output) {
+  return output.metadata?.["image/png"]?.alt;
+}
+
+/** Only our stills have such a text. */
+function isStill(output) {
+  return textOf(output) !== undefined;
+}
