@@ -12,13 +12,10 @@ from nbformat import NotebookNode
 AT_THE_START = (
     "**Binder does not keep your work.** It deletes your files after about ten minutes without activity. "
     "Press **Download** in the toolbar before each break; it works even if the connection is lost. "
-    "To continue later, drag that file into the list of files."
+    "To continue later, drag that file into the list of files, and open it."
 )
 AT_A_BREAK = "**If you stop here,** press **Download** in the toolbar. Binder does not keep your work."
-AT_THE_END = (
-    "**Before you leave,** press **Download** in the toolbar. Binder does not keep your work. "
-    "Then choose **Kernel → Shut Down Kernel**: each lesson's kernel keeps its memory, and Binder has little of it."
-)
+AT_THE_END = "**Before you leave,** press **Download** in the toolbar. Binder does not keep your work."
 
 
 def note(text: str, id: str) -> NotebookNode:
@@ -29,7 +26,8 @@ def note(text: str, id: str) -> NotebookNode:
 def add_notes(lesson: Path) -> None:
     """Put a note at the start of a lesson, after each cell that ends a sitting, and near the end."""
     notebook = nbformat.read(lesson, as_version=4)
-    cells = [note(AT_THE_START, "start")]
+    is_tour = lesson.name.startswith("00-")  # it has no graded work, and a visitor should see the shop first
+    cells = [] if is_tour else [note(AT_THE_START, "start")]
     for cell in notebook.cells:
         if cell.id.startswith("binder-"):  # from an earlier run
             continue

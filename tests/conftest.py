@@ -12,6 +12,7 @@ import os
 import signal
 import sys
 from collections.abc import Iterator
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
@@ -19,6 +20,10 @@ import pytest
 import needs
 from browser.chromium import ARGUMENTS, HOW_TO_GET_ONE, find_chromium
 from browser.driver import Browser, sync_playwright
+
+_FOR_THE_QUICK_TESTS = ("xdist", "psutil", "hypothesis", "griffe", "grpc", "kubernetes", "lightkube", "jupyterlab")
+if _missing := [name for name in _FOR_THE_QUICK_TESTS if find_spec(name) is None]:
+    sys.exit(f"The tests need more packages, such as {_missing[0]}. This installs and runs them: python3 raft_lab test")
 
 pytest_plugins = ["suites", "costs", "scheduling", "needs", "pytester"]
 
@@ -42,6 +47,14 @@ def pytest_configure() -> None:
 
     # Runs consist of many small objects that stay in use, so frequent garbage collections find next to nothing.
     gc.set_threshold(50_000, 20, 20)
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    from lessons.originals import USED
+
+    if USED:
+        terminalreporter.line(f"The tests have ignored your code and outputs in lessons/: {', '.join(USED)}.")
+        terminalreporter.line("If you are changing these lessons for everyone, run `python -m renew` in tests.")
 
 
 @pytest.hookimpl(wrapper=True)

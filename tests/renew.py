@@ -23,7 +23,7 @@ from manual.links import pages_of_the_manual
 from manual.outputs import renewed
 from manual.running import ROOT, TESTS, check_page
 
-GENERATORS = ("manual.reference", "course.test_instructors", "lessons.figure_2")
+GENERATORS = ("lessons.shipping", "manual.reference", "course.test_instructors", "lessons.figure_2")
 MAX_LINE_CHARS = 120
 
 

@@ -64,8 +64,13 @@ def test_the_wheel_has_the_manual_and_what_jupyterlab_needs_to_show_it(wheel: Pa
     pages = {f"raft_lab/_lessons/manual/{page}" for page in pages_of_the_manual()}
     extension = {path.relative_to(ROOT).as_posix() for path in (ROOT / "raft_lab" / "labextensions").rglob("*.js*")}
     assert "raft_lab/_lessons/manual/README.md" in pages
-    assert len(extension) == 4
+    assert "raft_lab/labextensions/raft-lab-lessons/entry.js" in extension
     assert pages | extension <= inside
+
+
+def test_plain_jupyterlab_finds_our_extensions_after_an_installation(fresh_venv: Path) -> None:
+    installed = fresh_venv.parent.glob("share/jupyter/labextensions/*/package.json")
+    assert sorted(file.parent.name for file in installed) == ["raft-lab-anchors", "raft-lab-lessons"]
 
 
 def test_no_wheel_contains_the_exam_questions(wheel: Path, tmp_path: Path) -> None:
@@ -122,7 +127,7 @@ def test_clusters_are_served_with_the_lowest_versions_that_the_project_allows(wh
 def test_the_command_opens_the_first_lesson_with_the_file_browser_closed(tmp_path: Path) -> None:
     port = free_port()
     program = "import sys; from raft_lab.cli import main; sys.exit(main())"
-    options = ["lessons", "--no-browser", f"--port={port}", "--", "--IdentityProvider.token="]
+    options = ["lessons", str(tmp_path / "mine"), "--no-browser", f"--port={port}", "--", "--IdentityProvider.token="]
     log = tmp_path / "log"
     with log.open("wb") as said:
         server = subprocess.Popen(
@@ -133,7 +138,7 @@ def test_the_command_opens_the_first_lesson_with_the_file_browser_closed(tmp_pat
             start_new_session=True,
         )
     try:
-        jupyter = await_answer(f"http://127.0.0.1:{port}", ROOT / "lessons", server, log)
+        jupyter = await_answer(f"http://127.0.0.1:{port}", tmp_path / "mine", server, log)
         assert {"00-start-here.ipynb"} <= {entry["name"] for entry in jupyter.ask("/api/contents")["content"]}
         with urllib.request.urlopen(jupyter.url, timeout=30) as page:
             assert page.url.partition("?")[0] == f"{jupyter.url}/lab/workspaces/raft-lab/tree/00-start-here.ipynb"
@@ -169,16 +174,14 @@ def test_the_command_is_installed() -> None:
     assert PROJECT["scripts"] == {"raft-lab": "raft_lab.cli:main"}
 
 
-def test_binder_pins_what_the_project_asks_for() -> None:
+def test_the_tested_versions_cover_the_project_and_have_no_addresses() -> None:
     lines = (ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8").splitlines()
-    pins = dict(line.split("==") for line in lines if not line.startswith("#"))
-    asked = PROJECT["dependencies"] + PROJECT["optional-dependencies"]["serve"]
-    on_binder = {"sys_platform": "linux"}
-    wanted = {r.name: r for r in map(Requirement, asked) if r.marker is None or r.marker.evaluate(on_binder)}
-    for in_the_image in ("ipython", "jinja2", "jupyter-core", "jupyterlab", "platformdirs", "traitlets"):
-        del wanted[in_the_image]
-    assert wanted.keys() <= pins.keys()
-    assert [name for name, requirement in wanted.items() if pins[name] not in requirement.specifier] == []
+    pins = [Requirement(line) for line in lines if not line.startswith("#")]
+    assert [pin for pin in pins if pin.url or not str(pin.specifier).startswith("==")] == []
+    for asked in map(Requirement, PROJECT["dependencies"] + PROJECT["optional-dependencies"]["serve"]):
+        versions = [str(pin.specifier).removeprefix("==") for pin in pins if pin.name == asked.name]
+        assert versions, f"{asked} is missing: run `python -m tested_versions` in the folder tests"
+        assert all(version in asked.specifier for version in versions), asked
 
 
 def test_binder_has_a_python_that_the_project_runs_on() -> None:

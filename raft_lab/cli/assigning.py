@@ -9,11 +9,12 @@ from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named
-from raft_lab.base.lessons_folder import original_lessons
+from raft_lab.base.lessons_folder import LEDGER, default_copy, original_lessons
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, in_points, inflected, names
 from raft_lab.cli.argument_types import NO_SEED, comma_separated
 from raft_lab.cli.output import refuse_to_overwrite, say
+from raft_lab.course.copies.working_copy import WorkingCopy
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_program, seed_in_sources, without_exercises
 from raft_lab.tools.grading.assignment.commands.creating import Plan, lessons_of, plan_for
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, level_numbers
@@ -130,7 +131,7 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     written = questions_by_lesson(settings.written, lessons)
     assign(original_lessons(), plan.folder, wanted, seed, tasks=plan.tasks, say=say, written=written)
 
-    lines = [_what_to_give(plan)]
+    lines = [*_about_rewording_in_the_copy(lessons), _what_to_give(plan)]
     for lesson, questions in written.items():
         notebook = plan.folder / "students" / f"{lesson}.ipynb"
         for name, text in questions.items():
@@ -228,6 +229,17 @@ def _overview(plan: Plan) -> Iterator[str]:
             yield from about_the_column(plan.class_list, settings.title, total)
         except NoGradebook as why:
             yield f"Before you grade: {why}"
+
+
+def _about_rewording_in_the_copy(lessons: list[str]) -> Iterator[str]:
+    """Warn an instructor who has edited the notebooks that the first command opens."""
+    folder, originals = default_copy(), original_lessons()
+    if not (folder / LEDGER).is_file():
+        return
+    copy = WorkingCopy(folder, originals)
+    for name in (f"{lesson}.ipynb" for lesson in lessons):
+        if (originals / name).is_file() and copy.is_reworded(name):
+            yield f"Students do not get the text that you changed in {folder / name}. They get {originals / name}."
 
 
 def _what_to_give(plan: Plan) -> str:

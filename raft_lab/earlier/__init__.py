@@ -7,5 +7,6 @@ Students keep their notebooks, and instructors their scripts, so all of this mus
     predictions/     questions that no lesson asks any more
     timeouts.py      the slider that lesson 01 once had
     cells.toml       the drafts and solutions of earlier editions, which the grader must recognize
+    copy.json        the fingerprints of the files that version 1.2 copied for a reader, so that we can renew them
     grade_options/   `raft-lab grade SUBMISSIONS --out …`, without an assignment's folder
 """

@@ -21,14 +21,15 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+import needs
 from browser.jupyter import Jupyter, serving
+from journeys.checkouts import copy_repository
 
 ROOT = Path(__file__).parents[2]
 MAMBA = shutil.which("micromamba") or shutil.which("mamba") or shutil.which("conda")
 KNOWN_FILES = {"add_notes.py", "apt.txt", "postBuild", "requirements.txt", "runtime.txt"}
 """The files of binder/ that we account for. Others, such as environment.yml, would change what repo2docker does."""
 
-_REPOSITORY = ("binder", "lessons", "raft_lab", "LICENSE", "README.md", "pyproject.toml")
 _ON_PYPI = {
     "brotli-python": "brotli",
     "jupyterhub-base": "jupyterhub",
@@ -39,10 +40,6 @@ _EMPTY_MAMBA = """#!/bin/sh
 while [ "$1" != --prefix ]; do shift; done
 mkdir -p "$2/bin" && touch "$2/bin/kubectl"
 """
-
-
-class NoDownloads(Exception):
-    """The packages of repo2docker's lock cannot be fetched. This says nothing about our own files."""
 
 
 @dataclass(frozen=True)
@@ -94,25 +91,17 @@ class Image:
 
 
 def build(folder: Path) -> Image:
-    """Build the image in an empty folder. Raise `NoDownloads` if not even repo2docker's own part can be installed."""
+    """Build the image. Without downloads, the test is skipped on people's machines, and fails in CI."""
     image = Image(folder)
-    _copy_repository(image.home)
+    needs.package("repo2docker")
+    copy_repository(image.home)
     try:
         _install_base(image)
     except RuntimeError as error:
-        raise NoDownloads(str(error)) from error
+        needs.missing(f"the packages of Binder's environment cannot be downloaded: {error}")
     image.run(image.prefix / "bin" / "pip", "install", "--no-compile", "-r", "binder/requirements.txt")
     image.run(image.home / "binder" / "postBuild")
     return image
-
-
-def _copy_repository(home: Path) -> None:
-    home.mkdir()
-    for name in _REPOSITORY:
-        if (ROOT / name).is_dir():
-            shutil.copytree(ROOT / name, home / name, ignore=shutil.ignore_patterns("__pycache__", ".*"))
-        else:
-            shutil.copy(ROOT / name, home / name)
 
 
 def _install_base(image: Image) -> None:

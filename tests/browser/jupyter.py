@@ -20,9 +20,9 @@ from typing import Any
 import nbformat
 from nbformat.sign import NotebookNotary
 
-from raft_lab.cli.lessons import jupyterlab_environment
+from lessons.originals import LESSONS
+from raft_lab.cli.jupyterlab import jupyterlab_environment
 
-LESSONS = Path(__file__).parents[2] / "lessons"
 _NBGRADER = ("assignment_list", "course_list", "formgrader", "validate_assignment")
 _SETTINGS = {
     "settings/@jupyterlab/apputils-extension/notification.jupyterlab-settings": {

@@ -15,13 +15,14 @@ from browser.jupyter import Jupyter
 LAPTOP = {"width": 1366, "height": 650}
 """What a screen of 1366 x 768 pixels leaves a page."""
 
-# `panel` is the open notebook, with its session started and its kernel at rest.
+# `panel` is the notebook in front, with its session started and its kernel at rest.
 _PANEL = """
   const app = window.jupyterapp;
   await app.restored;
   let panel;
   const pause = () => new Promise((done) => setTimeout(done, 50));
-  while (!(panel = [...app.shell.widgets('main')].find((w) => w.sessionContext && w.content?.widgets))) await pause();
+  const windows = () => [app.shell.currentWidget, ...app.shell.widgets('main')];
+  while (!(panel = windows().find((w) => w?.sessionContext && !w.isDisposed && w.content?.widgets))) await pause();
   await panel.revealed;
   await panel.sessionContext.ready;
   const idle = async () => { while (panel.sessionContext.session?.kernel?.status !== 'idle') await pause(); };
@@ -42,7 +43,7 @@ _SHOW = f"""async (id) => {{ {_PANEL}
   // A lab that has just appeared can ask for a scroll of its own, which cancels this one.
   const scroll = () => panel.content.scrollToItem(number, "start");
   await scroll().catch(scroll);
-  return number;
+  return [panel.id, number];
 }}"""
 _CODE_CELLS = f"""async () => {{ {_PANEL}
   return panel.content.widgets.filter((cell) => cell.model.type === "code").map((cell) => cell.model.id);
@@ -149,9 +150,9 @@ class Notebook:
 
     def cell(self, id: str) -> Locator:
         """Scroll to a cell and return it."""
-        number = self.page.evaluate(_SHOW, id)
+        panel, number = self.page.evaluate(_SHOW, id)
         # For a CSS selector, Playwright would visit every element of a long lesson, to look for shadow roots.
-        return self.page.locator(f'//div[@data-windowed-list-index="{number}"]')
+        return self.page.locator(f'//div[@id="{panel}"]//div[@data-windowed-list-index="{number}"]')
 
     def source(self, id: str) -> str:
         """Return the source of a cell."""

@@ -16,11 +16,13 @@ from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Locator, sync_playwright
 from browser.jupyter import running_jupyter
 from browser.notebook import LAPTOP, Notebook
-from lessons.cells import TOUR
+from lessons import originals, shipping
 from lessons.stills import KEY, fingerprints
+from raft_lab.course.copies.notebook_files import STILL
 
+TOUR = originals.STORED / "00-start-here.ipynb"
 COLOURS = 48  # few enough for the notebook to stay under 600 kB
-NOTE = "A still picture. To play it in Jupyter, run each cell from the top, with Shift+Enter."
+NOTE = "A still picture. In Jupyter, click it to bring it to life."
 _NOTE_INSTEAD_OF_BUTTONS = f"""
 .rl-tour-button, .rl-band-buttons > *, .rl-full-screen, .jp-cell-toolbar, .modebar {{ display: none !important; }}
 .rl-sheet::before {{
@@ -31,6 +33,7 @@ _WORDS = ".rl-tour p, .rl-question-title, .rl-headline, .rl-caption-reason, .gti
 
 
 def main() -> None:
+    assert TOUR.name not in originals.USED, "run `python -m lessons.shipping` first"
     tour = nbformat.read(TOUR, as_version=4)
     cells = {cell.id: cell for cell in tour.cells}
     with tempfile.TemporaryDirectory() as home, running_jupyter(Path(home)) as jupyter, sync_playwright() as playwright:
@@ -48,22 +51,22 @@ def main() -> None:
     for cell_id, fingerprint in fingerprints().items():
         cells[cell_id].metadata[KEY] = fingerprint
     nbformat.write(tour, TOUR)
+    shipping.main()
     print(f"{TOUR.name} has {TOUR.stat().st_size:,} bytes.")
 
 
 def _still_of(output: Locator) -> NotebookNode:
-    """Return an output without scripts: a picture of a widget or a chart, or else the HTML as it is."""
+    """Return a picture of an output. With HTML among the stills, Jupyter would not trust a half-played tour."""
     drawing = output.locator(".raft-lab, .plot-container").first
-    if not drawing.count():
-        return nbformat.v4.new_output(
-            "display_data", {"text/html": output.inner_html(), "text/plain": output.inner_text()}
-        )
+    if drawing.count():
+        words = " ".join(" ".join(drawing.locator(_WORDS).all_text_contents()).split())
+    else:  # a table
+        drawing, words = output, output.inner_text()
     picture = Image.open(io.BytesIO(drawing.screenshot())).convert("RGB")
     file = io.BytesIO()
     picture.quantize(COLOURS, Image.Quantize.FASTOCTREE, dither=Image.Dither.NONE).save(file, "png", optimize=True)
-    words = " ".join(" ".join(drawing.locator(_WORDS).all_text_contents()).split())
     data = {"image/png": base64.b64encode(file.getvalue()).decode(), "text/plain": words}
-    return nbformat.v4.new_output("display_data", data, metadata={"image/png": {"alt": words}})
+    return nbformat.v4.new_output("display_data", data, metadata={"image/png": {"alt": words}, STILL: True})
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""The lessons in Binder's environment, which has an older JupyterLab and other versions of most packages."""
+"""The lessons in Binder's environment. `journeys/test_on_binder.py` follows a student there."""
 
 from __future__ import annotations
 
@@ -26,12 +26,7 @@ NAMES = sorted(path.stem for path in LESSONS.glob("*.ipynb"))
 
 @pytest.fixture(scope="module")
 def image(tmp_path_factory: pytest.TempPathFactory) -> binder.Image:
-    """Binder's environment. Without downloads, the tests are skipped on people's machines, and fail in CI."""
-    needs.package("repo2docker")
-    try:
-        return binder.build(tmp_path_factory.mktemp("binder"))
-    except binder.NoDownloads as error:
-        needs.missing(f"the packages of Binder's environment cannot be downloaded: {error}")
+    return binder.build(tmp_path_factory.mktemp("binder"))
 
 
 @pytest.fixture(scope="module")
@@ -63,8 +58,9 @@ def test_each_lesson_reminds_students_to_download_it_and_is_otherwise_the_same(i
     breaks = [cell for cell in original if cell["id"].endswith("-break")]
 
     assert [cell for cell in on_binder if cell not in notes] == original
-    assert (notes[0], notes[-1]) == (on_binder[0], on_binder[-2])
-    assert len(notes) == 2 + len(breaks)
+    assert (on_binder[0] in notes) == (name != "00-start-here")
+    assert notes[-1] == on_binder[-2]
+    assert len([note for note in notes if note != on_binder[0]]) == 1 + len(breaks)
 
 
 def test_the_first_lesson_plays_can_be_downloaded_and_draws_charts(
@@ -77,7 +73,7 @@ def test_the_first_lesson_plays_can_be_downloaded_and_draws_charts(
     page.get_by_role("menuitem", name="Restart", exact=True).click()
     assert lab.press_step_until_a_leader_shows()
 
-    expect(lesson.cell("binder-start")).to_contain_text("Binder does not keep your work.")
+    expect(lesson.cell("binder-end")).to_contain_text("Binder does not keep your work.")
     with page.expect_download() as download:
         page.locator(".jp-NotebookPanel-toolbar").get_by_text("Download", exact=True).click()
     assert download.value.suggested_filename == "00-start-here.ipynb"
@@ -87,7 +83,7 @@ def test_the_first_lesson_plays_can_be_downloaded_and_draws_charts(
     expect(lesson.cell("start-two-lab").locator(".js-plotly-plot")).to_be_visible()
 
 
-def test_the_kubectl_of_lesson_07_is_installed_and_reaches_the_lab(image: binder.Image) -> None:
+def test_kubectl_is_installed_and_reaches_the_lab(image: binder.Image) -> None:
     if binder.MAMBA is None:
         needs.missing("Binder's kubectl needs micromamba, mamba or conda")
     program = (

@@ -8,7 +8,7 @@ import pytest
 
 from browser.driver import expect
 from browser.jupyter import LESSONS, own_env, serving
-from raft_lab.cli.lessons import jupyterlab_environment
+from raft_lab.cli.jupyterlab import jupyterlab_environment
 
 FILLER = "Some words.\n\n" * 80
 

@@ -12,10 +12,12 @@ from pathlib import Path
 import pytest
 
 import raft_lab
+from course.student import copy_lessons
 from dead_links import dead_links
+from lessons.using import solve
 from raft_lab import Cluster
 from raft_lab.base import lessons_folder
-from raft_lab.cli import dispatch as cli, lessons
+from raft_lab.cli import dispatch as cli, jupyterlab, lessons
 
 ROOT = Path(__file__).parents[2]
 FIRST_LESSON = "--LabApp.default_url=/lab/workspaces/raft-lab/tree/00-start-here.ipynb"
@@ -33,7 +35,7 @@ def workspaces(monkeypatch: pytest.MonkeyPatch, tmp_path_factory: pytest.TempPat
 def opened(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, workspaces: Path) -> list[list[str]]:
     """The JupyterLabs that would have been opened, in an empty current directory, by an ordinary user."""
     commands: list[list[str]] = []
-    monkeypatch.setattr(lessons, "_hand_over_to_jupyterlab", lambda command: commands.append(command) or 0)
+    monkeypatch.setattr(jupyterlab, "_hand_over", lambda command, _: commands.append(command) or 0)
     monkeypatch.setattr(os, "geteuid", lambda: 1000, raising=False)
     monkeypatch.chdir(tmp_path)
     return commands
@@ -50,13 +52,60 @@ def installed(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
     return package
 
 
-def test_a_checkout_opens_its_own_lessons_in_place(opened: list[list[str]]) -> None:
+@pytest.fixture
+def checkout(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
+    """A checkout with three lessons, from which raft_lab runs."""
+    folder = copy_lessons(tmp_path / "checkout" / "lessons", "00", "01", "02").parent
+    (folder / "raft_lab").mkdir()
+    (folder / "pyproject.toml").touch()
+    monkeypatch.setattr(lessons_folder, "PACKAGE", folder / "raft_lab")
+    return folder
+
+
+def test_a_checkout_opens_its_copy_from_anywhere(opened, checkout):
     assert cli.main(["lessons"]) == 0
-    assert opened == [[sys.executable, "-m", "jupyterlab", str(ROOT / "lessons"), FIRST_LESSON]]
-    assert list(Path.cwd().iterdir()) == []
+    assert opened == [[sys.executable, "-m", "jupyterlab", str(checkout / "my-lessons"), FIRST_LESSON]]
 
 
-def test_the_file_browser_is_closed_until_the_user_opens_it(opened: list[list[str]], workspaces: Path) -> None:
+def test_after_pip_install_the_originals_are_not_taken_for_the_copy(opened, checkout, installed, monkeypatch):
+    monkeypatch.chdir(checkout)
+    assert cli.main(["lessons"]) == 0
+    assert opened[0][3] == str(checkout / "my-lessons")
+
+
+def test_an_author_opens_the_originals_and_nothing_is_written(opened, checkout):
+    before = set(checkout.rglob("*"))
+    assert cli.main(["lessons", str(checkout / "lessons")]) == 0
+    assert opened[0][3] == str(checkout / "lessons")
+    assert set(checkout.rglob("*")) == before
+
+
+def test_work_in_the_originals_comes_along_and_opens(opened, checkout):
+    solve(checkout / "lessons" / "01-leader-election.ipynb", "tally", run=False)
+    assert cli.main(["lessons"]) == 0
+    assert opened[0][4].endswith("/01-leader-election.ipynb")
+
+
+@pytest.mark.parametrize("called", ["1", "01", "01-leader-election", "my-lessons/01-Leader-Election.ipynb"])
+def test_one_command_opens_a_fresh_lesson(opened, checkout, called):
+    cli.main(["lessons"])
+    solve(checkout / "my-lessons" / "01-leader-election.ipynb", "tally", run=False)
+
+    assert cli.main(["lessons", "--fresh", called]) == 0
+
+    assert opened[1][4].endswith("/01-leader-election.ipynb")
+    assert (checkout / "my-lessons" / "01-leader-election (old).ipynb").exists()
+
+
+def test_an_unknown_lesson_is_refused_before_anything_is_written(opened, checkout, capsys):
+    assert cli.main(["lessons", "--fresh", "01,99"]) == 1
+    assert "no lesson '99'" in capsys.readouterr().err
+    assert not (checkout / "my-lessons").exists()
+
+
+def test_the_file_browser_is_closed_until_the_user_opens_it(
+    opened: list[list[str]], installed: Path, workspaces: Path
+) -> None:
     assert cli.main(["lessons"]) == 0
     [workspace] = workspaces.iterdir()
     assert json.loads(workspace.read_text())["data"]["layout-restorer:data"]["left"] == {"collapsed": True}
@@ -99,9 +148,7 @@ def test_an_installed_package_copies_the_lessons_here_and_opens_them(opened: lis
     assert Path("lessons/images/lab.png").read_bytes() == b"lab"
 
 
-def test_what_a_learner_wrote_is_kept(
-    opened: list[list[str]], installed: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_what_a_learner_wrote_is_kept(opened: list[list[str]], installed: Path) -> None:
     Path("mine").mkdir()
     Path("mine/00-start.ipynb").write_text("my own work", encoding="utf-8")
 
@@ -109,7 +156,6 @@ def test_what_a_learner_wrote_is_kept(
 
     assert Path("mine/00-start.ipynb").read_text(encoding="utf-8") == "my own work"
     assert Path("mine/images/lab.png").is_file()
-    assert "These files already existed and were not changed: 00-start.ipynb." in capsys.readouterr().out
 
 
 def test_a_file_in_the_place_of_a_folder_is_named_before_anything_is_copied(
@@ -136,23 +182,23 @@ def test_a_tilde_that_the_shell_has_left_means_the_home_folder(
     assert not Path("~").exists()
 
 
-def test_options_and_everything_after_two_dashes_reach_jupyterlab(opened: list[list[str]]) -> None:
+def test_options_and_everything_after_two_dashes_reach_jupyterlab(opened: list[list[str]], installed: Path) -> None:
     assert cli.main(["lessons", "--no-browser", "--port", "9999", "--", "--ip=0.0.0.0", "--debug"]) == 0
     assert opened[0][5:] == ["--no-browser", "--port=9999", "--ip=0.0.0.0", "--debug"]
 
 
 def test_terminals_in_jupyterlab_find_the_command_and_all_that_was_on_the_path(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", "before")
-    assert lessons.jupyterlab_environment()["PATH"] == os.pathsep.join([sysconfig.get_path("scripts"), "before"])
+    assert jupyterlab.jupyterlab_environment()["PATH"] == os.pathsep.join([sysconfig.get_path("scripts"), "before"])
 
 
 def test_root_is_allowed_and_told_so(
-    opened: list[list[str]], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    opened: list[list[str]], installed: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0, raising=False)
     assert cli.main(["lessons"]) == 0
     assert opened[0][5:] == ["--allow-root"]
-    assert capsys.readouterr().out.count("\n") == 1
+    assert "--allow-root" in capsys.readouterr().out
 
 
 def test_a_destination_that_is_a_file_is_refused_in_one_line(

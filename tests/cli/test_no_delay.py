@@ -9,7 +9,7 @@ import pytest
 import websocket
 
 from browser.jupyter import own_env, serving
-from raft_lab.cli.lessons import jupyterlab_environment
+from raft_lab.cli.jupyterlab import jupyterlab_environment
 
 REPORT_SOCKET_OPTION = """
 import socket

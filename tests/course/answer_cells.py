@@ -5,17 +5,16 @@ from __future__ import annotations
 import ast
 import json
 from functools import cache
-from pathlib import Path
 from typing import Any
 
 import nbformat
 
+from lessons.originals import LESSONS
 from raft_lab.course.lessons.answer_cells import between
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 
-LESSONS = Path(__file__).parents[2] / "lessons"
 SHORT_TASKS = {name: task for name, task in GRADED.items() if not task.is_capstone}
 """The tasks that the banks of answers cover. The capstone has its own right and wrong pages."""
 

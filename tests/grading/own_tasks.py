@@ -9,8 +9,8 @@ from pathlib import Path
 from course.answer_cells import between
 from course.kernel import Kernel
 from grading.handed_in import notebook
+from lessons.originals import LESSONS
 
-LESSONS = Path(__file__).parents[2] / "lessons"
 PAGE = (LESSONS / "manual" / "your-own-tasks.md").read_text(encoding="utf-8")
 
 

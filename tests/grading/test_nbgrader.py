@@ -19,6 +19,7 @@ import pytest
 import needs
 from compatibility.releases import release
 from course.answer_cells import between
+from lessons.originals import LESSONS
 from raft_lab import RaftLabError
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assign import assign
@@ -26,7 +27,6 @@ from raft_lab.tools.grading.assign import assign
 pytestmark = pytest.mark.external
 
 
-LESSONS = Path(__file__).parents[2] / "lessons"
 EARLIER_EDITION = release("72fde016") / "lessons"
 WITH_EXERCISES = list(dict.fromkeys(graded.lesson for graded in GRADED.values()))
 STUB = "# YOUR CODE HERE\nraise NotImplementedError()"

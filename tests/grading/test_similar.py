@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from grading.handed_in import RIGHT, hand_in
+from lessons.originals import LESSONS
 from raft_lab.cli.dispatch import main
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assign import for_instructors
@@ -24,7 +25,6 @@ from raft_lab.tools.grading.submissions.forms import code_cells
 
 pytestmark = pytest.mark.slow
 
-LESSONS = Path(__file__).parents[2] / "lessons"
 
 ANSWER = '''
 class Mine(REQUEST_VOTE.base):

@@ -11,9 +11,10 @@ from pathlib import Path
 import nbformat
 import pytest
 
+from lessons import originals
 from raft_lab.course import scenes
 
-LESSONS = sorted((Path(__file__).parents[2] / "lessons").glob("*.ipynb"))
+LESSONS = sorted(originals.LESSONS.glob("*.ipynb"))
 TOUR = LESSONS[0]
 """Unlike the other lessons, it is stored with pictures."""
 COURSE = LESSONS[1:8]

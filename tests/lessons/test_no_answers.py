@@ -12,6 +12,7 @@ import nbformat
 import pytest
 
 from lessons.cells import code_cells, run_alone, source_of
+from lessons.originals import LESSONS
 from raft_lab import Cluster, RaftLabError
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
 from raft_lab.course.lessons.graded import GRADED
@@ -21,7 +22,6 @@ from raft_lab.sim.cluster.simulation import Simulation
 
 pytestmark = pytest.mark.slow
 
-LESSONS = Path(__file__).parents[2] / "lessons"
 PUZZLES = {name: task.exercise.puzzle for name, task in GRADED.items() if isinstance(task.exercise, RunExercise)}
 
 

@@ -7,10 +7,13 @@ from pathlib import Path
 import nbformat
 import pytest
 
-from lessons.cells import TOUR, marks_of
+from lessons import originals, shipping
+from lessons.cells import LESSONS, TOUR, marks_of
 from lessons.running import run
+from raft_lab.course.copies import shipped
+from raft_lab.course.lessons.graded import GRADED as TASKS
+from raft_lab.course.lessons.nbgrader_cells import plays
 
-LESSONS = sorted((Path(__file__).parents[2] / "lessons").glob("*.ipynb"))
 FURTHER = [pytest.mark.nightly]  # CI runs the lessons from 08 on in a browser
 LESSONS_TO_RUN = [
     pytest.param(path, id=path.stem, marks=marks_of(path) + (FURTHER if path.name >= "08" else [])) for path in LESSONS
@@ -25,13 +28,28 @@ def test_there_are_lessons_each_with_a_number_of_its_own() -> None:
     assert numbers[0] == "00"
 
 
+@pytest.mark.slow  # this is for authors. The quick tests must pass for a reader who has used the originals
+def test_the_lessons_are_stored_clean_and_as_the_package_records_them() -> None:
+    advice = "Take out your answers and outputs. If you have changed code on purpose, run `python -m renew` in tests."
+    stored = shipping.stored_lessons()
+
+    assert originals.USED == [], advice
+    assert shipping.code_in(shipping.record_of(stored)) == shipping.code_in(shipped.FILE.read_text("utf-8")), advice
+    assert [name for name, book in stored.items() if any(cell.get("outputs") for cell in book["cells"])] == [TOUR.stem]
+
+
+def test_no_task_can_be_deleted_by_a_slip() -> None:
+    for task in TASKS.values():
+        cells = shipped.shipped_code(task.lesson).values()
+        [cell] = [cell for cell in cells if cell["id"] == task.cell or plays(task, "".join(cell["source"]))]
+        assert cell["metadata"].get("deletable") is False, task.name
+
+
 @pytest.mark.parametrize("path", LESSONS, ids=lambda path: path.stem)
-def test_a_lesson_is_stored_clean_and_its_graded_cells_are_as_nbgrader_has_them(path: Path) -> None:
+def test_a_lessons_graded_cells_are_as_nbgrader_has_them(path: Path) -> None:
     cells = nbformat.read(path, as_version=4).cells
     graded = [cell.metadata["nbgrader"] for cell in cells if "nbgrader" in cell.metadata]
 
-    assert not any(cell.get("execution_count") for cell in cells)
-    assert any(cell.get("outputs") for cell in cells) == (path == TOUR)
     assert len({cell.id for cell in cells}) == len(cells)
     assert [{key: type(cell.get(key)) for key in GRADED} for cell in graded] == [GRADED] * len(graded)
     assert all(cell.keys() <= {*GRADED, "points"} and ("points" in cell) == cell["grade"] for cell in graded)

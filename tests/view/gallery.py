@@ -18,11 +18,11 @@ from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Locator, Page
 from browser.fast_forward import fast_forward
 from course.kernel import Kernel
+from lessons.originals import LESSONS
 from raft_lab.view.widget import Widget
 from view.fit import fit_problems, phone_problems
 from view.lab_page import DARK, LIGHT, PAGE
 
-LESSONS = Path(__file__).parents[2] / "lessons"
 NOTEBOOK_ON_A_LAPTOP = {"width": 998, "height": 529}
 """What JupyterLab leaves of a window of 1366 x 650, with the file browser open."""
 PHONE = {"width": 390, "height": 660}

@@ -17,10 +17,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
+from lessons.originals import LESSONS
 from raft_lab.tools.website import publishing
 from raft_lab.tools.website.python import pyodide
 
-LESSONS = Path(__file__).parents[2] / "lessons"
 CACHE = Path(tempfile.gettempdir(), "raft-lab-test-packs")
 PREFIX = "/raft/"
 COMPRESSED = {".html", ".js", ".mjs", ".css", ".json", ".svg", ".wasm"}

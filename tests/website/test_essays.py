@@ -99,8 +99,8 @@ def test_no_link_is_broken_on_a_site_of_the_students_copies_without_a_repository
 
     assert broken_links(site) == []
     check_lessons(site)
-    assert "first code cell" in (tmp_path / "course/students/04-membership-changes.ipynb").read_text(encoding="utf-8")
-    assert "first code cell" not in (site / "04-membership-changes.html").read_text(encoding="utf-8")  # see `on_page`
+    assert "run the cell with" in (tmp_path / "course/students/04-membership-changes.ipynb").read_text(encoding="utf-8")
+    assert "run the cell with" not in (site / "04-membership-changes.html").read_text(encoding="utf-8")  # see `on_page`
 
 
 def test_each_page_but_the_embedded_ones_has_the_header(live_site):

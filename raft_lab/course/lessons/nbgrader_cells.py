@@ -10,16 +10,14 @@ These are the cells' `grade_id`s. nbgrader keeps them in its database, so they m
 import ast
 import copy
 from collections.abc import Mapping
-from typing import Any
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.course.copies.notebook_files import Json, code_cell, markdown_cell, source_of
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.answer_cells import BEGIN, END
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.graded import GRADED
-
-Json = dict[str, Any]
 
 _HOW_TO_HAND_IN = (
     "**Does your course grade with nbgrader?** Then solve the puzzle and run the cell with `{name}` below. It shows "
@@ -56,7 +54,7 @@ def cell_for_the_line(task: Task) -> str:
 
 def _add_cell_for_the_line(task: Task, cells: list[Json]) -> None:
     """Add the answer's cell and its instruction below the puzzle's lab and its folded hints."""
-    labs = [place for place, cell in enumerate(cells) if cell["cell_type"] == "code" and plays(task, _source_of(cell))]
+    labs = [place for place, cell in enumerate(cells) if cell["cell_type"] == "code" and plays(task, source_of(cell))]
     if not labs:
         raise RaftLabError(f"the lesson {task.lesson} has no cell that calls {task.called}.play()")
     place = labs[0] + 1
@@ -81,7 +79,7 @@ def _add_locked_cells(task: Task, cells: list[Json]) -> None:
         points = _locked_cell(task, "points", _code_for_the_points(task), grade=True, points=_whole(task.points))
         cells.insert(place + 1, points)
     if _place_of(_id_of(task, "setup"), cells) is None:
-        imports = _imports_in(_source_of(cells[place])) or [f"from {task.module} import {task.called}"]
+        imports = _imports_in(source_of(cells[place])) or [f"from {task.module} import {task.called}"]
         cells.insert(
             place, _locked_cell(task, "setup", "\n".join(["# For courses that grade with nbgrader", *imports]))
         )
@@ -106,29 +104,9 @@ def _locked_cell(task: Task, part: str, code: str, **grading: object) -> Json:
 
 
 def nbgrader_metadata(grade_id: str, *, is_answer: bool, **grading: object) -> Json:
-    """Return a cell's metadata for nbgrader."""
+    """Return a cell's metadata for nbgrader. It also keeps a slip of the finger from deleting the cell."""
     kind = {"grade": False, "locked": not is_answer, "solution": is_answer}
-    return {"nbgrader": {"grade_id": grade_id, "schema_version": 3, **kind, **grading}}
-
-
-def code_cell(cell_id: str, code: str, metadata: Json) -> Json:
-    """Return a code cell that has not been run."""
-    unexecuted: Json = {"cell_type": "code", "execution_count": None, "outputs": []}
-    return {**unexecuted, "id": cell_id, "metadata": metadata, "source": code.splitlines(keepends=True)}
-
-
-def markdown_cell(cell_id: str, text: str) -> Json:
-    """Return a cell with text."""
-    return {"cell_type": "markdown", "id": cell_id, "metadata": {}, "source": text.splitlines(keepends=True)}
-
-
-def new_notebook(cells: list[Json]) -> Json:
-    """Return a new notebook with these cells. It names its kernel, so that JupyterLab does not ask for one."""
-    metadata = {
-        "kernelspec": {"display_name": "Python 3 (ipykernel)", "language": "python", "name": "python3"},
-        "language_info": {"name": "python"},
-    }
-    return {"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5}
+    return {"deletable": False, "nbgrader": {"grade_id": grade_id, "schema_version": 3, **kind, **grading}}
 
 
 def _id_of(task: Task, part: str) -> str:
@@ -140,12 +118,8 @@ def _place_of(cell_id: str, cells: list[Json]) -> int | None:
     return next((place for place, cell in enumerate(cells) if cell["id"] == cell_id), None)
 
 
-def _source_of(cell: Json) -> str:
-    return "".join(cell["source"])
-
-
 def _is_folded(cell: Json) -> bool:
-    text = _source_of(cell).strip()
+    text = source_of(cell).strip()
     return cell["cell_type"] == "markdown" and text.startswith("<details") and text.endswith("</details>")
 
 

@@ -22,6 +22,8 @@ from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named, refuse_unwritable, write_whole
 from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, LINK
+from raft_lab.course.copies.notebook_files import Json, text_of
+from raft_lab.course.copies.unused import notebook_to_hand_out, notebooks_to_hand_out
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.answer_cells import BEGIN as BEGIN, END as END, solved as solved, split as split
 from raft_lab.course.lessons.declaration import Task
@@ -63,14 +65,15 @@ def assign(
         assign(Path("lessons"), Path("course"), ["01"], seed=20260901)
 
     Args:
-        lessons: the folder with the lessons.
+        lessons: the folder with the lessons. Of the originals, students get your text, but never your answers or
+            outputs. They get a code cell that you have changed or added only if it has the tag `hand-out`.
         out: the course folder, which may contain earlier assignments.
         wanted: numbers ("01") or names. If it is empty, students get all lessons, even those without exercises.
             The capstone gets a source for nbgrader only if it is named.
         seed: chooses the random cases of the checks in the instructors' copies. Students' copies use 0.
         page: whether students also get the manual's pages on teaching and grading, except those with answers.
         tasks: a Python file with your own lessons, and with other points for ours; see `raft_lab.course.Homework`.
-        say: is called with each remark about your tasks, and about files that were there already.
+        say: is called with each remark about your tasks, your changes, and files that were there already.
         written: questions that students answer in words, such as `{"01-leader-election": {"why": "Why vote only
             once?"}}`. Only the students' copies get them. To grade them, name them in the settings' `[written]`.
 
@@ -89,12 +92,12 @@ def assign(
         raise RaftLabError(f"{tasks} has your solutions, and students get that folder. Move the file out of it")
     own = None if tasks is None else read_tasks(tasks)
     course = own.course if own else OURS
-    texts = _texts_by_path(lessons, out, wanted, seed, page, course)
+    texts = _texts_by_path(lessons, out, wanted, seed, page, course, say)
     for lesson, questions in (written or {}).items():
         copy = out / "students" / f"{lesson}.ipynb"
         if copy not in texts:
             raise RaftLabError(f"`written` has questions for {lesson!r}, but no assigned notebook has that name")
-        texts[copy] = _text(with_questions(json.loads(texts[copy]), questions))
+        texts[copy] = text_of(with_questions(json.loads(texts[copy]), questions))
     for path in texts:  # check all files before the first one is written
         if not path.is_file():
             refuse_unwritable(path)
@@ -165,25 +168,34 @@ def _warn_about_leftovers(out: Path, say: Callable[[str], object]) -> None:
 
 
 def _texts_by_path(
-    lessons: Path, out: Path, wanted: Collection[str], seed: int, page: bool, course: Course
+    lessons: Path,
+    out: Path,
+    wanted: Collection[str],
+    seed: int,
+    page: bool,
+    course: Course,
+    say: Callable[[str], object],
 ) -> dict[Path, str | bytes]:
     """Return all files of an assignment. The arguments are those of `assign`."""
     names = _graded(lessons, wanted, course)
     ours = [name for name in names if name not in course.handouts]
     ours += without_exercises(lessons, wanted).values()
-    documents = [lessons / f"{name}.ipynb" for name in ours] if wanted else sorted(lessons.glob("*.*"))
-    texts = {out / "students" / name: text for name, text in _for_students(lessons, documents, page, course).items()}
+    files = [lessons / f"{name}.ipynb" for name in ours] if wanted else notebooks_to_hand_out(lessons, say)
+    notebooks = {file.stem: notebook_to_hand_out(file, say) for file in dict.fromkeys(files)}
+    pages = [] if wanted else [file.name for file in sorted(lessons.glob("*.md"))]
+    for_students = _for_students(lessons, notebooks, pages, page, course)
+    texts = {out / "students" / name: text for name, text in for_students.items()}
     for name in names:
         source = _source_of(name, out)
         _refuse_another_seed(source, seed_in_sources(out, [name], course), seed)
         if handout := course.handouts.get(name):
             notebook = json.loads(handout.notebook)
-            texts[out / "students" / source.name] = _text(with_nbgrader_cells(notebook, name, course.tasks))
+            texts[out / "students" / source.name] = text_of(with_nbgrader_cells(notebook, name, course.tasks))
             for folder in (out / "students", source.parent):
                 texts[folder / f"{handout.module}.py"] = handout.checks
         else:
-            notebook = _notebook(lessons / source.name)
-        texts[source] = _text(for_instructors(notebook, name, seed, course))
+            notebook = notebooks.get(name) or notebook_to_hand_out(lessons / source.name, say)
+        texts[source] = text_of(for_instructors(notebook, name, seed, course))
     return texts
 
 
@@ -193,14 +205,14 @@ def _write_if_missing(path: Path, content: str | bytes) -> None:
         write_whole(path, content)
 
 
-def _for_students(lessons: Path, documents: Sequence[Path], page: bool, course: Course) -> dict[str, str | bytes]:
+def _for_students(
+    lessons: Path, notebooks: Mapping[str, Json], pages: Sequence[str], page: bool, course: Course
+) -> dict[str, str | bytes]:
     """Return the students' copies of these notebooks and pages, and all that they need with them, by path."""
     copies = {}
-    for path in documents:
-        if path.suffix == ".ipynb":
-            text = _text(with_nbgrader_cells(_notebook(path), path.stem, course.tasks))
-            copies[path.name] = text if page else LINK.sub("", text)
-    pages = [path.name for path in documents if path.suffix == ".md"]
+    for name, notebook in notebooks.items():
+        text = text_of(with_nbgrader_cells(notebook, name, course.tasks))
+        copies[f"{name}.ipynb"] = text if page else LINK.sub("", text)
     return {**copies, **pages_for_students(lessons, copies.values(), pages, about_teaching=page)}
 
 
@@ -209,15 +221,6 @@ def _differs(path: Path, content: str | bytes) -> bool:
     if not path.exists():
         return False
     return (path.read_bytes() if isinstance(content, bytes) else _present_text(path)) != content
-
-
-def _notebook(path: Path) -> dict[str, Any]:
-    """Read a lesson."""
-    try:
-        notebook: dict[str, Any] = json.loads(decode_text(path.read_bytes()))
-    except (OSError, ValueError) as error:
-        raise RaftLabError(f"the lesson {path} cannot be read: {error}") from None
-    return notebook
 
 
 def _present_text(path: Path) -> str:
@@ -256,7 +259,3 @@ def _with_hidden_test(task: Task, cell: str, seed: int) -> str:
         return cell
     call = re.sub(r"\.check\((\w+)\)", r".check(\1, seed=seed)", cell)
     return f"seed = 0\n# BEGIN HIDDEN TESTS\nseed = {seed}\n# END HIDDEN TESTS\n{call}"
-
-
-def _text(notebook: dict[str, Any]) -> str:
-    return json.dumps(notebook, indent=1, ensure_ascii=False, sort_keys=True) + "\n"

@@ -4,7 +4,6 @@ The pages (content/pages.py) have live labs, with a small Python of their own. J
 (python/jupyterlite.py), and a service worker keeps both for use without a network (offline.py).
 """
 
-import json
 import re
 import shutil
 import sys
@@ -13,9 +12,12 @@ from collections.abc import Collection, Mapping
 from importlib.util import find_spec
 from pathlib import Path
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole, refuse_unwritable
 from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, INSTRUCTORS_PAGE, NOT_FOR_STUDENTS
 from raft_lab.base.terminal import pip_install
+from raft_lab.course.copies.notebook_files import text_of
+from raft_lab.course.copies.unused import notebook_to_hand_out, notebooks_to_hand_out
 from raft_lab.tools.website.content.page_names import published_names, with_published_links
 from raft_lab.tools.website.errors import CannotPublish
 from raft_lab.tools.website.manual.copying import copy_manual
@@ -34,7 +36,8 @@ def publish(
     """Write the site into a new or empty folder.
 
     Args:
-        lessons: the folder with the lessons, or with the students' copies that `raft-lab assign` makes.
+        lessons: the folder with the lessons, or with the students' copies that `raft-lab assign` makes. The site
+            gets none of your outputs, and the original lessons get their drafts back.
         out: the folder to write to.
         wanted: lessons by number ("01"). If empty, all notebooks in the folder.
         pyodide: a folder with Pyodide and its packages, which then becomes part of the site. Otherwise its core is
@@ -100,7 +103,7 @@ def _check_arguments(out: Path, repository: str) -> None:
 
 
 def _chosen_notebooks(lessons: Path, wanted: Collection[str]) -> list[Path]:
-    notebooks = sorted(lessons.glob("*.ipynb"))
+    notebooks = notebooks_to_hand_out(lessons, _remark)
     if not notebooks:
         raise CannotPublish(f"there are no notebooks in {lessons}")
     if not wanted:
@@ -124,23 +127,30 @@ def _copy_lessons(lessons: Path, notebooks: list[Path], target: Path, repository
     texts = [path for path in sorted(lessons.glob("*.md")) if path.name not in NOT_FOR_STUDENTS]
     names = published_names([*notebooks, *texts])
     for path in texts:
-        (target / names[path.name]).write_text(_read_for_students(path, names), encoding="utf-8")
+        (target / names[path.name]).write_text(_with_public_links(_read_page(path), names), encoding="utf-8")
     for path in notebooks:
         try:
-            notebook = json.loads(_read_for_students(path, names))
-            notebook["metadata"]["kernelspec"] = _KERNEL
-        except (ValueError, TypeError, KeyError):
-            raise CannotPublish(f"{path} is not a notebook") from None
-        (target / names[path.name]).write_text(json.dumps(notebook, indent=1, ensure_ascii=False), encoding="utf-8")
+            notebook = notebook_to_hand_out(path, _remark)
+        except RaftLabError as error:
+            raise CannotPublish(str(error)) from None
+        notebook["metadata"]["kernelspec"] = _KERNEL
+        (target / names[path.name]).write_text(_with_public_links(text_of(notebook), names), encoding="utf-8")
     copy_manual(target, repository)
 
 
-def _read_for_students(path: Path, names: Mapping[str, str]) -> str:
-    """Return a file's text with links to the files' `names`, and to the public page for instructors."""
+def _remark(text: str) -> None:
+    sys.stderr.write(f"{text}\n")
+
+
+def _read_page(path: Path) -> str:
     try:
-        text = read_whole(path)
+        return read_whole(path)
     except Unreadable as why:
         raise CannotPublish(f"{path} cannot be read: {why}") from None
+
+
+def _with_public_links(text: str, names: Mapping[str, str]) -> str:
+    """Return a file's text with links to the files' `names`, and to the public page for instructors."""
     return with_published_links(text, {**names, FORMER_INSTRUCTORS_PAGE: INSTRUCTORS_PAGE})
 
 

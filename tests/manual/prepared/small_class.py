@@ -5,10 +5,11 @@ import zipfile
 from pathlib import Path
 
 from course.answer_cells import between
-from raft_lab.course.lessons.nbgrader_cells import markdown_cell
+from lessons.originals import LESSONS
+from raft_lab.course.copies.notebook_files import markdown_cell
 from raft_lab.tools.grading.submissions.written_cells import marker_of
 
-LESSON = Path(__file__).parents[3] / "lessons" / "01-leader-election.ipynb"
+LESSON = LESSONS / "01-leader-election.ipynb"
 RIGHT = "return (last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)"
 WRONG = "return True"
 WHY = "Each server votes once in a term, and any two majorities overlap."

@@ -10,7 +10,9 @@ import tomllib
 from functools import cache, lru_cache
 from typing import NamedTuple
 
-from raft_lab.base.lessons_folder import PACKAGE, original_lessons
+from raft_lab.base.lessons_folder import PACKAGE
+from raft_lab.course.copies.notebook_files import new_notebook, text_of
+from raft_lab.course.copies.shipped import shipped_code
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.answer_cells import BEGIN, between, split
 from raft_lab.course.lessons.declaration import OWN_MODULES
@@ -108,10 +110,10 @@ def handed_out(task: str, course: Course = OURS) -> HandedOut:
 
 
 def _notebook_of(lesson: str, course: Course) -> bytes:
-    """Return the content of a lesson's file."""
+    """Return a lesson as students got it. Our own notebooks are no evidence: the instructor may have solved them."""
     if handout := course.handouts.get(lesson):
         return handout.notebook.encode()
-    return (original_lessons() / f"{lesson}.ipynb").read_bytes()
+    return text_of(new_notebook(list(shipped_code(lesson).values()))).encode()
 
 
 def _as_nbgrader_releases(answer_cell: str) -> str:

@@ -9,7 +9,7 @@ import json
 from collections import Counter
 from collections.abc import Mapping
 
-from raft_lab.course.lessons.nbgrader_cells import markdown_cell, new_notebook
+from raft_lab.course.copies.notebook_files import markdown_cell, new_notebook
 from raft_lab.tools.grading.reporting.reports import report_without_runs
 from raft_lab.tools.grading.results import Results
 from raft_lab.tools.grading.scores import ScoredResult

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.course.lessons.nbgrader_cells import Json, markdown_cell
+from raft_lab.course.copies.notebook_files import Json, markdown_cell
 from raft_lab.tools.grading.plain_text import without_accidental_markup
 from raft_lab.tools.grading.submissions.written_cells import (
     CLOSING_CALL,

@@ -1,0 +1,11 @@
+"""Copies of the lessons' notebooks: the one in which a reader works, and those that an instructor hands out.
+
+    working_copy.py    makes the reader's folder, and keeps it up to date; start here
+      earlier_work.py  finds the work that was done in a checkout's originals
+      fingerprints.py  tells an untouched file from a changed one
+    unused.py          takes answers and outputs out of a notebook, and keeps a teacher's words
+      shipped.py       has the code of each lesson as we ship it
+    notebook_files.py  reads and writes a notebook, even one in which Git has left a conflict
+
+Anyone can open the originals in `lessons/`, and Jupyter saves into them. So only their text is taken on trust.
+"""

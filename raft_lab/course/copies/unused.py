@@ -1,0 +1,141 @@
+"""Return a notebook as it was before anyone ran or solved it.
+
+In an original lesson, the text belongs to the teacher, and the code to us. An answer can hide in any code cell, so
+changed and added code is kept only if its cell has the tag `hand-out`. An exercise always gets its draft back.
+"""
+
+import json
+from collections.abc import Callable
+from pathlib import Path
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.lessons_folder import has_the_originals
+from raft_lab.base.words import counted
+from raft_lab.course.copies.notebook_files import STILL, Json, new_notebook, source_of, versions_in
+from raft_lab.course.copies.shipped import order_of_cells, shipped_code, shipped_lessons
+from raft_lab.course.exercises.record import records_in
+
+HAND_OUT = "hand-out"
+_TRACES_IN_A_NOTEBOOK = ("widgets", "raft_lab_place")
+_TRACES_IN_A_CELL = ("trusted", "execution", "ExecuteTime", "collapsed", "scrolled")
+
+
+def notebooks_to_hand_out(folder: Path, say: Callable[[str], object]) -> list[Path]:
+    """Return a folder's notebooks. Among the originals, leave out scratch notebooks and duplicates of a lesson."""
+    notebooks = sorted(folder.glob("*.ipynb"))
+    if not has_the_originals(folder):
+        return notebooks
+    lessons = [file for file in notebooks if _is_named_like_a_lesson(file.stem)]
+    if others := [file.name for file in notebooks if file not in lessons]:
+        say(f"These notebooks are left out: {', '.join(others)}. To include one, give it a name like 15-topic.ipynb.")
+    return lessons
+
+
+def _is_named_like_a_lesson(name: str) -> bool:
+    ours = tuple(shipped_lessons())
+    return name in ours or (name[:2].isdigit() and not name.startswith(ours))
+
+
+def notebook_to_hand_out(file: Path, say: Callable[[str], object]) -> Json:
+    """Return a notebook for other people, and say how it differs from what its owner may expect.
+
+    Raises:
+        RaftLabError: the file is damaged. Or it has passed answers, and we do not know their drafts.
+    """
+    if has_the_originals(file.parent) and file.stem in shipped_lessons():
+        original = least_used_first(file)[0]
+        _describe_changes(original, file, say)
+        return unused(original, file.stem)
+    notebook = versions_in(file)[0]
+    if records_in(json.dumps([cell.get("outputs") for cell in notebook["cells"]])):
+        raise RaftLabError(
+            f"{file} has answers that passed their checks, and students would get them. Use a fresh copy. "
+            "To hand out the answers on purpose, clear the notebook's outputs"
+        )
+    return _without_traces(notebook)
+
+
+def _describe_changes(original: Json, file: Path, say: Callable[[str], object]) -> None:
+    if changed := _readers_code(original, file.stem):
+        say(
+            f"{file.name} has {counted(len(changed), 'changed or added code cell')}. Students get our code instead. "
+            f"To hand out such a cell, give it the tag {HAND_OUT}. Exercises always get their drafts."
+        )
+    known = order_of_cells(file.stem)
+    for cell in unused(original, file.stem)["cells"]:
+        if cell["cell_type"] != "code" and cell["id"] not in known and (words := source_of(cell).split()):
+            say(f"Students get the text that you added to {file.name}: “{' '.join(words)[:60]}”")
+
+
+def least_used_first(file: Path) -> list[Json]:
+    """Return the versions in the file of one of our lessons. After a conflict in Git, the reader's comes last."""
+    return sorted(versions_in(file), key=lambda notebook: signs_of_use(notebook, file.stem))
+
+
+def signs_of_use(notebook: Json, lesson: str) -> int:
+    """Count the cells of one of our lessons that were run, and those with a reader's code."""
+    run = [cell for cell in notebook["cells"] if cell.get("outputs", []) != _stills_of(cell)]
+    return len(run) + len(_readers_code(notebook, lesson))
+
+
+def _readers_code(notebook: Json, lesson: str) -> list[Json]:
+    kept = {source_of(cell).strip() for cell in unused(notebook, lesson)["cells"]}
+    return [cell for cell in notebook["cells"] if source_of(cell).strip() not in {"", *kept}]
+
+
+def unused(notebook: Json, lesson: str) -> Json:
+    """Return one of our lessons with its present text, but with the code that we ship, and no reader's outputs."""
+    missing = shipped_code(lesson)
+    ids = {cell.get("id") for cell in notebook["cells"]}
+    renamed = {cell_id: cell for cell_id, cell in missing.items() if cell_id not in ids}
+    cells = []
+    for number, cell in enumerate(notebook["cells"]):
+        ours = missing.pop(_former_id(cell, renamed) or cell.get("id", ""), None)
+        is_exercise = "nbgrader" in (ours or cell)["metadata"]
+        is_tagged = HAND_OUT in cell["metadata"].get("tags", ())
+        is_text = ours is None and cell["cell_type"] == "markdown"
+        if (is_text or is_tagged) and not is_exercise:
+            cells.append({"id": f"cell-{number}", **cell})  # some editors save no ids
+        elif ours:
+            cells.append({**ours, "outputs": _stills_of(cell)})
+    for cell in missing.values():
+        if cell["metadata"].get("deletable") is False:
+            cells.insert(_place_for(cell["id"], cells, order_of_cells(lesson)), cell)
+    fresh = new_notebook(cells)  # the reader's kernel may have a name that others lack
+    return _without_traces({**fresh, "metadata": {**notebook["metadata"], **fresh["metadata"]}})
+
+
+def _former_id(cell: Json, shipped: dict[str, Json]) -> str:
+    """Return which of these code cells this is, or ''. Pasting a cell changes its id, and so do some tools."""
+    task = cell["metadata"].get("nbgrader", {}).get("grade_id")
+    for cell_id, ours in shipped.items():
+        has_same_task = task and task == ours["metadata"].get("nbgrader", {}).get("grade_id")
+        if has_same_task or source_of(cell) == source_of(ours):
+            return cell_id
+    return ""
+
+
+def _place_for(cell_id: str, cells: list[Json], order: list[str]) -> int:
+    """Return where a deleted cell belongs: below the nearest cell that used to be above it."""
+    places = {cell["id"]: place for place, cell in enumerate(cells)}
+    above = [places[other] for other in order[: order.index(cell_id)] if other in places]
+    return above[-1] + 1 if above else 0
+
+
+def _without_traces(notebook: Json) -> Json:
+    """Return a notebook without what running it has left. Saved labs can contain a reader's code, too."""
+    cells = []
+    for cell in notebook["cells"]:
+        clean = {**cell, "metadata": _without(cell["metadata"], _TRACES_IN_A_CELL)}
+        if cell["cell_type"] == "code":
+            clean.update(execution_count=None, outputs=_stills_of(cell))
+        cells.append(clean)
+    return {**notebook, "cells": cells, "metadata": _without(notebook["metadata"], _TRACES_IN_A_NOTEBOOK)}
+
+
+def _stills_of(cell: Json) -> list[Json]:
+    return [output for output in cell.get("outputs", ()) if output.get("metadata", {}).get(STILL)]
+
+
+def _without(metadata: Json, keys: tuple[str, ...]) -> Json:
+    return {key: value for key, value in metadata.items() if key not in keys}

@@ -1,0 +1,213 @@
+"""The folder in which a reader works. It follows the originals, and never loses what the reader has done.
+
+Its hidden ledger has the fingerprint of each file as we wrote it. A file that still has this fingerprint is untouched,
+and may be replaced. Each file is written in one step, and the ledger last. So after an interruption, the next start
+finds some files already as they should be, and writes the others.
+"""
+
+import itertools
+import json
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import refuse_unwritable, write_whole
+from raft_lab.base.lessons_folder import CONTENTS, LEDGER, PACKAGE
+from raft_lab.base.page_links import without_dead_entries, without_dead_links
+from raft_lab.course.copies.earlier_work import files_in, is_lesson, work_in
+from raft_lab.course.copies.fingerprints import fingerprint, fingerprint_of_file
+from raft_lab.course.copies.notebook_files import DamagedNotebook, Json, source_of, text_of, versions_in
+from raft_lab.course.copies.unused import least_used_first, unused
+from raft_lab.course.progress.folder import NAME as PROGRESS
+
+FORMAT = 1
+_LEDGER_OF_VERSION_1_2 = PACKAGE / "earlier" / "copy.json"  # that version kept none in its copies
+
+
+@dataclass
+class News:
+    """What an update has done, and what it could not do. Each field has paths in the copy.
+
+    Attributes:
+        renewed: untouched lessons that were replaced by a new version.
+        outdated: lessons that have a new version, but stay because the reader has worked in them.
+        damaged: lessons that cannot be opened.
+        without_original: lessons whose original is damaged.
+    """
+
+    renewed: list[str] = field(default_factory=list)
+    outdated: list[str] = field(default_factory=list)
+    damaged: list[str] = field(default_factory=list)
+    without_original: list[str] = field(default_factory=list)
+
+
+class WorkingCopy:
+    """A reader's copy of the lessons. The folder need not exist yet.
+
+    Args:
+        folder: where the reader works.
+        originals: the folder with the lessons of this raft_lab. Nothing is ever written there.
+    """
+
+    def __init__(self, folder: Path, originals: Path) -> None:
+        if not originals.is_dir():
+            raise RaftLabError("the lessons are missing from this installation; install raft_lab again")
+        if folder.exists() and not folder.is_dir():
+            raise RaftLabError(f"{folder} is a file; choose a folder for the lessons")
+        if folder.resolve().is_relative_to(originals.resolve()):
+            raise RaftLabError(f"{folder} is among the original lessons; choose a folder outside of {originals}")
+        self.folder = folder
+        self._originals = originals
+        self._files = [name for name in files_in(originals) if PROGRESS not in name.split("/")]
+        self._handed_out, self._brought = _read_ledger(folder / LEDGER)
+        self._of_version_1_2, _ = _read_ledger(_LEDGER_OF_VERSION_1_2)
+
+    def bring_work_from(self, used_originals: Path) -> list[str]:
+        """Copy the work in a checkout's `lessons/`, and return the paths that it has here.
+
+        Each version of a file comes only once, so the reader can delete it. If both folders have work in the same
+        file, the one that comes gets another name.
+        """
+        arrived = []
+        for name, content in work_in(used_originals):
+            coming = fingerprint(content)
+            if coming in (self._brought.get(name), self._handed_out.get(name)):
+                continue
+            present = fingerprint_of_file(self.folder / name)
+            if present in (None, coming) or self._is_untouched(name, present):
+                self._handed_out.pop(name, None)
+                arrived.append(self._write(name, content))
+            else:
+                arrived.append(self._write_beside(name, "from lessons", content))
+            self._brought[name] = coming
+        self._write_ledger()
+        return arrived
+
+    def update(self) -> News:
+        """Add the files that are missing, and renew those that are untouched."""
+        for name in self._files:  # check all files before the first one is written
+            if not (self.folder / name).exists():
+                refuse_unwritable(self.folder / name)
+        news = News()
+        for name in self._files:
+            try:
+                content = self._fresh_content(name)
+            except DamagedNotebook:
+                news.without_original.append(name)
+            else:
+                self._update_file(name, content, news)
+        self._write_ledger()
+        return news
+
+    def start_over(self, name: str) -> str:
+        """Replace a lesson with a fresh copy. Return the new name of the reader's version, or '' if it had no work."""
+        content = self._fresh_content(name)
+        kept_as = self._write_beside(name, "old", (self.folder / name).read_bytes()) if self.has_work_in(name) else ""
+        self._write(name, content)
+        self._handed_out[name] = fingerprint(content)
+        self._write_ledger()
+        return kept_as
+
+    def has_work_in(self, name: str) -> bool:
+        """Return whether the reader has made or changed a file. Running a cell changes its notebook, too."""
+        present = fingerprint_of_file(self.folder / name)
+        return present is not None and not self._is_untouched(name, present)
+
+    def is_reworded(self, name: str) -> bool:
+        """Return whether the reader has changed the text of a lesson that is otherwise up to date."""
+        try:
+            fresh = self._fresh_content(name)
+            present = versions_in(self.folder / name)[0]
+        except DamagedNotebook:
+            return False
+        return self._handed_out.get(name) == fingerprint(fresh) and _texts_in(present) != _texts_in(json.loads(fresh))
+
+    def _is_untouched(self, name: str, present: str | None) -> bool:
+        if present == self._of_version_1_2.get(name):
+            return True
+        # A reader's notes in an original look like our own text, and must outlive a `git restore`.
+        return present == self._handed_out.get(name) and present != self._brought.get(name)
+
+    def _update_file(self, name: str, content: bytes, news: News) -> None:
+        present, fresh = fingerprint_of_file(self.folder / name), fingerprint(content)
+        if present is None and fresh == self._brought.get(name) and not is_lesson(name):
+            return  # the reader's own file, which they have deleted here
+        if present == fresh:
+            self._handed_out[name] = fresh
+        elif present is None or self._is_untouched(name, present):
+            self._write(name, content)
+            self._handed_out[name] = fresh
+            if present and is_lesson(name):
+                news.renewed.append(name)
+        elif is_lesson(name):
+            self._look_at_changed_lesson(name, content, news)
+
+    def _look_at_changed_lesson(self, name: str, fresh: bytes, news: News) -> None:
+        try:
+            [present] = versions_in(self.folder / name)
+        except (DamagedNotebook, ValueError):  # Jupyter cannot open a file with a conflict either
+            news.damaged.append(name)
+            return
+        if any(cell["metadata"].get("nbgrader", {}).get("locked") for cell in present["cells"]):
+            return  # this is an instructor's assignment, which our lesson cannot replace
+        if name not in self._handed_out and _texts_in(present) >= _texts_in(json.loads(fresh)):
+            self._handed_out[name] = fingerprint(fresh)  # it came from elsewhere, but is today's lesson
+        if self._handed_out.get(name) != fingerprint(fresh):
+            news.outdated.append(name)
+
+    def _fresh_content(self, name: str) -> bytes:
+        original = self._originals / name
+        if is_lesson(name):
+            return text_of(unused(least_used_first(original)[0], original.stem)).encode()
+        content = original.read_bytes()
+        return _with_working_links(content, name, self._files) if name.endswith(".md") else content
+
+    def _write_beside(self, name: str, label: str, content: bytes) -> str:
+        """Write a file such as "NAME (old 2).ipynb", unless an interrupted start has done so. Return its path."""
+        path = Path(name)
+        labels = itertools.chain([label], (f"{label} {number}" for number in itertools.count(2)))
+        names = (path.with_stem(f"{path.stem} ({label})").as_posix() for label in labels)
+        harmless = (None, fingerprint(content))
+        free = next(other for other in names if fingerprint_of_file(self.folder / other) in harmless)
+        return self._write(free, content)
+
+    def _write(self, name: str, content: bytes) -> str:
+        file = self.folder / name
+        refuse_unwritable(file)
+        file.parent.mkdir(parents=True, exist_ok=True)
+        write_whole(file, content)
+        return name
+
+    def _write_ledger(self) -> None:
+        if (self._handed_out, self._brought) != _read_ledger(self.folder / LEDGER):
+            ledger = {"format": FORMAT, "handed_out": self._handed_out, "brought": self._brought}
+            self._write(LEDGER, json.dumps(ledger, indent=1, sort_keys=True).encode())
+
+
+def _read_ledger(file: Path) -> tuple[dict[str, str], dict[str, str]]:
+    """Return the fingerprints of our files, and of the work that came along. Without them, files are only kept."""
+    try:
+        ledger = json.loads(file.read_bytes())
+    except (OSError, ValueError):
+        return {}, {}
+    match ledger:
+        case {"format": 1, "handed_out": dict(handed_out), "brought": dict(brought)}:
+            return handed_out, brought
+    return {}, {}
+
+
+def _texts_in(notebook: Json) -> set[str]:
+    return {source_of(cell) for cell in notebook["cells"] if cell["cell_type"] == "markdown"}
+
+
+def _with_working_links(page: bytes, name: str, copied: Collection[str]) -> bytes:
+    """Return a page without its links to files that are not copied, such as those with answers."""
+
+    def is_copied(target: str) -> bool:
+        return any(other == target or other.startswith(f"{target}/") for other in copied)
+
+    text = page.decode(errors="surrogateescape")  # a reader's own page can have any encoding
+    if name == CONTENTS:
+        text = without_dead_entries(text, name, is_copied)
+    return without_dead_links(text, name, is_copied).encode(errors="surrogateescape")

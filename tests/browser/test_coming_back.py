@@ -1,0 +1,63 @@
+"""What our extension does in a plain JupyterLab, and what it must not do. `journeys/` has whole days."""
+
+import shutil
+
+import nbformat
+import pytest
+
+from browser.driver import expect
+from browser.notebook import Notebook, write_notebook
+from lessons.cells import LESSONS, TOUR
+from lessons.using import cell_in, editing
+
+IMPORTS = "from raft_lab.course.scenes import kubernetes, start"
+
+
+def test_guesses_outlive_a_reload(open_notebook):
+    notebook = open_notebook(IMPORTS, "start.two_servers_vote()", "kubernetes.the_leader_freezes()")
+    for cell in ("cell-1", "cell-2"):
+        notebook.cell(cell).get_by_role("radio").first.check()
+    notebook.cell("cell-1").get_by_role("button", name="Find out").click()
+    expect(notebook.cell("cell-1")).to_contain_text("Not quite.")
+    notebook.save()
+
+    notebook.reload()
+
+    expect(notebook.cell("cell-1")).to_contain_text("Not quite.")
+    expect(notebook.cell("cell-2").get_by_role("radio").first).to_be_checked()
+
+
+def test_other_notebooks_are_left_alone(page, jupyter):
+    notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "other.ipynb", "import math", "math.pi"))
+    notebook.run_cell("cell-1")
+    assert "NameError" in notebook.errors()[0]
+    assert set(notebook.save()["metadata"]) == {"kernelspec", "language_info"}
+
+
+@pytest.mark.parametrize(("added", "is_trusted"), [({}, True), ({"text/html": "<script>0</script>"}, False)])
+def test_jupyter_signs_a_tour_only_if_its_stills_are_plain_pictures(page, jupyter, added, is_trusted):
+    file = shutil.copy(TOUR, jupyter.root / f"tour-{is_trusted}.ipynb")
+    with editing(file) as tour:
+        cell_in(tour, "tour-game-run")["outputs"][0]["data"].update(added)
+    notebook = Notebook(page, jupyter, file)
+    expect(notebook.cell("start-backup-lab").get_by_role("img", name="Click the scissors")).to_be_visible()
+
+    notebook.save()
+
+    reopened = jupyter.ask(f"/api/contents/{file.name}")["content"]
+    assert cell_in(reopened, "tour-game-run")["metadata"]["trusted"] is is_trusted
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.stem)
+def test_every_cell_can_be_the_first(page, jupyter, lesson):
+    (jupyter.root / lesson.stem).mkdir()
+    notebook = Notebook(page, jupyter, shutil.copy(lesson, jupyter.root / lesson.stem / lesson.name))
+    for cell in reversed(nbformat.read(lesson, as_version=4).cells):
+        if cell.cell_type == "code":
+            notebook.kernel(
+                "%reset -f\n__import__('raft_lab.course.progress.answers').course.progress.answers.memory.clear()"
+            )
+            notebook.run_cell(cell.id)
+            expect(notebook.cell(cell.id).locator(".jp-OutputArea-output:visible").first).to_be_visible()
+            assert notebook.errors() == [], cell.id

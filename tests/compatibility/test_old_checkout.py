@@ -1,0 +1,138 @@
+"""Version 1.2 saved a reader's work into the checkout's `lessons/`. After an update, all of it is in their copy."""
+
+import contextlib
+import itertools
+import json
+import shutil
+
+import pytest
+
+from compatibility.releases import release
+from course.student import copy_lessons, new_kernel
+from journeys.checkouts import commit, git
+from lessons.using import cell_in, editing, reword, solve
+from raft_lab.course import course_map
+from raft_lab.course.copies import working_copy
+from raft_lab.course.copies.working_copy import WorkingCopy
+
+pytestmark = pytest.mark.external
+
+OLD = release("6ffd0607")
+TOUR, SOLVED, ANNOTATED, UNTOUCHED = sorted(file.name for file in OLD.glob("originals/0[0-3]-*"))
+PLAYED = [{"output_type": "stream", "name": "stdout", "text": ["SOLD TWICE"]}]
+
+
+@pytest.fixture(scope="module")
+def used_checkout(tmp_path_factory):
+    """A clone of that version, with work in it. Its repository has moved on to today's lessons."""
+    upstream, clone = tmp_path_factory.mktemp("upstream"), tmp_path_factory.mktemp("clone")
+    (upstream / "lessons").mkdir()
+    for name in (TOUR, SOLVED, ANNOTATED, UNTOUCHED):
+        shutil.copy(OLD / "originals" / name, upstream / "lessons")
+    (upstream / ".gitignore").write_text("my_raft/\n/my-lessons/\n", encoding="utf-8")
+    git(upstream, "init")
+    commit(upstream, "Version 1.2")
+    git(clone, "clone", upstream, ".")
+    copy_lessons(upstream / "lessons", "00", "01", "02", "03")
+    commit(upstream, "Today")
+
+    lessons = clone / "lessons"
+    with editing(lessons / TOUR) as tour:
+        cell_in(tour, "start-backup-lab").update(outputs=PLAYED, execution_count=1)
+    solve(lessons / SOLVED, "up-to-date")
+    reword(lessons / ANNOTATED, "My note.")
+    (lessons / "notes.md").write_bytes("Café".encode("cp1252"))
+    shutil.copytree(OLD / "saved" / "progress", lessons / "my_raft")
+    return clone
+
+
+@pytest.fixture
+def checkout(used_checkout, tmp_path):
+    return shutil.copytree(used_checkout, tmp_path / "checkout")
+
+
+def start(checkout):
+    copy = WorkingCopy(checkout / "my-lessons", checkout / "lessons")
+    copy.bring_work_from(checkout / "lessons")
+    return copy.update()
+
+
+def files_in(folder):
+    return {file.relative_to(folder): file.read_bytes() for file in folder.rglob("*") if file.is_file()}
+
+
+def work_in(folder):
+    tour, solved, annotated = (json.loads((folder / name).read_bytes()) for name in (TOUR, SOLVED, ANNOTATED))
+    cells = (cell_in(tour, "start-backup-lab"), cell_in(solved, "l1-uptodate-answer"), annotated["cells"][0])
+    with new_kernel(folder):
+        ticks_and_points = repr(course_map())
+    return (
+        [(cell["source"], cell.get("outputs")) for cell in cells],
+        (folder / "notes.md").read_bytes(),
+        ticks_and_points,
+    )
+
+
+def copy_as_the_manual_says(checkout):
+    shutil.copytree(checkout / "lessons", checkout / "my-lessons")
+    git(checkout, "restore", "lessons")
+    git(checkout, "pull")
+
+
+def stash_as_git_says(checkout):
+    git(checkout, "pull", "--autostash", check=False)
+    assert "<<<<<<<" in (checkout / "lessons" / TOUR).read_text(encoding="utf-8")
+
+
+def commit_as_git_says(checkout):
+    commit(checkout, "My work")
+    git(checkout, "-c", "merge.conflictStyle=diff3", "pull", "--no-rebase", check=False)
+    assert "|||||||" in (checkout / "lessons" / TOUR).read_text(encoding="utf-8")
+
+
+@pytest.mark.parametrize("update", [copy_as_the_manual_says, stash_as_git_says, commit_as_git_says])
+def test_all_work_and_points_come_along_and_nothing_is_deleted(checkout, update):
+    work = work_in(checkout / "lessons")
+    update(checkout)
+    originals = files_in(checkout / "lessons")
+
+    news = start(checkout)
+
+    assert work_in(checkout / "my-lessons") == work
+    assert news.damaged == news.without_original == []
+    assert (checkout / "my-lessons" / UNTOUCHED).read_bytes() == (checkout / "lessons" / UNTOUCHED).read_bytes()
+    assert files_in(checkout / "lessons") == originals
+
+    git(checkout, "checkout", "HEAD", "--", "lessons")  # as the command advises
+    start(checkout)
+    assert work_in(checkout / "my-lessons") == work
+
+
+def test_an_interruption_before_any_file_changes_nothing_in_the_end(checkout, monkeypatch):
+    stash_as_git_says(checkout)
+    for file in sorted((checkout / "lessons" / "my_raft").rglob("*.*"))[2:]:  # they are all copied in the same way
+        file.unlink()
+    start(checkout)
+    uninterrupted = files_in(checkout / "my-lessons")
+
+    for allowed in range(len(uninterrupted) + 1):  # the ledger is written twice
+        shutil.rmtree(checkout / "my-lessons")
+        with interrupted_after(allowed, monkeypatch):
+            start(checkout)
+        start(checkout)
+        assert files_in(checkout / "my-lessons") == uninterrupted
+
+
+@contextlib.contextmanager
+def interrupted_after(files, monkeypatch):
+    written, write_whole = itertools.count(), working_copy.write_whole
+
+    def write(file, content):
+        if next(written) == files:
+            raise KeyboardInterrupt
+        write_whole(file, content)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(working_copy, "write_whole", write)
+        with pytest.raises(KeyboardInterrupt):
+            yield

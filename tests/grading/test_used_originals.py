@@ -1,0 +1,100 @@
+"""Whatever an instructor has done in the originals, `assign` and `site` hand out only her text."""
+
+import copy
+import json
+import shutil
+
+import pytest
+
+from course.student import copy_lessons
+from lessons.using import cell_in, editing, reword, solve
+from raft_lab import RaftLabError
+from raft_lab.course.copies.notebook_files import code_cell, markdown_cell, source_of
+from raft_lab.course.copies.unused import notebook_to_hand_out, notebooks_to_hand_out, unused
+from raft_lab.tools.grading.assign import assign
+from raft_lab.tools.website import publishing
+
+LESSON = "01-leader-election.ipynb"
+SECRET = "her_answer = 42"
+OUTPUT = {"output_type": "stream", "name": "stdout", "text": SECRET}
+
+
+@pytest.fixture
+def originals(tmp_path):
+    (tmp_path / "raft_lab").mkdir()
+    (tmp_path / "pyproject.toml").touch()
+    return copy_lessons(tmp_path / "lessons", "00", "01")
+
+
+def exercise(notebook):
+    return cell_in(notebook, "l1-tally-answer")
+
+
+USES = {
+    "typed over the marks": lambda book: exercise(book).update(source=SECRET),
+    "run": lambda book: exercise(book).update(outputs=[OUTPUT], execution_count=3),
+    "turned into text": lambda book: exercise(book).update(source=SECRET, cell_type="markdown"),
+    "cut and pasted": lambda book: exercise(book).update(source=SECRET, id="pasted"),
+    "tagged": lambda book: exercise(book).update(source=SECRET, metadata={"tags": ["hand-out"]}),
+    "duplicated": lambda book: book["cells"].append(exercise(book) | {"id": "copy", "source": SECRET}),
+    "duplicated above": lambda book: book["cells"].insert(0, exercise(book) | {"id": "copy", "source": SECRET}),
+    "deleted": lambda book: book["cells"].remove(exercise(book)),
+    "a scratch cell": lambda book: book["cells"].insert(3, code_cell("scratch", SECRET, {})),
+    "a changed experiment": lambda book: cell_in(book, "l1-experiment-chart").update(source=SECRET),
+    "saved labs": lambda book: book["metadata"].update(widgets={"state": SECRET}, raft_lab_place="l1-map"),
+    "her own kernel": lambda book: book["metadata"]["kernelspec"].update(name="hers"),
+}
+
+
+@pytest.mark.parametrize("use", USES.values(), ids=USES)
+def test_no_use_leaves_a_trace(originals, use):
+    with editing(originals / LESSON) as notebook:
+        as_shipped = copy.deepcopy(notebook)
+        use(notebook)
+    assert notebook_to_hand_out(originals / LESSON, print) == as_shipped
+
+
+def test_her_text_and_her_tagged_code_are_handed_out_and_she_hears_of_the_rest(originals, tmp_path):
+    reword(originals / LESSON, "Welcome.")
+    with editing(originals / LESSON) as notebook:
+        tagged = code_cell("demo", "print('demo')", {"tags": ["hand-out"]}) | {"outputs": [OUTPUT]}
+        notebook["cells"] += [markdown_cell("due", "Due on Monday."), tagged, code_cell("scratch", SECRET, {})]
+    remarks = []
+
+    assign(originals, tmp_path / "hw", ["01"], say=remarks.append)
+
+    for file in (tmp_path / "hw").rglob(LESSON):
+        text = file.read_text(encoding="utf-8")
+        assert [part in text for part in ("Welcome.", "Due on Monday.", "print('demo')")] == [True] * 3
+        assert SECRET not in text
+    about_code, about_text = remarks
+    assert "1 changed or added code cell" in about_code
+    assert "Due on Monday." in about_text
+
+
+def test_the_tour_keeps_its_other_stills_and_gets_its_line_to_repair_back(originals):
+    tour = json.loads((originals / "00-start-here.ipynb").read_bytes())
+    cell_in(tour, "tour-rule-lab").update(source=SECRET, outputs=[OUTPUT])
+    tour = unused(tour, "00-start-here")
+    assert "repair this line" in source_of(cell_in(tour, "tour-rule-lab"))
+    assert [cell["id"] for cell in tour["cells"] if cell.get("outputs") == []] == ["tour-rule-lab"]
+
+
+def test_duplicates_and_scratch_notebooks_stay_behind(originals):
+    for name in ("01-leader-election-Copy1", "01-leader-election (1)", "Untitled", "15-gossip"):
+        shutil.copy(originals / LESSON, originals / f"{name}.ipynb")
+    chosen = notebooks_to_hand_out(originals, print)
+    assert [file.stem for file in chosen] == ["00-start-here", "01-leader-election", "15-gossip"]
+
+
+@pytest.mark.slow
+def test_the_site_gets_the_drafts_and_refuses_other_solved_notebooks(originals, tmp_path):
+    as_shipped = json.loads((originals / LESSON).read_bytes())
+    solve(originals / LESSON, "up-to-date")
+
+    publishing._copy_lessons(originals, [originals / LESSON], tmp_path / "files")
+    assert json.loads((tmp_path / "files" / LESSON).read_bytes())["cells"] == as_shipped["cells"]
+
+    elsewhere = shutil.copytree(originals, tmp_path / "students")
+    with pytest.raises(RaftLabError, match="has answers that passed"):
+        publishing._copy_lessons(elsewhere, [elsewhere / LESSON], tmp_path / "other files")

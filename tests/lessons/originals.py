@@ -1,0 +1,34 @@
+"""The lessons for the tests, as `assign` would hand them out. The reader of this checkout may have used its own."""
+
+import atexit
+import json
+import shutil
+import tempfile
+from pathlib import Path
+
+from raft_lab.course.copies.notebook_files import text_of, versions_in
+from raft_lab.course.copies.shipped import shipped_lessons
+from raft_lab.course.copies.unused import least_used_first, unused
+
+STORED = Path(__file__).parents[2] / "lessons"
+
+
+def _unused_text(file: Path) -> str:
+    return text_of(unused(least_used_first(file)[0], file.stem))
+
+
+def _is_as_shipped(file: Path) -> bool:
+    return file.stem in shipped_lessons() and versions_in(file) == [json.loads(_unused_text(file))]
+
+
+def _unused_copy() -> Path:
+    place = tempfile.mkdtemp(prefix="raft-lab-lessons-")
+    atexit.register(shutil.rmtree, place, ignore_errors=True)
+    copy = shutil.copytree(STORED, Path(place, "lessons"), ignore=shutil.ignore_patterns("*.ipynb", ".*", "my_raft"))
+    for name in shipped_lessons():
+        (copy / f"{name}.ipynb").write_text(_unused_text(STORED / f"{name}.ipynb"), encoding="utf-8")
+    return copy
+
+
+USED = [file.name for file in sorted(STORED.glob("*.ipynb")) if not _is_as_shipped(file)]
+LESSONS = _unused_copy() if USED else STORED
