@@ -98,7 +98,8 @@ def _install(checkout: Path, extra: str, python: str) -> None:
     requirement = "." if extra == "serve" and not has_grpc else f".[{extra}]"  # uv would misread a "#" in a path
     tested = ["--constraint", TESTED_VERSIONS]
     if extra != "test":  # some tools of that extra come only as source
-        tested.append("--only-binary=:all:")  # a later Python must not spend an hour on compiling an old pandas
+        # A later Python must not spend an hour on compiling an old pandas.
+        tested += ["--only-binary=:all:", "--no-binary=raft_lab"]
     if _has_installed(["-e", requirement, *tested], python, checkout):
         return
     sys.stderr.write(

@@ -239,7 +239,7 @@ def _about_rewording_in_the_copy(lessons: list[str]) -> Iterator[str]:
     copy = WorkingCopy(folder, originals)
     for name in (f"{lesson}.ipynb" for lesson in lessons):
         if (originals / name).is_file() and copy.is_reworded(name):
-            yield f"Students do not get the text that you changed in {folder / name}. They get {originals / name}."
+            yield f"Students get {originals / name}. Your copy in {folder} has other text, which they do not get."
 
 
 def _what_to_give(plan: Plan) -> str:

@@ -2,6 +2,7 @@
 
 import argparse
 import os
+import re
 from importlib.util import find_spec
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -60,8 +61,11 @@ def run(options: argparse.Namespace) -> int:
     if find_spec("jupyterlab") is None:
         raise RaftLabError(f"JupyterLab is not installed; install it with: {pip_install('jupyterlab')}")
     folder = options.dest or default_copy()
+    _refuse_slips(folder)
     if has_the_originals(folder):
-        return _open_originals(folder, options)
+        return _open_as_it_is(folder, "the original lessons", options)
+    if any((place / "assignment.toml").is_file() for place in (folder, folder / "..")):
+        return _open_as_it_is(folder, "an assignment", options)
 
     fresh = [_file_of_lesson(called) for called in options.fresh]
     copy = WorkingCopy(folder, original_lessons())
@@ -82,12 +86,23 @@ def run(options: argparse.Namespace) -> int:
     return jupyterlab.start(folder, notebook, notices, options)
 
 
-def _open_originals(folder: Path, options: argparse.Namespace) -> int:
+def _refuse_slips(folder: Path) -> None:
+    """Refuse the folders that nobody means. The reader would find unused lessons there, and miss their work."""
+    if re.fullmatch(r"\d\d?", str(folder)) and not folder.exists():
+        raise RaftLabError(
+            f"{folder} would be a new folder. Leave it out, or ask for fresh lessons as in --fresh 01,02"
+        )
+    if folder.resolve() == checkout_in_use():
+        raise RaftLabError(f"{folder} is the checkout itself. Leave it out, and you work in {COPY_IN_A_CHECKOUT}")
+
+
+def _open_as_it_is(folder: Path, content: str, options: argparse.Namespace) -> int:
+    """Open a folder that students get their notebooks from. Nothing may be copied into it."""
     if options.fresh:
-        raise RaftLabError(f"{folder} has the originals, and --fresh is for a copy; leave out the folder")
-    say(f"You are editing the originals in {folder.resolve()}.")
-    in_front = jupyterlab.notebook_in_front()
-    return jupyterlab.start(folder, in_front if (folder / in_front).is_file() else _TOUR, {}, options)
+        raise RaftLabError(f"{folder} has {content}, and --fresh is for your own copy; leave out the folder")
+    say(f"You are editing {content} in {folder.resolve()}.")
+    notebooks = [jupyterlab.notebook_in_front(), *sorted(file.name for file in folder.glob("*.ipynb"))]
+    return jupyterlab.start(folder, next((name for name in notebooks if (folder / name).is_file()), ""), {}, options)
 
 
 def _file_of_lesson(called: str) -> str:
@@ -101,7 +116,7 @@ def _file_of_lesson(called: str) -> str:
 
 def _bring_earlier_work(copy: "WorkingCopy") -> None:
     """Copy the work in a checkout's originals into that checkout's own copy. Any other folder begins without it."""
-    from raft_lab.course.copies.earlier_work import changed_since_commit
+    from raft_lab.course.copies.committed import changed_files, how_to_restore
 
     checkout = checkout_in_use()
     if checkout is None or copy.folder.resolve() != (checkout / COPY_IN_A_CHECKOUT).resolve():
@@ -110,10 +125,10 @@ def _bring_earlier_work(copy: "WorkingCopy") -> None:
     if arrived := copy.bring_work_from(originals):
         files_and_folders = dict.fromkeys(name.partition("/")[0] for name in arrived)
         say(f"Your work in {originals} was copied to {COPY_IN_A_CHECKOUT}: {', '.join(files_and_folders)}.")
-    if changed_since_commit(originals):
+    if changed_files(originals):
         say(
             "The originals have changes, so `git pull` may refuse. Unless you have edited them for a class, "
-            "undo these changes with: git checkout HEAD -- lessons"
+            f"run {how_to_restore(originals)} in the checkout."
         )
 
 
@@ -123,15 +138,16 @@ def _notices(news: "News", kept_as: dict[str, str], options: argparse.Namespace)
     for name in news.outdated:
         notices[name] = (
             "This lesson has a new version. You can go on with yours. To get the new one as well, "
-            f"end JupyterLab, and run `{_command_for_fresh(name, options)}`"
+            f"quit JupyterLab, and run `{_command_for_fresh(name, options)}`"
         )
     for name in news.damaged:
         notices[name] = f"This file is damaged. To get a fresh copy, run `{_command_for_fresh(name, options)}`"
     for name in news.without_original:
         notices[name] = f"The original in {original_lessons()} is damaged. Restore it with Git, or download it again."
     for name, old in kept_as.items():
+        notices[name] = "This is a fresh copy."
         if old:
-            notices[name] = f"This is a fresh copy. Your answers are in `{old}`, and your ticks stay."
+            notices[name] += f" Your version is now `{old}`. You keep your ticks."
     return notices
 
 

@@ -27,6 +27,16 @@ def test_guesses_outlive_a_reload(open_notebook):
     expect(notebook.cell("cell-2").get_by_role("radio").first).to_be_checked()
 
 
+def test_running_all_below_goes_on_after_it_has_fetched_a_variable(page, jupyter):
+    file = write_notebook(jupyter.root / "below.ipynb", IMPORTS, "seat = 14", "seat + 1", "seat + 2")
+    with editing(file) as lesson:
+        lesson["cells"][1]["id"] = "l1-seat"
+    notebook = Notebook(page, jupyter, file)
+    notebook.cell("cell-2")
+    page.evaluate("() => { jupyterapp.commands.execute('notebook:run-all-below'); }")
+    expect(page.locator(".jp-OutputArea-output")).to_have_text(["15", "16"])
+
+
 def test_other_notebooks_are_left_alone(page, jupyter):
     notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "other.ipynb", "import math", "math.pi"))
     notebook.run_cell("cell-1")

@@ -97,6 +97,22 @@ def test_one_command_opens_a_fresh_lesson(opened, checkout, called):
     assert (checkout / "my-lessons" / "01-leader-election (old).ipynb").exists()
 
 
+@pytest.mark.parametrize("slip", ["01", "--fresh 01 02", "."])
+def test_a_slip_makes_no_second_copy(opened, checkout, monkeypatch, slip):
+    monkeypatch.chdir(checkout)
+    before = set(checkout.iterdir())
+    assert cli.main(["lessons", *slip.split()]) == 1
+    assert set(checkout.iterdir()) == before
+
+
+def test_looking_at_a_handout_adds_nothing_to_it(opened, tmp_path):
+    students = copy_lessons(tmp_path / "hw1" / "students", "02")
+    (tmp_path / "hw1" / "assignment.toml").touch()
+    assert cli.main(["lessons", "hw1/students"]) == 0
+    [notebook] = students.iterdir()
+    assert opened[0][4].endswith(notebook.name)
+
+
 def test_an_unknown_lesson_is_refused_before_anything_is_written(opened, checkout, capsys):
     assert cli.main(["lessons", "--fresh", "01,99"]) == 1
     assert "no lesson '99'" in capsys.readouterr().err

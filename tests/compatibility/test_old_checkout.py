@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import json
+import re
 import shutil
 
 import pytest
@@ -13,6 +14,7 @@ from journeys.checkouts import commit, git
 from lessons.using import cell_in, editing, reword, solve
 from raft_lab.course import course_map
 from raft_lab.course.copies import working_copy
+from raft_lab.course.copies.committed import how_to_restore
 from raft_lab.course.copies.working_copy import WorkingCopy
 
 pytestmark = pytest.mark.external
@@ -103,9 +105,24 @@ def test_all_work_and_points_come_along_and_nothing_is_deleted(checkout, update)
     assert (checkout / "my-lessons" / UNTOUCHED).read_bytes() == (checkout / "lessons" / UNTOUCHED).read_bytes()
     assert files_in(checkout / "lessons") == originals
 
-    git(checkout, "checkout", "HEAD", "--", "lessons")  # as the command advises
+    for advised in re.findall("`git (.+?)`", how_to_restore(checkout / "lessons")):
+        git(checkout, *advised.split())
+    git(checkout, "pull", "--no-rebase")
     start(checkout)
     assert work_in(checkout / "my-lessons") == work
+
+
+def test_notes_in_an_original_are_neither_lost_nor_taken_for_a_new_version(checkout):
+    git(checkout, "restore", "lessons")
+    git(checkout, "pull")
+    for note in ("First note.", "Second note."):
+        reword(checkout / "lessons" / SOLVED, note)
+        start(checkout)
+        git(checkout, "restore", "lessons")
+        assert start(checkout) == working_copy.News()
+
+    assert b"Second note." in (checkout / "my-lessons" / SOLVED).read_bytes()
+    assert b"First note." in (checkout / "my-lessons" / "01-leader-election (old).ipynb").read_bytes()
 
 
 def test_an_interruption_before_any_file_changes_nothing_in_the_end(checkout, monkeypatch):

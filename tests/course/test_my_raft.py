@@ -269,7 +269,7 @@ class TestTwoNotebooksInOneFolder:
 
 
 @pytest.mark.parametrize(
-    "place", ["lessons/07-kubernetes (1).ipynb", "lessons/Copy of 07-kubernetes.ipynb", "07-kubernetes.ipynb"]
+    "place", ["lessons/07-kubernetes (1).ipynb", "lessons/07-kubernetes-2.ipynb", "07-kubernetes.ipynb"]
 )
 def test_an_uploaded_notebook_brings_its_ticks_back(home, tmp_path, place):
     (tmp_path / "raft_lab").mkdir()  # as on Binder, the lessons are in a checkout
@@ -294,3 +294,11 @@ def test_a_saved_story_has_its_tick(home, memory, is_shown, earned):
     (home / "00-start-here (1).ipynb").write_text(json.dumps(notebook), encoding="utf-8")
     with new_kernel(home):
         assert ticks() == earned
+
+
+def test_a_hand_in_of_another_student_gives_no_tick(home):
+    with Kernel() as kernel:
+        hand_in = json.dumps({"cells": [solve(kernel, "may-write")]})
+    (home / "ben_07-kubernetes.ipynb").write_text(hand_in, encoding="utf-8")
+    with new_kernel(home):
+        assert ticks() == []

@@ -75,11 +75,13 @@ def test_a_changed_lesson_stays_and_is_named_once_it_has_a_new_version(start, or
     assert mine.read_bytes() == before
 
 
-def test_an_assigned_notebook_is_never_called_outdated(start, original, mine):
+def test_an_assigned_notebook_is_neither_called_outdated_nor_replaced(start, original, mine):
     with editing(mine) as notebook:
         notebook.update(with_nbgrader_cells(notebook, mine.stem))
     reword(original, "New.")
     assert start().update() == News()
+    with pytest.raises(RaftLabError, match="is an assignment"):
+        start().start_over(LESSON)
 
 
 def test_each_fresh_start_keeps_the_version_before_it(start, mine):

@@ -9,7 +9,7 @@ import pytest
 from course.student import copy_lessons
 from lessons.using import cell_in, editing, reword, solve
 from raft_lab import RaftLabError
-from raft_lab.course.copies.notebook_files import code_cell, markdown_cell, source_of
+from raft_lab.course.copies.notebook_files import STILL, code_cell, markdown_cell, source_of
 from raft_lab.course.copies.unused import notebook_to_hand_out, notebooks_to_hand_out, unused
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.website import publishing
@@ -67,24 +67,36 @@ def test_her_text_and_her_tagged_code_are_handed_out_and_she_hears_of_the_rest(o
         text = file.read_text(encoding="utf-8")
         assert [part in text for part in ("Welcome.", "Due on Monday.", "print('demo')")] == [True] * 3
         assert SECRET not in text
-    about_code, about_text = remarks
-    assert "1 changed or added code cell" in about_code
-    assert "Due on Monday." in about_text
+    left_out, text, code = remarks
+    assert f"do not get your code “{SECRET}”" in left_out
+    assert "Due on Monday." in text
+    assert "print('demo')" in code
 
 
 def test_the_tour_keeps_its_other_stills_and_gets_its_line_to_repair_back(originals):
     tour = json.loads((originals / "00-start-here.ipynb").read_bytes())
     cell_in(tour, "tour-rule-lab").update(source=SECRET, outputs=[OUTPUT])
+    still = {"output_type": "display_data", "data": {"image/png": ""}, "metadata": {STILL: True}}
+    cell_in(tour, "tour-sale-lab").update(outputs=[still])
     tour = unused(tour, "00-start-here")
     assert "repair this line" in source_of(cell_in(tour, "tour-rule-lab"))
-    assert [cell["id"] for cell in tour["cells"] if cell.get("outputs") == []] == ["tour-rule-lab"]
+    assert (cell_in(tour, "tour-rule-lab")["outputs"], cell_in(tour, "tour-sale-lab")["outputs"]) == ([], [still])
 
 
-def test_duplicates_and_scratch_notebooks_stay_behind(originals):
-    for name in ("01-leader-election-Copy1", "01-leader-election (1)", "Untitled", "15-gossip"):
+def test_duplicates_and_scratch_notebooks_stay_behind(originals, tmp_path):
+    for name in ("01-leader-election-Copy1", "01-solutions", "Untitled", "15-gossip"):
         shutil.copy(originals / LESSON, originals / f"{name}.ipynb")
     chosen = notebooks_to_hand_out(originals, print)
     assert [file.stem for file in chosen] == ["00-start-here", "01-leader-election", "15-gossip"]
+    assert {file.name for file in assign(originals, tmp_path / "hw", ["01"])} == {LESSON}
+
+
+def test_her_picture_goes_with_her_text(originals, tmp_path):
+    reword(originals / LESSON, "![Our campus](images/campus.png)")
+    (originals / "images").mkdir()
+    (originals / "images" / "campus.png").write_bytes(b"\x89PNG")
+    assign(originals, tmp_path / "hw", ["01"])
+    assert (tmp_path / "hw" / "students" / "images" / "campus.png").read_bytes() == b"\x89PNG"
 
 
 @pytest.mark.slow

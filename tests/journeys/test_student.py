@@ -72,7 +72,7 @@ def test_the_second_day_is_as_good_as_the_first(browser, tmp_path):
     with checkout.sitting(first_command) as jupyter, visiting(browser, jupyter) as visit:
         play_five_minutes_of_the_tour(visit)
         do_half_of_lesson_01(visit)
-    assert "Trying others" not in checkout.terminal  # it has installed the tested versions
+    assert "Trying" not in checkout.terminal  # the first attempt has installed the tested versions
 
     for lesson in (ELECTION, REPLICATION):
         reword(checkout.upstream / "lessons" / lesson, NEW)

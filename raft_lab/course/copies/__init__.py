@@ -2,6 +2,7 @@
 
     working_copy.py    makes the reader's folder, and keeps it up to date; start here
       earlier_work.py  finds the work that was done in a checkout's originals
+      committed.py     asks Git how those originals were published
       fingerprints.py  tells an untouched file from a changed one
     unused.py          takes answers and outputs out of a notebook, and keeps a teacher's words
       shipped.py       has the code of each lesson as we ship it

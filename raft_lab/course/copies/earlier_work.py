@@ -1,11 +1,10 @@
 """Find a reader's work among the originals. Up to version 1.2 we opened those, and plain `jupyter lab` still does."""
 
-import os
-import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
 from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
+from raft_lab.course.copies.committed import added_files, changed_files
 from raft_lab.course.copies.notebook_files import DamagedNotebook, text_of
 from raft_lab.course.copies.shipped import shipped_lessons
 from raft_lab.course.copies.unused import least_used_first, signs_of_use
@@ -27,29 +26,13 @@ def is_lesson(name: str) -> bool:
 
 def work_in(originals: Path) -> Iterator[tuple[str, bytes]]:
     """Yield the name and the content of each file in a checkout's `lessons/` that its reader has made or changed."""
-    uncommitted = {*changed_since_commit(originals), *_ask_git(originals, "ls-files", "--others")}
+    uncommitted = {*changed_files(originals), *added_files(originals)}
     for name in files_in(originals):
         file = originals / name
         if is_lesson(name) and (used := _if_used(file)):
             yield name, used
         elif name in uncommitted or PROGRESS in name.split("/"):
             yield name, file.read_bytes()
-
-
-def changed_since_commit(originals: Path) -> list[str]:
-    """Return the originals that would make `git pull` refuse an update."""
-    return _ask_git(originals, "diff", "--name-only", "--relative", "HEAD")
-
-
-def _ask_git(folder: Path, *arguments: str) -> list[str]:
-    """Return the files that a command of Git lists. A checkout from a zip file has none."""
-    if not (folder.parent / ".git").exists():
-        return []
-    try:
-        done = subprocess.run(["git", *arguments, "-z"], cwd=folder, capture_output=True, check=True)  # noqa: S603, S607
-    except (OSError, subprocess.CalledProcessError):
-        return []
-    return [os.fsdecode(name) for name in done.stdout.split(b"\0") if name]
 
 
 def _if_used(lesson: Path) -> bytes | None:

@@ -26,5 +26,5 @@ def fingerprint_of_file(file: Path) -> str | None:
 
 
 def _work_in(cell: Json) -> list[object]:
-    tags = cell["metadata"].get("tags", [])
-    return [cell["cell_type"], source_of(cell), tags, cell.get("attachments", {}), cell.get("outputs", [])]
+    settings = [cell["metadata"].get("tags", []), cell["metadata"].get("deletable", True)]
+    return [cell["cell_type"], source_of(cell), settings, cell.get("attachments", {}), cell.get("outputs", [])]

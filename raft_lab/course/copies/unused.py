@@ -10,12 +10,12 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.lessons_folder import has_the_originals
-from raft_lab.base.words import counted
 from raft_lab.course.copies.notebook_files import STILL, Json, new_notebook, source_of, versions_in
 from raft_lab.course.copies.shipped import order_of_cells, shipped_code, shipped_lessons
 from raft_lab.course.exercises.record import records_in
 
 HAND_OUT = "hand-out"
+_QUOTED_CHARS = 40
 _TRACES_IN_A_NOTEBOOK = ("widgets", "raft_lab_place")
 _TRACES_IN_A_CELL = ("trusted", "execution", "ExecuteTime", "collapsed", "scrolled")
 
@@ -25,15 +25,16 @@ def notebooks_to_hand_out(folder: Path, say: Callable[[str], object]) -> list[Pa
     notebooks = sorted(folder.glob("*.ipynb"))
     if not has_the_originals(folder):
         return notebooks
-    lessons = [file for file in notebooks if _is_named_like_a_lesson(file.stem)]
+    lessons = [file for file in notebooks if is_named_like_a_lesson(file.stem)]
     if others := [file.name for file in notebooks if file not in lessons]:
-        say(f"These notebooks are left out: {', '.join(others)}. To include one, give it a name like 15-topic.ipynb.")
+        say(f"These notebooks are left out: {', '.join(others)}. A lesson needs its own number, as in 15-topic.ipynb.")
     return lessons
 
 
-def _is_named_like_a_lesson(name: str) -> bool:
-    ours = tuple(shipped_lessons())
-    return name in ours or (name[:2].isdigit() and not name.startswith(ours))
+def is_named_like_a_lesson(name: str) -> bool:
+    """Return whether a notebook is ours, or has a number of its own. "01-solutions" has neither."""
+    ours = shipped_lessons()
+    return name in ours or (name[:2].isdigit() and not any(lesson.startswith(name[:2]) for lesson in ours))
 
 
 def notebook_to_hand_out(file: Path, say: Callable[[str], object]) -> Json:
@@ -56,15 +57,28 @@ def notebook_to_hand_out(file: Path, say: Callable[[str], object]) -> Json:
 
 
 def _describe_changes(original: Json, file: Path, say: Callable[[str], object]) -> None:
-    if changed := _readers_code(original, file.stem):
-        say(
-            f"{file.name} has {counted(len(changed), 'changed or added code cell')}. Students get our code instead. "
-            f"To hand out such a cell, give it the tag {HAND_OUT}. Exercises always get their drafts."
-        )
+    handed_out = unused(original, file.stem)["cells"]
+    changed = _readers_code(original, file.stem)
+    if _exercises_in(changed):
+        say(f"{file.name} has your answers. Students get the drafts instead.")
+    if _exercises_in(handed_out) - _exercises_in(original["cells"]):
+        say(f"{file.name} lacks an exercise, which was put back. To grade only some, name them with --exercises.")
+    for cell in changed:
+        if "nbgrader" not in cell["metadata"]:
+            say(f"Students do not get your code {_beginning(cell)} in {file.name}, unless you tag its cell {HAND_OUT}.")
     known = order_of_cells(file.stem)
-    for cell in unused(original, file.stem)["cells"]:
-        if cell["cell_type"] != "code" and cell["id"] not in known and (words := source_of(cell).split()):
-            say(f"Students get the text that you added to {file.name}: “{' '.join(words)[:60]}”")
+    for cell in handed_out:
+        if cell["id"] not in known and source_of(cell).strip():
+            say(f"Students get the cell {_beginning(cell)}, which you added to {file.name}.")
+
+
+def _exercises_in(cells: list[Json]) -> set[str]:
+    return {cell["metadata"]["nbgrader"].get("grade_id") for cell in cells if "nbgrader" in cell["metadata"]}
+
+
+def _beginning(cell: Json) -> str:
+    words = " ".join(source_of(cell).split())
+    return f"“{words}”" if len(words) <= _QUOTED_CHARS else f"“{words[:_QUOTED_CHARS]}…”"
 
 
 def least_used_first(file: Path) -> list[Json]:

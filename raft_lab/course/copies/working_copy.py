@@ -15,10 +15,11 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
 from raft_lab.base.lessons_folder import CONTENTS, LEDGER, PACKAGE
 from raft_lab.base.page_links import without_dead_entries, without_dead_links
+from raft_lab.course.copies.committed import committed_content
 from raft_lab.course.copies.earlier_work import files_in, is_lesson, work_in
 from raft_lab.course.copies.fingerprints import fingerprint, fingerprint_of_file
-from raft_lab.course.copies.notebook_files import DamagedNotebook, Json, source_of, text_of, versions_in
-from raft_lab.course.copies.unused import least_used_first, unused
+from raft_lab.course.copies.notebook_files import DamagedNotebook, Json, notebook_in, source_of, text_of, versions_in
+from raft_lab.course.copies.unused import HAND_OUT, least_used_first, unused
 from raft_lab.course.progress.folder import NAME as PROGRESS
 
 FORMAT = 1
@@ -61,6 +62,7 @@ class WorkingCopy:
         self._originals = originals
         self._files = [name for name in files_in(originals) if PROGRESS not in name.split("/")]
         self._handed_out, self._brought = _read_ledger(folder / LEDGER)
+        self._used: set[str] = set()  # the originals that have this reader's work
         self._of_version_1_2, _ = _read_ledger(_LEDGER_OF_VERSION_1_2)
 
     def bring_work_from(self, used_originals: Path) -> list[str]:
@@ -71,11 +73,15 @@ class WorkingCopy:
         """
         arrived = []
         for name, content in work_in(used_originals):
+            self._used.add(name)
             coming = fingerprint(content)
             if coming in (self._brought.get(name), self._handed_out.get(name)):
                 continue
             present = fingerprint_of_file(self.folder / name)
-            if present in (None, coming) or self._is_untouched(name, present):
+            is_superseded = present is not None and present == self._brought.get(name)
+            if is_superseded:
+                self._write_beside(name, "old", (self.folder / name).read_bytes())
+            if is_superseded or present in (None, coming) or self._is_untouched(name, present):
                 self._handed_out.pop(name, None)
                 arrived.append(self._write(name, content))
             else:
@@ -91,6 +97,8 @@ class WorkingCopy:
                 refuse_unwritable(self.folder / name)
         news = News()
         for name in self._files:
+            if name in self._used and not is_lesson(name):
+                continue  # it has come along as the reader's own
             try:
                 content = self._fresh_content(name)
             except DamagedNotebook:
@@ -102,6 +110,8 @@ class WorkingCopy:
 
     def start_over(self, name: str) -> str:
         """Replace a lesson with a fresh copy. Return the new name of the reader's version, or '' if it had no work."""
+        if _is_assigned(self.folder / name):
+            raise RaftLabError(f"{name} is an assignment, which can differ from our lesson; download it again instead")
         content = self._fresh_content(name)
         kept_as = self._write_beside(name, "old", (self.folder / name).read_bytes()) if self.has_work_in(name) else ""
         self._write(name, content)
@@ -115,24 +125,19 @@ class WorkingCopy:
         return present is not None and not self._is_untouched(name, present)
 
     def is_reworded(self, name: str) -> bool:
-        """Return whether the reader has changed the text of a lesson that is otherwise up to date."""
+        """Return whether the reader has worked in a lesson, and it has text that the original lacks."""
         try:
             fresh = self._fresh_content(name)
             present = versions_in(self.folder / name)[0]
         except DamagedNotebook:
             return False
-        return self._handed_out.get(name) == fingerprint(fresh) and _texts_in(present) != _texts_in(json.loads(fresh))
+        return self.has_work_in(name) and bool(_texts_in(present) - _texts_in(json.loads(fresh)))
 
     def _is_untouched(self, name: str, present: str | None) -> bool:
-        if present == self._of_version_1_2.get(name):
-            return True
-        # A reader's notes in an original look like our own text, and must outlive a `git restore`.
-        return present == self._handed_out.get(name) and present != self._brought.get(name)
+        return present in (self._handed_out.get(name), self._of_version_1_2.get(name))
 
     def _update_file(self, name: str, content: bytes, news: News) -> None:
         present, fresh = fingerprint_of_file(self.folder / name), fingerprint(content)
-        if present is None and fresh == self._brought.get(name) and not is_lesson(name):
-            return  # the reader's own file, which they have deleted here
         if present == fresh:
             self._handed_out[name] = fresh
         elif present is None or self._is_untouched(name, present):
@@ -149,9 +154,9 @@ class WorkingCopy:
         except (DamagedNotebook, ValueError):  # Jupyter cannot open a file with a conflict either
             news.damaged.append(name)
             return
-        if any(cell["metadata"].get("nbgrader", {}).get("locked") for cell in present["cells"]):
-            return  # this is an instructor's assignment, which our lesson cannot replace
-        if name not in self._handed_out and _texts_in(present) >= _texts_in(json.loads(fresh)):
+        if _is_assigned(self.folder / name):
+            return
+        if name not in self._handed_out and _is_based_on(present, json.loads(fresh)):
             self._handed_out[name] = fingerprint(fresh)  # it came from elsewhere, but is today's lesson
         if self._handed_out.get(name) != fingerprint(fresh):
             news.outdated.append(name)
@@ -159,7 +164,9 @@ class WorkingCopy:
     def _fresh_content(self, name: str) -> bytes:
         original = self._originals / name
         if is_lesson(name):
-            return text_of(unused(least_used_first(original)[0], original.stem)).encode()
+            # In an original that this reader has used, their notes would pass for our text.
+            published = notebook_in(committed_content(self._originals, name)) if name in self._used else None
+            return text_of(unused(published or least_used_first(original)[0], original.stem)).encode()
         content = original.read_bytes()
         return _with_working_links(content, name, self._files) if name.endswith(".md") else content
 
@@ -197,8 +204,27 @@ def _read_ledger(file: Path) -> tuple[dict[str, str], dict[str, str]]:
     return {}, {}
 
 
+def _is_assigned(file: Path) -> bool:
+    """Return whether a notebook comes from `raft-lab assign`, which adds locked cells."""
+    try:
+        return any(cell["metadata"].get("nbgrader", {}).get("locked") for cell in versions_in(file)[0]["cells"])
+    except DamagedNotebook:
+        return False
+
+
+def _is_based_on(notebook: Json, lesson: Json) -> bool:
+    """Return whether a notebook has all the text of a lesson. Its reader may have added notes, also inside a cell."""
+    text = "\n".join(_texts_in(notebook))
+    return all(line in text for cell in _texts_in(lesson) for line in cell.splitlines())
+
+
 def _texts_in(notebook: Json) -> set[str]:
-    return {source_of(cell) for cell in notebook["cells"] if cell["cell_type"] == "markdown"}
+    """Return what a teacher may have written: all text, and code that is tagged for students."""
+    return {
+        source_of(cell)
+        for cell in notebook["cells"]
+        if cell["cell_type"] == "markdown" or HAND_OUT in cell["metadata"].get("tags", ())
+    }
 
 
 def _with_working_links(page: bytes, name: str, copied: Collection[str]) -> bytes:

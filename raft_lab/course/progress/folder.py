@@ -81,7 +81,7 @@ def copies_of_lesson(notebook: str) -> list[Path]:
     if home is None:
         return []
     folders = [home, home.parent] if has_the_originals(home) else [home]
-    copies = [file for folder in folders for file in sorted(folder.glob(f"*{notebook}*.ipynb"))]
+    copies = [file for folder in folders for file in sorted(folder.glob(f"{notebook}*.ipynb"))]
     candidates = [home / f"{notebook}.ipynb", running_notebook(), *copies]
     return [file for file in dict.fromkeys(candidates) if file]
 

@@ -8,6 +8,15 @@ const IMPORT = /^(from \S+ )?import (\([^)]*\)|.*)/gm;
 const OUR_CELL = /^(l\d+|tour)-/;
 /** The cells that are having their second try. There is no third. */
 const retrying = new WeakSet();
+/** For each cell, all cells that the same command has started, as "Run Selected Cell and All Below" does. */
+const batches = new WeakMap();
+let latestBatch = [];
+
+export function noteBatch(_panel, cell) {
+  latestBatch.push(cell);
+  batches.set(cell, latestBatch);
+  setTimeout(() => latestBatch = []);
+}
 
 /** Just before a cell runs, let the kernel repeat those imports of the cells above that this cell needs. */
 export function importWhatIsMissing({ content: notebook, sessionContext }, cell) {
@@ -21,14 +30,16 @@ export function importWhatIsMissing({ content: notebook, sessionContext }, cell)
 
 /** If a cell lacks a variable or an answer from further up in the lesson, run that cell, and this one again. */
 export async function runWhatIsMissing(panel, cell, error, run) {
+  if (/\bneeds\(/.test(codeOf(cell))) return; // in older lessons, `course.needs` names the cell to run
   const maker = error && makerAmong(codeCellsAbove(cell, panel.content), error);
-  if (!maker || !OUR_CELL.test(maker.model.id) || retrying.has(cell)) return;
+  if (!maker || !OUR_CELL.test(maker.model.id) || maker.inputHidden || retrying.has(cell)) return;
+  const batch = batches.get(cell) ?? [cell];
   retrying.add(cell);
   try {
     cell.model.outputs.clear();
     await panel.sessionContext.session?.kernel?.requestKernelInfo(); // after an error, it drops the code that waits
-    await run(panel, maker);
-    await run(panel, cell);
+    await run(panel, [maker]);
+    await run(panel, batch.slice(batch.indexOf(cell)));
   } finally {
     retrying.delete(cell);
   }

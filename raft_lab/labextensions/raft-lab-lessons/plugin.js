@@ -9,7 +9,7 @@
  * It leaves other notebooks alone, and sends no code to a kernel before the reader runs a cell.
  */
 
-import { importWhatIsMissing, runWhatIsMissing } from "./any_cell_first.js";
+import { importWhatIsMissing, noteBatch, runWhatIsMissing } from "./any_cell_first.js";
 import { cellAround, isLesson } from "./lesson.js";
 import { showNotice } from "./notice.js";
 import { keepPlace, notePlace } from "./place.js";
@@ -19,9 +19,9 @@ const TEXT_FIELDS = "textarea, input:is(:not([type]), [type=text])";
 
 /** Return the plugin, given what the package @jupyterlab/notebook exports. */
 export function pluginFor({ INotebookTracker, NotebookActions }) {
-  async function run({ content: notebook, sessionContext }, cell) {
+  async function run({ content: notebook, sessionContext }, cells) {
     await sessionContext.ready;
-    return NotebookActions.runCells(notebook, [cell], sessionContext);
+    return NotebookActions.runCells(notebook, cells, sessionContext);
   }
 
   async function onOpened(panel) {
@@ -41,6 +41,7 @@ export function pluginFor({ INotebookTracker, NotebookActions }) {
       if (panel && cell.model?.type === "code" && isLesson(notebook)) listener(panel, cell, error);
     };
     NotebookActions.executionScheduled.connect(inLessons(importWhatIsMissing));
+    NotebookActions.executionScheduled.connect(inLessons(noteBatch));
     NotebookActions.executionScheduled.connect(inLessons(notePlace));
     NotebookActions.executed.connect(inLessons((panel, cell, error) => runWhatIsMissing(panel, cell, error, run)));
     notebooks.forEach(onOpened);

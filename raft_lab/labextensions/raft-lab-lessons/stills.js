@@ -3,7 +3,7 @@
 import { cellAround, codeCellsOf } from "./lesson.js";
 
 const WIDGET = "application/vnd.jupyter.widget-view+json";
-const PICTURES = ".jp-RenderedImage > img, .jp-RenderedHTML > :is(img, pre)";
+const PICTURES = ".jp-RenderedImage > img, .jp-RenderedHTML > img";
 /** Jupyter shows these in the same way, whether it trusts them or not. They cannot contain a script. */
 const INERT = ["image/png", "text/plain"];
 
@@ -13,8 +13,9 @@ export function wakeOnClick(panel, run) {
   const starting = new Set();
   const sleepingCellAt = (element) => {
     const cell = element.matches(PICTURES) && cellAround(element, notebook);
-    const isAsleep = cell && outputsOf(cell).some((output) => isStill(output) || output.data?.[WIDGET]);
-    return isAsleep && !starting.has(cell) ? cell : undefined;
+    if (!cell?.outputArea || cell.inputHidden || starting.has(cell)) return undefined; // never run hidden code
+    const output = outputsOf(cell)[cell.outputArea.widgets.findIndex(({ node }) => node.contains(element))] ?? {};
+    return isStill(output) || output.data?.[WIDGET] ? cell : undefined;
   };
   notebook.node.addEventListener("pointerover", ({ target }) => {
     if (sleepingCellAt(target)) target.style.cursor = "pointer";
@@ -24,7 +25,7 @@ export function wakeOnClick(panel, run) {
     if (!cell) return;
     target.style.cursor = "progress"; // the kernel may still be starting
     starting.add(cell);
-    run(panel, cell).finally(() => starting.delete(cell));
+    run(panel, [cell]).finally(() => starting.delete(cell));
   });
 }
 

@@ -23,7 +23,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named, refuse_unwritable, write_whole
 from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, LINK
 from raft_lab.course.copies.notebook_files import Json, text_of
-from raft_lab.course.copies.unused import notebook_to_hand_out, notebooks_to_hand_out
+from raft_lab.course.copies.unused import is_named_like_a_lesson, notebook_to_hand_out, notebooks_to_hand_out
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.answer_cells import BEGIN as BEGIN, END as END, solved as solved, split as split
 from raft_lab.course.lessons.declaration import Task
@@ -143,7 +143,7 @@ def without_exercises(lessons: Path, wanted: Collection[str]) -> dict[str, str]:
     found = {}
     for path in sorted(lessons.glob("[0-9][0-9]-*.ipynb")):
         for called in (path.stem, OURS.short_name(path.stem)):
-            if called in wanted and path.stem not in OURS.lessons:
+            if called in wanted and path.stem not in OURS.lessons and is_named_like_a_lesson(path.stem):
                 found[called] = path.stem
     return found
 

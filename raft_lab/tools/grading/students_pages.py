@@ -9,7 +9,7 @@ from raft_lab.base.lessons_folder import CONTENTS, MANUAL
 from raft_lab.base.page_links import links_in, without_dead_entries, without_dead_links
 
 _WITH_EVERY_LESSON = ("glossary.md", "figure-2.md", f"{MANUAL}/course.md")
-_LINKED_IN_A_NOTEBOOK = re.compile(r"\]\(([\w/-]+\.md|skeletons/[\w.-]+)[#)]")
+_LINKED_IN_A_NOTEBOOK = re.compile(r"\]\(([\w/-]+\.md|(?:skeletons|images)/[\w.-]+)[#)]")
 
 
 def pages_for_students(
