@@ -1,6 +1,7 @@
 """`raft-lab lessons`: bring the reader's copy of the lessons up to date, and open it in JupyterLab."""
 
 import argparse
+import fnmatch
 import os
 import re
 from importlib.util import find_spec
@@ -24,6 +25,7 @@ from raft_lab.cli.output import say
 if TYPE_CHECKING:
     from raft_lab.course.copies.working_copy import News, WorkingCopy
 
+_LESSONS = "[0-9][0-9]-*.ipynb"
 _TOUR = "00-start-here.ipynb"
 
 
@@ -70,7 +72,7 @@ def run(options: argparse.Namespace) -> int:
     fresh = [_file_of_lesson(called) for called in options.fresh]
     copy = WorkingCopy(folder, original_lessons())
     is_first_visit = not (folder / _TOUR).exists()
-    _bring_earlier_work(copy)
+    arrived = _bring_earlier_work(copy)
     kept_as = {name: copy.start_over(name) for name in fresh}
     news = copy.update()
 
@@ -82,7 +84,8 @@ def run(options: argparse.Namespace) -> int:
     notices = _notices(news, kept_as, options)
     for name, notice in notices.items():
         say(f"{name}: {notice}")
-    notebook = fresh[0] if fresh else _where_to_go_on(copy, is_first_visit)
+    newest = fresh or arrived
+    notebook = newest[-1] if newest else _where_to_go_on(copy, is_first_visit)
     return jupyterlab.start(folder, notebook, notices, options)
 
 
@@ -107,29 +110,31 @@ def _open_as_it_is(folder: Path, content: str, options: argparse.Namespace) -> i
 
 def _file_of_lesson(called: str) -> str:
     """Return the file of a lesson that the user has called by its number, its name or its path."""
-    files = sorted(original_lessons().glob("[0-9][0-9]-*.ipynb"), key=lambda file: file.stem)
-    for file in files:
-        if Path(called).name.lower() in (file.name[:2], file.stem, file.name):
-            return file.name
+    from raft_lab.course.copies.shipped import shipped_lessons
+
+    for lesson in shipped_lessons():
+        if Path(called).stem.lower() in (lesson[:2], lesson):
+            return f"{lesson}.ipynb"
     raise RaftLabError(f"there is no lesson {called!r}; give a number, as in --fresh 01")
 
 
-def _bring_earlier_work(copy: "WorkingCopy") -> None:
-    """Copy the work in a checkout's originals into that checkout's own copy. Any other folder begins without it."""
+def _bring_earlier_work(copy: "WorkingCopy") -> list[str]:
+    """Copy the work in a checkout's originals into that checkout's own copy. Return the lessons that have come."""
     from raft_lab.course.copies.committed import changed_files, how_to_restore
 
     checkout = checkout_in_use()
     if checkout is None or copy.folder.resolve() != (checkout / COPY_IN_A_CHECKOUT).resolve():
-        return
+        return []  # any other folder begins without that work
     originals = checkout / "lessons"
     if arrived := copy.bring_work_from(originals):
         files_and_folders = dict.fromkeys(name.partition("/")[0] for name in arrived)
         say(f"Your work in {originals} was copied to {COPY_IN_A_CHECKOUT}: {', '.join(files_and_folders)}.")
     if changed_files(originals):
         say(
-            "The originals have changes, so `git pull` may refuse. Unless you have edited them for a class, "
+            "The originals have changes, so `git pull` may refuse. Unless you teach with these changes, "
             f"run {how_to_restore(originals)} in the checkout."
         )
+    return fnmatch.filter(arrived, _LESSONS)
 
 
 def _notices(news: "News", kept_as: dict[str, str], options: argparse.Namespace) -> dict[str, str]:
@@ -138,8 +143,10 @@ def _notices(news: "News", kept_as: dict[str, str], options: argparse.Namespace)
     for name in news.outdated:
         notices[name] = (
             "This lesson has a new version. You can go on with yours. To get the new one as well, "
-            f"quit JupyterLab, and run `{_command_for_fresh(name, options)}`"
+            f"press Ctrl-C in the terminal, and run `{_command_for_fresh(name, options)}`"
         )
+    for name in news.stashed:
+        notices[name] = "Git has put your earlier work aside. To get it here, run `git stash pop`, and start again."
     for name in news.damaged:
         notices[name] = f"This file is damaged. To get a fresh copy, run `{_command_for_fresh(name, options)}`"
     for name in news.without_original:
@@ -161,7 +168,7 @@ def _command_for_fresh(name: str, options: argparse.Namespace) -> str:
 
 def _where_to_go_on(copy: "WorkingCopy", is_first_visit: bool) -> str:
     """Return the notebook that was in front. If that is unknown, return the one that was worked on last."""
-    used = [file for file in copy.folder.glob("[0-9][0-9]-*.ipynb") if copy.has_work_in(file.name)]
+    used = [file for file in copy.folder.glob(_LESSONS) if copy.has_work_in(file.name)]
     if is_first_visit and not used:
         return _TOUR
     in_front = jupyterlab.notebook_in_front()

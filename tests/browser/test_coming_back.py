@@ -37,6 +37,16 @@ def test_running_all_below_goes_on_after_it_has_fetched_a_variable(page, jupyter
     expect(page.locator(".jp-OutputArea-output")).to_have_text(["15", "16"])
 
 
+def test_a_link_to_a_heading_wins_over_the_place_where_the_reader_stopped(page, jupyter):
+    with editing(shutil.copy(LESSONS[1], jupyter.root / "half-done.ipynb")) as lesson:
+        lesson["metadata"]["raft_lab_place"] = "l1-first-lab"
+        lesson["cells"].append(nbformat.v4.new_markdown_cell("## Far down"))
+    link = "from IPython.display import Markdown\nMarkdown('[Go on](half-done.ipynb#Far-down)')"
+    Notebook(page, jupyter, write_notebook(jupyter.root / "map.ipynb", link)).run_all()
+    page.get_by_role("link", name="Go on").click()
+    expect(page.get_by_role("heading", name="Far down")).to_be_in_viewport()
+
+
 def test_other_notebooks_are_left_alone(page, jupyter):
     notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "other.ipynb", "import math", "math.pi"))
     notebook.run_cell("cell-1")

@@ -75,13 +75,13 @@ def work_in(folder):
     )
 
 
-def copy_as_the_manual_says(checkout):
+def copy_by_hand(checkout):
     shutil.copytree(checkout / "lessons", checkout / "my-lessons")
     git(checkout, "restore", "lessons")
     git(checkout, "pull")
 
 
-def stash_as_git_says(checkout):
+def stash_as_the_manual_says(checkout):
     git(checkout, "pull", "--autostash", check=False)
     assert "<<<<<<<" in (checkout / "lessons" / TOUR).read_text(encoding="utf-8")
 
@@ -92,7 +92,7 @@ def commit_as_git_says(checkout):
     assert "|||||||" in (checkout / "lessons" / TOUR).read_text(encoding="utf-8")
 
 
-@pytest.mark.parametrize("update", [copy_as_the_manual_says, stash_as_git_says, commit_as_git_says])
+@pytest.mark.parametrize("update", [copy_by_hand, stash_as_the_manual_says, commit_as_git_says])
 def test_all_work_and_points_come_along_and_nothing_is_deleted(checkout, update):
     work = work_in(checkout / "lessons")
     update(checkout)
@@ -112,6 +112,18 @@ def test_all_work_and_points_come_along_and_nothing_is_deleted(checkout, update)
     assert work_in(checkout / "my-lessons") == work
 
 
+def test_work_that_is_still_in_the_stash_is_named_and_comes_later(checkout):
+    work = work_in(checkout / "lessons")
+    git(checkout, "stash")
+    git(checkout, "pull")
+    assert start(checkout).stashed == [TOUR, SOLVED, ANNOTATED]
+
+    git(checkout, "stash", "pop", check=False)
+
+    assert start(checkout).stashed == []
+    assert work_in(checkout / "my-lessons") == work
+
+
 def test_notes_in_an_original_are_neither_lost_nor_taken_for_a_new_version(checkout):
     git(checkout, "restore", "lessons")
     git(checkout, "pull")
@@ -126,7 +138,7 @@ def test_notes_in_an_original_are_neither_lost_nor_taken_for_a_new_version(check
 
 
 def test_an_interruption_before_any_file_changes_nothing_in_the_end(checkout, monkeypatch):
-    stash_as_git_says(checkout)
+    stash_as_the_manual_says(checkout)
     for file in sorted((checkout / "lessons" / "my_raft").rglob("*.*"))[2:]:  # they are all copied in the same way
         file.unlink()
     start(checkout)

@@ -56,3 +56,8 @@ def test_ticks_come_back_with_an_upload(browser, tmp_path):
         visit.run_cell("l1-map")
         expect(visit.cell("l1-map")).to_contain_text("Lesson 01: 2 of 12 points")
         assert visit.map().splitlines()[0].endswith("✓·")
+
+        visit.open(f"lessons/{tour.name}")
+        visit.page.get_by_role("button", name="Trust…").click()
+        visit.page.locator(".jp-Dialog").get_by_text("Trust", exact=True).click()
+        expect(visit.lab_in("start-backup-lab").root).to_contain_text("SOLD TWICE")

@@ -59,6 +59,8 @@ def finish(visit):
     visit.open(ELECTION)
     visit.run_cell("l1-drive-step")  # it continues the cell above, which needs the imports of the first
     expect(visit.cell("l1-drive-step").locator(".jp-OutputArea")).to_contain_text("S3", timeout=60_000)
+    visit.cell("l1-first-lab").get_by_role("button", name="Run this cell").click()
+    expect(visit.cell("l1-first-lab")).not_to_contain_text("saved earlier")
     visit.solve("up-to-date")
     visit.solve("request-vote")
     visit.run_cell("l1-map")

@@ -1,7 +1,6 @@
 """The lessons for the tests, as `assign` would hand them out. The reader of this checkout may have used its own."""
 
 import atexit
-import json
 import shutil
 import tempfile
 from pathlib import Path
@@ -18,7 +17,12 @@ def _unused_text(file: Path) -> str:
 
 
 def _is_as_shipped(file: Path) -> bool:
-    return file.stem in shipped_lessons() and versions_in(file) == [json.loads(_unused_text(file))]
+    """The version of Python does not count, because Jupyter writes it into every notebook that an author opens."""
+    if file.stem not in shipped_lessons():
+        return False
+    notebook, *conflicts = versions_in(file)
+    has_saved_labs = "widgets" in notebook["metadata"]
+    return not conflicts and not has_saved_labs and notebook["cells"] == unused(notebook, file.stem)["cells"]
 
 
 def _unused_copy() -> Path:

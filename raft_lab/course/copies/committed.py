@@ -15,6 +15,11 @@ def added_files(originals: Path) -> list[str]:
     return _names(_git(originals, "ls-files", "-z", "--others"))
 
 
+def stashed_files(originals: Path) -> list[str]:
+    """Return the originals whose changes the latest `git stash` has put aside."""
+    return _names(_git(originals, "diff", "-z", "--name-only", "--relative", "refs/stash^", "refs/stash", "--"))
+
+
 def committed_content(originals: Path, name: str) -> bytes:
     """Return an original without its changes. The result is empty if Git does not have that file."""
     return _git(originals, "show", f"{_published(originals)}:./{name}")

@@ -13,9 +13,9 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable, write_whole
-from raft_lab.base.lessons_folder import CONTENTS, LEDGER, PACKAGE
+from raft_lab.base.lessons_folder import CONTENTS, COPY_IN_A_CHECKOUT, LEDGER, PACKAGE
 from raft_lab.base.page_links import without_dead_entries, without_dead_links
-from raft_lab.course.copies.committed import committed_content
+from raft_lab.course.copies.committed import committed_content, stashed_files
 from raft_lab.course.copies.earlier_work import files_in, is_lesson, work_in
 from raft_lab.course.copies.fingerprints import fingerprint, fingerprint_of_file
 from raft_lab.course.copies.notebook_files import DamagedNotebook, Json, notebook_in, source_of, text_of, versions_in
@@ -35,12 +35,14 @@ class News:
         outdated: lessons that have a new version, but stay because the reader has worked in them.
         damaged: lessons that cannot be opened.
         without_original: lessons whose original is damaged.
+        stashed: lessons without work, whose originals had some before `git stash` put it aside.
     """
 
     renewed: list[str] = field(default_factory=list)
     outdated: list[str] = field(default_factory=list)
     damaged: list[str] = field(default_factory=list)
     without_original: list[str] = field(default_factory=list)
+    stashed: list[str] = field(default_factory=list)
 
 
 class WorkingCopy:
@@ -106,6 +108,9 @@ class WorkingCopy:
             else:
                 self._update_file(name, content, news)
         self._write_ledger()
+        if self.folder.name == COPY_IN_A_CHECKOUT:
+            stashed = filter(is_lesson, stashed_files(self._originals))
+            news.stashed = [name for name in stashed if name not in self._brought and not self.has_work_in(name)]
         return news
 
     def start_over(self, name: str) -> str:

@@ -8,10 +8,16 @@
   const address = new URL("plugin.js", document.currentScript.src);
   let sharedPackages;
 
+  async function exportsOf(name) {
+    const [shared] = Object.values(sharedPackages[name]); // by version
+    const factory = await shared.get();
+    return factory();
+  }
+
   async function load() {
-    const [notebookPackage] = Object.values(sharedPackages["@jupyterlab/notebook"]); // by version
-    const [{ pluginFor }, exportsOfPackage] = await Promise.all([import(address), notebookPackage.get()]);
-    return () => ({ __esModule: true, default: pluginFor(exportsOfPackage()) });
+    const { pluginFor } = await import(address);
+    const plugin = pluginFor(await exportsOf("@jupyterlab/notebook"), await exportsOf("@lumino/widgets"));
+    return () => ({ __esModule: true, default: plugin });
   }
 
   globalThis._JUPYTERLAB ??= {};

@@ -1,24 +1,50 @@
-/** Show what `raft-lab lessons` has to say about a lesson, such as that it has a new version. See cli/notices.py. */
+/** The bars above a lesson: what `raft-lab lessons` has to say about it, and why its labs are only previews. */
 
-const STYLE = "position:absolute;inset:0 0 auto;z-index:10;display:flex;gap:16px;align-items:center;padding:6px 16px;" +
-  "border-left:4px solid var(--jp-brand-color1);box-shadow:var(--jp-elevation-z2);" +
-  "background:var(--jp-layout-color2);color:var(--jp-ui-font-color0);font:14px/1.5 var(--jp-ui-font-family)";
+import { codeCellsOf, outputsOf, WIDGET } from "./lesson.js";
 
-export function showNotice({ content: notebook, context }) {
-  const settings = JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}");
-  const text = settings.raftLabNotices?.[context.path];
-  if (!text) return;
-  const notice = make("div", { className: "raft-lab-notice", role: "status", style: STYLE });
+const BAR_HEIGHT = 46; // in pixels, for two lines
+const STYLE = `display:flex;gap:12px;align-items:center;min-height:${BAR_HEIGHT}px;padding:0 16px;overflow:auto;` +
+  "border-left:4px solid var(--jp-brand-color1);background:var(--jp-layout-color2);" +
+  "color:var(--jp-ui-font-color0);font:14px/1.4 var(--jp-ui-font-family)";
+const NOT_TRUSTED = "This notebook was saved elsewhere, so Jupyter shows its labs as previews. " +
+  "If it is your own, trust it to get them back.";
+
+/** Return the notices of cli/notices.py, by notebook. A server without our settings gives undefined. */
+export function noticesOfServer() {
+  return JSON.parse(document.getElementById("jupyter-config-data")?.textContent ?? "{}").raftLabNotices;
+}
+
+export function showNotices(panel, Widget, commands) {
+  const show = (text, action) => {
+    const bar = new Widget({ node: make("div", { className: "raft-lab-notice", role: "status", style: STYLE }) });
+    const buttons = [button("Close", "jp-mod-reject", () => bar.dispose())];
+    if (action) buttons.unshift(button(action.label, "jp-mod-accept", () => action.run().then(() => bar.dispose())));
+    bar.node.append(withCode(text), ...buttons);
+    panel.contentHeader.addWidget(bar);
+  };
+  const news = noticesOfServer()?.[panel.context.path];
+  if (news) show(news);
+  if (codeCellsOf(panel.content).some(hasPreview)) {
+    show(NOT_TRUSTED, { label: "Trust…", run: () => commands.execute("notebook:trust") }); // Jupyter asks first
+  }
+}
+
+function hasPreview(cell) {
+  return !cell.model.trusted && outputsOf(cell).some((output) => output.data?.[WIDGET]);
+}
+
+/** Return a text in which the parts between backticks are code. One click selects such a part. */
+function withCode(text) {
   const words = make("span", { style: "flex:1" });
-  const close = make("button", { className: "jp-mod-styled jp-mod-reject", textContent: "Close" });
   for (const [number, textContent] of text.split("`").entries()) {
     const isCode = number % 2 === 1;
     words.append(isCode ? make("code", { textContent, style: "user-select:all;font-weight:700" }) : textContent);
   }
-  close.onclick = () => notice.remove();
-  for (const event of ["keydown", "mousedown"]) notice.addEventListener(event, (press) => press.stopPropagation());
-  notice.append(words, close);
-  notebook.node.prepend(notice);
+  return words;
+}
+
+function button(textContent, look, onclick) {
+  return make("button", { className: `jp-mod-styled ${look}`, textContent, onclick });
 }
 
 function make(tag, properties) {

@@ -11,6 +11,13 @@ const PLACE = "raft_lab_place";
 const GESTURES = ["wheel", "keydown", "pointerdown"];
 /** The id of the cell that was used last, by panel. */
 const places = new WeakMap();
+/** The notebook into which the latest link has led, if that link names a heading. The heading then wins. */
+let linkedPath = "";
+
+/** Listen to JupyterLab's commands. */
+export function noteLink(_commands, { id, args }) {
+  if (id === "rendermime:handle-local-link") linkedPath = args.id ? args.path : "";
+}
 
 export function notePlace(panel, cell) {
   if (cell?.model.type === "code") places.set(panel, cell.model.id);
@@ -26,16 +33,21 @@ export async function keepPlace(panel) {
   });
   await panel.revealed;
   const index = notebook.widgets.findIndex((cell) => cell.model.id === context.model.getMetadata(PLACE));
-  const hasFollowedLink = notebook.activeCellIndex > 0;
-  if (index >= 0 && !hasFollowedLink) goTo(notebook, index);
+  const hasFollowedLink = context.path === linkedPath || location.hash || notebook.activeCellIndex > 0;
+  if (index >= 0 && !hasFollowedLink) goTo(panel, index);
 }
 
 /** Show a cell. Select the one below it, because Shift+Enter must go on, and not erase a played lab. */
-function goTo(notebook, index) {
+function goTo({ content: notebook, context }, index) {
   const cell = notebook.widgets[index];
   notebook.activeCellIndex = cell.model.outputs?.length ? index + 1 : index;
   // The labs above are drawn later, and push the cell down. So follow it until the reader does something.
-  const sizes = new ResizeObserver(() => notebook.scrollToItem(index, "start").catch(() => {}));
+  const sizes = new ResizeObserver(() => {
+    if (context.path === linkedPath) return stop();
+    const isOnThePage = cell.node.offsetHeight > 0;
+    if (isOnThePage) cell.node.scrollIntoView({ block: "end" }); // the text below may give an answer away
+    else notebook.scrollToItem(index, "end").catch(() => {});
+  });
   const stop = () => sizes.disconnect();
   sizes.observe(notebook.viewportNode);
   for (const event of GESTURES) notebook.node.addEventListener(event, stop, { once: true, capture: true });

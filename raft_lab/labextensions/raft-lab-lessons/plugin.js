@@ -4,37 +4,37 @@
  *     any_cell_first.js   gives a cell what it needs from the cells above
  *     stills.js           runs a cell when its still picture is clicked
  *     place.js            reopens a lesson where the reader stopped
- *     notice.js           shows what `raft-lab lessons` has to say about a lesson
+ *     notice.js           says that a lesson has a new version, or is not trusted
  *
  * It leaves other notebooks alone, and sends no code to a kernel before the reader runs a cell.
  */
 
 import { importWhatIsMissing, noteBatch, runWhatIsMissing } from "./any_cell_first.js";
 import { cellAround, isLesson } from "./lesson.js";
-import { showNotice } from "./notice.js";
-import { keepPlace, notePlace } from "./place.js";
+import { noticesOfServer, showNotices } from "./notice.js";
+import { keepPlace, noteLink, notePlace } from "./place.js";
 import { describeStills, trustStills, wakeOnClick } from "./stills.js";
 
 const TEXT_FIELDS = "textarea, input:is(:not([type]), [type=text])";
 
-/** Return the plugin, given what the package @jupyterlab/notebook exports. */
-export function pluginFor({ INotebookTracker, NotebookActions }) {
+/** Return the plugin, given the exports of two of JupyterLab's packages. */
+export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
   async function run({ content: notebook, sessionContext }, cells) {
     await sessionContext.ready;
     return NotebookActions.runCells(notebook, cells, sessionContext);
   }
 
-  async function onOpened(panel) {
+  async function onOpened(panel, commands) {
     await panel.context.ready;
     if (!isLesson(panel.content)) return;
     wakeOnClick(panel, run);
     describeStills(panel);
     trustStills(panel);
-    showNotice(panel);
+    showNotices(panel, Widget, commands);
     keepPlace(panel);
   }
 
-  function activate(_app, notebooks) {
+  function activate({ commands }, notebooks) {
     /** Return a listener for a signal about a cell, which passes on only the code cells of lessons. */
     const inLessons = (listener) => (_sender, { notebook, cell, error }) => {
       const panel = notebooks.find(({ content }) => content === notebook);
@@ -44,12 +44,19 @@ export function pluginFor({ INotebookTracker, NotebookActions }) {
     NotebookActions.executionScheduled.connect(inLessons(noteBatch));
     NotebookActions.executionScheduled.connect(inLessons(notePlace));
     NotebookActions.executed.connect(inLessons((panel, cell, error) => runWhatIsMissing(panel, cell, error, run)));
-    notebooks.forEach(onOpened);
-    notebooks.widgetAdded.connect((_sender, panel) => onOpened(panel));
+    commands.commandExecuted.connect(noteLink);
+    notebooks.forEach((panel) => onOpened(panel, commands));
+    notebooks.widgetAdded.connect((_sender, panel) => onOpened(panel, commands));
+    if (noticesOfServer()) addEventListener("blur", () => notebooks.forEach(saveIfChanged));
     addEventListener("keydown", (event) => leaveLab(notebooks.currentWidget?.content, event), { capture: true });
   }
 
   return { id: "raft-lab-lessons:plugin", autoStart: true, requires: [INotebookTracker], activate };
+}
+
+/** A reader who leaves the window may be on their way to Ctrl-C, and a busy JupyterLab puts off its own saving. */
+function saveIfChanged({ content: notebook, context }) {
+  if (context.model.dirty && isLesson(notebook)) context.save().catch(() => {}); // JupyterLab reports a failure itself
 }
 
 /** Let Shift+Enter inside a lab go on to the next cell. JupyterLab would run the lab again, and erase its result. */

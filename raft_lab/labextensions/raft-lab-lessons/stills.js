@@ -1,13 +1,12 @@
 /** The pictures with which the tour is stored, and the previews of labs in a notebook that Jupyter does not trust. */
 
-import { cellAround, codeCellsOf } from "./lesson.js";
+import { cellAround, codeCellsOf, outputsOf, WIDGET } from "./lesson.js";
 
-const WIDGET = "application/vnd.jupyter.widget-view+json";
 const PICTURES = ".jp-RenderedImage > img, .jp-RenderedHTML > img";
 /** Jupyter shows these in the same way, whether it trusts them or not. They cannot contain a script. */
 const INERT = ["image/png", "text/plain"];
 
-/** Run a cell when the reader clicks its still picture or its preview. */
+/** Run a cell when the reader clicks its still picture, its preview, or the button of its saved lab. */
 export function wakeOnClick(panel, run) {
   const notebook = panel.content;
   const starting = new Set();
@@ -17,6 +16,8 @@ export function wakeOnClick(panel, run) {
     const output = outputsOf(cell)[cell.outputArea.widgets.findIndex(({ node }) => node.contains(element))] ?? {};
     return isStill(output) || output.data?.[WIDGET] ? cell : undefined;
   };
+  notebook.node.style.setProperty("--rl-run-button", "block"); // see view/static/frame/frame.css
+  notebook.node.addEventListener("raft-lab-run", ({ target }) => run(panel, [cellAround(target, notebook)]));
   notebook.node.addEventListener("pointerover", ({ target }) => {
     if (sleepingCellAt(target)) target.style.cursor = "pointer";
   });
@@ -50,19 +51,16 @@ export function trustStills({ content: notebook, context }) {
 /** Give each still its text for screen readers, which JupyterLab ignores. */
 export function describeStills({ content: notebook }) {
   const describe = (cell) => {
-    const images = cell.node.querySelectorAll(".jp-RenderedImage > img");
+    const images = cell.outputArea.node.querySelectorAll(".jp-RenderedImage > img");
     for (const [number, still] of outputsOf(cell).filter(isStill).entries()) {
       images[number]?.setAttribute("alt", `A still picture. Run its cell to use it. ${textOf(still)}`);
     }
   };
   for (const cell of codeCellsOf(notebook)) {
-    cell.node.addEventListener("load", () => describe(cell), { capture: true });
+    if (!outputsOf(cell).some(isStill)) continue;
+    new MutationObserver(() => describe(cell)).observe(cell.outputArea.node, { childList: true, subtree: true });
     describe(cell);
   }
-}
-
-function outputsOf(cell) {
-  return cell.model.sharedModel.getOutputs?.() ?? [];
 }
 
 function textOf(output) {

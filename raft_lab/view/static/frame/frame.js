@@ -9,10 +9,11 @@
  *     below
  */
 
-import { fill, make, setData } from "../common/dom.js";
+import { fill, make, markup, setData } from "../common/dom.js";
 import { consume, handleShortcuts, keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 import { followTheme } from "../common/theme.js";
 import { fitAside, isAbove } from "./aside.js";
+import { buttonPart } from "./buttons.js";
 import { Caption } from "./caption.js";
 import { FullScreen } from "./full_screen.js";
 import { keepOutputsInView } from "./in_view.js";
@@ -100,9 +101,11 @@ export class WidgetFrame {
    */
   showNotice({ kind, text }) {
     const isRefusal = kind === "refused";
+    const runCell = () => this.root.dispatchEvent(new Event("raft-lab-run", { bubbles: true }));
     fill(this.notice)`
       <div class="rl-alert" role="alert">${isRefusal && text}</div>
-      <p class="rl-silent" role="status">${!isRefusal && text}</p>`;
+      <p class="rl-silent" role="status">${!isRefusal && text}</p>
+      ${kind === "gone" && markup`<div class="rl-run-again">${buttonPart("Run this cell", runCell)}</div>`}`;
   }
 
   /**

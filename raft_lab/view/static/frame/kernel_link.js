@@ -24,7 +24,7 @@ const NO_ANSWER_YET =
   "The kernel has not answered yet. Either a cell is still running, or the connection to Jupyter is lost.";
 const RECORDED = "This is a recording. You can play it and look at every step.";
 const RESTARTED = "The kernel was restarted or disconnected. Run this cell again.";
-const NEVER_RAN = "This was saved earlier. To start it again, run this cell.";
+const NEVER_RAN = "This was saved earlier. Running this cell starts it from the beginning.";
 
 /**
  * What has changed: `notice`, `isWaiting`, or `state` and `whyGone`.

@@ -3,6 +3,7 @@
 import { customerPart, hallSeatPart, soldTwicePart } from "../../art/hall.js";
 import { placedPart } from "../../art/pen.js";
 import { fill, markup } from "../../common/dom.js";
+import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
@@ -60,8 +61,11 @@ class BoxOffice {
   /**
    * @param {HTMLElement} container
    * @param {{frames: OfficeFrame[], solution: number[] | null, fault: string}} data
+   * @param {Model} model
    */
-  constructor(container, { frames, solution, fault }) {
+  constructor(container, { frames, solution, fault }, model) {
+    this.model = model;
+    this.#moves = recall(model, "moves") ?? [];
     this.offices = frames;
     this.solution = solution && movesAlong(frames, solution);
     this.invitation = INVITATIONS[fault];
@@ -80,6 +84,7 @@ class BoxOffice {
   #goTo(moves) {
     this.autoplay.stop();
     this.#moves = moves;
+    remember(this.model, { moves });
     this.#showsProof = false;
     this.#paint();
   }
