@@ -90,8 +90,11 @@ class Image:
             yield jupyter
 
 
-def build(folder: Path) -> Image:
-    """Build the image. Without downloads, the test is skipped on people's machines, and fails in CI."""
+def build(folder: Path, *, with_uv: bool = False) -> Image:
+    """Build the image. Without downloads, the test is skipped on people's machines, and fails in CI.
+
+    `with_uv` installs the same versions in a fraction of the time, but Binder itself uses pip.
+    """
     image = Image(folder)
     needs.package("repo2docker")
     copy_repository(image.home)
@@ -99,7 +102,12 @@ def build(folder: Path) -> Image:
         _install_base(image)
     except RuntimeError as error:
         needs.missing(f"the packages of Binder's environment cannot be downloaded: {error}")
-    image.run(image.prefix / "bin" / "pip", "install", "--no-compile", "-r", "binder/requirements.txt")
+    if with_uv:
+        image.run(
+            sys.executable, "-m", "uv", "pip", "install", "--python", image.python, "-r", "binder/requirements.txt"
+        )
+    else:
+        image.run(image.prefix / "bin" / "pip", "install", "--no-compile", "-r", "binder/requirements.txt")
     image.run(image.home / "binder" / "postBuild")
     return image
 

@@ -18,6 +18,7 @@ READ_GAME = """async (storage) => {
   };
 }"""
 READ_WORK = """async (storage) => {
+  localStorage.clear();
   Object.assign(localStorage, storage);
   const { readItems, ticksIn } = await import("./tools/website/static/workbook/store.js");
   const kinds = ["draft", "result", "earned", "guess", "file"];

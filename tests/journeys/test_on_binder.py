@@ -30,7 +30,7 @@ def upload(visit, file):
 
 
 def test_ticks_come_back_with_an_upload(browser, tmp_path):
-    image = binder.build(tmp_path)
+    image = binder.build(tmp_path, with_uv=True)
     as_built = shutil.copytree(image.home, tmp_path / "as built")
 
     with image.launch() as jupyter, visiting(browser, jupyter) as visit:

@@ -32,6 +32,7 @@ export async function keepPlace(panel) {
     if (stage === "started" && places.has(panel)) context.model.setMetadata(PLACE, places.get(panel));
   });
   await panel.revealed;
+  if (panel.isDisposed) return;
   const index = notebook.widgets.findIndex((cell) => cell.model.id === context.model.getMetadata(PLACE));
   const hasFollowedLink = context.path === linkedPath || location.hash || notebook.activeCellIndex > 0;
   if (index >= 0 && !hasFollowedLink) goTo(panel, index);

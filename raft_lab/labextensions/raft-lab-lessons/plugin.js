@@ -26,7 +26,7 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
 
   async function onOpened(panel, commands) {
     await panel.context.ready;
-    if (!isLesson(panel.content)) return;
+    if (panel.isDisposed || !isLesson(panel.content)) return;
     wakeOnClick(panel, run);
     describeStills(panel);
     trustStills(panel);

@@ -51,6 +51,7 @@ export function trustStills({ content: notebook, context }) {
 /** Give each still its text for screen readers, which JupyterLab ignores. */
 export function describeStills({ content: notebook }) {
   const describe = (cell) => {
+    if (cell.isDisposed) return;
     const images = cell.outputArea.node.querySelectorAll(".jp-RenderedImage > img");
     for (const [number, still] of outputsOf(cell).filter(isStill).entries()) {
       images[number]?.setAttribute("alt", `A still picture. Run its cell to use it. ${textOf(still)}`);
