@@ -6,8 +6,8 @@ const BAR_HEIGHT = 46; // in pixels, for two lines
 const STYLE = `display:flex;gap:12px;align-items:center;min-height:${BAR_HEIGHT}px;padding:0 16px;overflow:auto;` +
   "border-left:4px solid var(--jp-brand-color1);background:var(--jp-layout-color2);" +
   "color:var(--jp-ui-font-color0);font:14px/1.4 var(--jp-ui-font-family)";
-const NOT_TRUSTED = "This notebook was saved elsewhere, so Jupyter shows its labs as previews. " +
-  "If it is your own, trust it to get them back.";
+const NOT_TRUSTED = "After an upload or an upgrade, Jupyter shows saved labs only as previews. " +
+  "If this notebook is your own, trust it to get them back.";
 
 /** Return the notices of cli/notices.py, by notebook. A server without our settings gives undefined. */
 export function noticesOfServer() {

@@ -41,7 +41,7 @@ export async function keepPlace(panel) {
 /** Show a cell. Select the one below it, because Shift+Enter must go on, and not erase a played lab. */
 function goTo({ content: notebook, context }, index) {
   const cell = notebook.widgets[index];
-  notebook.activeCellIndex = cell.model.outputs?.length ? index + 1 : index;
+  notebook.activeCellIndex = cell.model.executionCount ? index + 1 : index;
   // The labs above are drawn later, and push the cell down. So follow it until the reader does something.
   const sizes = new ResizeObserver(() => {
     if (context.path === linkedPath) return stop();

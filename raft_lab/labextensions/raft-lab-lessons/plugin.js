@@ -4,6 +4,7 @@
  *     any_cell_first.js   gives a cell what it needs from the cells above
  *     stills.js           runs a cell when its still picture is clicked
  *     place.js            reopens a lesson where the reader stopped
+ *     saving.js           saves when the reader leaves the window
  *     notice.js           says that a lesson has a new version, or is not trusted
  *
  * It leaves other notebooks alone, and sends no code to a kernel before the reader runs a cell.
@@ -13,6 +14,7 @@ import { importWhatIsMissing, noteBatch, runWhatIsMissing } from "./any_cell_fir
 import { cellAround, isLesson } from "./lesson.js";
 import { noticesOfServer, showNotices } from "./notice.js";
 import { keepPlace, noteLink, notePlace } from "./place.js";
+import { guardAgainstOverwriting, saveIfChanged } from "./saving.js";
 import { describeStills, trustStills, wakeOnClick } from "./stills.js";
 
 const TEXT_FIELDS = "textarea, input:is(:not([type]), [type=text])";
@@ -31,6 +33,7 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
     describeStills(panel);
     trustStills(panel);
     showNotices(panel, Widget, commands);
+    guardAgainstOverwriting(panel);
     keepPlace(panel);
   }
 
@@ -52,11 +55,6 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
   }
 
   return { id: "raft-lab-lessons:plugin", autoStart: true, requires: [INotebookTracker], activate };
-}
-
-/** A reader who leaves the window may be on their way to Ctrl-C, and a busy JupyterLab puts off its own saving. */
-function saveIfChanged({ content: notebook, context }) {
-  if (context.model.dirty && isLesson(notebook)) context.save().catch(() => {}); // JupyterLab reports a failure itself
 }
 
 /** Let Shift+Enter inside a lab go on to the next cell. JupyterLab would run the lab again, and erase its result. */

@@ -30,7 +30,9 @@ export async function initialize({ model }) {
   if (!isJupyterLabOrNotebook) return;
   keepStillPictureFresh(widget);
   widget.on("change", () => {
-    if (widget.comm_live || widget.hasChanged("_memory")) manager.context.model.dirty = true;
+    if (widget.comm_live || widget.hasChanged("_memory") || widget.hasChanged("tape")) {
+      manager.context.model.dirty = true;
+    }
   });
   widgetsSavedBy(manager).set(id, widget);
 }
