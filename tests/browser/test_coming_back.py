@@ -27,6 +27,7 @@ def test_guesses_outlive_a_reload(open_notebook):
     expect(notebook.cell("cell-2").get_by_role("radio").first).to_be_checked()
 
 
+@pytest.mark.nightly
 def test_running_all_below_goes_on_after_it_has_fetched_a_variable(page, jupyter):
     file = write_notebook(jupyter.root / "below.ipynb", IMPORTS, "seat = 14", "seat + 1", "seat + 2")
     with editing(file) as lesson:
@@ -37,6 +38,7 @@ def test_running_all_below_goes_on_after_it_has_fetched_a_variable(page, jupyter
     expect(page.locator(".jp-OutputArea-output")).to_have_text(["15", "16"])
 
 
+@pytest.mark.nightly
 def test_a_link_to_a_heading_wins_over_the_place_where_the_reader_stopped(page, jupyter):
     with editing(shutil.copy(LESSONS[1], jupyter.root / "half-done.ipynb")) as lesson:
         lesson["metadata"]["raft_lab_place"] = "l1-first-lab"
@@ -45,6 +47,19 @@ def test_a_link_to_a_heading_wins_over_the_place_where_the_reader_stopped(page, 
     Notebook(page, jupyter, write_notebook(jupyter.root / "map.ipynb", link)).run_all()
     page.get_by_role("link", name="Go on").click()
     expect(page.get_by_role("heading", name="Far down")).to_be_in_viewport()
+
+
+def test_typing_on_does_not_overwrite_what_another_window_has_saved(page, jupyter):
+    notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "twice.ipynb", IMPORTS))
+    notebook.cell("cell-0").locator(".cm-content").click()
+    write_notebook(notebook.path, IMPORTS, "from_the_other_window = True")
+    page.evaluate("() => { window.saving = jupyterapp.shell.currentWidget.context.save().catch(() => {}); }")
+    expect(page.locator(".jp-Dialog button:focus")).to_be_visible()
+
+    page.keyboard.press("Space")
+
+    page.evaluate("window.saving")
+    assert "from_the_other_window" in notebook.path.read_text(encoding="utf-8")
 
 
 def test_other_notebooks_are_left_alone(page, jupyter):

@@ -83,6 +83,7 @@ def test_an_old_lab_still_plays_and_its_style_sheet_does_not_change_its_replacem
     assert new.root.evaluate(CHANGED_BY_THE_OLD_STYLE_SHEET) == []
 
 
+@pytest.mark.nightly
 def test_the_new_script_draws_every_step_of_an_old_tape(page: Page, jupyter: Jupyter) -> None:
     content = old_notebook()
     for model in content["metadata"]["widgets"]["application/vnd.jupyter.widget-state+json"]["state"].values():

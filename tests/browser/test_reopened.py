@@ -24,6 +24,7 @@ window.setTimeout = (then, ms, ...more) => {
 """JupyterLab looks for a widget every 100 ms for two seconds. Now it sleeps until the widget is there, and gives up."""
 
 
+@pytest.mark.nightly
 def test_labs_and_a_slider_reopen_from_a_small_file_in_the_format_of_ipywidgets(
     open_notebook: Callable[..., Notebook], jupyter: Jupyter
 ) -> None:
@@ -50,6 +51,10 @@ def test_labs_and_a_slider_reopen_from_a_small_file_in_the_format_of_ipywidgets(
         lab.expect_step(last - 1)
         lab.press("End")
         lab.expect_step(last)
+    notebook.page.wait_for_timeout(1500)
+    notebook.save()
+    notebook.lab(0).press("Back")
+    notebook.page.wait_for_function("jupyterapp.shell.currentWidget.context.model.dirty")  # so the move gets saved
     notebook.rewrite("cell-1", "")  # this lab had the only copy of the script
     notebook.await_in_file(holds_step_1)  # a lab stores its position after a delay
 

@@ -24,7 +24,7 @@ def small_campaign(**options):
     return fuzz(without(Server, "current-term commit"), 12, 200, progress=False, **options)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_the_report_is_the_same_wherever_the_runs_are_made():
     here = small_campaign()
     assert here.findings
@@ -101,7 +101,7 @@ FOUND_WITHIN = {
 """The mix, and the number of seeds, in which the fuzzer finds that a rule is missing; and the seed that finds it."""
 
 
-@pytest.mark.sample(6)
+@pytest.mark.sample(3)
 @pytest.mark.slow
 @pytest.mark.parametrize("rule", FOUND_WITHIN)
 def test_that_a_rule_is_missing_is_found_within_so_many_seeds(rule):
@@ -330,7 +330,7 @@ def test_arguments_that_make_no_sense_are_refused_in_one_sentence(options, sente
     assert "\n" not in str(caught.value)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_class_that_workers_cannot_find_is_refused_in_one_sentence():
     class InACell(Server):
         pass

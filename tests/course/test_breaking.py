@@ -72,7 +72,7 @@ def test_what_does_harm_and_is_not_seen_on_a_good_day_is_well_hidden():
     )
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_bug_that_only_a_larger_situation_shows_is_well_hidden():
     class OnlyLowerTermsConflict(Server):
         def conflicts(self, index, entry):

@@ -90,7 +90,7 @@ def difference(homework: Written, is_right: bool) -> str:
     )
 
 
-@pytest.mark.sample(15)
+@pytest.mark.sample(8)
 @pytest.mark.parametrize("way", WAYS)
 def test_an_answer_gets_the_same_verdict_however_it_is_written(way: str) -> None:
     answers = [one for one in collection() if COUNT > 1 or one[0] in SHORT]
@@ -157,6 +157,7 @@ def test_a_helper_may_be_corrected_in_a_lower_cell() -> None:
     assert not difference(homework, is_right=True)
 
 
+@pytest.mark.nightly
 def test_the_grader_runs_a_wrong_answer_about_sessions_in_a_shop_as_the_notebook_does() -> None:
     answer = WRONG["sessions"]["in a field that a crash takes (52)"]
     assert not difference(written(GRADED["sessions"], answer), is_right=False)

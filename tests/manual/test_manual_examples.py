@@ -16,7 +16,12 @@ PAGES = [ROOT / "lessons" / "manual" / page for page in pages_of_the_manual()]
 MAX_LINE_CHARS = 88
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
+def in_ci_unless_costly(page: Path):
+    """One page takes as long as all others. In CI, `journeys/test_instructor.py` types its main commands."""
+    return pytest.param(page, marks=[pytest.mark.nightly] if page.name == "grading.md" else [])
+
+
+@pytest.mark.parametrize("page", [in_ci_unless_costly(page) for page in PAGES], ids=lambda page: page.name)
 def test_the_examples_of_a_page_work(page: Path, tmp_path: Path) -> None:
     check_page(page, tmp_path)
 

@@ -38,7 +38,7 @@ def combinations_and_levels():
             yield pytest.param(habits, level.number, 5, marks=pytest.mark.nightly)
 
 
-@pytest.mark.sample(2)
+@pytest.mark.nightly
 @pytest.mark.parametrize(("habits", "level", "runs"), list(combinations_and_levels()))
 def test_safe_habits_pass(habits, level, runs):
     done = attempt(with_habits(habits), LEVELS[level - 1], runs=runs)

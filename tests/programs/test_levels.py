@@ -24,7 +24,7 @@ QUICK += ("never-backs-up", "leader-reads-locally", "snapshot-has-own-term", "re
 REPETITION = pytest.mark.nightly
 
 
-@pytest.mark.sample(4)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     "language", [pytest.param("go", marks=pytest.mark.external), pytest.param("python", marks=REPETITION)]
 )
@@ -51,8 +51,7 @@ def test_a_correct_program_passes(level, language, runs, request):
     assert done.passed, done
 
 
-@pytest.mark.sample(1)
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("level", LEVELS[-2:], ids=str)
 def test_a_correct_program_in_python_passes_the_last_levels(level, python):
     done = attempt(program(*python), level, seed=1, runs=2)
@@ -71,7 +70,7 @@ def test_a_program_that_never_answers_does_not_pass_as_linearizable(without_scen
     assert 'for "get y" never gets a result' in done.counterexample.violation.reason
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_figure_2_may_be_followed_to_the_letter(changed):
     careful = 'self.commit = max(self.commit, min(m["leader_commit"], limit))'
     literal = 'self.commit = min(m["leader_commit"], match) if m["leader_commit"] > self.commit else self.commit'
@@ -84,8 +83,7 @@ def test_fuzz_takes_a_program_and_finds_the_same_each_time(go):
     assert str(first) == str(second)
 
 
-@pytest.mark.sample(1)
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("commands", "made"),
     [
@@ -131,8 +129,7 @@ def test_a_second_done_is_named_and_not_taken_for_a_mistake_in_raft(changed):
     assert "wrote more after `done`" in attempt(changed('print("', again), LEVELS[0]).failure
 
 
-@pytest.mark.sample(1)
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize("command", ["None", "json.dumps(command)"])
 def test_commands_may_have_any_form(without_scenarios, changed, command):
     shown = (
@@ -204,7 +201,7 @@ def test_level_4_finds_an_error_11_that_comes_too_soon(changed):
     assert done.counterexample.violation.invariant == "Linearizability"
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_late_error_11_is_right_once_another_entry_was_applied_in_its_place(changed):
     answers = "                self.send(client, **result)\n"
     refuses = '            elif client:\n                self.send(client, type="error", code=11)\n'

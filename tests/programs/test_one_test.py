@@ -43,6 +43,7 @@ def tried(monkeypatch):
     return calls
 
 
+@pytest.mark.nightly
 @on_linux
 def test_the_notebook_the_command_and_the_grader_find_the_same_run(python, tmp_path, capsys):
     file = tmp_path / "raft.py"
@@ -68,6 +69,7 @@ def test_the_grader_records_the_steps_without_progress(script):
     assert verdict.recording != playable(verdict.counterexample)
 
 
+@pytest.mark.nightly
 def test_without_a_level_no_server_crashes_before_level_2_is_passed(script):
     report = fuzz(program(script(ANSWER)))
     assert [attempt.level.number for attempt in report.attempts] == [1]

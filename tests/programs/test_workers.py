@@ -92,6 +92,7 @@ def test_a_level_is_passed_even_if_no_other_worker_starts(go, monkeypatch):
     assert (done.passed, done.runs) == (True, 3)
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("mistake", "level"),
     [

@@ -123,6 +123,7 @@ def faults_in_variants(runs: list[Run], count: int, folder: Path) -> list[str]:
     return faults
 
 
+@pytest.mark.nightly
 def test_logs_of_etcd(tmp_path):
     faults = faults_in_variants([*runs_of_etcd()], COUNT, tmp_path)
     assert not faults, "\n".join(faults)

@@ -69,7 +69,7 @@ def win(game: GamePage, level: Level, width: int) -> None:
     assert level.words.remedy in game.caption
 
 
-@pytest.mark.sample(2)
+@pytest.mark.nightly
 @pytest.mark.parametrize(("number", "width"), [(15, 390), (7, 1000), (10, 1000), (13, 1000)])
 def test_each_tool_wins_a_level(new_game: NewGame, number: int, width: int) -> None:
     win(new_game(width, has_touch=width < 500), LEVELS[number], width)

@@ -6,9 +6,11 @@ The lessons' tests in `tests/browser` check in JupyterLab that it comes into vie
 import pytest
 
 from browser.driver import expect
+from repetitions import repetitions
 from view.fit import fit_problems, phone_problems
 from view.gallery import LESSONS, NOTEBOOK_ON_A_LAPTOP, PHONE, Shown, widgets_of
 
+OTHER_LESSONS = sorted({path.name[:2] for path in LESSONS.glob("[0-9][0-9]-*.ipynb")} - {"01"})
 SITE_MARGINS = 24
 LARGER_NOTEBOOKS = {
     "without the file browser": {"width": 1250, "height": 529},
@@ -31,9 +33,8 @@ CONFUSIONS = """(widget) => {
 """Find conflicting terms in one colour, a second dark button, and one that invites the reader to skip a guess."""
 
 
-@pytest.mark.sample(5)
 @pytest.mark.usefixtures("fast_animations")
-@pytest.mark.parametrize("lesson", sorted(path.name[:2] for path in LESSONS.glob("[0-9][0-9]-*.ipynb")))
+@pytest.mark.parametrize("lesson", ["01", *repetitions(*OTHER_LESSONS)])
 def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):
     problems = {}
     for cell, widget in widgets_of(lesson):
@@ -51,7 +52,7 @@ def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):
 
 
 @pytest.mark.usefixtures("fast_animations")
-@pytest.mark.parametrize("lesson", ["00", "01", pytest.param("02", marks=pytest.mark.nightly)])
+@pytest.mark.parametrize("lesson", ["00", *repetitions("01", "02")])
 def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson):
     lab.page.set_viewport_size({**PHONE, "width": PHONE["width"] - SITE_MARGINS})
     problems = {}

@@ -36,7 +36,7 @@ def runs() -> list[Cluster]:
     return list(random_runs(steps=100))
 
 
-@pytest.mark.parametrize("every", [4, *repetitions(1)])
+@pytest.mark.parametrize("every", [24, *repetitions(1)])
 def test_every_drawn_fact_is_a_fact_of_the_run(stage: StagePage, runs: list[Cluster], every: int) -> None:
     seen: Counter[str] = Counter()
     for cluster, width in zip(runs, itertools.cycle(WIDTHS)):

@@ -33,6 +33,7 @@ def test_an_experiment_shows_its_table_and_its_chart_without_python(open_page, s
     expect(page.locator("#l1-experiment-chart .rl-chart-note")).to_contain_text("✓ Right.")
 
 
+@pytest.mark.nightly
 def test_each_editor_of_the_tour_runs_on_a_phone(open_page):
     page = open_page("00-start-here.html", viewport={"width": 390, "height": 660})
     changes = [
