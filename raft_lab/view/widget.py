@@ -13,8 +13,9 @@ import traitlets
 from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 
-_PREVIEW = """<p><small>This is only a preview. To use it, run this cell in Jupyter. If the preview stays, see “If labs
-have no buttons” in raft_lab’s manual.</small></p>"""
+_PREVIEW = """<p><small>This is only a preview. To use it, run this cell in Jupyter. If the preview stays, install
+<code>anywidget</code> in the environment of Jupyter itself, or see “If labs have no buttons” in raft_lab’s
+manual.</small></p>"""
 
 
 class Widget(anywidget.AnyWidget):

@@ -33,6 +33,7 @@ def exercise(notebook):
 USES = {
     "typed over the marks": lambda book: exercise(book).update(source=SECRET),
     "run": lambda book: exercise(book).update(outputs=[OUTPUT], execution_count=3),
+    "marked by a merge": lambda book: exercise(book).update(outputs=[OUTPUT | {"metadata": {STILL: True}}]),
     "turned into text": lambda book: exercise(book).update(source=SECRET, cell_type="markdown"),
     "cut and pasted": lambda book: exercise(book).update(source=SECRET, id="pasted"),
     "tagged": lambda book: exercise(book).update(source=SECRET, metadata={"tags": ["hand-out"]}),

@@ -148,7 +148,9 @@ def _without_traces(notebook: Json) -> Json:
 
 
 def _stills_of(cell: Json) -> list[Json]:
-    return [output for output in cell.get("outputs", ()) if output.get("metadata", {}).get(STILL)]
+    """The mark alone is not enough: when Git merges an update, it can land on a reader's table."""
+    pictures = [output for output in cell.get("outputs", ()) if "image/png" in output.get("data", ())]
+    return [output for output in pictures if output.get("metadata", {}).get(STILL)]
 
 
 def _without(metadata: Json, keys: tuple[str, ...]) -> Json:

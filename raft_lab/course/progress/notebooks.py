@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.files import Unreadable, read_whole
 from raft_lab.base.lessons_folder import original_lessons
+from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
 from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.course.progress import outline
 
@@ -24,20 +25,16 @@ def heading_above(call: re.Pattern[str], notebook: str, home: Path | None) -> st
     return next(filter(None, headings), "")
 
 
-def _cells_of(file: Path) -> Any:
-    return json.loads(read_whole(file))["cells"]
-
-
 def _heading_in(file: Path, call: re.Pattern[str]) -> str:
     heading = ""
     try:
-        for cell in _cells_of(file):
+        for cell in versions_in(file)[0]["cells"]:
             source = "".join(cell["source"])
             if cell["cell_type"] == "code" and call.search(source):
                 return heading
             if cell["cell_type"] == "markdown" and (found := _HEADING.findall(source)):
                 heading = found[-1].strip()
-    except _DAMAGED:
+    except (DamagedNotebook, TypeError):
         pass
     return ""
 
