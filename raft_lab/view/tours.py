@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 
 from raft_lab.base.values import Value
-from raft_lab.sim import Cluster
+from raft_lab.sim import Cluster, World
 
 SCISSORS = "scissors"
 _EXAMPLE = "Move('Click S1.', 'Crash S1', lambda cluster: cluster.crash('S1'), at='S1')"
@@ -65,30 +65,39 @@ class Move(Value):
 class Tour(Value):
     """A story that the reader plays by hand. Show it with `cluster.lab(goal=tour)`.
 
-    The lab says what to do next, and marks where to click. The reader can leave the story at any time and come back to
-    it. A tour also plays in a saved notebook, without a kernel.
+    The lab says what to do next, and marks where to click. The reader can leave the story at any time. The lab then
+    shows none of the story's texts, which may no longer be true, and offers a button that leads back. A tour also plays
+    in a saved notebook, without a kernel.
 
     Attributes:
         task: what the reader is trying to do.
         moves: the moves, in order.
         ending: what the lab says after the last move.
-        on_end: a function without arguments that is called when the reader makes the last move, or None.
+        on_end: a function without arguments, or None. It is called when the reader makes the last move, or reaches the
+            outcome in any other way.
+        outcome: a function that notices when the task is done, or None if only the moves lead there. It gets the world
+            after a step. If the task is done there, it returns a sentence that says so, and otherwise "". A reader who
+            has left the story sees that sentence in place of the ending.
 
     Raises:
-        TypeError: if `moves` is not a tuple or list of moves, or if `on_end` is not a function.
+        TypeError: if `moves` is not a tuple or list of moves, or if `on_end` or `outcome` is not a function.
 
     Example:
         >>> from raft_lab.sim import scenarios
         >>> from raft_lab.view.tours import Move, Tour
         >>> crash = Move("Click S1 to crash it.", "Crash S1", lambda cluster: cluster.crash("S1"), at="S1")
         >>> wait = Move("Who notices?", "Wait", lambda cluster: cluster.run_until(leader=True))
-        >>> lab = scenarios.led(3).lab(goal=Tour("Stop the shop.", (crash, wait), "Another server took over."))
+        >>> def s1_is_replaced(world):
+        ...     return "" if world.servers["S1"].is_leader else "S1 no longer leads."
+        >>> tour = Tour("Replace S1", (crash, wait), "Another server took over.", outcome=s1_is_replaced)
+        >>> lab = scenarios.led(3).lab(goal=tour)
     """
 
     task: str
     moves: tuple[Move, ...]
     ending: str
     on_end: Callable[[], object] | None = None
+    outcome: Callable[[World], str] | None = None
 
     def __post_init__(self) -> None:
         moves = self.moves if isinstance(self.moves, Sequence) else ()
@@ -96,3 +105,5 @@ class Tour(Value):
             raise TypeError(f"a tour needs moves in a tuple or a list, such as [{_EXAMPLE}]")
         if not (self.on_end is None or callable(self.on_end)):
             raise TypeError(f"on_end must be a function without arguments, not {self.on_end!r:.60}")
+        if not (self.outcome is None or callable(self.outcome)):
+            raise TypeError(f"outcome must be a function that gets a world, not {self.outcome!r:.60}")

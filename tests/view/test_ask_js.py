@@ -125,15 +125,29 @@ def test_an_open_question_has_only_its_own_button_and_the_others_return_with_the
     assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Controls"], ["Find out"])
 
     asking.find_out()
-    assert lab.buttons() == ["Back", "Play", "Step", "More", "Partition…", "Heal all"]
+    assert lab.buttons() == ["Back", "Play", "Step", "Partition…", "Heal all"]
 
 
 def test_a_reader_can_ask_for_the_controls_and_none_of_them_invites_to_skip_the_guess(lab: LabPage) -> None:
     about_ben(lab, show="ring")
     lab.button("Controls").press("Enter")
 
-    assert (lab.buttons(), lab.dark_buttons()) == (["Back", "Play", "Step", "More"], [])
-    expect(lab.button("More")).to_be_focused()
+    assert (lab.buttons(), lab.dark_buttons()) == (["Back", "Play", "Step"], [])
+    expect(lab.button("Back")).to_be_focused()
+
+
+def test_a_remote_shows_the_answer_with_one_press_and_the_question_with_another(lab: LabPage) -> None:
+    asking = about_ben(lab, show="ring")
+    lab.button("Full screen").click()
+    lab.button("Leave full screen").wait_for()
+
+    lab.page.keyboard.press("PageDown")
+    asking.until("document.querySelector('[data-look=right]')")
+    lab.page.keyboard.press("PageUp")
+    asking.until("!document.querySelector('[data-look=right]')")
+
+    lab.page.evaluate("document.exitFullscreen()")
+    assert lab.step == asking.start
 
 
 def test_a_usual_lab_fits_one_screen_before_and_after_the_mark(lab: LabPage) -> None:

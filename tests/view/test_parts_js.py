@@ -163,3 +163,15 @@ def test_a_lab_that_asks_for_next_event_has_it_as_its_main_button(lab: LabPage) 
     lab.button("More").click()
     assert lab.text(".rl-band .rl-primary") == "Step"
     assert lab.button("Next event").is_visible()
+
+
+def test_a_long_menu_stays_on_the_screen_although_the_lab_does_not(lab):
+    lab.show(Recorded(scenarios.led(5)), width=700)
+    window = lab.page.viewport_size
+    lab.page.set_viewport_size({"width": 740, "height": 300})
+
+    lab.server("S1").click()
+
+    menu = lab.page.locator(".rl-menu").bounding_box()
+    lab.page.set_viewport_size(window)
+    assert 0 <= menu["y"] < menu["y"] + menu["height"] <= 300

@@ -7,6 +7,7 @@ import pytest
 
 from browser.driver import Axe, expect
 from raft_lab import ActionRefused
+from raft_lab.course.scenes.outcomes import seat_is_sold_twice
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.session import LabSession
 from raft_lab.view.tours import SCISSORS, Detour, Move, Tour
@@ -25,10 +26,10 @@ MOVES = (
 class Touring:
     """A lab with a tour. Its kernel answers whenever a test waits."""
 
-    def __init__(self, lab, *, has_kernel=True, moves=MOVES, **looks):
+    def __init__(self, lab, *, has_kernel=True, moves=MOVES, outcome=None, **looks):
         self.lab, self.page, self.cluster = lab, lab.page, scenarios.cable_start()
         self.answers, self.endings, self.read = [], [], 0
-        tour = Tour("Take over", moves, "That was all.", on_end=lambda: self.endings.append("end"))
+        tour = Tour("Take over", moves, "That was all.", lambda: self.endings.append("end"), outcome)
         self.session = LabSession(self.cluster, self.answers.append, lambda *_: None, goal=tour, show="ring", speed=8)
         self.session.listen()
         lab.show(Recorded(self.cluster), options={**self.session.options, "recording": not has_kernel}, **looks)
@@ -50,6 +51,14 @@ class Touring:
 
     def click_the_marked_thing(self):
         self.page.locator(".rl-invited .rl-halo").click(force=True)
+
+    def choose(self, thing, action):
+        """Click a server or a customer, choose from its menu, and wait for the step."""
+        before = self.lab.step
+        self.page.locator(f':is([data-server="{thing}"], [data-client="{thing}"]) .rl-halo').click(force=True)
+        self.page.get_by_role("menuitem", name=action).click()
+        self.until_it_says("")
+        expect(self.page.locator(".raft-lab")).not_to_have_attribute("data-step", str(before))
 
 
 @pytest.mark.parametrize("has_kernel", [True, False])
@@ -76,18 +85,51 @@ def test_the_keyboard_needs_only_one_button_and_can_start_again(lab):
     assert len(tour.cluster.branches) == 1
 
 
-def test_after_a_detour_the_next_move_leads_back_and_the_detour_stays_as_a_branch(lab):
+def test_off_the_story_its_words_are_gone_and_one_button_leads_back(lab):
     tour = Touring(lab)
     assert lab.buttons() == ["Cut", "Controls"]
-    lab.page.locator(".raft-lab").press(".")
-    tour.until_it_says("This move leads back to the story.")
-    assert (lab.buttons(), lab.dark_buttons()) == (["Cut", "Back", "Play", "Step", "More"], [])
 
-    lab.button("Cut").click()
-    tour.until_it_says("move 2 of 3")
+    tour.choose("S1", "Crash")
 
-    assert "leads back" not in tour.strip.inner_text()
-    assert len(tour.cluster.branches) == 2
+    tour.until_it_says("on your own")
+    assert "scissors" not in tour.strip.inner_text()
+    assert lab.buttons() == ["Back to the story", "Back", "Play", "Step"]
+    expect(lab.page.locator(".rl-invited")).to_have_count(0)
+
+    lab.button("Back to the story").click()
+    tour.until_it_says("Click the scissors.")
+    expect(lab.server("S1")).not_to_contain_text("crashed")
+
+
+def test_a_reader_who_lets_cleo_buy_first_keeps_her_ticket_and_reaches_the_outcome(lab):
+    tour = Touring(lab, outcome=seat_is_sold_twice)
+    for words in ("Wait for", "Send Ben."):
+        tour.click_the_marked_thing()
+        tour.until_it_says(words)
+
+    tour.choose("Cleo", "Order seat 14 at S2")
+    tour.choose("Ben", "Order seat 14 at S1")  # the story has asked for a click on Ben, but that was before
+
+    tour.until_it_says("Ben and Cleo both have a ticket")
+    assert tour.endings == ["end"]
+
+    lab.button("Back").click()
+    tour.until_it_says("on your own")
+
+
+def test_within_a_move_and_after_the_ending_the_words_of_other_steps_are_gone(lab):
+    tour = Touring(lab, moves=MOVES[:2])
+    for words in ("Wait for", "That was all."):
+        tour.click_the_marked_thing()
+        tour.until_it_says(words)
+
+    lab.button("Back").click()
+    tour.until_it_says("Watch.")
+    lab.button("Go on").click()
+    tour.until_it_says("That was all.")
+
+    tour.choose("S2", "Crash")
+    tour.until_it_says("on your own")
 
 
 @pytest.mark.parametrize("has_kernel", [True, False])
@@ -131,18 +173,21 @@ def test_back_takes_a_move_back(lab):
     lab.button("Cut").click()
     tour.until_it_says("move 2 of 3")
 
-    lab.button("Controls").click()
-    lab.button("Back").click()
+    lab.button("Controls").press("Enter")
+    expect(lab.button("Back")).to_be_focused()
+    lab.page.keyboard.press("Enter")
 
     tour.until_it_says("move 1 of 3")
 
 
-def test_other_things_keep_their_menus(lab):
-    Touring(lab)
+def test_a_menu_has_only_the_actions_of_a_story(lab):
+    tour = Touring(lab)
+    tour.choose("S1", "Crash")
 
     lab.server("S1").click()
 
-    expect(lab.page.get_by_role("menuitem", name="Crash")).to_be_visible()
+    expect(lab.page.get_by_role("menuitem")).to_have_text(["Restart"])
+    expect(lab.page.get_by_text("Details")).to_be_hidden()
 
 
 @pytest.mark.parametrize("theme", [LIGHT, DARK], ids=["light", "dark"])
@@ -159,6 +204,8 @@ def test_a_tour_that_cannot_be_played_is_refused_when_the_lab_is_made():
         scenarios.led(3).lab(goal=idle)
     with pytest.raises(ValueError, match="a tour or for a question"):
         scenarios.cable_start().lab(goal=Tour("Take over", MOVES, "The end."), ask="which server wins?")
+    with pytest.raises(TypeError, match="returns a sentence"):
+        scenarios.cable_start().lab(goal=Tour("Take over", MOVES, "The end.", outcome=lambda world: False))
 
 
 def test_in_full_screen_a_remote_goes_from_move_to_move_and_a_menu_opens_beside_its_server(lab):
@@ -175,3 +222,21 @@ def test_in_full_screen_a_remote_goes_from_move_to_move_and_a_menu_opens_beside_
     menu = lab.page.locator(".rl-menu").bounding_box()
     lab.page.evaluate("document.exitFullscreen()")
     assert 0 <= menu["x"] - (card["x"] + card["width"]) <= 20
+
+
+def test_a_press_during_a_move_shows_its_result_and_makes_no_further_move(lab):
+    tour = Touring(lab)
+    lab.button("Full screen").click()
+    lab.button("Leave full screen").wait_for()
+    lab.page.keyboard.press("PageDown")
+    lab.page.keyboard.press("PageDown")  # the kernel has not answered yet
+    tour.until_it_says("Wait for")
+
+    lab.page.keyboard.press("PageUp")
+    tour.until_it_says("Click the scissors.")
+    press = "dispatchEvent(new KeyboardEvent('keydown', { key: 'PageDown' }))"
+    words = lab.page.evaluate(f"{press}, {press}, document.querySelector('.rl-tour').innerText")
+
+    lab.page.evaluate("document.exitFullscreen()")
+    assert "Wait for" in words
+    assert len(lab.sent("move")) == 1

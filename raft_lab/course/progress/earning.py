@@ -29,7 +29,7 @@ def _note(widget: "Widget", lesson: int, goal: str, earned: bool | str) -> None:
 
 
 def story_with_tick(cluster: "Cluster", tour: "Tour", lesson: int, goal: str, speed: float = 1) -> "Lab":
-    """Return a lab that leads the reader through a story, and gives a tick at its end."""
+    """Return a lab that leads the reader through a story, and gives a tick at its end or for its outcome."""
     rewarded = replace(tour, on_end=lambda: give_tick(lab, lesson, goal))
     lab: Lab = cluster.lab(show="ring", goal=rewarded, speed=speed)
     _note(lab, lesson, goal, earned="has_ended_story")

@@ -1,10 +1,12 @@
 """The scenes of lesson 05: Mia gets a stale answer, and Dan pays twice."""
 
 from dataclasses import replace
+from functools import partial
 
 from raft_lab import Cluster, Shop, history_of, without
 from raft_lab.course.leases import lease_picture
 from raft_lab.course.questions import question
+from raft_lab.course.scenes import outcomes
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.raft import Server
 from raft_lab.sim.scenarios.director import Director, led_by_s1
@@ -121,7 +123,8 @@ def dans_app_tries_again() -> Lab:
     ending = "Dan has a ticket for seat 15, but *he paid for seat 14, too*. To Raft, a retry is just another command."
     cluster = _from_here(_s1_crashes_with_dans_order(_IGNORES_NUMBERS))
     _s2_takes_over(cluster)
-    return cluster.lab(show="large-logs", goal=Tour("Get Dan his ticket", moves, ending))
+    tour = Tour("Get Dan his ticket", moves, ending, outcome=partial(outcomes.customer_has_a_ticket, "Dan"))
+    return cluster.lab(show="large-logs", goal=tour)
 
 
 def _s1_crashes_with_dans_order(server: type[Server]) -> Cluster:

@@ -5,6 +5,7 @@ from functools import partial
 from raft_lab import Cluster, Server, Shop, Timing
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.questions import question
+from raft_lab.course.scenes import outcomes
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab
@@ -60,7 +61,8 @@ def choose_a_candidate() -> Lab:
         "S2 won, and S1 could have won too. A request for a vote describes the candidate’s last entry, and "
         "*a voter refuses a candidate whose log is behind its own*."
     )
-    return scenarios.voting_criteria().lab(show="large-logs", goal=Tour("Find a server that can win", moves, ending))
+    tour = Tour("Find a server that can win", moves, ending, outcome=outcomes.a_server_has_won)
+    return scenarios.voting_criteria().lab(show="large-logs", goal=tour)
 
 
 def _ask_for_votes(candidate: str, cluster: Cluster) -> None:

@@ -17,6 +17,7 @@ from raft_lab.course.runs.lesson_10 import (
     run_until_answered,
 )
 from raft_lab.course.runs.steps import run_until
+from raft_lab.course.scenes import outcomes
 from raft_lab.raft.state import PreCandidate
 from raft_lab.sim import World
 from raft_lab.sim.scenarios import Director
@@ -164,7 +165,8 @@ def a_restore_from_the_backup() -> Lab:
     )
     ending = "No member can tell that a sale is missing. *Raft's promises ended with the old cluster.*"
     title = "A new cluster, restored from the backup of 03:00"
-    return _restored_shop().lab(goal=Tour("Test the restore", moves, ending), title=title, show="ring")
+    tour = Tour("Test the restore", moves, ending, outcome=outcomes.seat_is_sold_twice)
+    return _restored_shop().lab(goal=tour, title=title, show="ring")
 
 
 def the_mailer_reconnects() -> Picture:

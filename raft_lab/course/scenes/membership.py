@@ -5,6 +5,7 @@ from typing import ClassVar
 
 from raft_lab import Cluster, Shop
 from raft_lab.course.questions import question
+from raft_lab.course.scenes import outcomes
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
@@ -73,7 +74,8 @@ def jonas_announces_a_new_list() -> Lab:
         ),
     )
     ending = "Each side had a majority of its own list. *Majorities of two different lists need not share a server.*"
-    return scenarios.ready_to_grow(JonasShop).lab(show="ring", goal=Tour("Test Jonas's plan", moves, ending))
+    tour = Tour("Test Jonas's plan", moves, ending, outcome=outcomes.seat_is_sold_twice)
+    return scenarios.ready_to_grow(JonasShop).lab(show="ring", goal=tour)
 
 
 def ada_tries_both_lists() -> Lab:

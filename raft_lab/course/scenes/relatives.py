@@ -9,6 +9,7 @@ from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.questions import question
 from raft_lab.course.quorum_grid import quorum_grid
 from raft_lab.course.runs.lesson_11 import cleo_orders
+from raft_lab.course.scenes import outcomes
 from raft_lab.course.scenes.alarms import judged_by_customers
 from raft_lab.sim import Step, World
 from raft_lab.sim.scenarios import Director, relatives
@@ -63,7 +64,8 @@ def one_seat() -> Lab:
         ),
     )
     ending = "Two of three servers have accepted Ben's order in the same ballot, so it is *chosen*. S3 has missed it."
-    return Cluster(3, server=PaxosShop).lab(goal=Tour("Sell one seat with Paxos", moves, ending), show="logs")
+    tour = Tour("Sell one seat with Paxos", moves, ending, outcome=outcomes.a_seat_is_sold)
+    return Cluster(3, server=PaxosShop).lab(goal=tour, show="logs")
 
 
 # --- Elections ---

@@ -5,6 +5,7 @@ from functools import partial
 from raft_lab import Cluster, Shop
 from raft_lab.course.progress.earning import story_with_tick
 from raft_lab.course.questions import question
+from raft_lab.course.scenes import outcomes
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import SCISSORS, Move, Tour
@@ -54,7 +55,7 @@ def shop() -> Lab:
         "You did it, and both servers followed their rules. To S2, *a broken cable and a dead server look the same*: "
         "silence. Now scroll down, and see what Ada tries next."
     )
-    tour = Tour("Sell seat 14 twice", moves, ending)
+    tour = Tour("Sell seat 14 twice", moves, ending, outcome=outcomes.seat_is_sold_twice)
     return story_with_tick(scenarios.cable_start(), tour, 0, "sold twice")
 
 
@@ -101,7 +102,7 @@ def three_servers() -> Lab:
         "The trick failed: Cleo has the only ticket. S1 still believes that it leads, but it cannot sell alone. "
         "*At most one side of a broken network has a majority.*"
     )
-    tour = Tour("Try to sell seat 14 twice", moves, ending)
+    tour = Tour("Try to sell seat 14 twice", moves, ending, outcome=outcomes.two_leaders_sold_one_ticket)
     return story_with_tick(scenarios.led(3, Shop), tour, 0, "three servers")
 
 

@@ -1,4 +1,4 @@
-"""The parts of a lab. A lesson shows only what it needs, and the button "More" shows everything else."""
+"""The parts of a lab. It opens with those that the notebook has chosen, and the button "More" shows the others."""
 
 import tomllib
 from collections.abc import Iterable, Mapping

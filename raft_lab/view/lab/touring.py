@@ -1,6 +1,6 @@
 """A `Tour` in the lab: what the browser gets, and what happens when the reader makes a move."""
 
-from raft_lab.sim import ActionRefused, Cluster
+from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.view.lab import previews
 from raft_lab.view.lab.encoding.frames import Recording
 from raft_lab.view.payload import Json
@@ -43,6 +43,20 @@ def _play(copy: Cluster, choice: Move | Detour) -> None:
         raise ActionRefused(f"the move {choice.label!r} does nothing")
 
 
+def outcome_at(tour: Tour, step: Step) -> str:
+    """Return the sentence that says that the tour's task is done after this step, or "" if it is not.
+
+    Raises:
+        TypeError: if the tour's function returns something else.
+    """
+    if tour.outcome is None:
+        return ""
+    sentence: object = tour.outcome(step.world)
+    if not isinstance(sentence, str):
+        raise TypeError(f'the outcome of a tour returns a sentence or "", not {sentence!r:.60}')
+    return sentence
+
+
 def take_detour(cluster: Cluster, tour: Tour, number: int, detour: int) -> None:
     """Take a detour in place of the move with this number. Both are counted from 0."""
     if not (0 <= number < len(tour.moves) and 0 <= detour < len(tour.moves[number].detours)):
@@ -55,6 +69,11 @@ def make_move(cluster: Cluster, tour: Tour, number: int) -> None:
     if not 0 <= number < len(tour.moves):
         raise ActionRefused(f"this tour has no move {number}")
     tour.moves[number].run(cluster)
-    is_last = number == len(tour.moves) - 1
-    if is_last and tour.on_end is not None:
+
+
+def notice_end(tour: Tour, request: Json, before: Step, after: Step) -> None:
+    """Call the tour's `on_end` if a request was for its last move, or has led to its outcome in another way."""
+    is_last_move = request["do"] == "move" and "detour" not in request and request["number"] == len(tour.moves) - 1
+    is_newly_done = bool(outcome_at(tour, after)) and not outcome_at(tour, before)
+    if tour.on_end is not None and (is_last_move or is_newly_done):
         tour.on_end()

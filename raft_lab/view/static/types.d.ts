@@ -326,6 +326,8 @@ interface Step {
   customer?: string;
   ask?: ClientRequest;
   answers?: ClientAnswer[];
+  /** If the task of the lab's tour is done after this step, a sentence that says so. */
+  outcome?: string;
   /** Its piece of the line of text that describes the run: "" for a timed step, and null if the line leaves it out. */
   share?: string | null;
   /** The last piece of that line, if it ends at this step. */

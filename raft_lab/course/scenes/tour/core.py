@@ -5,6 +5,7 @@ from functools import partial
 from raft_lab import Candidate, Cluster, Shop
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.questions import question
+from raft_lab.course.scenes import outcomes
 from raft_lab.course.scenes.tour.situations import SEAT, behind_the_back_of_s1, from_now_on
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
@@ -43,7 +44,8 @@ def a_leader_crashes() -> Lab:
         "*S3 has a majority, so it leads.* It need not wait for the last vote. Each voter has restarted its stopwatch."
     )
     cluster = Cluster.at(scenarios.led(5, Shop).world, seed=_SEED_AT_WHICH_S3_WINS)
-    return cluster.lab(show="ring", speed=2, goal=Tour("Replace the leader", moves, ending))
+    tour = Tour("Replace the leader", moves, ending, outcome=outcomes.s1_is_replaced)
+    return cluster.lab(show="ring", speed=2, goal=tour)
 
 
 def two_majorities() -> Widget:
@@ -77,7 +79,8 @@ def a_sale() -> Lab:
         ),
     )
     ending = "Three of five have the order, so S1 has *committed* it and sent the ticket. It need not wait for more."
-    return scenarios.led(5, Shop).lab(show="ring", goal=Tour("Get Ben his ticket", moves, ending))
+    tour = Tour("Get Ben his ticket", moves, ending, outcome=partial(outcomes.customer_has_a_ticket, "Ben"))
+    return scenarios.led(5, Shop).lab(show="ring", goal=tour)
 
 
 def _ben_orders(cluster: Cluster) -> None:
@@ -115,7 +118,8 @@ def the_old_leader_returns() -> Lab:
     )
     ending = "S1 erased Ben’s order, and copied S2’s entries 2 and 3. *It was never committed*: only S1 had it."
     cluster = from_now_on(behind_the_back_of_s1(is_ben_waiting=True))
-    return cluster.lab(show="large-logs", goal=Tour("Make the logs agree", moves, ending))
+    tour = Tour("Make the logs agree", moves, ending, outcome=outcomes.logs_agree)
+    return cluster.lab(show="large-logs", goal=tour)
 
 
 def _s1_reaches_s3(cluster: Cluster) -> None:

@@ -4,6 +4,7 @@ from functools import partial
 from typing import ClassVar
 
 from raft_lab import Cluster, Shop
+from raft_lab.course.scenes import outcomes
 from raft_lab.course.scenes.tour.situations import SEAT, behind_the_back_of_s1, from_now_on, order, settle
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
@@ -86,14 +87,15 @@ def one_new_list() -> Lab:
         ),
     )
     ending = "Each side had a majority of its own list. *Those two majorities shared no server.*"
-    return scenarios.ready_to_grow(HastyShop).lab(show="ring", speed=2, goal=Tour("Add two voters", moves, ending))
+    tour = Tour("Add two voters", moves, ending, outcome=outcomes.seat_is_sold_twice)
+    return scenarios.ready_to_grow(HastyShop).lab(show="ring", speed=2, goal=tour)
 
 
 def both_lists() -> Lab:
     """Lead you through the same change and the same fault, with joint consensus."""
     moves = (
         Move(
-            text="Start again. *Click S1* to announce both lists. Each is drawn as a group.",
+            text="Start again, with joint consensus. *Click S1* to announce both lists. Each is drawn as a group.",
             label="Announce both lists",
             run=_announce_five_voters,
             at="S1",
@@ -114,7 +116,8 @@ def both_lists() -> Lab:
         ),
     )
     ending = "All five vote now. S1 needed S2 or S3, *so the two sides could never both sell.*"
-    return scenarios.ready_to_grow(Shop).lab(show="ring", speed=2, goal=Tour("Add two voters safely", moves, ending))
+    tour = Tour("Add two voters safely", moves, ending, outcome=outcomes.all_servers_vote)
+    return scenarios.ready_to_grow(Shop).lab(show="ring", speed=2, goal=tour)
 
 
 def _announce_five_voters(cluster: Cluster) -> None:
@@ -165,7 +168,8 @@ def a_question() -> Lab:
     )
     ending = "S2 and S3 are a majority, so S2 still led when she asked. *Mia hears the truth.*"
     cluster = from_now_on(behind_the_back_of_s1(is_ben_waiting=False), expecting="Mia")
-    return cluster.lab(show="ring", goal=Tour("Tell Mia the truth", moves, ending))
+    tour = Tour("Tell Mia the truth", moves, ending, outcome=outcomes.mia_hears_the_truth)
+    return cluster.lab(show="ring", goal=tour)
 
 
 def _ask_with_a_check(server: str, cluster: Cluster) -> None:

@@ -78,7 +78,10 @@ def _attack() -> tuple[tuple[Move, ...], str]:
             watch="Watch Ben.",
         ),
     )
-    return moves, "✗ S3 obeyed a leader whose term was over. *Repair the line in the code above*, and run it again."
+    ending = (
+        "✗ S3 obeyed a leader whose term was over. *When should it obey?* Repair the marked line, and run it again."
+    )
+    return moves, ending
 
 
 def _verdict_on(mistakes: list[tuple[int, int]], obey: Callable[[int, int], bool]) -> str:

@@ -12,6 +12,7 @@ import base64
 import itertools
 import json
 import zlib
+from collections.abc import Callable
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -51,13 +52,17 @@ class Recording:
     Args:
         cluster: the cluster whose tape it is.
         can_add_later: whether the browser can ask for more, so that most steps of a long run can be left out at first.
+        outcome_at: in a tour, returns what the reader has achieved at a step, or "".
 
     Attributes:
         first: the number of the oldest step. It grows when a live cluster deletes old steps. `reach_back` lowers it.
     """
 
-    def __init__(self, cluster: Cluster, *, can_add_later: bool = False) -> None:
+    def __init__(
+        self, cluster: Cluster, *, can_add_later: bool = False, outcome_at: Callable[[Step], str] | None = None
+    ) -> None:
         self._cluster = cluster
+        self._outcome_at = outcome_at
         self._tape = cluster.tape
         self._origin = cluster.origin  # the line of Python that makes the cluster at step `first`
         self._steps: list[Json] = []
@@ -163,6 +168,8 @@ class Recording:
     def encoded(self, step: Step, store: Json | None = None) -> Json:
         """Encode a step, which need not be on the tape yet, with this key-value store or else the cluster's, if any."""
         encoded = encode_step(step)
+        if self._outcome_at and (outcome := self._outcome_at(step)):
+            encoded["outcome"] = outcome
         if not holds_store(step.world):
             return encoded
         store = store or encode_store(self._cluster, step.world)

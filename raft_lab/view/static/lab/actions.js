@@ -1,6 +1,7 @@
 /** The actions on servers, messages and links: their names, and whether they are possible now. */
 
 import { configurationOf, isCut, leaderOf, linkKey } from "../run/cluster.js";
+import { hasOnlyBackup } from "../stage/layout.js";
 
 /**
  * The names of actions that are not those of their verbs.
@@ -12,6 +13,8 @@ const VERB_NAMES = {
   wake: "Wake up",
   write_disk: "Finish disk write",
 };
+/** A backup takes over without an election. */
+const TIMEOUT_OF_BACKUP = "Let its stopwatch run out";
 /**
  * What happens when a timer runs out, by the verb of that action.
  * @type {Record<string, (server: string) => string>}
@@ -100,7 +103,8 @@ function serverActions(frame, id, command) {
   const server = frame.servers[id];
   const ownActions = serverVerbs(server).map((verb) => {
     const args = verb === "propose" ? [id, command] : [id];
-    return simpleAction(verb, args, { refusal: server.can[verb] });
+    const name = verb === "timeout" && hasOnlyBackup(frame) ? TIMEOUT_OF_BACKUP : verbName(verb);
+    return simpleAction(verb, args, { name, refusal: server.can[verb] });
   });
   const requests = [...readActions(server, id), ...transferActions(frame, id), ...membershipActions(frame, id)];
   return [...ownActions, ...lossActions(frame, id), ...requests];

@@ -24,7 +24,7 @@ import { Layout } from "./layout.js";
 import { legendPart } from "./legend.js";
 import { Menu } from "./menu.js";
 import { nextStepOf } from "./next_step.js";
-import { Parts } from "./parts.js";
+import { isLed, Parts } from "./parts.js";
 import { Prediction } from "./prediction.js";
 import { rulesDrawer } from "./rules.js";
 import { Sentence } from "./sentence.js";
@@ -73,7 +73,7 @@ export class Lab {
   constructor(model, container, frameOptions = {}) {
     const options = model.get("options") ?? {};
     const session = sessionOf(model);
-    const parts = new Parts(options.show, () => this.#arrangeParts());
+    const parts = new Parts(options.show, () => isLed(model), () => this.#arrangeParts());
     this.model = model;
     this.session = session;
     this.parts = parts;
@@ -101,7 +101,7 @@ export class Lab {
     this.invariants = new Invariants(session, options.withholds_all_clear);
     this.menu = new Menu(session, parts, this.controls);
     this.prediction = new Prediction(session);
-    this.tour = new Tour(session, options.tour, () => this.#paintNextStep());
+    this.tour = new Tour(session, options.tour, () => this.#paintNextStep(), () => this.#finishAnimation());
     /** @type {Drawer[]} */
     this.drawers = this.#createDrawers();
     /** @type {Layout} */
@@ -375,25 +375,26 @@ export class Lab {
 
   /**
    * Do what a presenter's remote means by "next": the tour's next move, the run that decides a question, or a step.
+   * If something is still moving, only show its end.
    * @returns {boolean} false if the tour or the question has ended
    */
   #turnForward() {
-    const { guide, playing, isReady } = this.session;
-    if (!isReady) return true;
+    if (!this.session.isReady) return true;
     if (this.tour.plan) return this.tour.goOn();
-    if (this.model.get("options")?.ask && !guide.isOpen) return false;
-    if (guide.action && !playing) guide.action.run();
-    else this.transport.shortcuts["."]();
+    if (this.prediction.isAsked) return this.#finishAnimation() || this.prediction.goOn();
+    this.transport.shortcuts["."]();
     return true;
   }
 
   /**
-   * Take back the tour's latest move, or else one step.
+   * Take back the tour's latest move, the run that decides a question, or a step.
    * @returns {boolean} false at the beginning
    */
   #turnBack() {
     const { session } = this;
-    if (!session.isReady || this.tour.goBack()) return true;
+    if (!session.isReady) return true;
+    if (this.tour.plan) return this.tour.goBack();
+    if (this.prediction.isAsked) return this.prediction.goBack();
     const canGoBack = session.step.parent !== NO_STEP;
     this.transport.shortcuts.ArrowLeft();
     return canGoBack;

@@ -4,15 +4,16 @@ import { fill, make, markup, setAttribute } from "../common/dom.js";
 import { consume } from "../common/keyboard.js";
 import { clamp, wrappingAt } from "../common/numbers.js";
 import { clockText } from "../common/words.js";
+import { NOTEBOOK_SCROLLER, zoomOf } from "../frame/room.js";
 import { unzoomedBoxOf } from "../frame/zoom.js";
 import { roleWords, timerLeft } from "../run/cluster.js";
 import { serverFields } from "../tabs/fields.js";
 import { TAB_NAMES } from "../tabs/tabs.js";
 import { actionsFor } from "./actions.js";
 
-/** The actions in a short menu. The others appear after a click on "More". */
+/** The actions in a short menu. The others appear after a click on "More…", which stories and questions lack. */
 const MAIN_VERBS = new Set([
-  ...["order", "timeout", "crash", "restart", "wipe", "wake"],
+  ...["order", "timeout", "crash", "restart", "wake"],
   ...["deliver", "drop", "duplicate", "hold", "release"],
   ...["cut", "mend"],
 ]);
@@ -24,6 +25,7 @@ const MARGIN = 8; // to the edges of the lab
 const GAP_TO_SHAPE = 12;
 const GAP_TO_LINK = 8;
 const TOP_ABOVE_ANCHOR = 40;
+const LOWEST_MENU = 100; // if less of the lab is on the screen, the reader has to scroll
 
 export class Menu {
   element = make("div", { class: "rl-menu", hidden: "" });
@@ -89,6 +91,7 @@ export class Menu {
   }
 
   update() {
+    const { parts } = this;
     const subject = this.#subject;
     const { frame, readOnlyReason } = this.session;
     if (!this.isOpen || !subject) return;
@@ -98,19 +101,21 @@ export class Menu {
     const orders = this.controls.orders.actionsFor(subject);
     const actions = [...orders, ...actionsFor(this.session, subject, this.controls.command())];
     const possible = actions.filter(({ refusal }) => !refusal);
-    const main = possible.filter((action) => isMainAction(action, frame, this.controls.parts));
+    const main = possible.filter((action) => isMainAction(action, frame, parts));
     const shown = this.#showsAllActions ? possible : main;
     const isTerminal = subject.kind === "client" && orders.length === 0;
-    const hasMore = shown.length < possible.length;
-    const facts = factsOf(subject, frame).map(({ label, text }) =>
+    const hasMore = parts.offersMore && shown.length < possible.length;
+    const showsFields = parts.offersMore || parts.has("fields", "progress");
+    const details = subject.kind === "server" && !showsFields ? [] : factsOf(subject, frame);
+    const facts = details.map(({ label, text }) =>
       markup`<li><span>${label}</span><span>${text.replaceAll("\n", ", ")}</span></li>`
     );
     fill(this.element)`
       <h3 class="rl-menu-title">${title}</h3>
-      <div role="menu" class="rl-menu-list" aria-label="${title}: possible actions" hidden=${!possible.length}>
+      <div role="menu" class="rl-menu-list" aria-label="${title}: possible actions" hidden=${!shown.length && !hasMore}>
         ${shown.map((action) => this.#actionItem(action))}${hasMore && this.#moreItem()}
       </div>
-      <p class="rl-quiet" hidden=${possible.length > 0 || isTerminal}>
+      <p class="rl-quiet" hidden=${shown.length > 0 || hasMore || isTerminal}>
         ${readOnlyReason || "No action is possible here now."}
       </p>
       <details hidden=${!facts.length}>
@@ -145,7 +150,8 @@ export class Menu {
 
   /**
    * Place the menu beside its anchor, on the side that is nearer to the lab's edge, so that it covers little of the
-   * stage, and neither the task nor the band. If there is room on neither side, place it below or above.
+   * stage, and neither the task nor the band. If there is room on neither side, place it below or above. It stays on
+   * the screen, even if the lab does not.
    */
   #placeBesideAnchor() {
     const anchor = this.#anchor;
@@ -153,6 +159,8 @@ export class Menu {
     if (!anchor || !root) return;
     const lab = unzoomedBoxOf(root);
     const shape = unzoomedBoxOf(anchor.querySelector(".rl-halo") ?? anchor);
+    const visible = visibleRangeOf(root);
+    this.element.style.maxHeight = `${visible.bottom - visible.top}px`;
     const menu = unzoomedBoxOf(this.element);
 
     const keptFree = rangeToKeepFree(shape, this.#subject);
@@ -165,15 +173,14 @@ export class Menu {
     const side = sides.find((x) => x >= MARGIN && x <= rightmost);
     const below = shape.bottom + GAP_TO_LINK - lab.top;
     const above = shape.top - GAP_TO_LINK - lab.top - menu.height;
-    const belowOrAbove = below + menu.height <= lab.height - MARGIN ? below : above;
+    const belowOrAbove = below + menu.height <= visible.bottom ? below : above;
     const left = side ?? middle - menu.width / 2;
     const aboveBand = picture.bottom - MARGIN - menu.height;
     const beside = Math.min(shape.top + shape.height / 2 - TOP_ABOVE_ANCHOR, aboveBand) - lab.top;
     const top = side === undefined ? belowOrAbove : beside;
     this.element.style.left = `${clamp(left, MARGIN, rightmost)}px`;
-    this.element.style.top = `${
-      clamp(Math.max(top, picture.top - lab.top), MARGIN, lab.height - menu.height - MARGIN)
-    }px`;
+    const belowTask = Math.max(top, picture.top - lab.top);
+    this.element.style.top = `${clamp(belowTask, visible.top, visible.bottom - menu.height)}px`;
   }
 
   /** @returns {HTMLElement[]} */
@@ -210,6 +217,19 @@ export class Menu {
 function isMainAction({ verb }, { shop }, parts) {
   if (verb === "compact") return parts.has("snapshots");
   return verb === "propose" ? shop === undefined : MAIN_VERBS.has(verb);
+}
+
+/**
+ * Return the vertical range of a lab that is on the screen, less the margins. It is measured from the lab's top.
+ * @param {HTMLElement} lab
+ */
+function visibleRangeOf(lab) {
+  const box = unzoomedBoxOf(lab);
+  const scroller = document.fullscreenElement ? null : lab.closest(NOTEBOOK_SCROLLER);
+  const view = scroller?.getBoundingClientRect() ?? { top: 0, bottom: innerHeight / zoomOf(lab) };
+  const top = Math.max(view.top - box.top, 0) + MARGIN;
+  const bottom = Math.min(view.bottom - box.top, box.height) - MARGIN;
+  return bottom - top >= LOWEST_MENU ? { top, bottom } : { top: MARGIN, bottom: box.height - MARGIN };
 }
 
 /**

@@ -1,5 +1,6 @@
 /**
  * The parts on screen: those that the notebook chose or, after "More", all. See `view/lab/parts.py` for their names.
+ * A story or a question has only its own tools, and so no "More".
  */
 
 import { markup } from "../common/dom.js";
@@ -10,23 +11,40 @@ const ABOUT_LARGE_LOGS = "Show the logs at full size, in place of the network.";
 const ABOUT_PLAYBACK = "Show the timeline, and the buttons Back, Play and Step.";
 const ABOUT_LESS = "Show only the parts that were there at first.";
 
+/**
+ * Is a lab a story, or a notebook's own question? With a goal beside the question, it is a puzzle.
+ * @param {Model} model
+ */
+export function isLed(model) {
+  const { tour, ask } = model.get("options") ?? {};
+  return Boolean(tour) || (ask?.kind === "answers" && !model.get("progress")?.task);
+}
+
 export class Parts {
   /** Has the reader asked for the controls that a question or a tour hides? */
   showsPlayback = false;
   /** @type {string[]} */
   #chosen;
+  #isLed;
 
   /**
    * @param {unknown} chosen the names that the notebook gave, if it gave any
+   * @param {() => boolean} isLed whether the lab is a story or a question now
    * @param {() => void} onChange
    */
-  constructor(chosen, onChange) {
+  constructor(chosen, isLed, onChange) {
+    this.#isLed = isLed;
     this.#chosen = Array.isArray(chosen) ? chosen : DEFAULT_PARTS;
     this.showsAll = this.#chosen.includes("everything");
     this.hasLargeLogs = this.#chosen.includes("large-logs");
     /** Only widgets that embed a lab choose this, so parts.py does not know it. */
     this.showsVotes = this.#chosen.includes("votes");
     this.onChange = onChange;
+  }
+
+  /** Can the reader ask for the parts and the actions that the notebook has not chosen? */
+  get offersMore() {
+    return this.showsAll || !this.#isLed();
   }
 
   /**
@@ -45,7 +63,7 @@ export class Parts {
     return !this.showsAll && this.#chosen.includes(name);
   }
 
-  /** Describe the button that takes the place of "More" while a question or a tour leads the reader. */
+  /** Describe the button that brings back the controls that a question or a tour hides. */
   playbackButton() {
     const show = () => {
       this.showsPlayback = true;
@@ -54,8 +72,9 @@ export class Parts {
     return expanderPart("Controls", ABOUT_PLAYBACK, false, show);
   }
 
-  /** Describe the button that shows all parts, or only the chosen ones. */
+  /** Describe the button that shows all parts, or only the chosen ones, if the lab has that button. */
   moreButton() {
+    if (!this.offersMore) return null;
     const toggle = () => {
       this.showsAll = !this.showsAll;
       if (!this.has("logs")) this.hasLargeLogs = this.#chosen.includes("large-logs"); // their button is gone

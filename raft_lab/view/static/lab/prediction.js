@@ -73,9 +73,45 @@ export class Prediction {
     return true;
   }
 
+  get isAsked() {
+    return this.#guess?.isAsked ?? false;
+  }
+
+  /**
+   * For a presenter's remote, play the run that answers the question, or skip to its end.
+   * @returns {boolean} false if the answer is on screen
+   */
+  goOn() {
+    const { session } = this;
+    const guess = this.#guess;
+    if (!guess || guess.lacksSteps) return false;
+    const { result, question } = guess;
+    if (!result) {
+      if (!session.link.isWaiting) session.guide.action?.run();
+      return true;
+    }
+    // The guess is marked, but the lecturer may have gone back to show the run again.
+    if (!session.tape.has(result.step) || session.cursor === result.step) return false;
+    if (session.playing) session.visit(result.step);
+    else session.playBetween(question.at, result.step);
+    return true;
+  }
+
+  /**
+   * For a presenter's remote, go back to the question.
+   * @returns {boolean} false if it is on screen
+   */
+  goBack() {
+    const { session } = this;
+    const askedAt = this.#guess?.question.at ?? session.cursor;
+    if (session.cursor === askedAt && !session.playing) return false;
+    session.visit(askedAt);
+    return true;
+  }
+
   update() {
     const guess = this.#guess;
-    setVisible(this.element, guess?.isAsked ?? false);
+    setVisible(this.element, this.isAsked);
     if (!guess?.isAsked) return;
     const { question, keys } = guess;
     const hasLookedAhead = guess.result !== undefined && !guess.hasGuessed;
@@ -125,7 +161,7 @@ function markOf({ result, isRight, isExample }) {
  */
 function noteOn(guess) {
   const { question, result, hasGuessed } = guess;
-  if (result && !hasGuessed) return NOTES.notGuessed;
+  if (result && !hasGuessed) return document.fullscreenElement ? "" : NOTES.notGuessed; // a room guesses aloud
   if (result) return guess.hasRun && result.step === NO_STEP ? NOTES.notShown : "";
   if (guess.lacksSteps) return NOTES.notDecided;
   if (hasGuessed && guess.position === "elsewhere") return guess.isExample ? NOTES.otherRun : NOTES.elsewhere;

@@ -2,6 +2,8 @@
  * A tour: the lab says what to do next, marks where to click, and plays what follows.
  *
  * The tour keeps no count of its own. The step on screen says how far the reader is, so Back and the timeline work.
+ * Each of its texts belongs to certain steps of the story, and is shown only there. Anywhere else, the tour says only
+ * what the kernel has found to be true of that step.
  */
 
 import { emphasised } from "../common/controls.js";
@@ -16,8 +18,19 @@ import { addPreview, stepsAlong } from "./preview.js";
  * @typedef {{text: string, label: string, at: string, watch: string, end: number, detours?: Detour[]}} Move
  * @typedef {{task: string, moves: Move[], ending: string, route: string, at: number}} Plan
  */
+/**
+ * Where the step on screen is: where a move begins or the story ends, within a move, within or at the end of one of its
+ * detours, or in a run of the reader's own.
+ * @typedef {"stop" | "in move" | "in detour" | "after detour" | "own way"} Place
+ */
+/**
+ * What the strip shows.
+ * @typedef {{progress: string, words: string, choices: {label: string, press: () => void}[]}} Strip
+ */
 
-const DETOUR = "This move leads back to the story.";
+const ON_YOUR_OWN = "You are on your own now. Click a server to act, and press Play to let time pass.";
+const NO_KERNEL = "This run is not part of the story.";
+const BACK = "Back to the story";
 /** A move's result stays alone on screen for this long, before the next instruction draws the eye away. */
 const PAUSE_MS = 700;
 
@@ -42,8 +55,10 @@ export class Tour {
    * @param {Session} session
    * @param {Plan | undefined} plan
    * @param {() => void} onChange is called when the tour may ask for something else
+   * @param {() => unknown} finishAnimation shows the rest of a step at once
    */
-  constructor(session, plan, onChange) {
+  constructor(session, plan, onChange, finishAnimation) {
+    this.finishAnimation = finishAnimation;
     this.session = session;
     this.plan = plan;
     this.onChange = onChange;
@@ -69,19 +84,26 @@ export class Tour {
 
   // Where the reader is
 
-  /** Is a move still to be made, or playing? While the preview loads, that is assumed. */
+  /** Is the task still to be done, or a move playing? While the preview loads, that is assumed. */
   get isOpen() {
-    return !this.element.hidden && (!this.#isReady || this.#isMoving || this.#nextMove() !== undefined);
+    if (this.element.hidden) return false;
+    return !this.#isReady || this.#isMoving || !this.#isDone;
   }
 
-  /** Has the reader done something of their own since the latest move? */
+  /** Is the reader in a run of their own? */
   get hasBeenLeft() {
-    return this.#isReady && !this.#isMoving && this.#position().isDetour && !this.#detourTaken();
+    return this.#isReady && this.#position().place === "own way";
   }
 
   /** The name of the thing in the picture that the reader should click, or "". */
   get invited() {
-    return this.#isMoving ? "" : this.#nextMove()?.at ?? "";
+    const isAsking = this.#isReady && !this.#isMoving && this.#position().place === "stop";
+    return isAsking ? this.#nextMove()?.at ?? "" : "";
+  }
+
+  /** Has the reader come to the story's end, or done its task in their own way? */
+  get #isDone() {
+    return this.hasBeenLeft ? Boolean(this.session.step.outcome) : this.#nextMove() === undefined;
   }
 
   /** Return the steps of the tour that are on the tape. The first is the one at which it begins. */
@@ -89,14 +111,25 @@ export class Tour {
     return stepsAlong(this.session.tape, this.plan?.at ?? 0, this.#preview);
   }
 
-  /** Return how many moves lead to the step on screen, and whether the reader has done something else since. */
+  /**
+   * Return how many moves lead to the step on screen, the step at which the next one begins, and where the reader is.
+   * @returns {{done: number, fork: number, place: Place, detour?: Detour}}
+   */
   #position() {
     const { tape, cursor } = this.session;
+    const moves = this.plan?.moves ?? [];
     const path = tape.path(cursor);
     const steps = this.#stepsOnTape();
     const reached = steps.findLastIndex((id) => path[tape.depth(id)] === id);
-    const done = this.plan?.moves.filter(({ end }) => end <= reached).length ?? 0;
-    return { done, isDetour: reached >= 0 && steps[reached] !== cursor };
+    const done = moves.filter(({ end }) => end <= reached).length;
+    const fork = steps[moves[done - 1]?.end ?? 0];
+    if (cursor === fork) return { done, fork, place: "stop" };
+    const detours = moves[done]?.detours ?? [];
+    const taken = detours.find((detour) => this.#endOf(detour, fork) === cursor);
+    if (taken) return { done, fork, place: "after detour", detour: taken };
+    if (steps.includes(cursor)) return { done, fork, place: "in move" };
+    const begun = detours.find((detour) => this.#stepsOf(detour, fork).includes(cursor));
+    return { done, fork, place: begun ? "in detour" : "own way", detour: begun };
   }
 
   /** @returns {Move | undefined} */
@@ -105,48 +138,50 @@ export class Tour {
     return this.plan?.moves[this.#position().done];
   }
 
-  /** Return the step at which the next move begins. */
-  #fork() {
-    return this.#stepsOnTape()[this.plan?.moves[this.#position().done - 1]?.end ?? 0];
+  /**
+   * Return the steps of a detour that are on the tape. The first is the fork.
+   * @param {Detour} detour
+   * @param {number} fork the step at which it begins
+   */
+  #stepsOf(detour, fork) {
+    return stepsAlong(this.session.tape, fork, this.#detourPreviews.get(detour) ?? []);
   }
 
   /**
-   * Return the last step of a detour of the next move, if it is on the tape.
+   * Return the last step of a detour, if it is on the tape.
    * @param {Detour} detour
+   * @param {number} fork the step at which it begins
    * @returns {number | undefined}
    */
-  #endOf(detour) {
-    const preview = this.#detourPreviews.get(detour) ?? [];
-    return preview.length ? stepsAlong(this.session.tape, this.#fork(), preview)[preview.length] : undefined;
-  }
-
-  /** Return the detour of the next move that has led to the step on screen. */
-  #detourTaken() {
-    return this.#nextMove()?.detours?.find((detour) => this.#endOf(detour) === this.session.cursor);
+  #endOf(detour, fork) {
+    const length = this.#detourPreviews.get(detour)?.length;
+    return length ? this.#stepsOf(detour, fork)[length] : undefined;
   }
 
   // Making a move
 
   /**
-   * Make the next move if the reader has clicked the thing that it is about.
+   * Make the next move if the reader has clicked the thing that the tour has marked. That never goes back in the run.
    * @param {Target} target
-   * @returns {boolean} whether that was so
+   * @returns {boolean} whether the tour has taken the click
    */
   choose(target) {
     const name = target.kind === "server" || target.kind === "client" ? target.id : target.kind;
-    if (this.#nextMove()?.at !== name) return false;
-    if (!this.#isMoving) this.#move();
+    const isAboutMove = this.#nextMove()?.at === name;
+    if (this.#isMoving) return isAboutMove; // such as the second click of a double click
+    if (this.invited !== name) return false;
+    this.#move();
     return true;
   }
 
   /**
-   * Make the next move, or skip to the end of the one that plays.
+   * Do the one next thing: skip to the end of the move that plays, go back to the story, or make the next move.
    * @returns {boolean} false if the ending is on screen
    */
   goOn() {
     if (!this.isOpen) return false;
-    const hasJustEnded = this.session.cursor === this.#lastStep && !this.session.playing;
-    if (this.#isMoving && !hasJustEnded) this.#press();
+    if (this.#isMoving) this.#skip();
+    else if (this.hasBeenLeft) this.#returnToStory();
     else this.#move();
     return true;
   }
@@ -161,21 +196,30 @@ export class Tour {
     const steps = this.#stepsOnTape();
     const stops = [steps[0], ...this.plan.moves.map(({ end }) => steps[end])];
     const earlier = tape.path(cursor).findLast((id) => id !== cursor && stops.includes(id));
-    if (earlier === undefined) return false;
-    this.#isMoving = false;
-    this.session.visit(earlier);
+    if (earlier === undefined && !this.#isMoving) return false;
+    this.#stopAt(earlier ?? cursor);
     return true;
   }
 
-  /** Do what the button says. */
-  #press() {
-    const { session, plan } = this;
-    const move = this.#nextMove();
-    if (!this.#isMoving) return move ? this.#move() : session.visit(plan?.at ?? 0);
-    // The kernel may not have answered yet, or the move may just have ended.
-    if (this.#lastStep === undefined || !session.playing) return;
-    session.pause();
-    session.go(this.#lastStep, { skips: true });
+  /** Show the result of the move that plays, and what follows it, at once. */
+  #skip() {
+    const hasKernelAnswered = this.#lastStep !== undefined;
+    if (hasKernelAnswered) this.#stopAt(/** @type {number} */ (this.#lastStep));
+  }
+
+  #returnToStory() {
+    this.#stopAt(this.#position().fork);
+  }
+
+  /**
+   * Show a step without any animation, together with the tour's words for it.
+   * @param {number} stepId
+   */
+  #stopAt(stepId) {
+    this.#isMoving = false;
+    this.session.visit(stepId);
+    this.finishAnimation();
+    this.update();
   }
 
   /** Play the next move. Ask the kernel for its steps, unless they are on the tape. */
@@ -206,11 +250,10 @@ export class Tour {
     const { session } = this;
     const detour = move.detours?.[detourNumber];
     if (!detour || this.#isMoving) return;
-    const number = this.#position().done;
-    const fork = this.#fork();
+    const { done: number, fork } = this.#position();
     this.#watchWords = move.watch;
     if (session.isReadOnly) addPreview(session.tape, fork, this.#detourPreviews.get(detour) ?? []);
-    const end = this.#endOf(detour);
+    const end = this.#endOf(detour, fork);
     if (end !== undefined) return this.#play(fork, end);
     this.#request(fork, { number, detour: detourNumber }, (lastStep) => this.#play(fork, lastStep));
   }
@@ -246,6 +289,7 @@ export class Tour {
     const { session } = this;
     if (news === "glide" || !this.#isMoving) return;
     clearTimeout(this.#pauseTimer);
+    if (this.hasBeenLeft) this.#isMoving = false; // the reader has stepped in
     if (session.playing) return;
     this.#pauseTimer = setTimeout(() => {
       this.#isMoving = !session.isSettled && !session.isKernelSilent;
@@ -255,41 +299,61 @@ export class Tour {
 
   // Painting
 
-  /** Show the next move. */
+  /** Show where the reader is, and what they can do next. */
   update() {
     const { plan, session } = this;
     if (!plan || !this.#isReady || !session.isReady) return;
-    const { done, isDetour } = this.#position();
-    const move = this.#nextMove();
-    if (done === plan.moves.length) remember(session.link.model, { has_ended_story: true });
-    const count = move ? `move ${done + 1} of ${plan.moves.length}` : "the end";
-    const taken = this.#detourTaken();
-    const words = taken?.result ?? (move ? `${move.text} ${isDetour ? DETOUR : ""}` : plan.ending);
+    if (this.#isDone) remember(session.link.model, { has_ended_story: true });
+    const { progress, words, choices } = this.#strip(plan);
     const hadFocus = this.element.matches(":focus-within");
-    setData(this.element, { moving: this.#isMoving, ended: !move });
+    setData(this.element, { moving: this.#isMoving, ended: this.#isDone, left: this.hasBeenLeft });
     fill(this.element)`
       <div>
-        <span class="rl-ask-tag">${plan.task}<span hidden=${this.#isMoving}> · ${count}</span></span>
-        <p role="status">${emphasised(this.#isMoving ? this.#watchWords : words)}</p>
+        <span class="rl-ask-tag">${plan.task}<span hidden=${this.#isMoving}> · ${progress}</span></span>
+        <p role="status">${emphasised(words)}</p>
       </div>
-      ${this.#buttons(move, taken)}`;
+      ${choices.map(({ label, press }) => markup`<button class="rl-tour-button" click=${press}>${label}</button>`)}`;
     if (hadFocus && !this.element.matches(":focus-within")) this.element.querySelector("button")?.focus();
     this.onChange();
   }
 
   /**
-   * Describe the buttons of a move and its detours, in alphabetical order.
-   * @param {Move | undefined} move
+   * @param {Plan} plan
+   * @returns {Strip}
+   */
+  #strip(plan) {
+    const { done, place, detour } = this.#position();
+    const move = this.#nextMove();
+    const progress = move ? `move ${done + 1} of ${plan.moves.length}` : "the end";
+    /** @type {(words: string, label: string, press: () => void) => Strip} */
+    const withOneButton = (words, label, press) => ({ progress, words, choices: [{ label, press }] });
+
+    if (this.#isMoving) return withOneButton(this.#watchWords, "Skip", () => this.#skip());
+    if (place === "own way") return this.#stripOfOwnWay();
+    if (!move) return withOneButton(plan.ending, "Start again", () => this.#stopAt(plan.at));
+    if (place === "in move") return withOneButton(move.watch, "Go on", () => this.#move());
+    if (place === "in detour") return withOneButton(move.watch, BACK, () => this.#returnToStory());
+    return { progress, words: detour?.result ?? move.text, choices: this.#choicesAt(move, detour) };
+  }
+
+  /** @returns {Strip} */
+  #stripOfOwnWay() {
+    const { step: { outcome }, isReadOnly } = this.session;
+    const choices = [{ label: BACK, press: () => this.#returnToStory() }];
+    if (outcome) return { progress: "done, in your own way", words: outcome, choices };
+    return { progress: "your own way", words: isReadOnly ? NO_KERNEL : ON_YOUR_OWN, choices };
+  }
+
+  /**
+   * Return a move and its detours, in alphabetical order.
+   * @param {Move} move
    * @param {Detour | undefined} taken the detour whose result is on screen
    */
-  #buttons(move, taken) {
-    const choices = [{ label: this.#isMoving ? "Skip" : move?.label ?? "Start again", press: () => this.#press() }];
-    if (move && !this.#isMoving) {
-      for (const [number, detour] of (move.detours ?? []).entries()) {
-        if (detour !== taken) choices.push({ label: detour.label, press: () => this.#takeDetour(move, number) });
-      }
+  #choicesAt(move, taken) {
+    const choices = [{ label: move.label, press: () => this.#move() }];
+    for (const [number, detour] of (move.detours ?? []).entries()) {
+      if (detour !== taken) choices.push({ label: detour.label, press: () => this.#takeDetour(move, number) });
     }
-    choices.sort((one, other) => one.label.localeCompare(other.label, "en"));
-    return choices.map(({ label, press }) => markup`<button class="rl-tour-button" click=${press}>${label}</button>`);
+    return choices.sort((one, other) => one.label.localeCompare(other.label, "en"));
   }
 }

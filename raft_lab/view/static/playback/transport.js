@@ -71,6 +71,7 @@ export class Transport {
     const playLook = { hint: "Space", disabled: atStart && cannotStep, isDark: darkLabel === "Play" };
     this.scrubber.update();
     this.toolbar.update();
+    const hadFocus = this.element.matches(":focus-within");
     // The main button stays the same element whatever it does, so that it keeps the focus.
     fill(this.element)`
       ${this.scrubber.element}
@@ -84,6 +85,8 @@ export class Transport {
           click=${action?.isReady === false ? null : action?.run ?? this.shortcuts["."]}>${mainLabel}</button>
         ${isGuided ? this.parts.playbackButton() : this.parts.moreButton()}
       </div>`;
+    const hasLostFocus = hadFocus && !this.element.matches(":focus-within"); // "Controls" has made room for them
+    if (hasLostFocus) this.element.querySelector("button")?.focus({ preventScroll: true });
   }
 
   /** @param {boolean} isAnnounced whether the band announces a broken promise now */

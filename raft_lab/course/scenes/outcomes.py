@@ -1,0 +1,83 @@
+"""What the stories ask for, as facts of a run, so that every way to them counts.
+
+Each function is the `outcome` of a `Tour`. It returns a sentence that is true in the world that it gets, however the
+reader came there, or "" if the task is not done. So it says what has happened, and leaves the moral to the ending.
+"""
+
+from raft_lab.raft import State
+from raft_lab.sim import World
+from raft_lab.sim.shop.harms import two_tickets
+from raft_lab.sim.shop.orders import SOLD
+
+
+def seat_is_sold_twice(world: World) -> str:
+    """Notice that two customers have a ticket for the same seat."""
+    harm = next(two_tickets(world.customers), None)
+    return f"*You sold a seat twice.* {harm.reason}" if harm else ""
+
+
+def two_leaders_sold_one_ticket(world: World) -> str:
+    """Notice that two servers have taken orders for one seat from two customers, and that only one has a ticket."""
+    taken = [visit for visit in world.customers.all_visits() if visit.order.kind == "buy" and visit.index]
+    for served in (visit for visit in taken if visit.ticket):
+        rivals = [visit for visit in taken if visit.order.seat == served.order.seat]
+        if any(visit.customer != served.customer and visit.server != served.server for visit in rivals):
+            return (
+                f"The trick failed. Two leaders took an order for seat {served.order.seat}, "
+                f"but *only {served.customer} has a ticket*."
+            )
+    return ""
+
+
+def customer_has_a_ticket(customer: str, world: World) -> str:
+    """Notice that this customer has a ticket."""
+    tickets = world.customers.tickets(customer)
+    return f"*{customer} has a ticket* for seat {tickets[0].seat}." if tickets else ""
+
+
+def a_seat_is_sold(world: World) -> str:
+    """Notice that any customer has a ticket."""
+    tickets = world.customers.tickets()
+    return customer_has_a_ticket(tickets[0].customer, world) if tickets else ""
+
+
+def mia_hears_the_truth(world: World) -> str:
+    """Notice that Mia has just been told that her seat is sold."""
+    visit = world.customers.latest("Mia")
+    if visit is None or visit.answer != SOLD:
+        return ""
+    return f"{visit.server} told Mia that seat {visit.order.seat} is sold. *That is the truth.*"
+
+
+def a_server_has_won(world: World) -> str:
+    """Notice that a server leads the newest term."""
+    leader = _newest_leader(world)
+    return f"*{leader.id} has won a majority*, so it leads term {leader.current_term}." if leader else ""
+
+
+def s1_is_replaced(world: World) -> str:
+    """Notice that a server other than S1 leads the newest term."""
+    leader = _newest_leader(world)
+    return a_server_has_won(world) if leader and leader.id != "S1" else ""
+
+
+def logs_agree(world: World) -> str:
+    """Notice that all servers have the same log. In Raft, logs with the same last index and term are the same."""
+    ends = {(state.log.last_index, state.log.last_term) for state in world.servers.values()}
+    return "*The logs agree:* every server has the same entries." if len(ends) == 1 else ""
+
+
+def all_servers_vote(world: World) -> str:
+    """Notice that the leader has committed a single list, on which every server votes."""
+    leader = _newest_leader(world)
+    if leader is None or leader.commit_index < leader.log.last_index:
+        return ""
+    is_done = not leader.configuration.is_joint and leader.configuration.voters == set(world.servers)
+    return f"*All servers vote now.* {leader.id} has committed the new list." if is_done else ""
+
+
+def _newest_leader(world: World) -> State | None:
+    """Return the running leader of the highest term that any server knows, if there is one."""
+    newest_term = max(state.current_term for state in world.servers.values())
+    running = (state for state in world.servers.values() if not world.standstill(state.id))
+    return next((state for state in running if state.is_leader and state.current_term == newest_term), None)
