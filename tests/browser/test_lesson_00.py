@@ -5,6 +5,7 @@ from __future__ import annotations
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
+from browser.talk import Talk
 from browser.walking import Lesson
 
 
@@ -30,24 +31,26 @@ def repair_the_line(lesson: Lesson) -> None:
     expect(lab.root).to_contain_text("Your line decides as Raft does")
 
 
-def give_the_end_as_a_talk(lesson: Lesson) -> None:
-    """Press only Page Down, in full screen, from Mia's question to the frozen pod."""
-    page = lesson.page
-    lesson.lab_in("tour-read-lab").press("Full screen")
-    endings = ["Mia hears the truth", "My background is plum", "SOLD TWICE", "create_revision", "pod-a", "You did it"]
-    for _ in range(200):
-        page.wait_for_timeout(150)
-        if endings[0] in page.evaluate("document.fullscreenElement?.textContent ?? ''"):
-            endings.pop(0)
-        if not endings:
-            break
-        page.keyboard.press("PageDown")
-    assert endings == []
-    page.get_by_role("button", name="Leave full screen").click()
-    page.wait_for_function("!document.fullscreenElement")
+def give_a_part_as_a_talk(lesson: Lesson) -> None:
+    """Press only Page Down, from the sale to the line to repair. Each press shows one new thing."""
+    lesson.run_cell("tour-votes-lab")  # to forget the visitor's guess
+    talk = Talk(lesson, "tour-sale-lab")
+    seen = [talk.forward() for _ in range(12)]
+
+    wanted = [
+        *("move 2 of 3", "move 3 of 3", "the end", "Make your guess first", "What happened"),
+        *("Every future leader has every committed entry.", "What if the logs differ?"),
+        *("move 1 of 2", "move 2 of 2", "the end", "Repair one line of Raft", "# repair this line"),
+    ]
+    assert [words for words, screen in zip(wanted, seen, strict=True) if words not in screen] == []
+    assert "What happened" not in seen[3]
+
+    seen_again = [talk.back() for _ in range(9)]
+    assert [words for words, screen in zip(wanted[-2::-1], seen_again, strict=False) if words not in screen] == []
+    talk.leave()
 
 
-def test_a_visitor_breaks_the_shop_repairs_a_line_and_a_lecturer_gives_the_rest(page: Page, jupyter: Jupyter) -> None:
+def test_a_visitor_breaks_the_shop_repairs_a_line_and_gives_a_talk(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "00-start-here")
 
     lab = lesson.lab_in("start-backup-lab")
@@ -76,5 +79,5 @@ def test_a_visitor_breaks_the_shop_repairs_a_line_and_a_lecturer_gives_the_rest(
 
     lesson.expect_wrong_guess("tour-votes-lab", "Four", "Two")
     repair_the_line(lesson)
-    give_the_end_as_a_talk(lesson)
+    give_a_part_as_a_talk(lesson)
     assert lesson.errors() == []

@@ -6,6 +6,7 @@
  *     place.js            reopens a lesson where the reader stopped
  *     saving.js           saves when the reader leaves the window
  *     notice.js           says that a lesson has a new version, or is not trusted
+ *     talk.js             lets a lecturer show the code that readers are asked to change
  *
  * It leaves other notebooks alone, and sends no code to a kernel before the reader runs a cell.
  */
@@ -16,6 +17,7 @@ import { noticesOfServer, showNotices } from "./notice.js";
 import { keepPlace, noteLink, notePlace } from "./place.js";
 import { guardAgainstOverwriting, saveIfChanged } from "./saving.js";
 import { describeStills, trustStills, wakeOnClick } from "./stills.js";
+import { noteCodeForTalk } from "./talk.js";
 
 const TEXT_FIELDS = "textarea, input:is(:not([type]), [type=text])";
 
@@ -35,6 +37,7 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
     showNotices(panel, Widget, commands);
     guardAgainstOverwriting(panel);
     keepPlace(panel);
+    noteCodeForTalk(panel);
   }
 
   function activate({ commands }, notebooks) {

@@ -10,7 +10,7 @@
  */
 
 import { fill, make, markup, setData } from "../common/dom.js";
-import { consume, handleShortcuts, keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
+import { handleShortcuts, keepFromNotebook, leaveWithShiftEnter } from "../common/keyboard.js";
 import { followTheme } from "../common/theme.js";
 import { fitAside, isAbove } from "./aside.js";
 import { buttonPart } from "./buttons.js";
@@ -19,6 +19,7 @@ import { FullScreen } from "./full_screen.js";
 import { keepOutputsInView } from "./in_view.js";
 import { LAPTOP, lectureZoom, NOTEBOOK_SCROLLER, takeRoomOfPrompt, visibleHeight } from "./room.js";
 import { applyStyles } from "./styles.js";
+import { Talk } from "./talk.js";
 
 const BORDERS = 2;
 const PHONE_WIDTH = 680;
@@ -37,7 +38,7 @@ const CHANGES_OF_CONTENT = {
  * @property {(room: Room) => void} [onRoom] is told the room for the picture, at first and whenever it changes
  * @property {(event: KeyboardEvent) => boolean} [onKey] handles a key, and returns whether the widget uses it
  * @property {{back: () => unknown, forward: () => unknown}} [remote] what a presenter's Page Up and Page Down do. If
- *   there is none, or it returns false, the widget before or after this one fills the screen.
+ *   there is none, or it returns false, the talk goes on to the text or the widget before or after this one.
  * @property {WidgetFrame} [parent] the frame in whose picture this one lies. This one is then as high as that picture's
  *   room, and leaves the border, full screen and scrolling to its parent.
  */
@@ -64,6 +65,7 @@ export class WidgetFrame {
   #scene = make("div", { class: "rl-scene" }, this.aside, this.picture);
   #closing = new AbortController();
   #fullScreen = new FullScreen(this.#screen, () => this.#onFullScreenChange(), this.#closing.signal);
+  #talk = new Talk(this.#screen, this);
   #sizes = new ResizeObserver(() => this.#measureSoon());
   #asideChanges = new MutationObserver(() => this.#measureSoon());
   #nextMeasuring = 0;
@@ -199,20 +201,16 @@ export class WidgetFrame {
 
   #onFullScreenChange() {
     setData(this.root, { "full-screen": this.#fullScreen.isOn });
+    this.#talk.showWidget();
     if (this.#fullScreen.isOn) this.root.focus(); // so that Space does not press the button again
     this.measure();
   }
 
   #listenToKeys() {
     const { root } = this;
-    const { onKey, remote } = this.options;
-    // In full screen, the remote comes first, whichever element has the focus. Elsewhere, its keys scroll the page.
+    const { onKey } = this.options;
     addEventListener("keydown", (event) => {
-      if (!["PageUp", "PageDown"].includes(event.key) || !this.#fullScreen.isOn) return;
-      consume(event);
-      const isForward = event.key === "PageDown";
-      const move = isForward ? remote?.forward : remote?.back;
-      if (!move || move() === false) this.#fullScreen.passOn(isForward ? 1 : -1);
+      if (this.#fullScreen.isOn) this.#talk.onKey(event); // elsewhere, the remote's keys scroll the page
     }, { capture: true, signal: this.#closing.signal });
     if (onKey) {
       handleShortcuts(root, onKey);

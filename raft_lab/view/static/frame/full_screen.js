@@ -2,7 +2,6 @@
 
 import { fill, make, setAttribute, setVisible } from "../common/dom.js";
 import { iconPart } from "../common/icons.js";
-import { NOTEBOOK_SCROLLER } from "./room.js";
 
 export class FullScreen {
   button = make("button", { class: "rl-full-screen" });
@@ -28,18 +27,6 @@ export class FullScreen {
 
   get isOn() {
     return /** @type {Document | ShadowRoot} */ (this.screen.getRootNode()).fullscreenElement === this.screen;
-  }
-
-  /**
-   * Let the widget before or after this one fill the screen, so that the labs of a notebook can be shown as a talk.
-   * @param {-1 | 1} direction
-   */
-  passOn(direction) {
-    const page = this.screen.closest(NOTEBOOK_SCROLLER) ?? document;
-    const screens = [...page.querySelectorAll(".rl-screen:not(.rl-screen *)")];
-    const neighbour = screens[screens.indexOf(this.screen) + direction];
-    neighbour?.scrollIntoView({ block: "end" });
-    neighbour?.requestFullscreen().catch(() => {}); // a browser refuses while it is still busy with the last press
   }
 
   #paint() {
