@@ -122,7 +122,7 @@ function distancesOf(cell, scroller) {
  * Is the notebook's cursor where running a cell leaves it: at that cell, or at the next one?
  * @param {Element} cell
  */
-function isAtCursor(cell) {
+export function isAtCursor(cell) {
   return [cell, cell.nextElementSibling].some((one) => one?.matches(".jp-mod-active"));
 }
 
