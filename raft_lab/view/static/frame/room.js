@@ -4,6 +4,8 @@
 export const NOTEBOOK_SCROLLER = ".jp-WindowedPanel-outer";
 /** What JupyterLab leaves a widget on a laptop of 1366 x 768 pixels, beside its file browser. Every lesson fits this. */
 export const LAPTOP = { width: 998, height: 521 };
+/** From this width on, all widgets have their parts side by side. It includes their borders. */
+const SIDE_BY_SIDE = 964;
 /** The free space above and below a widget, together. */
 const MARGINS = 8;
 /** A widget makes room for what its cell has printed, up to about three lines. */
@@ -34,11 +36,15 @@ function heightOfShortOutputsAbove(container) {
 }
 
 /**
- * Return how many times a widget is enlarged to fill a screen. It keeps at least the room that it has on a laptop.
+ * Return how many times a widget is enlarged to fill a screen. It keeps at least the room that it has on a laptop. On a
+ * screen that is wide and too low for that, it shrinks until it has a laptop's height, and its parts are side by side.
  * @param {Room} screen
+ * @param {number} [least] how far it may shrink
  */
-export function lectureZoom({ width, height }) {
-  return Math.max(1, Math.min(width / LAPTOP.width, height / LAPTOP.height));
+export function lectureZoom({ width, height }, least = 1) {
+  const enlarged = Math.min(width / LAPTOP.width, height / LAPTOP.height);
+  if (enlarged >= 1 || width < height) return Math.max(1, enlarged);
+  return Math.max(least, Math.min(1, width / SIDE_BY_SIDE, height / LAPTOP.height));
 }
 
 /**
