@@ -15,9 +15,11 @@ import { followTheme } from "../common/theme.js";
 import { fitAside, isAbove } from "./aside.js";
 import { buttonPart } from "./buttons.js";
 import { Caption } from "./caption.js";
+import { leadTabTo } from "./first_tab.js";
 import { FullScreen } from "./full_screen.js";
 import { keepOutputsInView } from "./in_view.js";
-import { LAPTOP, lectureZoom, NOTEBOOK_SCROLLER, takeRoomOfPrompt, visibleHeight } from "./room.js";
+import { fullScreenZoom, placeFullScreenButton } from "./low_window.js";
+import { LAPTOP, NOTEBOOK_SCROLLER, takeRoomOfPrompt, visibleHeight } from "./room.js";
 import { applyStyles } from "./styles.js";
 import { Talk } from "./talk.js";
 
@@ -122,7 +124,8 @@ export class WidgetFrame {
   measure() {
     if (!this.root.offsetWidth) return; // not on the page yet, or hidden
     this.#settleIn();
-    const zoom = this.#fullScreen.isOn ? lectureZoom({ width: innerWidth, height: innerHeight }) : 1;
+    placeFullScreenButton(this, this.#fullScreen);
+    const zoom = this.#fullScreen.isOn ? fullScreenZoom(this) : 1;
     this.height = this.#fullScreen.isOn ? Math.floor(innerHeight / zoom) : this.#heightOnPage();
     this.root.style.zoom = String(zoom);
     this.root.style.setProperty("--rl-room", `${this.height}px`);
@@ -191,6 +194,7 @@ export class WidgetFrame {
     }
     takeRoomOfPrompt(this.container);
     keepOutputsInView(this.root);
+    leadTabTo(this.root, this.#closing.signal);
   }
 
   /** Drawing changes the frame's size, which an observer of that size must not do at once. */
