@@ -1,6 +1,5 @@
 """What the package's widgets have in common, and the class of all simple pictures."""
 
-import base64
 import secrets
 from collections.abc import Callable
 from functools import cache
@@ -10,12 +9,13 @@ from typing import Any
 import anywidget
 import traitlets
 
+from raft_lab.view.alt_text import image_with_text
 from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
 
-_PREVIEW = """<p><small>This is only a preview. To use it, run this cell in Jupyter. If the preview stays, install
-<code>anywidget</code> in the environment of Jupyter itself, or see “If labs have no buttons” in raft_lab’s
-manual.</small></p>"""
+_PREVIEW = """<p><small>This is only a preview. To use it, run this cell in Jupyter, with Shift+Enter. If the preview
+stays, install <code>anywidget</code> in the environment of Jupyter itself, or see “If labs have no buttons” in
+raft_lab’s manual.</small></p>"""
 
 
 class Widget(anywidget.AnyWidget):
@@ -55,13 +55,15 @@ class Widget(anywidget.AnyWidget):
         """Return `text/plain` and, if there is a picture, `image/svg+xml`."""
         raise NotImplementedError
 
+    def _alt_text(self) -> str:
+        """Return what screen readers say for the picture, or "" if its `text/plain` will do."""
+        return ""
+
     def _redraw(self) -> None:
         still = self._draw()
         preview = f"<pre>{escape(still['text/plain'])}</pre>"
         if svg := still.get("image/svg+xml"):
-            # JupyterLab shows no SVG in notebooks that are not trusted, but images in HTML.
-            image = base64.b64encode(svg.encode()).decode()
-            preview = f'<img src="data:image/svg+xml;base64,{image}" alt="{escape(still["text/plain"])}">'
+            preview = image_with_text(svg, self._alt_text() or still["text/plain"])
         self.still = {**still, "text/html": preview + _PREVIEW}
 
     def _handle_custom_msg(self, content: Any, buffers: Any) -> None:

@@ -29,7 +29,7 @@ _NOTE_INSTEAD_OF_BUTTONS = f"""
   content: "{NOTE}";
   display: block; padding: 3px; background: #ffe9a8; color: #222; font-size: 14px; font-weight: 700; text-align: center;
 }}"""
-_WORDS = ".rl-tour p, .rl-question-title, .rl-headline, .rl-caption-reason, .gtitle"
+_SPOKEN = Path(__file__).with_name("spoken.js").read_text(encoding="utf-8")
 
 
 def main() -> None:
@@ -56,12 +56,15 @@ def main() -> None:
 
 
 def _still_of(output: Locator) -> NotebookNode:
-    """Return a picture of an output. With HTML among the stills, Jupyter would not trust a half-played tour."""
+    """Return a picture of an output, with its text for screen readers.
+
+    With HTML among the stills, Jupyter would not trust a half-played tour. So the text is in the metadata, and our
+    extension hands it to JupyterLab.
+    """
     drawing = output.locator(".raft-lab, .plot-container").first
-    if drawing.count():
-        words = " ".join(" ".join(drawing.locator(_WORDS).all_text_contents()).split())
-    else:  # a table
-        drawing, words = output, output.inner_text()
+    if not drawing.count():  # a table
+        drawing = output
+    words = drawing.evaluate(_SPOKEN)
     picture = Image.open(io.BytesIO(drawing.screenshot())).convert("RGB")
     file = io.BytesIO()
     picture.quantize(COLOURS, Image.Quantize.FASTOCTREE, dither=Image.Dither.NONE).save(file, "png", optimize=True)

@@ -5,6 +5,7 @@ import { cellAround, codeCellsOf, outputsOf, WIDGET } from "./lesson.js";
 const PICTURES = ".jp-RenderedImage > img, .jp-RenderedHTML > img";
 /** Jupyter shows these in the same way, whether it trusts them or not. They cannot contain a script. */
 const INERT = ["image/png", "text/plain"];
+const HOW_TO_WAKE = "A still picture. To bring it to life, press Shift+Enter in its cell.";
 
 /** Run a cell when the reader clicks its still picture, its preview, or the button of its saved lab. */
 export function wakeOnClick(panel, run) {
@@ -54,7 +55,7 @@ export function describeStills({ content: notebook }) {
     if (cell.isDisposed) return;
     const images = cell.outputArea.node.querySelectorAll(".jp-RenderedImage > img");
     for (const [number, still] of outputsOf(cell).filter(isStill).entries()) {
-      images[number]?.setAttribute("alt", `A still picture. Run its cell to use it. ${textOf(still)}`);
+      images[number]?.setAttribute("alt", `${HOW_TO_WAKE} ${textOf(still)}`);
     }
   };
   for (const cell of codeCellsOf(notebook)) {

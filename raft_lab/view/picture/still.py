@@ -5,6 +5,7 @@ It is drawn from the same frame as the lab. It brings its own white paper, so it
 
 from raft_lab.base.words import inflected
 from raft_lab.sim import Cluster, Step
+from raft_lab.view.alt_text import image_with_text
 from raft_lab.view.lab.encoding import frames
 from raft_lab.view.lab.encoding.situation import caption_in_lab
 from raft_lab.view.palette import ALARM, ALARM_WASH, FONT, INK, LINE, PAPER, SOFT
@@ -37,7 +38,8 @@ _INSET = 6  # between the edge of the paper and a vermilion band
 
 def mimebundle(cluster: Cluster) -> dict[str, str]:
     """Return what a notebook shows for a cluster at the end of a cell."""
-    return {"text/plain": text(cluster), "image/svg+xml": svg(cluster)}
+    words, picture = text(cluster), svg(cluster)
+    return {"text/plain": words, "image/svg+xml": picture, "text/html": image_with_text(picture, words)}
 
 
 def svg(cluster: Cluster) -> str:
