@@ -7,6 +7,7 @@ from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.timeline import BELIEVES, CUT, DOWN, MAY, PAUSED, WORKS, Timeline
 from raft_lab.view import palette
+from raft_lab.view.alt_text import image_with_text
 
 # The text
 COLUMNS = 60  # how many characters the time axis has
@@ -31,8 +32,16 @@ _DASHED = f"stroke='{palette.SOFT}' stroke-width='1.2' stroke-dasharray='4 3'"
 
 
 def mimebundle(electors: Electors) -> dict[str, str]:
-    """Return text and SVG for notebooks."""
-    return {"text/plain": text(electors), "image/svg+xml": svg(electors)}
+    """Return text, SVG and HTML for notebooks."""
+    picture = svg(electors)
+    html = image_with_text(picture, alt_text(electors))
+    return {"text/plain": text(electors), "image/svg+xml": picture, "text/html": html}
+
+
+def alt_text(electors: Electors) -> str:
+    """Describe the picture for screen readers, which cannot read the rows of signs in `text`."""
+    overlaps = [f"Two pods work at the same time: {overlap}." for overlap in electors.overlaps()]
+    return " ".join([f"A timeline of {', '.join(electors.pods)}.", f"{summary(electors)}.", *overlaps])
 
 
 def text(electors: Electors) -> str:
