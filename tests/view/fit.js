@@ -1,7 +1,6 @@
 // For fit.py: a function that lists all that a reader cannot see of a widget at once. `view` is the visible area.
-(widget, view) => {
+(widget, view, smallestText) => {
   const TOLERANCE = 2;
-  const SMALLEST_TEXT = 11.95;
   const problems = new Set();
   const nameOf = (element) => `${element.localName}.${element.classList[0] ?? ""}`;
   const excess = (box, bounds) =>
@@ -41,7 +40,7 @@
     const clippers = clippersOf(element);
     const isOnlySpoken = clippers.some((clipper) => clipper.clientWidth === 1);
     if (!box.width || isOnlySpoken) continue;
-    if (sizeOfText(element) < SMALLEST_TEXT) problems.add(`"${words}" has ${sizeOfText(element).toFixed(1)} px`);
+    if (sizeOfText(element) < smallestText) problems.add(`"${words}" has ${sizeOfText(element).toFixed(1)} px`);
     const cutter = clippers.find((clipper) => excess(box, clipper.getBoundingClientRect()) > TOLERANCE * widget.currentCSSZoom);
     if (cutter) problems.add(`"${words}" is cut off by ${nameOf(cutter)}`);
   }

@@ -6,11 +6,14 @@ from pathlib import Path
 from browser.driver import Locator
 
 _PROBLEMS = Path(__file__).with_suffix(".js").read_text(encoding="utf-8")
-_MEASURE = f"""async (widget) => {{
+_SMALLEST_TEXT = 11.95
+_LEAST_ZOOM = 0.7  # at 200 %, text is then still 1.4 times as large as at 100 %
+_MEASURE = f"""async (widget, smallestText) => {{
   const problemsOf = {_PROBLEMS}
   for (let paintings = 0; paintings < 4; paintings++) await new Promise(requestAnimationFrame);
   const notebook = document.fullscreenElement ? null : widget.closest(".jp-WindowedPanel-outer");
-  return problemsOf(widget, notebook?.getBoundingClientRect() ?? new DOMRect(0, 0, innerWidth, innerHeight));
+  const view = notebook?.getBoundingClientRect() ?? new DOMRect(0, 0, innerWidth, innerHeight);
+  return problemsOf(widget, view, smallestText);
 }}"""
 
 _HEIGHT_IN_PLAY = """(widget) => {
@@ -49,7 +52,17 @@ def phone_problems(widget: Locator) -> list[str]:
 
 def fit_problems(widget: Locator) -> list[str]:
     """Return what is out of view, cut off, behind a scroll bar or smaller than 12 px."""
-    return widget.evaluate(_MEASURE)
+    return widget.evaluate(_MEASURE, _SMALLEST_TEXT)
+
+
+def zoomed_problems(widget: Locator) -> list[str]:
+    """Like `fit_problems`, but for full screen at 200 % zoom, where a widget may shrink."""
+    return widget.evaluate(_MEASURE, _SMALLEST_TEXT * _LEAST_ZOOM)
+
+
+def await_zoomed_fit(widget: Locator) -> None:
+    """Wait until a reader at 200 % zoom sees the whole widget."""
+    _await_no_problems(zoomed_problems, widget, "the widget")
 
 
 def await_fit(widget: Locator, name: str = "the widget") -> None:

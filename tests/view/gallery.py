@@ -26,6 +26,9 @@ from view.lab_page import DARK, LIGHT, PAGE
 NOTEBOOK_ON_A_LAPTOP = {"width": 998, "height": 529}
 """What JupyterLab leaves of a window of 1366 x 650, with the file browser open."""
 PHONE = {"width": 390, "height": 660}
+ZOOMED_WINDOW = {"width": 683, "height": 325}
+ZOOMED_SCREEN = {"width": 683, "height": 384}
+"""A laptop's window and its whole screen at 200 % zoom. Both need `device_scale_factor=2`."""
 _MOST_MOVES = 12
 _VIEW = "application/vnd.jupyter.widget-view+json"
 _SHOW = """async ([code, css, state]) => {
