@@ -6,11 +6,13 @@ import pytest
 
 from browser.driver import expect
 from browser.notebook import LAPTOP
-from grading.test_lecture import OLD_LOG, ONCE, wrong
+from grading.test_lecture import OLD_LOG, ONCE, class_of, wrong
+from raft_lab import Cluster
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.reporting.lecture import lecture_page
 from raft_lab.tools.grading.reporting.reports import class_page
 from raft_lab.tools.grading.results import Mark, Result, Results
+from raft_lab.view.lab.page import recording
 
 OLD_TERM = "A server refuses requests from an older term."
 RULES = [ONCE, ONCE, ONCE, ONCE, OLD_LOG, OLD_LOG, OLD_LOG, OLD_TERM, OLD_TERM, "A rarer mistake."]
@@ -45,3 +47,31 @@ def test_the_lecture_shows_the_rule_only_after_its_question(browser, results):
     page.keyboard.press("ArrowRight")
 
     expect(page.get_by_role("heading", name=ONCE)).to_be_in_viewport(ratio=1)
+
+
+def test_the_remote_plays_a_run_to_its_harm_before_it_turns_the_slide(browser):
+    cluster = Cluster(3)
+    cluster.step(30)
+    cluster.goto(0)
+    with_run = wrong(run=recording(cluster, title="S1 and S2 both lead term 1."))
+    marks = class_of(Ada=with_run, Ben=with_run, Cleo=with_run, Dan=wrong(OLD_LOG), Eva=wrong(OLD_LOG))
+    page = browser.new_page(viewport={"width": 1280, "height": 720})
+    page.set_content(lecture_page(marks, "Homework 1"))
+    lab, outcome = page.locator(".raft-lab"), page.get_by_role("heading", name="S1 and S2 both lead", level=1)
+    expect(lab).to_have_attribute("data-cursor", "0")
+
+    page.keyboard.press("PageDown")
+    expect(lab).to_have_attribute("data-playing", "true")
+    page.keyboard.press("PageDown")
+    expect(lab).to_have_attribute("data-step", "30")
+    for part in (outcome, lab, page.get_by_role("heading", name=ONCE)):
+        expect(part).to_be_in_viewport(ratio=0.99)
+
+    for key, part in [
+        ("PageDown", page.locator(".code").last),
+        ("PageUp", outcome),
+        ("PageUp", page.locator(".code").first),
+    ]:
+        page.keyboard.press(key)
+        expect(part).to_be_in_viewport()
+    page.close()

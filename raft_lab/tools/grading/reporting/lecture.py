@@ -18,6 +18,7 @@ from raft_lab.tools.grading.results import Mark, Results
 MIN_STUDENTS = 2  # one student's mistake would point at that student
 MAX_MISTAKES = 5
 MAX_LINES = 24  # more do not fit on a slide
+_LAB_HEIGHT = 521  # in pixels, as in a notebook on a laptop; a slide scales it
 
 
 class _Example(NamedTuple):
@@ -35,10 +36,13 @@ def lecture_page(results: Results, title: str) -> str:
     examples = list(_examples(results))[:MAX_MISTAKES]
     if not examples:
         return ""
-    body = rendered("lecture.html", title=title, examples=examples, title_of=results.course.title_of)
+    body = rendered(
+        "lecture.html", title=title, examples=examples, title_of=results.course.title_of, lab_height=_LAB_HEIGHT
+    )
     saved_runs = [example.mark.run for example in examples if example.mark.run]
-    runs = [{**run, "title": f"In the end: {run['title']}"} for run in saved_runs]  # a lab opens at the run's start
-    return page.with_runs(f"{title}: what can go wrong?", body, runs, style=style_of("lecture.css"))
+    runs = [{**run, "title": ""} for run in saved_runs]  # it is the slide's heading
+    options = {"show": ["logs"], "height": _LAB_HEIGHT}
+    return page.with_runs(f"{title}: what can go wrong?", body, runs, style=style_of("lecture.css"), options=options)
 
 
 def _examples(results: Results) -> Iterator[_Example]:
