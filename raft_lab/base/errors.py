@@ -19,6 +19,31 @@ TOO_MUCH_WORK = (FailureKind.STEP_LIMIT, FailureKind.TOTAL_LIMIT, FailureKind.EN
 """The failures that are found by counting, and so do not depend on the machine."""
 
 
+class _AdvisedRefusal(str):
+    """A refusal that ends with advice in Python. `plain` is its text without that advice."""
+
+    plain: str
+
+
+def with_python(plain: str, advice: str) -> str:
+    """Return a refusal with advice that only callers in Python get. Someone who has clicked sees only `plain`.
+
+    Pass the result on as it is. A text that is built from it no longer knows where the advice begins.
+
+    Args:
+        plain: why the action is refused, without any Python.
+        advice: the rest of the message, beginning with its punctuation.
+    """
+    refusal = _AdvisedRefusal(plain + advice)
+    refusal.plain = plain
+    return refusal
+
+
+def without_python(refusal: str | None) -> str:
+    """Return a refusal as a picture shows it, or '' if there is none."""
+    return refusal.plain if isinstance(refusal, _AdvisedRefusal) else refusal or ""
+
+
 class RaftLabError(Exception):
     """The base class of raft_lab's own errors. A wrong argument may raise `ValueError` or `TypeError` instead."""
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterable
 from dataclasses import field, replace
 
+from raft_lab.base.errors import with_python
 from raft_lab.base.shared_map import shares_maps
 from raft_lab.base.showing import Parts, Unquoted, shown_fields
 from raft_lab.base.values import FrozenMap, ShownValue
@@ -85,9 +86,9 @@ class World(ShownValue):
     def standstill(self, name: str) -> str | None:
         """Return why the server `name` does nothing now, or None."""
         if name in self.crashed:
-            return f"{name} has crashed; restart it first: cluster.restart({name!r})"
+            return with_python(f"{name} has crashed; restart it first", f": cluster.restart({name!r})")
         if name in self.paused:
-            return f"{name} is paused; wake it first: cluster.wake({name!r})"
+            return with_python(f"{name} is paused; wake it first", f": cluster.wake({name!r})")
         return None
 
     def _leader_advice(self) -> str:
@@ -121,7 +122,7 @@ class World(ShownValue):
         if reason := self.standstill(dst):
             return reason
         if (src, dst) in self.cuts:
-            return f"the link from {src} to {dst} is cut; mend it first: cluster.heal()"
+            return with_python(f"the link from {src} to {dst} is cut; mend it first", ": cluster.heal()")
         return None
 
     def waiting_reads(self) -> set[str]:

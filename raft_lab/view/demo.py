@@ -17,7 +17,7 @@ from raft_lab.view.assets import Script
 from raft_lab.view.elections.record import explained_fields, stored_record
 from raft_lab.view.elections.requests import perform
 from raft_lab.view.loopback import PageWidget
-from raft_lab.view.payload import Json
+from raft_lab.view.payload import Json, error_text
 from raft_lab.view.request_numbers import RequestNumbers
 
 SHOWN = 24  # how many of the latest answers the page lists
@@ -177,7 +177,7 @@ class Demo(PageWidget):
                 else:
                     perform(self.electors, request)
             except RaftLabError as error:
-                self._refusal = str(error)
+                self._refusal = error_text(error)
             self._refresh()
             self.send(self._numbers.stamped({"type": "done"}))
 

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from raft_lab.base.errors import RaftLabError
+from raft_lab.base.errors import RaftLabError, without_python
 
 Json = dict[str, Any]
 """A JSON object. `static/types.d.ts` describes the objects that the lab gets."""
@@ -18,10 +18,16 @@ def cut(text: str) -> str:
 
 
 def error_text(error: Exception) -> str:
-    """Return what a picture shows when a click fails. Our own errors explain themselves; others need their type."""
-    if isinstance(error, RaftLabError):
-        return str(error)
-    return f"{type(error).__name__}: {error}"
+    """Return what a picture shows when a click fails. Our own errors explain themselves; others need their type.
+
+    Someone who has clicked gets no advice in Python.
+    """
+    if not isinstance(error, RaftLabError):
+        return f"{type(error).__name__}: {error}"
+    match error.args:
+        case [str(message)] if message == str(error):  # some errors add to their message
+            return without_python(message)
+    return str(error)
 
 
 def merge_patch(old: Json, new: Json) -> Json:

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from functools import wraps
 from typing import Any, TypeVar, Unpack, cast
 
+from raft_lab.base.errors import with_python
 from raft_lab.base.values import FrozenMap
 from raft_lab.kube.api.dispatch import perform
 from raft_lab.kube.api.requests import Request
@@ -80,7 +81,11 @@ class PodActions(PodState):
         if not (isinstance(name, str) and name):
             raise TypeError(f"the name of a pod must be text such as 'pod-a', not {name!r}"[:100])
         if name in self.pods and self.pods[name].lives:
-            raise ActionRefused(f"{name} is already running; call electors.crash({name!r}) first, or start another pod")
+            raise ActionRefused(
+                with_python(
+                    f"{name} is already running", f"; call electors.crash({name!r}) first, or start another pod"
+                )
+            )
         return self._start_process(name, identity, settings)
 
     @_action
@@ -168,7 +173,7 @@ class PodActions(PodState):
             2
         """
         if self[name].lives:
-            raise ActionRefused(f"{name} is still running; call electors.crash({name!r}) first")
+            raise ActionRefused(with_python(f"{name} is still running", f"; call electors.crash({name!r}) first"))
         return self._start_process(name, identity="", changes=settings)
 
     @_action
@@ -331,7 +336,7 @@ class PodActions(PodState):
         """
         pod = self[name]
         if pod.turn is None or name not in self.workers:
-            raise ActionRefused(f"{name} does not work, so it cannot write; see electors.workers")
+            raise ActionRefused(with_python(f"{name} does not work, so it cannot write", "; see electors.workers"))
         earlier_writes = sum(call.pod == name and call.to == STORE for call in self.network.calls)
         self.network.send(pod, self.guarded.request(pod.turn.token, pod.turn.version, pod.turn.who, earlier_writes + 1))
 
@@ -405,5 +410,7 @@ class PodActions(PodState):
     def _running(self, name: str) -> Pod:
         pod = self[name]
         if not pod.lives:
-            raise ActionRefused(f"{name} is not running: it is {pod.state}; call electors.restart({name!r}) first")
+            raise ActionRefused(
+                with_python(f"{name} is not running: it is {pod.state}", f"; call electors.restart({name!r}) first")
+            )
         return pod

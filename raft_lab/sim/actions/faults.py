@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
+from raft_lab.base.errors import with_python
 from raft_lab.raft import state as events
 from raft_lab.sim.actions.action import Action, Braces, OnServer
 from raft_lab.sim.actions.clock import is_span
@@ -111,7 +112,9 @@ class SetLatency(OnLink):
     def refused_by(self, world: World) -> str | None:
         if self.us == 0 or is_span(self.us):
             return None
-        return "a latency is more than 0 milliseconds and less than 30 years: cluster.set_latency('S1', 'S2', ms=100)"
+        return with_python(
+            "a latency is more than 0 milliseconds and less than 30 years", ": cluster.set_latency('S1', 'S2', ms=100)"
+        )
 
     def __str__(self) -> str:
         ms = f"{self.us / 1000:.12g}" if self.us else "None"
@@ -135,7 +138,9 @@ class Partition(Action):
 
     def refusal(self, world: World) -> str | None:
         if len(self.groups) < 2 or not all(self.groups):
-            return "a partition needs at least two sides, each with a server: cluster.partition({'S1'}) cuts off S1"
+            return with_python(
+                "a partition needs at least two sides, each with a server", ": cluster.partition({'S1'}) cuts off S1"
+            )
         named = [name for group in self.groups for name in sorted(group)]
         for name in named:
             world.server(name)  # raises if there is no such server

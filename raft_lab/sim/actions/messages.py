@@ -1,5 +1,6 @@
 """What can happen to one copy of a message in flight."""
 
+from raft_lab.base.errors import with_python
 from raft_lab.raft import state as events
 from raft_lab.raft.messages import Envelope, Message
 from raft_lab.sim.actions.action import Action
@@ -18,10 +19,10 @@ class OnMessage(Action):
 
     def refusal(self, world: World) -> str | None:
         if not isinstance(self.message, Envelope):
-            return f"{self.message!r} is not a message; cluster.messages lists those in flight"
+            return with_python(f"{self.message!r} is not a message", "; cluster.messages lists those in flight")
         if self.message not in world.network:
             what = f"{type(self.message).__name__} from {self.message.src} to {self.message.dst}"
-            return f"this {what} is not in flight now; cluster.messages lists the messages that are"
+            return with_python(f"this {what} is not in flight now", "; cluster.messages lists the messages that are")
         return None
 
 
@@ -72,7 +73,9 @@ class Delay(OnMessage):
 
     def refusal(self, world: World) -> str | None:
         if not is_span(self.us):
-            return "a message can only be delayed, by less than about thirty years: cluster.delay('S1', 'S2', ms=20)"
+            return with_python(
+                "a message can only be delayed, by less than about thirty years", ": cluster.delay('S1', 'S2', ms=20)"
+            )
         return super().refusal(world)
 
     def arguments(self) -> tuple[object, ...]:

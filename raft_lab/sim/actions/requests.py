@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Any, ClassVar
 
+from raft_lab.base.errors import with_python
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Configuration, Event, Log, Machine, Server, Snapshot, State, base, state as events
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS
@@ -46,7 +47,7 @@ class Propose(OnServer):
 
     def refused_by(self, state: State) -> str | None:
         if not _is_valid_session(self.client, self.seq):
-            return "a session has a name, and its commands are numbered from 1: client='alice', seq=1"
+            return with_python("a session has a name, and its commands are numbered from 1", ": client='alice', seq=1")
         if not can_be_written(f"{self.op}{self.client}"):
             return f"a command is text that can be written as UTF-8, not {self.op!r}"
         return None
@@ -161,7 +162,9 @@ class Boot(Action):
         if why := misnamed(self.server) or ServerTraits(world.behaviour).why_without(CHANGES_OF_MEMBERS):
             return why
         if has_backup(world.behaviour):
-            return "a primary has exactly one backup; for more servers, use Raft: Cluster(3, server=Shop)"
+            return with_python(
+                "a primary has exactly one backup; for more servers, use Raft", ": Cluster(3, server=Shop)"
+            )
         if len(world.servers) >= MAX_SERVERS:
             return f"a cluster can have at most {MAX_SERVERS} servers"
         return f"there is already a server {self.server}" if self.server in world.servers else None

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator
 from typing import TypeVar
 
 from raft_lab.base.cell_progress import hide_progress
+from raft_lab.base.errors import with_python
 from raft_lab.sim.tape import Step
 
 T = TypeVar("T")
@@ -50,9 +51,9 @@ def why_too_long(kept: int, expected: int, limit: float) -> str:
     else:
         problem = f"this run would have about {needed:,} steps, but its limit is {limit:,.0f}"
     enough = round(2 * needed, 1 - len(str(needed)))
-    return (
-        f"{problem}. A cluster keeps every step in memory, and each takes 2 kB or more. "
-        f"Make a shorter run, or raise the limit: cluster.step_limit = {enough:_}"
+    return with_python(
+        f"{problem}. A cluster keeps every step in memory, and each takes 2 kB or more.",
+        f" Make a shorter run, or raise the limit: cluster.step_limit = {enough:_}",
     )
 
 

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator
 from typing import Protocol, Self
 
 from raft_lab.base.cell_progress import note_work
+from raft_lab.base.errors import with_python
 from raft_lab.base.garbage import collect_seldom_in_a_notebook
 from raft_lab.base.showing import ShownList
 from raft_lab.raft import Message, State
@@ -223,7 +224,9 @@ class Simulation:
             now_us = self.schedule.now_us + self._time_taken_us(action)
             if isinstance(action, actions.Wait) and self._is_anything_due_before(now_us):
                 ms = f"{action.us / 1000:.12g}"
-                raise ActionRefused(f"something is due within {ms} ms: let it happen with cluster.run({ms})")
+                raise ActionRefused(
+                    with_python(f"something is due within {ms} ms", f": let it happen with cluster.run({ms})")
+                )
             return self._do(action, timed=False, now_us=now_us)
 
     def _time_taken_us(self, action: Action) -> int:
@@ -321,9 +324,10 @@ class Simulation:
         shortest_timeout_us, _ = self.schedule.timing.election_timeout_us
         if lease_us < shortest_timeout_us:
             return None
-        return (
+        return with_python(
             f"a lease of {lease_us / 1000:g} ms is not safe if an election can begin after "
-            f"{shortest_timeout_us / 1000:g} ms: use a Server with a shorter lease_us, or longer election timeouts"
+            f"{shortest_timeout_us / 1000:g} ms",
+            ": use a Server with a shorter lease_us, or longer election timeouts",
         )
 
     def _after(self, before: Step, action: Action, timed: bool, now_us: int, number: int) -> Step:

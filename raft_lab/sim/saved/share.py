@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from raft_lab.base.errors import RaftLabError, TraceError
+from raft_lab.base.errors import RaftLabError, TraceError, with_python
 from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server
 from raft_lab.sim.actions import Instruct
@@ -77,8 +77,11 @@ def write(now: Step, with_clients: bool = False) -> str:
     start = now.path()[0]
     if not is_new_cluster(start):
         raise TraceError(
-            "this run does not begin with a new cluster, and its first situation is too much for a short string: "
-            "save it as a file instead, cluster.save('run.json'), or make a link with cluster.share(site='https://…')"
+            with_python(
+                "this run does not begin with a new cluster, and its first situation is too much for a short string: "
+                "save it as a file instead",
+                ", cluster.save('run.json'), or make a link with cluster.share(site='https://…')",
+            )
         )
     parts = [beginning(start), *write_moves(now, with_clients)]
     if not with_clients:
@@ -130,7 +133,11 @@ def _join(parts: list[str]) -> str:
     """Join parts to a line, unless it would be too long to be read again."""
     line = ";".join(parts)
     if len(line) > OF_LINES.max_chars or sum(map(timed_steps, parts)) > OF_LINES.max_steps:
-        raise TraceError("this run is too long for a share string: save it as a file instead, cluster.save('run.json')")
+        raise TraceError(
+            with_python(
+                "this run is too long for a share string: save it as a file instead", ", cluster.save('run.json')"
+            )
+        )
     return line
 
 

@@ -157,7 +157,10 @@ def try_settings(request: Json, fencing: str) -> SettingsTrial:
     for name, value in settings.items():
         if not isinstance(value, int | float) or isinstance(value, bool):
             raise ActionRefused(f"{name.replace('_', ' ')} must be a number, such as {_USUAL_SETTINGS[name]}")
-    electors = lease_trial(**settings, fencing=fencing)
+    try:
+        electors = lease_trial(**settings, fencing=fencing)
+    except ValueError as error:  # a picture would show the name of this class
+        raise ActionRefused(str(error)) from None
     arguments = ", ".join(f"{name}={value:g}" for name, value in settings.items())
     if fencing != NONE:
         arguments += f', fencing="{fencing}"'

@@ -3,6 +3,7 @@
 import json
 from typing import Any, NamedTuple
 
+from raft_lab.base.errors import without_python
 from raft_lab.base.values import NEVER
 from raft_lab.one_page.freezing import in_words
 from raft_lab.raft import Command, Snapshot, messages as rpc
@@ -54,7 +55,7 @@ def encode_flight(flight: Flight, world: World) -> Json:
         "due_us": flight.due_us,
         "held": flight.held,
         "can": {  # why each action is impossible now, or "" if it is possible
-            "deliver": world.blocked(message) or "",
+            "deliver": without_python(world.blocked(message)),
             "delay": "this message is held; release it first" if flight.held else "",
         },
         **_encode_cargo(message, world),

@@ -5,6 +5,7 @@ from functools import lru_cache
 from itertools import islice
 from typing import Any
 
+from raft_lab.base.errors import without_python
 from raft_lab.one_page.freezing import in_words
 from raft_lab.raft import Command, Entry, Log, State, state as raft
 from raft_lab.sim import Step, World, actions
@@ -151,7 +152,8 @@ def _offered(server: str) -> tuple[actions.Action, ...]:
 def _refusals(server: str, world: World) -> dict[str, str]:
     """Return why each action that the lab offers for a server is impossible now, or "" if it is possible."""
     lacking = world.lacks if ServerTraits(world.behaviour).has_snapshots else {*world.lacks, actions.Compact.verb}
-    return {action.verb: action.refusal(world) or "" for action in _offered(server) if action.verb not in lacking}
+    supported = (action for action in _offered(server) if action.verb not in lacking)
+    return {action.verb: without_python(action.refusal(world)) for action in supported}
 
 
 def encode_log(state: raft.State, step: Step, first_index: int) -> Json:
