@@ -101,3 +101,16 @@ def test_a_refusal_leaves_the_user_at_the_time_on_screen(lab: LabPage) -> None:
     picture.press(picture.pod("pod-a").get_by_role("button", name="Pause"))
     assert lab.text(".rl-alert").startswith("a pause cannot last 900 s")
     assert lab.page.locator(".rl-electors").get_attribute("data-shown") == before
+
+
+def test_a_click_acts_on_the_time_on_screen_although_the_kernel_has_run_on(lab: LabPage) -> None:
+    electors = ran(20)
+    picture = Connected(lab, electors)
+    leader = str(electors.leader)
+    lab.button("Run 10 s").click()
+    picture.kernel.asks(**lab.sent()[-1])  # its answer is still on the way
+
+    picture.pod(leader).get_by_role("button", name="Crash").click()
+    picture.kernel.asks(**lab.sent()[-1])
+
+    assert (electors.now_us / SECOND, electors[leader].lives) == (20, False)

@@ -285,3 +285,24 @@ def test_a_damaged_link_leads_to_the_map_with_a_message() -> None:
 def test_the_words_of_the_buttons_are_moves_too() -> None:
     session = GameSession(7, "cut off S2 S3")
     assert (session.play.line, session.state()["line"][0]["words"]) == ("tear S2 S3", "cut off S2 S3")
+
+
+def test_a_demonstration_and_its_rematch_are_not_the_players_win():
+    session = GameSession(3, "tear S1")
+    changes = []
+    session.on_change(changes.append)
+
+    shown = session.answer({"do": "demonstrate", "moves": 5})
+    assert (shown["phase"], len(shown["line"]), shown["link"]) == ("watching", 5, "")
+    assert shown["scene"]["frame"]["disaster"]
+    assert session.answer({"do": "rematch"})["phase"] == "turning point"
+
+    assert not session.answer({"do": "stop watching"})["is_demonstration"]
+    assert (session.play.line, changes) == ("tear S1", [])
+
+
+def test_a_level_of_your_own_keeps_its_solution_secret():
+    level = Level(LEVELS[3].board, LEVELS[3].goal, LEVELS[3].words, par=5, solution=LEVELS[3].solution)
+    answer = GameSession(level).answer({"do": "demonstrate", "moves": 5})
+    assert answer["refusal"]
+    assert answer["line"] == []

@@ -85,6 +85,11 @@ def replay(win: Play) -> Act:
     return Act("watching", film, f"Your friend won in {counted(len(win.made), 'move')}.", win.level.words.moral)
 
 
+def demonstration(play: Play) -> Act:
+    """Return the latest move of a win that the game shows by itself. The player only watches it."""
+    return after_move(play, is_new=True)._replace(phase="watching")
+
+
 def until_turning_point(rematch: Rematch, missing_rule: str) -> Act:
     """Return the rematch from its beginning to the end of the move in which the rule makes a difference."""
     play, point = rematch.play, rematch.turning_point

@@ -12,7 +12,7 @@ from raft_lab.game.level import Level
 from raft_lab.game.levels import LEVELS
 from raft_lab.game.links import BadLink, link_to, read_link
 from raft_lab.game.moves import MoveRefused
-from raft_lab.game.notation import Choice
+from raft_lab.game.notation import Choice, line_of
 from raft_lab.game.play import Play
 from raft_lab.game.rematch import Rematch
 from raft_lab.sim.shop.customers import Status
@@ -31,7 +31,9 @@ class GameSession:
         {"do": "move", "move": "tear S1"}    {"do": "pause", "hops": 2}    {"do": "pause", "hops": None}
         {"do": "undo"}    {"do": "start again"}    {"do": "hint"}    {"do": "open", "level": 3}
         {"do": "rematch"}    {"do": "finish rematch"}    {"do": "give up"}
-        {"do": "watch challenger"}    {"do": "stop watching"}
+        {"do": "watch challenger"}    {"do": "demonstrate", "moves": 2}    {"do": "stop watching"}
+
+    A demonstration shows the first moves of the level's solution, for a lecture. It leaves `play` as it is.
 
     Args:
         level: a level, or the number of one of `LEVELS`. Without it, the browser shows the map or level 0.
@@ -57,6 +59,7 @@ class GameSession:
         self._listeners: list[Callable[[Play], object]] = []
         self._serial = 0
         self._rematch: Rematch | None = None
+        self._demonstration: Play | None = None
         self._challenge: Play | None = None  # another player's win
         self._link_problem = ""
         self._begin(Play(_level_of(0 if level is None else level), line))
@@ -104,6 +107,7 @@ class GameSession:
                 "scene": act.film[-1],
                 "film": [],
                 "line": self._line(),
+                "is_demonstration": self._demonstration is not None,
                 "moves": controls.encode_moves(play),
                 "pauses": controls.encode_pauses(play),
                 "obstacle": play.obstacle,
@@ -172,8 +176,8 @@ class GameSession:
                 self._give_hint()
             case {"do": "open", "level": int(number)} if has_extras:
                 self._begin(Play(_level_of(number)))
-            case {"do": "rematch"} if has_extras and play.won:
-                self._rematch = Rematch(play)
+            case {"do": "rematch"} if has_extras and (win := self._demonstration or play).won:
+                self._rematch = Rematch(win)
                 rule = play.level.missing_rule
                 self._act = acts.until_turning_point(self._rematch, rule.name if rule else "")
             case {"do": "finish rematch"} if self._rematch:
@@ -182,13 +186,19 @@ class GameSession:
             case {"do": "give up"} if self._tricks:
                 self._act = acts.ending(play)
             case _:
-                self._handle_challenge(request)
+                self._handle_watching(request)
 
-    def _handle_challenge(self, request: object) -> None:
+    def _handle_watching(self, request: object) -> None:
+        level = self.play.level
         match request:
             case {"do": "watch challenger"} if self._rival:
-                self._rematch = None
+                self._rematch = self._demonstration = None
                 self._act = acts.replay(self._rival)
+            case {"do": "demonstrate", "moves": int(count)} if controls.is_ours(level) and level.solution and count > 0:
+                solution = self.play.referee.notation.line(level.solution)
+                self._rematch = None
+                self._demonstration = Play(level, line_of(solution[:count]))
+                self._act = acts.demonstration(self._demonstration)
             case {"do": "stop watching"}:
                 self._show_position()
             case _:
@@ -205,7 +215,7 @@ class GameSession:
         self._show_position()
 
     def _show_position(self, *, is_new: bool = False) -> None:
-        self._rematch = None
+        self._rematch = self._demonstration = None
         self._shown_line: str = self.play.line
         if self._advice and not self._awaits_advised_pause():  # the level's own hints stay true, but advice does not
             self._hint, self._advice = "", None
@@ -249,7 +259,8 @@ class GameSession:
         """Return the moves that are shown. In a rematch, each says why it is not possible, or ""."""
         if self._rematch:
             return [_encode_choice(choice, refusal) for choice, _, refusal in self._rematch.moves]
-        shown = self._rival if self._rival and self._act.phase == "watching" else self.play
+        watched = (self._demonstration or self._rival) if self._act.phase == "watching" else None
+        shown = watched or self.play
         return [_encode_choice(made.choice) for made in shown.made]
 
 

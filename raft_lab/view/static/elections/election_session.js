@@ -53,6 +53,8 @@ export class ElectionSession {
   #isPlaying = false;
   /** Should we follow the first request in the kernel's next answer? */
   #wantsNextRequest = false;
+  /** Does the film explain each leg of its request? */
+  #explainsLegs = false;
   #animationFrame = 0;
 
   /**
@@ -120,15 +122,16 @@ export class ElectionSession {
     this.#stop();
   }
 
-  /** Go back to the previous turning point of the run. */
-  stepBack() {
-    this.lookAt(this.history.turningPoints().findLast((timeUs) => timeUs < this.shownUs) ?? 0);
-  }
-
-  /** Go on to the next turning point. At the end of the run, let a second pass. */
-  stepForward() {
-    if (!this.showsPast) return this.runFor(1);
-    this.lookAt(this.history.turningPoints().find((timeUs) => timeUs > this.shownUs) ?? this.history.nowUs);
+  /**
+   * Do something to a pod or to the servers, at the time on screen. If the kernel is ahead of that time, or is about to
+   * be, a new branch begins there. Only a live cluster cannot go back.
+   * @param {ElectionRequest} request
+   */
+  act(request) {
+    const isKernelAhead = this.shownUs < this.history.nowUs || this.link.isWaiting;
+    if (this.history.picture.live || !isKernelAhead) return this.send(request);
+    this.#endFilm();
+    this.send({ ...request, at: Math.round(this.shownUs) });
   }
 
   playOrPause() {
@@ -145,7 +148,7 @@ export class ElectionSession {
   runFor(seconds) {
     const targetUs = this.shownUs + seconds * US_PER_SECOND;
     const secondsBeyondHistory = this.followsNow ? seconds : (targetUs - this.history.nowUs) / US_PER_SECOND;
-    this.#replayOrRequest(targetUs, { do: "run", seconds: secondsBeyondHistory });
+    this.#replayOrRequest(this.followsNow ? undefined : targetUs, { do: "run", seconds: secondsBeyondHistory });
   }
 
   runToNextLeader() {
@@ -177,6 +180,15 @@ export class ElectionSession {
     if (recorded) return this.follow(recorded);
     this.#wantsNextRequest = true;
     this.stopAndSend({ do: "next_request" });
+  }
+
+  /** Jump to the end of the film. If it explains a request, its last words stay. */
+  skipFilm() {
+    if (!this.film) return;
+    const { toUs, route } = this.film;
+    if (this.#explainsLegs) this.remark = route?.legs.at(-1)?.words ?? "";
+    this.shownUs = toUs;
+    this.#stop();
   }
 
   /**
@@ -312,8 +324,9 @@ export class ElectionSession {
    */
   #replayOrRequest(targetUs, request) {
     const isRecorded = targetUs !== undefined && targetUs <= this.history.nowUs;
-    if (this.followsNow || !isRecorded) return this.stopAndSend(request);
+    if (!isRecorded) return this.stopAndSend(request);
     this.#stop();
+    this.followsNow = targetUs >= this.history.nowUs;
     this.#showStretch(this.shownUs, targetUs);
   }
 
@@ -390,6 +403,7 @@ export class ElectionSession {
       else this.#animationFrame = requestAnimationFrame(showMoment);
     };
     this.film = film;
+    this.#explainsLegs = explainsLegs;
     this.#animationFrame = requestAnimationFrame(showMoment);
   }
 }

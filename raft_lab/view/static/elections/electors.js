@@ -16,6 +16,7 @@ import { fullRecordPart, recordCard } from "./lease.js";
 import { marksLegend } from "./marks.js";
 import { printerPart } from "./printer.js";
 import { ElectionQuestion } from "./question.js";
+import { ElectionRemote } from "./remote.js";
 import { resourcePart } from "./resource.js";
 import { sharePart } from "./share.js";
 import { describeSituation } from "./situation.js";
@@ -31,7 +32,6 @@ class ElectorsView {
    * @type {Room}
    */
   #room = { width: 0, height: 0 };
-  #isHandsOn = false;
   /** @type {ReturnType<typeof nextButtonAt>} */
   #nextButton;
 
@@ -53,13 +53,16 @@ class ElectorsView {
     this.drawers = createDrawers(session);
     const asked = model.get("question");
     this.question = asked?.text ? new ElectionQuestion(asked, session) : undefined;
+    /** @type {ElectionRemote} */
+    this.remote = new ElectionRemote(session, this.timeBar, () => this.frame.root.querySelector(".rl-primary"));
 
+    /** @type {WidgetFrame} */
     this.frame = new WidgetFrame(container, {
       label: "Leader election in Kubernetes",
       kind: "rl-electors",
       onRoom: () => this.#fit(),
       onKey: ({ key }) => this.timeBar.runShortcut(key),
-      remote: { back: () => session.stepBack(), forward: () => this.#turnForward() },
+      remote: { back: () => this.remote.back(), forward: () => this.remote.forward() },
     });
     if (this.question?.isOpen) session.lookAt(asked.at_us);
     session.connect();
@@ -77,18 +80,6 @@ class ElectorsView {
     this.#paint();
   }
 
-  /**
-   * For a presenter's remote, press the darkest button of a hands-on picture.
-   * @returns {boolean | void} false if it has none left
-   */
-  #turnForward() {
-    if (!this.#isHandsOn || this.session.showsPast) return this.session.stepForward();
-    /** @type {HTMLElement | null} */
-    const darkest = this.frame.root.querySelector(".rl-primary");
-    darkest?.click();
-    return darkest !== null;
-  }
-
   #paint() {
     const { session, question, frame, timeBar } = this;
     const wasAsking = question?.isOpen;
@@ -97,7 +88,7 @@ class ElectorsView {
     const { showsMore } = timeBar;
     const isAsking = question?.isOpen ?? false;
     const parts = new Parts(history.picture, { showsMore, isAsking });
-    this.#isHandsOn = parts.isHandsOn;
+    this.remote.isHandsOn = parts.isHandsOn;
     this.#nextButton = parts.isHandsOn ? nextButtonAt(history, shownUs, timeBar.hasFollowedRequest) : undefined;
     const { isBrief, measures } = parts;
     const { hasAside, isLow } = arrange(this.#room, { isBrief, showsMore, hasQuestion: question !== undefined });
@@ -173,11 +164,10 @@ class ElectorsView {
    */
   #scenePart(parts) {
     const { session } = this;
-    const { history, shownUs, showsPast } = session;
+    const { history, shownUs } = session;
     /** @type {CardControls} */
     const controls = {
-      // A change in the past says when it happens, and begins a new branch.
-      send: (request) => session.send(showsPast ? { ...request, at: Math.round(shownUs) } : request),
+      send: (request) => session.act(request),
       disabled: !this.#allowsChanges(),
       pauseSeconds: this.timeBar.pauseSeconds,
       suggested: this.#nextButton,

@@ -34,13 +34,13 @@ export function buttonsPart(panel) {
       : button("All levels", openMap, { isMain });
   };
   const again = button("Start again", { do: "start again" }, { isOff: line.length === 0 && phase !== "ending" });
-  const challenge = challengeAddress(state) !== "" && button("Challenge a friend", share);
+  const challenge = challengeAddress(state) !== "" && !state.is_demonstration && button("Challenge a friend", share);
   const friend = state.moves_to_beat !== null && button("Watch friend", { do: "watch challenger" });
   if (isReplay(state) && !isSettled) return [button("Skip", skip)];
   if (phase === "watching") {
     return [
       button("Back to your game", { do: "stop watching" }, { isMain: true }),
-      button("Watch again", { do: "watch challenger" }),
+      !state.is_demonstration && button("Watch again", { do: "watch challenger" }),
     ];
   }
   if (phase === "turning point") return [button("Go on", { do: "finish rematch" }, { isMain: true }), onwards(false)];

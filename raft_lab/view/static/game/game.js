@@ -45,6 +45,7 @@ class Game {
   #awaitsNewStart = false;
   /** Whether the film that plays ends in a result, whose words and buttons must then come into sight. */
   #awaitsResult = false;
+  #skipsFilm = false;
 
   /**
    * @param {Model} model
@@ -98,21 +99,30 @@ class Game {
     });
   }
 
-  /** @param {"back" | "forward"} direction */
+  /**
+   * @param {"back" | "forward"} direction
+   * @returns {boolean} false if the game has nothing more to show in this direction
+   */
   #onRemote(direction) {
     const { projector } = this.table;
-    if (this.#showsMap || this.#link.isWaiting) return;
-    if (direction === "forward" && projector.isPlaying) return projector.finish();
+    if (this.#link.isWaiting) return true;
+    if (this.#showsMap) return false;
+    if (direction === "forward" && projector.isPlaying) {
+      projector.finish();
+      return true;
+    }
     const request = this.#remote[direction](this.state);
-    if (request) this.request(request);
+    return request !== undefined && this.request(request, { skipsFilm: direction === "back" });
   }
 
   /**
    * Send a request to Python. If there is no connection, say so instead.
    * @param {GameRequest} request
+   * @param {{skipsFilm?: boolean}} [how] `skipsFilm` shows only the last scene of the answer
    * @returns {boolean} whether it was sent
    */
-  request(request) {
+  request(request, { skipsFilm = false } = {}) {
+    this.#skipsFilm = skipsFilm;
     this.#awaitsNewStart = ["open", "rematch", "watch challenger"].includes(request.do);
     const wasSent = this.#link.request(request) !== NO_MESSAGE;
     if (!wasSent) {
@@ -154,7 +164,8 @@ class Game {
     this.#awaitsResult = state.film.length > 0 && state.phase !== "playing";
     if (state.film.length) {
       this.table.letGo();
-      this.table.projector.play(state.film);
+      if (this.#skipsFilm) this.table.projector.show(state.scene);
+      else this.table.projector.play(state.film);
     } else {
       this.table.projector.finish();
       this.repaint();

@@ -139,8 +139,18 @@ export function showsTipsOnTop({ number }) {
 
 /** @param {GameState} state */
 function goalWords(state) {
-  if (state.phase === "watching") return "Your friend’s moves";
-  return isRematch(state) ? `Your moves again, ${rematchName(state.level)}` : `Goal: ${state.level.goal}`;
+  const { phase, level, is_demonstration } = state;
+  if (isRematch(state)) return `${is_demonstration ? "The same" : "Your"} moves again, ${rematchName(level)}`;
+  return phase === "watching" && !is_demonstration ? ownerWords(state) : `Goal: ${level.goal}`;
+}
+
+/**
+ * Say whose moves are shown.
+ * @param {GameState} state
+ */
+function ownerWords({ phase, is_demonstration }) {
+  if (is_demonstration) return "The moves of a solution";
+  return phase === "watching" ? "Your friend’s moves" : "Your moves";
 }
 
 /** @param {Panel} panel */
@@ -185,7 +195,7 @@ export function endingPart({ state: { phase, levels, tricks }, isSettled }) {
  * @param {Panel} panel
  */
 function linePart(panel) {
-  const { state: { line, level, phase }, width, isNarrow } = panel;
+  const { state: { line, level }, width, isNarrow } = panel;
   const widths = line.map(({ words }) => textWidth(words) + WIDTHS.restOfMove);
   const room = isNarrow ? 0 : width - WIDTHS.restOfRow - textWidth(level.title, { size: 15, weight: BOLD });
   /** @type {(first: number, last: number) => boolean} */
@@ -193,7 +203,7 @@ function linePart(panel) {
   const present = presentMove(panel) ?? line.length - 1;
   const first = line.findIndex((_, number) => fit(number, present));
   const isShown = (/** @type {number} */ number) => first >= 0 && number >= first && fit(first, number);
-  const label = phase === "watching" ? "Your friend’s moves" : "Your moves";
+  const label = ownerWords(panel.state);
   return markup`<ol class="rl-game-line rl-game-moves" aria-label=${label}>${moveParts(panel, isShown)}</ol>`;
 }
 

@@ -1,4 +1,8 @@
-/** What a presenter's remote does in the game. A lecturer can prepare a win, go back, and show it move by move. */
+/**
+ * What a presenter's remote does in the game. It shows a win move by move, and then the rematch. A lecturer can prepare
+ * that win, and go back to its beginning. Otherwise, the game demonstrates the level's solution, which does not count
+ * as the player's win.
+ */
 
 export class Remote {
   /**
@@ -8,13 +12,16 @@ export class Remote {
   #moves = [];
   /** @type {number | null | undefined} */
   #level;
+  /** Has the rematch on screen stopped at a turning point? */
+  #hasTurningPoint = false;
 
   /**
    * Note a new state. Undone moves are kept until the player makes another move, or opens another level.
    * @param {GameState} state
    */
-  follow({ level, line, phase }) {
-    if (phase === "watching") return; // these are a friend's moves
+  follow({ level, line, phase, is_demonstration }) {
+    if (phase !== "rematch over") this.#hasTurningPoint = phase === "turning point";
+    if (phase === "watching" || is_demonstration) return; // these are not the player's moves
     const moves = line.map(({ text }) => text);
     const isOnSameWay = level.number === this.#level && moves.every((move, index) => move === this.#moves[index]);
     if (!isOnSameWay) this.#moves = moves;
@@ -22,24 +29,34 @@ export class Remote {
   }
 
   /**
-   * Return the request that undoes a move, or that leaves a replay.
+   * Return the request that takes back the latest move or part of a replay, or undefined at the beginning.
    * @param {GameState} state
    * @returns {GameRequest | undefined}
    */
-  back({ phase, line }) {
-    if (["turning point", "rematch over", "watching"].includes(phase)) return { do: "stop watching" };
+  back({ phase, line, is_demonstration }) {
+    if (phase === "rematch over" && this.#hasTurningPoint) return { do: "rematch" };
+    if (["turning point", "rematch over", "watching"].includes(phase)) {
+      const moves = phase === "watching" ? line.length - 1 : line.length;
+      return is_demonstration && moves > 0 ? { do: "demonstrate", moves } : { do: "stop watching" };
+    }
     return line.length > 0 ? { do: "undo" } : undefined;
   }
 
   /**
-   * Return the request that makes an undone move again or, after a win, goes on with the rematch.
+   * Return the request for the next move or, after a win, for the next part of the rematch; or undefined at the end.
    * @param {GameState} state
    * @returns {GameRequest | undefined}
    */
-  forward({ phase, line, level }) {
-    if (phase === "won" && level.number !== null) return { do: "rematch" };
+  forward({ phase, line, level, is_demonstration }) {
+    const isOurs = level.number !== null;
+    if (phase === "won" && isOurs) return { do: "rematch" };
     if (phase === "turning point") return { do: "finish rematch" };
+    if (phase === "watching" && is_demonstration) {
+      return line.length === level.par ? { do: "rematch" } : { do: "demonstrate", moves: line.length + 1 };
+    }
+    if (phase !== "playing") return undefined;
     const move = this.#moves[line.length];
-    return phase === "playing" && move ? { do: "move", move } : undefined;
+    if (move) return { do: "move", move };
+    return isOurs && level.par !== null ? { do: "demonstrate", moves: 1 } : undefined;
   }
 }

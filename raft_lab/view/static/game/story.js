@@ -25,7 +25,8 @@ export function storyOf(panel) {
     const [firstSentence, ...others] = remark.split(/(?<=\.) /);
     return { headline: firstSentence, reason: others.join(" "), remarks };
   }
-  return { headline, reason: text, remarks, isLoud: phase === "won" || phase === "ending" };
+  const showsHarm = state.is_demonstration && state.scene.frame.disaster !== undefined;
+  return { headline, reason: text, remarks, isLoud: phase === "won" || phase === "ending" || showsHarm };
 }
 
 /**

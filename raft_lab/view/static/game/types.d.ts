@@ -22,6 +22,8 @@ interface GameState {
   film: Scene[];
   /** The player's moves, or those that the player watches. In a rematch, `refusal` says why one is not possible. */
   line: { text: string; words: string; refusal: string }[];
+  /** Whether these moves, or their rematch, are the level's solution that the game shows by itself. */
+  is_demonstration: boolean;
   moves: GameMove[];
   /** How many pauses are left, after which hops the last move can pause, and after which it does. */
   pauses: { left: number; stops: { hops: number; name: string }[]; chosen: number | null };
@@ -112,6 +114,7 @@ type GameRequest =
   | { do: "move"; move: string }
   | { do: "pause"; hops: number | null }
   | { do: "open"; level: number }
+  | { do: "demonstrate"; moves: number }
   | { do: "undo" | "start again" | "hint" | "rematch" | "finish rematch" | "give up" }
   | { do: "watch challenger" | "stop watching" };
 

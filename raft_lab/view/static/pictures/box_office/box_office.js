@@ -90,16 +90,23 @@ class BoxOffice {
   }
 
   #goBack() {
+    if (this.#showsProof) return this.#goTo(this.#moves);
     if (!this.#moves.length) return false;
     this.#goTo(this.#moves.slice(0, -1));
   }
 
-  /** Follow the solution. If there is none, or the reader has left it, make the first move that is possible. */
+  /**
+   * Follow the solution. If there is none, or the reader has left it, let the workers take turns. After the last move,
+   * say so if no other order sells the seat twice either.
+   */
   #goForward() {
-    const planned = this.#office.moves.find((move) => this.solution?.includes(move));
-    const move = planned ?? this.#office.moves[0];
-    if (!move) return false;
-    this.#goTo([...this.#moves, move]);
+    const { moves } = this.#office;
+    const planned = moves.find((move) => this.solution?.includes(move));
+    const inTurn = moves.find(({ kind, customer }) => kind === "call" && customer !== this.#moves.at(-1)?.customer);
+    const move = planned ?? inTurn ?? moves[0];
+    if (move) return this.#goTo([...this.#moves, move]);
+    if (this.solution || this.#showsProof) return false;
+    this.#reveal();
   }
 
   /** Play a shortest way to a double sale, or say that there is none. */

@@ -56,6 +56,7 @@ class Demo {
   /** @type {import("../../elections/wires.js").Wire[]} */
   #connections = [];
   #timer = 0;
+  #hasEnoughAnswers = false;
 
   /**
    * @param {HTMLElement} container
@@ -65,7 +66,7 @@ class Demo {
   constructor(container, reload, send) {
     this.reload = reload;
     this.send = send;
-    const remote = { back: () => this.stopReloading(), forward: reload };
+    const remote = { back: () => this.#autoReload.checked && this.stopReloading(), forward: () => this.#turnForward() };
     this.frame = new WidgetFrame(container, { label: "Ask the pods who leads", kind: "rl-demo", remote });
     this.#autoReload.addEventListener("change", () => {
       if (this.#autoReload.checked) this.#startReloading();
@@ -77,6 +78,7 @@ class Demo {
   update(state) {
     const { frame, send } = this;
     const servers = state.servers.map(asEtcdServer);
+    this.#hasEnoughAnswers = state.answers.length >= state.pods.length;
     fill(frame.head)`${browserPart(state)}`;
     fill(frame.picture)`
       <div class="re-scene">
@@ -105,6 +107,15 @@ class Demo {
   stopReloading() {
     clearInterval(this.#timer);
     this.#autoReload.checked = false;
+  }
+
+  /**
+   * For a presenter's remote, reload the page. A notebook goes on to its next widget after as many answers as pods.
+   * @returns {unknown} false if there is nothing more to show
+   */
+  #turnForward() {
+    const isInNotebook = this.send !== null;
+    return isInNotebook && this.#hasEnoughAnswers ? false : this.reload();
   }
 
   #connectCards() {
@@ -283,6 +294,7 @@ function render({ model, el }) {
   function reload() {
     if (!link.isWaiting) link.request({ do: "reload" }); // reloads must not pile up while the kernel is busy
     if (link.whyGone) demo.stopReloading();
+    return !link.whyGone;
   }
 
   function update() {

@@ -2,7 +2,6 @@
 
 import { fill, markup } from "../../common/dom.js";
 import { horizontalDirection } from "../../common/keyboard.js";
-import { clamp } from "../../common/numbers.js";
 import { initialize } from "../../common/saved_widget.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
@@ -51,10 +50,15 @@ class Examined {
     this.frame.picture.scrollIntoView({ block: "nearest" });
   }
 
-  /** @param {number} steps */
+  /**
+   * @param {number} steps
+   * @returns {boolean} whether there is such a slide
+   */
   #move(steps) {
-    this.#position = clamp(this.#position + steps, 0, this.#slides.length - 1);
+    if (!this.#slides[this.#position + steps]) return false;
+    this.#position += steps;
     this.#paint();
+    return true;
   }
 
   /** Go to the next picture, and after the last one, back to the given logs. */

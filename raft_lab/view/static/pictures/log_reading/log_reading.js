@@ -54,11 +54,16 @@ class LogReading {
     this.frame.root.style.setProperty("--lines", String(logCase.lines.length));
   }
 
-  /** @param {number} direction -1 for the line above, and 1 for the one below */
+  /**
+   * @param {number} direction -1 for the line above, and 1 for the one below
+   * @returns {boolean} whether there is such a line
+   */
   #chooseNeighbour(direction) {
     const { lines } = this.case;
     const position = lines.findIndex((line) => line === this.#chosen);
-    this.#choose(lines[position + direction] ?? this.#chosen);
+    const neighbour = lines[position + direction];
+    if (neighbour) this.#choose(neighbour);
+    return neighbour !== undefined;
   }
 
   /** @param {LogLine | undefined} line */

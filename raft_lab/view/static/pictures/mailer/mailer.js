@@ -82,12 +82,14 @@ class Mailer {
     const { plain, bumped } = this.storyboard;
     if (!this.#isAtEnd) this.#goTo(this.restore, this.#position + 1);
     else if (this.restore === plain) this.#goTo(bumped, 0);
+    else return false;
   }
 
   #goBack() {
     const { plain, bumped } = this.storyboard;
     if (this.#position > 0) this.#goTo(this.restore, this.#position - 1);
     else if (this.restore === bumped) this.#goTo(plain, plain.frames.length - 1);
+    else return false;
   }
 
   #paint() {

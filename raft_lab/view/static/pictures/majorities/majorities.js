@@ -26,7 +26,38 @@ class TwoGroups {
     this.servers = servers;
     this.majority = Math.floor(servers.length / 2) + 1;
     this.#startWith(this.majority);
-    this.frame = new WidgetFrame(container, { label: "Two groups of voters", onRoom: () => this.#paint() });
+    this.frame = new WidgetFrame(container, {
+      label: "Two groups of voters",
+      onRoom: () => this.#paint(),
+      remote: { back: () => this.#takeBackVote(), forward: () => this.#gatherVote() },
+    });
+  }
+
+  /**
+   * Add a server to group B, and avoid those of group A for as long as possible.
+   * @returns {boolean} false if group B has enough votes
+   */
+  #gatherVote() {
+    const [first, second] = this.#groups;
+    const others = this.servers.filter((server) => !second.members.has(server));
+    const next = others.find((server) => !first.members.has(server)) ?? others.at(-1);
+    if (!next || second.members.size >= this.#needed) return false;
+    this.#edited = second;
+    this.#toggle(next);
+    return true;
+  }
+
+  /**
+   * Take the latest server out of group B.
+   * @returns {boolean} false if the group is empty
+   */
+  #takeBackVote() {
+    const [, second] = this.#groups;
+    const latest = [...second.members].at(-1);
+    if (!latest) return false;
+    this.#edited = second;
+    this.#toggle(latest);
+    return true;
   }
 
   #paint() {

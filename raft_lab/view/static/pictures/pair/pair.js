@@ -50,23 +50,25 @@ class Pair {
 
   /** Play on to the next moment. If the runs are still on their way, skip the rest of it. */
   #next() {
-    if (this.#isPlaying) this.#goTo(this.#moment);
-    else this.#goTo(this.#nextMoment, !prefersReducedMotion());
+    if (this.#isPlaying) return this.#goTo(this.#moment);
+    return this.#goTo(this.#nextMoment, !prefersReducedMotion());
   }
 
   #back() {
-    this.#goTo(this.#moment - 1);
+    return this.#goTo(this.#moment - 1);
   }
 
   /**
-   * @param {number} number of a moment; if there is no such moment, nothing happens
+   * @param {number} number of a moment
    * @param {boolean} [plays]
+   * @returns {boolean} whether there is such a moment
    */
   #goTo(number, plays = false) {
-    if (!this.moments[number]) return;
+    if (!this.moments[number]) return false;
     this.#moment = number;
     this.sides.forEach((side, position) => side.goTo(this.moments[number].steps[position], plays));
     this.#update();
+    return true;
   }
 
   /** @param {KeyboardEvent} event */

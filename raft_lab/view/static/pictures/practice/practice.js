@@ -183,9 +183,14 @@ class Practice {
     }, SLIDE_MS);
   }
 
-  /** @param {number} steps */
+  /**
+   * @param {number} steps
+   * @returns {boolean} whether there is such a slide
+   */
   #move(steps) {
-    this.#stopAt(clamp(this.#position + steps, 0, this.#slides.length - 1));
+    const before = this.#position;
+    this.#stopAt(clamp(before + steps, 0, this.#slides.length - 1));
+    return this.#position !== before;
   }
 
   /** @param {number} position */

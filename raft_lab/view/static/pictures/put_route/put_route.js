@@ -32,7 +32,10 @@ class PutRoute {
     this.frame = new WidgetFrame(container, {
       label: "The way of a put",
       onRoom: () => this.#paint(),
-      remote: { back: () => this.#goTo(this.#position - 1), forward: () => this.#goTo(this.#position + 1) },
+      remote: {
+        back: () => this.#position > 0 && this.#goTo(this.#position - 1),
+        forward: () => !this.#isAtEnd && this.#goTo(this.#position + 1),
+      },
     });
     const needsWholeWidth = frames[0].panels.length > 1;
     const place = needsWholeWidth ? this.frame.head : this.frame.aside;

@@ -37,7 +37,10 @@ class Grid {
     this.frame = new WidgetFrame(container, {
       label: "Pairs of quorum sizes",
       onRoom: () => this.#paint(),
-      remote: { back: () => this.#showResults(false), forward: () => this.#showResults(true) },
+      remote: {
+        back: () => this.#isRevealed && this.#showResults(false),
+        forward: () => !this.#isRevealed && this.#showResults(true),
+      },
     });
   }
 

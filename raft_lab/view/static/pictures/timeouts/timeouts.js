@@ -33,10 +33,15 @@ class TimeoutSlider {
     return this.positionsMs.indexOf(this.longestMs);
   }
 
-  /** @param {number} position */
+  /**
+   * @param {number} position
+   * @returns {boolean} whether the slider has this position
+   */
   #slideTo(position) {
-    this.longestMs = this.positionsMs[position] ?? this.longestMs;
+    if (!(position in this.positionsMs)) return false;
+    this.longestMs = this.positionsMs[position];
     this.#paint();
+    return true;
   }
 
   #paint() {

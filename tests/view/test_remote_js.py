@@ -1,0 +1,119 @@
+"""A presenter's remote tells each widget's story, one thing per press, and then leaves the widget at either end."""
+
+from collections.abc import Iterator
+
+import pytest
+
+from browser.driver import Page, expect
+from raft_lab import Cluster, examine, play
+from raft_lab.course import practice
+from raft_lab.course.examining.examination import picture_for
+from raft_lab.course.quorum_grid import quorum_grid
+from raft_lab.course.scenes import etcd, incident, kubernetes, tour
+from raft_lab.earlier.timeouts import timeout_slider
+from raft_lab.view.pair import side_by_side
+from raft_lab.view.widget import Widget
+from view.gallery import Shown
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("fast_animations")]
+
+MOST_PRESSES = 60
+ADD_NEIGHBOURS = """() => {
+  for (const place of ["afterbegin", "beforeend"]) {
+    const neighbour = Object.assign(document.createElement("div"), { className: "rl-screen" });
+    neighbour.requestFullscreen = async () => void (window.hasLeft = true);
+    document.body.insertAdjacentElement(place, neighbour);
+  }
+}"""
+
+
+class Talk(Shown):
+    """A widget that fills the screen, between two neighbours."""
+
+    def __init__(self, page: Page, widget: Widget) -> None:
+        super().__init__(page, widget)
+        self.click(page.get_by_role("button", name="Full screen"))
+        expect(self.root).to_have_attribute("data-full-screen", "true")
+        page.evaluate(ADD_NEIGHBOURS)
+
+    @property
+    def caption(self) -> str:
+        return " ".join(" ".join(self.root.locator(".rl-caption").all_inner_texts()).split())
+
+    def leaves_with(self, key: str) -> bool:
+        """Press a key, and return whether a neighbour gets the screen. The kernel does not answer yet."""
+        self.page.evaluate("window.hasLeft = false")
+        self.page.keyboard.press(key)
+        return self.page.evaluate("hasLeft")
+
+    def captions(self, key: str) -> list[str]:
+        """Press a key until a neighbour gets the screen, and return the caption before each press."""
+        captions = []
+        for _ in range(MOST_PRESSES):
+            captions.append(self.caption)
+            if self.leaves_with(key):
+                return captions
+            self.settle()
+        raise AssertionError(f"{key} never leaves the widget")
+
+
+@pytest.fixture
+def projector(blank_page: Page) -> Iterator[Page]:
+    blank_page.set_viewport_size({"width": 1280, "height": 720})
+    yield blank_page
+    blank_page.evaluate("document.fullscreenElement && document.exitFullscreen()")
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize(
+    ("scene", "ending"),
+    [
+        (tour.two_majorities, "S3 would have to vote twice."),
+        (tour.get_then_put, "Two tickets. One seat."),
+        (tour.one_transaction, "These workers never sell the seat twice."),
+        (tour.three_pods, "Its lease starts over."),
+        (tour.a_frozen_pod, "is sold twice."),
+        (lambda: play(3), "no customer is cheated."),
+    ],
+)
+def test_each_press_tells_something_new_and_can_be_taken_back(projector: Page, scene, ending: str) -> None:
+    talk = Talk(projector, scene())
+
+    story = talk.captions("PageDown")
+
+    assert ending in story[-1]
+    assert len(set(story)) == len(story)
+    assert talk.captions("PageUp") == story[::-1]
+    assert talk.captions("PageDown") == story
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(
+    "scene",
+    [
+        lambda: quorum_grid(2),
+        lambda: side_by_side({"one": Cluster(3), "other": Cluster(3)}),
+        lambda: practice(seed=1),
+        lambda: picture_for(examine("5 6 7 / 5 8 / 5 8")),
+        timeout_slider,
+        etcd.follow_one_put,
+        incident.checkout_hangs,
+        incident.the_mailer_reconnects,
+        kubernetes.the_demo_of_the_talk,
+        kubernetes.the_leader_freezes,
+        lambda: play(16),
+        play,
+    ],
+)
+def test_the_remote_leaves_a_widget_at_both_ends(projector: Page, scene) -> None:
+    talk = Talk(projector, scene())
+    assert talk.captions("PageDown")
+    assert talk.captions("PageUp")
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("scene", [tour.three_pods, lambda: play(3)])
+def test_presses_wait_for_a_slow_kernel(projector: Page, scene) -> None:
+    talk = Talk(projector, scene())
+    assert not any(talk.leaves_with(key) for key in ("PageDown", "PageDown", "PageUp", "PageDown"))
+    assert projector.evaluate("model.sent.length") == 1
