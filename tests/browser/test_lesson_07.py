@@ -46,14 +46,10 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     expect(sentence).to_contain_text("leads, and works.")
     assert not str(sentence.text_content()).startswith(before)
     expect(sentence).to_contain_text("The printer stood still for ")
-    picture.get_by_role("button", name="More").click()
-    expect(picture.locator(".re-code")).to_contain_text("electors.run(")
+    assert "More" not in buttons(picture)
 
-    picture.press("u")  # takes back the crash
+    picture.get_by_role("button", name="Undo").click()  # takes back the crash
     expect(picture.get_by_role("group", name=before, exact=True)).to_contain_text("works")
-    expect(picture.get_by_role("group", name="Branches").get_by_role("button")).to_have_text(["Branch 1"])
-    picture.get_by_role("button", name="Branch 1", exact=True).click()
-    expect(picture.get_by_role("group", name=before, exact=True)).not_to_contain_text("works")
 
     demo = lesson.cell("l7-demo-page").locator(".rl-demo")
     answers = demo.locator(".rd-strip li")
@@ -65,12 +61,7 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     paused = lesson.cell("l7-one-lab").locator(".rl-electors")
     expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a is paused.")
     expect(paused.locator(".re-lanes")).not_to_contain_text("2 pods work")
-    assert buttons(paused) == ["Find out", "More"]
-    paused.get_by_role("button", name="More").click()
-    paused.get_by_role("button", name="Resume").click()  # a detour, from which "Find out" must come back
-    paused.get_by_role("button", name="Run 10 s").click()
-    paused.get_by_role("button", name="More").click()
-    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a leads, and works.")
+    assert buttons(paused) == ["Find out"]
     paused.get_by_role("radio", name="A few milliseconds").check()
     expect(paused.locator(".rl-ask-verdict")).to_be_empty()
     paused.get_by_role("button", name="Find out").click()

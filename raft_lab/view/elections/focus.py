@@ -1,4 +1,4 @@
-"""What a lesson's picture of an election shows until the reader presses "More"."""
+"""What a lesson's picture of an election shows. Outside of stories and questions, "More" shows the rest."""
 
 from dataclasses import asdict, dataclass
 

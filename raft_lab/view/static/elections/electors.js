@@ -87,11 +87,12 @@ class ElectorsView {
     const { history, shownUs } = session;
     const { showsMore } = timeBar;
     const isAsking = question?.isOpen ?? false;
-    const parts = new Parts(history.picture, { showsMore, isAsking });
+    const hasQuestion = question !== undefined;
+    const parts = new Parts(history.picture, { showsMore, hasQuestion, isAsking });
     this.remote.isHandsOn = parts.isHandsOn;
     this.#nextButton = parts.isHandsOn ? nextButtonAt(history, shownUs, timeBar.hasFollowedRequest) : undefined;
     const { isBrief, measures } = parts;
-    const { hasAside, isLow } = arrange(this.#room, { isBrief, showsMore, hasQuestion: question !== undefined });
+    const { hasAside, isLow } = arrange(this.#room, { isBrief, showsMore, hasQuestion });
     setData(frame.root, {
       brief: isBrief,
       low: isLow,

@@ -6,15 +6,19 @@ import { onlyLetsTimePass } from "./question.js";
 export class Parts {
   /**
    * @param {Picture} picture
-   * @param {{showsMore: boolean, isAsking: boolean}} state while a question is open, "Find out" is the only control
+   * @param {{showsMore: boolean, hasQuestion: boolean, isAsking: boolean}} state while a question is open, "Find out"
+   *   is the only control
    */
-  constructor({ focus, script }, { showsMore, isAsking }) {
+  constructor({ focus, script }, { showsMore, hasQuestion, isAsking }) {
     this.isBrief = focus !== undefined && !showsMore;
     this.controls = isAsking ? [] : focus?.controls ?? [];
     this.measures = focus && onlyLetsTimePass(script) ? focus.measures : [];
     this.showsEtcd = this.shows("Next request");
     /** Does the reader cause the trouble? Then the darkest button leads from one act to the next. */
     this.isHandsOn = this.isBrief && this.shows("Next leader");
+    const isStory = this.isHandsOn && !focus?.wanted_workers; // with a challenge, it is a puzzle
+    /** A lesson's story or question has only its own tools. */
+    this.offersMore = !this.isBrief || !(isStory || hasQuestion);
   }
 
   /** @param {string} label of a button or a drawer */

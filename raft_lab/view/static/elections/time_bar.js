@@ -85,7 +85,8 @@ export class TimeBar {
           </span>
           <span hidden=${session.followsNow || hidesEnd}>${buttonPart("Now", () => session.lookAt(nowUs))}</span>
           ${this.#undoButton(parts)}
-          <button class="rl-button re-open" aria-expanded="${this.showsMore}" click=${toggleMore}>More</button>
+          <button class="rl-button re-open" aria-expanded="${this.showsMore}" hidden=${!parts.offersMore}
+            click=${toggleMore}>More</button>
         </div>
         ${this.#runButtonsPart(parts, askedFor)}
       </div>`;
