@@ -78,7 +78,9 @@ def main(folder: Path, lesson: str = "00") -> None:
         page = browser.new_page(viewport=PROJECTOR, reduced_motion="reduce")
         notebook = Notebook(page, jupyter, next((jupyter.root / "lessons").glob(f"{lesson}-*.ipynb")))
         with_widgets = [cell for cell, _, widget in notebook.run_one_by_one() if widget]
-        for number, words in enumerate(Talk(notebook, with_widgets[0]).screens()):
+        talk = Talk(notebook, with_widgets[0])
+        talk.back()  # to the title
+        for number, words in enumerate(talk.screens()):
             page.screenshot(path=folder / f"{number:03}.png")
             print(f"{number:03} {' '.join(words.split())[:140]}", flush=True)
 

@@ -147,7 +147,7 @@ def a_question() -> Lab:
     """Let Mia ask a replaced leader about seat 14, first without a check, and then with one."""
     moves = (
         Move(
-            text="Mia asks S1 whether seat 14 is free. S1 wears a crown, so why not answer from memory?",
+            text="Mia will ask S1 whether seat 14 is free. S1 wears a crown, so why not answer from memory?",
             label="Answer from memory",
             run=lambda cluster: cluster.ask("Mia", seat=SEAT, server="S1", how="local"),
             watch="S1 looks at its own seats.",
@@ -166,7 +166,7 @@ def a_question() -> Lab:
             watch="S2 makes the same check.",
         ),
     )
-    ending = "S2 and S3 are a majority, so S2 still led when she asked. *Mia hears the truth.*"
+    ending = "S2 and S3 are a majority, so S2 still led when she asked. *Mia hears the truth:* a strong read."
     cluster = from_now_on(behind_the_back_of_s1(is_ben_waiting=False), expecting="Mia")
     tour = Tour("Tell Mia the truth", moves, ending, outcome=outcomes.mia_hears_the_truth)
     return cluster.lab(show="ring", goal=tour)

@@ -19,7 +19,7 @@ const STOPS = `${SCREEN}, ${CODE}, ${PROSE} > :is(${TITLES})`;
 const LINKS_TO_HEADINGS = ".jp-InternalAnchorLink, .anchor";
 // A room cannot read more than this at once.
 const MAX_LINES_OF_CODE = 16;
-const MAX_WORDS = 75;
+const MAX_WORDS = 70;
 const DIRECTIONS = /** @type {Record<string, -1 | 1>} */ ({ PageUp: -1, PageDown: 1 });
 
 export class Talk {

@@ -166,7 +166,7 @@ class BoxOffice {
     if (moves.length > 0) return latest;
     const owners = workers.filter(({ ticket }) => ticket).map(({ customer }) => customer);
     const headline = owners.length === 1 ? `One ticket, and ${owners[0]} has it.` : "No seat was sold twice.";
-    return { headline, reason: `${latest.headline} Could another sequence end differently?` };
+    return { headline, reason: `${latest.headline} Could another sequence sell it twice?` };
   }
 
   #whySoldTwice() {
