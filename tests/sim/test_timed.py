@@ -354,3 +354,26 @@ def test_a_majority_is_needed_and_enough():
 def test_run_until_waits_for_one_thing():
     with pytest.raises(ValueError, match="run_until waits for one thing"):
         Cluster(3).run_until(leader=True, committed="x")
+
+
+def test_a_wait_with_a_time_limit_ends_at_the_same_step_as_one_without():
+    limited, unlimited = Cluster(3), Cluster(3)
+    limited.run_until(leader=True, at_most_ms=2000)
+    unlimited.run_until(leader=True)
+
+    assert (limited.time_ms, limited.world) == (unlimited.time_ms, unlimited.world)
+
+
+@pytest.mark.parametrize("servers", [1, 2])
+@pytest.mark.parametrize("limit_ms", [0, 700.5])
+def test_a_hopeless_wait_ends_exactly_at_its_time_limit_without_an_error(servers, limit_ms):
+    cluster = Cluster(servers)
+    cluster.crash("S1")
+    cluster.run_until(leader=True, at_most_ms=limit_ms, max_steps=1)
+
+    assert (cluster.time_ms, cluster.leader) == (limit_ms, None)
+
+
+def test_a_time_limit_cannot_be_negative():
+    with pytest.raises(ActionRefused, match="at_most_ms takes a number of milliseconds"):
+        Cluster(3).run_until(leader=True, at_most_ms=-1)

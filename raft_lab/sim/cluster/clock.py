@@ -8,7 +8,7 @@ from typing import Self
 from raft_lab.base.errors import RaftLabError
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, plain_number, shown, step_count
-from raft_lab.sim.cluster.goals import goal_of
+from raft_lab.sim.cluster.goals import Awaited, goal_of
 from raft_lab.sim.cluster.long_runs import MAX_STEPS, expected_steps, why_too_long, with_progress
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused
@@ -264,9 +264,13 @@ class Clock(Simulation):
             for _ in with_progress(itertools.count(), expected):
                 if not self._go_on(end_us):
                     break
-            if self.schedule.now_us < end_us:
-                self.wait((end_us - self.schedule.now_us) / 1000)
-            return self.now
+            return self._wait_until(end_us)
+
+    def _wait_until(self, end_us: int) -> Step:
+        """Move the clock forward to `end_us`, unless it is there already. Nothing may be due before that."""
+        if self.schedule.now_us < end_us:
+            self.wait((end_us - self.schedule.now_us) / 1000)
+        return self.now
 
     def wait(self, ms: float) -> Step:
         """Move the clock forward while nothing is due. Usually you want `run`.
@@ -309,6 +313,7 @@ class Clock(Simulation):
         leader: bool | str | None = None,
         committed: str | None = None,
         max_steps: int = 10_000,
+        at_most_ms: float | None = None,
     ) -> Step:
         """Let everything happen that is due until a condition is true. Give exactly one condition.
 
@@ -318,12 +323,15 @@ class Clock(Simulation):
                 the server that should lead.
             committed: a command that should be committed.
             max_steps: give up after this number of steps.
+            at_most_ms: stop after this many milliseconds instead, even if the condition is still false. That is not an
+                error, so an experiment can count the trials in which something never happens.
 
         Returns:
-            The step at which the condition is true.
+            The step at which the condition is true, or at which `at_most_ms` have passed.
 
         Raises:
-            ActionRefused: it cannot happen, or has not happened after `max_steps`. The steps taken stay on the tape.
+            ActionRefused: without `at_most_ms`, it cannot happen, or has not happened after `max_steps`. The steps
+                taken stay on the tape.
             ValueError: there is not exactly one condition, or it is of the wrong kind.
             UnknownName: `leader` names no server.
 
@@ -336,9 +344,19 @@ class Clock(Simulation):
             step 12: S1 confirms that it has stored the log up to entry 2. S3 commits entry 2, now stored by a majority
             (S1 and S3).
             >>> _ = cluster.run_until(lambda: cluster["S3"].commit_index == 2)
+
+            One server out of two never wins an election:
+
+            >>> cluster = Cluster(2)
+            >>> _ = cluster.crash("S1")
+            >>> _ = cluster.run_until(leader=True, at_most_ms=2000)
+            >>> cluster.time_ms, cluster.leader
+            (2000.0, None)
         """
         max_steps = step_count(max_steps)
         goal = goal_of(self, condition, leader, committed)
+        if at_most_ms is not None:
+            return self._run_at_most(microseconds(at_most_ms, "at_most_ms", may_be_zero=True), goal)
         with self.as_one_change():
             for steps_taken in with_progress(range(max_steps)):
                 if goal.is_reached():
@@ -352,6 +370,17 @@ class Clock(Simulation):
         raise ActionRefused(
             f"it has not happened after {max_steps} steps (the clock shows {self.time_ms:.1f} ms). {why}"
         )
+
+    def _run_at_most(self, duration_us: int, goal: Awaited) -> Step:
+        """Let everything happen that is due until the goal is reached or the time is up."""
+        with self.as_one_change():
+            end_us = self.schedule.now_us + duration_us
+            for _ in with_progress(itertools.count()):
+                if goal.is_reached():
+                    return self.now
+                if not self._go_on(end_us):
+                    break
+            return self._wait_until(end_us)
 
 
 def _client_goes_first(for_clients: Due | None, for_servers: Due) -> bool:
