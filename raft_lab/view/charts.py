@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 _LOOK: dict[str, Any] = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 
 
-def styled(figure: "go.Figure") -> "go.Figure":
+def styled(figure: "go.Figure", *, never: str = "") -> "go.Figure":
     """Return a copy of a plotly figure in the look of the course. Make it the last line of a cell.
 
     The copy is readable in light and dark notebooks, and 380 pixels high unless you chose a height. Groups that have
@@ -27,9 +27,12 @@ def styled(figure: "go.Figure") -> "go.Figure":
 
     Args:
         figure: any plotly figure, such as one of `plotly.express`.
+        never: a label for trials that did not finish, such as "no leader within 2 s". plotly leaves out dots whose
+            value is infinite or missing (NaN). With a label, they become hollow dots in a lane beyond the axis.
 
     Raises:
         TypeError: it is not a plotly figure.
+        ValueError: with `never`, there are such values in a chart without dots, such as a histogram.
 
     Example:
         >>> import plotly.express as px
@@ -44,6 +47,7 @@ def styled(figure: "go.Figure") -> "go.Figure":
     from plotly.basedatatypes import BaseFigure
 
     from raft_lab.view.figure import restyle_groups, reword_facets
+    from raft_lab.view.unfinished import add_lanes
 
     if figure is None:
         raise TypeError("styled takes a plotly figure, not None. If you wrote figure.show(), leave out .show()")
@@ -53,6 +57,8 @@ def styled(figure: "go.Figure") -> "go.Figure":
     for frame in (copy, *copy.frames):  # an animation has frames
         restyle_groups(frame)
     reword_facets(copy)
+    if never:
+        add_lanes(copy, never)
     copy.layout.height = copy.layout.height or _LOOK["styled"]["height"]
     result = on_any_page(copy)
     result.update_layout(template_data=_LOOK["styled"]["traces"])

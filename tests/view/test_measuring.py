@@ -146,3 +146,34 @@ def test_an_index_that_is_committed_again_after_lost_disks_has_its_own_wait(term
     cluster.run(100)
 
     assert cluster.tables.commits.wait_ms.to_list() == cluster.tables.operations.wait_ms.to_list()
+
+
+WAITS = pd.DataFrame({"plan": ["a", "a", "a", "b"], "wait": [1.0, float("inf"), float("nan"), 2.0]})
+
+
+def test_unfinished_trials_become_hollow_dots_beyond_the_scale_and_are_counted():
+    figure = styled(px.strip(WAITS, "plan", "wait"), never="no ticket")
+    finished, counts, unfinished = figure.data
+
+    assert finished.y == (1, None, None, 2)
+    assert (unfinished.y, unfinished.marker.symbol) == ((None, "no ticket", "no ticket", None), "circle-open")
+    assert unfinished.offsetgroup == finished.offsetgroup != ""
+    assert (counts.x, counts.text[0][:6]) == (("a",), "2 of 3")
+    assert unfinished.yaxis == "y2"
+    assert figure.layout.yaxis.domain[1] < figure.layout.yaxis2.domain[0]
+
+
+def test_each_facet_gets_a_lane_because_only_the_first_has_labels():
+    figure = styled(px.scatter(WAITS[::-1], "plan", "wait", facet_col="plan"), never="no ticket")
+    assert {trace.yaxis for trace in figure.data} == {"y", "y2", "y3", "y4"}
+
+
+def test_there_is_no_lane_without_a_label_or_without_unfinished_trials():
+    assert len(styled(px.strip(WAITS, "plan", "wait")).data) == 1
+    assert len(styled(px.strip(WAITS[WAITS.wait < 3], "plan", "wait"), never="no ticket").data) == 1
+
+
+@pytest.mark.parametrize("draw", [px.box, px.bar, px.violin, px.histogram])
+def test_a_chart_without_dots_does_not_hide_unfinished_trials(draw):
+    with pytest.raises(ValueError, match="only dots"):
+        styled(draw(WAITS, "plan", "wait"), never="no ticket")
