@@ -9,3 +9,7 @@ class ActionRefused(RaftLabError):
 
 class UnknownName(RaftLabError):
     """There is no server or step with this name or number."""
+
+
+class NoLeader(UnknownName):
+    """A call got `cluster.leader` as a server's name, but no server leads."""

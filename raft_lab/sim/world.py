@@ -16,7 +16,7 @@ from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.state import Accepted, Answer, Event, Leader, Outcome, Rejected, State
 from raft_lab.sim.behaviour import Behaviour
-from raft_lab.sim.errors import UnknownName
+from raft_lab.sim.errors import NoLeader, UnknownName
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.saved.values import LATER
 from raft_lab.sim.shop.customers import Customers
@@ -72,7 +72,7 @@ class World(ShownValue):
             return self.servers[name]
         except (KeyError, TypeError):
             if name is None and not any(state.is_leader for state in self.servers.values()):
-                raise UnknownName(f"there is no leader now; {self._leader_advice()}") from None
+                raise NoLeader(f"there is no leader now; {self._leader_advice()}") from None
             if isinstance(name, State):
                 raise UnknownName(f"give the server's name, {name.id!r}, instead of its state") from None
             raise UnknownName(f"there is no server {name!r}; the servers are {', '.join(self.servers)}") from None

@@ -159,3 +159,10 @@ def test_load_on_a_cluster_warns_and_still_returns_the_run(cluster, tmp_path):
 def test_save_does_not_write_a_web_page(cluster, tmp_path):
     with pytest.warns(UserWarning, match="save_html"):
         cluster.save(tmp_path / "run.html")
+
+
+def test_crashing_a_leader_that_does_not_exist_is_named_after_the_cause_and_is_still_an_unknown_name():
+    cluster = Cluster(3)
+    with pytest.raises(UnknownName) as error:
+        cluster.crash(cluster.leader)
+    assert error.typename == "NoLeader"

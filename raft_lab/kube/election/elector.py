@@ -31,7 +31,7 @@ FAILURES = (ApiError, NoAnswer, LockError, BadRecord)  # the errors that a lock 
 
 
 class BadConfig(RaftLabError, ValueError):
-    """The configuration is invalid. The messages are client-go's."""
+    """The configuration is invalid. The message contains client-go's own."""
 
 
 class LeaderCallbacks(Value):

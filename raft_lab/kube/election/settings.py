@@ -7,7 +7,14 @@ from typing import Any, TypedDict
 from raft_lab.base.showing import Shown
 from raft_lab.base.values import Value
 from raft_lab.kube.election.context import Clock, Context
-from raft_lab.kube.election.elector import SECOND, LeaderCallbacks, LeaderElectionConfig, LeaderElector
+from raft_lab.kube.election.elector import (
+    JITTER_FACTOR,
+    SECOND,
+    BadConfig,
+    LeaderCallbacks,
+    LeaderElectionConfig,
+    LeaderElector,
+)
 from raft_lab.kube.election.locks import LOCK_TYPES, ObjectLock, new_lock
 from raft_lab.kube.election.sidecar import Sidecar
 from raft_lab.raft.guard.numpy_values import without_numpy
@@ -153,7 +160,27 @@ def check_durations(settings: Settings) -> None:
     no_callbacks = LeaderCallbacks(lambda _: None, lambda: None)
     durations = (settings.lease_duration, settings.renew_deadline, settings.retry_period)
     lease_us, deadline_us, retry_us = map(to_us, durations)
-    LeaderElectionConfig(lock, no_callbacks, lease_us, deadline_us, retry_us).check()
+    try:
+        LeaderElectionConfig(lock, no_callbacks, lease_us, deadline_us, retry_us).check()
+    except BadConfig as refusal:
+        raise BadConfig(f'{_why_impossible(*durations)} (client-go says "{refusal}")') from None
+
+
+def _why_impossible(lease_s: float, deadline_s: float, retry_s: float) -> str:
+    """Say in plain words what is wrong with three durations that client-go has refused."""
+    durations = {"lease duration": lease_s, "renew deadline": deadline_s, "retry period": retry_s}
+    for name, seconds in durations.items():
+        if to_us(seconds) <= 0:
+            return f"the {name} must be more than 0 s, not {seconds:g} s"
+    if to_us(lease_s) <= to_us(deadline_s):
+        return (
+            f"a lease of {lease_s:g} s needs a renew deadline of less than that, not {deadline_s:g} s, "
+            "so that the leader stops before another pod takes over"
+        )
+    return (
+        f"a lease of {lease_s:g} s with a renew deadline of {deadline_s:g} s leaves no time for a retry: with a retry "
+        f"period of {retry_s:g} s, the deadline must be more than {JITTER_FACTOR * retry_s:g} s"
+    )
 
 
 def new_candidate(
@@ -171,6 +198,7 @@ def new_candidate(
     if settings.kind == SIDECAR:
         endpoints = ObjectLock("endpoints", namespace, election, identity, recorder=on_event)
         return Sidecar(endpoints, clock, to_us(settings.ttl), jitter, on_started_leading)
+    check_durations(settings)
     timeout_us = settings.request_timeout_us
     config = LeaderElectionConfig(
         lock=new_lock(settings.lock, namespace, election, identity, recorder=on_event, timeout_us=timeout_us),
@@ -196,8 +224,8 @@ def to_us(seconds: float) -> int:
     return round(seconds * SECOND)
 
 
-def duration_us(seconds: float) -> int:
-    """Return a positive duration in microseconds."""
+def duration_us(seconds: float, what: str = "it") -> int:
+    """Return a positive duration in microseconds. An error calls the thing that lasts so long `what`."""
     if to_us(seconds) <= 0:
-        raise ValueError(f"it must last for more than 0 seconds, not for {seconds!r}")
+        raise ValueError(f"{what} must last for more than 0 seconds, not for {seconds!r}")
     return to_us(seconds)

@@ -362,7 +362,7 @@ class PodActions(PodState):
         """
         if how not in FAILURES:
             raise ActionRefused(f"the failure must be one of {', '.join(FAILURES)}, not {how!r}")
-        self.network.fails_until_us = self.now_us + duration_us(seconds)
+        self.network.fails_until_us = self.now_us + duration_us(seconds, "an outage")
         self.network.fails = how
         self.timeline.note(self.now_us, "api", f"{how} for {seconds:g} s")
 

@@ -142,6 +142,8 @@ class Compact(OnServer):
             return f"{state.id} has applied entries that its log has lost"
         if state.last_applied > state.log.snapshot.last_included_index:
             return None
+        if state.log.last_index > state.commit_index:
+            return f"{state.id} cannot take a snapshot until it knows that entry {state.commit_index + 1} is committed"
         return f"{state.id} has applied nothing since its last snapshot"
 
 
