@@ -54,29 +54,34 @@ def with_its_scenes(source):
 
 def run_alone(source):
     """Run a cell with no names from other cells, and return the value that a notebook would show."""
-    names = {"__name__": "__main__"}
+    return _run(source, {"__name__": "__main__"})
+
+
+def _run(source, names):
     module = ast.parse(source)
     last = module.body.pop() if isinstance(module.body[-1], ast.Expr) else None
     exec(compile(module, "<cell>", "exec"), names)
     return last and eval(compile(ast.Expression(last.value), "<cell>", "eval"), names)
 
 
-def experiment(number, first_seed=0, change=None):
+def experiment(number, first_seed=0, change=()):
     """Run a lesson's experiment, and return its variables, such as `results` and `trial`.
+
+    What the cell shows is among them, too, as `table` and `chart`.
 
     Args:
         number: the lesson's number, such as "01".
         first_seed: where the seeds begin. The lesson itself begins at 0.
-        change: the old and the new text of the change that "Your turn" asks for.
+        change: the old and the new text of a change, such as the one that "Your turn" asks for. More pairs may follow.
     """
     source = source_of(f"l{int(number)}-experiment-chart")
-    if change:
-        source = changed(source, *change)
+    for old, new in zip(change[::2], change[1::2], strict=True):
+        source = changed(source, old, new)
     if first_seed:
         source, loops = re.subn(r"seed in range\((\d+)\)", rf"seed in range({first_seed}, {first_seed} + \1)", source)
         assert loops, f"lesson {number} has no loop over seeds"
-    names = {"__name__": "__main__", "display": repr}
-    exec(compile(source, "<experiment>", "exec"), names)
+    names = {"__name__": "__main__", "display": lambda table: names.update(table=table)}
+    names["chart"] = _run(source, names)
     return names
 
 

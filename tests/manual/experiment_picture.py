@@ -9,7 +9,6 @@ from typing import Any
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import sync_playwright
 from manual.examples import examples_of
-from raft_lab import styled
 
 LESSONS = Path(__file__).parents[2] / "lessons"
 
@@ -25,7 +24,7 @@ def figure_of_the_page() -> Any:
 
 
 def main() -> None:
-    figure: Any = styled(figure_of_the_page())
+    figure = figure_of_the_page()
     figure.update_layout(width=720, height=300, font_size=14, margin={"l": 60, "r": 20, "t": 20, "b": 50})
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=find_chromium(), args=ARGUMENTS)

@@ -17,7 +17,7 @@ def test_an_experiment_shows_its_table_and_its_chart_without_python(open_page, s
     page = open_page(LESSON, viewport={"width": 390, "height": 800}, color_scheme="dark")
     page.wait_for_selector("html[data-drawn]")
     expect(page.locator("#l1-experiment-chart pre.code")).to_contain_text("for seed in range", use_inner_text=True)
-    expect(page.locator("#l1-experiment-chart .dataframe tbody td")).to_have_count(4)
+    expect(page.locator("#l1-experiment-chart .dataframe tbody td")).to_have_count(8)
     assert not has_sent(server, "assets/plotly")
 
     page.locator("#l1-experiment-chart .chart").hover()

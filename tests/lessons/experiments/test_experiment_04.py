@@ -1,5 +1,7 @@
 """Lesson 04's experiment: empty voters stop sales as soon as a majority needs one of them."""
 
+from math import inf
+
 import pytest
 
 from lessons.cells import experiment
@@ -12,7 +14,7 @@ MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.nightly) for seed in range(20
 def stopped_and_others(results):
     """Return Ben's waits with three or more empty voters, and his waits in all other trials."""
     needs_an_empty_voter = (results.plan == "vote at once") & (results.newcomers >= 3)
-    assert results.wait_ms.notna().all()
+    assert (results.wait_ms < inf).all()
     return results.wait_ms[needs_an_empty_voter], results.wait_ms[~needs_an_empty_voter]
 
 

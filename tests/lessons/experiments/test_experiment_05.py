@@ -11,11 +11,11 @@ OUTCOMES = {
     ("healthy", "local at S2"): {"fresh", "stale"},
     ("healthy", "local at S1"): {"fresh"},
     ("healthy", "lease at S1"): {"fresh"},
-    ("healthy", "ReadIndex at S1"): {"fresh"},
+    ("healthy", "read-index at S1"): {"fresh"},
     ("split", "local at S2"): {"stale"},
     ("split", "local at S1"): {"stale"},
-    ("split", "lease at S1"): {"unanswered"},
-    ("split", "ReadIndex at S1"): {"unanswered"},
+    ("split", "lease at S1"): {"no answer"},
+    ("split", "read-index at S1"): {"no answer"},
 }
 
 
@@ -32,7 +32,7 @@ def outcomes(results):
 
 def test_the_text_has_the_measured_numbers(lesson):
     healthy = lesson["results"].query("network == 'healthy'")
-    is_read_index = healthy.read == "ReadIndex at S1"
+    is_read_index = healthy.read == "read-index at S1"
 
     assert outcomes(lesson["results"]) == OUTCOMES
     assert ((healthy.outcome == "stale").sum(), healthy.seed.nunique()) == (11, 20)

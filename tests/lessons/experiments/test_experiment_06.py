@@ -3,7 +3,8 @@
 import pytest
 
 from lessons.cells import experiment
-from raft_lab.kv import KV
+from raft_lab import Cluster
+from raft_lab.kv import KV, KVServer
 
 pytestmark = pytest.mark.slow
 FIRST_SEEDS = [100, *(pytest.param(seed, marks=pytest.mark.nightly) for seed in range(200, 1200, 100))]
@@ -13,9 +14,13 @@ def test_the_text_has_the_measured_retries():
     cells = experiment("06")
     retries = cells["results"].groupby("buyers").retries
 
-    assert retries.mean().round()[[4, 16]].tolist() == [6, 76]
+    assert retries.mean().round()[[4, 16]].tolist() == [6, 83]
     assert retries.max()[8] == 28
-    seats = KV(cells["trial"](4, seed=0)).get("A", prefix=True).kvs
+
+    cluster = Cluster(3, server=KVServer)
+    cells["Cluster"] = lambda *arguments, **options: cluster  # so that we can look at the seats after a trial
+    cells["trial"](4, seed=0)
+    seats = KV(cluster).get("A", prefix=True).kvs
     assert sorted(seat.value for seat in seats) == [b"fan0", b"fan1", b"fan2", b"fan3"]
 
 
@@ -31,4 +36,4 @@ def test_four_times_the_buyers_need_about_ten_times_the_retries_or_more(first_se
 def test_your_turn_with_four_rows():
     results = experiment("06", change=('hall = "A"', 'hall = "ABCD"'))["results"]
 
-    assert round(results[results.buyers == 16].retries.mean()) == 23
+    assert round(results[results.buyers == 16].retries.mean()) == 24

@@ -22,7 +22,7 @@ def test_the_text_has_the_measured_takeovers_and_outages():
 
 
 def test_your_turn_finds_the_shortest_lease_that_survives_every_outage():
-    results = experiment("07", change=("(6, 15, 30)", "(18, 20, 22)"))["results"]
+    results = experiment("07", change=("[6, 15, 30]", "[18, 20, 22]"))["results"]
 
     assert fatal_outages(results).keys() == {18}
     assert round(results[results.lease == 20].takeover_s.mean()) == 22
