@@ -67,7 +67,7 @@ class World(ShownValue):
         return self.ghosts.customers
 
     def server(self, name: str) -> State:
-        """Return the state of the server `name`, or raise `UnknownName`."""
+        """Return the state of the server `name`, or raise `UnknownName`. For None, that can be a `NoLeader`."""
         try:
             return self.servers[name]
         except (KeyError, TypeError):
