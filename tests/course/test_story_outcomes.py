@@ -62,7 +62,29 @@ def test_with_three_servers_two_leaders_must_have_taken_an_order(ticks):
 
     click(lab, BEN_AT_S1)
     assert ticks == ["three servers"]
-    assert "only Cleo has a ticket" in outcomes.two_leaders_sold_one_ticket(lab.cluster.world)
+    assert "Cleo has the only ticket" in outcomes.an_old_leader_cannot_sell(lab.cluster.world)
+
+
+def test_an_ordinary_takeover_is_no_attempt_at_the_trick(ticks):
+    lab = start.three_servers()
+    click(lab, BEN_AT_S1)
+    lab.cluster.run(50)
+    click(lab, ("crash", "S1"), S2_WAITS)
+    lab.cluster.run(50)
+
+    click(lab, CLEO_AT_S2)
+
+    assert (lab.cluster.leader, ticks) == ("S2", [])
+
+
+def test_all_servers_still_vote_while_an_order_waits():
+    lab = tour.both_lists()
+    for number in range(3):
+        lab._session.receive({"do": "move", "number": number})
+
+    click(lab, CLEO_AT_S1)
+
+    assert outcomes.all_servers_vote(lab.cluster.world) != ""
 
 
 def test_a_leader_counts_only_while_it_runs_and_no_server_knows_a_later_term():

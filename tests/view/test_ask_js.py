@@ -12,6 +12,7 @@ from browser.driver import Axe, expect
 from raft_lab import ActionRefused, Cluster, Server
 from raft_lab.course import question
 from raft_lab.course.claims import CLAIMS
+from raft_lab.course.scenes import clients
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.ask import COMMIT, OVERWRITTEN, WINNER
 from raft_lab.view.lab.session import LabSession
@@ -37,7 +38,7 @@ class Asking:
         ask: str | Question,
         *,
         has_kernel: bool = True,
-        show: str = "everything",
+        show: str | None = "everything",
         **looks: Any,
     ) -> None:
         self.lab, self.page, self.start = lab, lab.page, cluster.now.id
@@ -136,8 +137,12 @@ def test_a_reader_can_ask_for_the_controls_and_none_of_them_invites_to_skip_the_
     expect(lab.button("Back")).to_be_focused()
 
 
-def test_a_remote_shows_the_answer_with_one_press_and_the_question_with_another(lab: LabPage) -> None:
-    asking = about_ben(lab, show="ring")
+@pytest.mark.parametrize("is_example", [False, True], ids=["decisive run", "example"])
+def test_a_remote_shows_the_answer_with_one_press_and_the_question_with_another(lab: LabPage, is_example: bool) -> None:
+    if is_example:
+        asking = Asking(lab, clients.ada_adds_a_check().cluster, question("05-confirm"), show="ring")
+    else:
+        asking = about_ben(lab, show="ring")
     lab.button("Full screen").click()
     lab.button("Leave full screen").wait_for()
 
@@ -148,6 +153,15 @@ def test_a_remote_shows_the_answer_with_one_press_and_the_question_with_another(
 
     lab.page.evaluate("document.exitFullscreen()")
     assert lab.step == asking.start
+
+
+def test_a_question_in_a_usual_lab_keeps_the_actions_that_earlier_lessons_name(lab: LabPage) -> None:
+    about_ben(lab, show=None)
+
+    lab.server("S1").click()
+    lab.page.get_by_role("menuitem", name="More…").click()
+
+    expect(lab.page.get_by_role("menuitem", name="Read locally")).to_be_visible()
 
 
 def test_a_usual_lab_fits_one_screen_before_and_after_the_mark(lab: LabPage) -> None:

@@ -240,3 +240,21 @@ def test_a_press_during_a_move_shows_its_result_and_makes_no_further_move(lab):
     lab.page.evaluate("document.exitFullscreen()")
     assert "Wait for" in words
     assert len(lab.sent("move")) == 1
+
+
+def test_a_move_is_made_at_its_own_step_and_can_be_taken_back_before_the_kernel_answers(lab):
+    tour = Touring(lab)
+    lab.button("Cut").click()
+    tour.until_it_says("move 2 of 3")
+    lab.button("Full screen").click()
+    lab.button("Leave full screen").wait_for()
+
+    for key in ("PageDown", "PageUp"):
+        lab.page.keyboard.press(key)
+    expect(tour.strip).to_contain_text("move 2 of 3")
+    lab.page.keyboard.press("PageDown")
+    tour.until_it_says("move 3 of 3")
+
+    lab.page.evaluate("document.exitFullscreen()")
+    assert [request["at"] for request in lab.sent("move")] == [0, 1, 1]
+    assert len(tour.cluster.branches) == 1

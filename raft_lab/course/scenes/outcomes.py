@@ -4,8 +4,11 @@ Each function is the `outcome` of a `Tour`. It returns a sentence that is true i
 reader came there, or "" if the task is not done. So it says what has happened, and leaves the moral to the ending.
 """
 
+from itertools import product
+
 from raft_lab.raft import State
 from raft_lab.sim import World
+from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.harms import two_tickets
 from raft_lab.sim.shop.orders import SOLD
 
@@ -16,15 +19,16 @@ def seat_is_sold_twice(world: World) -> str:
     return f"*You sold a seat twice.* {harm.reason}" if harm else ""
 
 
-def two_leaders_sold_one_ticket(world: World) -> str:
-    """Notice that two servers have taken orders for one seat from two customers, and that only one has a ticket."""
-    taken = [visit for visit in world.customers.all_visits() if visit.order.kind == "buy" and visit.index]
-    for served in (visit for visit in taken if visit.ticket):
-        rivals = [visit for visit in taken if visit.order.seat == served.order.seat]
-        if any(visit.customer != served.customer and visit.server != served.server for visit in rivals):
+def an_old_leader_cannot_sell(world: World) -> str:
+    """Notice that a replaced leader still has an order for a seat, which its successor has sold to another customer."""
+    orders = [visit for visit in world.customers.all_visits() if visit.order.kind == "buy"]
+    waiting = [visit for visit in orders if visit.status is Status.WAITING and world.servers[visit.server].is_leader]
+    for served, rival in product([visit for visit in orders if visit.ticket], waiting):
+        is_same_seat = rival.order.seat == served.order.seat and rival.customer != served.customer
+        if is_same_seat and world.servers[rival.server].current_term < served.term:
             return (
-                f"The trick failed. Two leaders took an order for seat {served.order.seat}, "
-                f"but *only {served.customer} has a ticket*."
+                f"The trick failed: *{served.customer} has the only ticket.* "
+                f"{rival.server} still believes that it leads, but it cannot sell to {rival.customer} alone."
             )
     return ""
 
@@ -68,12 +72,12 @@ def logs_agree(world: World) -> str:
 
 
 def all_servers_vote(world: World) -> str:
-    """Notice that the leader has committed a single list, on which every server votes."""
-    leader = _newest_leader(world)
-    if leader is None or leader.commit_index < leader.log.last_index:
-        return ""
-    is_done = not leader.configuration.is_joint and leader.configuration.voters == set(world.servers)
-    return f"*All servers vote now.* {leader.id} has committed the new list." if is_done else ""
+    """Notice that a single list is committed, on which every server votes."""
+    for state in world.servers.values():
+        has_all = not state.configuration.is_joint and state.configuration.voters == set(world.servers)
+        if has_all and state.commit_index >= state.log.configuration_index:
+            return "*All servers vote now:* the new list is committed."
+    return ""
 
 
 def _newest_leader(world: World) -> State | None:

@@ -102,7 +102,7 @@ def three_servers() -> Lab:
         "The trick failed: Cleo has the only ticket. S1 still believes that it leads, but it cannot sell alone. "
         "*At most one side of a broken network has a majority.*"
     )
-    tour = Tour("Try to sell seat 14 twice", moves, ending, outcome=outcomes.two_leaders_sold_one_ticket)
+    tour = Tour("Try to sell seat 14 twice", moves, ending, outcome=outcomes.an_old_leader_cannot_sell)
     return story_with_tick(scenarios.led(3, Shop), tour, 0, "three servers")
 
 

@@ -87,7 +87,7 @@ def one_new_list() -> Lab:
         ),
     )
     ending = "Each side had a majority of its own list. *Those two majorities shared no server.*"
-    tour = Tour("Add two voters", moves, ending, outcome=outcomes.seat_is_sold_twice)
+    tour = Tour("Test Ada’s plan", moves, ending, outcome=outcomes.seat_is_sold_twice)
     return scenarios.ready_to_grow(HastyShop).lab(show="ring", speed=2, goal=tour)
 
 

@@ -77,6 +77,8 @@ export class Guess {
   isFindingOut = false;
   /** Did "Find out" need steps that were not recorded, in a lab without a kernel? */
   lacksSteps = false;
+  /** Has a lecturer asked for the answer with a remote? A room guesses aloud, and the lab does not hear that. */
+  isShownToRoom = false;
   /** @type {Step[]} */
   #preview = [];
   /**
@@ -150,7 +152,8 @@ export class Guess {
 
   /** The result to show. A reader who has not guessed sees it only from the decisive step on, and can still go back. */
   get result() {
-    const hasLookedAhead = !this.hasGuessed && !this.isExample && this.position === "decided";
+    const runTellsAnswer = !this.isExample || this.isShownToRoom;
+    const hasLookedAhead = !this.hasGuessed && runTellsAnswer && this.position === "decided";
     return this.question.result ?? (hasLookedAhead ? this.#upcoming : undefined);
   }
 

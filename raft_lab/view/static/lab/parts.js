@@ -12,12 +12,14 @@ const ABOUT_PLAYBACK = "Show the timeline, and the buttons Back, Play and Step."
 const ABOUT_LESS = "Show only the parts that were there at first.";
 
 /**
- * Is a lab a story, or a notebook's own question? With a goal beside the question, it is a puzzle.
+ * Is a lab a story, or a lesson's question? With a goal beside the question, it is a puzzle. With a form for commands,
+ * as `cluster.lab()` has by default, it invites the reader to try more, and so did our earlier lessons.
  * @param {Model} model
  */
 export function isLed(model) {
-  const { tour, ask } = model.get("options") ?? {};
-  return Boolean(tour) || (ask?.kind === "answers" && !model.get("progress")?.task);
+  const { tour, ask, show = DEFAULT_PARTS } = model.get("options") ?? {};
+  if (tour) return true;
+  return ask?.kind === "answers" && !model.get("progress")?.task && !show.includes("commands");
 }
 
 export class Parts {

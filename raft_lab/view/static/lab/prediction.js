@@ -87,11 +87,13 @@ export class Prediction {
     if (!guess || guess.lacksSteps) return false;
     const { result, question } = guess;
     if (!result) {
+      guess.isShownToRoom = true;
       if (!session.link.isWaiting) session.guide.action?.run();
       return true;
     }
     // The guess is marked, but the lecturer may have gone back to show the run again.
-    if (!session.tape.has(result.step) || session.cursor === result.step) return false;
+    const { tape, cursor } = session;
+    if (!tape.has(result.step) || tape.path(cursor).includes(result.step)) return false;
     if (session.playing) session.visit(result.step);
     else session.playBetween(question.at, result.step);
     return true;

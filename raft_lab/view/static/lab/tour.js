@@ -195,9 +195,10 @@ export class Tour {
     const { tape, cursor } = this.session;
     const steps = this.#stepsOnTape();
     const stops = [steps[0], ...this.plan.moves.map(({ end }) => steps[end])];
-    const earlier = tape.path(cursor).findLast((id) => id !== cursor && stops.includes(id));
-    if (earlier === undefined && !this.#isMoving) return false;
-    this.#stopAt(earlier ?? cursor);
+    const hasMoveOnlyBegun = this.#isMoving && cursor !== this.#lastStep; // it may not have left its first step yet
+    const earlier = tape.path(cursor).findLast((id) => (id !== cursor || hasMoveOnlyBegun) && stops.includes(id));
+    if (earlier === undefined) return false;
+    this.#stopAt(earlier);
     return true;
   }
 
@@ -268,7 +269,7 @@ export class Tour {
     const { session } = this;
     if (session.cursor !== fork) session.visit(fork);
     this.#lastStep = undefined;
-    session.requestRun({ do: "move", ...choice }, onAnswer);
+    session.requestRun({ do: "move", at: fork, ...choice }, onAnswer); // even if earlier requests lead elsewhere
     this.#isMoving = true;
     this.update();
   }
@@ -289,7 +290,9 @@ export class Tour {
     const { session } = this;
     if (news === "glide" || !this.#isMoving) return;
     clearTimeout(this.#pauseTimer);
-    if (this.hasBeenLeft) this.#isMoving = false; // the reader has stepped in
+    const { tape, cursor } = session;
+    const isPastMove = this.#lastStep !== undefined && tape.depth(cursor) > tape.depth(this.#lastStep);
+    if (this.hasBeenLeft || isPastMove) this.#isMoving = false; // the reader has stepped in
     if (session.playing) return;
     this.#pauseTimer = setTimeout(() => {
       this.#isMoving = !session.isSettled && !session.isKernelSilent;
@@ -329,19 +332,23 @@ export class Tour {
     const withOneButton = (words, label, press) => ({ progress, words, choices: [{ label, press }] });
 
     if (this.#isMoving) return withOneButton(this.#watchWords, "Skip", () => this.#skip());
-    if (place === "own way") return this.#stripOfOwnWay();
+    if (place === "own way") return this.#stripOfOwnWay(!move);
     if (!move) return withOneButton(plan.ending, "Start again", () => this.#stopAt(plan.at));
     if (place === "in move") return withOneButton(move.watch, "Go on", () => this.#move());
     if (place === "in detour") return withOneButton(move.watch, BACK, () => this.#returnToStory());
     return { progress, words: detour?.result ?? move.text, choices: this.#choicesAt(move, detour) };
   }
 
-  /** @returns {Strip} */
-  #stripOfOwnWay() {
+  /**
+   * @param {boolean} hasStoryEnded whether the reader made all moves first
+   * @returns {Strip}
+   */
+  #stripOfOwnWay(hasStoryEnded) {
     const { step: { outcome }, isReadOnly } = this.session;
+    const words = outcome || (isReadOnly ? NO_KERNEL : ON_YOUR_OWN);
+    const ownProgress = outcome ? "done, in your own way" : "your own way";
     const choices = [{ label: BACK, press: () => this.#returnToStory() }];
-    if (outcome) return { progress: "done, in your own way", words: outcome, choices };
-    return { progress: "your own way", words: isReadOnly ? NO_KERNEL : ON_YOUR_OWN, choices };
+    return { progress: hasStoryEnded ? "after the end" : ownProgress, words, choices };
   }
 
   /**
