@@ -32,7 +32,8 @@ def styled(figure: "go.Figure", *, never: str = "") -> "go.Figure":
 
     Raises:
         TypeError: it is not a plotly figure.
-        ValueError: with `never`, there are such values in a chart without dots, such as a histogram.
+        ValueError: with `never`, there are such values in a chart without dots, such as a histogram. Or a
+            bar would add up several trials.
 
     Example:
         >>> import plotly.express as px

@@ -27,9 +27,11 @@ def add_lanes(figure: Any, label: str) -> None:
     """Move the dots that have an infinite or missing coordinate into lanes with this label.
 
     Raises:
-        ValueError: a trace has such values, but does not draw them as dots.
+        ValueError: a trace has such values, but does not draw them as dots; or it adds trials up in one bar.
     """
     traces = list(figure.data)
+    if any(map(_stacks_trials, traces)):
+        raise ValueError("a bar would add up its trials, so use px.strip or px.scatter: only dots can show each")
     for letter in ("x", "y"):
         on_scale = [trace for trace in traces if letter in trace]
         values = [value for trace in on_scale for value in _values_of(trace, letter)]
@@ -65,6 +67,14 @@ def _is_unfinished(value: object) -> bool:
 def _is_strip(trace: Any) -> bool:
     """Return whether a trace comes from `px.strip`, which draws its dots as an invisible box."""
     return bool(trace.type == "box" and trace.hoveron == "points")
+
+
+def _stacks_trials(trace: Any) -> bool:
+    """Return whether a trace has several bars in one place, which plotly draws as their sum."""
+    if trace.type != "bar":
+        return False
+    places = _values_of(trace, "y" if trace.orientation == "h" else "x")
+    return len(set(places)) < len(places)
 
 
 def _axis_of(trace: Any, letter: str) -> str:

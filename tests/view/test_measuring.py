@@ -177,3 +177,8 @@ def test_there_is_no_lane_without_a_label_or_without_unfinished_trials():
 def test_a_chart_without_dots_does_not_hide_unfinished_trials(draw):
     with pytest.raises(ValueError, match="only dots"):
         styled(draw(WAITS, "plan", "wait"), never="no ticket")
+
+
+def test_bars_do_not_add_up_trials():
+    with pytest.raises(ValueError, match="add up its trials"):
+        styled(px.bar(x=["fast", "fast"], y=[19, 22]), never="no ticket")

@@ -29,6 +29,7 @@ NEWCOMERS = "[1, 2, 3, 4]"
 SPLIT = '{"S1", "S2"}'
 BUYERS = "[2, 4, 8, 16]"
 LEASES = "[6, 15, 30]"
+BEN_HAS_A_TICKET = '    assert cluster.world.customers.tickets("Ben")\n    return cluster'
 ALL = "seed >= 0"
 NONE = "seed < 0"
 
@@ -109,6 +110,10 @@ CHARTS = {
         ("04", "range(1, 11)", "range(1, 31)", NEWCOMERS, "[3]", "range(5)", "range(2)"),
         each("plan == 'learners first'", "wait_ms < 60"),
     ),
+    "04 Mia leaves seat 14 to Ben": (
+        ("04", "range(1, 11)", "range(1, 21)", NEWCOMERS, "[1]", "    return cluster", BEN_HAS_A_TICKET),
+        never(NONE),
+    ),
     "04 no sales": (("04", "range(1, 11)", "range(0)"), each(ALL, "wait_ms < 120")),
     "04 five old servers": (("04", '"S3": sales', '"S3": sales, "S4": sales, "S5": sales'), each(ALL, "wait_ms < 60")),
     "05 three servers": (("05", "Cluster(5", "Cluster(3"), each("read != 'local at S2'", "outcome == 'fresh'")),
@@ -152,6 +157,7 @@ CHARTS = {
 
 IMPOSSIBLE = {
     "01 no servers": (("01", "Cluster(5", "Cluster(0"), "server"),
+    "01 short timeouts": (("01", RANGES, "[(15, 30)]"), "unseat S1 even before it crashes"),
     "01 no latency": (("01", "(5, 15)", "(0, 0)"), "from 0.001 up"),
     "01 a reversed range": (("01", "(150, 160)", "(150, 100)"), "shortest time first"),
     "01 a histogram": (("01", "px.strip", "px.histogram", RANGES, "[(3000, 6000)]"), "only dots can show"),
