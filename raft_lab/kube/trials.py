@@ -78,7 +78,7 @@ def lease_trial(
 
     gives_up_after_s = (renew_deadline + retry_period) / min(1, clock)  # a slow clock makes this longer
     _run_until_it_renews_or_stops(electors, leader, patience_s=2 * gives_up_after_s + lease_duration)
-    electors.run(duration_us(retry_period) / SECOND)  # so that the picture shows a little of what follows
+    electors.run(duration_us(retry_period, "the retry period") / SECOND)  # to show a little of what follows
     return electors
 
 

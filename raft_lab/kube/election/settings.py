@@ -224,7 +224,7 @@ def to_us(seconds: float) -> int:
     return round(seconds * SECOND)
 
 
-def duration_us(seconds: float, what: str = "it") -> int:
+def duration_us(seconds: float, what: str) -> int:
     """Return a positive duration in microseconds. An error calls the thing that lasts so long `what`."""
     if to_us(seconds) <= 0:
         raise ValueError(f"{what} must last for more than 0 seconds, not for {seconds!r}")

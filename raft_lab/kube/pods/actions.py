@@ -200,7 +200,7 @@ class PodActions(PodState):
             2
         """
         pod = self._running(name)
-        pod.paused_until_us = self.now_us + duration_us(seconds)
+        pod.paused_until_us = self.now_us + duration_us(seconds, "a pause")
         pod.state = PAUSED
         self._clients.at(pod.paused_until_us, lambda: self._resume(pod))
         self._changed(pod, f"is paused for {seconds:g} s")

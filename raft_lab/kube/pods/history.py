@@ -83,7 +83,7 @@ class PodHistory(PodLifecycle):
             'running'
         """
         first_us = self.cluster.history[0].schedule.now_us
-        self.goto(max(first_us, self.now_us - duration_us(seconds)) / SECOND)
+        self.goto(max(first_us, self.now_us - duration_us(seconds, "the time to go back")) / SECOND)
 
     @property
     def branches(self) -> list[Branch]:

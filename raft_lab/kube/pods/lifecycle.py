@@ -283,7 +283,7 @@ def _default_identity(name: str, starts: int, settings: Settings, previous: Pod 
 
 
 def _latency_us(latency: tuple[float, float]) -> tuple[int, int]:
-    shortest_us, longest_us = duration_us(latency[0]), duration_us(latency[1])
+    shortest_us, longest_us = duration_us(latency[0], "a latency"), duration_us(latency[1], "a latency")
     if shortest_us > longest_us:
         raise ValueError(f"latency must be the shortest and the longest time of a message, not {latency!r}")
     return shortest_us, longest_us
