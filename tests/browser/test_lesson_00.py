@@ -48,6 +48,7 @@ def give_a_part_as_a_talk(lesson: Lesson) -> None:
     seen_again = [talk.back() for _ in range(9)]
     assert [words for words, screen in zip(wanted[-2::-1], seen_again, strict=False) if words not in screen] == []
     talk.leave()
+    expect(lesson.page.get_by_text("How many does it get").first).to_be_in_viewport()
 
 
 def test_a_visitor_breaks_the_shop_repairs_a_line_and_gives_a_talk(page: Page, jupyter: Jupyter) -> None:

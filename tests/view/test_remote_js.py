@@ -117,3 +117,9 @@ def test_presses_wait_for_a_slow_kernel(projector: Page, scene) -> None:
     talk = Talk(projector, scene())
     assert not any(talk.leaves_with(key) for key in ("PageDown", "PageDown", "PageUp", "PageDown"))
     assert projector.evaluate("model.sent.length") == 1
+
+
+def test_a_puzzle_does_not_hold_up_the_talk(projector):
+    talk = Talk(projector, Cluster(3).lab(goal=lambda cluster: cluster.leader == "S2"))
+
+    assert talk.leaves_with("PageDown")

@@ -6,11 +6,12 @@ from raft_lab import Cluster, Shop
 from raft_lab.course.progress.earning import story_with_tick
 from raft_lab.course.questions import question
 from raft_lab.course.scenes import outcomes
-from raft_lab.sim import scenarios
+from raft_lab.sim import World, scenarios
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import SCISSORS, Move, Tour
 
 _SEAT = 14
+_READ_ON = "Now scroll down, and see what Ada tries next."
 
 
 def shop() -> Lab:
@@ -53,9 +54,9 @@ def shop() -> Lab:
     )
     ending = (
         "You did it, and both servers followed their rules. To S2, *a broken cable and a dead server look the same*: "
-        "silence. Now scroll down, and see what Ada tries next."
+        f"silence. {_READ_ON}"
     )
-    tour = Tour("Sell seat 14 twice", moves, ending, outcome=outcomes.seat_is_sold_twice)
+    tour = Tour("Sell seat 14 twice", moves, ending, outcome=_shop_is_broken)
     return story_with_tick(scenarios.cable_start(), tour, 0, "sold twice")
 
 
@@ -104,6 +105,11 @@ def three_servers() -> Lab:
     )
     tour = Tour("Try to sell seat 14 twice", moves, ending, outcome=outcomes.an_old_leader_cannot_sell)
     return story_with_tick(scenarios.led(3, Shop), tour, 0, "three servers")
+
+
+def _shop_is_broken(world: World) -> str:
+    double_sale = outcomes.seat_is_sold_twice(world)
+    return f"{double_sale} {_READ_ON}" if double_sale else ""
 
 
 def _cut_off_s1(cluster: Cluster) -> None:

@@ -205,7 +205,7 @@ export class WidgetFrame {
 
   #onFullScreenChange() {
     setData(this.root, { "full-screen": this.#fullScreen.isOn });
-    this.#talk.showWidget();
+    this.#talk.onFullScreenChange();
     if (this.#fullScreen.isOn) this.root.focus(); // so that Space does not press the button again
     this.measure();
   }

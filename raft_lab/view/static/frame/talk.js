@@ -20,6 +20,8 @@ const LINKS_TO_HEADINGS = ".jp-InternalAnchorLink, .anchor";
 // A room cannot read more than this at once.
 const MAX_LINES_OF_CODE = 16;
 const MAX_WORDS = 70;
+/** Marks the stop that the talk has reached. It is on the page, because each kind of widget has its own copy of this script. */
+const PLACE = "data-raft-lab-talk";
 const DIRECTIONS = /** @type {Record<string, -1 | 1>} */ ({ PageUp: -1, PageDown: 1 });
 
 export class Talk {
@@ -54,8 +56,16 @@ export class Talk {
     if (!event.repeat) this.#turn(direction);
   }
 
-  /** Take the slide away. */
-  showWidget() {
+  /** Take the slide away. If the lecturer has left full screen, show the place that the talk has reached. */
+  onFullScreenChange() {
+    this.#showWidget();
+    const place = document.fullscreenElement ? null : document.querySelector(`[${PLACE}]`);
+    place?.removeAttribute(PLACE);
+    // The widgets that have filled the screen take their room on the page again, and measure it in the next painting.
+    if (place) requestAnimationFrame(() => requestAnimationFrame(() => place.scrollIntoView({ block: "start" })));
+  }
+
+  #showWidget() {
     this.#source = undefined;
     this.#slide.remove();
     this.frame.sheet.inert = false;
@@ -74,8 +84,10 @@ export class Talk {
     const present = stops.indexOf(this.#source ?? this.screen);
     const next = present < 0 ? this.screen : stops[present + direction]; // a notebook can render a text again
     if (!next) return;
-    next.scrollIntoView({ block: next.matches(SCREEN) ? "end" : "start" }); // for when the lecturer leaves full screen
-    if (next === this.screen) this.showWidget();
+    document.querySelector(`[${PLACE}]`)?.removeAttribute(PLACE);
+    next.setAttribute(PLACE, "");
+    next.scrollIntoView(); // a page may draw only the widgets near its window
+    if (next === this.screen) this.#showWidget();
     else if (next.matches(SCREEN)) next.requestFullscreen().catch(() => {}); // refused while the browser is still busy
     else this.#showSlide(next);
   }

@@ -376,12 +376,15 @@ export class Lab {
   /**
    * Do what a presenter's remote means by "next": the tour's next move, the run that decides a question, or a step.
    * If something is still moving, only show its end.
-   * @returns {boolean} false if the tour or the question has ended
+   * @returns {boolean} false if the tour, the question or the recorded run of a puzzle has ended
    */
   #turnForward() {
-    if (!this.session.isReady) return true;
-    if (this.tour.plan) return this.tour.goOn();
-    if (this.prediction.isAsked) return this.#finishAnimation() || this.prediction.goOn();
+    const { session, tour, prediction } = this;
+    if (!session.isReady) return true;
+    if (tour.plan) return tour.goOn();
+    if (!this.#unfolding.isExplained) return this.#finishAnimation();
+    if (prediction.isAsked) return this.#alarm.finish() || prediction.goOn();
+    if (this.model.get("progress")?.task && session.atTip) return false; // steps alone do not solve a puzzle
     this.transport.shortcuts["."]();
     return true;
   }

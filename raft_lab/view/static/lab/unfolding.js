@@ -35,6 +35,11 @@ export class Unfolding {
     return this.#pending[0]?.name === "change"; // the message moves until the server changes
   }
 
+  /** Is the explanation of the step on screen? After it, only the replies still move. */
+  get isExplained() {
+    return !this.#pending.some(({ name }) => name === "explain");
+  }
+
   /**
    * Begin to show a step. With less than the full time, all stages are shortened alike.
    * @param {number} stepId
