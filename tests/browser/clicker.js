@@ -48,6 +48,6 @@
     story: wordsOf(".rl-tour p"),
     hasEnded: all(".rl-tour[data-ended]").length > 0,
     hasLeftStory: all(".rl-tour[data-left]").length > 0,
-    picture: all(".rl-drawings :is([data-server], [data-client], [role=row])").map(nameOf).sort(),
+    picture: all(".rl-drawings :is([data-server], [data-client], .rl-ledger-card, .rl-cell)").map(nameOf).sort(),
   };
 });
