@@ -374,7 +374,7 @@ type KernelRequest =
   | { do: "act"; verb: string; args: unknown[] }
   | { do: "step"; count: number }
   | { do: "run"; until: string; guess?: string[] }
-  | { do: "answer" | "move"; number: number; detour?: number }
+  | { do: "answer" | "move"; number: number; detour?: number; at?: number }
   | { do: "name"; step: number; name: string }
   | { do: "live"; paused?: boolean; speed?: number };
 

@@ -34,7 +34,7 @@ export class Talk {
 
   /**
    * @param {HTMLElement} screen the element that fills the screen
-   * @param {Pick<WidgetFrame, "root" | "sheet" | "options">} frame the frame in it
+   * @param {Pick<import("./frame.js").WidgetFrame, "root" | "sheet" | "options">} frame the frame in it
    */
   constructor(screen, frame) {
     this.screen = screen;

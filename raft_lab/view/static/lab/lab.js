@@ -73,7 +73,7 @@ export class Lab {
   constructor(model, container, frameOptions = {}) {
     const options = model.get("options") ?? {};
     const session = sessionOf(model);
-    const parts = new Parts(options.show, () => isLed(model), () => this.#arrangeParts());
+    const parts = new Parts(options.show, () => this.#arrangeParts(), () => isLed(model));
     this.model = model;
     this.session = session;
     this.parts = parts;

@@ -31,10 +31,10 @@ export class Parts {
 
   /**
    * @param {unknown} chosen the names that the notebook gave, if it gave any
-   * @param {() => boolean} isLed whether the lab is a story or a question now
    * @param {() => void} onChange
+   * @param {() => boolean} [isLed] whether the lab is a story or a question now
    */
-  constructor(chosen, isLed, onChange) {
+  constructor(chosen, onChange, isLed = () => false) {
     this.#isLed = isLed;
     this.#chosen = Array.isArray(chosen) ? chosen : DEFAULT_PARTS;
     this.showsAll = this.#chosen.includes("everything");
