@@ -14,21 +14,30 @@ from raft_lab.view.widget import Widget
 SITE_STATIC = Path(__file__).parent / "static"
 
 _FOLDERS_WITH_WIDGETS = ("raft_lab.view", "raft_lab.course")
-_SCROLLING_OF_NOTEBOOKS = re.compile(r"^const \[keepOutputsInView\] = .*?^\}\)\(\);$", re.MULTILINE | re.DOTALL)
-"""What the bundler makes of frame/in_view.js. It does nothing on a page, whose first picture should not wait for it."""
+_ONLY_FOR_NOTEBOOKS = ("isAtCursor, keepOutputsInView", "leadTabTo", "initialize")
+"""The exports of in_view.js, first_tab.js and saved_widget.js. A page's first picture should not wait for these."""
 
 
 def minified(path: Path) -> bytes:
     """Return a script or a style sheet with all that it imports. Without minify-html, a script keeps its spaces."""
     if path.suffix == ".css":
         return joined_styles(path).encode()
-    module = _SCROLLING_OF_NOTEBOOKS.sub("const keepOutputsInView = () => {};", bundle(path))
+    module = _without_parts_for_notebooks(bundle(path))
     try:
         import minify_html
     except ModuleNotFoundError:  # it has no wheels for the newest Python
         return module.encode()
     start, end = "<script type=module>", "</script>"  # the minifier accepts scripts only as a part of a page
     return minify_html.minify(start + module + end, minify_js=True).removeprefix(start).removesuffix(end).encode()
+
+
+def _without_parts_for_notebooks(module: str) -> str:
+    """Replace the scripts that only a notebook needs with functions that do nothing."""
+    for exports in _ONLY_FOR_NOTEBOOKS:
+        bundled_script = re.compile(rf"^const \[{exports}\] = .*?^\}}\)\(\);$", re.MULTILINE | re.DOTALL)
+        idle_functions = "".join(f"const {name} = () => {{}};" for name in exports.split(", "))
+        module = bundled_script.sub(idle_functions, module)
+    return module
 
 
 def widget_entries() -> list[str]:
