@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import secrets
 import shutil
 import signal
 import socket
@@ -23,6 +24,7 @@ from nbformat.sign import NotebookNotary
 from lessons.originals import LESSONS
 from raft_lab.cli.jupyterlab import jupyterlab_environment
 
+_OWN_PORTS = range(20_000, 32_000)
 _NBGRADER = ("assignment_list", "course_list", "formgrader", "validate_assignment")
 _SETTINGS = {
     "settings/@jupyterlab/apputils-extension/notification.jupyterlab-settings": {
@@ -116,11 +118,12 @@ def own_env(home: Path) -> dict[str, str]:
 
 
 def free_port() -> int:
-    """Return a free port."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port: int = probe.getsockname()[1]
-        return port
+    """Return a free port. It is not one that the system hands out, because a kernel could take that before we do."""
+    while True:
+        port = secrets.choice(_OWN_PORTS)
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind(("127.0.0.1", port))
+            return port
 
 
 def await_answer(url: str, root: Path, server: subprocess.Popen[bytes], log: Path) -> Jupyter:
