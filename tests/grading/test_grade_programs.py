@@ -161,6 +161,7 @@ def test_a_fault_of_the_machine_stops_the_command(python, monkeypatch, capsys):
     assert not Path("grades.csv").exists()
 
 
+@pytest.mark.nightly
 def test_a_program_that_hangs_is_tried_twice(monkeypatch):
     monkeypatch.setattr(process, "PATIENCE_S", 0.2)
     starts, start = [], confined._start
@@ -177,6 +178,7 @@ def test_a_program_may_open_its_error_stream_by_name():
     assert "PermissionError" not in verdict.summary
 
 
+@pytest.mark.nightly
 def test_ctrl_c_leaves_no_temporary_folder_of_a_worker():
     def interrupt_a_worker():
         with grading_workers._local_workers(1, list) as workers:

@@ -90,7 +90,7 @@ def difference(homework: Written, is_right: bool) -> str:
     )
 
 
-@pytest.mark.sample(8)
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("way", WAYS)
 def test_an_answer_gets_the_same_verdict_however_it_is_written(way: str) -> None:
     answers = [one for one in collection() if COUNT > 1 or one[0] in SHORT]

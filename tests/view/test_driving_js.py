@@ -127,6 +127,7 @@ def test_running_until_something_is_so_asks_the_kernel_once(lab: LabPage, goal: 
     assert lab.sent("run") == [{"do": "run", "at": 0, "until": goal}]
 
 
+@pytest.mark.nightly
 def test_the_lanes_show_who_led_and_when(lab: LabPage) -> None:
     cluster = elected()
     show(lab, cluster)
@@ -150,6 +151,7 @@ def test_every_branch_is_drawn_where_it_parted_and_has_its_name(lab: LabPage) ->
     assert lab.step == 2
 
 
+@pytest.mark.nightly
 def test_a_step_of_the_tree_shows_its_cluster_in_the_small(lab: LabPage) -> None:
     cluster = forked()
     show(lab, cluster)
@@ -164,6 +166,7 @@ def test_a_step_of_the_tree_shows_its_cluster_in_the_small(lab: LabPage) -> None
     assert lab.step == 3, "looking is not going"
 
 
+@pytest.mark.nightly
 def test_a_branch_gets_a_name(lab: LabPage) -> None:
     show(lab, forked())
     lab.button("More about the timeline").click()
@@ -173,6 +176,7 @@ def test_a_branch_gets_a_name(lab: LabPage) -> None:
     assert lab.sent("name") == [{"do": "name", "at": 3, "step": 3, "name": "S3 asks"}]
 
 
+@pytest.mark.nightly
 def test_two_branches_are_compared_from_where_they_part_to_their_ends(lab: LabPage) -> None:
     cluster = forked()
     show(lab, cluster)
@@ -186,6 +190,7 @@ def test_two_branches_are_compared_from_where_they_part_to_their_ends(lab: LabPa
     assert not any(row[0].endswith(" log") for row in rows), "the logs are alike"
 
 
+@pytest.mark.nightly
 def test_logs_that_differ_only_long_before_their_ends_are_told_apart(lab: LabPage) -> None:
     cluster = scenarios.led(3)
     fork = cluster.now
@@ -424,6 +429,7 @@ def test_the_line_to_share_leads_here_again(lab: LabPage) -> None:
     assert Cluster.from_share(line).world == cluster.world
 
 
+@pytest.mark.nightly
 def test_the_picture_for_slides_needs_no_style_sheet(lab: LabPage, tmp_path: Path) -> None:
     show(lab, broken())
     lab.page.get_by_text("Share", exact=True).click()
