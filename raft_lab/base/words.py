@@ -32,3 +32,9 @@ def printable(text: str) -> str:
     if text.isprintable():
         return text
     return "".join(char if char.isprintable() else "\ufffd" for char in text)
+
+
+def exact_seconds(us: int) -> str:
+    """Return a time in seconds without rounding it, such as "15" or "14.999999"."""
+    seconds, fraction = divmod(us, 1_000_000)
+    return f"{seconds:,}.{fraction:06}".rstrip("0").removesuffix(".")

@@ -68,6 +68,7 @@ class FunctionExercise:
     """
 
     _harm: ClassVar[str] = ""  # why a mistake in this function can hurt
+    _times: ClassVar[tuple[str, ...]] = ()  # the arguments and their fields that are microseconds
 
     name: str
     cases: Callable[[int], Iterator[Case]]
@@ -103,7 +104,7 @@ class FunctionExercise:
                 )
                 if kind or is_ours(answer):  # it may never end, or it is the grader's proxy, which has no lines
                     return replace(verdict, harm=self._harm)
-                code = lines_run(functools.partial(case, watched.function), last_call=True)
+                code = lines_run(functools.partial(case, watched.function), last_call=True, times=self._times)
                 return replace(verdict, harm=self._harm, code=tuple(code))
         return Verdict(True, self.right, looked=evidence(self._cases_text(tried)), points=self.points)
 
@@ -111,13 +112,17 @@ class FunctionExercise:
         """Say what a right answer has passed, given the number of cases."""
         return counted(count, "case")
 
+    def _argument_text(self, argument: object) -> str:
+        """Return an argument of a call that has raised an error."""
+        return f"{argument!r:.200}"
+
     def _mistake_in(self, case: Case, watched: "_WatchedAnswer") -> str:
         """Try one case. Return what is wrong, or ''."""
         watched.latest_arguments = []
         try:
             mistake = case(watched.function)
         except (Exception, SystemExit) as error:
-            arguments = ", ".join(f"{argument!r:.200}" for argument in watched.latest_arguments)
+            arguments = ", ".join(self._argument_text(argument) for argument in watched.latest_arguments)
             text = f"{self.name}({arguments}) fails: {where_it_failed(error)}"
             mistake = CaseFailure(text[:600], failure_kind_of(error))
         # A case may hide that the answer was stopped: a simulation treats the error as the crash of a pod.

@@ -5,13 +5,14 @@ import linecache
 import re
 import sys
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from types import FrameType
 from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
+from raft_lab.base.words import exact_seconds
 from raft_lab.one_page.freezing import fields_of
 from raft_lab.one_page.sorted_set import SortedSet
 from raft_lab.one_page.wire import is_number
@@ -26,6 +27,7 @@ _NO_CODE = re.compile(r"""".*?"|'.*?'|#.*""")
 _DOTTED_NAME = re.compile(r"(?<![\w.])[^\W\d][\w.]*(?![\w.]| *=[^=])")  # not the name of a keyword argument
 _MAX_CHARS = 60  # of a value
 _MAX_PRINTED_CHARS = 300  # of a line
+_LONG_NUMBER = 1_000_000  # from here on, digits are grouped
 _MAX_ROUNDS = 4  # of a loop, whose values are shown
 
 
@@ -53,13 +55,16 @@ class CodeLine(NamedTuple):
         return f"{place}: {self.text.strip()}" if self.text else place
 
 
-def lines_run(step: Callable[[], object], handlers: tuple[str, ...] = ("",), last_call: bool = False) -> list[CodeLine]:
+def lines_run(
+    step: Callable[[], object], handlers: tuple[str, ...] = ("",), last_call: bool = False, times: Iterable[str] = ()
+) -> list[CodeLine]:
     """Call `step`, and return the student's lines that it runs, each once, function by function.
 
     Args:
         step: it may fail, but it must be known to end: on Python 3.11, tracing turns off the limit on its work.
         handlers: how the names of the functions begin whose calls count. What they call counts, too.
         last_call: whether only the last of these calls counts.
+        times: the names whose values are microseconds. They are also shown in seconds.
     """
     tracer = _Tracer(handlers)
     earlier = sys.gettrace()
@@ -73,7 +78,9 @@ def lines_run(step: Callable[[], object], handlers: tuple[str, ...] = ("",), las
     for visit in tracer.visits:
         if not last_call or visit.call is tracer.visits[-1].call:
             functions[visit.line.function][visit.line.number].append(visit)
-    return [_summed_up(visits[number]) for visits in functions.values() for number in sorted(visits)]
+    assigned = {name for visit in tracer.visits for name in visit.changed}  # these may have another unit by now
+    times = set(times) - assigned
+    return [_summed_up(visits[number], times) for visits in functions.values() for number in sorted(visits)]
 
 
 @dataclass
@@ -101,10 +108,11 @@ class _Visit:
     printed: str = ""
 
 
-def _summed_up(visits: list[_Visit]) -> CodeLine:
+def _summed_up(visits: list[_Visit], times: Container[str]) -> CodeLine:
     if len(visits) > 1 and visits[0].line.text.lstrip().startswith("for ") and not visits[-1].changed:
         visits = visits[:-1]  # it only ends the loop
-    read = _in_words((name for visit in visits for name in visit.read), [visit.read for visit in visits])
+    rounds = [_with_seconds(visit.read, times) for visit in visits]
+    read = _in_words((name for visit in visits for name in visit.read), rounds)
     results = _in_words((name for visit in visits for name in visit.changed), [visit.after for visit in visits])
     printed = "".join(visit.printed for visit in visits).rstrip()
     return visits[0].line._replace(
@@ -112,6 +120,14 @@ def _summed_up(visits: list[_Visit]) -> CodeLine:
         values=f"{read} → {results}".strip() if results else read,
         printed=printed if len(printed) <= _MAX_PRINTED_CHARS else f"…{printed[-_MAX_PRINTED_CHARS:]}",
     )
+
+
+def _with_seconds(values: Mapping[str, str], times: Container[str]) -> dict[str, str]:
+    explained = dict(values)
+    for name, value in values.items():
+        if name in times and value.replace("_", "").isdecimal():
+            explained[name] = f"{value} ({exact_seconds(int(value))} s)"
+    return explained
 
 
 def _in_words(names: Iterable[str], rounds: Sequence[Mapping[str, str]]) -> str:
@@ -226,6 +242,8 @@ def _shown(value: Any) -> str:
     if isinstance(value, Log):
         snapshot = f"a snapshot up to entry {value.first_index - 1}, and " if value.first_index > 1 else ""
         shown = snapshot + _terms_of([entry for _, entry in value])
+    elif type(value) is int and _LONG_NUMBER <= abs(value) < 10**_MAX_CHARS:
+        shown = f"{value:_}"
     elif _is_simple(value):
         shown = repr(SortedSet(value) if isinstance(value, set | frozenset) else value)
     elif type(value) in (list, tuple) and all(map(_is_entry, value)):

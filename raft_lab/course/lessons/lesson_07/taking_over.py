@@ -8,6 +8,7 @@ import itertools
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
+from raft_lab.base.words import exact_seconds
 from raft_lab.course.exercises.function import Case, FunctionExercise, is_truth_value, with_rule
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.records import LeaderElectionRecord
@@ -20,6 +21,7 @@ _OWN_CLOCK = (
 _HOUR = 3_600 * SECOND
 _DAY = 24 * _HOUR
 _MARGINS_US = (SECOND, SECOND // 2, SECOND // 10, 1_000, 1)
+_SHORT_CLOCKS_US = (100 * SECOND, 4_000 * SECOND)  # the second leaves room for a clock that is an hour behind
 _HOLDERS = ("pod-a", "pod-b", "pod-c", "a", "0", "Printer-7d4b9_5f1c")
 
 
@@ -27,9 +29,15 @@ class TakeOverExercise(FunctionExercise):
     """Write `may_take_over(record, observed_at, now)`, which decides whether a pod on standby may take the lease."""
 
     _harm = "A pod that takes over too early works beside the leader. If it waits too long, nobody works."
+    _times = ("now", "observed_at", "record.renew_time_us", "record.acquire_time_us")
 
     def _cases_text(self, count: int) -> str:
         return f"{count:,} decisions, some a microsecond from the limit"
+
+    def _argument_text(self, argument: object) -> str:
+        if isinstance(argument, LeaderElectionRecord):
+            return f"<the record of {argument.holder_identity or 'nobody'}>"
+        return f"<{exact_seconds(argument)} s>" if isinstance(argument, int) else super()._argument_text(argument)
 
 
 class _Situation(NamedTuple):
@@ -120,6 +128,10 @@ def _plainest_mistake(situation: _Situation, may_take_over: Callable[..., Any]) 
         plainer = situation._replace(**{field: value})
         if plainer != situation and plainer.renewed_us >= 0 and (again := _in_one_decision(plainer, may_take_over)):
             situation, mistake = plainer, again
+    for clock_us in _SHORT_CLOCKS_US:
+        readable = situation._replace(observed_us=clock_us)
+        if readable.renewed_us >= readable.led_s * SECOND and (again := _in_one_decision(readable, may_take_over)):
+            return again
     return _in_one_decision(situation, may_take_over) or mistake  # the verdict lists the lines of the last call
 
 
@@ -142,19 +154,13 @@ def _in_one_decision(situation: _Situation, may_take_over: Callable[..., Any]) -
 def _unusual_facts(situation: _Situation) -> Iterator[str]:
     """Yield a sentence for each further value that the mistake depends on."""
     plain = _Situation(situation.duration_s, situation.waited_us)
-    if situation.observed_us != plain.observed_us:
-        yield f"Your clock showed {_seconds_text(situation.observed_us)} s then."
+    if situation.observed_us not in (plain.observed_us, *_SHORT_CLOCKS_US):
+        yield f"Your clock showed {exact_seconds(situation.observed_us)} s then."
     if situation.led_s not in (0, plain.led_s):
         led_us = min(situation.led_s * SECOND, situation.renewed_us)
-        yield f"The holder had led for {_seconds_text(led_us)} s."
+        yield f"The holder had led for {exact_seconds(led_us)} s."
     if situation.transitions != plain.transitions:
         yield f"The record's leader_transitions is {situation.transitions:,}."
-
-
-def _seconds_text(us: int) -> str:
-    """Return a time in seconds without rounding it, such as "15" or "14.999999"."""
-    seconds, fraction = divmod(us, SECOND)
-    return f"{seconds:,}.{fraction:06}".rstrip("0").removesuffix(".")
 
 
 def _record_text(situation: _Situation) -> str:
@@ -163,15 +169,15 @@ def _record_text(situation: _Situation) -> str:
     holds = "holds" if situation.led_s else "has just taken"
     lease = f"{situation.holder} {holds} the lease for {situation.duration_s:,} s"
     if situation.skew_us > 0:
-        return f"{lease}, and its clock is {_seconds_text(situation.skew_us)} s ahead of yours."
+        return f"{lease}, and its clock is {exact_seconds(situation.skew_us)} s ahead of yours."
     if situation.skew_us < 0:
-        return f"{lease}, and its clock is {_seconds_text(-situation.skew_us)} s behind yours."
+        return f"{lease}, and its clock is {exact_seconds(-situation.skew_us)} s behind yours."
     return f"{lease}."
 
 
 def _waiting_text(situation: _Situation) -> str:
     if situation.waited_us:
-        return f"You saw the record change {_seconds_text(situation.waited_us)} s ago."
+        return f"You saw the record change {exact_seconds(situation.waited_us)} s ago."
     return "You saw the record change just now."
 
 
