@@ -323,7 +323,7 @@ def test_idle_customers_appear_only_where_the_reader_can_send_them(
     assert lab.page.locator(".rl-client").count() == customers
 
 
-def test_only_servers_that_wait_for_their_first_election_show_a_large_stopwatch(lab: LabPage) -> None:
+def test_only_servers_that_no_leader_can_reach_show_a_large_stopwatch(lab: LabPage) -> None:
     lab.show(Recorded(Cluster(3, server=Shop)), options=RING)
     assert lab.page.locator(f"{server('S1')} .rl-timer").count() == 1
     assert lab.page.locator(f"{server('S1')} .rl-hat .rl-timer").count() == 0
@@ -332,6 +332,11 @@ def test_only_servers_that_wait_for_their_first_election_show_a_large_stopwatch(
         lab.show(Recorded(cluster), options=RING)
         assert "no orders" in words(lab, server("S1"))
         assert "no orders" in words(lab, server("S2"))
+
+        cluster.crash("S1")
+        lab.show(Recorded(cluster), options=RING)
+        assert lab.page.locator(f"{server('S2')} .rl-timer").count() == 1
+        assert lab.page.locator(f"{server('S2')} .rl-hat .rl-timer").count() == 0
 
 
 def test_an_order_in_a_premature_snapshot_is_not_shown_as_committed(lab: LabPage) -> None:

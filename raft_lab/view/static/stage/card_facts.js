@@ -5,6 +5,7 @@ import { counted } from "../common/words.js";
 import {
   configurationOf,
   isCampaigning,
+  isCut,
   isJoint,
   knownCommitIndex,
   leaderOf,
@@ -35,7 +36,7 @@ const MAX_NAMES_LISTED = 3;
 /**
  * What a card's window shows: votes, an entry, two tries of an order, a snapshot, its stopwatch, or a few words.
  * @typedef {{votes: Tally, refusers?: string[]} | {entry: Entry, isCommitted: boolean} | {words: string}
- *   | {tries: {entry: Entry, isCommitted: boolean}[]} | {snapshot: Snapshot} | {isWaitingForFirstLeader: true}} CardWindow
+ *   | {tries: {entry: Entry, isCommitted: boolean}[]} | {snapshot: Snapshot} | {isWaitingForLeader: true}} CardWindow
  */
 
 /**
@@ -53,12 +54,12 @@ export function cardFactsOf({ frame, before, refusers, remarks, spells_out_lists
   const hasJustWon = server.role === "leader" && before !== undefined && before.servers[id]?.role !== "leader";
   const campaign = isCampaigning(server) ? tally : undefined;
   const votes = hasJustWon && !server.crashed && !server.unknown ? victoryTally(frame, id) : campaign;
-  const window = votes ? { votes, refusers: campaign && refusers[id] } : windowOf(frame, server);
+  const window = votes ? { votes, refusers: campaign && refusers[id] } : windowOf(frame, id);
   return {
     name: shortName(frame.servers, id),
     term: server.term,
     headNote: headNoteOf(server),
-    hat: hatOf(server, role, "isWaitingForFirstLeader" in window),
+    hat: hatOf(server, role, "isWaitingForLeader" in window),
     hatWords: showsMembershipInHat ? membership : role,
     hasAwning: frame.shop !== undefined,
     isCrashed: server.crashed,
@@ -128,10 +129,11 @@ function hatOf(server, role, isStopwatchInWindow) {
  * Return the latest entry that says something: in the shop a command, and elsewhere anything but a committed no-op,
  * unless there is nothing else. If a snapshot has replaced all of a shop's orders, return the snapshot.
  * @param {Frame} frame
- * @param {Server} server
+ * @param {string} id
  * @returns {CardWindow}
  */
-function windowOf({ shop }, server) {
+function windowOf(frame, id) {
+  const { shop, servers: { [id]: server } } = frame;
   if (server.unknown?.includes("log")) return { words: "log not recorded" };
   const { log, first_index, last_index, latest, snapshot, featured = [] } = server;
   const slips = featured.map((index) => ({ entry: log[index], isCommitted: index <= knownCommitIndex(server) }));
@@ -151,13 +153,32 @@ function windowOf({ shop }, server) {
     const entry = { term: 0, kind: "command", text: `${key} = ${value}`, lines: [key, `= ${value}`] };
     return { entry, isCommitted: true };
   }
-  if (shop && server.role === "follower" && server.term === 0 && server.timer.kind && !server.crashed) {
-    return { isWaitingForFirstLeader: true };
+  // Once any server has an order, it matters more that this one has none.
+  if (shop && isTimerRunningOut(frame, id) && !Object.values(frame.servers).some(hasOrders)) {
+    return { isWaitingForLeader: true };
   }
   if (shop) return { words: "no orders" };
   const noOp = log[last_index];
   if (noOp) return { entry: noOp, isCommitted: last_index <= knownCommitIndex(server) };
   return { words: server.role === "copy" ? "no data" : "no command yet" };
+}
+
+/** @param {Server} server */
+function hasOrders({ log, latest }) {
+  return Boolean(latest) || Object.values(log).some(({ kind }) => kind === "command");
+}
+
+/**
+ * Does a server wait for heartbeats that nobody can send it?
+ * @param {Frame} frame
+ * @param {string} id
+ */
+function isTimerRunningOut(frame, id) {
+  const { role, timer, crashed } = frame.servers[id];
+  if (!["follower", "backup"].includes(role) || !timer.kind || crashed) return false;
+  return !Object.entries(frame.servers).some(([name, other]) => {
+    return ["leader", "primary"].includes(other.role) && !other.crashed && !isCut(frame, name, id);
+  });
 }
 
 /** @param {Server} server */

@@ -206,8 +206,8 @@ function windowPart({ window }) {
   if ("entry" in window) return slipPart(window.entry, window.isCommitted);
   if ("tries" in window) return triesPart(window.tries);
   if ("snapshot" in window) return snapshotPart(window.snapshot);
-  // Before the first election, only the stopwatches tell the servers apart.
-  if ("isWaitingForFirstLeader" in window) return placedPart({ x: 0, y: 3, scale: 2.2 }, STOPWATCH_PART);
+  // Without a leader and without orders, only the stopwatches tell the servers apart.
+  if ("isWaitingForLeader" in window) return placedPart({ x: 0, y: 3, scale: 2.2 }, STOPWATCH_PART);
   if ("words" in window) return textPart({ x: 0, y: 4 }, window.words, { anchor: "middle", colour: SOFT, room: 110 });
   const { votes: { counts, about }, refusers } = window;
   const rows = counts.map((count, row) => {
@@ -232,7 +232,10 @@ function windowPart({ window }) {
  */
 function smallWindowPart({ window, headNote, isCrashed }) {
   const style = { colour: isCrashed ? SOFT : INK, className: "rl-server-term" };
-  if ("isWaitingForFirstLeader" in window) return placedPart({ x: 0, y: 2, scale: 1.4 }, STOPWATCH_PART);
+  if ("isWaitingForLeader" in window) {
+    const stopwatch = placedPart({ x: headNote ? 25 : 0, y: 2, scale: 1.4 }, STOPWATCH_PART);
+    return markup`${stopwatch}${headNote && textPart({ x: -37, y: 4 }, headNote, { ...style, room: 47 })}`;
+  }
   if (!("entry" in window)) return textPart({ x: 0, y: 4 }, headNote, { ...style, anchor: "middle", room: 74 });
   const { entry, isCommitted } = window;
   const isSoldOut = entry.outcome === "sold out";
