@@ -33,16 +33,17 @@ def press(office: Locator, customer: str, *labels: str) -> None:
 def test_a_student_kills_the_leader_and_sells_a_seat_twice_despite_a_lock(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "06-etcd")
 
-    demo = lesson.cell("l6-first-page").locator(".rl-colour-demo")
-    for button, news, colour in (
-        ("Put gold", "S1 committed gold", "gold"),
-        ("Kill the leader", "no leader", "gold"),
-        ("Put plum", "The new leader S2 committed plum.", "plum"),
+    demo = lesson.cell("l6-first-page").locator(".rl-stack")
+    for button, news, page_says in (
+        ("Put pink", "becomes entry 2", "No colour yet"),
+        ("Send the copies", "The page turns pink.", "I am pink."),
+        ("Kill the leader", "is Raft’s new leader.", "I am pink."),
+        ("Put green", "The page turns green.", "I am green."),
     ):
         demo.get_by_role("button", name=button).click()
-        expect(demo).to_contain_text(news)
-        expect(demo).to_have_attribute("data-colour", colour)
-    expect(demo.locator(".re-server[data-state=crashed]")).to_contain_text("S1")
+        expect(demo.locator(".rl-headline")).to_contain_text(news)
+        expect(demo.locator("[data-look=page]")).to_contain_text(page_says)
+    expect(demo.locator(".st-log[data-role=crashed]")).to_contain_text("S1")
 
     race = lesson.cell("l6-race-lab").locator(".raft-lab")
     press(race, "Ben", "get seat14")

@@ -51,12 +51,12 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     picture.get_by_role("button", name="Undo").click()  # takes back the crash
     expect(picture.get_by_role("group", name=before, exact=True)).to_contain_text("works")
 
-    demo = lesson.cell("l7-demo-page").locator(".rl-demo")
-    answers = demo.locator(".rd-strip li")
-    count = answers.count()
-    demo.get_by_role("button", name="Reload").click()
-    expect(answers).to_have_count(count + 1)
-    expect(demo.locator(".rd-says")).to_contain_text("Hello from pod-")
+    lesson.hand_in("l7-foundation-story", "without=[]", 'without=["election restriction"]')
+    story = lesson.cell("l7-foundation-story").locator(".rl-stack")
+    expect(story).to_contain_text("without election restriction")
+    for move in ("Crash S3", "Start pod-a", "Crash S1", "Restart S3", "Let S3 ask", "Start pod-b", "Open the sale"):
+        story.get_by_role("button", name=move).click()
+    expect(story).to_contain_text("SOLD TWICE")
 
     paused = lesson.cell("l7-one-lab").locator(".rl-electors")
     expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a is paused.")

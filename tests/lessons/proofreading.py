@@ -13,6 +13,9 @@ from raft_lab.course.capstone.briefs import brief_of
 from raft_lab.course.card.contents import contents
 from raft_lab.course.proof.contents import contents as proof_contents
 from raft_lab.tools.website.content.wording import worded_for_page
+from raft_lab.view.lab import Lab
+from raft_lab.view.lab.encoding.situation import caption_in_lab
+from view.gallery import widgets_of
 
 FOLD = re.compile(r"<details>\s*<summary>(.*?)</summary>.*?</details>", flags=re.DOTALL)
 ONLY_IN_A_NOTEBOOK = re.compile(
@@ -20,6 +23,8 @@ ONLY_IN_A_NOTEBOOK = re.compile(
 )
 TOUR_MINUTES = 45
 TOUR_WORDS = 1500
+TERMS = "cluster candidate term majority partition log entr commit snapshot configuration member revision lease renew"
+"""How the words begin that the tour's text must stress before a caption uses them."""
 
 
 def text_cells(lesson):
@@ -44,7 +49,29 @@ def remarks_on_cell(cell):
             yield f"it folds {summary!r}, which is neither a hint nor a self-test"
 
 
+def captions_of(widget):
+    """Return the captions of a story in one text, or '' for another widget."""
+    if isinstance(widget, Lab):
+        for number in range(len(widget.options.get("tour", {}).get("moves", []))):
+            widget._session.receive({"do": "move", "number": number})
+        captions = (caption_in_lab(step, step.sentence) for step in widget.cluster.history)
+        return " ".join(f"{caption.headline} {caption.reason}" for caption in captions)
+    return " ".join(f"{frame['headline']} {frame['reason']}" for frame in getattr(widget, "frames", []))
+
+
+def unexplained_terms():
+    widgets = dict(widgets_of("00"))
+    explained = ""
+    for cell in nbformat.read(TOUR, as_version=4).cells:
+        explained += " ".join(re.findall(r"\*\*[\w ]+\*\*", cell.source)).lower()
+        captions = captions_of(widgets.get(cell.id)).lower()
+        for term in TERMS.split():
+            if term not in explained and (found := re.search(rf"\b{term}\w*", captions)):
+                yield f"{cell.id}: a caption says {found[0]!r} before the text has explained it"
+
+
 def remarks():
+    yield from unexplained_terms()
     for lesson in LESSONS:
         for cell in text_cells(lesson):
             yield from (f"{cell.id}: {remark}" for remark in remarks_on_cell(cell))

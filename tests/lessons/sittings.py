@@ -10,8 +10,8 @@ from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
 
 LAB = re.compile(
-    r"\.lab\(|\b(?:Lab|story_with_tick|(?:box_office|put_route|log_reading|mailer)_picture|"
-    r"ElectorsLab|(?:Colour)?Demo|side_by_side)\("
+    r"\.lab\(|\b(?:Lab|story_with_tick|(?:box_office|put_route|log_reading|mailer|stack)_picture|"
+    r"ElectorsLab|Demo|side_by_side)\("
 )
 WORDS_A_MINUTE = 180
 LAB_MINUTES = 1.5  # to step through a run

@@ -42,7 +42,8 @@ _EXCHANGE = """async (news) => {
     else for (const [name, value] of Object.entries(state)) model.set(name, value);
   }
   for (let paintings = 0; paintings < 3; paintings++) await new Promise(requestAnimationFrame);
-  return [model.sent.splice(0), document.querySelector("[data-playing], [data-asking], [aria-busy=true]") !== null];
+  const busy = "[data-playing], .rl-stack [data-moving], [data-asking], [aria-busy=true]";
+  return [model.sent.splice(0), document.querySelector(busy) !== null];
 }"""
 
 

@@ -52,17 +52,17 @@ def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):
 
 
 @pytest.mark.usefixtures("fast_animations")
-@pytest.mark.parametrize("lesson", ["00", *repetitions("01", "02")])
+@pytest.mark.parametrize("lesson", ["00", *repetitions("01", "02", "07")])
 def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson):
     lab.page.set_viewport_size({**PHONE, "width": PHONE["width"] - SITE_MARGINS})
     problems = {}
     for cell, widget in widgets_of(lesson):
-        # The card of rules is a page to read. The stack from the pods down to etcd scrolls behind its caption.
+        # The card of rules is a page to read.
         if cell.endswith("-own-logs"):  # its answers are a page to read, too, so a press scrolls back to the logs
             root = Shown(lab.page, widget).root
             root.locator(".ex-stories button").last.click()
             expect(root.locator(".ex-logs")).to_be_in_viewport(ratio=0.9)
-        elif not cell.endswith(("-card", "-pods-lab", "-frozen-lab")):
+        elif not cell.endswith("-card"):
             shown = Shown(lab.page, widget)
             problems |= {(cell, moment): phone_problems(shown.root) for moment in shown.moments()}
     assert problems, "the lesson shows no widget"

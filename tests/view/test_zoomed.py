@@ -25,7 +25,7 @@ def in_full_screen(page, widget):
     return shown
 
 
-@pytest.mark.parametrize("scene", [start.shop, tour.three_pods])
+@pytest.mark.parametrize("scene", [start.shop, tour.three_pods, tour.the_same_crash_twice])
 def test_full_screen_is_offered_first_and_shows_the_whole_widget(zoomed_page, scene):
     expect(Shown(zoomed_page, scene()).root.get_by_role("button").first).to_have_accessible_name("Full screen")
     assert zoomed_problems(in_full_screen(zoomed_page, scene()).root) == []

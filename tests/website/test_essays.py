@@ -143,8 +143,8 @@ def test_a_link_to_a_heading_stays_there_while_the_pictures_above_it_are_drawn(o
     ]
 
     page.get_by_text("Contents", exact=True).click()
-    page.get_by_role("link", name="Noor sets the stopwatches").click()
-    expect(page.get_by_role("heading", name="Noor sets the stopwatches")).to_be_in_viewport()
+    page.get_by_role("link", name="Noor sets the timers").click()
+    expect(page.get_by_role("heading", name="Noor sets the timers")).to_be_in_viewport()
     expect(page.get_by_role("link", name="Previous lesson")).to_have_attribute("href", "00-start-here.html")
     expect(page.get_by_role("link", name="Next lesson")).to_have_attribute("href", "06-etcd.html")
 

@@ -39,13 +39,31 @@ def test_each_editor_of_the_tour_runs_on_a_phone(open_page):
     changes = [
         ("tour-drive-cluster", "crashes = 1", "crashes = 3", "2000"),
         ("tour-rule-lab", "return True", "return leaders_term >= my_term", "Your new line is in place."),
-        ("tour-watch-page", '"plum"', '"teal"', "My background is teal."),
     ]
     for cell, old, new, result in changes:
         bench = Bench(page, cell)
         bench.field.fill(bench.field.input_value().replace(old, new))
         bench.run()
         expect(bench.outputs).to_contain_text(result, timeout=30_000)
+
+
+@pytest.mark.nightly
+def test_a_reader_takes_the_foundation_away_on_a_phone(open_page):
+    bench = Bench(open_page("07-kubernetes.html", viewport={"width": 390, "height": 660}), "l7-foundation-story")
+    bench.field.fill(bench.field.input_value().replace("without=[]", 'without=["election restriction"]'))
+    bench.run()
+    expect(bench.outputs).to_contain_text("without election restriction", timeout=30_000)
+    for move in ("Crash S3", "Start pod-a", "Crash S1", "Restart S3", "Let S3 ask", "Start pod-b", "Open the sale"):
+        bench.outputs.get_by_role("button", name=move).click()
+    expect(bench.outputs).to_contain_text("SOLD TWICE")
+
+
+def test_the_tours_pods_play_without_python(open_page, server):
+    server.refused.append("python/")
+    story = open_page("00-start-here.html").locator("#tour-frozen-story")
+    story.scroll_into_view_if_needed()
+    story.get_by_role("button", name="Freeze pod-a").click()
+    expect(story.locator(".rl-headline")).to_have_text("pod-a freezes.")
 
 
 def test_results_wait_for_the_guess_above_them_and_a_missing_chart_says_so(open_page, server):

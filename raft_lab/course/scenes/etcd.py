@@ -1,12 +1,13 @@
 """The scenes of lesson 06: Ada moves her shop to etcd."""
 
+from raft_lab.course.scenes.stack import keys
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.kv import KV, KVServer, Put, create_revision
 from raft_lab.sim import Cluster
-from raft_lab.view.colour_demo import ColourDemo
 from raft_lab.view.rehearsals.box_office import box_office_picture
 from raft_lab.view.rehearsals.workers import Hall, Sell
 from raft_lab.view.site import Site
+from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
 
 __getattr__ = earlier_scenes(__name__)
@@ -25,9 +26,10 @@ def three_members() -> Cluster:
     return cluster
 
 
-def the_demo_of_the_talk() -> ColourDemo:
+def the_demo_of_the_talk() -> Picture:
     """Let you put colours into the key that a page watches, and kill the leader in between."""
-    return ColourDemo(three_members())
+    ending = "With a majority back, the entry was committed after all. *A put that times out may still happen.*"
+    return stack_picture(keys.colours(loses_majority=True), "Colour the page", ending)
 
 
 def shop_page() -> tuple[Cluster, KV, Site]:

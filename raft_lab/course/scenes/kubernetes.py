@@ -3,6 +3,8 @@
 from raft_lab.course.lessons.lesson_07 import MAY_WRITE
 from raft_lab.course.progress.answers import passed_answer
 from raft_lab.course.questions import question
+from raft_lab.course.scenes.stack import leases
+from raft_lab.course.scenes.stack.own_night import own_night
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.kube import Electors, scenarios
 from raft_lab.kube.election.elector import SECOND
@@ -10,16 +12,59 @@ from raft_lab.view.demo import Demo
 from raft_lab.view.elections.fence import MayWrite
 from raft_lab.view.elections.focus import Focus
 from raft_lab.view.elections.widget import ElectorsLab
+from raft_lab.view.stack.film import stack_picture
+from raft_lab.view.widget import Picture
 
 __getattr__ = earlier_scenes(__name__)
 
 _PAUSE_S = 30
 
 
+def two_elections() -> Picture:
+    """Lead you through the race of two pods, the crash of Raft's leader, and the crash of the leading pod."""
+    ending = "pod-b waited until the Lease had run out. *The pods’ election rests on Raft, but it is a separate one.*"
+    return stack_picture(leases.race(has_crashes=True), "Elect one pod", ending, has_api=True)
+
+
+def a_free_lease(*, without: list[str] | None = None) -> Electors:
+    """Return an election in which no pod runs yet. Its `cluster` has the servers S1, S2 and S3, of which S1 leads.
+
+    Args:
+        without: the rules of Raft to turn off, such as ["election restriction"].
+
+    Example:
+        >>> from raft_lab.course.scenes import kubernetes
+        >>> electors = kubernetes.a_free_lease()
+        >>> electors.leader, electors.cluster.leader
+        (None, 'S1')
+    """
+    return leases.free_lease(without)
+
+
+def sell_seat_14(electors: Electors) -> Picture:
+    """Play what you have done to two pods and their etcd, move by move. Then each pod that works prints seat 14.
+
+    Args:
+        electors: those from `a_free_lease`, in which you may have started "pod-a" and "pod-b".
+
+    Raises:
+        RaftLabError: if the run has other pods, more servers, or more than 120 seconds.
+
+    Example:
+        >>> from raft_lab.course.scenes import kubernetes
+        >>> electors = kubernetes.a_free_lease()
+        >>> pod = electors.start("pod-a")
+        >>> electors.run(1)
+        >>> picture = kubernetes.sell_seat_14(electors)  # a notebook shows it at the end of a cell
+    """
+    film, ending = own_night(electors)
+    return stack_picture(film, "Play your code", ending, has_api=True, unfolds=False)
+
+
 def three_pods_and_a_printer() -> ElectorsLab:
     """Show three pods, of which one has been printing tickets for a while."""
     electors = scenarios.three_pods()
-    electors.run(8)
+    electors.run(13)  # until Ben has seat 14
     focus = Focus(("Crash", "Restart", "Next leader", "Next request"))
     return ElectorsLab(electors, sells_tickets=True, focus=focus)
 
@@ -43,7 +88,7 @@ def your_fence(may_write: MayWrite) -> ElectorsLab:
     electors = scenarios.three_pods()
     _pause_before_seat_14(electors)
     electors.run(_PAUSE_S + 9)
-    title = "The same pause, with your may_write in front of the printer"
+    title = "The same pause, behind your may_write"
     return ElectorsLab(electors, title=title, sells_tickets=True, may_write=may_write, focus=Focus())
 
 

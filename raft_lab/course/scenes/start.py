@@ -31,11 +31,11 @@ def shop() -> Lab:
             watch="The cable breaks.",
         ),
         Move(
-            text="S2 waits for S1’s next heartbeat, a regular “I am alive”. *Click S2* to let its stopwatch run.",
+            text="S2 waits for S1’s next heartbeat, a regular “I am alive”. *Click S2* to let its timer run.",
             label="Let S2 wait",
             run=_wait_until_s2_leads,
             at="S2",
-            watch="No heartbeat gets through. Watch the stopwatch above S2 drain.",
+            watch="No heartbeat gets through. Watch S2’s timer drain.",
         ),
         Move(
             text="S2 has taken over, but S1 is still open. That is a split brain. *Click Ben* to send him to S1.",
@@ -78,11 +78,11 @@ def three_servers() -> Lab:
             watch="The network breaks in two.",
         ),
         Move(
-            text="Behind this partition, S2 and S3 hear no heartbeats. *Click S2* to let its stopwatch run.",
+            text="Behind this partition, S2 and S3 hear no heartbeats. *Click S2* to let its timer run.",
             label="Let S2 wait",
             run=_wait_until_s2_leads,
             at="S2",
-            watch="When S2’s stopwatch is empty, S2 asks for votes. Count them on its card.",
+            watch="When S2’s timer is empty, S2 asks for votes. Count them on its card.",
         ),
         Move(
             text="S2 has won the vote in term 2. Two crowns again! *Click Ben* to send him to S1.",

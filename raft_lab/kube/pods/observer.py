@@ -87,7 +87,7 @@ class Observer:
         """Record a version of the lease. `stored` is None if the object was deleted."""
         if self.leases and self.leases[-1].revision >= revision:
             return  # the API server's answer and the watch both report the same write
-        record = _record_in(stored) if stored else None
+        record = record_in(stored) if stored else None
         client = "" if writer else self._client_of(revision)
         self.leases.append(LeaseVersion(self.clients.now_us, revision, record, writer, client))
         self._mark_holder(record, revision)
@@ -141,7 +141,7 @@ def _watch_key(key: bytes, on_event: Callable[[Event], None]) -> Program:
                 on_event(event)
 
 
-def _record_in(stored: Object) -> LeaderElectionRecord | None:
+def record_in(stored: Object) -> LeaderElectionRecord | None:
     """Return the record in a Lease or in an annotation; None if there is no valid one."""
     try:
         if "spec" in stored:

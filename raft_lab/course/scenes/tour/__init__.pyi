@@ -15,8 +15,13 @@ from .own_rule import try_rule as try_rule
 from .systems import (
     a_frozen_pod as a_frozen_pod,
     a_page_that_watches as a_page_that_watches,
+    a_pod_freezes as a_pod_freezes,
+    a_put as a_put,
     get_then_put as get_then_put,
     one_transaction as one_transaction,
     the_record as the_record,
+    the_same_crash_twice as the_same_crash_twice,
     three_pods as three_pods,
+    two_pods_race as two_pods_race,
+    two_transactions as two_transactions,
 )

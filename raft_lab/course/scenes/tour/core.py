@@ -20,7 +20,7 @@ def a_leader_crashes() -> Lab:
     """Lead you through an election, in which a follower becomes a candidate and then the leader."""
     moves = (
         Move(
-            text="S1 leads. Its heartbeats keep restarting the four stopwatches. *Click S1* to crash it.",
+            text="S1 leads. Its heartbeats keep restarting the four timers. *Click S1* to crash it.",
             label="Crash S1",
             run=lambda cluster: cluster.crash("S1"),
             at="S1",
@@ -30,7 +30,7 @@ def a_leader_crashes() -> Lab:
             text="Nobody tells the followers. They only notice the silence. *Let time pass*, and watch them.",
             label="Let time pass",
             run=lambda cluster: cluster.run_until(lambda: isinstance(cluster["S3"].role, Candidate)),
-            watch="Which stopwatch runs out first?",
+            watch="Which timer runs out first?",
         ),
         Move(
             text="S3 was first. It is now a *candidate* in term 2, and has voted for itself. It needs three votes.",
@@ -40,9 +40,7 @@ def a_leader_crashes() -> Lab:
             watch="Count the votes on S3’s card.",
         ),
     )
-    ending = (
-        "*S3 has a majority, so it leads.* It need not wait for the last vote. Each voter has restarted its stopwatch."
-    )
+    ending = "*S3 has a majority, so it leads.* It need not wait for the last vote. Each voter has restarted its timer."
     cluster = Cluster.at(scenarios.led(5, Shop).world, seed=_SEED_AT_WHICH_S3_WINS)
     tour = Tour("Replace the leader", moves, ending, outcome=outcomes.s1_is_replaced)
     return cluster.lab(show="ring", speed=2, goal=tour)

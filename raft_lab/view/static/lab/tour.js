@@ -6,11 +6,11 @@
  * what the kernel has found to be true of that step.
  */
 
-import { emphasised } from "../common/controls.js";
-import { fill, make, markup, setData, setVisible } from "../common/dom.js";
+import { make, setData, setVisible } from "../common/dom.js";
 import { remember } from "../common/memory.js";
 import { unpackSteps } from "../run/saved_tape.js";
 import { addPreview, stepsAlong } from "./preview.js";
+import { showStrip } from "./tour_strip.js";
 
 /**
  * A tour as view/lab/touring.py sends it.
@@ -23,10 +23,7 @@ import { addPreview, stepsAlong } from "./preview.js";
  * detours, or in a run of the reader's own.
  * @typedef {"stop" | "in move" | "in detour" | "after detour" | "own way"} Place
  */
-/**
- * What the strip shows.
- * @typedef {{progress: string, words: string, choices: {label: string, press: () => void}[]}} Strip
- */
+/** @typedef {import("./tour_strip.js").Strip} Strip */
 
 const ON_YOUR_OWN = "You are on your own now. Click a server to act, and press Play to let time pass.";
 const NO_KERNEL = "This run is not part of the story.";
@@ -307,16 +304,8 @@ export class Tour {
     const { plan, session } = this;
     if (!plan || !this.#isReady || !session.isReady) return;
     if (this.#isDone) remember(session.link.model, { has_ended_story: true });
-    const { progress, words, choices } = this.#strip(plan);
-    const hadFocus = this.element.matches(":focus-within");
     setData(this.element, { moving: this.#isMoving, ended: this.#isDone, left: this.hasBeenLeft });
-    fill(this.element)`
-      <div>
-        <span class="rl-ask-tag">${plan.task}<span hidden=${this.#isMoving}> · ${progress}</span></span>
-        <p role="status">${emphasised(words)}</p>
-      </div>
-      ${choices.map(({ label, press }) => markup`<button class="rl-tour-button" click=${press}>${label}</button>`)}`;
-    if (hadFocus && !this.element.matches(":focus-within")) this.element.querySelector("button")?.focus();
+    showStrip(this.element, plan.task, this.#strip(plan));
     this.onChange();
   }
 

@@ -1,7 +1,7 @@
-/** Let a picture go through its steps by itself. */
+/** Let a picture go through its steps by itself. Like a lab, it waits while its tab is hidden. */
 
 export class Autoplay {
-  #timer = 0;
+  #nextPainting = 0;
 
   /**
    * Take a step now, and more of them at this interval.
@@ -10,10 +10,15 @@ export class Autoplay {
    */
   play(step, intervalMs) {
     this.stop();
-    if (step()) this.#timer = setTimeout(() => this.play(step, intervalMs), intervalMs);
+    const dueMs = performance.now() + intervalMs;
+    const wait = () => {
+      if (performance.now() >= dueMs) this.play(step, intervalMs);
+      else this.#nextPainting = requestAnimationFrame(wait);
+    };
+    if (step()) this.#nextPainting = requestAnimationFrame(wait);
   }
 
   stop() {
-    clearTimeout(this.#timer);
+    cancelAnimationFrame(this.#nextPainting);
   }
 }

@@ -85,12 +85,20 @@ export function wearsAwning({ shop, servers }, id) {
 
 /** @type {(facts: CardFacts, size: CardSize) => Content[]} */
 const picturePart = remembered((facts, size) => {
-  const drawing = size.hasHat ? largeCardPart(facts, size) : flatCardPart(facts, size);
   return markup`
     <svg class="rl-art" width=${size.width + size.ballotWidth} height=${size.height} aria-hidden="true">
-      ${facts.vote && ballotPart(facts.vote, size)}${drawing}
+      ${facts.vote && ballotPart(facts.vote, size)}${serverCardPart(facts, size)}
     </svg>`;
 });
+
+/**
+ * Describe a card with its top left corner at (0, 0).
+ * @param {CardFacts} facts
+ * @param {CardSize} size
+ */
+export function serverCardPart(facts, size) {
+  return size.hasHat ? largeCardPart(facts, size) : flatCardPart(facts, size);
+}
 
 /**
  * Describe a ballot that sticks out from behind a card.

@@ -22,7 +22,7 @@ import {
   TINT,
 } from "../art/pen.js";
 import { facePart } from "../art/people.js";
-import { DISK, HOURGLASS_PART, TICK_PART } from "../art/signs.js";
+import { CROSS_PART, DISK, HOURGLASS_PART, TICK_PART } from "../art/signs.js";
 import { entryLines, slipPaperPart } from "../art/slips.js";
 import { BOLD, textPart, textWidth } from "../art/text.js";
 import { rangeText } from "./log_columns.js";
@@ -30,8 +30,8 @@ import { membersText, membersTitles } from "./short_configuration.js";
 
 /** @typedef {import("../art/text.js").TextStyle} TextStyle */
 /**
- * A `note` takes the place of the word beside the sign, if it fits.
- * @typedef {{isCommitted: boolean, isOnDisk: boolean, note?: string}} SlipState
+ * A `note` takes the place of the word beside the sign, if it fits. Only a transaction can have failed.
+ * @typedef {{isCommitted: boolean, isOnDisk: boolean, hasFailed?: boolean, note?: string}} SlipState
  */
 /** @typedef {{width: number, isLarge: boolean, form?: import("./log_columns.js").Column["form"]}} SlipShape */
 
@@ -295,8 +295,9 @@ function chipPart({ x, y }, words, room, { isLarge }) {
 }
 
 /** @param {SlipState} state */
-function signOf({ isCommitted, isOnDisk }) {
-  const ofCommit = isCommitted ? TICK_PART : HOURGLASS_PART;
+function signOf({ isCommitted, isOnDisk, hasFailed }) {
+  const ofResult = hasFailed ? CROSS_PART : TICK_PART;
+  const ofCommit = isCommitted ? ofResult : HOURGLASS_PART;
   const sign = placedPart({ x: 0, y: 0, scale: 0.76 }, isOnDisk ? ofCommit : NOT_ON_DISK_PART);
   return markup`<g class="rl-cell-sign">${sign}</g>`;
 }

@@ -1,0 +1,90 @@
+"""Stories in which requests to etcd become entries in Raft's log."""
+
+from raft_lab.kv import KVServer
+from raft_lab.sim import Cluster, Timing
+from raft_lab.view.stack.clients import TwoWorkers, WatchingPage
+from raft_lab.view.stack.film import Film
+
+# All messages take equally long, so none overtakes another. The timeouts are etcd's.
+_TIMING = Timing(latency_us=(5_000, 5_000), heartbeat_us=100_000, election_timeout_us=(1_000_000, 2_000_000))
+_UNTIL_ALL_KNOW_MS = 50
+_UNTIL_TIMEOUT_MS = 7_100
+
+
+def led_by_s1(without: list[str] | None = None) -> Cluster:
+    """Return three servers of etcd, perhaps without some rules of Raft. S1 leads, and announces each commit at once."""
+    cluster = Cluster(3, server=KVServer, timing=_TIMING, rules=["commit notice"], without=without or [])
+    cluster.elect("S1")
+    cluster.run(_UNTIL_ALL_KNOW_MS)
+    return cluster
+
+
+def run_until_appended(cluster: Cluster, count: int) -> None:
+    """Let time pass until the leader has appended this many more entries."""
+    leader = str(cluster.leader)
+    last_index = cluster[leader].log.last_index + count
+    cluster.run_until(lambda: cluster[leader].log.last_index >= last_index)
+
+
+def colours(*, loses_majority: bool = False) -> Film:
+    """Return the talk's demo: a page follows its key through the crash of the leader, and perhaps of a follower."""
+    cluster = led_by_s1()
+    page = WatchingPage(cluster)
+    film = Film(cluster, page)
+    film.open("The page takes its colour from a key.", "The key is in the database etcd, and the page watches it.")
+
+    with film.move("Ada wants a pink page. *Put that colour into the key.*", "Put pink", "Where does the put go?"):
+        page.put("pink")
+        run_until_appended(cluster, 1)
+    text = "The put is *an entry in Raft’s log*. It is not committed yet, so the page has not changed."
+    with film.move(text, "Send the copies", "When does the page change?"):
+        cluster.run(_UNTIL_ALL_KNOW_MS)
+    text = "First the commit, then the colour. But the page gets its news from S1. *What if S1 dies?*"
+    with film.move(text, "Kill the leader", "Watch S2 and S3."):
+        cluster.crash("S1")
+        cluster.run_until(leader=True)
+        cluster.run(_UNTIL_ALL_KNOW_MS)
+    text = f"{cluster.leader} leads now, and it has the entry, so the key is still pink. *Does the page still follow?*"
+    with film.move(text, "Put green", "Two of three servers are a majority."):
+        page.put("green")
+        cluster.run(_UNTIL_ALL_KNOW_MS)
+    if loses_majority:
+        _put_without_majority(film, page)
+    return film
+
+
+def _put_without_majority(film: Film, page: WatchingPage) -> None:
+    cluster = film.cluster
+    [follower] = {"S2", "S3"} - {cluster.leader}
+    text = f"The page missed nothing. Now *kill {follower}, too*, and put a third colour."
+    with film.move(text, "Kill, and put navy", "Can one server commit an entry?"):
+        cluster.crash(follower)
+        page.put("navy")
+        cluster.run(_UNTIL_TIMEOUT_MS)
+    text = "Without a majority, nothing is committed, and Ada gives up. *But her entry is still in a log.*"
+    with film.move(text, f"Restart {follower}", "Watch the page."):
+        cluster.restart(follower)
+        cluster.run(500)
+
+
+def two_transactions() -> Film:
+    """Return the story in which two workers see a free seat, and only the first transaction in the log gets it."""
+    cluster = led_by_s1()
+    workers = TwoWorkers(cluster)
+    film = Film(cluster, workers)
+    film.open("Ben and Cleo both want seat 14.", "To sell it, a worker puts its customer’s name into the key.")
+
+    text = "Two workers sell seats at the same time. *Let both look at seat 14.*"
+    with film.move(text, "Let both look", "What does each worker see?"):
+        workers.get("Ben")
+        workers.get("Cleo")
+        cluster.run(_UNTIL_ALL_KNOW_MS)
+    text = "With plain puts, both would now sell it. So each sends a *transaction*: “put this name, if still free”."
+    with film.move(text, "Send both", "Watch the log of S1."):
+        for customer in ("Ben", "Cleo"):
+            workers.put_if_free(customer)
+            run_until_appended(cluster, 1)
+    text = "In a log, *one entry must come first*. etcd checks and carries out one after the other."
+    with film.move(text, "Commit them", "Is the seat still free for the second entry?"):
+        cluster.run(_UNTIL_ALL_KNOW_MS)
+    return film

@@ -1,0 +1,157 @@
+"""Stories in which two pods want the Lease: a race, a Raft without one of its rules, and a frozen pod."""
+
+from raft_lab.course.scenes.stack.keys import led_by_s1, run_until_appended
+from raft_lab.kube import Electors
+from raft_lab.view.stack.film import Film
+from raft_lab.view.stack.pods import TwoPods
+
+FORMER_PODS = ("former-a", "former-b")
+_LATENCY_S = 0.03  # longer than a commit takes, so that a story can stop between a commit and its answer
+_UNTIL_ANSWERED_S = 0.2
+_IN_AN_ANNOTATION = "endpoints"
+"""The talk's lock. Its times are whole seconds, so the renewal that follows a takeover at once adds no entry."""
+
+
+def free_lease(without: list[str] | None = None, lock: str = "leases") -> Electors:
+    """Return an election whose former pods have released the Lease, and have ended.
+
+    Their race has opened two sessions of the API server. So from now on, each write is just one entry, as in etcd.
+    """
+    electors = Electors(led_by_s1(without), latency=(_LATENCY_S, _LATENCY_S), work_every=0, lock=lock)
+    for pod in FORMER_PODS:
+        electors.start(pod, release_on_cancel=True)
+    electors.run(_UNTIL_ANSWERED_S)
+    for pod in FORMER_PODS:
+        electors.stop(pod)
+    electors.run(_UNTIL_ANSWERED_S)
+    return electors
+
+
+def race(*, has_crashes: bool = False) -> Film:
+    """Return the race for the talk's annotation. Then perhaps Raft's leader crashes, and after it the leading pod."""
+    electors = free_lease(lock=_IN_AN_ANNOTATION)
+    cluster = electors.cluster
+    pods = TwoPods(electors, shows_details=True)
+    film = Film(cluster, pods)
+    electors.start("pod-a")
+    electors.start("pod-b")
+    film.open("Two pods, but only one may print tickets.", "The pod that gets its name into the Lease leads.")
+
+    text = "Ben and Cleo wait for a ticket, and no pod leads yet. *Let both pods read the Lease.*"
+    with film.move(text, "Let both read", "They ask the API server."):
+        _run_until_answered(electors)
+    text = "*Both see the same free Lease.* So each writes its own name, “if the revision is still the same”."
+    with film.move(text, "Let both write", "Follow the two writes down."):
+        run_until_appended(cluster, 2)
+    text = "The API server sent both writes to etcd, as transactions. *In Raft’s log, one comes first.*"
+    with film.move(text, "Commit them", "Watch the Lease’s revision."):
+        cluster.run_until(lambda: cluster["S1"].commit_index == cluster["S1"].log.last_index)
+    text = "The first entry changed the revision, so *the second fails its check*. The pods do not know that yet."
+    with film.move(text, "Send the answers", "Follow the two answers up."):
+        _run_until_answered(electors)
+        pods.sell()
+    if has_crashes:
+        _crash_both_leaders(film, electors, pods)
+    return film
+
+
+def _run_until_answered(electors: Electors) -> None:
+    """Let time pass until the requests that are under way have their answers."""
+    calls = electors.network.calls[:]
+    electors.run_until(lambda: all(call.received_us is not None for call in calls))
+
+
+def _crash_both_leaders(film: Film, electors: Electors, pods: TwoPods) -> None:
+    text = "pod-a leads the pods, and S1 leads Raft. *Does pod-a lose its job if S1 dies?*"
+    with film.move(text, "Kill Raft’s leader", "Watch both crowns."):
+        electors.run(_UNTIL_ANSWERED_S)
+        electors.cluster.crash("S1")
+        versions = len(electors.leases)
+        electors.run_until(lambda: len(electors.leases) > versions)
+        _run_until_answered(electors)
+    text = "No: Raft’s new leader has the Lease in its log, and *pod-a keeps renewing it*. What if pod-a dies?"
+    with film.move(text, "Kill pod-a", "Nobody renews the Lease now. Watch pod-b."):
+        electors.crash("pod-a")
+        electors.run_until(lambda: electors["pod-b"].works)
+        pods.sell()
+
+
+def same_crash_twice() -> Film:
+    """Return the crash of Raft's leader with the election restriction, and then without it."""
+    film = _crash_with_the_rule()
+    text = "One leading pod, and one ticket. Now go back, and *turn off one rule of Raft*: voters compare logs."
+    film.cut_to(_crash_without_the_rule(), text, "Turn the rule off")
+    return film
+
+
+def _crash_with_the_rule() -> Film:
+    film, electors, pods = _lease_that_s3_has_missed([], "")
+    film.open("pod-a has the Lease.", "Its entry is committed on S1 and S2. S3 was down, and has missed it.")
+    text = "pod-a’s crown rests on one entry in Raft’s log. *Does it survive a crash of Raft’s leader?*"
+    with film.move(text, "Crash S1", "S3 lacks the entry, and asks for votes first."):
+        _replace_s1(electors)
+    text = "S3 lacked the entry, so it lost the election. S2 has kept the Lease, and *pod-a still leads*."
+    with film.move(text, "Start pod-b, and sell", "What does pod-b read?"):
+        electors.start("pod-b")
+        _run_until_answered(electors)
+        pods.sell()
+    return film
+
+
+def _crash_without_the_rule() -> Film:
+    film, electors, pods = _lease_that_s3_has_missed(["election restriction"], "Rule off: voters do not compare logs")
+    film.open("pod-a has the Lease, as before.", "Again, S3 has missed its entry.")
+    text = "Everything is as before, except that *a server without the entry can now win*."
+    with film.move(text, "Crash S1 again", "Watch pod-a’s entry on S2."):
+        _replace_s1(electors)
+    text = "S3 won, and S2 erased the entry. *etcd has forgotten pod-a’s Lease*, but pod-a has not."
+    with film.move(text, "Start pod-b, and sell", "What does pod-b read this time?"):
+        electors.start("pod-b")
+        electors.run_until(lambda: electors["pod-b"].works)
+        pods.sell()
+    return film
+
+
+def _lease_that_s3_has_missed(without: list[str], note: str) -> tuple[Film, Electors, TwoPods]:
+    electors = free_lease(without, _IN_AN_ANNOTATION)
+    pods = TwoPods(electors)
+    film = Film(electors.cluster, pods, note)
+    electors.cluster.crash("S3")
+    electors.start("pod-a")
+    electors.run_until(lambda: electors["pod-a"].works)
+    electors.run(_UNTIL_ANSWERED_S)
+    electors.cluster.restart("S3")
+    return film, electors, pods
+
+
+def _replace_s1(electors: Electors) -> None:
+    """Crash S1, and let the timer of S3 run out first."""
+    cluster = electors.cluster
+    cluster.crash("S1")
+    cluster.timeout("S3")
+    cluster.run_until(leader=True)
+    cluster.run(50)
+
+
+def frozen_pod() -> Film:
+    """Return the story in which Raft does everything right, and a pod that was frozen still prints a sold seat."""
+    electors = free_lease(lock=_IN_AN_ANNOTATION)
+    pods = TwoPods(electors)
+    film = Film(electors.cluster, pods)
+    for pod in ("pod-a", "pod-b"):
+        electors.start(pod)
+        electors.run(_UNTIL_ANSWERED_S)
+    film.open("pod-a leads, and pod-b is on standby.", "pod-a must renew the Lease every few seconds to keep it.")
+
+    text = "pod-a is about to print seat 14 for Ben. *Freeze it*, as an overloaded machine might."
+    with film.move(text, "Freeze pod-a", "pod-a stops."):
+        electors.pause("pod-a", 600)
+    text = "A frozen pod does not renew its Lease. To pod-b, *that looks just like a crash*."
+    with film.move(text, "Let time pass", "Watch pod-b."):
+        electors.run_until(lambda: electors["pod-b"].works)
+        pods.sell()
+    text = "pod-b has taken the Lease, and sold seat 14 to Cleo. *But pod-a has noticed nothing.*"
+    with film.move(text, "Wake pod-a", "It goes on where it stopped."):
+        electors.resume("pod-a")
+        pods.sell()
+    return film

@@ -1,0 +1,199 @@
+"""The lower layer of the stack: Raft's logs, the key that they add up to, and the captions for their changes."""
+
+from collections.abc import Iterator
+
+from raft_lab.kv import KeyValue, Put, Txn
+from raft_lab.kv.protocol.responses import TxnResponse
+from raft_lab.raft import Candidate, Command, Entry, State
+from raft_lab.raft.messages import RequestVote, RequestVoteReply
+from raft_lab.raft.state import Applied
+from raft_lab.sim import Step, World
+from raft_lab.sim.actions import Deliver
+from raft_lab.view.lab.encoding.slips import encode_entry
+from raft_lab.view.payload import Json
+from raft_lab.view.stack.frames import Logs, News, Programs, Write
+
+_ENTRIES_SENT = 6  # of each log; no screen has room for more
+
+_EntryId = tuple[int, int]
+"""An entry's index and term."""
+
+
+class EtcdLayer:
+    """Follows the servers from a step on. The picture leaves out the entries that all of them had by then.
+
+    A slip has a tick as soon as any server knows that it is committed. So a crash removes no tick.
+
+    Attributes:
+        has_lost_an_entry: whether a server has erased a committed entry.
+    """
+
+    def __init__(self, programs: Programs, start: Step) -> None:
+        self.has_lost_an_entry = False
+        self._programs = programs
+        self._world = start.world
+        self._last_folded = min(state.log.last_index for state in start.world.servers.values())
+        self._stored: KeyValue | None = None
+        self._newest_term = 0  # of a leader whose store was shown
+        self._writes: dict[_EntryId, Write] = {}
+        self._committed: set[_EntryId] = set()
+        self._has_failed: dict[_EntryId, bool] = {}  # for each write that was carried out
+        self._erased: dict[str, Json] = {}  # the first committed write that each server has lost
+        for state in start.world.servers.values():
+            self._learn_from(state)
+
+    def follow(self, step: Step) -> News | None:
+        """Move on to the next step, and return its most important news."""
+        before, self._world = self._world, step.world
+        news = list(_news_of_faults(before, step.world))
+        for new in step.world.servers.values():
+            old = before.servers[new.id]
+            self._learn_from(new)
+            news += self._note_erased_entries(old, new)
+            news += reversed(list(self._note_results(step, new)))
+            news += _news_of_election(step, old, new)
+            news += self._news_of_new_entries(old, new)
+        return news[0] if news else None
+
+    def logs(self) -> Logs:
+        """Return what the layer shows now."""
+        servers = tuple(self._encode_server(state) for state in self._world.servers.values())
+        return Logs(servers, self._programs.record(self._stored))
+
+    def _entries(self, state: State) -> dict[_EntryId, Entry]:
+        return {(index, entry.term): entry for index, entry in state.log if index > self._last_folded}
+
+    def _learn_from(self, state: State) -> None:
+        for (index, term), entry in self._entries(state).items():
+            if index <= state.commit_index:
+                self._committed.add((index, term))
+            if (index, term) not in self._writes and (write := self._write_in(entry)):
+                self._writes[index, term] = write
+        # Only the newest leader answers reads, and only once it has committed an entry of its own term.
+        is_newest_leader = state.is_leader and state.current_term >= self._newest_term
+        if is_newest_leader and state.log.term(state.last_applied) == state.current_term:
+            self._newest_term = state.current_term
+            self._stored = state.machine.data.at(0).get(self._programs.key)
+
+    def _write_in(self, entry: Entry) -> Write | None:
+        match entry.value:
+            case Command(op=(Put(key, value) | Txn(success=(Put(key, value),))) as request):
+                return self._programs.write(request, value, self._stored) if key == self._programs.key else None
+        return None
+
+    # News
+
+    def _note_erased_entries(self, old: State, new: State) -> Iterator[News]:
+        kept = self._entries(new)
+        for (index, term), entry in self._entries(old).items():
+            is_erased = (index, term) not in kept and index >= new.log.first_index
+            if is_erased and (index, term) in self._committed:
+                self.has_lost_an_entry = True
+                if (index, term) in self._writes:
+                    self._erased.setdefault(new.id, self._encode_entry(index, entry))
+                headline = f"{new.id} erases entry {index}, although it was committed."
+                yield News(headline, "A follower copies its leader’s log, and this leader lacks that entry.")
+
+    def _note_results(self, step: Step, state: State) -> Iterator[News]:
+        if step.action is None or step.action.actor != state.id:
+            return
+        for answer in step.transition.answers:
+            if not isinstance(answer, Applied):
+                continue
+            entry_id = (answer.index, state.log.term(answer.index))
+            if entry_id in self._writes and entry_id not in self._has_failed:
+                has_failed = isinstance(answer.reply, TxnResponse) and not answer.reply.succeeded
+                self._has_failed[entry_id] = has_failed
+                yield _news_of_result(answer.index, self._writes[entry_id], has_failed)
+
+    def _news_of_new_entries(self, old: State, new: State) -> Iterator[News]:
+        known = self._entries(old)
+        for index, term in reversed(self._entries(new)):
+            write = self._writes.get((index, term))
+            if write is None or write.is_renewal or (index, term) in known:
+                continue
+            if new.is_leader:
+                headline = f"The write of {write.writer} becomes entry {index}."
+                yield News(headline, f"Only {new.id} has it so far, so it is not committed, and changes nothing yet.")
+            elif (index, term) not in self._committed:
+                yield News("The leader sends copies.", "A follower stores the entries in the leader’s order.")
+
+    # Drawing
+
+    def _encode_server(self, state: State) -> Json:
+        entries = list(self._entries(state).items())[-_ENTRIES_SENT:]
+        return {
+            "name": state.id,
+            "term": state.current_term,
+            "role": self._world.role(state.id),
+            "trouble": _trouble_of(state.id, self._world),
+            "entries": [self._encode_entry(index, entry) for (index, _), entry in entries],
+            "erased": self._erased.get(state.id),
+        }
+
+    def _encode_entry(self, index: int, entry: Entry) -> Json:
+        entry_id = (index, entry.term)
+        slip = encode_entry(entry, self._world.behaviour)
+        slip |= {"index": index, "is_committed": entry_id in self._committed}
+        if write := self._writes.get(entry_id):
+            slip |= {
+                "text": " ".join(write.lines),
+                "lines": list(write.lines),
+                "writer": write.writer,
+                "customer": write.customer,
+                "is_renewal": write.is_renewal,
+                "has_failed": self._has_failed.get(entry_id, False),
+            }
+        if slip.get("has_failed"):
+            slip["outcome"] = "failed" if write and write.customer else "check failed"
+        return slip
+
+
+def _trouble_of(server: str, world: World) -> str:
+    if server in world.crashed:
+        return "crashed"
+    if server in world.paused:
+        return "paused"
+    others = world.servers.keys() - {server}
+    return "cut off" if all((server, other) in world.cuts for other in others) else ""
+
+
+def _news_of_result(index: int, write: Write, has_failed: bool) -> News:
+    if has_failed:
+        return News(f"Entry {index} is committed, but its check fails.", write.if_failed)
+    if write.is_renewal:
+        return News(f"{write.writer} renews the Lease.", write.if_done)
+    return News(f"A majority has entry {index}: it is committed.", write.if_done)
+
+
+def _news_of_faults(before: World, after: World) -> Iterator[News]:
+    for server in after.crashed - before.crashed:
+        running = len(after.servers) - len(after.crashed)
+        has_majority = 2 * running > len(after.servers)
+        reason = "The other servers are still a majority." if has_majority else "No majority is left."
+        who = f"Raft’s leader, {server}," if before.servers[server].is_leader else server
+        yield News(f"{who} crashes.", reason)
+    for server in before.crashed - after.crashed:
+        yield News(f"{server} restarts.", "It has only what was on its disk.")
+
+
+def _news_of_election(step: Step, old: State, new: State) -> Iterator[News]:
+    if new.is_leader and not old.is_leader:
+        yield News(f"{new.id} is Raft’s new leader.", f"It has won the election of term {new.current_term}.")
+    elif isinstance(new.role, Candidate) and new.current_term > old.current_term:
+        yield News(f"{new.id} asks for votes.", "Its timer ran out.")
+    elif isinstance(step.action, Deliver) and step.action.actor == new.id:
+        request = step.action.message
+        if isinstance(request, RequestVote) and _is_behind(request, old):
+            yield _news_of_vote(step, new.id, request.src)
+
+
+def _is_behind(request: RequestVote, voter: State) -> bool:
+    return (request.last_log_term, request.last_log_index) < (voter.log.last_term, voter.log.last_index)
+
+
+def _news_of_vote(step: Step, voter: str, candidate: str) -> News:
+    """Return the caption for the answer to a candidate whose log is behind the voter's."""
+    if any(isinstance(reply, RequestVoteReply) and reply.vote_granted for reply in step.transition.sent):
+        return News(f"{voter} votes for {candidate}.", f"It ignores that {candidate}’s log is behind its own.")
+    return News(f"{voter} refuses to vote for {candidate}.", f"{candidate}’s log is behind its own.")

@@ -1,0 +1,173 @@
+"""The upper layer for Kubernetes: two pods that elect a leader, with Ben at one of them, and Cleo at the other.
+
+Tickets follow the rule of `elections/sales.py`. When a pod begins to lead, it learns the next free seat. After that,
+it trusts its own memory, because it believes that no other pod prints.
+"""
+
+import json
+from dataclasses import replace
+
+from raft_lab.kube import ApiError, Electors
+from raft_lab.kube.api.requests import Get
+from raft_lab.kube.election.elector import SECOND
+from raft_lab.kube.pods.observer import record_in
+from raft_lab.kube.pods.pod import API, Call, Pod
+from raft_lab.kube.pods.timeline import PAUSED
+from raft_lab.kube.records import ANNOTATION
+from raft_lab.kv import KeyValue, Put, Txn
+from raft_lab.view.elections.record import record_key
+from raft_lab.view.stack.frames import SEAT, Card, Label, News, Record, Write
+
+CUSTOMERS = {"pod-a": "Ben", "pod-b": "Cleo"}
+_TITLE = "Lease: who may print?"
+_CONFLICT = 409
+_ANSWER_SHOWN_US = SECOND // 10
+
+
+class TwoPods:
+    """The pods "pod-a" and "pod-b" of some electors. They need not have started yet.
+
+    Args:
+        electors: their election.
+        shows_details: whether to show revisions, and the name of the annotation if the record is in one.
+
+    Attributes:
+        seats: the seat that each pod has printed for its customer.
+    """
+
+    def __init__(self, electors: Electors, *, shows_details: bool = False) -> None:
+        self.key = record_key(electors)
+        self.seats: dict[str, int] = {}
+        self._electors = electors
+        self._shows_details = shows_details
+        self._sales_at: set[int] = set()  # the ids of steps
+        self._next_seats: dict[str, int] = {}  # of the pods that lead
+        self._states: dict[str, News | None] = {}
+
+    def sell(self) -> None:
+        """Let each pod that works at the present step print a ticket, unless its customer has one."""
+        self._sales_at.add(self._electors.cluster.now.id)
+
+    def look(self) -> tuple[tuple[Card, ...], News | None]:
+        sale = self._print_tickets()
+        news = []
+        cards = []
+        for name, customer in CUSTOMERS.items():
+            card, state = self._describe(name)
+            cards.append(replace(card, person=customer, seat=self.seats.get(name, 0)))
+            if state and state != self._states.get(name):
+                news.append(state)
+            self._states[name] = state
+        return tuple(cards), sale or _as_one_caption(news, cards)
+
+    def _print_tickets(self) -> News | None:
+        electors = self._electors
+        next_free = max(self.seats.values(), default=SEAT - 1) + 1
+        leaders = [name for name in CUSTOMERS if name in electors.pods and electors[name].works]
+        self._next_seats = {name: self._next_seats.get(name, next_free) for name in leaders}
+        printers = [name for name in leaders if name in electors.workers and name not in self.seats]
+        if electors.cluster.now.id not in self._sales_at or not printers:
+            return None
+        self.seats |= {name: self._next_seats[name] for name in printers}
+        if len(set(self.seats.values())) < len(self.seats):
+            return News("Two tickets. One seat.", "Each pod believed that it alone may print.")
+        pod = printers[0]
+        return News(f"{pod} prints seat {self.seats[pod]} for {CUSTOMERS[pod]}.", "Only a leading pod prints.")
+
+    def _describe(self, name: str) -> tuple[Card, News | None]:
+        """Return a pod's card, and the caption for the moment at which it gets into this state."""
+        pod = self._electors.pods.get(name)
+        if pod is None:
+            return Card(name, "not started yet", "down"), None
+        if not pod.lives:
+            return Card(name, f"✕ {pod.state}", "down"), News(f"{name} is down.", "Nobody tells the other pod.")
+        if pod.state == PAUSED:
+            return Card(name, "z z z", "frozen"), News(f"{name} freezes.", "It sends nothing, and notices nothing.")
+        calls = [call for call in self._electors.network.calls if call.pod == name and call.to == API]
+        answered = next((call for call in reversed(calls) if call.received_us is not None), None)
+        label = self._label_of(answered)
+        if pod.works:
+            return _leading(pod, label)
+        if calls and calls[-1].received_us is None and not calls[-1].given_up:
+            if _is_write(calls[-1]) and calls[-1].sent_us < self._electors.now_us:
+                card = Card(name, "I write my name, and wait.", label=Label(f"write {name}", "request"))
+                return card, News(f"{name} tries to take the Lease.", "Its write goes to the API server.")
+            label = label or Label("read", "request")
+        says, news = self._knowledge_of(pod, answered)
+        return Card(name, says, label=label), news
+
+    def _knowledge_of(self, pod: Pod, answered: Call | None) -> tuple[str, News | None]:
+        """Return what a pod on standby has learned from its latest answer: in its own words, and as a caption."""
+        name = pod.name
+        if answered and _is_conflict(answered):
+            return "Too late! I do not print.", News(f"{name} gets a conflict.", "Another write came first.")
+        if answered is None or isinstance(answered.outcome, Exception) or pod.elector.observed_time_us < 0:
+            return "May I print?", None
+        if not pod.leader:
+            reason = "The API server has read it from etcd."
+            return "The Lease is free!", News(f"{name} sees that the Lease is free.", reason)
+        silent_s = (answered.sent_us - pod.clock.real_us(pod.elector.observed_time_us)) // SECOND
+        if silent_s <= 0:
+            news = News(f"{name} sees that {pod.leader} has the Lease.", "So it stays on standby.")
+            return f"{pod.leader} has the Lease. I wait.", news
+        reason = f"After {pod.elector.observed_record.lease_duration_seconds} s, it may take the Lease."
+        return f"No renewal for {silent_s} s…", News(f"{name} has seen no renewal for {silent_s} s.", reason)
+
+    def _label_of(self, answered: Call | None) -> Label | None:
+        """Return the words for an answer that has just arrived."""
+        if answered is None or self._electors.now_us - (answered.received_us or 0) > _ANSWER_SHOWN_US:
+            return None
+        if isinstance(answered.outcome, Exception):
+            return Label("conflict" if _is_conflict(answered) else "error", "refusal")
+        if _is_write(answered):
+            return Label("OK", "answer")
+        words = _holder_in(answered.outcome)
+        if self._shows_details:
+            return Label(f"{words}, revision {answered.outcome['metadata']['resourceVersion']}", "answer")
+        return Label(f"Lease: {words}", "answer")
+
+    def record(self, stored: KeyValue | None) -> Record:
+        holder = _holder_in(json.loads(stored.value)) if stored else "free"
+        if stored is None or not self._shows_details:
+            return Record(_TITLE, holder, 0)
+        annotation = "" if self._electors.settings.resource == "leases" else ANNOTATION
+        return Record(_TITLE, holder, stored.mod_revision, annotation)
+
+    def write(self, request: Put | Txn, value: bytes, stored: KeyValue | None) -> Write:
+        holder = _holder_in(json.loads(value))
+        expected = request.compare[0].value if isinstance(request, Txn) and request.compare else 0
+        if_failed = f"The Lease is no longer at revision {expected!r}: an earlier entry has changed it."
+        if stored and holder == _holder_in(json.loads(stored.value)):
+            return Write(holder, ("renewal", ""), "Each renewal is an entry in Raft’s log.", if_failed, is_renewal=True)
+        if not self._shows_details:
+            return Write(holder, ("Lease =", holder), f"The Lease now says “{holder}”.", if_failed)
+        if_done = f"The Lease was still at revision {expected!r}, so it now says “{holder}”."
+        return Write(holder, (f"if revision {expected!r}:", holder), if_done, if_failed)
+
+
+def _as_one_caption(news: list[News], cards: list[Card]) -> News | None:
+    if len(news) < len(cards):
+        return news[0] if news else None
+    first, second = cards
+    return News(news[0].headline, f"So does {second.name}." if first.says == second.says else news[1].headline)
+
+
+def _leading(pod: Pod, label: Label | None) -> tuple[Card, News]:
+    if pod.believes:
+        news = News(f"{pod.name} leads.", "As far as it knows, the Lease has its name.")
+        return Card(pod.name, "The Lease is mine. I print.", "leads", label), news
+    news = News(f"{pod.name} cannot renew the Lease.", "It keeps trying for a while, and its work goes on.")
+    return Card(pod.name, "I cannot renew, but still print.", "leads", label), news
+
+
+def _holder_in(stored: dict[str, object]) -> str:
+    record = record_in(stored)
+    return record.holder_identity if record and record.holder_identity else "free"
+
+
+def _is_write(call: Call) -> bool:
+    return not isinstance(call.request, Get)
+
+
+def _is_conflict(call: Call) -> bool:
+    return isinstance(call.outcome, ApiError) and call.outcome.code == _CONFLICT

@@ -1,0 +1,156 @@
+/** The lower layer of the stack: etcd's floor with Raft's logs, and the key that they add up to. */
+
+import {
+  ACCENT,
+  CARD,
+  centredPath,
+  PAPER,
+  placedPart,
+  roundedPath,
+  shapePart,
+  SOFT,
+  strokePart,
+} from "../../art/pen.js";
+import { ARROW_TIP } from "../../art/signs.js";
+import { tornSlipPart } from "../../art/slips.js";
+import { smallServerPart } from "../../art/small_server.js";
+import { BOLD, textPart } from "../../art/text.js";
+import { markup } from "../../common/dom.js";
+import { hueOf } from "../../common/theme.js";
+import { serverCardPart } from "../../tabs/log_cards.js";
+import { entrySlipPart, slipSize } from "../../tabs/log_slips.js";
+import { middleOf, stackColumns } from "./layout.js";
+
+/** @typedef {import("./layout.js").StackLayout} StackLayout */
+/** @typedef {import("./layout.js").StackColumn} StackColumn */
+/** @typedef {import("../../art/text.js").TextStyle} TextStyle */
+
+const NARROWEST_FULL_SLIP = 100;
+const ALARM_INK = "var(--rl-alarm-ink)";
+
+/** @param {StackLayout} layout */
+export function floorPart({ floor }) {
+  return markup`
+    ${shapePart(roundedPath({ ...floor, y: floor.y + 4 }, 16), "var(--rl-lip)", "none")}
+    ${shapePart(roundedPath(floor, 16), "var(--rl-floor)", "none")}`;
+}
+
+/**
+ * Describe the logs.
+ * @param {StackServer[]} servers
+ * @param {StackLayout} layout
+ */
+export function logsPart(servers, layout) {
+  const { floor, logs, isWide, sizes, record } = layout;
+  const columns = stackColumns(servers, layout);
+  const headingY = logs.rowYs[0] - sizes.rowPitch / 2 - (isWide ? 7 : 4);
+  const arrow = strokePart(`M-14 0H0${ARROW_TIP}`, SOFT);
+  const result = markup`
+    ${placedPart({ x: record.x - 4, y: logs.rowYs[1] }, arrow)}
+    ${textPart({ x: middleOf(record).x, y: headingY }, "the result of the log", { anchor: "middle", colour: SOFT })}`;
+  return markup`
+    <g class="st-etcd">
+      ${textPart({ x: logs.left + 2, y: floor.y + 18 }, "etcd: Raft’s logs", { size: 15, weight: BOLD, room: 126 })}
+      <g>${columns.map((column) => headingPart(column, headingY))}</g>
+      ${servers.map((server, row) => placedPart({ x: 0, y: logs.rowYs[row] }, rowPart(server, columns, layout)))}
+      ${isWide && result}
+    </g>`;
+}
+
+/**
+ * @param {StackColumn} column
+ * @param {number} y
+ */
+function headingPart({ kind, index, x, width }, y) {
+  /** @type {TextStyle} */
+  const style = { anchor: "middle", colour: SOFT, room: width };
+  if (kind === "erased") {
+    return textPart({ x, y }, `lost entry ${index}`, { ...style, colour: ALARM_INK, weight: BOLD });
+  }
+  return kind === "entry" && textPart({ x, y }, `entry ${index}`, style);
+}
+
+/**
+ * Describe a server and its log, around y = 0.
+ * @param {StackServer} server
+ * @param {StackColumn[]} columns
+ * @param {StackLayout} layout
+ */
+function rowPart(server, columns, { logs, sizes, isWide }) {
+  const { name, term, role, trouble } = server;
+  const { width, height } = sizes.server;
+  const look = role === "leader" || role === "candidate" || role === "crashed" ? role : "plain";
+  const card = serverCardPart(
+    { name, term: isWide || !trouble ? `term ${term}` : "", role: trouble || role, look, hasAwning: false, vote: "" },
+    { width, height, hasHat: isWide, ballotWidth: 0 },
+  );
+  const shelfHeight = slipSize(isWide).height + 2;
+  const shelf = { x: logs.left + 20, y: -shelfHeight / 2, width: logs.right - logs.left - 20, height: shelfHeight };
+  const slips = columns.map((column) => placedPart({ x: column.x, y: 0 }, slipPart(server, column, isWide)));
+  return markup`
+    <g class="st-log" data-server=${name} data-role=${role}>
+      <path d=${roundedPath(shelf, 8)} fill=${PAPER} opacity="0.5" />
+      <g data-hue=${hueOf(term)}>${placedPart({ x: logs.left, y: -height / 2 }, card)}</g>
+      <g class="st-slips">${slips}</g>
+    </g>`;
+}
+
+/**
+ * Describe what a server has in a column, around (0, 0).
+ * @param {StackServer} server
+ * @param {StackColumn} column
+ * @param {boolean} isLarge
+ */
+function slipPart({ entries, erased }, { kind, index, width }, isLarge) {
+  if (kind === "earlier") return textPart({ x: 0, y: 2 }, "…", { size: 16, anchor: "middle", colour: SOFT });
+  if (kind === "erased") {
+    return erased && placedPart({ x: 0, y: 4 }, tornSlipPart({ ...erased, lines: ["Lease", erased.writer ?? ""] }));
+  }
+  const entry = entries.find((one) => one.index === index);
+  if (!entry) return null;
+  const state = { isCommitted: entry.is_committed, isOnDisk: true, hasFailed: entry.has_failed };
+  const narrowForm = entry.kind === "no-op" && isLarge ? "slim" : "small";
+  const form = width >= NARROWEST_FULL_SLIP ? "full" : narrowForm;
+  return markup`
+    <g class="st-slip" data-index=${index} data-hue=${hueOf(entry.term)} data-committed=${entry.is_committed}
+      data-failed=${entry.has_failed}>${entrySlipPart(entry, state, { width, isLarge, form }, false)}</g>`;
+}
+
+/**
+ * Describe the key.
+ * @param {StackFrame["record"]} record
+ * @param {import("./layout.js").Area} area
+ * @returns {Content[]}
+ */
+export function recordPart(record, area) {
+  const drawing = area.height < 100 ? flatRecordPart(record, area) : tallRecordPart(record, area);
+  return placedPart(middleOf(area), markup`<g class="st-record" data-value=${record.value}>${drawing}</g>`);
+}
+
+/** @type {typeof recordPart} */
+function tallRecordPart({ title, value, revision, annotation }, { width, height }) {
+  /** @type {TextStyle} */
+  const style = { anchor: "middle", room: width - 14 };
+  const top = annotation ? -22 : 6;
+  const nameLines = annotation.split(/(?=kubernetes)/);
+  const small = annotation ? ["in the annotation", ...nameLines] : [];
+  const content = markup`
+    ${textPart({ x: 0, y: top }, value, { ...style, size: 30, weight: BOLD, className: "st-value" })}
+    ${revision > 0 && textPart({ x: 0, y: top + 23 }, `revision ${revision}`, { ...style, size: 15 })}
+    ${small.map((line, row) => textPart({ x: 0, y: 24 + 15 * row }, line, { ...style, colour: SOFT }))}`;
+  return smallServerPart({ name: title, width, height, look: "marked" }, content);
+}
+
+/** @type {typeof recordPart} */
+function flatRecordPart({ title, value, revision, annotation }, { width, height }) {
+  const [left, right] = [10 - width / 2, width / 2 - 10];
+  const details = [revision > 0 && `revision ${revision}`, annotation && "in an annotation"].filter(Boolean).join(", ");
+  const room = 0.6 * width;
+  /** @type {TextStyle} */
+  const valueStyle = { size: 22, weight: BOLD, anchor: "end", room: right - left - room, className: "st-value" };
+  return markup`
+    ${shapePart(centredPath(width, height, 10), CARD, ACCENT, 3)}
+    ${textPart({ x: left, y: details ? -3 : 5 }, title, { size: 14, weight: BOLD, room })}
+    ${textPart({ x: right, y: 8 }, value, valueStyle)}
+    ${details && textPart({ x: left, y: 14 }, details, { colour: SOFT, room })}`;
+}

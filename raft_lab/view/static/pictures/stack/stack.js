@@ -1,0 +1,150 @@
+/** The stack from two programs down to Raft's logs, as a story. Each press of its one button plays a move's frames. */
+
+import { fill, make, makeSvg, markup, setAttribute, setData } from "../../common/dom.js";
+import { recall, remember } from "../../common/memory.js";
+import { initialize } from "../../common/saved_widget.js";
+import { prefersReducedMotion } from "../../common/theme.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { showStrip } from "../../lab/tour_strip.js";
+import { finishAnimations } from "../../stage/animations.js";
+import { Autoplay } from "../autoplay.js";
+import { rendererOf } from "../picture.js";
+import { stackLayout } from "./layout.js";
+import { floorPart, logsPart, recordPart } from "./logs.js";
+import { animateStack } from "./motion.js";
+import { isSoldTwice, programsPart } from "./programs.js";
+import { stackWords } from "./spoken.js";
+
+const FRAME_MS = 1500;
+/** A move with many frames plays them faster, to end within this time. */
+const LONGEST_MOVE_MS = 10_000;
+
+class Stack {
+  autoplay = new Autoplay();
+  #strip = make("section", { class: "rl-tour", "aria-label": "Task" });
+  #picture = makeSvg("svg", { class: "rl-art", role: "img" });
+  /** The number of the frame on screen. */
+  #shown = 0;
+
+  /**
+   * @param {HTMLElement} container
+   * @param {StackStory} story
+   * @param {Model} model
+   */
+  constructor(container, story, model) {
+    this.story = story;
+    this.model = model;
+    /** The frames at which the story waits for the reader. */
+    this.stops = [0, ...story.moves.map(({ end }) => end)];
+    this.#shown = this.stops[recall(model, "moves_done")] ?? 0;
+    /** @type {WidgetFrame} */
+    this.frame = new WidgetFrame(container, {
+      label: story.task,
+      kind: "rl-stack",
+      onRoom: () => this.#paint(),
+      remote: { back: () => this.#goBack(), forward: () => this.#goOn() },
+    });
+    this.frame.head.append(this.#strip);
+    this.frame.picture.append(this.#picture);
+    this.#paintWords();
+  }
+
+  get #movesDone() {
+    return this.stops.findLastIndex((stop) => stop <= this.#shown);
+  }
+
+  get #isMoving() {
+    return !this.stops.includes(this.#shown);
+  }
+
+  /** Play the next move, or skip to the end of the one that plays. Return false at the end of the story. */
+  #goOn() {
+    const end = this.stops[this.#movesDone + 1];
+    if (end === undefined) return false;
+    if (this.#isMoving) this.#stopAt(end);
+    else this.autoplay.play(() => this.#showNextFrame(), Math.min(FRAME_MS, LONGEST_MOVE_MS / (end - this.#shown)));
+    return true;
+  }
+
+  /** Go back to where the latest move began. Return false at the beginning of the story. */
+  #goBack() {
+    const stop = this.stops.findLast((one) => one < this.#shown);
+    if (stop === undefined) return false;
+    this.#stopAt(stop);
+    return true;
+  }
+
+  /** @param {number} stop */
+  #stopAt(stop) {
+    this.autoplay.stop();
+    this.#show(stop);
+  }
+
+  /** Return whether the move has more frames. */
+  #showNextFrame() {
+    const [before, frame] = this.story.frames.slice(this.#shown);
+    this.#show(this.#shown + 1);
+    if (!prefersReducedMotion()) animateStack(this.#picture, before, frame, this.#layout());
+    return this.#isMoving;
+  }
+
+  /** @param {number} number of a frame */
+  #show(number) {
+    this.#shown = number;
+    if (!this.#isMoving) remember(this.model, { moves_done: this.#movesDone });
+    this.#paintWords();
+    this.#paint();
+  }
+
+  get #showsLogs() {
+    return this.#shown >= this.story.logs_from;
+  }
+
+  #layout() {
+    return stackLayout(this.frame.room, this.#showsLogs);
+  }
+
+  #paint() {
+    const { frames, has_api } = this.story;
+    const frame = frames[this.#shown];
+    const layout = this.#layout();
+    const isFolded = this.#shown === 0 && !this.#showsLogs;
+    const cards = this.#shown === 0 ? frame.cards.map((card) => ({ ...card, label: null })) : frame.cards;
+    const record = isFolded ? { ...frame.record, revision: 0, annotation: "" } : frame.record;
+    finishAnimations(this.#picture);
+    setAttribute(this.#picture, "width", layout.width);
+    setAttribute(this.#picture, "height", layout.height);
+    setAttribute(this.#picture, "aria-label", stackWords({ ...frame, record }, this.#showsLogs));
+    fill(this.#picture)`
+      ${floorPart(layout)}
+      <g>${this.#showsLogs && logsPart(frame.servers, layout)}</g>
+      <g>${programsPart(cards, layout, has_api && !isFolded)}</g>
+      ${recordPart(record, layout.record)}`;
+  }
+
+  #paintWords() {
+    const { headline, reason, note, cards } = this.story.frames[this.#shown];
+    const isDisaster = isSoldTwice(cards);
+    setData(this.#strip, { moving: this.#isMoving, ended: this.#shown === this.stops.at(-1) });
+    showStrip(this.#strip, this.story.task, this.#stripNow());
+    const badges = note && markup`<span class="rl-relative">${note}</span>`;
+    this.frame.showDisaster(isDisaster);
+    this.frame.caption.show({ headline, reason, badges, isLoud: isDisaster, isFleeting: this.#isMoving });
+    fill(this.frame.buttons)`${buttonPart("Back", () => this.#goBack(), { isOff: this.#shown === 0 })}`;
+  }
+
+  /** @returns {import("../../lab/tour_strip.js").Strip} */
+  #stripNow() {
+    const { moves, ending } = this.story;
+    const move = moves[this.#movesDone];
+    if (!move) {
+      return { progress: "the end", words: ending, choices: [{ label: "Start again", press: () => this.#stopAt(0) }] };
+    }
+    const [words, label] = this.#isMoving ? [move.watch, "Skip"] : [move.text, move.label];
+    const progress = `move ${this.#movesDone + 1} of ${moves.length}`;
+    return { progress, words, choices: [{ label, press: () => this.#goOn() }] };
+  }
+}
+
+export default { initialize, render: rendererOf(Stack) };

@@ -1,0 +1,122 @@
+"""The stories of the stack show what their words claim, and a student's own run gets a true summary."""
+
+import pytest
+
+from lessons.cells import changed, run_alone, source_of
+from raft_lab.base.errors import RaftLabError
+from raft_lab.course.scenes import etcd, kubernetes, tour
+
+pytestmark = pytest.mark.slow
+
+RULE_OFF = ("without=[]", 'without=["election restriction"]')
+
+
+def stops(story):
+    """Return the first frame, and the last one of each move."""
+    return [story.frames[0], *(story.frames[move["end"]] for move in story.moves)]
+
+
+def writes(frame, server):
+    """Return the slips of a server that write the key, each with what has come of it."""
+    [log] = [one for one in frame["servers"] if one["name"] == server]
+    return [(entry["text"], state_of(entry)) for entry in log["entries"] if "writer" in entry]
+
+
+def state_of(entry):
+    if entry["has_failed"]:
+        return "failed"
+    return "committed" if entry["is_committed"] else "pending"
+
+
+def of_cards(frame, field):
+    return [card[field] for card in frame["cards"]]
+
+
+def roles(frame):
+    return [server["role"] for server in frame["servers"]]
+
+
+def test_the_page_gets_each_colour_only_after_its_commit():
+    frames = etcd.the_demo_of_the_talk().frames
+    for colour in ("pink", "green", "navy"):
+        coloured = next(number for number, frame in enumerate(frames) if colour in of_cards(frame, "colour"))
+        assert (f"put {colour}", "committed") in writes(frames[coloured - 1], "S2")
+        assert (f"put {colour}", "pending") in writes(frames[coloured - 2], "S2")
+
+
+def test_a_put_that_has_timed_out_is_committed_later():
+    *_, timed_out, restarted = stops(etcd.the_demo_of_the_talk())
+    assert roles(timed_out).count("crashed") == 2
+    assert of_cards(timed_out, "label")[0]["words"] == "timeout"
+    assert (timed_out["record"]["value"], restarted["record"]["value"]) == ("green", "navy")
+
+
+def test_the_second_transaction_fails_in_every_log():
+    *_, sent, end = stops(tour.two_transactions())
+    assert writes(sent, "S1") == [("Ben if free", "pending"), ("Cleo if free", "pending")]
+    for server in ("S1", "S2", "S3"):
+        assert writes(end, server) == [("Ben if free", "committed"), ("Cleo if free", "failed")]
+    assert of_cards(end, "seat") == [14, 0]
+
+
+def test_the_log_decides_the_race_and_the_winner_outlives_rafts_leader():
+    _, read, written, committed, answered, without_s1, without_pod_a = stops(kubernetes.two_elections())
+
+    assert [label["words"] for label in of_cards(read, "label")] == ["free, revision 3"] * 2
+    assert writes(written, "S1") == [("if revision 3: pod-a", "pending"), ("if revision 3: pod-b", "pending")]
+    assert [state for _, state in writes(committed, "S1")] == ["committed", "failed"]
+    assert of_cards(committed, "look") == ["plain", "plain"]
+    assert [label["words"] for label in of_cards(answered, "label")] == ["OK", "conflict"]
+    assert answered["record"]["annotation"] == "control-plane.alpha.kubernetes.io/leader"
+    assert roles(without_s1)[0] == "crashed"
+    assert of_cards(without_s1, "look") == ["leads", "plain"]
+    assert of_cards(without_pod_a, "seat") == [14, 15]
+
+
+def test_the_same_crash_sells_the_seat_twice_only_without_the_rule():
+    first, kept, sold_once, again, lost, sold_twice = stops(tour.the_same_crash_twice())
+
+    assert first["servers"] == again["servers"]
+    assert (writes(first, "S2"), writes(first, "S3")) == ([("Lease = pod-a", "committed")], [])
+    assert (roles(kept), kept["record"]["value"]) == (["crashed", "leader", "follower"], "pod-a")
+    assert (roles(lost), lost["record"]["value"]) == (["crashed", "follower", "leader"], "free")
+    assert lost["servers"][1]["erased"]["writer"] == "pod-a"
+    assert (of_cards(sold_once, "seat"), of_cards(sold_twice, "seat")) == ([14, 0], [14, 14])
+
+
+def test_a_frozen_pod_sells_the_seat_twice_although_raft_breaks_no_promise():
+    story = tour.a_pod_freezes()
+    end = story.frames[-1]
+    assert of_cards(end, "seat") == [14, 14]
+    assert {writes(end, server)[-1] for server in story.cluster.servers} == {("Lease = pod-b", "committed")}
+    assert not any(step.violations for step in story.cluster.history)
+
+
+@pytest.mark.parametrize(
+    ("changes", "seats", "of_pods", "has_lost_an_entry"),
+    [
+        ([], [14, 0], "never worked at once", False),
+        ([RULE_OFF], [14, 14], "Both pods print", True),
+        ([RULE_OFF, ('timeout("S3")', 'timeout("S2")')], [14, 0], "never worked at once", False),
+        ([RULE_OFF, ('electors.start("pod-b")', "")], [14, 0], "never worked at once", True),
+        ([("run(2)", 'pause("pod-a", 22); electors.run(23)')], [14, 14], "Both pods print", False),
+        ([("run(2)", 'pause("pod-a", 22); electors.run(35)')], [0, 14], "together for 10 s", False),
+        ([("electors.run(2)", 'cluster.crash("S2"); electors.run(15)')], [0, 0], "No pod prints", False),
+    ],
+)
+def test_the_summary_of_a_students_run_follows_its_facts(changes, seats, of_pods, has_lost_an_entry):
+    source = source_of("l7-foundation-story")
+    for old, new in changes:
+        source = changed(source, old, new)
+    story = run_alone(source)
+
+    assert of_cards(story.frames[-1], "seat") == seats
+    assert of_pods in story.ending
+    assert ("Raft lost a committed entry" in story.ending) == has_lost_an_entry
+
+
+def test_a_third_pod_is_refused_and_not_left_out():
+    electors = kubernetes.a_free_lease()
+    electors.start("pod-c")
+    with pytest.raises(RaftLabError, match=r"only for the pods 'pod-a' and 'pod-b'; electors.lab\(\)"):
+        kubernetes.sell_seat_14(electors)

@@ -1,0 +1,33 @@
+"""The picture of the stack unfolds layer by layer, and keeps both racing entries in view."""
+
+import pytest
+
+from browser.driver import expect
+from raft_lab.course.scenes import tour
+from view.fit import fit_problems
+from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("fast_animations")]
+
+
+@pytest.mark.parametrize(("size", "is_dark"), [(NOTEBOOK_ON_A_LAPTOP, False), ({"width": 336, "height": 700}, True)])
+def test_each_layer_appears_when_the_race_reaches_it(lab, size, is_dark):
+    lab.page.set_viewport_size(size)
+    shown = Shown(lab.page, tour.two_pods_race(), is_dark=is_dark)
+
+    seen = []
+    for _ in shown.moments():
+        seen.append([shown.root.locator(part).count() for part in (".st-api", ".st-log", ".st-slip", ".rl-ticket")])
+        assert fit_problems(shown.root) == []
+
+    assert seen == [[0, 0, 0, 0], [1, 0, 0, 0], [1, 3, 2, 0], [1, 3, 6, 0], [1, 3, 6, 1]]
+    expect(shown.root.get_by_role("img", name="entry 8, if revision 3: pod-b, whose check failed")).to_be_visible()
+
+
+def test_a_reopened_story_is_where_the_reader_left_it(lab):
+    story = tour.a_pod_freezes()
+    shown = Shown(lab.page, story)
+    shown.click(shown.root.get_by_role("button", name="Freeze pod-a"))
+    story._memory = lab.page.evaluate("model.get('_memory')")
+
+    expect(Shown(lab.page, story).root.locator(".rl-headline")).to_have_text("pod-a freezes.")
