@@ -37,7 +37,7 @@ def roles(frame):
 
 
 def test_the_page_gets_each_colour_only_after_its_commit():
-    frames = etcd.the_demo_of_the_talk().frames
+    frames = etcd.a_page_on_raft().frames
     for colour in ("pink", "green", "navy"):
         coloured = next(number for number, frame in enumerate(frames) if colour in of_cards(frame, "colour"))
         assert (f"put {colour}", "committed") in writes(frames[coloured - 1], "S2")
@@ -45,8 +45,9 @@ def test_the_page_gets_each_colour_only_after_its_commit():
 
 
 def test_a_put_that_has_timed_out_is_committed_later():
-    *_, timed_out, restarted = stops(etcd.the_demo_of_the_talk())
+    *_, timed_out, restarted = stops(etcd.a_page_on_raft())
     assert roles(timed_out).count("crashed") == 2
+    assert "leader" not in roles(timed_out)  # as in etcd, it has stepped down
     assert of_cards(timed_out, "label")[0]["words"] == "timeout"
     assert (timed_out["record"]["value"], restarted["record"]["value"]) == ("green", "navy")
 
@@ -74,14 +75,15 @@ def test_the_log_decides_the_race_and_the_winner_outlives_rafts_leader():
 
 
 def test_the_same_crash_sells_the_seat_twice_only_without_the_rule():
-    first, kept, sold_once, again, lost, sold_twice = stops(tour.the_same_crash_twice())
+    _, first, refused, kept, again, lost, sold_twice = stops(tour.the_same_crash_twice())
 
     assert first["servers"] == again["servers"]
     assert (writes(first, "S2"), writes(first, "S3")) == ([("Lease = pod-a", "committed")], [])
+    assert refused["servers"][1]["vote"] == "✕ no vote for S3"
     assert (roles(kept), kept["record"]["value"]) == (["crashed", "leader", "follower"], "pod-a")
     assert (roles(lost), lost["record"]["value"]) == (["crashed", "follower", "leader"], "free")
     assert lost["servers"][1]["erased"]["writer"] == "pod-a"
-    assert (of_cards(sold_once, "seat"), of_cards(sold_twice, "seat")) == ([14, 0], [14, 14])
+    assert (of_cards(kept, "seat"), of_cards(sold_twice, "seat")) == ([14, 0], [14, 14])
 
 
 def test_a_frozen_pod_sells_the_seat_twice_although_raft_breaks_no_promise():
@@ -99,6 +101,8 @@ def test_a_frozen_pod_sells_the_seat_twice_although_raft_breaks_no_promise():
         ([RULE_OFF], [14, 14], "Both pods print", True),
         ([RULE_OFF, ('timeout("S3")', 'timeout("S2")')], [14, 0], "never worked at once", False),
         ([RULE_OFF, ('electors.start("pod-b")', "")], [14, 0], "never worked at once", True),
+        ([RULE_OFF, ('crash("S1")', 'compact("S2"); cluster.crash("S1")')], [14, 14], "Both pods print", True),
+        ([("run(2)", 'run(2); cluster.crash("S3"); cluster.wipe("S3")')], [14, 0], "never worked at once", False),
         ([("run(2)", 'pause("pod-a", 22); electors.run(23)')], [14, 14], "Both pods print", False),
         ([("run(2)", 'pause("pod-a", 22); electors.run(35)')], [0, 14], "together for 10 s", False),
         ([("electors.run(2)", 'cluster.crash("S2"); electors.run(15)')], [0, 0], "No pod prints", False),
@@ -113,6 +117,36 @@ def test_the_summary_of_a_students_run_follows_its_facts(changes, seats, of_pods
     assert of_cards(story.frames[-1], "seat") == seats
     assert of_pods in story.ending
     assert ("Raft lost a committed entry" in story.ending) == has_lost_an_entry
+
+
+@pytest.mark.parametrize(
+    ("actions", "told", "untrue"),
+    [
+        (["crash", "restart"], "pod-a is down.", "standby"),
+        (["stop"], "The Lease is released.", "tries to take"),
+        (["cut"], "pod-a gives up.", "is down"),
+    ],
+)
+def test_the_captions_say_why_a_pod_stops(actions, told, untrue):
+    electors = kubernetes.a_free_lease()
+    electors.start("pod-a", release_on_cancel=True, lease_duration=3, renew_deadline=1, retry_period=0.5)
+    electors.run(0.5)
+    for action in actions:
+        getattr(electors, action)("pod-a")
+    electors.run(3)
+    story = kubernetes.sell_seat_14(electors)
+
+    captions = " ".join(f"{frame['headline']} {frame['reason']}" for frame in story.frames[story.moves[0]["end"] :])
+    assert told in captions
+    assert untrue not in captions
+
+
+def test_a_run_that_mistakes_seconds_for_milliseconds_is_refused_before_it_begins():
+    electors = kubernetes.a_free_lease()
+    before_us = electors.now_us
+    with pytest.raises(RaftLabError):
+        electors.run(500)
+    assert electors.now_us == before_us
 
 
 def test_a_third_pod_is_refused_and_not_left_out():

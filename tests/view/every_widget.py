@@ -63,6 +63,7 @@ def every_widget() -> list[Widget]:
         clients.monday(),
         shop_page,
         etcd.the_demo_of_the_talk(),
+        etcd.a_page_on_raft(),
         etcd.follow_one_put(),
         etcd.the_last_rehearsal(),
         incident.checkout_hangs(),

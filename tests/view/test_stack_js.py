@@ -21,7 +21,7 @@ def test_each_layer_appears_when_the_race_reaches_it(lab, size, is_dark):
         assert fit_problems(shown.root) == []
 
     assert seen == [[0, 0, 0, 0], [1, 0, 0, 0], [1, 3, 2, 0], [1, 3, 6, 0], [1, 3, 6, 1]]
-    expect(shown.root.get_by_role("img", name="entry 8, if revision 3: pod-b, whose check failed")).to_be_visible()
+    expect(shown.root.get_by_role("img", name="pod-b, committed, but its check failed")).to_be_visible()
 
 
 def test_a_reopened_story_is_where_the_reader_left_it(lab):
@@ -30,4 +30,4 @@ def test_a_reopened_story_is_where_the_reader_left_it(lab):
     shown.click(shown.root.get_by_role("button", name="Freeze pod-a"))
     story._memory = lab.page.evaluate("model.get('_memory')")
 
-    expect(Shown(lab.page, story).root.locator(".rl-headline")).to_have_text("pod-a freezes.")
+    expect(Shown(lab.page, story).root.locator(".rl-headline")).to_contain_text("has seen no renewal")

@@ -333,10 +333,11 @@ def test_only_servers_that_no_leader_can_reach_show_a_large_stopwatch(lab: LabPa
         assert "no orders" in words(lab, server("S1"))
         assert "no orders" in words(lab, server("S2"))
 
+    for cluster in (led_shop(), scenarios.cable_start()):
         cluster.crash("S1")
         lab.show(Recorded(cluster), options=RING)
-        assert lab.page.locator(f"{server('S2')} .rl-timer").count() == 1
-        assert lab.page.locator(f"{server('S2')} .rl-hat .rl-timer").count() == 0
+        card = lab.page.locator(server("S2")).last
+        assert (card.locator(".rl-timer").count(), card.locator(".rl-hat .rl-timer").count()) == (1, 0)
 
 
 def test_an_order_in_a_premature_snapshot_is_not_shown_as_committed(lab: LabPage) -> None:

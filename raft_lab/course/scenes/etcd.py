@@ -26,8 +26,8 @@ def three_members() -> Cluster:
     return cluster
 
 
-def the_demo_of_the_talk() -> Picture:
-    """Let you put colours into the key that a page watches, and kill the leader in between."""
+def a_page_on_raft() -> Picture:
+    """Lead you through the talk's demo: a page follows its key while one member dies, and then another."""
     ending = "With a majority back, the entry was committed after all. *A put that times out may still happen.*"
     return stack_picture(keys.colours(loses_majority=True), "Colour the page", ending)
 

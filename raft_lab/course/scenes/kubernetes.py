@@ -4,7 +4,7 @@ from raft_lab.course.lessons.lesson_07 import MAY_WRITE
 from raft_lab.course.progress.answers import passed_answer
 from raft_lab.course.questions import question
 from raft_lab.course.scenes.stack import leases
-from raft_lab.course.scenes.stack.own_night import own_night
+from raft_lab.course.scenes.stack.own_night import MAX_STORY_STEPS, own_night
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.kube import Electors, scenarios
 from raft_lab.kube.election.elector import SECOND
@@ -38,7 +38,9 @@ def a_free_lease(*, without: list[str] | None = None) -> Electors:
         >>> electors.leader, electors.cluster.leader
         (None, 'S1')
     """
-    return leases.free_lease(without)
+    electors = leases.free_lease(without)
+    electors.cluster.step_limit = MAX_STORY_STEPS
+    return electors
 
 
 def sell_seat_14(electors: Electors) -> Picture:

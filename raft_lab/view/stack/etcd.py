@@ -22,10 +22,10 @@ _EntryId = tuple[int, int]
 class EtcdLayer:
     """Follows the servers from a step on. The picture leaves out the entries that all of them had by then.
 
-    A slip has a tick as soon as any server knows that it is committed. So a crash removes no tick.
+    A slip has a tick as soon as a leader has committed it. So a crash removes no tick.
 
     Attributes:
-        has_lost_an_entry: whether a server has erased a committed entry.
+        has_lost_an_entry: whether a server has won an election without a committed entry.
     """
 
     def __init__(self, programs: Programs, start: Step) -> None:
@@ -38,6 +38,7 @@ class EtcdLayer:
         self._writes: dict[_EntryId, Write] = {}
         self._committed: set[_EntryId] = set()
         self._has_failed: dict[_EntryId, bool] = {}  # for each write that was carried out
+        self._votes: dict[str, str] = {}  # during an election, each answer to a candidate that is behind
         self._erased: dict[str, Json] = {}  # the first committed write that each server has lost
         for state in start.world.servers.values():
             self._learn_from(state)
@@ -49,9 +50,13 @@ class EtcdLayer:
         for new in step.world.servers.values():
             old = before.servers[new.id]
             self._learn_from(new)
-            news += self._note_erased_entries(old, new)
+            if new.is_leader and not old.is_leader:
+                self._note_victory(new)
+            if isinstance(step.action, Deliver):
+                news += self._note_erased_entries(old, new)
+                news += self._note_vote(step, step.action, old)
             news += reversed(list(self._note_results(step, new)))
-            news += _news_of_election(step, old, new)
+            news += _news_of_role(old, new)
             news += self._news_of_new_entries(old, new)
         return news[0] if news else None
 
@@ -65,7 +70,7 @@ class EtcdLayer:
 
     def _learn_from(self, state: State) -> None:
         for (index, term), entry in self._entries(state).items():
-            if index <= state.commit_index:
+            if state.is_leader and index <= state.commit_index:
                 self._committed.add((index, term))
             if (index, term) not in self._writes and (write := self._write_in(entry)):
                 self._writes[index, term] = write
@@ -83,16 +88,34 @@ class EtcdLayer:
 
     # News
 
+    def _note_victory(self, leader: State) -> None:
+        self._votes.clear()
+        for index, term in self._committed - self._entries(leader).keys():
+            if index >= leader.log.first_index and term < leader.current_term:
+                self.has_lost_an_entry = True
+
+    def _note_vote(self, step: Step, delivery: Deliver, voter: State) -> Iterator[News]:
+        """Note the answer to a candidate whose log is behind the voter's."""
+        request = delivery.message
+        if not (isinstance(request, RequestVote) and request.dst == voter.id and _is_behind(request, voter)):
+            return
+        candidate = request.src
+        if any(isinstance(reply, RequestVoteReply) and reply.vote_granted for reply in step.transition.sent):
+            self._votes[voter.id] = f"✓ votes for {candidate}"
+            yield News(f"{voter.id} votes for {candidate}.", f"It ignores that {candidate}’s log is behind its own.")
+        else:
+            self._votes[voter.id] = f"✕ no vote for {candidate}"
+            yield News(f"{voter.id} refuses to vote for {candidate}.", f"{candidate}’s log is behind its own.")
+
     def _note_erased_entries(self, old: State, new: State) -> Iterator[News]:
         kept = self._entries(new)
         for (index, term), entry in self._entries(old).items():
             is_erased = (index, term) not in kept and index >= new.log.first_index
             if is_erased and (index, term) in self._committed:
-                self.has_lost_an_entry = True
                 if (index, term) in self._writes:
                     self._erased.setdefault(new.id, self._encode_entry(index, entry))
-                headline = f"{new.id} erases entry {index}, although it was committed."
-                yield News(headline, "A follower copies its leader’s log, and this leader lacks that entry.")
+                headline = f"{new.id} erases the committed entry {index}."
+                yield News(headline, "It copies its leader, which lacks that entry.")
 
     def _note_results(self, step: Step, state: State) -> Iterator[News]:
         if step.action is None or step.action.actor != state.id:
@@ -125,9 +148,10 @@ class EtcdLayer:
         return {
             "name": state.id,
             "term": state.current_term,
-            "role": self._world.role(state.id),
+            "role": self._world.role(state.id).replace("precandidate", "pre-candidate"),
             "trouble": _trouble_of(state.id, self._world),
             "entries": [self._encode_entry(index, entry) for (index, _), entry in entries],
+            "vote": self._votes.get(state.id, ""),
             "erased": self._erased.get(state.id),
         }
 
@@ -144,8 +168,6 @@ class EtcdLayer:
                 "is_renewal": write.is_renewal,
                 "has_failed": self._has_failed.get(entry_id, False),
             }
-        if slip.get("has_failed"):
-            slip["outcome"] = "failed" if write and write.customer else "check failed"
         return slip
 
 
@@ -163,37 +185,28 @@ def _news_of_result(index: int, write: Write, has_failed: bool) -> News:
         return News(f"Entry {index} is committed, but its check fails.", write.if_failed)
     if write.is_renewal:
         return News(f"{write.writer} renews the Lease.", write.if_done)
-    return News(f"A majority has entry {index}: it is committed.", write.if_done)
+    return News(f"Entry {index} is committed.", write.if_done)
 
 
 def _news_of_faults(before: World, after: World) -> Iterator[News]:
     for server in after.crashed - before.crashed:
-        running = len(after.servers) - len(after.crashed)
-        has_majority = 2 * running > len(after.servers)
-        reason = "The other servers are still a majority." if has_majority else "No majority is left."
-        who = f"Raft’s leader, {server}," if before.servers[server].is_leader else server
-        yield News(f"{who} crashes.", reason)
+        newest_term = max(state.current_term for state in before.servers.values())
+        has_led = before.servers[server].is_leader and before.servers[server].current_term == newest_term
+        who = f"Raft’s leader, {server}," if has_led else server
+        running = len(after.servers.keys() - after.crashed - after.paused)
+        yield News(f"{who} crashes.", f"That leaves {running} of {len(after.servers)} servers running.")
     for server in before.crashed - after.crashed:
         yield News(f"{server} restarts.", "It has only what was on its disk.")
 
 
-def _news_of_election(step: Step, old: State, new: State) -> Iterator[News]:
+def _news_of_role(old: State, new: State) -> Iterator[News]:
     if new.is_leader and not old.is_leader:
         yield News(f"{new.id} is Raft’s new leader.", f"It has won the election of term {new.current_term}.")
     elif isinstance(new.role, Candidate) and new.current_term > old.current_term:
-        yield News(f"{new.id} asks for votes.", "Its timer ran out.")
-    elif isinstance(step.action, Deliver) and step.action.actor == new.id:
-        request = step.action.message
-        if isinstance(request, RequestVote) and _is_behind(request, old):
-            yield _news_of_vote(step, new.id, request.src)
+        yield News(f"{new.id} asks for votes.", f"It wants to lead term {new.current_term}.")
+    elif old.is_leader and not new.is_leader:
+        yield News(f"{new.id} no longer leads Raft.", "A leader needs a majority behind it.")
 
 
 def _is_behind(request: RequestVote, voter: State) -> bool:
     return (request.last_log_term, request.last_log_index) < (voter.log.last_term, voter.log.last_index)
-
-
-def _news_of_vote(step: Step, voter: str, candidate: str) -> News:
-    """Return the caption for the answer to a candidate whose log is behind the voter's."""
-    if any(isinstance(reply, RequestVoteReply) and reply.vote_granted for reply in step.transition.sent):
-        return News(f"{voter} votes for {candidate}.", f"It ignores that {candidate}’s log is behind its own.")
-    return News(f"{voter} refuses to vote for {candidate}.", f"{candidate}’s log is behind its own.")

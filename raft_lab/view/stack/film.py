@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from dataclasses import asdict
 
 from raft_lab.sim import Cluster, Step
+from raft_lab.view.lab.encoding.situation import caption_in_lab
 from raft_lab.view.payload import Json
 from raft_lab.view.stack.etcd import EtcdLayer
 from raft_lab.view.stack.frames import News, Programs
@@ -42,7 +43,7 @@ class Film:
 
     def open(self, headline: str, reason: str) -> None:
         """Begin the story at the cluster's present step, with this caption."""
-        self._record_up_to(self.cluster.now)
+        self._record_new_steps()
         self._news = News(headline, reason)
         self.frames = [self._frame()]
 
@@ -51,9 +52,11 @@ class Film:
         """Make one move of all that happens in a `with` block. `tours.Move` explains the arguments."""
         yield
         self._fixed_frames = len(self.frames)
-        self._record_up_to(self.cluster.now)
-        if len(self.frames) == self._fixed_frames:  # the old caption may no longer be true
-            self._keep(News("No new leader, and no new write.", ""))
+        first_step = next(iter(self._new_steps()), self.cluster.now)
+        self._record_new_steps()
+        if len(self.frames) == self._fixed_frames:  # there was no news, so say what a lab would say
+            caption = caption_in_lab(first_step, first_step.sentence)
+            self._keep(News(caption.headline, caption.reason))
         else:  # show the quiet changes after the last news, too
             self._keep(self._news)
         self.moves.append({"text": text, "label": label, "watch": watch, "end": len(self.frames) - 1})
@@ -65,15 +68,18 @@ class Film:
         self.moves += [{**move, "end": start + move["end"]} for move in other.moves]
         self.frames += other.frames
 
-    def _record_up_to(self, end: Step) -> None:
-        path = end.path()
-        for step in path[path.index(self._latest) + 1 :]:
+    def _new_steps(self) -> list[Step]:
+        path = self.cluster.now.path()
+        return path[path.index(self._latest) + 1 :]
+
+    def _record_new_steps(self) -> None:
+        for step in self._new_steps():
             self.cluster.goto(step)
             # A commit and its answer can share a step. They get a frame each, so that the cause comes first.
             self._keep(self.etcd.follow(step))
             self._look_at_programs()
         self._look_at_programs()  # printing a ticket is no step of the cluster
-        self._latest = end
+        self._latest = self.cluster.now
 
     def _look_at_programs(self) -> None:
         self._cards, news = self._programs.look()

@@ -11,7 +11,7 @@ from raft_lab.kube import ApiError, Electors
 from raft_lab.kube.api.requests import Get
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.observer import record_in
-from raft_lab.kube.pods.pod import API, Call, Pod
+from raft_lab.kube.pods.pod import API, ENDED, Call, Pod
 from raft_lab.kube.pods.timeline import PAUSED
 from raft_lab.kube.records import ANNOTATION
 from raft_lab.kv import KeyValue, Put, Txn
@@ -20,6 +20,7 @@ from raft_lab.view.stack.frames import SEAT, Card, Label, News, Record, Write
 
 CUSTOMERS = {"pod-a": "Ben", "pod-b": "Cleo"}
 _TITLE = "Lease: who may print?"
+_FREE = "free"
 _CONFLICT = 409
 _ANSWER_SHOWN_US = SECOND // 10
 
@@ -40,13 +41,13 @@ class TwoPods:
         self.seats: dict[str, int] = {}
         self._electors = electors
         self._shows_details = shows_details
-        self._sales_at: set[int] = set()  # the ids of steps
+        self._sale_at: int | None = None  # the id of the step at which tickets are to be printed
         self._next_seats: dict[str, int] = {}  # of the pods that lead
         self._states: dict[str, News | None] = {}
 
     def sell(self) -> None:
         """Let each pod that works at the present step print a ticket, unless its customer has one."""
-        self._sales_at.add(self._electors.cluster.now.id)
+        self._sale_at = self._electors.cluster.now.id
 
     def look(self) -> tuple[tuple[Card, ...], News | None]:
         sale = self._print_tickets()
@@ -66,11 +67,14 @@ class TwoPods:
         leaders = [name for name in CUSTOMERS if name in electors.pods and electors[name].works]
         self._next_seats = {name: self._next_seats.get(name, next_free) for name in leaders}
         printers = [name for name in leaders if name in electors.workers and name not in self.seats]
-        if electors.cluster.now.id not in self._sales_at or not printers:
+        if electors.cluster.now.id != self._sale_at:
             return None
+        self._sale_at = None
+        if not printers:
+            return News("Nobody gets a ticket.", "No pod is working.")
         self.seats |= {name: self._next_seats[name] for name in printers}
         if len(set(self.seats.values())) < len(self.seats):
-            return News("Two tickets. One seat.", "Each pod believed that it alone may print.")
+            return News("Two tickets. One seat.", "Neither pod knew of the other’s ticket.")
         pod = printers[0]
         return News(f"{pod} prints seat {self.seats[pod]} for {CUSTOMERS[pod]}.", "Only a leading pod prints.")
 
@@ -79,6 +83,10 @@ class TwoPods:
         pod = self._electors.pods.get(name)
         if pod is None:
             return Card(name, "not started yet", "down"), None
+        if pod.lives and pod.context.canceled:
+            return Card(name, "I am shutting down."), News(f"{name} is asked to stop.")
+        if pod.state == ENDED and not pod.context.canceled:
+            return Card(name, "✕ gave up", "down"), News(f"{name} gives up.", "It could not renew the Lease in time.")
         if not pod.lives:
             return Card(name, f"✕ {pod.state}", "down"), News(f"{name} is down.", "Nobody tells the other pod.")
         if pod.state == PAUSED:
@@ -106,6 +114,8 @@ class TwoPods:
         if not pod.leader:
             reason = "The API server has read it from etcd."
             return "The Lease is free!", News(f"{name} sees that the Lease is free.", reason)
+        if pod.believes:
+            return "The Lease has my name.", None
         silent_s = (answered.sent_us - pod.clock.real_us(pod.elector.observed_time_us)) // SECOND
         if silent_s <= 0:
             news = News(f"{name} sees that {pod.leader} has the Lease.", "So it stays on standby.")
@@ -127,7 +137,7 @@ class TwoPods:
         return Label(f"Lease: {words}", "answer")
 
     def record(self, stored: KeyValue | None) -> Record:
-        holder = _holder_in(json.loads(stored.value)) if stored else "free"
+        holder = _holder_in(json.loads(stored.value)) if stored else _FREE
         if stored is None or not self._shows_details:
             return Record(_TITLE, holder, 0)
         annotation = "" if self._electors.settings.resource == "leases" else ANNOTATION
@@ -139,6 +149,9 @@ class TwoPods:
         if_failed = f"The Lease is no longer at revision {expected!r}: an earlier entry has changed it."
         if stored and holder == _holder_in(json.loads(stored.value)):
             return Write(holder, ("renewal", ""), "Each renewal is an entry in Raft’s log.", if_failed, is_renewal=True)
+        if holder == _FREE:
+            releaser = _holder_in(json.loads(stored.value)) if stored else "a pod"
+            return Write(releaser, ("Lease =", holder), "The Lease is released.", if_failed)
         if not self._shows_details:
             return Write(holder, ("Lease =", holder), f"The Lease now says “{holder}”.", if_failed)
         if_done = f"The Lease was still at revision {expected!r}, so it now says “{holder}”."
@@ -162,7 +175,7 @@ def _leading(pod: Pod, label: Label | None) -> tuple[Card, News]:
 
 def _holder_in(stored: dict[str, object]) -> str:
     record = record_in(stored)
-    return record.holder_identity if record and record.holder_identity else "free"
+    return record.holder_identity if record and record.holder_identity else _FREE
 
 
 def _is_write(call: Call) -> bool:

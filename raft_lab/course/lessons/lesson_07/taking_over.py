@@ -37,7 +37,9 @@ class TakeOverExercise(FunctionExercise):
     def _argument_text(self, argument: object) -> str:
         if isinstance(argument, LeaderElectionRecord):
             return f"<the record of {argument.holder_identity or 'nobody'}>"
-        return f"<{exact_seconds(argument)} s>" if isinstance(argument, int) else super()._argument_text(argument)
+        if isinstance(argument, int):
+            return f"{argument:_} ({exact_seconds(argument)} s)"
+        return super()._argument_text(argument)
 
 
 class _Situation(NamedTuple):

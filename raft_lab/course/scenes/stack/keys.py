@@ -1,5 +1,7 @@
 """Stories in which requests to etcd become entries in Raft's log."""
 
+from collections.abc import Sequence
+
 from raft_lab.kv import KVServer
 from raft_lab.sim import Cluster, Timing
 from raft_lab.view.stack.clients import TwoWorkers, WatchingPage
@@ -7,13 +9,14 @@ from raft_lab.view.stack.film import Film
 
 # All messages take equally long, so none overtakes another. The timeouts are etcd's.
 _TIMING = Timing(latency_us=(5_000, 5_000), heartbeat_us=100_000, election_timeout_us=(1_000_000, 2_000_000))
+_ETCDS_RULES = ["pre-vote", "check-quorum", "commit notice"]  # see `etcd.three_members`
 _UNTIL_ALL_KNOW_MS = 50
 _UNTIL_TIMEOUT_MS = 7_100
 
 
-def led_by_s1(without: list[str] | None = None) -> Cluster:
-    """Return three servers of etcd, perhaps without some rules of Raft. S1 leads, and announces each commit at once."""
-    cluster = Cluster(3, server=KVServer, timing=_TIMING, rules=["commit notice"], without=without or [])
+def led_by_s1(*, rules: Sequence[str] = (), without: Sequence[str] = ()) -> Cluster:
+    """Return three servers of etcd, with these rules turned on and off. S1 leads."""
+    cluster = Cluster(3, server=KVServer, timing=_TIMING, rules=rules, without=without)
     cluster.elect("S1")
     cluster.run(_UNTIL_ALL_KNOW_MS)
     return cluster
@@ -28,7 +31,7 @@ def run_until_appended(cluster: Cluster, count: int) -> None:
 
 def colours(*, loses_majority: bool = False) -> Film:
     """Return the talk's demo: a page follows its key through the crash of the leader, and perhaps of a follower."""
-    cluster = led_by_s1()
+    cluster = led_by_s1(rules=_ETCDS_RULES)
     page = WatchingPage(cluster)
     film = Film(cluster, page)
     film.open("The page takes its colour from a key.", "The key is in the database etcd, and the page watches it.")
@@ -64,7 +67,8 @@ def _put_without_majority(film: Film, page: WatchingPage) -> None:
     text = "Without a majority, nothing is committed, and Ada gives up. *But her entry is still in a log.*"
     with film.move(text, f"Restart {follower}", "Watch the page."):
         cluster.restart(follower)
-        cluster.run(500)
+        cluster.run_until(leader=True)
+        cluster.run(_UNTIL_ALL_KNOW_MS)
 
 
 def two_transactions() -> Film:

@@ -2,6 +2,8 @@
 
 from raft_lab.course.scenes.stack.keys import led_by_s1, run_until_appended
 from raft_lab.kube import Electors
+from raft_lab.kube.api.requests import Update
+from raft_lab.sim import Cluster
 from raft_lab.view.stack.film import Film
 from raft_lab.view.stack.pods import TwoPods
 
@@ -17,7 +19,7 @@ def free_lease(without: list[str] | None = None, lock: str = "leases") -> Electo
 
     Their race has opened two sessions of the API server. So from now on, each write is just one entry, as in etcd.
     """
-    electors = Electors(led_by_s1(without), latency=(_LATENCY_S, _LATENCY_S), work_every=0, lock=lock)
+    electors = Electors(led_by_s1(without=without or ()), latency=(_LATENCY_S, _LATENCY_S), work_every=0, lock=lock)
     for pod in FORMER_PODS:
         electors.start(pod, release_on_cancel=True)
     electors.run(_UNTIL_ANSWERED_S)
@@ -79,19 +81,27 @@ def _crash_both_leaders(film: Film, electors: Electors, pods: TwoPods) -> None:
 def same_crash_twice() -> Film:
     """Return the crash of Raft's leader with the election restriction, and then without it."""
     film = _crash_with_the_rule()
-    text = "One leading pod, and one ticket. Now go back, and *turn off one rule of Raft*: voters compare logs."
+    text = "Raft has a new leader, and *pod-a still leads*. Now go back, and *stop voters from comparing logs*."
     film.cut_to(_crash_without_the_rule(), text, "Turn the rule off")
     return film
 
 
 def _crash_with_the_rule() -> Film:
-    film, electors, pods = _lease_that_s3_has_missed([], "")
-    film.open("pod-a has the Lease.", "Its entry is committed on S1 and S2. S3 was down, and has missed it.")
-    text = "pod-a’s crown rests on one entry in Raft’s log. *Does it survive a crash of Raft’s leader?*"
-    with film.move(text, "Crash S1", "S3 lacks the entry, and asks for votes first."):
-        _replace_s1(electors)
-    text = "S3 lacked the entry, so it lost the election. S2 has kept the Lease, and *pod-a still leads*."
-    with film.move(text, "Start pod-b, and sell", "What does pod-b read?"):
+    electors = free_lease(lock=_IN_AN_ANNOTATION)
+    pods = TwoPods(electors)
+    film = Film(electors.cluster, pods)
+    electors.start("pod-a")
+    film.open("Today, pod-a starts first.", "Whichever pod has the Lease may print the tickets.")
+
+    text = "Can a crash make etcd forget who may print? First, *let pod-a take the Lease*."
+    with film.move(text, "Take the Lease", "Just then, one of etcd’s servers is down."):
+        _take_lease_without_s3(electors)
+    text = "pod-a’s entry is committed, but *S3 was down, and has missed it*. Now crash Raft’s leader."
+    with film.move(text, "Crash S1", "S3 asks for votes first."):
+        _let_s3_ask_to_replace_s1(electors.cluster)
+    text = "*Voters compare logs*, so S3 cannot win without pod-a’s entry. Let S2 try, and then start pod-b."
+    with film.move(text, "Go on", "S2 wins. What does pod-b read?"):
+        _finish_election(electors.cluster)
         electors.start("pod-b")
         _run_until_answered(electors)
         pods.sell()
@@ -99,38 +109,42 @@ def _crash_with_the_rule() -> Film:
 
 
 def _crash_without_the_rule() -> Film:
-    film, electors, pods = _lease_that_s3_has_missed(["election restriction"], "Rule off: voters do not compare logs")
+    electors = free_lease(["election restriction"], _IN_AN_ANNOTATION)
+    pods = TwoPods(electors)
+    film = Film(electors.cluster, pods, "Rule off: voters do not compare logs")
+    electors.start("pod-a")
+    _take_lease_without_s3(electors)
     film.open("pod-a has the Lease, as before.", "Again, S3 has missed its entry.")
+
     text = "Everything is as before, except that *a server without the entry can now win*."
     with film.move(text, "Crash S1 again", "Watch pod-a’s entry on S2."):
-        _replace_s1(electors)
-    text = "S3 won, and S2 erased the entry. *etcd has forgotten pod-a’s Lease*, but pod-a has not."
-    with film.move(text, "Start pod-b, and sell", "What does pod-b read this time?"):
+        _let_s3_ask_to_replace_s1(electors.cluster)
+        _finish_election(electors.cluster)
+    text = "S3 won, and overwrote the entry. *etcd now says that the Lease is free*, but nobody tells pod-a."
+    with film.move(text, "Start pod-b", "What does pod-b read this time?"):
         electors.start("pod-b")
         electors.run_until(lambda: electors["pod-b"].works)
         pods.sell()
     return film
 
 
-def _lease_that_s3_has_missed(without: list[str], note: str) -> tuple[Film, Electors, TwoPods]:
-    electors = free_lease(without, _IN_AN_ANNOTATION)
-    pods = TwoPods(electors)
-    film = Film(electors.cluster, pods, note)
+def _take_lease_without_s3(electors: Electors) -> None:
     electors.cluster.crash("S3")
-    electors.start("pod-a")
     electors.run_until(lambda: electors["pod-a"].works)
     electors.run(_UNTIL_ANSWERED_S)
     electors.cluster.restart("S3")
-    return film, electors, pods
 
 
-def _replace_s1(electors: Electors) -> None:
-    """Crash S1, and let the timer of S3 run out first."""
-    cluster = electors.cluster
+def _let_s3_ask_to_replace_s1(cluster: Cluster) -> None:
+    """Crash S1, let the timer of S3 run out first, and stop when S2 has decided on its vote."""
     cluster.crash("S1")
     cluster.timeout("S3")
+    cluster.run_until(lambda: cluster["S2"].current_term == cluster["S3"].current_term)
+
+
+def _finish_election(cluster: Cluster) -> None:
     cluster.run_until(leader=True)
-    cluster.run(50)
+    cluster.run(50)  # until the new leader has repaired its follower's log
 
 
 def frozen_pod() -> Film:
@@ -144,10 +158,12 @@ def frozen_pod() -> Film:
     film.open("pod-a leads, and pod-b is on standby.", "pod-a must renew the Lease every few seconds to keep it.")
 
     text = "pod-a is about to print seat 14 for Ben. *Freeze it*, as an overloaded machine might."
-    with film.move(text, "Freeze pod-a", "pod-a stops."):
+    with film.move(text, "Freeze pod-a", "A frozen pod renews nothing. Watch pod-b."):
         electors.pause("pod-a", 600)
-    text = "A frozen pod does not renew its Lease. To pod-b, *that looks just like a crash*."
-    with film.move(text, "Let time pass", "Watch pod-b."):
+        electors.run(10)
+        electors.run_until(lambda: isinstance(electors.network.calls[-1].request, Update))
+    text = "To pod-b, *this silence looks just like a crash*. It has waited long enough to take the Lease."
+    with film.move(text, "Let pod-b take over", "Its write goes through Raft’s log."):
         electors.run_until(lambda: electors["pod-b"].works)
         pods.sell()
     text = "pod-b has taken the Lease, and sold seat 14 to Cleo. *But pod-a has noticed nothing.*"

@@ -6,13 +6,15 @@ from raft_lab.kube import Electors
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.history import is_chosen
 from raft_lab.sim import Step
-from raft_lab.sim.actions import Crash, Deliver, Instruct, Restart, Timeout
+from raft_lab.sim.actions import Crash, Deliver, Drop, Instruct, Restart, Timeout
 from raft_lab.view.lab.encoding.badge import badge_of
 from raft_lab.view.stack.film import Film
 from raft_lab.view.stack.pods import CUSTOMERS, TwoPods
 
 MAX_STORY_S = 120
 """How much simulated time a story may cover. That is eight leases of the usual length."""
+MAX_STORY_STEPS = 10_000
+"""More than that time needs. With it, the clock refuses `electors.run(500)` at once."""
 _SERVERS = 3
 
 
@@ -41,6 +43,8 @@ def own_night(electors: Electors) -> tuple[Film, str]:
 def _refuse_what_cannot_be_drawn(electors: Electors) -> None:
     if not isinstance(electors, Electors):
         raise TypeError(f"this picture shows the electors from a_free_lease(), not {electors!r:.60}")
+    if not electors.has_begun:
+        raise RaftLabError("the run has gone back to a time before the election; call electors.to_present() first")
     advice = "electors.lab() can show this run"
     if electors.pods.keys() - {*CUSTOMERS, *FORMER_PODS}:
         raise RaftLabError(f"this picture has room only for the pods 'pod-a' and 'pod-b'; {advice}")
@@ -51,12 +55,12 @@ def _refuse_what_cannot_be_drawn(electors: Electors) -> None:
 
 
 def _own_actions(electors: Electors) -> list[Step]:
-    """Return the steps that the student has chosen, apart from single deliveries, such as those of `elect`."""
+    """Return the steps that the student has chosen, apart from single messages, such as those of `elect`."""
     actions: list[Step] = []
     for step in electors.cluster.history:
         if isinstance(step.action, Instruct) and _is_preparation(step.action):
             actions = []
-        elif is_chosen(step) and not isinstance(step.action, Deliver):
+        elif is_chosen(step) and not isinstance(step.action, Deliver | Drop):
             actions.append(step)
     return actions
 
@@ -69,8 +73,8 @@ def _instruction(electors: Electors, step: Step, end: Step) -> str:
     code = electors._action_code(step).replace("electors.cluster.", "cluster.")
     passed_s = round((end.schedule.now_us - step.schedule.now_us) / SECOND, 2)
     if passed_s:
-        return f"Next in your code: *{code}*. Then the clock runs for {passed_s:g} s."
-    return f"Next in your code: *{code}*."
+        return f"Next: *{code}*. Then the clock runs for {passed_s:g} s."
+    return f"Next: *{code}*."
 
 
 def _label(step: Step) -> str:
@@ -88,7 +92,7 @@ def _label(step: Step) -> str:
 
 def _summary(electors: Electors, film: Film, pods: TwoPods) -> str:
     """Say what the pods did, and what Raft did. That one caused the other is for the student to find out."""
-    of_raft = "No server erased a committed entry."
+    of_raft = "No leader of Raft lacked a committed entry."
     if film.etcd.has_lost_an_entry:
         of_raft = "Raft lost a committed entry."
     if len(pods.seats) > 1:

@@ -16,7 +16,7 @@ def a_put() -> Picture:
 
 def two_transactions() -> Picture:
     """Let you send two transactions for the same seat, and follow them through Raft's log."""
-    ending = "Ben’s entry was first, and took the seat. *So the check in Cleo’s entry failed*, on every server."
+    ending = "Both entries are committed. But Ben’s came first, and took the seat, *so Cleo’s check failed*."
     return stack_picture(keys.two_transactions(), "Try to sell seat 14 twice", ending)
 
 
@@ -29,12 +29,10 @@ def two_pods_race() -> Picture:
 def the_same_crash_twice() -> Picture:
     """Let you crash Raft's leader below a leading pod: first with all of Raft's rules, and then without one."""
     ending = "*Raft lost one entry, and two pods lead.* Both followed their rules, and so did the API server."
-    return stack_picture(leases.same_crash_twice(), "Shake the foundation", ending, has_api=True, unfolds=False)
+    return stack_picture(leases.same_crash_twice(), "Shake the foundation", ending, has_api=True)
 
 
 def a_pod_freezes() -> Picture:
     """Let you freeze the leading pod, and wake it after another has taken over."""
-    ending = (
-        "*This time, Raft lost nothing*: all logs say that pod-b has the Lease. But no log can stop pod-a’s printer."
-    )
+    ending = "*This time, Raft lost nothing*: all logs say that pod-b has the Lease. But no log can stop a printer."
     return stack_picture(leases.frozen_pod(), "Freeze the leading pod", ending, has_api=True)

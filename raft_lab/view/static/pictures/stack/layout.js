@@ -19,7 +19,7 @@ const WIDE = {
   rowPitch: 56,
   aboveRows: 26,
   server: { width: 104, height: 48 },
-  columns: { earlier: 22, write: 180, renewal: 84, empty: 60, erased: 136, gap: 6 },
+  columns: { earlier: 22, write: 188, renewal: 84, empty: 60, erased: 136, gap: 6 },
 };
 const NARROW = {
   margin: 6,

@@ -4,6 +4,7 @@ import {
   ACCENT,
   CARD,
   centredPath,
+  INK,
   PAPER,
   placedPart,
   roundedPath,
@@ -28,11 +29,16 @@ import { middleOf, stackColumns } from "./layout.js";
 const NARROWEST_FULL_SLIP = 100;
 const ALARM_INK = "var(--rl-alarm-ink)";
 
-/** @param {StackLayout} layout */
-export function floorPart({ floor }) {
+/**
+ * @param {StackLayout} layout
+ * @param {boolean} showsLogs
+ */
+export function floorPart({ floor, logs }, showsLogs) {
+  const name = showsLogs ? "etcd: Raft’s logs" : "etcd";
   return markup`
     ${shapePart(roundedPath({ ...floor, y: floor.y + 4 }, 16), "var(--rl-lip)", "none")}
-    ${shapePart(roundedPath(floor, 16), "var(--rl-floor)", "none")}`;
+    ${shapePart(roundedPath(floor, 16), "var(--rl-floor)", "none")}
+    ${textPart({ x: logs.left + 2, y: floor.y + 18 }, name, { size: 15, weight: BOLD, room: 126 })}`;
 }
 
 /**
@@ -41,7 +47,7 @@ export function floorPart({ floor }) {
  * @param {StackLayout} layout
  */
 export function logsPart(servers, layout) {
-  const { floor, logs, isWide, sizes, record } = layout;
+  const { logs, isWide, sizes, record } = layout;
   const columns = stackColumns(servers, layout);
   const headingY = logs.rowYs[0] - sizes.rowPitch / 2 - (isWide ? 7 : 4);
   const arrow = strokePart(`M-14 0H0${ARROW_TIP}`, SOFT);
@@ -50,7 +56,6 @@ export function logsPart(servers, layout) {
     ${textPart({ x: middleOf(record).x, y: headingY }, "the result of the log", { anchor: "middle", colour: SOFT })}`;
   return markup`
     <g class="st-etcd">
-      ${textPart({ x: logs.left + 2, y: floor.y + 18 }, "etcd: Raft’s logs", { size: 15, weight: BOLD, room: 126 })}
       <g>${columns.map((column) => headingPart(column, headingY))}</g>
       ${servers.map((server, row) => placedPart({ x: 0, y: logs.rowYs[row] }, rowPart(server, columns, layout)))}
       ${isWide && result}
@@ -65,7 +70,7 @@ function headingPart({ kind, index, x, width }, y) {
   /** @type {TextStyle} */
   const style = { anchor: "middle", colour: SOFT, room: width };
   if (kind === "erased") {
-    return textPart({ x, y }, `lost entry ${index}`, { ...style, colour: ALARM_INK, weight: BOLD });
+    return textPart({ x, y }, `was entry ${index}`, { ...style, colour: ALARM_INK, weight: BOLD });
   }
   return kind === "entry" && textPart({ x, y }, `entry ${index}`, style);
 }
@@ -92,7 +97,25 @@ function rowPart(server, columns, { logs, sizes, isWide }) {
       <path d=${roundedPath(shelf, 8)} fill=${PAPER} opacity="0.5" />
       <g data-hue=${hueOf(term)}>${placedPart({ x: logs.left, y: -height / 2 }, card)}</g>
       <g class="st-slips">${slips}</g>
+      ${server.vote && votePart(server.vote, columns.at(-1), logs.right)}
     </g>`;
+}
+
+/**
+ * Describe a vote after the end of a log or, if there is no room, on top of that end.
+ * @param {string} words
+ * @param {StackColumn | undefined} lastColumn
+ * @param {number} right the end of the shelf
+ */
+function votePart(words, lastColumn, right) {
+  const width = 126;
+  const afterLog = lastColumn ? lastColumn.x + lastColumn.width / 2 + 12 : right;
+  const sign = markup`
+    ${shapePart(centredPath(width, 26, 13), INK, "none")}
+    ${
+    textPart({ x: 0, y: 4.5 }, words, { size: 13, weight: BOLD, anchor: "middle", colour: PAPER, room: width - 14 })
+  }`;
+  return placedPart({ x: Math.min(afterLog, right - width) + width / 2, y: 0 }, sign);
 }
 
 /**
@@ -109,11 +132,13 @@ function slipPart({ entries, erased }, { kind, index, width }, isLarge) {
   const entry = entries.find((one) => one.index === index);
   if (!entry) return null;
   const state = { isCommitted: entry.is_committed, isOnDisk: true, hasFailed: entry.has_failed };
+  const isCrowded = entry.customer && !isLarge;
+  const shown = entry.has_failed ? { ...entry, outcome: isCrowded ? "failed" : "check failed" } : entry;
   const narrowForm = entry.kind === "no-op" && isLarge ? "slim" : "small";
   const form = width >= NARROWEST_FULL_SLIP ? "full" : narrowForm;
   return markup`
     <g class="st-slip" data-index=${index} data-hue=${hueOf(entry.term)} data-committed=${entry.is_committed}
-      data-failed=${entry.has_failed}>${entrySlipPart(entry, state, { width, isLarge, form }, false)}</g>`;
+      data-failed=${entry.has_failed}>${entrySlipPart(shown, state, { width, isLarge, form }, false)}</g>`;
 }
 
 /**

@@ -25,5 +25,5 @@ function logWords({ name, role, trouble, entries, erased }) {
 /** @param {StackEntry} entry */
 function entryWords({ index, text, is_committed, has_failed }) {
   const state = is_committed ? "committed" : "pending";
-  return `entry ${index}, ${text.trim()}, ${has_failed ? "whose check failed" : state}`;
+  return `entry ${index}, ${text.trim()}, ${has_failed ? "committed, but its check failed" : state}`;
 }

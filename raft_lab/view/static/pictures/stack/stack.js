@@ -117,7 +117,7 @@ class Stack {
     setAttribute(this.#picture, "height", layout.height);
     setAttribute(this.#picture, "aria-label", stackWords({ ...frame, record }, this.#showsLogs));
     fill(this.#picture)`
-      ${floorPart(layout)}
+      ${floorPart(layout, this.#showsLogs)}
       <g>${this.#showsLogs && logsPart(frame.servers, layout)}</g>
       <g>${programsPart(cards, layout, has_api && !isFolded)}</g>
       ${recordPart(record, layout.record)}`;

@@ -39,6 +39,8 @@ interface StackServer {
   role: string;
   /** "crashed", "paused", "cut off" or "". */
   trouble: string;
+  /** During an election, its answer to a candidate whose log is behind; or "". */
+  vote: string;
   /** The end of its log. */
   entries: StackEntry[];
   /** The first committed write that it has erased. */
