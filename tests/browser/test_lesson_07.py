@@ -103,7 +103,7 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
 
     first = lesson.cell("l7-build-answer").locator(".jp-OutputArea-output:visible").first
     expect(first).to_contain_text("and its clock is 3,600 s behind yours")
-    expect(first).to_contain_text("now = 4_000_000_000 (4,000 s)")
+    expect(lesson.cell("l7-build-answer")).to_contain_text("now = 4_000_000_000 (4,000 s)")
     expect(first).to_contain_text("You must wait, but your function takes over, and then there can be two leaders.")
     verdict = lesson.hand_in("l7-build-answer", DRAFT, SOLUTION)
     expect(verdict).to_contain_text("Your pod takes over only if the lease is free")

@@ -149,6 +149,12 @@ def test_a_run_that_mistakes_seconds_for_milliseconds_is_refused_before_it_begin
     assert electors.now_us == before_us
 
 
+def test_a_server_that_is_far_behind_makes_no_holes_in_the_other_logs():
+    story = run_alone(changed(source_of("l7-foundation-story"), "run(2)", "run(12)"))
+    of_s1, of_s2, _ = ({entry["index"] for entry in server["entries"]} for server in story.frames[-1]["servers"])
+    assert of_s1 < of_s2
+
+
 def test_a_third_pod_is_refused_and_not_left_out():
     electors = kubernetes.a_free_lease()
     electors.start("pod-c")

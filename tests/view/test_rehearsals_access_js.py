@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from browser.driver import expect
-from raft_lab.course.scenes import etcd, incident, kubernetes
+from raft_lab.course.scenes import etcd, incident, kubernetes, tour
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.widget import Picture
 from view.lab_page import DARK, LIGHT, LabPage
@@ -54,6 +54,18 @@ def test_the_keyboard_beats_the_lock_and_axe_finds_nothing_on_the_way(lab: LabPa
     assert problems(lab, ".raft-lab") == []
 
 
+@pytest.mark.sample(1)
+@in_both_themes
+def test_the_keyboard_freezes_a_pod_and_axe_finds_nothing_on_the_way(lab: LabPage, css: str) -> None:
+    show(lab, tour.a_pod_freezes(), css)
+    for label in ("Freeze pod-a", "Let pod-b take over", "Wake pod-a"):
+        press_with_the_keyboard(lab, label)
+        expect(lab.page.locator("[data-moving]")).to_have_count(0)
+        assert problems(lab, ".raft-lab") == []
+    expect(lab.page.locator(".rl-headline")).to_have_text("Two tickets. One seat.")
+
+
+@pytest.mark.nightly  # only earlier editions of lesson 06 have this picture
 @in_both_themes
 def test_the_keyboard_follows_a_put_and_axe_finds_nothing_on_the_way(lab: LabPage, css: str) -> None:
     rehearsals = etcd.two_rehearsals()

@@ -24,6 +24,13 @@ def test_each_layer_appears_when_the_race_reaches_it(lab, size, is_dark):
     expect(shown.root.get_by_role("img", name="pod-b, committed, but its check failed")).to_be_visible()
 
 
+def test_a_double_click_makes_one_move(lab):
+    shown = Shown(lab.page, tour.two_pods_race())
+    shown.root.get_by_role("button", name="Let both read").dblclick()
+    shown.settle()
+    expect(shown.root).to_contain_text("move 2 of 4")
+
+
 def test_a_reopened_story_is_where_the_reader_left_it(lab):
     story = tour.a_pod_freezes()
     shown = Shown(lab.page, story)

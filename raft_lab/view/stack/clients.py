@@ -69,7 +69,7 @@ class WatchingPage(_DirectClients):
 
     def _page(self) -> tuple[Card, News | None]:
         server = self._watch.server
-        label = Label(f"watch on {server}", "answer") if server else Label("no server", "refusal")
+        label = Label(f"watch on {server}", "answer") if server else Label("no leader", "refusal")
         if not self._watch.events:
             return Card("Ada’s web page", "No colour yet", "page", label), None
         latest = self._watch.events[-1].kv

@@ -13,7 +13,7 @@ from raft_lab.view.lab.encoding.slips import encode_entry
 from raft_lab.view.payload import Json
 from raft_lab.view.stack.frames import Logs, News, Programs, Write
 
-_ENTRIES_SENT = 6  # of each log; no screen has room for more
+_COLUMNS = 6  # how many indexes a frame has. They are the same for all logs, so that none seems to have a hole.
 
 _EntryId = tuple[int, int]
 """An entry's index and term."""
@@ -102,10 +102,10 @@ class EtcdLayer:
         candidate = request.src
         if any(isinstance(reply, RequestVoteReply) and reply.vote_granted for reply in step.transition.sent):
             self._votes[voter.id] = f"✓ votes for {candidate}"
-            yield News(f"{voter.id} votes for {candidate}.", f"It ignores that {candidate}’s log is behind its own.")
+            yield News(f"{voter.id} votes for {candidate}.", f"It ignores that {candidate}’s log is behind.")
         else:
             self._votes[voter.id] = f"✕ no vote for {candidate}"
-            yield News(f"{voter.id} refuses to vote for {candidate}.", f"{candidate}’s log is behind its own.")
+            yield News(f"{voter.id} refuses to vote for {candidate}.", f"{candidate}’s log is behind {voter.id}’s.")
 
     def _note_erased_entries(self, old: State, new: State) -> Iterator[News]:
         kept = self._entries(new)
@@ -115,7 +115,7 @@ class EtcdLayer:
                 if (index, term) in self._writes:
                     self._erased.setdefault(new.id, self._encode_entry(index, entry))
                 headline = f"{new.id} erases the committed entry {index}."
-                yield News(headline, "It copies its leader, which lacks that entry.")
+                yield News(headline, "From there on, it copies its leader’s log.")
 
     def _note_results(self, step: Step, state: State) -> Iterator[News]:
         if step.action is None or step.action.actor != state.id:
@@ -136,7 +136,7 @@ class EtcdLayer:
             if write is None or write.is_renewal or (index, term) in known:
                 continue
             if new.is_leader:
-                headline = f"The write of {write.writer} becomes entry {index}."
+                headline = f"The write from {write.writer} becomes entry {index}."
                 yield News(headline, f"Only {new.id} has it so far, so it is not committed, and changes nothing yet.")
             elif (index, term) not in self._committed:
                 yield News("The leader sends copies.", "A follower stores the entries in the leader’s order.")
@@ -144,13 +144,14 @@ class EtcdLayer:
     # Drawing
 
     def _encode_server(self, state: State) -> Json:
-        entries = list(self._entries(state).items())[-_ENTRIES_SENT:]
+        longest = max(other.log.last_index for other in self._world.servers.values())
+        entries = [(index, entry) for index, entry in state.log if index > max(self._last_folded, longest - _COLUMNS)]
         return {
             "name": state.id,
             "term": state.current_term,
             "role": self._world.role(state.id).replace("precandidate", "pre-candidate"),
             "trouble": _trouble_of(state.id, self._world),
-            "entries": [self._encode_entry(index, entry) for (index, _), entry in entries],
+            "entries": [self._encode_entry(index, entry) for index, entry in entries],
             "vote": self._votes.get(state.id, ""),
             "erased": self._erased.get(state.id),
         }

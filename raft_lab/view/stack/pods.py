@@ -50,23 +50,28 @@ class TwoPods:
         self._sale_at = self._electors.cluster.now.id
 
     def look(self) -> tuple[tuple[Card, ...], News | None]:
-        sale = self._print_tickets()
+        self._note_next_seats()
         news = []
         cards = []
         for name, customer in CUSTOMERS.items():
             card, state = self._describe(name)
-            cards.append(replace(card, person=customer, seat=self.seats.get(name, 0)))
+            cards.append(replace(card, person=customer))
             if state and state != self._states.get(name):
                 news.append(state)
             self._states[name] = state
-        return tuple(cards), sale or _as_one_caption(news, cards)
+        # A sale waits for the next look if there is other news, because that is its cause.
+        caption = _as_one_caption(news, cards) or self._print_tickets()
+        return tuple(replace(card, seat=self.seats.get(card.name, 0)) for card in cards), caption
 
-    def _print_tickets(self) -> News | None:
+    def _note_next_seats(self) -> None:
         electors = self._electors
         next_free = max(self.seats.values(), default=SEAT - 1) + 1
         leaders = [name for name in CUSTOMERS if name in electors.pods and electors[name].works]
         self._next_seats = {name: self._next_seats.get(name, next_free) for name in leaders}
-        printers = [name for name in leaders if name in electors.workers and name not in self.seats]
+
+    def _print_tickets(self) -> News | None:
+        electors = self._electors
+        printers = [name for name in CUSTOMERS if name in electors.workers and name not in self.seats]
         if electors.cluster.now.id != self._sale_at:
             return None
         self._sale_at = None
@@ -107,9 +112,11 @@ class TwoPods:
     def _knowledge_of(self, pod: Pod, answered: Call | None) -> tuple[str, News | None]:
         """Return what a pod on standby has learned from its latest answer: in its own words, and as a caption."""
         name = pod.name
-        if answered and _is_conflict(answered):
+        if answered is None:
+            return "May I print?", News(f"{name} starts.", "It asks the API server for the Lease.")
+        if _is_conflict(answered):
             return "Too late! I do not print.", News(f"{name} gets a conflict.", "Another write came first.")
-        if answered is None or isinstance(answered.outcome, Exception) or pod.elector.observed_time_us < 0:
+        if isinstance(answered.outcome, Exception) or pod.elector.observed_time_us < 0:
             return "May I print?", None
         if not pod.leader:
             reason = "The API server has read it from etcd."
@@ -167,7 +174,7 @@ def _as_one_caption(news: list[News], cards: list[Card]) -> News | None:
 
 def _leading(pod: Pod, label: Label | None) -> tuple[Card, News]:
     if pod.believes:
-        news = News(f"{pod.name} leads.", "As far as it knows, the Lease has its name.")
+        news = News(f"{pod.name} acts as the leader.", "As far as it knows, the Lease has its name.")
         return Card(pod.name, "The Lease is mine. I print.", "leads", label), news
     news = News(f"{pod.name} cannot renew the Lease.", "It keeps trying for a while, and its work goes on.")
     return Card(pod.name, "I cannot renew, but still print.", "leads", label), news

@@ -59,8 +59,8 @@ def colours(*, loses_majority: bool = False) -> Film:
 def _put_without_majority(film: Film, page: WatchingPage) -> None:
     cluster = film.cluster
     [follower] = {"S2", "S3"} - {cluster.leader}
-    text = f"The page missed nothing. Now *kill {follower}, too*, and put a third colour."
-    with film.move(text, "Kill, and put navy", "Can one server commit an entry?"):
+    text = f"The page missed nothing. Now *kill {follower}, too*, and let Ada put a third colour."
+    with film.move(text, f"Kill {follower}", "Can one server commit an entry?"):
         cluster.crash(follower)
         page.put("navy")
         cluster.run(_UNTIL_TIMEOUT_MS)

@@ -43,13 +43,13 @@ def race(*, has_crashes: bool = False) -> Film:
     with film.move(text, "Let both read", "They ask the API server."):
         _run_until_answered(electors)
     text = "*Both see the same free Lease.* So each writes its own name, “if the revision is still the same”."
-    with film.move(text, "Let both write", "Follow the two writes down."):
+    with film.move(text, "Let both write", "Where do the two writes go?"):
         run_until_appended(cluster, 2)
     text = "The API server sent both writes to etcd, as transactions. *In Raft’s log, one comes first.*"
     with film.move(text, "Commit them", "Watch the Lease’s revision."):
         cluster.run_until(lambda: cluster["S1"].commit_index == cluster["S1"].log.last_index)
     text = "The first entry changed the revision, so *the second fails its check*. The pods do not know that yet."
-    with film.move(text, "Send the answers", "Follow the two answers up."):
+    with film.move(text, "Send the answers", "What does each pod hear?"):
         _run_until_answered(electors)
         pods.sell()
     if has_crashes:
@@ -81,7 +81,7 @@ def _crash_both_leaders(film: Film, electors: Electors, pods: TwoPods) -> None:
 def same_crash_twice() -> Film:
     """Return the crash of Raft's leader with the election restriction, and then without it."""
     film = _crash_with_the_rule()
-    text = "Raft has a new leader, and *pod-a still leads*. Now go back, and *stop voters from comparing logs*."
+    text = "Raft has a new leader, and *pod-a still leads*. What if *voters did not compare logs*?"
     film.cut_to(_crash_without_the_rule(), text, "Turn the rule off")
     return film
 
@@ -167,7 +167,7 @@ def frozen_pod() -> Film:
         electors.run_until(lambda: electors["pod-b"].works)
         pods.sell()
     text = "pod-b has taken the Lease, and sold seat 14 to Cleo. *But pod-a has noticed nothing.*"
-    with film.move(text, "Wake pod-a", "It goes on where it stopped."):
+    with film.move(text, "Wake pod-a", "pod-a wakes up, and goes on where it stopped."):
         electors.resume("pod-a")
         pods.sell()
     return film

@@ -100,4 +100,4 @@ def _summary(electors: Electors, film: Film, pods: TwoPods) -> str:
     of_sale = f"Only {next(iter(pods.seats))} prints" if pods.seats else "No pod prints"
     if together_us := sum(overlap.end_us - overlap.begin_us for overlap in electors.overlaps()):
         return f"{of_sale} now, but *two pods led together for {together_us / SECOND:.3g} s*. {of_raft}"
-    return f"*{of_sale}*, and in this run, two never worked at once. {of_raft}"
+    return f"*{of_sale}.* In this run, two pods never worked at once. {of_raft}"

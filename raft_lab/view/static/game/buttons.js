@@ -2,7 +2,7 @@
 
 import { markup } from "../common/dom.js";
 import { challengeAddress } from "./challenge.js";
-import { isSecondClick } from "./dragging.js";
+import { isSecondClick } from "../common/clicks.js";
 import { isReplay, rematchName } from "./panels.js";
 import { signPart } from "./signs.js";
 

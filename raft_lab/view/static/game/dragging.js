@@ -47,15 +47,6 @@ export function followDrag(press, { pointOf, onMove, onEnd }) {
   });
 }
 
-/**
- * Is this the second half of a double click? Two quick taps of a finger are meant as two.
- * @param {MouseEvent} click
- */
-export function isSecondClick(click) {
-  const isByFinger = click instanceof PointerEvent && click.pointerType === "touch";
-  return click.detail > 1 && !isByFinger;
-}
-
 /** Ignore the click that a mouse sends at the end of a drag. It comes at once, or not at all. */
 function ignoreNextClick() {
   const ignore = (/** @type {Event} */ event) => event.stopPropagation();

@@ -2,12 +2,13 @@
 
 import { placedPart } from "../art/pen.js";
 import { facePart } from "../art/people.js";
+import { isSecondClick } from "../common/clicks.js";
 import { fill, make, markup, uniqueId } from "../common/dom.js";
 import { consume, horizontalDirection, verticalDirection } from "../common/keyboard.js";
 import { wrappingAt } from "../common/numbers.js";
 import { centreOf, contains, distance, grown, intersect, pathThrough, unionOf } from "../stage/geometry.js";
 import { Stage } from "../stage/stage.js";
-import { followDrag, isSecondClick } from "./dragging.js";
+import { followDrag } from "./dragging.js";
 import { choiceWords, handlesOf, sidesOf } from "./handles.js";
 import { diskPart, logPart } from "./logs.js";
 import {

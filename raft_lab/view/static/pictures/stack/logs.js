@@ -31,10 +31,9 @@ const ALARM_INK = "var(--rl-alarm-ink)";
 
 /**
  * @param {StackLayout} layout
- * @param {boolean} showsLogs
+ * @param {string} name
  */
-export function floorPart({ floor, logs }, showsLogs) {
-  const name = showsLogs ? "etcd: Raft’s logs" : "etcd";
+export function floorPart({ floor, logs }, name) {
   return markup`
     ${shapePart(roundedPath({ ...floor, y: floor.y + 4 }, 16), "var(--rl-lip)", "none")}
     ${shapePart(roundedPath(floor, 16), "var(--rl-floor)", "none")}

@@ -1,5 +1,6 @@
 /** The stack from two programs down to Raft's logs, as a story. Each press of its one button plays a move's frames. */
 
+import { isSecondClick } from "../../common/clicks.js";
 import { fill, make, makeSvg, markup, setAttribute, setData } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
@@ -16,9 +17,9 @@ import { animateStack } from "./motion.js";
 import { isSoldTwice, programsPart } from "./programs.js";
 import { stackWords } from "./spoken.js";
 
-const FRAME_MS = 1500;
+const FRAME_MS = 1800;
 /** A move with many frames plays them faster, to end within this time. */
-const LONGEST_MOVE_MS = 10_000;
+const LONGEST_MOVE_MS = 14_000;
 
 class Stack {
   autoplay = new Autoplay();
@@ -45,6 +46,8 @@ class Stack {
       onRoom: () => this.#paint(),
       remote: { back: () => this.#goBack(), forward: () => this.#goOn() },
     });
+    // The button changes with each press, so a double click would skip a move, or the ending.
+    this.#strip.addEventListener("click", (event) => isSecondClick(event) && event.stopPropagation(), true);
     this.frame.head.append(this.#strip);
     this.frame.picture.append(this.#picture);
     this.#paintWords();
@@ -112,14 +115,15 @@ class Stack {
     const isFolded = this.#shown === 0 && !this.#showsLogs;
     const cards = this.#shown === 0 ? frame.cards.map((card) => ({ ...card, label: null })) : frame.cards;
     const record = isFolded ? { ...frame.record, revision: 0, annotation: "" } : frame.record;
+    const floorName = this.#showsLogs ? "etcd: Raft’s logs" : "etcd";
     finishAnimations(this.#picture);
     setAttribute(this.#picture, "width", layout.width);
     setAttribute(this.#picture, "height", layout.height);
     setAttribute(this.#picture, "aria-label", stackWords({ ...frame, record }, this.#showsLogs));
     fill(this.#picture)`
-      ${floorPart(layout, this.#showsLogs)}
-      <g>${this.#showsLogs && logsPart(frame.servers, layout)}</g>
+      ${floorPart(layout, has_api && isFolded ? "" : floorName)}
       <g>${programsPart(cards, layout, has_api && !isFolded)}</g>
+      <g>${this.#showsLogs && logsPart(frame.servers, layout)}</g>
       ${recordPart(record, layout.record)}`;
   }
 

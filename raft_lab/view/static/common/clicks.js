@@ -1,0 +1,10 @@
+/** Tell one click from two. */
+
+/**
+ * Is this the second half of a double click? Two quick taps of a finger are meant as two.
+ * @param {MouseEvent} click
+ */
+export function isSecondClick(click) {
+  const isByFinger = click instanceof PointerEvent && click.pointerType === "touch";
+  return click.detail > 1 && !isByFinger;
+}
