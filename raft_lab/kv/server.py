@@ -4,6 +4,7 @@ import functools
 from dataclasses import is_dataclass, replace
 from typing import Any, ClassVar, get_args
 
+from raft_lab.kv.on_a_page import EtcdOnAPage
 from raft_lab.kv.protocol import errors, requests as etcd
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.etcdctl import parse_request
@@ -60,6 +61,8 @@ def _apply(store: Store, op: etcd.Request, clock_us: int) -> tuple[Store, etcd.R
             return store, leases.time_to_live(store, op, clock_us)
         case etcd.LeaseLeases():
             return store, leases.leases(store)
+        case etcd.Barrier():
+            return store, etcd.Response(store.revision)
     raise TypeError(f"a request is one of {', '.join(kind.__name__ for kind in REQUESTS)}, not {op!r}")
 
 
@@ -92,6 +95,7 @@ class KVServer(Server):
     another_machine: ClassVar[bool] = True
     first_data: ClassVar[Any] = Store()
     vocabulary: ClassVar[Vocabulary] = EtcdVocabulary()
+    _around_a_page: ClassVar[type[Server]] = EtcdOnAPage  # for `as_server`
 
     def apply(self, data: Any, op: Any) -> tuple[Any, Any]:
         """Return the store after a request, and the response. For a refused request, the response is an `EtcdError`.

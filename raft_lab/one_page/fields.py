@@ -6,16 +6,18 @@ own Raft.
 """
 
 from collections.abc import Collection, Mapping
+from contextlib import AbstractContextManager, nullcontext
 from enum import Enum
 from typing import Any
 
 from raft_lab.base.values import FrozenMap
 from raft_lab.one_page.freezing import ABSENT, MAPS, Freezer, Thawer, fields_of
 from raft_lab.one_page.mistakes import PageMistake, closest, suggestion
+from raft_lab.one_page.old_entries import OldEntries, involves_the_log
 from raft_lab.one_page.page import ATOMS, Page
 from raft_lab.one_page.wire import is_number, lab_entry
 from raft_lab.raft import Entry, Message, Server
-from raft_lab.raft.messages import RequestVoteReply
+from raft_lab.raft.messages import AppendEntries, RequestVoteReply
 from raft_lab.raft.state import Candidate, Follower, Leader, Progress, Role
 
 ROLES = ("follower", "candidate", "leader")
@@ -71,19 +73,40 @@ def _check_first_values(new: Any, twin: Any) -> None:
 class Instance:
     """A page's object during one step, beside the lab's working copy of the same server.
 
+    The page always sees its whole log. But as long as it leaves the old entries of a long log alone, the frozen fields
+    in this class leave them out; see old_entries.py.
+
+    Args:
+        page: what the class declares.
+        server: the lab's working copy.
+        host: what the page gets as its `host`.
+        own_fields: the fields that do not follow from the lab's copy.
+        plays_alone: whether only the page's own handlers will run, so that neither `catch_up` nor `crash` is needed.
+
     Attributes:
         object: the page's object.
     """
 
-    def __init__(self, page: Page, server: Server, host: object, own_fields: OwnFields) -> None:
+    def __init__(self, page: Page, server: Server, host: object, own_fields: OwnFields, plays_alone: bool) -> None:
         self._page = page
         self._server = server
         self._peers = server.peers
         self._first = first_fields(page, server.id, self._peers, host)
         self.object: Any = object.__new__(page.cls)
         self._given = {"server": self.object, "host": host}
+        self._old = OldEntries.borrow(page, server.id, server.log) if plays_alone else None
+        if self._old and involves_the_log(page, own_fields):
+            self._old.give_back()
+            self._old = None
         self._implied = self._implied_fields()
         self._assign(self._thawed(self._first | self._implied | dict(own_fields)))
+        if self._old:
+            self._old.put_into(self.object.log)
+
+    @property
+    def left_out(self) -> int:
+        """How many entries at the beginning of the log the frozen fields leave out. `check` finds them unchanged."""
+        return self._old.count if self._old else 0
 
     def _thawed(self, frozen: Mapping[str, Any]) -> dict[str, Any]:
         return Thawer(self._page, self._given).fields(frozen)
@@ -121,9 +144,10 @@ class Instance:
     def _implied_log(self) -> Any:
         first, log = self._first["log"], self._server.log
         if first[0] == "list" and not self._page.entry.own_fields:
-            return "list", None, first[2] + log.after(0)
+            return "list", None, first[2] + log.after(self.left_out)
         fields = self._thawed(self._first)
-        list.extend(fields["log"], (self._page.plain_entry(entry, index) for index, entry in log))
+        numbered = enumerate(log.after(self.left_out), start=log.first_index + self.left_out)
+        list.extend(fields["log"], (self._page.plain_entry(entry, index) for index, entry in numbered))
         return Freezer(self._page, self._given).fields({"log": fields["log"]})["log"]
 
     def _implied_role(self) -> Any:
@@ -185,7 +209,22 @@ class Instance:
 
     # From the page to the lab
 
-    def check(self) -> dict[str, Any]:
+    def check(self) -> None:
+        """Raise a `PageMistake` if the lab cannot show the page's fields."""
+        with self._without_old_entries():
+            self._checked_fields()
+
+    def _without_old_entries(self) -> AbstractContextManager[None]:
+        """Return a context in which the page's log lacks the old entries, unless the page has changed one of them."""
+        if self._old and not self._old.are_in(getattr(self.object, "log", None)):
+            self._use_the_whole_log()
+        return self._old.taken_out_of(self.object.log) if self._old else nullcontext()
+
+    def _use_the_whole_log(self) -> None:
+        self._old = None
+        self._implied = self._implied_fields()
+
+    def _checked_fields(self) -> dict[str, Any]:
         """Return the page's frozen fields. Raise a `PageMistake` if the lab cannot show them."""
         fields = fields_of(self.object)
         for name in _REQUIRED:
@@ -222,34 +261,61 @@ class Instance:
             return tuple(items[1:])
         return tuple(map(lab_entry, log[1:]))
 
-    def publish(self, received: Message | None = None) -> OwnFields:
-        """Update the lab's copy from the page. Return the fields that do not follow from that copy."""
-        frozen, server = self.check(), self._server
-        if frozen["log"] != self._implied["log"]:
-            self._publish_log(self._entries(frozen["log"]))
-        server.role = self._lab_role(received)
+    def publish(self, received: Message | None = None, notes_the_leader: bool = False) -> OwnFields:
+        """Update the lab's copy from the page. Return the fields that do not follow from that copy.
+
+        Args:
+            received: the message that the page has handled, if any.
+            notes_the_leader: whether the lab's copy of a follower remembers who has sent it entries in its term, even
+                if the page does not. The page never sees that.
+        """
+        server = self._server
+        with self._without_old_entries():
+            frozen = self._checked_fields()
+            if frozen["log"] != self._implied["log"]:
+                self._publish_log(self._entries(frozen["log"]))
+        role = self._lab_role(received)
+        if notes_the_leader and role == Follower():
+            role = Follower(self._sender_of_entries(received))
+        server.role = role
         for name in (*_NUMBERS, "voted_for"):
             setattr(server, name, frozen[name])
         self._implied = self._implied_fields()
+        own_fields = self._own_fields(frozen)
+        if self._old:
+            self._old.give_back()
+            if involves_the_log(self._page, own_fields):
+                self._use_the_whole_log()
+                return self._own_fields(self._checked_fields())
+        return own_fields
+
+    def _own_fields(self, frozen: Mapping[str, Any]) -> OwnFields:
         expected = self._first | self._implied
         own = [(name, value) for name, value in frozen.items() if value != expected.get(name, ABSENT)]
         return (*own, *((name, ABSENT) for name in sorted(expected.keys() - frozen.keys())))
 
     def _publish_log(self, entries: tuple[Entry, ...]) -> None:
         log = self._server.log
-        if entries[: len(log)] != log.after(0):
-            self._server.log = log.truncate(1).append(*entries)
-        elif len(entries) > len(log):
-            self._server.log = log.append(*entries[len(log) :])
+        known = log.after(self.left_out)
+        if entries[: len(known)] != known:
+            self._server.log = log.truncate(self.left_out + 1).append(*entries)
+        elif len(entries) > len(known):
+            self._server.log = log.append(*entries[len(known) :])
 
     def _lab_role(self, received: Message | None) -> Role:
         name = role_name(self.object.role)
         earlier = self._server.role if self.object.current_term == self._server.current_term else None
         if name == "leader":
-            return Leader(FrozenMap({peer: self._progress(peer, earlier) for peer in self._peers}))
+            progress = FrozenMap({peer: self._progress(peer, earlier) for peer in self._peers})
+            return Leader(progress, reads=earlier.reads if isinstance(earlier, Leader) else ())
         if name == "candidate":
             return Candidate(self._votes(earlier, received))
         return Follower(getattr(self.object, "leader_id", getattr(earlier, "leader_id", None)))
+
+    def _sender_of_entries(self, received: Message | None) -> str | None:
+        if isinstance(received, AppendEntries) and received.term == self.object.current_term:
+            return received.src
+        return self._server.leader_id if self.object.current_term == self._server.current_term else None
 
     def _votes(self, earlier: Role | None, m: Message | None) -> frozenset[str]:
         """Return the votes that a candidate has received, and any others that it lists. A page may only count them."""

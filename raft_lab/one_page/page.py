@@ -65,6 +65,7 @@ class Page:
         keys: by `id`, the key of each constant: a class, code or another object that belongs to no single server.
         twins: by `id`, the page's entry for one of the lab's, and the reverse. Only tuples can be reused like this.
         first_fields: the frozen fields of each new server so far, by its name, its peers and its entries per message.
+        old_entries: by a server's name, the `OldEntries` from its latest step.
     """
 
     def __init__(self, cls: type) -> None:
@@ -81,6 +82,7 @@ class Page:
         self.entry = Form("Entry", self._find("Entry"))
         self.messages = {name: Form(name, self._find(name)) for name in MESSAGES}
         self.first_fields: dict[tuple[str, tuple[str, ...], int], dict[str, Any]] = {}
+        self.old_entries: dict[str, Any] = {}
 
         self.twins: dict[int, Any] = {}
         self.keys: dict[int, str] = {}

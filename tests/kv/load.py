@@ -6,7 +6,7 @@ import contextlib
 from collections.abc import Iterator
 from dataclasses import replace
 
-from raft_lab import Cluster
+from raft_lab import Cluster, as_server, with_rules
 from raft_lab.kv.clients.call import Patience, Unknown
 from raft_lab.kv.clients.clients import Clients
 from raft_lab.kv.clients.process import Pause, Program
@@ -48,10 +48,20 @@ class Load:
     """One run: clients, watchers and faults, all drawn from the seed."""
 
     def __init__(
-        self, seed: int, without: tuple[str, ...] = (), *, clients: int = 6, faults: int = 12, requests: int = 22
+        self,
+        seed: int,
+        without: tuple[str, ...] = (),
+        *,
+        page: type | None = None,
+        clients: int = 6,
+        faults: int = 12,
+        requests: int = 22,
     ) -> None:
         self.seed = seed
-        self.run = Run(SERVERS[:3], seed=seed, timing=LOSSY, server=KVServer, rules=["pre-vote"], without=without)
+        self.is_page = page is not None
+        self.slowness = 5 if page else 1  # a page cannot hand over its office, so a fault must last for an election
+        server = as_server(page, KVServer) if page else with_rules(KVServer, "pre-vote")
+        self.run = Run(SERVERS[:3], seed=seed, timing=LOSSY, server=server, without=without)
         self.clients = Clients(self.run, Patience(150_000, 20_000, 1_200_000))
         self.watches = [
             self.clients.watch(WatchCreate("a/", prefix_end("a/"), 1, prev_kv=True)),
@@ -97,7 +107,7 @@ class Load:
             with contextlib.suppress(EtcdError, Unknown):
                 response = yield request
                 lease = request.id if isinstance(request, LeaseGrant) and response.ttl else lease
-            yield Pause(1 + self.draw(who, 12_000))
+            yield Pause(1 + self.slowness**2 * self.draw(who, 12_000))
 
     def compactor(self) -> Program:
         """Forgets what every watcher has been told."""
@@ -130,7 +140,7 @@ class Load:
                 return self.mend()
             case 5:
                 return [act.Compact(name) for name in up]
-            case 6 if "S4" not in world.servers:
+            case 6 if "S4" not in world.servers and not self.is_page:
                 return [act.Boot("S4"), act.Reconfigure(leader, configuration.voters, frozenset({"S4"}))]
             case 6 if "S4" in configuration.learners:
                 gone = sorted(configuration.voters)[self.draw("gone", 3)]
@@ -170,7 +180,7 @@ class Load:
             if self.run.schedule.now_us >= next_fault_us:
                 self.faults_left -= self.faults_left > 0
                 self.perform(self.fault() if self.faults_left else self.mend())
-                next_fault_us = self.run.schedule.now_us + 60_000 + self.draw("when", 120_000)
+                next_fault_us = self.run.schedule.now_us + self.slowness * (60_000 + self.draw("when", 120_000))
             self.switch_off(spared="S4")  # it may be about to become one
             self.clients.step()
             assert self.run.now.id < max_steps, "it does not come to an end"

@@ -494,6 +494,7 @@ CHECKS = {
         not s.old.is_leader and {a.data for a in s.done.answers if isinstance(a, ReadDone)} == {s.new.machine.data}
     ),
     "takes_read": lambda s, f: s.action.how == "read-index" and asks_others(s),
+    "read_waits_for_entry": lambda s, f: not s.new.is_leader or s.new.role.reads[-1].index == f["index"],
     "takes_read_early": lambda s, f: s.old.log.term(s.old.commit_index) != s.old.current_term,
     "answers_reads": lambda s, f: (
         len([a for a in s.done.answers if isinstance(a, ReadDone)])

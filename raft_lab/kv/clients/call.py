@@ -19,6 +19,7 @@ from raft_lab.raft import Command
 from raft_lab.raft.clients import EXPIRED
 from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim.actions import Action, Crash, Propose, Read
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
 
@@ -79,6 +80,7 @@ class Call:
         accepted: how many times a server has appended the command to its log. From the first time on, the command may
             be carried out.
         outcome: how the call ended; None while it is under way.
+        read_ids: the names of the reads that the client has sent for it.
     """
 
     request: Request
@@ -87,6 +89,7 @@ class Call:
     asked: set[str] = field(default_factory=set)
     accepted: int = 0
     outcome: Outcome | None = None
+    read_ids: set[str] = field(default_factory=set, repr=False, compare=False)
 
     @property
     def is_read(self) -> bool:
@@ -168,7 +171,8 @@ class Caller:
     def _action_for(self, call: Call) -> Propose | Read:
         if call.is_read:
             may_be_stale = isinstance(call.request, Range) and call.request.serializable
-            return Read(self.target, self._new_read_id(), "local" if may_be_stale else "read-index")
+            call.read_ids.add(self._new_read_id())
+            return Read(self.target, self._read_id, "local" if may_be_stale else "read-index")
         if not self._session_is_open:
             return Propose(self.target, RegisterClient(), self.session, seq=0)
         return Propose(self.target, call.request, self.session, call.seq)
@@ -220,10 +224,16 @@ class Caller:
                 case Accepted() if self._is_own_request(action):
                     if self._session_is_open:  # otherwise, the server has only accepted the command that opens it
                         call.accepted += 1
-                case ReadDone(read_id, _, store) if read_id == self._read_id and call.is_read:
+                case ReadDone(read_id, _, store) if self._takes_answer_to(read_id, call, done.world):
                     self._finish_read(call, store, now_us)
                 case Applied(_, command, reply) if command.client == self.session:
                     self._on_applied(call, command, reply, now_us)
+
+    def _takes_answer_to(self, read_id: str, call: Call, world: World) -> bool:
+        """Return whether a read is the latest attempt. On a page, an earlier one will do: each may take too long."""
+        if ServerTraits(world.behaviour).is_page:
+            return read_id in call.read_ids
+        return read_id == self._read_id and call.is_read
 
     def _is_own_request(self, action: Action) -> bool:
         if isinstance(action, Propose):

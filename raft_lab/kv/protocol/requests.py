@@ -412,10 +412,16 @@ class RegisterClient(Checked):
     command = "open a session"
 
 
+class Barrier(Checked):
+    """A request that changes nothing. Once its entry is applied, so are all earlier ones; see `kv/on_a_page.py`."""
+
+    command = "barrier"
+
+
 LeaseRequest: TypeAlias = (
     LeaseGrant | LeaseRevoke | LeaseKeepAlive | LeaseExpire | LeaseExtend | LeaseTimeToLive | LeaseLeases
 )
-Request: TypeAlias = RegisterClient | Range | Put | DeleteRange | Txn | Compaction | LeaseRequest
+Request: TypeAlias = RegisterClient | Barrier | Range | Put | DeleteRange | Txn | Compaction | LeaseRequest
 
 
 def only_reads(request: Request) -> bool:

@@ -27,6 +27,7 @@ from raft_lab.kv.protocol.responses import WatchResponse
 from raft_lab.raft import base, switched
 from raft_lab.sim import World
 from raft_lab.sim.actions import Swap
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.tools.serve.clock import RealTimeClock
 from raft_lab.tools.serve.event_loop import LoopThread
 from raft_lab.tools.serve.inspector import Inspector
@@ -65,7 +66,8 @@ class Live:
     """A cluster that runs in real time, on a thread of its own.
 
     Use it in a `with`, or call `start` and `close`. To share one among several users, see `living`. Starting turns on
-    the optional rules that etcd uses: pre-vote, check-quorum and commit notice.
+    the optional rules that etcd uses: pre-vote, check-quorum and commit notice. Servers from `as_server` keep to their
+    own code.
 
     Args:
         cluster: a cluster of `KVServer`s that is not live yet. While it is live, it cannot go back in its history.
@@ -145,7 +147,7 @@ class Live:
             if cluster.driver is not None:
                 raise RaftLabError("this cluster is already live; `living(cluster)` shares it")
             server: Any = cluster.world.behaviour
-            if any(rule not in server.rules_on for rule in RULES_OF_ETCD):
+            if not ServerTraits(server).is_page and any(rule not in server.rules_on for rule in RULES_OF_ETCD):
                 cluster.perform(Swap(switched(server, on=RULES_OF_ETCD)))
             cluster.driver = self
             cluster.was_live = True

@@ -91,6 +91,8 @@ def _read(step: ServerStep, how: str) -> list[Fact]:
     if any(isinstance(m, rpc.ReadIndex) for m in step.done.sent):
         return [step.fact("passes_read_on", leader=step.old.leader_id)]
     answer = next((answer for answer in step.done.answers if isinstance(answer, ReadDone)), None)
+    if answer is None and step.traits.is_page:
+        return [step.fact("read_waits_for_entry", index=step.old.log.last_index + 1)]
     if answer is None:
         return _waiting_read(step, how)
     if how == "local":

@@ -11,6 +11,7 @@ from raft_lab.kv.protocol.errors import EtcdError, server_error
 from raft_lab.kv.protocol.responses import Event
 from raft_lab.kv.store.encoding import crc32c, event_size, hash_kv
 from raft_lab.kv.store.store import Store
+from raft_lab.raft.omissions import TRANSFERS
 from raft_lab.sim.actions import TransferLeadership
 from raft_lab.tools.serve.etcd_api import snapshot_file
 from raft_lab.tools.serve.etcd_api.member import VERSION
@@ -83,6 +84,7 @@ class MaintenanceService(Service):
     async def MoveLeader(self, message: Any) -> Any:
         """Transfer leadership to another member (TimeoutNow)."""
         member = self.member
+        member.refuse_if_left_out(TRANSFERS)
         state = member.state
         if not state.is_leader:
             raise NOT_LEADER

@@ -18,6 +18,7 @@ from raft_lab.kv.store.store import Store
 from raft_lab.raft import Leader, Rejected
 from raft_lab.raft.reconfiguration import CHANGE_IN_PROGRESS
 from raft_lab.sim import Action, World
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.tools.serve.live import Live, Stopped
 
 VERSION = "3.4.31"  # of the etcd that the services imitate. Patroni and others need it to consist of three numbers.
@@ -123,6 +124,11 @@ class Member:
         """Refuse all requests after the disk has failed. A real etcd would exit."""
         if self.live.lost and self.live.trouble is not None:
             raise _paused_by(self.live.trouble)
+
+    def refuse_if_left_out(self, feature: str) -> None:
+        """Refuse a request that needs a feature which these servers lack. `raft/omissions.py` names the features."""
+        if reason := ServerTraits(self.live.world.behaviour).why_without(feature):
+            raise EtcdError("UNIMPLEMENTED", f"raft_lab: {reason}")
 
     async def ask(self, request: Request) -> Any:
         """Carry out a client's request, and return the response."""

@@ -12,6 +12,7 @@ from raft_lab.kv.clients.forwarding import reaches
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError, server_error
 from raft_lab.raft import Leader, State
+from raft_lab.raft.omissions import CHANGES_OF_MEMBERS
 from raft_lab.sim.actions import Boot, Crash, Reconfigure
 from raft_lab.tools.serve.etcd_api.member import UNHEALTHY
 from raft_lab.tools.serve.etcd_api.service import Service
@@ -59,6 +60,7 @@ class ClusterService(Service):
 
     async def MemberAdd(self, message: Any) -> Any:
         """Add a member. The lab starts its server at once, and even a future voter first catches up as a learner."""
+        self.member.refuse_if_left_out(CHANGES_OF_MEMBERS)
         urls = _peer_urls(message)
         configuration = self._leader.configuration
         if not all(map(self._leader_reaches, configuration.voters)):
@@ -77,6 +79,7 @@ class ClusterService(Service):
 
     async def MemberRemove(self, message: Any) -> Any:
         """Remove a member, and stop its server. Otherwise it would disturb the others (dissertation, section 4.2.3)."""
+        self.member.refuse_if_left_out(CHANGES_OF_MEMBERS)
         name = self._name_of(message.ID)
         voters = self._leader.configuration.voters
         if name in voters:
@@ -101,6 +104,7 @@ class ClusterService(Service):
 
     async def MemberPromote(self, message: Any) -> Any:
         """Turn a learner that has caught up into a voter."""
+        self.member.refuse_if_left_out(CHANGES_OF_MEMBERS)
         name = self._name_of(message.ID)
         if name not in self._leader.configuration.learners:
             raise NOT_A_LEARNER

@@ -103,7 +103,10 @@ def _with_confirmations(read: SentRequest, old: State, new: State) -> SentReques
     pending = next((pending for pending in (*new.role.reads, *reads_before) if pending.id == read.address), None)
     if pending is None:
         return read
-    peers = (peer for peer, known in new.role.progress.items() if known.acked_round >= pending.round)
+    if pending.round:
+        peers = [peer for peer, known in new.role.progress.items() if known.acked_round >= pending.round]
+    else:  # on a page, a read waits for an entry instead
+        peers = [peer for peer, known in new.role.progress.items() if known.match_index >= pending.index]
     return replace(read, configuration=new.configuration, confirmed_by=frozenset((new.id, *peers)))
 
 
