@@ -69,6 +69,7 @@ WORK = {
 REFUSE = {
     "serve etcd": (["--port", 0], '"grpcio>='),
     "serve kubernetes": ([], '"aiohttp>='),
+    "serve real-kubernetes": ([], '"grpcio>='),
     "site": (["site"], '"jupyterlite-core' if sys.version_info >= (3, 12) else "needs Python 3.12"),
     "grade": ([*GRADE, "--keep", "unmarked", "--dask", "127.0.0.1:1"], '"distributed>='),
 }

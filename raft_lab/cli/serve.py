@@ -1,7 +1,8 @@
-"""`raft-lab serve`: serve etcd's API or the Kubernetes API on a simulated cluster, until Ctrl-C."""
+"""`raft-lab serve`: serve etcd's API, the Kubernetes API or real Kubernetes on a simulated cluster, until Ctrl-C."""
 
 import argparse
 import contextlib
+import functools
 import os
 import shlex
 import signal
@@ -16,15 +17,12 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.terminal import shell_command
 from raft_lab.cli.argument_types import Commands, whole_number
 from raft_lab.cli.output import complain, say
-from raft_lab.sim.timing import Timing
+from raft_lab.sim.timing import AS_ETCD as AS_ETCD
 
 if TYPE_CHECKING:
     from raft_lab import Cluster
     from raft_lab.kv.client import KV
     from raft_lab.tools.serve.live import Live
-
-AS_ETCD = Timing(election_timeout_us=(1_000_000, 2_000_000), heartbeat_us=100_000, latency_us=(100, 300))
-"""Timing like that of an etcd in one data center."""
 
 _PORT = whole_number(0, 65_535)
 _POLL_INTERVAL_S = 0.1
@@ -32,7 +30,7 @@ _IN_ANOTHER_TERMINAL = "In another terminal, run:\n"
 
 
 def add_command(commands: Commands) -> None:
-    """Declare the command, and its two protocols with their arguments."""
+    """Declare the command, and its protocols with their arguments."""
     serve = commands.add_parser("serve", help="run a cluster for etcdctl, kubectl and other clients")
     serve.set_defaults(run=run)
     protocols = serve.add_subparsers(dest="protocol", required=True)
@@ -53,6 +51,8 @@ def add_command(commands: Commands) -> None:
         help="the file to write for kubectl; it must be new, empty or from raft-lab",
     )
 
+    protocols.add_parser("real-kubernetes", help="run kube-apiserver and two kube-schedulers on a cluster")
+
 
 def _add_common_arguments(parser: argparse.ArgumentParser, default_port: int, port_help: str) -> None:
     parser.add_argument(
@@ -69,8 +69,10 @@ def run(options: argparse.Namespace) -> int:
         warnings.showwarning = _warn_in_one_line
         if options.protocol == "etcd":
             _serve_etcd(options)
-        else:
+        elif options.protocol == "kubernetes":
             _serve_kubernetes(options)
+        else:
+            _run_real_kubernetes()
     return 0
 
 
@@ -135,6 +137,22 @@ def _serve_kubernetes_on_etcd(options: argparse.Namespace) -> None:
     ):
         _announce_kubernetes(api.url, api.kubeconfig, store=f"the etcd at {options.etcd}")
         wait(stop, live=None)
+
+
+def _run_real_kubernetes() -> None:
+    from raft_lab.kv.server import KVServer
+    from raft_lab.tools.serve.control_plane.running import ControlPlane
+
+    control_plane = ControlPlane(KVServer)
+    say_once = functools.cache(lambda step: say(f"Waiting while {step}…"))
+    control_plane.start(say_once)
+    with _orderly_stop() as stop, contextlib.closing(control_plane):
+        say(f"\nReal Kubernetes is running on a Raft cluster of 3 servers. No container runs. {_IN_ANOTHER_TERMINAL}")
+        kubeconfig = control_plane.kubeconfig
+        command = shell_command("kubectl", "--kubeconfig", kubeconfig, "get", "leases", "--all-namespaces")
+        _suggest(command, "KUBECONFIG", str(kubeconfig))
+        while not stop.wait(_POLL_INTERVAL_S):
+            control_plane.check()
 
 
 def _new_cluster(servers: int) -> "Cluster":

@@ -212,3 +212,7 @@ def _is_speed(value: object) -> bool:
 
 def _is_region(value: object) -> bool:
     return isinstance(value, str) and value in REGIONS
+
+
+AS_ETCD = Timing(election_timeout_us=(1_000_000, 2_000_000), heartbeat_us=100_000, latency_us=(100, 300))
+"""Timing like that of an etcd in one data center."""

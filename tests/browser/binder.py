@@ -5,7 +5,7 @@ home folder, installs `binder/requirements.txt` with pip, and runs `binder/postB
 these differences:
 
 - The lock's Python packages come from PyPI, in the locked versions. That is faster, and needs no conda.
-- If the machine has no micromamba, mamba or conda, we use this Python with its own lock, and kubectl is an empty file.
+- If the machine has no micromamba, mamba or conda, we use this Python with its own lock, and no real Kubernetes.
 - `binder/apt.txt` is not installed. The machine's own etcdctl takes its place.
 """
 
@@ -38,7 +38,7 @@ _ON_PYPI = {
 }
 _EMPTY_MAMBA = """#!/bin/sh
 while [ "$1" != --prefix ]; do shift; done
-mkdir -p "$2/bin" && touch "$2/bin/kubectl"
+mkdir -p "$2/bin" && cd "$2/bin" && touch kubectl kube-apiserver kube-scheduler
 """
 
 

@@ -83,6 +83,11 @@ def test_the_first_lesson_plays_can_be_downloaded_and_draws_charts(
     expect(lesson.cell("start-two-lab").locator(".js-plotly-plot")).to_be_visible()
 
 
+def test_the_capstone_finds_the_programs_of_kubernetes(image: binder.Image) -> None:
+    code = "from raft_lab.tools.serve.control_plane.programs import find_programs; print(*find_programs().values())"
+    assert {Path(path).parent for path in image.run(image.python, "-c", code).split()} == {image.prefix / "bin"}
+
+
 def test_kubectl_is_installed_and_reaches_the_lab(image: binder.Image) -> None:
     if binder.MAMBA is None:
         needs.missing("Binder's kubectl needs micromamba, mamba or conda")

@@ -36,14 +36,15 @@ class FirstLines(io.TextIOBase):
 class _Diverted:
     """Stands in for `sys.stdout` or `sys.stderr`. An answer may keep it, so its `target` is reset at the end."""
 
-    def __init__(self, usual: TextIO, target: io.TextIOBase) -> None:
+    def __init__(self, usual: TextIO, target: io.TextIOBase | TextIO) -> None:
         self.usual = usual
-        self.target: io.TextIOBase | TextIO = target
+        self.target = target
 
     def write(self, text: str) -> int:
         if not isinstance(text, str):
             raise TypeError(f"write() argument must be str, not {type(text).__name__}")
-        return self.target.write(text)
+        is_from_answer = threading.current_thread() is threading.main_thread()  # and not from a served cluster
+        return (self.target if is_from_answer else self.usual).write(text)
 
     def flush(self) -> None:
         self.target.flush()
@@ -78,6 +79,28 @@ def printing_to(stream: io.TextIOBase) -> Iterator[None]:
     finally:
         logging.Logger.callHandlers = call_handlers  # type: ignore[method-assign]
         sys.stdout, sys.stderr = out.target, errors.target = out.usual, errors.usual
+
+
+class _MutedInThread(_Diverted):
+    """Stands in for `sys.stdout`, and drops what one thread prints."""
+
+    def __init__(self, usual: TextIO, thread: threading.Thread) -> None:
+        super().__init__(usual, usual)
+        self._thread = thread
+
+    def write(self, text: str) -> int:
+        return len(text) if threading.current_thread() is self._thread else super().write(text)
+
+
+@contextlib.contextmanager
+def silenced_in(thread: threading.Thread) -> Iterator[None]:
+    """Hide what another thread prints, such as the one that runs a student's servers in real time."""
+    sys.stdout = muted = _MutedInThread(sys.stdout, thread)
+    try:
+        yield
+    finally:
+        if sys.stdout is muted:
+            sys.stdout = muted.usual
 
 
 def silence() -> contextlib.AbstractContextManager[None]:

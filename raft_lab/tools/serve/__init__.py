@@ -7,7 +7,7 @@
         print(k8s)                              # kubectl --kubeconfig "..." get leases -w
 
 `live.py` runs the cluster in real time, and `journal.py` can keep it on a disk. `etcd_api/` and `kubernetes_api/`
-translate the requests of the two protocols.
+translate the requests of the two protocols. `control_plane/` runs the real programs of Kubernetes on it.
 """
 
 import lazy_loader

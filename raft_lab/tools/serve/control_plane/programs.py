@@ -1,0 +1,104 @@
+"""Find the programs of Kubernetes, and run them apart from the user's own settings."""
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import names
+
+PROGRAMS = ("kube-apiserver", "kube-scheduler", "kubectl")
+INSTALL = "conda install -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34"
+KUBECONFIG = "kubeconfig"
+MAX_OUTPUT_BYTES = 100_000
+
+
+class CannotStart(RaftLabError):
+    """Something is missing, and nothing has been started. The message says what to do."""
+
+
+def find_programs() -> dict[str, str]:
+    """Return the path of each program. They may be on PATH, or in the environment of this Python.
+
+    Raises:
+        CannotStart: one is missing.
+    """
+    found = {name: path for name in PROGRAMS if (path := shutil.which(name, path=_places()))}
+    missing = [name for name in PROGRAMS if name not in found]
+    if not missing:
+        return {name: str(Path(path).absolute()) for name, path in found.items()}
+    advice = f"Run `{INSTALL}`, and start again from that environment. Or use Binder, which has them."
+    if sys.platform != "linux":
+        advice = "They are made for Linux. Use Binder, which has them, or a Linux of your own, such as WSL."
+    raise CannotStart(f"Real Kubernetes needs {names(missing)}, which this machine lacks.\n{advice}")
+
+
+def _places() -> str:
+    return os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", "")])
+
+
+class Program:
+    """A running program, which cannot outlive this Python.
+
+    Args:
+        name: what to call it, and its file of output.
+        command: its path and its arguments.
+        folder: the control plane's folder. The program takes it for the user's home, so it finds only our kubeconfig.
+        owns_folder: whether the folder is deleted when the program is killed.
+    """
+
+    def __init__(self, name: str, command: list[str], folder: Path, *, owns_folder: bool = False) -> None:
+        self.name = name
+        self._log = folder / f"{name}.log"
+        environment = {
+            "HOME": str(folder),
+            "KUBECONFIG": str(folder / KUBECONFIG),
+            "KUBE_EDITOR": "false",  # there is no terminal for an editor
+            "GOMAXPROCS": "2",  # a hub's machine may have a hundred cores, and Go would take memory for each
+            **{name: os.environ[name] for name in ("PATH", "SYSTEMROOT", "LD_LIBRARY_PATH") if name in os.environ},
+        }
+        leash = [sys.executable, "-I", "-S", str(Path(__file__).with_name("leash.py"))]
+        with self._log.open("wb") as log:
+            self._leash = subprocess.Popen(  # noqa: S603  no shell reads it
+                [*leash, str(folder) if owns_folder else "", *command],
+                stdin=subprocess.PIPE,
+                stdout=log,
+                stderr=log,
+                env=environment,
+                start_new_session=True,  # so that interrupting another cell does not reach it
+            )
+
+    @property
+    def is_running(self) -> bool:
+        """Whether it has not ended yet."""
+        return self._leash.poll() is None
+
+    def output(self) -> str:
+        """Return the beginning of what it has printed."""
+        with self._log.open("rb") as log:
+            return log.read(MAX_OUTPUT_BYTES).decode(errors="replace")
+
+    def has_printed(self, words: bytes) -> bool:
+        """Return whether these words, in lower case, are anywhere in its output."""
+        return words in self._log.read_bytes().lower()
+
+    def last_words(self) -> str:
+        """Return the last line that it has printed."""
+        return self._log.read_bytes().strip().rpartition(b"\n")[2].decode(errors="replace")[:500]
+
+    def wait(self, seconds: float) -> int | None:
+        """Wait for its end, and return its exit code. If it takes longer, kill it, and return None."""
+        try:
+            return self._leash.wait(seconds)
+        except subprocess.TimeoutExpired:
+            return None
+        finally:
+            self.kill()
+
+    def kill(self) -> None:
+        """End it at once, as a crash would, and wait until it is gone."""
+        assert self._leash.stdin is not None
+        self._leash.stdin.close()
+        self._leash.wait()

@@ -1,0 +1,231 @@
+"""Run kube-apiserver and two kube-schedulers on three of the lab's servers."""
+
+import contextlib
+import itertools
+import json
+import secrets
+import shlex
+import tempfile
+import threading
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Literal, NamedTuple
+
+from raft_lab import Cluster, RaftLabError, Server
+from raft_lab.base.words import names
+from raft_lab.kv import KVServer
+from raft_lab.one_page.declaration import NAMES
+from raft_lab.raft.guard.printing import silenced_in
+from raft_lab.sim.timing import AS_ETCD
+from raft_lab.sim.traits import ServerTraits
+from raft_lab.tools.serve.addresses import HERE, listen
+from raft_lab.tools.serve.control_plane.programs import KUBECONFIG, CannotStart, Program, find_programs
+
+SCHEDULERS = ("scheduler-a", "scheduler-b")
+MAX_BOOT_S = 300
+MAX_KUBECTL_S = 20
+_POLL_S = 0.5
+
+SchedulerState = Literal["leads", "on standby", "killed", "exited"]
+
+
+class KubectlAnswer(NamedTuple):
+    """What kubectl has printed, and whether it has succeeded."""
+
+    text: str
+    succeeded: bool
+
+
+class ControlPlane:
+    """The programs and their etcd. Nothing runs before `start`, and nothing after `close`.
+
+    Args:
+        server: the class of etcd's servers.
+
+    Attributes:
+        cluster: etcd's three servers.
+        kubeconfig: the file with which kubectl reaches the API server. It exists from `start` to `close`.
+
+    Raises:
+        TypeError: `server` is not a class of etcd's servers.
+        CannotStart: a program is missing, or the engine would have to play a part of a page.
+        MissingLibrary: a package is not installed.
+    """
+
+    def __init__(self, server: type[Server]) -> None:
+        _check_is_etcd(server)
+        from raft_lab.tools.serve.etcd_api.endpoints import etcd  # it needs the extra `serve`
+
+        self._serve_etcd = etcd
+        self._paths = find_programs()
+        self.cluster = Cluster(3, server=server, timing=AS_ETCD)
+        self._closing = contextlib.ExitStack()
+        self._lock = threading.Lock()  # so that no program starts while they are closed
+        self._programs: dict[str, Program] = {}
+        self._killed: set[str] = set()
+        self._numbers = itertools.count(1)
+        self.is_open = False
+
+    # Starting and closing
+
+    def start(self, report: Callable[[str], None]) -> None:
+        """Start everything, and return when a scheduler leads. `report` is told again and again what we wait for.
+
+        Raises:
+            HandlerError: the servers' code has failed.
+            RaftLabError: a program has ended, or is not ready in time.
+        """
+        try:
+            folder = tempfile.TemporaryDirectory(prefix="raft-lab-kubernetes-", ignore_cleanup_errors=True)
+            self._folder = Path(self._closing.enter_context(folder))  # only this user may open it
+            self.kubeconfig = self._folder / KUBECONFIG
+            endpoints = self._closing.enter_context(self._serve_etcd(self.cluster))
+            self.live = endpoints.live
+            if ServerTraits(self.cluster.world.behaviour).is_page:  # its prints would flood other cells
+                self._closing.enter_context(silenced_in(self.live.call(_current_thread())))
+            self.is_open = True
+
+            self._wait("Raft elects a leader", lambda: self.cluster.leader is not None, report)
+            self._start_api_server([f"http://{address}" for address in endpoints])
+            self._wait("kube-apiserver starts", lambda: self.kubectl("get --raw /readyz").succeeded, report)
+            for name in SCHEDULERS:
+                self.start_scheduler(name)
+            self._wait("two kube-schedulers race for the Lease", lambda: bool(self.leading_schedulers()), report)
+        except BaseException:
+            self.close()
+            raise
+
+    def _wait(self, what: str, is_done: Callable[[], bool], report: Callable[[str], None]) -> None:
+        deadline_s = time.monotonic() + MAX_BOOT_S
+        report(what)
+        while not is_done():
+            self.check()
+            if ended := [program for program in self._programs.values() if not program.is_running]:
+                raise RaftLabError(f"{ended[0].name} has ended. It said: {ended[0].last_words()}")
+            if time.monotonic() > deadline_s:
+                raise RaftLabError(f"this step has not ended after {MAX_BOOT_S} seconds: {what}")
+            time.sleep(_POLL_S)
+            report(what)
+
+    def check(self) -> None:
+        """Raise the error that keeps the control plane from working, if there is one."""
+        if self.live.trouble is not None:
+            raise self.live.trouble
+        api_server = self._programs.get("kube-apiserver")
+        if api_server and not api_server.is_running:
+            raise RaftLabError(f"kube-apiserver has ended. It said: {api_server.last_words()}")
+
+    def close(self) -> None:
+        """End all programs, and delete their files. A second call does nothing."""
+        with self._lock:
+            self.is_open = False
+            for program in reversed(self._programs.values()):
+                program.kill()
+            self._closing.close()
+
+    def _start(self, name: str, program: str, arguments: list[str]) -> Program:
+        with self._lock:
+            if not self.is_open:
+                raise RaftLabError("Kubernetes has been stopped")
+            command = [self._paths[program], *arguments]
+            self._programs[name] = Program(name, command, self._folder, owns_folder=program == "kube-apiserver")
+            return self._programs[name]
+
+    def _start_api_server(self, etcd_urls: list[str]) -> None:
+        with listen(HERE, 0) as probe:
+            port = probe.getsockname()[1]
+        token = secrets.token_hex()
+        certificates = self._folder / "certificates"  # the API server makes them, with a key that can also sign tokens
+        tokens = self._folder / "tokens.csv"
+        tokens.write_text(f"{token},student,1,system:masters\n", encoding="utf-8")
+        config = _kubeconfig(f"https://{HERE}:{port}", certificates / "apiserver.crt", token)
+        self.kubeconfig.write_text(config, encoding="utf-8")
+        flags = {
+            "etcd-servers": ",".join(etcd_urls),
+            "bind-address": HERE,
+            "secure-port": port,
+            "advertise-address": HERE,
+            "endpoint-reconciler-type": "none",  # it would refuse a loopback address
+            "cert-dir": certificates,
+            "token-auth-file": tokens,
+            "anonymous-auth": "false",
+            "service-account-key-file": certificates / "apiserver.key",
+            "service-account-signing-key-file": certificates / "apiserver.key",
+            "service-account-issuer": f"https://{HERE}",
+            "disable-admission-plugins": "ServiceAccount",  # no controller creates the account that a pod would need
+        }
+        self._start("kube-apiserver", "kube-apiserver", [f"--{name}={value}" for name, value in flags.items()])
+
+    # The schedulers
+
+    def start_scheduler(self, name: str) -> None:
+        """Start one of the `SCHEDULERS`, unless it is running."""
+        if name not in self._programs or not self._programs[name].is_running:
+            self.kill_scheduler(name)
+            self._start(name, "kube-scheduler", [f"--kubeconfig={self.kubeconfig}", "--secure-port=0"])
+            self._killed.discard(name)
+
+    def kill_scheduler(self, name: str) -> None:
+        """Kill a scheduler, so that it cannot release its Lease."""
+        self._killed.add(name)
+        if name in self._programs:
+            self._programs[name].kill()
+
+    def state_of(self, scheduler: str) -> SchedulerState:
+        """Return what a scheduler itself has said. One that loses its Lease exits."""
+        if scheduler in self._killed:
+            return "killed"
+        program = self._programs[scheduler]
+        if not program.is_running:
+            return "exited"
+        return "leads" if program.has_printed(b"successfully acquired lease") else "on standby"
+
+    def leading_schedulers(self) -> list[str]:
+        """Return the schedulers that believe that they lead."""
+        return [name for name in SCHEDULERS if self.state_of(name) == "leads"]
+
+    # kubectl
+
+    def kubectl(self, line: str) -> KubectlAnswer:
+        """Run the real kubectl with the words of this line. No shell reads them."""
+        try:
+            words = shlex.split(line)
+        except ValueError as error:
+            return KubectlAnswer(f"This line cannot be read: {error}.", False)
+        if words[:1] == ["kubectl"]:
+            del words[0]
+        program = self._start(f"kubectl-{next(self._numbers)}", "kubectl", words)
+        code = program.wait(MAX_KUBECTL_S)
+        with self._lock:
+            del self._programs[program.name]
+            text = program.output().rstrip() if self.is_open else ""
+        if code is None:
+            text += f"\nkubectl was stopped after {MAX_KUBECTL_S} seconds."
+        return KubectlAnswer(text.lstrip("\n"), code == 0)
+
+
+def _check_is_etcd(server: object) -> None:
+    if not (isinstance(server, type) and issubclass(server, KVServer)):
+        raise TypeError(f"Kubernetes needs KVServer, or a page as in as_server(Raft, KVServer), not {server!r:.100}")
+    if missing := sorted(NAMES - getattr(server, "handlers", NAMES)):
+        raise CannotStart(
+            f"Real Kubernetes runs only on a whole page, and yours still lacks {names(missing[:1])}.\n"
+            "Finish all five stages, check your page, and run this cell again."
+        )
+
+
+async def _current_thread() -> threading.Thread:
+    return threading.current_thread()
+
+
+def _kubeconfig(url: str, certificate: Path, token: str) -> str:
+    config = {
+        "apiVersion": "v1",
+        "kind": "Config",
+        "current-context": "raft-lab",
+        "clusters": [{"name": "raft-lab", "cluster": {"server": url, "certificate-authority": str(certificate)}}],
+        "users": [{"name": "student", "user": {"token": token}}],
+        "contexts": [{"name": "raft-lab", "context": {"cluster": "raft-lab", "user": "student"}}],
+    }
+    return json.dumps(config, indent=2)

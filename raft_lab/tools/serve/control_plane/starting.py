@@ -1,0 +1,90 @@
+"""Start the real control plane from a notebook's cell, at most once at a time."""
+
+import atexit
+import time
+
+from raft_lab import Server
+from raft_lab.base.browser import refuse_in_browser
+from raft_lab.kv import KVServer
+from raft_lab.kv.protocol.errors import MissingLibrary
+from raft_lab.tools.serve.control_plane.panel import KubernetesPanel
+from raft_lab.tools.serve.control_plane.programs import CannotStart
+from raft_lab.tools.serve.control_plane.running import ControlPlane
+
+_panels: list[KubernetesPanel] = []  # the one that runs, if any
+
+
+def real_kubernetes(server: type[Server] = KVServer) -> KubernetesPanel | None:
+    """Start the unmodified kube-apiserver and two kube-schedulers, with three of the lab's servers as their etcd.
+
+    Make this the last line of a cell. Its panel runs kubectl, searches Raft's logs, and kills servers and schedulers.
+    No container runs, because there is no node. The programs and kubectl must be installed, for example from
+    conda-forge's `kubernetes-server` and `kubernetes-client`. They listen only on loopback, never see your own
+    kubeconfig, and end with Python. A second call stops them, and starts new ones.
+
+    Args:
+        server: the class of etcd's servers. For a Raft of your own, give `as_server(Raft, KVServer)`.
+
+    Returns:
+        The panel. Its `cluster` has etcd's servers, its `kubeconfig` is a file for other clients, and `close()` stops
+        everything. If a program is missing, or a page lacks a handler, this prints what to do, and returns None.
+
+    Raises:
+        TypeError: `server` is not a class of etcd's servers.
+        HandlerError: a handler has failed during the start. The message has its line.
+        RaftLabError: a program has ended during the start, or is not ready after five minutes.
+
+    Example:
+        >>> from raft_lab import as_server
+        >>> from raft_lab.kv import KVServer
+        >>> from raft_lab.one_page import Raft
+        >>> from raft_lab.tools import serve
+        >>> panel = serve.real_kubernetes(as_server(Raft, KVServer))  # doctest: +SKIP
+    """
+    refuse_in_browser("start other programs", "Install raft_lab on your machine for this, or open it on Binder.")
+    try:
+        control_plane = ControlPlane(server)
+    except (CannotStart, MissingLibrary) as refusal:
+        print(refusal)  # noqa: T201  an error would stop Run All
+        return None
+    _stop_running_panel()
+    progress = _Progress(control_plane)
+    try:
+        control_plane.start(progress.show)
+        _panels.append(KubernetesPanel(control_plane))
+    except BaseException:  # such as an interrupt
+        control_plane.close()
+        raise
+    finally:
+        progress.hide()
+    return _panels[0]
+
+
+@atexit.register
+def _stop_running_panel() -> None:
+    while _panels:
+        _panels.pop()._stop()
+
+
+class _Progress:
+    """One line that says how far the start has got. It goes away when the panel comes."""
+
+    def __init__(self, control_plane: ControlPlane) -> None:
+        self._cluster = control_plane.cluster
+        self._begun_s = time.monotonic()
+        self._steps: list[str] = []
+        self._width = 0
+
+    def show(self, step: str) -> None:
+        if step not in self._steps:
+            self._steps.append(step)
+        entries = max(state.log.last_index for state in self._cluster.world.servers.values())
+        seconds = time.monotonic() - self._begun_s
+        self._print(f"Step {len(self._steps)} of 3: {step}… ({seconds:.0f} s; Raft’s log ends at entry {entries})")
+
+    def hide(self) -> None:
+        self._print("")
+
+    def _print(self, line: str) -> None:
+        self._width = max(self._width, len(line))
+        print(f"\r{line:{self._width}}\r", end="", flush=True)  # noqa: T201
