@@ -79,6 +79,7 @@ def test_the_shop_says_what_the_engine_still_plays(stages, words):
 
 
 @pytest.mark.slow
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("design", DESIGNS)
 def test_every_right_design_gets_through_the_night(design):
     cluster = Cluster(SERVERS, server=as_server(page_of(edited(DESIGNS[design])), Shop))

@@ -31,14 +31,16 @@ MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage incl
     "l13-proof": 8,
     "l14-stage-1": 20,
     "l14-stage-2": 40,
-    "l14-stage-3": 25,
-    "l14-replies": 35,
+    "l14-stage-3": 60,
     "l14-stage-4": 30,
     "l14-stage-5": 10,
     "l14-night-lab": 5,
-    "l14-attack-lab": 10,
+    "l14-pods-story": 3,
+    "l14-real-panel": 5,
     "l14-compare-pages": 10,
 }
+SITTINGS_OF_A_STAGE = {"l14-stage-1": 1, "l14-stage-2": 1, "l14-stage-3": 2, "l14-stage-4": 1, "l14-stage-5": 1}
+"""One note in the capstone advises a break after each stage, and in the middle of the third."""
 
 
 def minutes(cell):
@@ -85,6 +87,10 @@ def sittings(path):
     """Return the minutes of each sitting of a lesson. A cell whose id ends with `-break` ends one."""
     found = [0.0]
     for cell in nbformat.read(path, as_version=4).cells:
+        if count := SITTINGS_OF_A_STAGE.get(cell.id):
+            found[-1] += minutes(cell) / count
+            found += [minutes(cell) / count] * (count - 1) + [0.0]
+            continue
         found[-1] += minutes(cell)
         found += [0.0] * cell.id.endswith("-break")
     return [round(one) for one in found]

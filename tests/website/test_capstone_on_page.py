@@ -23,7 +23,8 @@ def test_the_later_labs_follow_the_readers_page():
 
     assert on_page["l14-raft-answer"].task.points == 20
     assert on_page["l14-shop-lab"].continues == ("l14-raft-answer",)
-    assert on_page["l14-attack-lab"].continues == ("l14-raft-answer", "l14-shop-lab")  # which has the imports
+    for demo in ("l14-colour-story", "l14-pods-story"):
+        assert on_page[demo].continues == ("l14-raft-answer", "l14-shop-lab")  # which has the imports
     assert on_page["l14-night-lab"].reads == on_page["l14-compare-pages"].reads == "answers"
 
 
@@ -46,4 +47,13 @@ def test_a_reader_writes_raft_and_returns_to_it(open_page):
     expect_to_see(page, "l14-night-lab", "on your code alone")
     expect_to_see(page, "l14-compare-pages", "Raft on one page")
     expect_to_see(page, "l14-shop-lab", "Your code plays every part.")
+    expect_to_see(page, "l14-colour-story", "your code")
+    pods = Bench(page, "l14-pods-story")
+    answer.write(PLAIN.replace(" and is_up_to_date", ""))
+    answer.run()
+    pods.run()
+    button = pods.root.locator(".rl-tour-button")
+    while button.inner_text() != "Start again":
+        button.press("Enter")
+    expect(pods.root).to_contain_text("Both pods print seat 14.")
     expect(page.locator(".output.error, [data-kind=trouble]")).to_have_count(0)

@@ -1,6 +1,6 @@
 """Draw the capstone's verdict: the row of stages, and then either the mistake or what to write next.
 
-The page grows to several screens, and the lesson's text is far from its end. So the card repeats the instructions.
+The lesson folds the text of all stages. So the card shows the instructions for the one that the student is working on.
 """
 
 import re
@@ -44,6 +44,7 @@ _SIGNS = {"passed": "✓", "failed": "✗"}
 _SIGNATURE = f"margin:10px 0 3px;font:700 {CODE_FONT};color:{LINK}"
 _RULES = f"align-self:start;padding:2px 12px 8px;border-radius:11px;background:{WASH};font-size:13px"
 _COLUMN = "flex:1 1 320px;min-width:0"
+_WHAT_FOLLOWS = "Noor is waiting below, under <b>The longest night</b>. After her come etcd and real Kubernetes."
 
 
 def content_of(verdict: "CapstoneVerdict") -> str:
@@ -60,10 +61,11 @@ def content_of(verdict: "CapstoneVerdict") -> str:
 
 
 def reminder_of(verdict: "CapstoneVerdict") -> str:
-    """Return the caveat, and the folded instructions for the stage that fails. They come below the run."""
+    """Return the caveat, and the instructions for the stage that fails. They come below the run."""
     caveat = paragraph(marked_up(verdict.caveat)) if verdict.caveat else ""
-    stage = verdict.failed_stage
-    return with_inline_styles(caveat + folded(f"Show what stage {stage} asks for", _instructions(stage)))
+    stage = STAGES[verdict.failed_stage - 1]
+    heading = paragraph(f"You are working on stage {stage.number}, the {stage.name}", "heading")
+    return with_inline_styles(caveat + heading + _instructions(stage.number))
 
 
 def _row(verdict: "CapstoneVerdict") -> str:
@@ -92,7 +94,7 @@ def _praise(verdict: "CapstoneVerdict") -> list[str]:
     # The grader looks for the ✓ and its sentence in saved output, so no element may come between their words.
     return [
         paragraph(escape(verdict.headline), "headline"),
-        paragraph(f"{brief_of(len(STAGES)).achieved} Noor is waiting below, under <b>The longest night</b>."),
+        paragraph(f"{brief_of(len(STAGES)).achieved} {_WHAT_FOLLOWS}"),
         *remark_of(verdict),
         paragraph(marked_up(verdict.looked), "quiet"),
     ]

@@ -4,7 +4,6 @@ import contextlib
 import inspect
 import io
 import linecache
-from itertools import pairwise
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names
@@ -17,14 +16,17 @@ from raft_lab.course.progress import outline
 from raft_lab.course.progress.answers import achieved, memory, my_answer, passed_answer
 from raft_lab.course.progress.directing import Stuck
 from raft_lab.course.progress.saving import Achievement
+from raft_lab.earlier.names import earlier_scenes
 from raft_lab.one_page.host import as_server, hosted
 from raft_lab.one_page.mistakes import CannotRun
-from raft_lab.raft import Command, Server
-from raft_lab.sim import Cluster, World
+from raft_lab.raft import Server
+from raft_lab.sim import Cluster
 from raft_lab.sim.shop.server import Shop
 from raft_lab.view.lab import Lab
 from raft_lab.view.questions import Progress
 from raft_lab.view.tours import Tour
+
+__getattr__ = earlier_scenes(__name__)
 
 
 def your_shop() -> Lab:
@@ -90,42 +92,6 @@ def _play(tour: Tour, cluster: Cluster) -> None:
         move.run(cluster)
         if cluster.violations:
             raise Stuck("your servers have broken a promise.")
-
-
-def noors_list(cluster: Cluster) -> Progress:
-    """Return which of three alarming things you have done to a shop. Give this function to a lab as its `goal`."""
-    worlds = [step.world for step in cluster.history]
-    milestones = (
-        ("Two servers lead at once.", any(map(_has_two_leaders, worlds))),
-        ("A server deletes an order.", any(_deletes_an_order(*pair) for pair in pairwise(worlds))),
-        ("A ticket is sold while a server is down.", any(_sells_in_an_outage(*pair) for pair in pairwise(worlds))),
-    )
-    is_done = all(is_reached for _, is_reached in milestones)
-    if cluster.violations:
-        summary = "Your servers have broken a promise. Go back to see how."
-    elif is_done:
-        summary = "You did all that, and no promise broke."
-    else:
-        summary = "No promise has broken so far."
-    return Progress("Work through Noor’s list.", summary, is_done and not cluster.violations, milestones)
-
-
-def _has_two_leaders(world: World) -> bool:
-    return sum(state.is_leader for name, state in world.servers.items() if name not in world.crashed) > 1
-
-
-def _deletes_an_order(before: World, after: World) -> bool:
-    for name, state in before.servers.items():
-        log = after.servers[name].log
-        if log is not state.log:
-            deleted = set(state.log) - set(log)
-            if any(isinstance(entry.value, Command) for _, entry in deleted):
-                return True
-    return False
-
-
-def _sells_in_an_outage(before: World, after: World) -> bool:
-    return bool(after.crashed) and len(after.customers.tickets()) > len(before.customers.tickets())
 
 
 def both_pages() -> Comparison:

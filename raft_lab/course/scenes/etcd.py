@@ -3,6 +3,7 @@
 from raft_lab.course.scenes.stack import keys
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.kv import KV, KVServer, Put, create_revision
+from raft_lab.raft import Server
 from raft_lab.sim import Cluster
 from raft_lab.view.rehearsals.box_office import box_office_picture
 from raft_lab.view.rehearsals.workers import Hall, Sell
@@ -26,8 +27,23 @@ def three_members() -> Cluster:
     return cluster
 
 
-def a_page_on_raft() -> Picture:
-    """Lead you through the talk's demo: a page follows its key while one member dies, and then another."""
+def a_page_on_raft(*, server: type[Server] = KVServer) -> Picture:
+    """Lead you through the talk's demo: a page follows its key while one member dies, and then another.
+
+    Args:
+        server: the class of the members. With `as_server(Raft, KVServer)`, they run your own Raft, and only the
+            leader dies.
+
+    Raises:
+        RaftLabError: if these servers break a promise, or keep the story from going on.
+
+    Example:
+        >>> from raft_lab.course.scenes import etcd
+        >>> picture = etcd.a_page_on_raft()  # a notebook shows it at the end of a cell
+    """
+    if server is not KVServer:
+        ending = "The leader died, and *the page missed nothing*. That was the talk’s first demo."
+        return stack_picture(keys.colours(server=server), "Colour the page", ending, unfolds=False)
     ending = "With a majority back, the entry was committed after all. *A put that times out may still happen.*"
     return stack_picture(keys.colours(loses_majority=True), "Colour the page", ending)
 

@@ -8,6 +8,8 @@ from raft_lab.course.scenes.stack.own_night import MAX_STORY_STEPS, own_night
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.kube import Electors, scenarios
 from raft_lab.kube.election.elector import SECOND
+from raft_lab.kv import KVServer
+from raft_lab.raft import Server
 from raft_lab.view.demo import Demo
 from raft_lab.view.elections.fence import MayWrite
 from raft_lab.view.elections.focus import Focus
@@ -26,11 +28,12 @@ def two_elections() -> Picture:
     return stack_picture(leases.race(has_crashes=True), "Elect one pod", ending, has_api=True)
 
 
-def a_free_lease(*, without: list[str] | None = None) -> Electors:
+def a_free_lease(*, without: list[str] | None = None, server: type[Server] = KVServer) -> Electors:
     """Return an election in which no pod runs yet. Its `cluster` has the servers S1, S2 and S3, of which S1 leads.
 
     Args:
         without: the rules of Raft to turn off, such as ["election restriction"].
+        server: the class of these servers. With `as_server(Raft, KVServer)`, they run your own Raft.
 
     Example:
         >>> from raft_lab.course.scenes import kubernetes
@@ -38,7 +41,7 @@ def a_free_lease(*, without: list[str] | None = None) -> Electors:
         >>> electors.leader, electors.cluster.leader
         (None, 'S1')
     """
-    electors = leases.free_lease(without)
+    electors = leases.free_lease(without, server=server)
     electors.cluster.step_limit = MAX_STORY_STEPS
     return electors
 

@@ -85,12 +85,17 @@ class Observer:
 
     def _lease_written(self, revision: int, stored: Object | None, writer: str = "") -> None:
         """Record a version of the lease. `stored` is None if the object was deleted."""
-        if self.leases and self.leases[-1].revision >= revision:
-            return  # the API server's answer and the watch both report the same write
         record = record_in(stored) if stored else None
+        if self.leases and self.leases[-1].revision >= revision and not self._is_reused(revision, record):
+            return  # the API server's answer and the watch both report the same write
         client = "" if writer else self._client_of(revision)
         self.leases.append(LeaseVersion(self.clients.now_us, revision, record, writer, client))
         self._mark_holder(record, revision)
+
+    def _is_reused(self, revision: int, record: LeaderElectionRecord | None) -> bool:
+        """Return whether this revision had another record before. That happens only after Raft has lost entries."""
+        earlier = [version.record for version in self.leases[-LATEST_CALLS:] if version.revision == revision]
+        return bool(earlier) and record not in earlier
 
     def _mark_holder(self, record: LeaderElectionRecord | None, revision: int) -> None:
         """Record on the timeline that only this record's holder has a valid lease, until that expires."""

@@ -41,6 +41,11 @@ class WatchingPage(_DirectClients):
         super().__init__(cluster)
         self._watch = self._clients.watch(WatchCreate(self.key), cluster.leader)
 
+    @property
+    def colour(self) -> str:
+        """The colour that the page shows, or ''."""
+        return self._watch.events[-1].kv.value.decode() if self._watch.events else ""
+
     def put(self, colour: str) -> None:
         """Let Ada send a put. No time passes."""
         self._send("Ada", Put(self.key, colour.encode()))

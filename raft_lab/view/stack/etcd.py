@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from raft_lab.kv import KeyValue, Put, Txn
+from raft_lab.kv.protocol.requests import Barrier
 from raft_lab.kv.protocol.responses import TxnResponse
 from raft_lab.raft import Candidate, Command, Entry, State
 from raft_lab.raft.messages import RequestVote, RequestVoteReply
@@ -160,6 +161,8 @@ class EtcdLayer:
         entry_id = (index, entry.term)
         slip = encode_entry(entry, self._world.behaviour)
         slip |= {"index": index, "is_committed": entry_id in self._committed}
+        if isinstance(entry.value, Command) and isinstance(entry.value.op, Barrier):
+            slip["is_renewal"] = True  # as narrow, because it changes nothing either
         if write := self._writes.get(entry_id):
             slip |= {
                 "text": " ".join(write.lines),

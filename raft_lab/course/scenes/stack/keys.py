@@ -1,9 +1,13 @@
 """Stories in which requests to etcd become entries in Raft's log."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
+from raft_lab.course.progress.directing import Stuck
 from raft_lab.kv import KVServer
+from raft_lab.raft import Server
 from raft_lab.sim import Cluster, Timing
+from raft_lab.sim.traits import ServerTraits
+from raft_lab.view.lab.encoding.badge import badge_of
 from raft_lab.view.stack.clients import TwoWorkers, WatchingPage
 from raft_lab.view.stack.film import Film
 
@@ -12,14 +16,27 @@ _TIMING = Timing(latency_us=(5_000, 5_000), heartbeat_us=100_000, election_timeo
 _ETCDS_RULES = ["pre-vote", "check-quorum", "commit notice"]  # see `etcd.three_members`
 _UNTIL_ALL_KNOW_MS = 50
 _UNTIL_TIMEOUT_MS = 7_100
+_PATIENCE_MS = 5_000
 
 
-def led_by_s1(*, rules: Sequence[str] = (), without: Sequence[str] = ()) -> Cluster:
-    """Return three servers of etcd, with these rules turned on and off. S1 leads."""
-    cluster = Cluster(3, server=KVServer, timing=_TIMING, rules=rules, without=without)
+def led_by_s1(*, rules: Sequence[str] = (), without: Sequence[str] = (), server: type[Server] = KVServer) -> Cluster:
+    """Return three servers of etcd, with these rules turned on and off. S1 leads. A page keeps to its own rules."""
+    if not (isinstance(server, type) and issubclass(server, KVServer)):
+        raise TypeError(f"server must be KVServer, or a page as in as_server(Raft, KVServer), not {server!r:.100}")
+    optional_rules = () if ServerTraits(server).is_page else rules
+    cluster = Cluster(3, server=server, timing=_TIMING, rules=optional_rules, without=without)
     cluster.elect("S1")
-    cluster.run(_UNTIL_ALL_KNOW_MS)
+    settle(cluster, "the followers do not hear from S1", lambda: all(cluster[name].leader_id for name in cluster))
     return cluster
+
+
+def settle(cluster: Cluster, or_else: str, is_done: Callable[[], object]) -> None:
+    """Let as much time pass as the engine needs for a commit. A page may need more, until `is_done` returns true."""
+    for _ in range(_PATIENCE_MS // _UNTIL_ALL_KNOW_MS):
+        cluster.run(_UNTIL_ALL_KNOW_MS)
+        if is_done():
+            return
+    raise Stuck(f"The story cannot go on with these servers: {or_else}.")
 
 
 def run_until_appended(cluster: Cluster, count: int) -> None:
@@ -29,11 +46,11 @@ def run_until_appended(cluster: Cluster, count: int) -> None:
     cluster.run_until(lambda: cluster[leader].log.last_index >= last_index)
 
 
-def colours(*, loses_majority: bool = False) -> Film:
+def colours(*, loses_majority: bool = False, server: type[Server] = KVServer) -> Film:
     """Return the talk's demo: a page follows its key through the crash of the leader, and perhaps of a follower."""
-    cluster = led_by_s1(rules=_ETCDS_RULES)
+    cluster = led_by_s1(rules=_ETCDS_RULES, server=server)
     page = WatchingPage(cluster)
-    film = Film(cluster, page)
+    film = Film(cluster, page, badge_of(cluster.now))
     film.open("The page takes its colour from a key.", "The key is in the database etcd, and the page watches it.")
 
     with film.move("Ada wants a pink page. *Put that colour into the key.*", "Put pink", "Where does the put go?"):
@@ -41,19 +58,32 @@ def colours(*, loses_majority: bool = False) -> Film:
         run_until_appended(cluster, 1)
     text = "The put is *an entry in Raft’s log*. It is not committed yet, so the page has not changed."
     with film.move(text, "Send the copies", "When does the page change?"):
-        cluster.run(_UNTIL_ALL_KNOW_MS)
+        _await_colour(cluster, page, "pink")
     text = "First the commit, then the colour. But the page gets its news from S1. *What if S1 dies?*"
     with film.move(text, "Kill the leader", "Watch S2 and S3."):
         cluster.crash("S1")
         cluster.run_until(leader=True)
-        cluster.run(_UNTIL_ALL_KNOW_MS)
+        settle(cluster, "the new leader does not apply the put", lambda: _is_applied_everywhere(cluster))
     text = f"{cluster.leader} leads now, and it has the entry, so the key is still pink. *Does the page still follow?*"
     with film.move(text, "Put green", "Two of three servers are a majority."):
         page.put("green")
-        cluster.run(_UNTIL_ALL_KNOW_MS)
+        _await_colour(cluster, page, "green")
     if loses_majority:
         _put_without_majority(film, page)
+    if cluster.violations:  # then some of the sentences above are false
+        raise Stuck(f"The story cannot go on with these servers. {cluster.violations[0][1].reason}")
     return film
+
+
+def _await_colour(cluster: Cluster, page: WatchingPage, colour: str) -> None:
+    settle(cluster, f"the page does not turn {colour}", lambda: page.colour == colour)
+
+
+def _is_applied_everywhere(cluster: Cluster) -> bool:
+    """Return whether all running servers know the leader, and have applied its whole log."""
+    running = [cluster[name] for name in cluster if name not in cluster.world.crashed]
+    last_index = max(state.log.last_index for state in running)
+    return all(state.leader_id and state.last_applied == last_index for state in running)
 
 
 def _put_without_majority(film: Film, page: WatchingPage) -> None:
@@ -68,7 +98,7 @@ def _put_without_majority(film: Film, page: WatchingPage) -> None:
     with film.move(text, f"Restart {follower}", "Watch the page."):
         cluster.restart(follower)
         cluster.run_until(leader=True)
-        cluster.run(_UNTIL_ALL_KNOW_MS)
+        _await_colour(cluster, page, "navy")
 
 
 def two_transactions() -> Film:

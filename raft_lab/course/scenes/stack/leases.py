@@ -1,9 +1,12 @@
 """Stories in which two pods want the Lease: a race, a Raft without one of its rules, and a frozen pod."""
 
-from raft_lab.course.scenes.stack.keys import led_by_s1, run_until_appended
+from raft_lab.course.scenes.stack.keys import led_by_s1, run_until_appended, settle
 from raft_lab.kube import Electors
 from raft_lab.kube.api.requests import Update
+from raft_lab.kv import KVServer
+from raft_lab.raft import Server
 from raft_lab.sim import Cluster
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.stack.film import Film
 from raft_lab.view.stack.pods import TwoPods
 
@@ -14,19 +17,31 @@ _IN_AN_ANNOTATION = "endpoints"
 """The talk's lock. Its times are whole seconds, so the renewal that follows a takeover at once adds no entry."""
 
 
-def free_lease(without: list[str] | None = None, lock: str = "leases") -> Electors:
+def free_lease(without: list[str] | None = None, lock: str = "leases", server: type[Server] = KVServer) -> Electors:
     """Return an election whose former pods have released the Lease, and have ended.
 
     Their race has opened two sessions of the API server. So from now on, each write is just one entry, as in etcd.
     """
-    electors = Electors(led_by_s1(without=without or ()), latency=(_LATENCY_S, _LATENCY_S), work_every=0, lock=lock)
+    cluster = led_by_s1(without=without or (), server=server)
+    electors = Electors(cluster, latency=(_LATENCY_S, _LATENCY_S), work_every=0, lock=lock)
     for pod in FORMER_PODS:
         electors.start(pod, release_on_cancel=True)
-    electors.run(_UNTIL_ANSWERED_S)
+    _run_until_quiet(electors)
     for pod in FORMER_PODS:
         electors.stop(pod)
-    electors.run(_UNTIL_ANSWERED_S)
+    _run_until_quiet(electors)
     return electors
+
+
+def _run_until_quiet(electors: Electors) -> None:
+    """Let time pass until no pod waits for an answer. The engine is quicker than most pages."""
+
+    def is_quiet() -> bool:
+        return all(call.received_us is not None for call in electors.network.calls)
+
+    electors.run(_UNTIL_ANSWERED_S)
+    if ServerTraits(electors.cluster.world.behaviour).is_page:
+        settle(electors.cluster, "the pods get no answer", is_quiet)
 
 
 def race(*, has_crashes: bool = False) -> Film:

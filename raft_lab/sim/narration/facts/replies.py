@@ -114,6 +114,8 @@ def _why_not_committed(step: ServerStep, confirmed_index: int) -> list[Fact]:
         return []
     if index <= leader.commit_index or index <= log.snapshot.last_included_index:
         return []  # the entry is already committed
+    if log.same_prefix(step.done.world.ghosts.committed, index):
+        return []  # it was committed before a restart made this server forget that
     counts_old_terms = step.traits.rewrites_terms or "current-term commit" in step.traits.rules_off
     is_held_back = log.term(index) != leader.current_term and not counts_old_terms
     if is_held_back and step.quorums.can_commit(leader.configuration, step.holders(index)):
