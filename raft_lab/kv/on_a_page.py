@@ -70,10 +70,11 @@ class EtcdOnAPage(Server):
         """Answer what can be answered, and return the other reads, with the oldest first."""
         if not isinstance(self.role, Leader) or not self.role.reads:
             return ()
-        for read in self.role.reads:
+        reads = [read for read in self.role.reads if read.round == _NO_ROUND]  # others are from before a swap
+        for read in reads:
             if read.index <= self.last_applied:
                 self.answer(ReadDone(read.id, self.last_applied, self.machine.data))
-        waiting = tuple(read for read in self.role.reads if read.index > self.last_applied)
+        waiting = tuple(read for read in reads if read.index > self.last_applied)
         self._keep_reads(waiting)
         return waiting
 

@@ -13,7 +13,7 @@ from typing import Any
 from raft_lab.base.values import FrozenMap
 from raft_lab.one_page.freezing import ABSENT, MAPS, Freezer, Thawer, fields_of
 from raft_lab.one_page.mistakes import PageMistake, closest, suggestion
-from raft_lab.one_page.old_entries import OldEntries, involves_the_log
+from raft_lab.one_page.old_entries import OldEntries, has_references, refers_to_an_entry
 from raft_lab.one_page.page import ATOMS, Page
 from raft_lab.one_page.wire import is_number, lab_entry
 from raft_lab.raft import Entry, Message, Server
@@ -94,12 +94,13 @@ class Instance:
         self._first = first_fields(page, server.id, self._peers, host)
         self.object: Any = object.__new__(page.cls)
         self._given = {"server": self.object, "host": host}
-        self._old = OldEntries.borrow(page, server.id, server.log) if plays_alone else None
-        if self._old and involves_the_log(page, own_fields):
-            self._old.give_back()
-            self._old = None
+        own = dict(own_fields)
+        self._old = OldEntries.borrow(page, server, own, self._given) if plays_alone else None
+        if self._old and "log" in own:
+            tag, detail, items = own["log"]
+            own["log"] = tag, detail, items[:1]
         self._implied = self._implied_fields()
-        self._assign(self._thawed(self._first | self._implied | dict(own_fields)))
+        self._assign(self._thawed(self._first | self._implied | own))
         if self._old:
             self._old.put_into(self.object.log)
 
@@ -212,7 +213,7 @@ class Instance:
     def check(self) -> None:
         """Raise a `PageMistake` if the lab cannot show the page's fields."""
         with self._without_old_entries():
-            self._checked_fields()
+            self._checked_fields(Freezer(self._page, self._given))
 
     def _without_old_entries(self) -> AbstractContextManager[None]:
         """Return a context in which the page's log lacks the old entries, unless the page has changed one of them."""
@@ -224,7 +225,7 @@ class Instance:
         self._old = None
         self._implied = self._implied_fields()
 
-    def _checked_fields(self) -> dict[str, Any]:
+    def _checked_fields(self, freezer: Freezer) -> dict[str, Any]:
         """Return the page's frozen fields. Raise a `PageMistake` if the lab cannot show them."""
         fields = fields_of(self.object)
         for name in _REQUIRED:
@@ -239,7 +240,7 @@ class Instance:
         role_name(fields["role"])
         for name in sorted(fields.keys() - self._first.keys()):
             self._check_new_field(name)
-        frozen = Freezer(self._page, self._given).fields(fields)
+        frozen = freezer.fields(fields)
         if frozen["log"] != self._implied["log"]:
             self._entries(frozen["log"])
         return frozen
@@ -269,9 +270,9 @@ class Instance:
             notes_the_leader: whether the lab's copy of a follower remembers who has sent it entries in its term, even
                 if the page does not. The page never sees that.
         """
-        server = self._server
+        server, freezer = self._server, Freezer(self._page, self._given)
         with self._without_old_entries():
-            frozen = self._checked_fields()
+            frozen = self._checked_fields(freezer)
             if frozen["log"] != self._implied["log"]:
                 self._publish_log(self._entries(frozen["log"]))
         role = self._lab_role(received)
@@ -281,18 +282,23 @@ class Instance:
         for name in (*_NUMBERS, "voted_for"):
             setattr(server, name, frozen[name])
         self._implied = self._implied_fields()
-        own_fields = self._own_fields(frozen)
         if self._old:
             self._old.give_back()
-            if involves_the_log(self._page, own_fields):
-                self._use_the_whole_log()
-                return self._own_fields(self._checked_fields())
-        return own_fields
-
-    def _own_fields(self, frozen: Mapping[str, Any]) -> OwnFields:
+            frozen = self._as_with_old_entries(frozen, self._old, freezer)
         expected = self._first | self._implied
         own = [(name, value) for name, value in frozen.items() if value != expected.get(name, ABSENT)]
         return (*own, *((name, ABSENT) for name in sorted(expected.keys() - frozen.keys())))
+
+    def _as_with_old_entries(self, frozen: dict[str, Any], old: OldEntries, freezer: Freezer) -> dict[str, Any]:
+        """Return frozen fields that differ from the implied ones just as if no entry had been left out."""
+        log = frozen["log"]
+        is_self_contained = not (old.were_met_by(freezer) or refers_to_an_entry(frozen) or has_references(log))
+        if is_self_contained and old.are_implied and log == self._implied["log"]:
+            return frozen
+        if is_self_contained and log[0] == "list":
+            return frozen | {"log": old.completed(log)}
+        self._use_the_whole_log()
+        return self._checked_fields(Freezer(self._page, self._given))
 
     def _publish_log(self, entries: tuple[Entry, ...]) -> None:
         log = self._server.log
@@ -307,7 +313,8 @@ class Instance:
         earlier = self._server.role if self.object.current_term == self._server.current_term else None
         if name == "leader":
             progress = FrozenMap({peer: self._progress(peer, earlier) for peer in self._peers})
-            return Leader(progress, reads=earlier.reads if isinstance(earlier, Leader) else ())
+            reads = earlier.reads if isinstance(earlier, Leader) else ()
+            return Leader(progress, reads=tuple(read for read in reads if not read.round))  # a page has no rounds
         if name == "candidate":
             return Candidate(self._votes(earlier, received))
         return Follower(getattr(self.object, "leader_id", getattr(earlier, "leader_id", None)))

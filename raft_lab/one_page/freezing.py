@@ -7,7 +7,7 @@ detail and items, such as `("list", None, (1, 2))`. Classes and code appear only
 
 import functools
 from collections import Counter, OrderedDict, defaultdict, deque
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from enum import Enum
 from types import CellType, FunctionType, MemberDescriptorType, MethodType, SimpleNamespace
 from typing import Any
@@ -53,6 +53,11 @@ class Freezer:
         self._references: dict[int, Any] = {id(thing): (tag, None, ()) for tag, thing in given.items()}
         self._field = ""
         self._count = 0  # how many mutable objects the present field has so far
+
+    @property
+    def ids_met(self) -> Collection[int]:
+        """The `id` of each mutable object so far."""
+        return self._references.keys()
 
     def fields(self, fields: Mapping[str, object]) -> dict[str, Any]:
         """Freeze several fields. A later one refers to the objects that it shares with an earlier one."""

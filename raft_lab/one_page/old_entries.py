@@ -6,14 +6,14 @@ because it needs no loop in Python. If anything has changed, `fields.py` reads t
 """
 
 import operator
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from itertools import islice
 from typing import Any
 
-from raft_lab.one_page.freezing import fields_of
+from raft_lab.one_page.freezing import Freezer, Thawer, fields_of
 from raft_lab.one_page.page import ATOMS, Page
-from raft_lab.raft import Command, Entry, Log
+from raft_lab.raft import Command, Entry, Log, Server
 
 SHORTEST_KEPT_LOG = 20
 """A shorter log is quick to translate. Searches have such logs, and jump between them, so keeping one would not pay."""
@@ -26,43 +26,84 @@ class OldEntries:
 
     Attributes:
         count: how many there are.
+        are_implied: whether they all follow from the lab's entries. One with a field of its own may not.
     """
 
     def __init__(self, page: Page, server: str, empty_log: Log) -> None:
         self.count = 0
+        self.are_implied = True
         self._page = page
         self._server = server
         self._log = empty_log
         self._objects: list[Any] = []
-        self._attributes: dict[str, list[object]] = {}  # by name, the value in each object. A tuple has none.
+        self._frozen: list[Any] = []
+        self._mutable_ids: set[int] = set()
+        self._attributes: dict[tuple[type, tuple[str, ...]], _Attributes] = {}  # by class and names
 
     @classmethod
-    def borrow(cls, page: Page, server: str, log: Log) -> "OldEntries | None":
-        """Return the objects for a log, or None if they cannot be kept. No other step gets them until `give_back`."""
-        if len(log) < SHORTEST_KEPT_LOG or log.first_index > 1:
+    def borrow(
+        cls, page: Page, server: Server, own_fields: Mapping[str, Any], given: Mapping[str, object]
+    ) -> "OldEntries | None":
+        """Return the objects for a server's log, or None if they cannot be kept. No other step gets them meanwhile.
+
+        Args:
+            page: what the class declares.
+            server: the lab's working copy.
+            own_fields: the frozen fields that do not follow from that copy. The log may be among them.
+            given: what a `Thawer` needs.
+        """
+        log = server.log
+        if len(log) < SHORTEST_KEPT_LOG or log.first_index > 1 or refers_to_an_entry(own_fields):
             return None
-        kept: OldEntries | None = page.old_entries.pop(server, None)
-        if kept is None or not log.same_prefix(kept._log, kept.count):
-            kept = cls(page, server, log.truncate(1))
+        own_items = None
+        if "log" in own_fields:
+            tag, _, items = own_fields["log"]
+            if tag != "list" or len(items) != len(log) + 1:
+                return None
+            own_items = list(items[1:])
+        kept: OldEntries | None = page.old_entries.pop(server.id, None)
+        if kept is None or not kept._begin(log, own_items):
+            kept = cls(page, server.id, log.truncate(1))
         kept._log = log
-        return kept if all(map(kept._add, log.after(kept.count))) else None
+        for entry in log.after(kept.count):
+            if not kept._add(entry, own_items[kept.count] if own_items else None, given):
+                kept.give_back()  # so that the next step need not try the earlier entries again
+                return None
+        return kept
 
     def give_back(self) -> None:
         """Keep the objects for the server's next step. A step that fails may have changed them, so it does not."""
         self._page.old_entries[self._server] = self
 
-    def _add(self, entry: Entry) -> bool:
+    def _begin(self, log: Log, own_items: list[Any] | None) -> bool:
+        """Return whether a log begins with these entries."""
+        if not log.same_prefix(self._log, self.count):
+            return False
+        return self.are_implied if own_items is None else own_items[: self.count] == self._frozen
+
+    def _add(self, entry: Entry, own_item: Any, given: Mapping[str, object]) -> bool:
         """Translate one more entry. Return False if its object could change in a way that `are_in` would miss."""
         plain = self._page.plain_entry(entry, self.count + 1)
+        frozen = Freezer(self._page, given).fields({"log": plain})["log"]
+        is_implied = own_item is None or own_item == frozen
+        if not is_implied:
+            if has_references(own_item):
+                return False
+            frozen = own_item
+            plain = Thawer(self._page, given).fields({"log": frozen})["log"]
         attributes = fields_of(plain)
         items = plain if isinstance(plain, tuple) else ()
-        if not _IMMUTABLE.issuperset(map(type, (*items, *attributes.values()))):
+        is_a_container = isinstance(plain, Iterable) and not isinstance(plain, tuple)
+        if is_a_container or not _IMMUTABLE.issuperset(map(type, (*items, *attributes.values()))):
             return False
-        if self._objects and attributes.keys() != self._attributes.keys():
-            return False
-        for name, value in attributes.items():
-            self._attributes.setdefault(name, []).append(value)
+
+        if attributes or hasattr(plain, "__dict__"):
+            self._attributes.setdefault((type(plain), tuple(attributes)), _Attributes()).add(plain, attributes)
+        if not isinstance(plain, tuple):
+            self._mutable_ids.add(id(plain))
         self._objects.append(plain)
+        self._frozen.append(frozen)
+        self.are_implied &= is_implied
         self.count += 1
         return True
 
@@ -79,6 +120,11 @@ class OldEntries:
         finally:
             self.put_into(log)
 
+    def completed(self, frozen_log: Any) -> Any:
+        """Return a frozen list with these entries after its placeholder."""
+        tag, detail, (placeholder, *new_items) = frozen_log
+        return tag, detail, (placeholder, *self._frozen, *new_items)
+
     def are_in(self, log: object) -> bool:
         """Return whether the page's log still has these very objects after its placeholder, all of them unchanged.
 
@@ -86,26 +132,54 @@ class OldEntries:
         """
         if not isinstance(log, list) or list.__len__(log) <= self.count:
             return False
-        if not all(map(operator.is_, self._objects, islice(list.__iter__(log), 1, None))):
-            return False
+        are_in_place = all(map(operator.is_, self._objects, islice(list.__iter__(log), 1, None)))
+        return are_in_place and all(attributes.are_unchanged() for attributes in self._attributes.values())
+
+    def were_met_by(self, freezer: Freezer) -> bool:
+        """Return whether another field has one of these objects, and could tell it from a copy."""
+        return not self._mutable_ids.isdisjoint(freezer.ids_met)
+
+
+class _Attributes:
+    """The attributes of objects that all have the same ones."""
+
+    def __init__(self) -> None:
+        self._objects: list[object] = []
+        self._values: dict[str, list[object]] = {}  # by name, the value in each object
+
+    def add(self, thing: object, attributes: Mapping[str, object]) -> None:
+        self._objects.append(thing)
+        for name, value in attributes.items():
+            self._values.setdefault(name, []).append(value)
+
+    def are_unchanged(self) -> bool:
         try:
-            for name, values in self._attributes.items():
+            for name, values in self._values.items():
                 if not all(map(operator.is_, values, map(operator.attrgetter(name), self._objects))):
                     return False
         except AttributeError:
             return False
-        return not self._has_new_attributes()
-
-    def _has_new_attributes(self) -> bool:
         if not hasattr(self._objects[0], "__dict__"):
-            return False
-        return sum(map(len, map(vars, self._objects))) != self.count * len(self._attributes)
+            return True
+        return sum(map(len, map(vars, self._objects))) == len(self._objects) * len(self._values)  # none is new
 
 
-def involves_the_log(page: Page, frozen: object) -> bool:
-    """Return whether some frozen fields may contain the log, or share an object with it. Then it is needed in full."""
-    if type(frozen) is Entry:
-        return not issubclass(page.entry.cls, tuple)  # nothing can tell a tuple from its copy
-    if type(frozen) is not tuple:
-        return frozen == "log"  # the name of a field, or the target of a reference
-    return any(involves_the_log(page, part) for part in frozen)
+def refers_to_an_entry(frozen_fields: Mapping[str, Any]) -> bool:
+    """Return whether a field shares an object with the log. Such a reference counts entries, so it needs them all."""
+    others = tuple(value for name, value in frozen_fields.items() if name != "log")
+    return "log" in _references_in(others)
+
+
+def has_references(frozen: object) -> bool:
+    """Return whether a frozen value refers to an object that is also in another place."""
+    return any(_references_in(frozen))
+
+
+def _references_in(frozen: object) -> Iterator[str]:
+    """Yield the name of the field for each reference in a frozen value."""
+    match frozen:
+        case ("same", str(field), _):
+            yield field
+        case tuple():
+            for part in frozen:
+                yield from _references_in(part)

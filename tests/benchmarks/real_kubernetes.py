@@ -68,7 +68,7 @@ def main():
         )
 
     lost = confirmed - set(control_plane.kubectl("get configmaps -o name").text.split())
-    violation = panel._content()["violation"]
+    violation = control_plane.violation()
     panel.close()
     print(
         f"{next(numbers)} writes, {len(confirmed)} confirmed, {len(lost)} lost. At most {peak_mb:.0f} MB. {violation}"

@@ -53,7 +53,7 @@ def play_real_kubernetes(lesson: Lesson) -> None:
     press("Run kubectl")
     expect(says).to_contain_text("configmap/seat-14 created")
     press("Find it")
-    expect(panel.locator(".cp-found")).to_contain_text("on S1, S2, S3: /registry/configmaps/default/seat-14")
+    expect(panel.locator(".cp-found")).to_contain_text("on S1, S2, S3, puts /registry/configmaps/default/seat-14")
     await_fit(panel, REAL)
     crashed = press("Crash S")
     killed = press("Kill scheduler")

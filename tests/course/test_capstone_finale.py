@@ -2,7 +2,7 @@
 
 import pytest
 
-from course.pages import DESIGNS, PLAIN, edited, page_of
+from course.pages import DESIGNS, PLAIN, WRONG, edited, page_of
 from course.rough_night import rough_night, run_on
 from kv.test_on_a_page import RIGHT_PAGES, in_ci, right_page
 from raft_lab import Cluster, RaftLabError, Shop, as_server
@@ -74,6 +74,13 @@ def test_without_one_line_two_pods_print(name):
 def test_a_page_that_breaks_the_story_gets_no_happy_ending(bug):
     with pytest.raises(RaftLabError, match="cannot go on"):
         run_on(page_of(edited([bug])), "l14-colour-story")
+
+
+def test_a_page_that_applies_too_early_is_named_by_its_broken_promise():
+    page = page_of(edited(WRONG["applies-uncommitted"][1]))
+    with pytest.raises(RaftLabError, match="cannot go on"):
+        run_on(page, "l14-colour-story")
+    assert "broke its promise" in run_on(page, "l14-pods-story")["shown"].ending
 
 
 def test_the_demos_refuse_servers_that_are_not_etcd():

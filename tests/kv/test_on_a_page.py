@@ -112,6 +112,18 @@ def test_a_leader_that_is_cut_off_answers_no_read_unless_its_page_commits_alone(
         assert answered_reads(cluster) == answered
 
 
+def test_a_page_does_not_answer_a_read_that_the_engine_has_not_confirmed():
+    cluster = Cluster(3, server=KVServer)
+    cluster.elect("S1")
+    cluster.run(100)
+    cluster.partition({"S1"})
+    cluster.read("S1", name="r")
+    cluster.swap(as_server(Raft, KVServer))
+    cluster.read("S1", name="next")
+    cluster.run(100)
+    assert answered_reads(cluster) == []
+
+
 def test_a_single_server_reads_at_once():
     store = KV(Cluster(1, server=as_server(Raft, KVServer)))
     store.put("seat", "Ben")

@@ -4,12 +4,14 @@ import math
 
 import pytest
 
-from one_page.written_pages import SAFE, WRONG, on_message, page_with, stormy_run
+from one_page.written_pages import SAFE, WRONG, before_class, on_message, page_with, stormy_run
 from raft_lab import Cluster, HandlerError, as_server
-from raft_lab.one_page import Raft, old_entries
-from raft_lab.one_page.page import Page
+from raft_lab.one_page import old_entries
+from raft_lab.one_page.freezing import Freezer
 
 AS_OBJECTS = SAFE["dataclasses"]
+OWN_CLASS = "from dataclasses import make_dataclass\nLogEntry = make_dataclass('LogEntry', ['term', 'command'])"
+PAGES = SAFE | WRONG | {"entries of another class": (*before_class(OWN_CLASS), "append(Entry(", "append(LogEntry(")}
 ONCE = "if len(self.log) > 3 and self.id == 'S2':"
 MEDDLING = {
     "a plain tuple": on_message(f"{ONCE} self.log[1] = tuple(self.log[1])"),
@@ -23,6 +25,15 @@ MEDDLING = {
     "True in an object": (*AS_OBJECTS, *on_message(f"{ONCE} self.log[1].term = True")),
     "a marked object": (*AS_OBJECTS, *on_message(f"{ONCE} self.log[1].is_old = True")),
     "a kept object": (*AS_OBJECTS, *on_message(f"{ONCE} self.first, self.newest = self.log[1], self.log[-1]")),
+    "a kept no-op": (*AS_OBJECTS, *SAFE["entries with an index"], *on_message(f"{ONCE} self.first = self.log[1]")),
+    "one object twice": (*AS_OBJECTS, *on_message(f"{ONCE} self.log.append(self.log[1])")),
+    "a list in an entry": (
+        '"term command"',
+        '"term command seen_by", defaults=[None]',
+        "current_term, command)",
+        "current_term, command, [])",
+        *on_message(f"{ONCE} self.log[1].seen_by.append(self.id)"),
+    ),
     "a change and an error": (*AS_OBJECTS, *on_message(f"{ONCE} self.log[1].term += 1; 1 / 0")),
 }
 
@@ -57,21 +68,22 @@ def test_a_change_to_an_old_entry_is_noticed(name, monkeypatch):
 
 @pytest.mark.slow
 @pytest.mark.sample(3)
-@pytest.mark.parametrize("name", SAFE | WRONG)
+@pytest.mark.parametrize("name", PAGES)
 def test_random_runs_take_the_same_steps(name, monkeypatch):
-    server = as_server(page_with(*(SAFE | WRONG)[name]))
+    server = as_server(page_with(*PAGES[name]))
     whole, kept = both_ways(monkeypatch, lambda: [done for _, _, done in stormy_run(server, 3).steps(200)])
     assert kept == whole
 
 
-def test_a_step_translates_only_the_new_entries(monkeypatch):
-    cluster = Cluster(1, server=as_server(Raft))
+@pytest.mark.parametrize("name", ["ours", "dataclasses", "a no-op in words", "entries of another class"])
+def test_a_step_translates_only_the_new_entries(name, monkeypatch):
+    cluster = Cluster(1, server=as_server(page_with(*PAGES[name])))
     cluster.elect("S1")
     for number in range(50):
         cluster.propose(f"set x {number}")
-    translated, translate = [], Page.plain_entry
-    monkeypatch.setattr(Page, "plain_entry", lambda *arguments: translated.append(1) or translate(*arguments))
+    frozen, freeze = [], Freezer._freeze
+    monkeypatch.setattr(Freezer, "_freeze", lambda *arguments: frozen.append(1) or freeze(*arguments))
 
     cluster.propose("set x last")
 
-    assert len(translated) == 2  # the placeholder, and the entry from the previous step
+    assert 0 < len(frozen) < 50

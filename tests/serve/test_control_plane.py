@@ -3,6 +3,7 @@
 `browser/test_lesson_14.py` plays its panel on a student's page, with both failures.
 """
 
+import multiprocessing
 import os
 import signal
 import ssl
@@ -19,11 +20,14 @@ import pytest
 import needs
 from course.pages import PLAIN, page_of
 from raft_lab import Cluster, HandlerError, RaftLabError, Shop, as_server
-from raft_lab.kv import KVServer
+from raft_lab.kv import DeleteRange, KVServer, Put
+from raft_lab.kv.clients.process import one_request
 from raft_lab.kv.protocol import wire
 from raft_lab.one_page import Raft
 from raft_lab.tools import serve
 from raft_lab.tools.serve.control_plane import programs
+from raft_lab.tools.serve.control_plane.running import ControlPlane
+from raft_lab.tools.serve.journal import Journal
 from serve.clusters import FAST, output_of, wait_until
 from serve.served import MAIN
 
@@ -113,6 +117,14 @@ def test_kubectl_gets_its_words_without_a_shell_and_none_of_the_users_settings(i
     assert not unreadable.succeeded
 
 
+@pytest.mark.filterwarnings("ignore:.*fork")
+def test_a_pool_of_forked_workers_does_not_keep_the_programs_alive(tmp_path):
+    program = programs.Program("sleep", ["sleep", "600"], tmp_path)
+    with multiprocessing.get_context("fork").Pool(1):
+        program.kill()
+        assert running("sleep") == []
+
+
 def test_a_program_that_fails_is_quoted(install):
     install(kube_apiserver="echo unknown flag; exit 1", kubectl="exit 1")
     with pytest.raises(RaftLabError, match=r"kube-apiserver has ended\. It said: unknown flag"):
@@ -127,6 +139,47 @@ def test_an_error_in_the_page_names_its_line_and_its_prints_stay_hidden(install,
     assert "I lead" not in capsys.readouterr().out
 
 
+@pytest.mark.parametrize(
+    ("line", "lack"), [("self.votes.add(voter)", "no leader"), ("self.commit_index = index", "no entry")]
+)
+def test_a_raft_that_does_not_work_is_named_before_kubernetes_starts(line, lack, install, monkeypatch):
+    install(kube_apiserver="exit 1")
+    monkeypatch.setattr("raft_lab.tools.serve.control_plane.running.MAX_ELECTION_S", 0)
+    control_plane = ControlPlane(as_server(page_of(PLAIN.replace(line, "pass")), KVServer))
+    control_plane.cluster.run(2000)
+    with pytest.raises(RaftLabError, match=lack):
+        control_plane.start(print)
+
+
+def test_the_panel_says_what_is_true_in_any_order(install):
+    install()
+    panel = serve.real_kubernetes(as_server(Raft, KVServer))
+    key = b"/registry/configmaps/default/seat-14"
+
+    def after(**request):
+        panel._handle_custom_msg({**request, "n": 1}, [])
+        return panel._seen["move"]["label"]
+
+    panel._plane.live.run(one_request(Put(b"/registry/leases/one", "ÄRGER".encode())))
+    assert (after(do="find", text="ärger"), len(panel._seen["found"])) == ("Run kubectl", 1)
+    panel._plane.live.run(one_request(Put(key, b"Ben")))
+    assert after(do="look") == "Find it"
+    assert after(do="find", text="SEAT").startswith("Crash S")
+    panel._plane.live.run(one_request(DeleteRange(key)))
+    after(do="look")
+    assert [write["verb"] for write in panel._seen["found"]] == ["puts", "deletes"]
+
+    after(do="kill", name="scheduler-a")
+    assert after(do="kill", name="scheduler-b") == "Start scheduler-a"
+    panel.cluster.partition({"S1"})
+    assert after(do="look") == "Mend the cables"
+    after(do="crash", name="S1")
+    assert after(do="crash", name="S2") == "Restart S1"
+    panel._plane.live.pause()
+    assert after(do="look") == "Resume"
+    panel.close()
+
+
 def test_a_served_page_refuses_what_it_cannot_do():
     cluster = Cluster(3, server=as_server(Raft, KVServer))
     with serve.etcd(cluster) as endpoints, grpc.insecure_channel(endpoints[0]) as channel:
@@ -135,6 +188,12 @@ def test_a_served_page_refuses_what_it_cannot_do():
                 wire.callable_of(channel, name)(wire.message_class(wire.METHOD[name].request)(), timeout=60)
             assert refusal.value.code() == grpc.StatusCode.UNIMPLEMENTED
             assert "Raft on one page has" in refusal.value.details()
+
+
+def test_a_page_gets_no_journal(tmp_path):
+    cluster = Cluster(3, server=as_server(Raft, KVServer))
+    with Journal(tmp_path) as journal, pytest.raises(RaftLabError, match="a page"):
+        serve.etcd(cluster, journal=journal).__enter__()
 
 
 @pytest.mark.external

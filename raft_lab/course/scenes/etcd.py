@@ -41,11 +41,12 @@ def a_page_on_raft(*, server: type[Server] = KVServer) -> Picture:
         >>> from raft_lab.course.scenes import etcd
         >>> picture = etcd.a_page_on_raft()  # a notebook shows it at the end of a cell
     """
-    if server is not KVServer:
-        ending = "The leader died, and *the page missed nothing*. That was the talk’s first demo."
-        return stack_picture(keys.colours(server=server), "Colour the page", ending, unfolds=False)
-    ending = "With a majority back, the entry was committed after all. *A put that times out may still happen.*"
-    return stack_picture(keys.colours(loses_majority=True), "Colour the page", ending)
+    is_the_engine = server is KVServer
+    ending = "The leader died, and *the web page missed nothing*. That was the talk’s first demo."
+    if is_the_engine:
+        ending = "With a majority back, the entry was committed after all. *A put that times out may still happen.*"
+    film = keys.colours(loses_majority=is_the_engine, server=server)
+    return stack_picture(film, "Colour the page", ending, unfolds=is_the_engine)
 
 
 def shop_page() -> tuple[Cluster, KV, Site]:

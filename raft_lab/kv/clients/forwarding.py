@@ -14,6 +14,7 @@ from raft_lab.kv.protocol.errors import NO_LEADER
 from raft_lab.kv.protocol.requests import LeaseKeepAlive, Range, Request, Txn, only_reads
 from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Action, Propose, Read
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
 PATIENCE = Patience(pause_us=10_000)
@@ -112,7 +113,7 @@ class ForwardingCaller(Caller):
                     self.due_us = now_us + self.patience.pause_us
                 case Accepted(index, term) if action is self._last_sent:
                     self._wait_for_entry(call, _EntryId(index, term))
-                case Applied(index, _, reply) if self._entry == _committed_entry(done.world, index):
+                case Applied(index, _, reply) if self._entry == _applied_entry(done.world, action.actor, index):
                     self._reply = reply
                     self._finish_if_member_has_applied(call, done.world, now_us)
                 case ReadDone(read_id, _, store) if read_id == self._read_id and call.is_read:
@@ -167,8 +168,11 @@ class ForwardingCaller(Caller):
         return next((name for name in world.servers if name not in world.crashed), None)
 
 
-def _committed_entry(world: World, index: int) -> _EntryId:
-    return _EntryId(index, world.ghosts.committed.term(index))
+def _applied_entry(world: World, server: str, index: int) -> _EntryId:
+    """Return the entry that a server has applied. A faulty page may apply what is not committed, or not there."""
+    is_page = ServerTraits(world.behaviour).is_page
+    log = world.servers[server].log if is_page else world.ghosts.committed
+    return _EntryId(index, log.term(index) if 0 <= index <= log.last_index else -1)
 
 
 def how_to_read(request: Request) -> str:

@@ -95,6 +95,8 @@ def _summary(electors: Electors, film: Film, pods: TwoPods) -> str:
     of_raft = "No leader of Raft lacked a committed entry."
     if film.etcd.has_lost_an_entry:
         of_raft = "Raft lost a committed entry."
+    elif violations := electors.cluster.violations:
+        of_raft = f"But Raft broke its promise “{violations[0][1].invariant}”."
     if len(pods.seats) > 1:
         return f"*Both pods print seat 14.* {of_raft}"
     of_sale = f"Only {next(iter(pods.seats))} prints" if pods.seats else "No pod prints"

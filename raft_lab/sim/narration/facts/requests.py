@@ -98,7 +98,7 @@ def _read(step: ServerStep, how: str) -> list[Fact]:
     if how == "local":
         data = _in_a_few_words(answer.data)
         return [step.fact("reads_locally", data=f": {data}" if data else "")]
-    if how == "lease":
+    if how == "lease" and not step.traits.is_page:
         return [step.fact("reads_by_lease"), *_later_leader(step)]
     if not step.quorums.can_commit(step.old.configuration, {step.name}):
         return [step.fact("reads_unasked")]

@@ -7,10 +7,11 @@ from typing import Any
 
 import traitlets
 
-from raft_lab import Cluster, Entry, RaftLabError
+from raft_lab import Cluster, RaftLabError
 from raft_lab.sim import World
 from raft_lab.tools.serve.control_plane.running import SCHEDULERS, ControlPlane
-from raft_lab.tools.serve.control_plane.story import Story, find_writes, put_in
+from raft_lab.tools.serve.control_plane.search import Write, find_writes
+from raft_lab.tools.serve.control_plane.story import Story
 from raft_lab.view.assets import Script
 from raft_lab.view.lab.encoding.badge import is_the_readers
 from raft_lab.view.payload import Json
@@ -40,8 +41,8 @@ class KubernetesPanel(Widget):
         self._numbers = RequestNumbers()
         self._console = {"command": "", "output": "", "is_running": False}
         self._search = ""
-        self._found: list[tuple[int, Entry]] = []
-        self._violation = ""
+        self._found: list[Write] = []
+        self._searched: object = None  # the words and the logs from which that result came
         self._refreshing = threading.RLock()
         self._stopped = threading.Event()
         super().__init__()
@@ -53,7 +54,7 @@ class KubernetesPanel(Widget):
         with self._refreshing:
             self._stopped.set()
             self._plane.close()
-            self._seen = {**self._seen, "is_stopped": True}
+            self._seen = {**self._seen, "is_stopped": True, "console": {**self._console, "is_running": False}}
 
     def close(self) -> None:
         """End all programs, delete their files, and remove the panel from the notebook."""
@@ -83,12 +84,14 @@ class KubernetesPanel(Widget):
                 threading.Thread(target=self._run_kubectl, args=[line], daemon=True).start()  # it may take seconds
             case {"do": "find", "text": str(words)}:
                 self._search = words.strip()
-                self._found = find_writes(self.cluster.world, self._search) if self._search else []
-                self._story.has_found_a_write |= bool(self._found)
             case {"do": "crash", "name": str(server)}:
                 self.cluster.crash(server)
             case {"do": "restart", "name": str(server)}:
                 self.cluster.restart(server)
+            case {"do": "heal"}:
+                self.cluster.heal()
+            case {"do": "resume"}:
+                self._plane.live.resume()
             case {"do": "kill", "name": scheduler} if scheduler in SCHEDULERS:
                 self._plane.kill_scheduler(scheduler)
             case {"do": "start", "name": scheduler} if scheduler in SCHEDULERS:
@@ -117,19 +120,21 @@ class KubernetesPanel(Widget):
 
     def _content(self) -> Json:
         with self.cluster.lock:
-            world = self.cluster.world
-            if not self._violation and (violations := self.cluster.violations):
-                self._violation = violations[0][1].reason  # the cluster will soon delete that step
+            world, leader = self.cluster.world, self.cluster.leader
+        searching = (self._search, [state.log for state in world.servers.values()])
+        if searching != self._searched:
+            self._searched = searching
+            self._found = find_writes(world, self._search) if self._search else []
         return {
             "raft": "your Raft" if is_the_readers(world.behaviour) else "our Raft",
-            "move": self._story.next_move().as_json(),
+            "move": self._story.strip(world, leader, self._found),
             "schedulers": [{"name": name, "state": self._plane.state_of(name)} for name in SCHEDULERS],
             "servers": [_encode_server(world, name) for name in world.servers],
             "console": self._console,
             "search": self._search,
-            "found": [_encode_write(world, index, entry) for index, entry in self._found],
+            "found": [write._asdict() for write in self._found],
             "error": self._error(),
-            "violation": self._violation,
+            "violation": self._plane.violation(),
             "is_stopped": False,
         }
 
@@ -144,11 +149,3 @@ class KubernetesPanel(Widget):
 def _encode_server(world: World, name: str) -> Json:
     state = world.servers[name]
     return {"name": name, "role": world.role(name), "term": state.current_term, "entries": state.log.last_index}
-
-
-def _encode_write(world: World, index: int, entry: Entry) -> Json:
-    put = put_in(entry)
-    assert put is not None
-    logs = {name: state.log for name, state in world.servers.items()}
-    holders = [name for name, log in logs.items() if log.matches(index, entry.term)]
-    return {"index": index, "term": entry.term, "key": put.key.decode(errors="replace"), "servers": holders}

@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 import sys
+import weakref
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
@@ -13,6 +14,20 @@ PROGRAMS = ("kube-apiserver", "kube-scheduler", "kubectl")
 INSTALL = "conda install -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34"
 KUBECONFIG = "kubeconfig"
 MAX_OUTPUT_BYTES = 100_000
+
+
+_leashes: "weakref.WeakSet[subprocess.Popen[bytes]]" = weakref.WeakSet()
+
+
+def _drop_leashes() -> None:
+    """Close a forked process's copies of the pipes. A pool of workers would otherwise keep the programs alive."""
+    for leash in _leashes:
+        if leash.stdin is not None:
+            leash.stdin.close()
+
+
+if sys.platform != "win32":
+    os.register_at_fork(after_in_child=_drop_leashes)
 
 
 class CannotStart(RaftLabError):
@@ -69,6 +84,7 @@ class Program:
                 env=environment,
                 start_new_session=True,  # so that interrupting another cell does not reach it
             )
+        _leashes.add(self._leash)
 
     @property
     def is_running(self) -> bool:
@@ -78,7 +94,8 @@ class Program:
     def output(self) -> str:
         """Return the beginning of what it has printed."""
         with self._log.open("rb") as log:
-            return log.read(MAX_OUTPUT_BYTES).decode(errors="replace")
+            text = log.read(MAX_OUTPUT_BYTES).decode(errors="replace")
+            return f"{text}\n… and more, after these {MAX_OUTPUT_BYTES:,} bytes." if log.read(1) else text
 
     def has_printed(self, words: bytes) -> bool:
         """Return whether these words, in lower case, are anywhere in its output."""

@@ -13,8 +13,10 @@ from pathlib import Path
 from typing import Literal, NamedTuple
 
 from raft_lab import Cluster, RaftLabError, Server
+from raft_lab.base.terminal import shell_command
 from raft_lab.base.words import names
-from raft_lab.kv import KVServer
+from raft_lab.kv import EtcdError, KVServer, Range
+from raft_lab.kv.clients.process import one_request
 from raft_lab.one_page.declaration import NAMES
 from raft_lab.raft.guard.printing import silenced_in
 from raft_lab.sim.timing import AS_ETCD
@@ -23,9 +25,11 @@ from raft_lab.tools.serve.addresses import HERE, listen
 from raft_lab.tools.serve.control_plane.programs import KUBECONFIG, CannotStart, Program, find_programs
 
 SCHEDULERS = ("scheduler-a", "scheduler-b")
+MAX_ELECTION_S = 30
 MAX_BOOT_S = 300
 MAX_KUBECTL_S = 20
 _POLL_S = 0.5
+_OF_A_SHELL = frozenset({"|", "<", ">", ">>", "&&"})
 
 SchedulerState = Literal["leads", "on standby", "killed", "exited"]
 
@@ -65,6 +69,7 @@ class ControlPlane:
         self._programs: dict[str, Program] = {}
         self._killed: set[str] = set()
         self._numbers = itertools.count(1)
+        self._violation = ""
         self.is_open = False
 
     # Starting and closing
@@ -77,16 +82,13 @@ class ControlPlane:
             RaftLabError: a program has ended, or is not ready in time.
         """
         try:
-            folder = tempfile.TemporaryDirectory(prefix="raft-lab-kubernetes-", ignore_cleanup_errors=True)
-            self._folder = Path(self._closing.enter_context(folder))  # only this user may open it
-            self.kubeconfig = self._folder / KUBECONFIG
             endpoints = self._closing.enter_context(self._serve_etcd(self.cluster))
             self.live = endpoints.live
             if ServerTraits(self.cluster.world.behaviour).is_page:  # its prints would flood other cells
                 self._closing.enter_context(silenced_in(self.live.call(_current_thread())))
             self.is_open = True
 
-            self._wait("Raft elects a leader", lambda: self.cluster.leader is not None, report)
+            self._wait_for_raft(report)
             self._start_api_server([f"http://{address}" for address in endpoints])
             self._wait("kube-apiserver starts", lambda: self.kubectl("get --raw /readyz").succeeded, report)
             for name in SCHEDULERS:
@@ -96,13 +98,28 @@ class ControlPlane:
             self.close()
             raise
 
+    def _wait_for_raft(self, report: Callable[[str], None]) -> None:
+        """Wait until etcd answers a strong read. Otherwise, Kubernetes would get the blame for a faulty Raft."""
+        deadline_s = time.monotonic() + MAX_ELECTION_S
+
+        def answers_a_read() -> bool:
+            if time.monotonic() > deadline_s:
+                lack = "has committed no entry" if self.cluster.leader else "has no leader"
+                raise RaftLabError(f"After {MAX_ELECTION_S} seconds, this Raft {lack}. Does it pass its check?")
+            try:
+                self.live.run(one_request(Range(b"/")), timeout=1)
+            except (EtcdError, TimeoutError):
+                return False
+            return True
+
+        self._wait("Raft elects a leader", answers_a_read, report)
+
     def _wait(self, what: str, is_done: Callable[[], bool], report: Callable[[str], None]) -> None:
         deadline_s = time.monotonic() + MAX_BOOT_S
         report(what)
         while not is_done():
             self.check()
-            if ended := [program for program in self._programs.values() if not program.is_running]:
-                raise RaftLabError(f"{ended[0].name} has ended. It said: {ended[0].last_words()}")
+            self._check_run(*SCHEDULERS)
             if time.monotonic() > deadline_s:
                 raise RaftLabError(f"this step has not ended after {MAX_BOOT_S} seconds: {what}")
             time.sleep(_POLL_S)
@@ -112,9 +129,21 @@ class ControlPlane:
         """Raise the error that keeps the control plane from working, if there is one."""
         if self.live.trouble is not None:
             raise self.live.trouble
-        api_server = self._programs.get("kube-apiserver")
-        if api_server and not api_server.is_running:
-            raise RaftLabError(f"kube-apiserver has ended. It said: {api_server.last_words()}")
+        self._check_run("kube-apiserver")
+
+    def _check_run(self, *names: str) -> None:
+        """Raise an error if one of these programs has been started, and has ended."""
+        for program in filter(None, map(self._programs.get, names)):
+            if not program.is_running:
+                before = f"Raft has broken a promise. {self.violation()} Then " if self.violation() else ""
+                raise RaftLabError(f"{before}{program.name} has ended. It said: {program.last_words()}")
+
+    def violation(self) -> str:
+        """Return the first broken promise of Raft that was noticed, or ''. The cluster itself forgets old steps."""
+        with self.cluster.lock:
+            if not self._violation and (violations := self.cluster.violations):
+                self._violation = violations[0][1].reason
+        return self._violation
 
     def close(self) -> None:
         """End all programs, and delete their files. A second call does nothing."""
@@ -133,6 +162,9 @@ class ControlPlane:
             return self._programs[name]
 
     def _start_api_server(self, etcd_urls: list[str]) -> None:
+        folder = tempfile.TemporaryDirectory(prefix="raft-lab-kubernetes-", ignore_cleanup_errors=True)
+        self._folder = Path(self._closing.enter_context(folder))  # only this user may open it
+        self.kubeconfig = self._folder / KUBECONFIG
         with listen(HERE, 0) as probe:
             port = probe.getsockname()[1]
         token = secrets.token_hex()
@@ -195,6 +227,9 @@ class ControlPlane:
             return KubectlAnswer(f"This line cannot be read: {error}.", False)
         if words[:1] == ["kubectl"]:
             del words[0]
+        if words[:1] == ["edit"] or not _OF_A_SHELL.isdisjoint(words):
+            command = shell_command(self._paths["kubectl"], "--kubeconfig", self.kubeconfig)
+            return KubectlAnswer(f"There is no shell and no editor here. In a terminal, begin with:\n{command}", False)
         program = self._start(f"kubectl-{next(self._numbers)}", "kubectl", words)
         code = program.wait(MAX_KUBECTL_S)
         with self._lock:

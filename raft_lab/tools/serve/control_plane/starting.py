@@ -5,6 +5,7 @@ import time
 
 from raft_lab import Server
 from raft_lab.base.browser import refuse_in_browser
+from raft_lab.course.progress.answers import memory
 from raft_lab.kv import KVServer
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.tools.serve.control_plane.panel import KubernetesPanel
@@ -32,7 +33,7 @@ def real_kubernetes(server: type[Server] = KVServer) -> KubernetesPanel | None:
     Raises:
         TypeError: `server` is not a class of etcd's servers.
         HandlerError: a handler has failed during the start. The message has its line.
-        RaftLabError: a program has ended during the start, or is not ready after five minutes.
+        RaftLabError: a program has ended during the start, or that takes too long.
 
     Example:
         >>> from raft_lab import as_server
@@ -47,17 +48,28 @@ def real_kubernetes(server: type[Server] = KVServer) -> KubernetesPanel | None:
     except (CannotStart, MissingLibrary) as refusal:
         print(refusal)  # noqa: T201  an error would stop Run All
         return None
-    _stop_running_panel()
+    if _has_failed_its_check(getattr(server, "page", None)):
+        print("This page has not passed its last check. Is a line still missing?")  # noqa: T201
     progress = _Progress(control_plane)
     try:
+        if _panels:
+            progress.say("Stopping the Kubernetes that is still running…")
+            _stop_running_panel()
         control_plane.start(progress.show)
         _panels.append(KubernetesPanel(control_plane))
-    except BaseException:  # such as an interrupt
+    except BaseException as error:
         control_plane.close()
+        if isinstance(error, KeyboardInterrupt):  # a notebook would show dozens of our lines
+            vars(error)["_render_traceback_"] = lambda: ["Interrupted. Run this cell again to start Kubernetes."]
         raise
     finally:
         progress.hide()
     return _panels[0]
+
+
+def _has_failed_its_check(page: object) -> bool:
+    """Return whether a page was checked, but has not passed. The capstone has just asked its reader to break it."""
+    return any(answer is page for _, answer in memory.latest.values()) and page not in memory.passed.values()
 
 
 @atexit.register
@@ -80,11 +92,11 @@ class _Progress:
             self._steps.append(step)
         entries = max(state.log.last_index for state in self._cluster.world.servers.values())
         seconds = time.monotonic() - self._begun_s
-        self._print(f"Step {len(self._steps)} of 3: {step}… ({seconds:.0f} s; Raft’s log ends at entry {entries})")
+        self.say(f"Step {len(self._steps)} of 3: {step}… ({seconds:.0f} s; Raft’s log ends at entry {entries})")
 
     def hide(self) -> None:
-        self._print("")
+        self.say("")
 
-    def _print(self, line: str) -> None:
+    def say(self, line: str) -> None:
         self._width = max(self._width, len(line))
         print(f"\r{line:{self._width}}\r", end="", flush=True)  # noqa: T201

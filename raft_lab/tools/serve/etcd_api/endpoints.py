@@ -16,6 +16,7 @@ from typing import Any, Unpack
 from raft_lab import Cluster, RaftLabError
 from raft_lab.kv.protocol.errors import MissingLibrary
 from raft_lab.sim import World
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.tools.serve.addresses import is_loopback, reached_at, written
 from raft_lab.tools.serve.etcd_api.member import Directory, Member
 from raft_lab.tools.serve.journal import SNAPSHOT_EVERY, Journal
@@ -189,6 +190,11 @@ def _rare_garbage_collection() -> Iterator[None]:
         gc.set_threshold(*usual)
 
 
+def _refuse_a_page(cluster: object) -> None:
+    if isinstance(cluster, Cluster) and ServerTraits(cluster.world.behaviour).is_page:
+        raise RaftLabError("a journal saves only the engine's fields, but a page chooses its own: leave out `journal`")
+
+
 @contextlib.contextmanager
 def etcd(
     cluster: Cluster | Live,
@@ -220,7 +226,7 @@ def etcd(
         TypeError: `cluster` is not a cluster of `KVServer`s.
         ValueError: `port` or `speed` is out of range.
         PortTaken: another program uses one of the ports.
-        RaftLabError: `host` is not an address of this machine.
+        RaftLabError: `host` is not an address of this machine, or there is a `journal` for servers from `as_server`.
         MissingLibrary: a package is not installed. The message says how to install it.
 
     Example:
@@ -239,6 +245,7 @@ def etcd(
     if isinstance(port, bool) or not isinstance(port, int) or not 0 <= port <= HIGHEST_PORT:
         raise ValueError(f"port must be a number from 1 to {HIGHEST_PORT}, or 0 for any free port, not {port!r}")
     if journal is not None:
+        _refuse_a_page(cluster.cluster if isinstance(cluster, Live) else cluster)
         options.setdefault("compact_above", SNAPSHOT_EVERY)
     _allow_many_open_files()
     with _rare_garbage_collection(), living(cluster, **options) as live:

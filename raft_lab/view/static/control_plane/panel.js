@@ -20,7 +20,7 @@ import { showStrip } from "../lab/tour_strip.js";
  * @property {{name: string, role: string, term: number, entries: number}[]} servers
  * @property {{command: string, output: string, is_running: boolean}} console
  * @property {string} search
- * @property {{index: number, term: number, key: string, servers: string[]}[]} found
+ * @property {{position: number, term: number, verb: string, key: string, servers: string[]}[]} found
  * @property {string} error what keeps Kubernetes from working, or ""
  * @property {string} violation the first promise that Raft has broken, or ""
  * @property {boolean} is_stopped
@@ -96,7 +96,7 @@ class Panel {
 
   /** @param {ControlPlaneState} state */
   #captionOf({ error, violation, servers, schedulers }) {
-    if (this.#isOff) return { headline: "Kubernetes is not running.", reason: "The picture shows how it ended." };
+    if (this.#isOff) return { headline: "Kubernetes is not running.", reason: "Its data is gone." };
     if (error) return { headline: "An error has stopped Kubernetes.", reason: error };
     if (violation) return { headline: "Raft has broken a promise.", reason: violation };
     const ofRaft = leadersInWords(servers.filter(({ role }) => role === "leader"), "Raft");
@@ -106,8 +106,9 @@ class Panel {
   }
 
   /** @param {ControlPlaneState["schedulers"][number]} scheduler */
-  #schedulerPart({ name, state }) {
-    const isDown = state === "killed" || state === "exited";
+  #schedulerPart({ name, state: latestState }) {
+    const state = this.#isOff ? "stopped" : latestState;
+    const isDown = state !== "leads" && state !== "on standby";
     return this.#cardPart(name, markup`<p>${state}</p>`, state === "leads", isDown, isDown ? "Start" : "Kill");
   }
 
@@ -115,9 +116,10 @@ class Panel {
    * @param {ControlPlaneState["servers"][number]} server
    * @param {ControlPlaneState["found"][number]} [found] the entry to look for in its log
    */
-  #serverPart({ name, role, term, entries }, found) {
-    const isDown = role === "crashed";
-    const slip = found?.servers.includes(name) &&
+  #serverPart({ name, role: latestRole, term, entries }, found) {
+    const role = this.#isOff ? "stopped" : latestRole;
+    const isDown = role === "crashed" || this.#isOff;
+    const slip = found?.verb === "puts" && found.servers.includes(name) &&
       markup`<span class="cp-slip" data-hue=${hueOf(found.term)}>${found.key.split("/").at(-1)}</span>`;
     const lines = markup`
       <p>${role}</p>
@@ -178,8 +180,8 @@ function consoleText({ console: { command, output, is_running } }) {
 function foundPart({ search, found }) {
   if (!search) return markup`<p class="rl-quiet">Type a part of a key or of a value, such as “lease”.</p>`;
   if (!found.length) return markup`<p>No entry writes “${search}”.</p>`;
-  return found.map(({ index, term, key, servers }) =>
-    markup`<p><b>Entry ${index}</b> (term ${term}), on ${servers.join(", ") || "no server"}: <code>${key}</code></p>`
+  return found.map(({ position, term, verb, key, servers }) =>
+    markup`<p><b>Entry ${position}</b> (term ${term}), on ${servers.join(", ")}, ${verb} <code>${key}</code></p>`
   );
 }
 
