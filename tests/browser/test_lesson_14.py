@@ -60,6 +60,7 @@ def play_real_kubernetes(lesson: Lesson) -> None:
     press("Ask kubectl")
     expect(says).to_contain_text("owner: Ben", timeout=TAKEOVER_MS)
 
+    expect(panel).to_contain_text("Seat 14 is still sold.")
     [successor] = {"scheduler-a", "scheduler-b"} - {killed}
     expect(panel.get_by_role("group", name=successor)).to_contain_text("leads")
     expect(panel.get_by_role("group", name=crashed)).to_contain_text("crashed")

@@ -11,7 +11,7 @@ from raft_lab import Cluster, RaftLabError
 from raft_lab.sim import World
 from raft_lab.tools.serve.control_plane.running import SCHEDULERS, ControlPlane
 from raft_lab.tools.serve.control_plane.search import Write, find_writes
-from raft_lab.tools.serve.control_plane.story import Story
+from raft_lab.tools.serve.control_plane.story import READ, Story
 from raft_lab.view.assets import Script
 from raft_lab.view.lab.encoding.badge import is_the_readers
 from raft_lab.view.payload import Json
@@ -25,6 +25,10 @@ _NO_CONTAINER = "The API server and the schedulers are real. There is no node, s
 class KubernetesPanel(Widget):
     """Shows the real control plane, and lets you use it and break it. `real_kubernetes` returns one.
 
+    Args:
+        control_plane: the programs, which have started.
+        warning: a sentence to show all the time.
+
     Attributes:
         cluster: etcd's three servers. `cluster.lab()` shows their messages, and can cut the network.
         kubeconfig: the file with which other programs reach the API server, until it is stopped.
@@ -33,7 +37,8 @@ class KubernetesPanel(Widget):
     _esm = Script("control_plane/panel.js")
     _seen: Any = traitlets.Dict().tag(sync=True)
 
-    def __init__(self, control_plane: ControlPlane) -> None:
+    def __init__(self, control_plane: ControlPlane, warning: str = "") -> None:
+        self._warning = warning
         self.cluster: Cluster = control_plane.cluster
         self.kubeconfig: Path = control_plane.kubeconfig
         self._plane = control_plane
@@ -102,6 +107,7 @@ class KubernetesPanel(Widget):
     def _run_kubectl(self, line: str) -> None:
         try:
             output = self._plane.kubectl(line).text
+            self._story.has_asked = line == READ
         except (RaftLabError, OSError, ValueError) as error:
             output = str(error)
         self._console = {"command": line, "output": output, "is_running": False}
@@ -135,6 +141,7 @@ class KubernetesPanel(Widget):
             "found": [write._asdict() for write in self._found],
             "error": self._error(),
             "violation": self._plane.violation(),
+            "warning": self._warning,
             "is_stopped": False,
         }
 

@@ -236,7 +236,7 @@ class ControlPlane:
             del self._programs[program.name]
             text = program.output().rstrip() if self.is_open else ""
         if code is None:
-            text += f"\nkubectl was stopped after {MAX_KUBECTL_S} seconds."
+            text += f"\nkubectl was stopped, because a command may take only {MAX_KUBECTL_S} seconds here."
         return KubectlAnswer(text.lstrip("\n"), code == 0)
 
 

@@ -12,6 +12,7 @@ from raft_lab.tools.serve.control_plane.panel import KubernetesPanel
 from raft_lab.tools.serve.control_plane.programs import CannotStart
 from raft_lab.tools.serve.control_plane.running import ControlPlane
 
+_FAILED_ITS_CHECK = "Your Raft has failed its last check. If you have taken a line out, put it back."
 _panels: list[KubernetesPanel] = []  # the one that runs, if any
 
 
@@ -34,13 +35,6 @@ def real_kubernetes(server: type[Server] = KVServer) -> KubernetesPanel | None:
         TypeError: `server` is not a class of etcd's servers.
         HandlerError: a handler has failed during the start. The message has its line.
         RaftLabError: a program has ended during the start, or that takes too long.
-
-    Example:
-        >>> from raft_lab import as_server
-        >>> from raft_lab.kv import KVServer
-        >>> from raft_lab.one_page import Raft
-        >>> from raft_lab.tools import serve
-        >>> panel = serve.real_kubernetes(as_server(Raft, KVServer))  # doctest: +SKIP
     """
     refuse_in_browser("start other programs", "Install raft_lab on your machine for this, or open it on Binder.")
     try:
@@ -48,15 +42,14 @@ def real_kubernetes(server: type[Server] = KVServer) -> KubernetesPanel | None:
     except (CannotStart, MissingLibrary) as refusal:
         print(refusal)  # noqa: T201  an error would stop Run All
         return None
-    if _has_failed_its_check(getattr(server, "page", None)):
-        print("This page has not passed its last check. Is a line still missing?")  # noqa: T201
+    warning = _FAILED_ITS_CHECK if _has_failed_its_check(getattr(server, "page", None)) else ""
     progress = _Progress(control_plane)
     try:
         if _panels:
             progress.say("Stopping the Kubernetes that is still running…")
             _stop_running_panel()
         control_plane.start(progress.show)
-        _panels.append(KubernetesPanel(control_plane))
+        _panels.append(KubernetesPanel(control_plane, warning))
     except BaseException as error:
         control_plane.close()
         if isinstance(error, KeyboardInterrupt):  # a notebook would show dozens of our lines

@@ -23,13 +23,14 @@ import { showStrip } from "../lab/tour_strip.js";
  * @property {{position: number, term: number, verb: string, key: string, servers: string[]}[]} found
  * @property {string} error what keeps Kubernetes from working, or ""
  * @property {string} violation the first promise that Raft has broken, or ""
+ * @property {string} warning what to say all the time, or ""
  * @property {boolean} is_stopped
  */
 
-const EXAMPLES = "Try: get namespaces\n     get leases -n kube-system\n     run web --image=nginx\n     get events";
+const EXAMPLES = "Try: get namespaces\n     get configmaps\n     run web --image=nginx\n     get events";
 
 class Panel {
-  #strip = make("section", { class: "rl-tour", "aria-label": "Task" });
+  #strip = make("section", { class: "rl-tour", "aria-label": "Task", tabindex: "-1" });
   #command = make("input", { class: "rl-input", spellcheck: "false", autocapitalize: "off" });
   #search = make("input", { class: "rl-input", spellcheck: "false", autocapitalize: "off" });
   #isOff = false;
@@ -90,19 +91,23 @@ class Panel {
       if (move.request.do === "kubectl") this.#command.value = move.request.text;
       if (move.request.do === "find") this.#search.value = move.request.text;
       this.send(move.request);
+      this.frame.sheet.scrollIntoView({ block: "nearest" }); // the reader may have scrolled during the long start
     };
+    const hadFocus = this.#strip.matches(":focus-within");
     showStrip(this.#strip, task, { ...move, choices: move.label ? [{ label: move.label, press }] : [] });
+    if (hadFocus) (this.#strip.querySelector("button") ?? this.#strip).focus({ preventScroll: true });
   }
 
   /** @param {ControlPlaneState} state */
-  #captionOf({ error, violation, servers, schedulers }) {
+  #captionOf({ error, violation, warning, servers, schedulers }) {
     if (this.#isOff) return { headline: "Kubernetes is not running.", reason: "Its data is gone." };
     if (error) return { headline: "An error has stopped Kubernetes.", reason: error };
     if (violation) return { headline: "Raft has broken a promise.", reason: violation };
     const ofRaft = leadersInWords(servers.filter(({ role }) => role === "leader"), "Raft");
     const ofSchedulers = leadersInWords(schedulers.filter(({ state }) => state === "leads"), "the schedulers");
     const reason = "The API server and the schedulers are real. There is no node, so no container runs.";
-    return { headline: `${ofRaft} ${ofSchedulers}`, reason };
+    const remarks = warning ? [{ kind: /** @type {const} */ ("warning"), text: warning }] : [];
+    return { headline: `${ofRaft} ${ofSchedulers}`, reason, remarks };
   }
 
   /** @param {ControlPlaneState["schedulers"][number]} scheduler */
@@ -178,8 +183,10 @@ function consoleText({ console: { command, output, is_running } }) {
 
 /** @param {ControlPlaneState} state */
 function foundPart({ search, found }) {
-  if (!search) return markup`<p class="rl-quiet">Type a part of a key or of a value, such as “lease”.</p>`;
-  if (!found.length) return markup`<p>No entry writes “${search}”.</p>`;
+  if (!search) {
+    return markup`<p class="rl-quiet">Type a word, such as “lease”, to see the last three entries that have it.</p>`;
+  }
+  if (!found.length) return markup`<p>No entry has “${search}” in its key or its value.</p>`;
   return found.map(({ position, term, verb, key, servers }) =>
     markup`<p><b>Entry ${position}</b> (term ${term}), on ${servers.join(", ")}, ${verb} <code>${key}</code></p>`
   );
