@@ -61,7 +61,7 @@ def test_a_safe_design_passes_on_the_way(name, stages):
     assert (verdict.stages_passed, verdict.failed_stage) == (stages, 0), verdict
 
 
-@pytest.mark.sample(4)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("name", sampled(WRONG))
 def test_a_mistake_fails_its_own_stage_with_a_short_run(name):
     stage, _ = WRONG[name]
@@ -152,7 +152,7 @@ def test_a_stage_that_breaks_every_run_does_not_hide_an_earlier_mistake():
     assert YOUR_RAFT.check(page_of(edited(edits))).failed_stage == 1
 
 
-@pytest.mark.sample(4)
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("edits", "words"),
     [

@@ -62,7 +62,7 @@ class Load:
         self.slowness = 5 if page else 1  # a page cannot hand over its office, so a fault must last for an election
         server = as_server(page, KVServer) if page else with_rules(KVServer, "pre-vote")
         self.run = Run(SERVERS[:3], seed=seed, timing=LOSSY, server=server, without=without)
-        self.clients = Clients(self.run, Patience(150_000, 20_000, 1_200_000))
+        self.clients = Clients(self.run, Patience(150_000, 20_000, self.slowness * 1_200_000))
         self.watches = [
             self.clients.watch(WatchCreate("a/", prefix_end("a/"), 1, prev_kv=True)),
             self.clients.watch(WatchCreate("b/1", start_revision=1)),

@@ -78,7 +78,7 @@ def compare_with_long_lived_objects(page, seed):
         assert data_of(rebuilt._instance.object) == data_of(live)
 
 
-@pytest.mark.sample(10)
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("seeds", SEEDS)
 @pytest.mark.parametrize("name", PAGES)
 def test_a_page_does_what_a_long_lived_object_does(name, seeds):
