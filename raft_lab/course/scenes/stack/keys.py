@@ -26,11 +26,11 @@ def led_by_s1(*, rules: Sequence[str] = (), without: Sequence[str] = (), server:
     optional_rules = () if ServerTraits(server).is_page else rules
     cluster = Cluster(3, server=server, timing=_TIMING, rules=optional_rules, without=without)
     cluster.elect("S1")
-    settle(cluster, "the followers do not hear from S1", lambda: all(cluster[name].leader_id for name in cluster))
+    wait_for(cluster, "the followers do not hear from S1", lambda: all(cluster[name].leader_id for name in cluster))
     return cluster
 
 
-def settle(cluster: Cluster, or_else: str, is_done: Callable[[], object]) -> None:
+def wait_for(cluster: Cluster, or_else: str, is_done: Callable[[], object]) -> None:
     """Let as much time pass as the engine needs for a commit. A page may need more, until `is_done` returns true."""
     for _ in range(_PATIENCE_MS // _UNTIL_ALL_KNOW_MS):
         cluster.run(_UNTIL_ALL_KNOW_MS)
@@ -63,7 +63,7 @@ def colours(*, loses_majority: bool = False, server: type[Server] = KVServer) ->
     with film.move(text, "Kill the leader", "Watch S2 and S3."):
         cluster.crash("S1")
         cluster.run_until(leader=True)
-        settle(cluster, "the new leader does not apply the put", lambda: _is_applied_everywhere(cluster))
+        wait_for(cluster, "the new leader does not apply the put", lambda: _is_applied_everywhere(cluster))
     text = f"{cluster.leader} leads now, and it has the entry, so the key is still pink. *Does the page still follow?*"
     with film.move(text, "Put green", "Two of three servers are a majority."):
         page.put("green")
@@ -76,7 +76,7 @@ def colours(*, loses_majority: bool = False, server: type[Server] = KVServer) ->
 
 
 def _await_colour(cluster: Cluster, page: WatchingPage, colour: str) -> None:
-    settle(cluster, f"the page does not turn {colour}", lambda: page.colour == colour)
+    wait_for(cluster, f"the page does not turn {colour}", lambda: page.colour == colour)
 
 
 def _is_applied_everywhere(cluster: Cluster) -> bool:

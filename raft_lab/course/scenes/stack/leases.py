@@ -1,6 +1,6 @@
 """Stories in which two pods want the Lease: a race, a Raft without one of its rules, and a frozen pod."""
 
-from raft_lab.course.scenes.stack.keys import led_by_s1, run_until_appended, settle
+from raft_lab.course.scenes.stack.keys import led_by_s1, run_until_appended, wait_for
 from raft_lab.kube import Electors
 from raft_lab.kube.api.requests import Update
 from raft_lab.kv import KVServer
@@ -41,7 +41,7 @@ def _run_until_quiet(electors: Electors) -> None:
 
     electors.run(_UNTIL_ANSWERED_S)
     if ServerTraits(electors.cluster.world.behaviour).is_page:
-        settle(electors.cluster, "the pods get no answer", is_quiet)
+        wait_for(electors.cluster, "the pods get no answer", is_quiet)
 
 
 def race(*, has_crashes: bool = False) -> Film:
