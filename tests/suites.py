@@ -24,7 +24,7 @@ NOT_QUICK = ("browser", "external", "slow")
 MARKS_OF_FIXTURES = {"chromium_path": "browser", "live_site": "external", "go_compiler": "external"}
 """A test gets these marks if it uses the fixture, directly or through another one."""
 CORE_FOLDERS = (
-    *("base", "raft", "relatives", "sim", "one_page", "histories", "search", "compare", "check", "bugs"),
+    *("base", "raft", "guard", "relatives", "sim", "one_page", "histories", "search", "compare", "check", "bugs"),
     *("kv", "kube", "game", "view", "course", "lessons"),
 )
 

@@ -2,7 +2,7 @@
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.usage_warnings import warn
-from raft_lab.raft.guard.checks import mistake
+from raft_lab.guard.checks import mistake
 from raft_lab.sim import Cluster
 from raft_lab.sim.traits import ServerTraits
 

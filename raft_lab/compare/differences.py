@@ -31,9 +31,9 @@ from raft_lab.compare.situations.small import (
     small_situations,
 )
 from raft_lab.compare.wording import situation_in_words
+from raft_lab.guard.checks import mistake
+from raft_lab.guard.step import explained
 from raft_lab.raft import AppendEntries, Log, Server, Snapshot, base, with_rules
-from raft_lab.raft.guard.checks import mistake
-from raft_lab.raft.guard.step import explained
 from raft_lab.raft.state import ElectionTimeout, Event, Outcome, Receive, State
 from raft_lab.sim import Action, World
 from raft_lab.sim.shop.server import Shop

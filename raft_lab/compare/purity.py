@@ -23,10 +23,10 @@ from raft_lab.base.errors import TOO_MUCH_WORK, HandlerError, ImpureHandler
 from raft_lab.base.values import FrozenMap
 from raft_lab.compare.situations.situation import Situation, make_state
 from raft_lab.compare.situations.small import KINDS, small_situations
+from raft_lab.guard.checks import mistake
+from raft_lab.guard.drift import sources_of_drift
+from raft_lab.guard.student_code import outside_values, student_code
 from raft_lab.raft import Event, Outcome, Rejected, Server
-from raft_lab.raft.guard.checks import mistake
-from raft_lab.raft.guard.drift import sources_of_drift
-from raft_lab.raft.guard.student_code import outside_values, student_code
 from raft_lab.search.renaming import renamed
 from raft_lab.sim.traits import ServerTraits
 

@@ -7,8 +7,8 @@ from itertools import combinations, count, islice, product
 from raft_lab import Configuration, Server
 from raft_lab.compare.differences import Difference
 from raft_lab.compare.situations.situation import FIVE, FOUR, JOINT, THREE, WITH_LEARNER, make_state
-from raft_lab.raft.guard.step import explained
-from raft_lab.raft.guard.work_limit import limited
+from raft_lab.guard.step import explained
+from raft_lab.guard.work_limit import limited
 from raft_lab.sim.choices import Choices
 
 _CONFIGURATIONS = (

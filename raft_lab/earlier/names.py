@@ -33,6 +33,7 @@ MOVED = {
     "raft_lab.kube.stages": "raft_lab.kube.scenarios",
     "raft_lab.programs": "raft_lab.tools.programs",
     "raft_lab.raft.errors": "raft_lab.base.errors",
+    "raft_lab.raft.guard": "raft_lab.guard",
     "raft_lab.raft.values": "raft_lab.base.values",
     "raft_lab.recordings": "raft_lab.tools.replay",
     "raft_lab.serve": "raft_lab.tools.serve",

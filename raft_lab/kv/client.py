@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from raft_lab.base.usage_warnings import warns_on_instances
 from raft_lab.base.values import Value
+from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.clients.watch import BaseWatch
@@ -23,7 +24,6 @@ from raft_lab.kv.protocol import requests as etcd
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.transactions import check_request
 from raft_lab.raft import base
-from raft_lab.raft.guard.numpy_values import without_numpy
 from raft_lab.sim import ActionRefused, Cluster
 
 if TYPE_CHECKING:

@@ -14,9 +14,9 @@ from types import CodeType, FrameType
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.guard.step import where_it_failed
+from raft_lab.guard.work_limit import is_students_file
 from raft_lab.raft import Log
-from raft_lab.raft.guard.step import where_it_failed
-from raft_lab.raft.guard.work_limit import is_students_file
 
 TEXTS: dict[str, str] = tomllib.loads(Path(__file__).with_name("mistakes.toml").read_text(encoding="utf-8"))
 PLACE = re.compile(r" \(line (?P<number>\d+) of (?P<function>[\w<>]+): (?P<text>.*)\)")

@@ -9,10 +9,10 @@ from enum import Enum, EnumType
 from types import CodeType, FunctionType
 from typing import Any
 
+from raft_lab.guard.student_code import enclosing_variables, nested_code, outside_values, student_code
 from raft_lab.one_page import raft
 from raft_lab.one_page.mistakes import PageMistake
 from raft_lab.raft import Entry, Noop
-from raft_lab.raft.guard.student_code import enclosing_variables, nested_code, outside_values, student_code
 
 ATOMS = frozenset({type(None), bool, int, float, str, bytes})
 MESSAGES = ("RequestVote", "RequestVoteReply", "AppendEntries", "AppendEntriesReply")

@@ -1,4 +1,4 @@
-"""A single Raft server, without a network, a clock or a user interface. It needs only the standard library.
+"""A single Raft server, without a network, a clock or a user interface. It imports no other library.
 
 Read the files in this order, with the extended version of the Raft paper open:
 
@@ -14,6 +14,7 @@ Read the files in this order, with the extended version of the Raft paper open:
     server.py               all parts together
     rules.py, switching.py  turn single rules off or on, to show why each is needed
     quorums.py, omissions.py  what the classes in the folder `relatives` change or leave out
+    guarding.py             the hook through which the folder `guard` runs a user's subclass
 
 From core.py to server.py, the class in each file extends the class in the file before it.
 
@@ -22,8 +23,7 @@ Figure 2, a docstring that begins with "Leaders:" or "Candidates:" applies to se
 
 Many rules are small methods that only return True or False. `rules.py` replaces them to turn a rule off or on.
 
-All data are immutable values (`raft_lab.base.values`). The folder `guard` is not part of Raft: it explains the mistakes
-in handlers that students write.
+All data are immutable values (`raft_lab.base.values`).
 """
 
 from raft_lab.base.errors import HandlerError, RaftLabError

@@ -6,6 +6,7 @@ from typing import Any, ClassVar
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.values import FrozenMap
+from raft_lab.raft.guarding import guard
 from raft_lab.raft.log import Command, Entry
 from raft_lab.raft.machine import Machine, Session
 from raft_lab.raft.messages import ReadIndex
@@ -90,9 +91,7 @@ class Clients(Reconfiguration):
         """Call `apply`. A user's version gets a copy of the data, which it may change."""
         if is_ours(type(self).apply):
             return self.apply(data, op)
-        from raft_lab.raft.guard.own_program import run_on_a_copy
-
-        return run_on_a_copy(self, data, op)
+        return guard().run_on_a_copy(self, data, op)
 
     def apply(self, data: Any, op: Any) -> tuple[Any, Any]:
         """Apply `op` to the state machine's data. Return the new data, and the reply to the client.

@@ -2,12 +2,11 @@
 
 import functools
 import re
-from collections.abc import Coroutine, Generator
 from typing import Any, ClassVar
 
 from raft_lab.base.authorship import is_all_ours, is_ours, sign
-from raft_lab.base.errors import HandlerError
 from raft_lab.raft.clients import Clients
+from raft_lab.raft.guarding import guard
 from raft_lab.raft.messages import Message
 from raft_lab.raft.quorums import MAJORITIES, Quorums
 from raft_lab.raft.state import Event, Follower, Leader, Outcome, Receive, State
@@ -106,18 +105,15 @@ class Server(Clients):
         name = _handler_of(type(m).__name__)
         returned = getattr(self, name)(m)
         if returned is not None:  # a common mistake: returning the reply instead of sending it
-            raise HandlerError(f"{type(self).__name__}.{name} {_gave(returned)}, which has no effect: use self.send(…)")
+            guard().refuse_result(self, name, returned)
 
-    # Checks for classes that students write. They are imported late, because our own classes need none of them.
+    # The classes that users write are guarded; see guarding.py.
 
     def __init_subclass__(cls) -> None:
         """Raise a `HandlerError` if a student's class declares something that cannot work, such as an `__init__`."""
         sign(cls, depth=2)  # records which module defines the class, so that `is_ours` can tell
         if not is_ours(cls):
-            from raft_lab.raft.guard import checks, overrides
-
-            checks.check_declaration(cls)
-            overrides.refuse_suspended(cls)
+            guard().check_class(cls)
         if _changes_only_the_machine(cls):
             cls.another_machine = True
         super().__init_subclass__()
@@ -143,9 +139,7 @@ class Server(Clients):
         """
         if is_all_ours(cls):  # type: ignore[arg-type]
             return super().step(state, event, now)
-        from raft_lab.raft.guard.step import step as guarded_step
-
-        return guarded_step(cls, state, event, now)
+        return guard().step(cls, state, event, now)
 
 
 _OF_THE_MACHINE = frozenset({"apply", "commands", "compact_above", "example_commands", "first_data", "vocabulary"})
@@ -166,13 +160,3 @@ def _changes_only_the_machine(cls: type[Server]) -> bool:
 def _handler_of(kind: str) -> str:
     """Return the name of the method for an event or a message of this kind: `on_request_vote` for `RequestVote`."""
     return "on" + re.sub(r"(?=[A-Z])", "_", kind).lower()
-
-
-def _gave(returned: object) -> str:
-    """Describe what a handler returned, for an error message."""
-    if isinstance(returned, Coroutine):
-        returned.close()  # otherwise, Python warns that it was never awaited
-        return "is written with async"
-    if isinstance(returned, Generator):
-        return "is written with yield"
-    return f"returned {returned!r:.100}"

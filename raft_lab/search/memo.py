@@ -1,9 +1,9 @@
 """Remember the steps of a class of servers, so that a handler runs only once for each different state and event."""
 
 from raft_lab.base.errors import ImpureHandler
+from raft_lab.guard.checks import mistake
+from raft_lab.guard.step import explained
 from raft_lab.raft import Event, Outcome, Server, State, base
-from raft_lab.raft.guard.checks import mistake
-from raft_lab.raft.guard.step import explained
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.shop.server import Shop
 

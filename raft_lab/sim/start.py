@@ -71,9 +71,9 @@ def check_one_leader_per_term(world: World) -> None:
 
 
 def check_handlers(server: type[Server]) -> None:
-    """Check that the methods of a user's class really replace Raft's; see `raft/guard/overrides.py`."""
+    """Check that the methods of a user's class really replace Raft's; see `guard/overrides.py`."""
     if not is_all_ours(server):  # type: ignore[arg-type]
-        from raft_lab.raft.guard.overrides import check_overrides  # it is slow to import, and seldom needed
+        from raft_lab.guard.overrides import check_overrides  # it is slow to import, and seldom needed
 
         check_overrides(server)
         promises_of(ServerTraits(server))  # raises if the class promises an invariant that does not exist

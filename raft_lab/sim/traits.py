@@ -162,7 +162,7 @@ class ServerTraits:
         first_data = getattr(self.server, "first_data", Server.first_data)
         if not self.has_own_program:
             return first_data
-        from raft_lab.raft.guard.own_program import stored  # only a user's code needs the guard
+        from raft_lab.guard.own_program import stored  # only a user's code needs the guard
 
         return stored(first_data, self.server)
 

@@ -7,7 +7,7 @@ import pytest
 
 from raft_lab.course import MAY_WRITE, REQUEST_VOTE
 from raft_lab.course.exercises.feedback.lines import lines_run
-from raft_lab.raft.guard.printing import SHOWN, FirstLines
+from raft_lab.guard.printing import SHOWN, FirstLines
 
 pytestmark = pytest.mark.slow
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from raft_lab.raft.guard.student_code import functions_in, imports_in, package_of, student_code
+from raft_lab.guard.student_code import functions_in, imports_in, package_of, student_code
 
 _OURS = "raft_lab"
 

@@ -14,12 +14,12 @@ from raft_lab.course.capstone.partner import partner
 from raft_lab.course.capstone.stages import CRASH, LEADER, names_up_to
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.feedback.lines import CodeLine, lines_run
+from raft_lab.guard.student_code import functions_in, student_code
 from raft_lab.one_page.fields import first_fields
 from raft_lab.one_page.host import Host, hosted
 from raft_lab.one_page.page import Page, instructions_of
 from raft_lab.one_page.raft import Raft
 from raft_lab.raft import Event, Server, State
-from raft_lab.raft.guard.student_code import functions_in, student_code
 
 _USUAL_FIELDS = frozenset(vars(Raft("S1", [], None)))  # type: ignore[no-untyped-call]
 

@@ -10,7 +10,7 @@ from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.check_modes import awaited, is_recording, may_record, without_records
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.progress.answers import remember
-from raft_lab.raft.guard.printing import FirstLines, printing_to
+from raft_lab.guard.printing import FirstLines, printing_to
 
 Check = TypeVar("Check", bound=Callable[..., Verdict])
 

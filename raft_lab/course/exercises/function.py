@@ -13,9 +13,9 @@ from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
-from raft_lab.raft.guard.numpy_values import without_numpy
-from raft_lab.raft.guard.step import where_it_failed
-from raft_lab.raft.guard.work_limit import limited
+from raft_lab.guard.numpy_values import without_numpy
+from raft_lab.guard.step import where_it_failed
+from raft_lab.guard.work_limit import limited
 
 Case = Callable[[Callable[..., Any]], str]
 """Calls the student's function, and returns what is wrong with the result, or ''. A second line has the details."""

@@ -8,7 +8,7 @@ from typing import Any
 
 from raft_lab import HandlerError, Server
 from raft_lab.base.authorship import is_ours
-from raft_lab.raft.guard.student_code import outside_values, student_code
+from raft_lab.guard.student_code import outside_values, student_code
 
 _ENGINE_NAMESPACES = [vars(sys.modules[cls.__module__]) for cls in Server.__mro__ if cls is not object]
 """The global names of the modules that make up `Server`."""

@@ -6,8 +6,8 @@ from types import FunctionType
 from typing import Any
 
 from raft_lab.base.authorship import is_ours
+from raft_lab.guard.checks import FIELDS
 from raft_lab.raft import Server
-from raft_lab.raft.guard.checks import FIELDS
 
 
 def of_proxy(answer: type, name: str) -> Any:

@@ -10,7 +10,7 @@ from raft_lab.course.exercises.feedback.card import card_for_lab, card_of, conte
 from raft_lab.course.exercises.feedback.lines import CodeLine
 from raft_lab.course.exercises.feedback.listing import listing_as_html, listing_as_text
 from raft_lab.course.exercises.record import Record
-from raft_lab.raft.guard.printing import silence
+from raft_lab.guard.printing import silence
 
 # The layers of a check, in order
 SITUATIONS = "small situations"

@@ -13,9 +13,9 @@ from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.declaration import Lesson
-from raft_lab.raft.guard.checks import FIELD_TYPES
-from raft_lab.raft.guard.step import explained
-from raft_lab.raft.guard.work_limit import limited
+from raft_lab.guard.checks import FIELD_TYPES
+from raft_lab.guard.step import explained
+from raft_lab.guard.work_limit import limited
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.actions import Deliver
 from raft_lab.sim.invariants.of_raft.order import SAFETY

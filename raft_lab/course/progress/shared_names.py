@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 from types import FrameType
 from typing import Any
 
+from raft_lab.guard.student_code import student_code
 from raft_lab.raft import Server
-from raft_lab.raft.guard.student_code import student_code
 
 
 class Callers:

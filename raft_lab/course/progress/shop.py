@@ -15,8 +15,8 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.course.exercises.exercise import Exercise
 from raft_lab.course.progress.answers import my_answer
 from raft_lab.course.progress.shared_names import Callers, RenamedField, SharedName
+from raft_lab.guard.student_code import functions_in
 from raft_lab.raft import Server
-from raft_lab.raft.guard.student_code import functions_in
 from raft_lab.sim.shop.server import Shop
 
 Answers = Mapping[Exercise, type[Server]]

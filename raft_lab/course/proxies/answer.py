@@ -24,10 +24,10 @@ from raft_lab.course.proxies.protocol import (
     StepInput,
     with_rules,
 )
-from raft_lab.raft.guard import work_limit
-from raft_lab.raft.guard.numpy_values import without_numpy
-from raft_lab.raft.guard.step import where_it_failed
-from raft_lab.raft.guard.student_code import student_code
+from raft_lab.guard import work_limit
+from raft_lab.guard.numpy_values import without_numpy
+from raft_lab.guard.step import where_it_failed
+from raft_lab.guard.student_code import student_code
 from raft_lab.sim.saved import outcomes
 
 if TYPE_CHECKING:

@@ -8,7 +8,7 @@ from types import FunctionType, GetSetDescriptorType, MemberDescriptorType
 from typing import Any, Generic
 
 from raft_lab.base.values import Value
-from raft_lab.raft.guard.student_code import package_of
+from raft_lab.guard.student_code import package_of
 
 Write = Callable[[Any], str]  # returns an expression for a value
 _ADDING_METHODS = {"dataclasses", "reprlib", "enum", "typing", "collections"}  # these modules add methods

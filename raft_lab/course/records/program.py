@@ -34,8 +34,8 @@ from raft_lab.course.exercises.record import MAX_CODE_CHARS
 from raft_lab.course.records import classes
 from raft_lab.course.records.libraries import import_of
 from raft_lab.course.records.sources import CannotRecord, Definition, definition_of, rename, spell_out_super
-from raft_lab.raft.guard.numpy_values import without_numpy
-from raft_lab.raft.guard.student_code import enclosing_variables, global_names, student_code
+from raft_lab.guard.numpy_values import without_numpy
+from raft_lab.guard.student_code import enclosing_variables, global_names, student_code
 
 _FILE = "<recorded answer>"
 _LITERALS = (type(None), bool, int, str, bytes)

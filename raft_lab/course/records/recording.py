@@ -19,9 +19,9 @@ from raft_lab.course.proxies.answer import MAX_WORK
 from raft_lab.course.records.dry_run import rehearse
 from raft_lab.course.records.program import program_of
 from raft_lab.course.records.sources import CannotRecord
-from raft_lab.raft.guard.printing import silence
-from raft_lab.raft.guard.student_code import functions_in
-from raft_lab.raft.guard.work_limit import work_done
+from raft_lab.guard.printing import silence
+from raft_lab.guard.student_code import functions_in
+from raft_lab.guard.work_limit import work_done
 
 KEEP_THE_OUTPUT = "If you hand this in, save the notebook with this output. It records the answer that was checked."
 _DOWNLOAD_IT = "To hand this in, use “Download my work” at the end of the lesson."

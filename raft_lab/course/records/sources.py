@@ -9,7 +9,7 @@ import sys
 from collections.abc import Iterator, Mapping
 from types import CodeType, FunctionType
 
-from raft_lab.raft.guard.student_code import nested_code
+from raft_lab.guard.student_code import nested_code
 
 Definition = ast.FunctionDef | ast.Lambda
 

@@ -6,6 +6,7 @@ from typing import Any, TypedDict
 
 from raft_lab.base.showing import Shown
 from raft_lab.base.values import Value
+from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.kube.election.context import Clock, Context
 from raft_lab.kube.election.elector import (
     JITTER_FACTOR,
@@ -17,7 +18,6 @@ from raft_lab.kube.election.elector import (
 )
 from raft_lab.kube.election.locks import LOCK_TYPES, ObjectLock, new_lock
 from raft_lab.kube.election.sidecar import Sidecar
-from raft_lab.raft.guard.numpy_values import without_numpy
 
 CLIENT_GO = "client-go"
 SIDECAR = "sidecar"

@@ -6,6 +6,7 @@ from typing import Any, TypeVar, Unpack, cast
 
 from raft_lab.base.errors import with_python
 from raft_lab.base.values import FrozenMap
+from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.kube.api.dispatch import perform
 from raft_lab.kube.api.requests import Request
 from raft_lab.kube.election.settings import SettingChanges, duration_us, to_us
@@ -14,7 +15,6 @@ from raft_lab.kube.pods.pod import API, BACK, CRASHED, DELETED, STORE, THERE, Po
 from raft_lab.kube.pods.state import PodState
 from raft_lab.kube.pods.timeline import PAUSED
 from raft_lab.kv.clients.process import Process
-from raft_lab.raft.guard.numpy_values import without_numpy
 from raft_lab.sim import ActionRefused
 from raft_lab.sim.actions import Arguments
 

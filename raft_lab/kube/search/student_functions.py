@@ -9,12 +9,12 @@ from math import inf
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.guard.printing import FirstLines
+from raft_lab.guard.step import explained
+from raft_lab.guard.work_limit import limited
 from raft_lab.kube.election.elector import SECOND, MayTakeOver
 from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.kube.search.question import AHEAD_S, NEW, OLD, Patience
-from raft_lab.raft.guard.printing import FirstLines
-from raft_lab.raft.guard.step import explained
-from raft_lab.raft.guard.work_limit import limited
 
 _OBSERVED_US = 1_000_000 * SECOND  # when the pod saw the record change; late enough for all times to be positive
 _WAITS_IN_LEASES = (*(eighths / 8 for eighths in range(17)), 3, 4, 10, 1000, 1_000_000)

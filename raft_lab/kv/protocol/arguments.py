@@ -5,8 +5,8 @@ from dataclasses import Field, fields
 from typing import Any, ClassVar, NamedTuple
 
 from raft_lab.base.values import Value
+from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.kv.protocol.keys import as_bytes
-from raft_lab.raft.guard.numpy_values import without_numpy
 
 MAX_INT64 = 2**63 - 1
 """The largest number in etcd's protocol, which uses 64 bits."""

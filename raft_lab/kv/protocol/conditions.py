@@ -3,9 +3,9 @@
 from dataclasses import dataclass
 from typing import Any
 
+from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.kv.protocol.keys import as_bytes, prefix_end
 from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget
-from raft_lab.raft.guard.numpy_values import without_numpy
 
 
 @dataclass(frozen=True, slots=True, eq=False)

@@ -33,7 +33,7 @@ def _applies_entries(change: Change) -> bool:
 )
 def same_data(change: Change, after: World) -> Reasons:
     """Servers that have applied the same entries have the same data, and a command's reply follows from them."""
-    from raft_lab.raft.guard.drift import cause_of_drift  # only a user's code needs the guard
+    from raft_lab.guard.drift import cause_of_drift  # only a user's code needs the guard
 
     if after.ghosts.wiped:  # then the servers may have applied different entries, which other invariants report
         return

@@ -52,7 +52,7 @@ class MachineWords:
         kind: type = type(self._vocabulary)
         if is_all_ours(kind):
             return question(self._vocabulary)
-        from raft_lab.raft.guard.work_limit import limited  # only a user's code needs the guard
+        from raft_lab.guard.work_limit import limited  # only a user's code needs the guard
 
         try:
             words: T = limited(kind, "a command", question, self._vocabulary)

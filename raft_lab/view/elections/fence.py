@@ -6,9 +6,9 @@ from contextlib import redirect_stdout
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.raft.guard.printing import FirstLines
-from raft_lab.raft.guard.step import explained
-from raft_lab.raft.guard.work_limit import limited
+from raft_lab.guard.printing import FirstLines
+from raft_lab.guard.step import explained
+from raft_lab.guard.work_limit import limited
 
 MayWrite = Callable[[Any, int], Any]
 """Takes what the fence remembers and a token. Returns whether to accept the write, and what to remember."""

@@ -13,12 +13,12 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.words import exact_seconds
+from raft_lab.guard.printing import printing_to
+from raft_lab.guard.work_limit import is_students_file
 from raft_lab.one_page.freezing import fields_of
 from raft_lab.one_page.sorted_set import SortedSet
 from raft_lab.one_page.wire import is_number
 from raft_lab.raft import Log
-from raft_lab.raft.guard.printing import printing_to
-from raft_lab.raft.guard.work_limit import is_students_file
 from raft_lab.raft.state import Candidate, Follower, Leader
 
 _ACTIONS = ("send", "apply", "redirect", "reset_election_timer")

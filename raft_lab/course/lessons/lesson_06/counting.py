@@ -11,6 +11,7 @@ from raft_lab.base.errors import FailureKind, HandlerError, failure_kind_of
 from raft_lab.course.exercises.function import Case, CaseFailure, FunctionExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.lesson_06.race import Exchange, Increment, Race
+from raft_lab.guard.step import where_it_failed
 from raft_lab.kv.clients.clients import Clients
 from raft_lab.kv.clients.process import Pause, Program
 from raft_lab.kv.protocol.requests import Put, Range
@@ -18,7 +19,6 @@ from raft_lab.kv.protocol.responses import KeyValue, PutResponse, RangeResponse,
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.keyspace import keyspace
 from raft_lab.kv.store.store import Store
-from raft_lab.raft.guard.step import where_it_failed
 from raft_lab.sim.choices import Choices
 
 _KEY = "visits"

@@ -11,14 +11,14 @@ from typing import Any, NamedTuple
 
 from raft_lab import Cluster
 from raft_lab.base.errors import HandlerError, failure_kind_of
+from raft_lab.guard.step import where_it_failed
+from raft_lab.guard.work_limit import limited
 from raft_lab.kv.clients.process import Pause, Program, Until
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.etcdctl import parse_request
 from raft_lab.kv.protocol.requests import Put, WatchCreate
 from raft_lab.kv.server import REQUESTS, KVServer, apply
 from raft_lab.kv.store.store import Store
-from raft_lab.raft.guard.step import where_it_failed
-from raft_lab.raft.guard.work_limit import limited
 from raft_lab.sim import World
 
 Increment = Callable[[str], Program]

@@ -18,7 +18,7 @@ from raft_lab.course.lessons.lesson_02 import figure_8
 from raft_lab.course.lessons.lesson_08.broken_runs import STORIES, broken_run, led_by_three, two_candidates
 from raft_lab.course.lessons.lesson_08.broken_worlds import broken_worlds
 from raft_lab.course.lessons.lesson_08.legal_worlds import MAX_SERVERS, legal_worlds
-from raft_lab.raft.guard.work_limit import limited
+from raft_lab.guard.work_limit import limited
 from raft_lab.sim import Violation, World, scenarios
 
 Predicate = Callable[[World], bool]

@@ -24,7 +24,7 @@ from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies.answer import Answerer, error_message
 from raft_lab.course.proxies.protocol import NEW_PICKLER, REPLY_LENGTH, Description, ProxyRequest
 from raft_lab.course.records.program import run_program
-from raft_lab.raft.guard.work_limit import work_done
+from raft_lab.guard.work_limit import work_done
 from raft_lab.tools.grading.own.modules import run_as_module
 from raft_lab.tools.grading.sandbox.definitions import NoAnswer, find
 from raft_lab.tools.grading.sandbox.excerpt import Excerpt, Found

@@ -31,6 +31,7 @@ assert sys.platform != "win32"  # tells mypy that signals and `fork` exist
 _FOR_ANSWERS = (
     "base",
     "raft",
+    "guard",
     "sim",
     "histories",
     "search",

@@ -15,10 +15,10 @@ from typing import Literal, NamedTuple
 from raft_lab import Cluster, RaftLabError, Server
 from raft_lab.base.terminal import shell_command
 from raft_lab.base.words import names
+from raft_lab.guard.printing import silenced_in
 from raft_lab.kv import EtcdError, KVServer, Range
 from raft_lab.kv.clients.process import one_request
 from raft_lab.one_page.declaration import NAMES
-from raft_lab.raft.guard.printing import silenced_in
 from raft_lab.sim.timing import AS_ETCD
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.tools.serve.addresses import HERE, listen

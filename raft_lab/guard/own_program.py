@@ -13,7 +13,7 @@ from typing import Any
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.usage_warnings import warn
 from raft_lab.base.values import ABSENT, MAX_COPIED_ITEMS, FrozenList, FrozenMap, FrozenSet, freeze
-from raft_lab.raft.guard.checks import mistake
+from raft_lab.guard.checks import mistake
 
 _COLLECTIONS = (Mapping, MappingView, list, tuple, set, frozenset)
 _FROZEN_COLLECTIONS = frozenset({FrozenMap, FrozenList, FrozenSet, tuple})

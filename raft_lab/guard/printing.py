@@ -8,7 +8,7 @@ import threading
 from collections.abc import Iterator
 from typing import Any, TextIO
 
-from raft_lab.raft.guard.work_limit import is_students_file
+from raft_lab.guard.work_limit import is_students_file
 
 SHOWN = 10  # the number of lines that are shown
 AND_SO_ON = "… and so on. A check calls your code thousands of times.\n"

@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.usage_warnings import warn
-from raft_lab.raft.guard.student_code import nested_code, student_code
+from raft_lab.guard.student_code import nested_code, student_code
 
 SIMILAR = 0.8  # from this ratio of `difflib` on, two names resemble each other
 

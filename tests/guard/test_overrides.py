@@ -6,7 +6,7 @@ import functools
 import pytest
 
 from raft_lab import Cluster, HandlerError, Server, explore, fuzz, without
-from raft_lab.raft.guard.overrides import misspellings
+from raft_lab.guard.overrides import misspellings
 
 
 def defined(source):

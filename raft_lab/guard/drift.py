@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from types import ModuleType
 from typing import NamedTuple
 
-from raft_lab.raft.guard.student_code import imports_in, outside_values, student_code
+from raft_lab.guard.student_code import imports_in, outside_values, student_code
 
 _CHANCE = "uses random numbers, and each server draws its own"
 _CLOCK = "reads a clock, and each server reads it at another time"

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 import pytest
 
 from raft_lab import Server
-from raft_lab.raft.guard.student_code import enclosing_variables, student_code
+from raft_lab.guard.student_code import enclosing_variables, student_code
 
 
 def first_helper():

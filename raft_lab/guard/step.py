@@ -11,12 +11,12 @@ from typing import TypeVar
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError, failure_kind_of
+from raft_lab.guard.checks import check_results, mistake
+from raft_lab.guard.numpy_values import without_numpy
+from raft_lab.guard.student_code import student_code
+from raft_lab.guard.work_limit import is_students_file, limited
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.core import Core
-from raft_lab.raft.guard.checks import check_results, mistake
-from raft_lab.raft.guard.numpy_values import without_numpy
-from raft_lab.raft.guard.student_code import student_code
-from raft_lab.raft.guard.work_limit import is_students_file, limited
 from raft_lab.raft.state import Event, Outcome, Receive, State
 
 T = TypeVar("T")
