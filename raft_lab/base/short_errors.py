@@ -31,10 +31,12 @@ def shorten_errors_in_notebooks() -> None:
     @functools.wraps(show_traceback)
     def show_briefly(*arguments: Any, **options: Any) -> Any:
         error = sys.exception()  # None for `%tb`
-        wants_all = getattr(shell.InteractiveTB, "mode", "") == "Verbose"
-        if error is None or wants_all or hasattr(error, "_render_traceback_") or not _is_a_refusal(error):
+        try:
+            lines = _brief_lines(error) if error is not None and _is_shortened(error, shell) else []
+        except Exception:  # whatever has changed in IPython, the reader must still see the error
+            lines = []
+        if not lines:
             return show_traceback(*arguments, **options)
-        lines = _brief_lines(error)
         vars(error)["_render_traceback_"] = lambda: lines
         try:
             return show_traceback(*arguments, **options)
@@ -42,6 +44,12 @@ def shorten_errors_in_notebooks() -> None:
             del vars(error)["_render_traceback_"]
 
     shell.showtraceback = show_briefly
+
+
+def _is_shortened(error: BaseException, shell: Any) -> bool:
+    """Return whether to show an error briefly. After `%xmode Verbose`, the reader wants to see everything."""
+    wants_all = getattr(getattr(shell, "InteractiveTB", None), "mode", "") == "Verbose"
+    return not wants_all and not hasattr(error, "_render_traceback_") and _is_a_refusal(error)
 
 
 def _is_a_refusal(error: BaseException) -> bool:
@@ -62,7 +70,7 @@ def _brief_lines(error: BaseException) -> list[str]:
     places = [*_places_of(error), *_places_of(error.__cause__)]
     own_places = [place for place in places if _is_the_readers(place)][-_MAX_LINES:]
     return [
-        *map(_line_at, own_places),
+        *filter(None, map(_line_at, own_places)),
         f"{type(error).__name__}: {error}",
         *getattr(error, "__notes__", ()),
         "For the whole traceback, run %tb.",
@@ -79,7 +87,10 @@ def _is_the_readers(place: TracebackType) -> bool:
 
 
 def _line_at(place: TracebackType) -> str:
+    """Return a line with its number, or '' if Python does not have its text, as under `%%time`."""
     [frame] = traceback.extract_tb(place, limit=1)
+    if not frame.line:
+        return ""
     file = "" if _module_at(place) == "__main__" else f" of {Path(frame.filename).name}"
     function = f", in {frame.name}" if frame.name.isidentifier() else ""  # and not "<module>" or "<lambda>"
     return f"Line {frame.lineno}{file}{function}: {frame.line}"

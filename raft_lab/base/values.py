@@ -49,6 +49,8 @@ class _Frozen(type):
         if repr is None:
             repr = cls.shows_all_fields  # noqa: A001  the name is that of the option of `dataclass`
         cls = dataclass(frozen=True, slots=True, repr=repr)(cls)
+        if "__classcell__" in body:  # `super()` finds its class there, and must get the second one
+            body["__classcell__"].cell_contents = cls
         if cls.__module__.startswith("raft_lab."):  # in other classes, new methods would count as a student's code
             use_quick_methods(cls)
             cls.__setattr__ = _refuse_assignment  # that of `dataclass` raises an obscure error for a property
@@ -210,9 +212,7 @@ class Chain(Generic[T]):
         if len(items) == position:  # no longer chain uses the list yet
             items.append(item)
         # The list now has an item at `position`. It may be that of a longer chain, or of a thread that appended first.
-        # Unlike `==`, `in` does not compare an object with itself, so the item that we have just appended costs little.
-        can_share = item in items[position : position + 1]
-        if not can_share:
+        if items[position] is not item and not is_same(items[position], item):  # the first test only saves a call
             items = [*items[:position], item]
         self.shared = items
         self.length = position + 1
@@ -232,17 +232,16 @@ class Chain(Generic[T]):
     def begins_like(self, other: Chain[T], length: int) -> bool:
         """Return whether the first `length` items of both are equal.
 
-        If they are, and one chain has only these items, it uses the other's list from now on. Its items stay the same,
-        but the next comparison is quick.
+        If they are, and one chain has only these items, it may use the other's list from now on. Its items stay the
+        same, but the next comparison is quick.
         """
         if self.shared is other.shared:
             return True
         if self.shared[:length] != other.shared[:length]:
             return False
-        if self.length == length:
-            self.shared = other.shared
-        elif other.length == length:
-            other.shared = self.shared
+        shorter, longer = (self, other) if self.length == length else (other, self)
+        if shorter.length == length and all(map(_have_same_types, self.shared[:length], other.shared)):
+            shorter.shared = longer.shared
         return True
 
     def __eq__(self, other: object) -> bool:
@@ -256,6 +255,28 @@ class Chain(Generic[T]):
 
     def __repr__(self) -> str:
         return f"<Chain of length {self.length}>"
+
+
+def is_same(one: Any, other: Any) -> bool:
+    """Return whether one value can replace the other. It is not enough that they are equal, as 1 and True are."""
+    return one is other or (one == other and _have_same_types(one, other))
+
+
+def _have_same_types(one: Any, other: Any) -> bool:
+    """Return whether two equal values have the same kind of number in each place."""
+    if one is other:
+        return True
+    if isinstance(one, int | float):
+        return all(isinstance(one, kind) == isinstance(other, kind) for kind in (bool, float))
+    if isinstance(one, tuple):
+        return all(map(_have_same_types, one, other))
+    if isinstance(one, frozenset):
+        return sorted(map(repr, one)) == sorted(map(repr, other))
+    if isinstance(one, dict):
+        return _have_same_types(tuple(one.items()), tuple((key, other[key]) for key in one))
+    fields = getattr(one, "__dataclass_fields__", {}) if type(one) is type(other) else {}
+    compared = (declared.name for declared in fields.values() if declared.compare)
+    return all(_have_same_types(getattr(one, name, None), getattr(other, name, None)) for name in compared)
 
 
 def extend(chain: Chain[T] | None, items: Iterable[T]) -> Chain[T] | None:

@@ -5,7 +5,7 @@ installed library. The verdict therefore does not depend on the machine or its l
 interpreter or a library, such as `sum(itertools.repeat(1))`, cannot be counted.
 
 Jumps and calls are counted as they happen. Python 3.12 and later report them, and can leave out those of libraries. On
-Python 3.11, we trace calls, and every instruction of functions that have a loop.
+Python 3.11, we trace calls, and every instruction of functions that have a loop. Both end when no handler runs.
 """
 
 import atexit
@@ -13,6 +13,8 @@ import contextlib
 import ctypes
 import dis
 import functools
+import linecache
+import os
 import sys
 import sysconfig
 import threading
@@ -20,6 +22,7 @@ from collections.abc import Callable
 from pathlib import Path
 from types import CodeType, FrameType
 from typing import Any
+from weakref import WeakValueDictionary
 
 import raft_lab
 from raft_lab.base.authorship import home
@@ -134,9 +137,11 @@ def limited(definition: Any, where: str, call: Callable[..., Any], *arguments: A
         _budget.spent += allowed - max(_budget.left, 0)
         _budget.left = outer_budget
     name = getattr(definition, "__name__", type(definition).__name__)
+    text = linecache.getline(_budget.stopped_in.co_filename, _budget.stopped_line() or 0).strip()
+    code = f" at `{text}`" if text else ""
     raise HandlerError(
         f"{name} takes too long: {_budget.stopped_in.co_name} on {where} "
-        f"was stopped in line {_budget.stopped_line()}, {_WHY_STOPPED[_budget.why].format(allowed)}",
+        f"was stopped in line {_budget.stopped_line()}{code}, {_WHY_STOPPED[_budget.why].format(allowed)}",
         kind=_budget.why,
     )
 
@@ -167,8 +172,63 @@ if sys.version_info >= (3, 12):
     _events = sys.monitoring.events
     _FREE_TOOL_IDS = (4, 3)  # Python reserves the others for debuggers, coverage tools, profilers and optimizers
 
+    _IDLE_REPORTS = 10_000
+    """Monitoring stops after this many calls and loop rounds in a row outside handlers. They take a few milliseconds,
+    about as long as Python needs to prepare all code for monitoring again. So it does not stop after every step."""
+
+    class _Monitor:
+        """Has Python report calls and loop rounds, but only while handlers run. Reports slow down a user's code.
+
+        Attributes:
+            running: how many handlers are running now, in all threads.
+            idle_reports: how many reports have come from outside handlers since the last one began.
+            watched: the functions whose loop rounds are reported.
+            lock: keeps one thread from stopping the reports while another begins a handler.
+        """
+
+        def __init__(self) -> None:
+            self.running = 0
+            self.idle_reports = 0
+            self.watched: WeakValueDictionary[int, CodeType] = WeakValueDictionary()  # equal code may exist twice
+            self.lock = threading.RLock()
+
+        def begin_handler(self, tool: int) -> None:
+            with self.lock:
+                self.idle_reports = 0
+                if not sys.monitoring.get_events(tool):
+                    sys.monitoring.set_events(tool, _events.PY_START)
+                self.running += 1
+
+        def end_handler(self) -> None:
+            with self.lock:
+                self.running -= 1
+
+        def watch_loops(self, tool: int, code: CodeType) -> None:
+            self.watched[id(code)] = code
+            sys.monitoring.set_local_events(tool, code, _events.JUMP | _events.PY_RESUME)
+
+        def stop(self) -> None:
+            with self.lock:
+                self.idle_reports = 0
+                if self.running or (tool := _tool()) is None:
+                    return
+                sys.monitoring.set_events(tool, 0)
+                while self.watched:
+                    _, code = self.watched.popitem()
+                    sys.monitoring.set_local_events(tool, code, 0)
+
+        def renew_lock(self) -> None:
+            """A thread that had the lock during a fork does not exist in the child."""
+            self.lock = threading.RLock()
+
+    _monitor = _Monitor()
+
     def _charge(code: CodeType, offset: int) -> None:
-        if _budget.charge(code, offset):
+        if _budget.left is None:  # no handler runs in this thread
+            _monitor.idle_reports += 1
+            if _monitor.idle_reports >= _IDLE_REPORTS:
+                _monitor.stop()
+        elif _budget.charge(code, offset):
             raise _Exhausted
 
     def _on_jump(code: CodeType, offset: int, destination: int) -> None:
@@ -182,27 +242,33 @@ if sys.version_info >= (3, 12):
         if _budget.left is not None:
             tool = _tool()
             if tool is not None and not sys.monitoring.get_local_events(tool, code):
-                sys.monitoring.set_local_events(tool, code, _events.JUMP | _events.PY_RESUME)
-            _charge(code, offset)
+                _monitor.watch_loops(tool, code)
+        _charge(code, offset)
         return None
 
     @functools.cache
     def _tool() -> int | None:
-        """Start monitoring. Return our tool ID in `sys.monitoring`, or None if other tools have taken all IDs."""
+        """Return our tool ID in `sys.monitoring`, or None if other tools have taken all IDs."""
         number = next((number for number in _FREE_TOOL_IDS if sys.monitoring.get_tool(number) is None), None)
         if number is not None:
             sys.monitoring.use_tool_id(number, __name__)
             sys.monitoring.register_callback(number, _events.JUMP, _on_jump)
             sys.monitoring.register_callback(number, _events.PY_START, _on_start)
             sys.monitoring.register_callback(number, _events.PY_RESUME, _charge)
-            sys.monitoring.set_events(number, _events.PY_START)
             atexit.register(sys.monitoring.set_events, number, 0)
+            if hasattr(os, "register_at_fork"):  # Windows and browsers cannot fork
+                os.register_at_fork(after_in_child=_monitor.renew_lock)
         return number
 
     def _counted(call: Callable[..., Any], *arguments: Any) -> Any:
         """Make a call, and count its work."""
-        _tool()  # the first time, this starts the monitoring
-        return call(*arguments)
+        if (tool := _tool()) is None:
+            return call(*arguments)
+        _monitor.begin_handler(tool)
+        try:
+            return call(*arguments)
+        finally:
+            _monitor.end_handler()
 
 else:
     # Python 3.11 has only `sys.settrace`. Python calls `_on_call` for every call. If that returns another trace

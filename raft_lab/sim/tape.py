@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.showing import print_lines
-from raft_lab.base.values import Value
+from raft_lab.base.values import Value, is_same
 from raft_lab.raft.log import Entry
 from raft_lab.raft.switching import modified
 from raft_lab.sim.actions import Action, Instruct, Propose, Read, Swap, Wait
@@ -236,7 +236,7 @@ class Tape:
     def visited(self, parent: Step, action: Action, timed: bool) -> Step | None:
         """Return the child of `parent` with this action, if there is one, and remember it for `onward`."""
         for child in self.children(parent):
-            if child.action == action and child.timed == timed:
+            if child.timed == timed and is_same(child.action, action):
                 self._latest[parent.id] = child
                 return child
         return None

@@ -12,6 +12,7 @@ import traitlets
 from raft_lab.view.alt_text import image_with_text
 from raft_lab.view.assets import Script
 from raft_lab.view.payload import Json
+from raft_lab.view.replaced_outputs import note_shown
 
 _PREVIEW = """<p><small>This is only a preview. To use it, run this cell in Jupyter, with Shift+Enter. If the preview
 stays, install <code>anywidget</code> in the environment of Jupyter itself, or see “If labs have no buttons” in
@@ -76,6 +77,7 @@ class Widget(anywidget.AnyWidget):
                 super()._handle_custom_msg(content, buffers)
 
     def _repr_mimebundle_(self, **kwargs: Any) -> Any:
+        note_shown(self)
         self._redraw()
         bundle = super()._repr_mimebundle_(**kwargs)
         if not bundle:

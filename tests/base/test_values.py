@@ -6,8 +6,8 @@ import random
 
 import pytest
 
-from raft_lab import Entry, HandlerError, Noop
-from raft_lab.base.values import Chain, FrozenMap, extend, freeze
+from raft_lab import Cluster, Entry, HandlerError, Noop, Server
+from raft_lab.base.values import Chain, FrozenMap, Value, extend, freeze
 
 # --- FrozenMap ---------------------------------------------------------------------------------------------
 
@@ -157,3 +157,43 @@ def test_what_is_a_value_already_stays_what_it_is():
 def test_what_is_no_value_is_refused_with_a_sentence(value):
     with pytest.raises(HandlerError, match=r"a bytearray is not one: use numbers, strings"):
         freeze(value)
+
+
+# --- Equal, but not the same -------------------------------------------------------------------------------
+
+
+def test_a_value_can_use_super():
+    class Seat(Value):
+        number: int
+
+        def __str__(self):
+            return super().__str__().upper()
+
+    assert str(Seat(14)).endswith("SEAT(NUMBER=14)")
+
+
+@pytest.mark.parametrize(("one", "other"), [(1, True), (1, 1.0), (FrozenMap(x=0), FrozenMap(x=False))])
+def test_a_chain_keeps_its_own_item_although_another_has_an_equal_one(one, other):
+    start = Chain("first", None)
+    abandoned, chosen = Chain(("x", one), start), Chain(("x", other), start)
+
+    assert abandoned == chosen
+    assert (repr(abandoned.item), repr(chosen.item)) == (repr(("x", one)), repr(("x", other)))
+
+
+def test_a_cluster_applies_the_new_command_and_not_an_equal_one_that_was_abandoned():
+    class Echo(Server):
+        commands = (tuple,)
+
+        def apply(self, data, op):
+            return data, op[1]
+
+    cluster = Cluster(3, server=Echo)
+    cluster.run_until(leader=True)
+    start = cluster.now
+    cluster.propose(("x", 1))
+    cluster.goto(start)
+    proposal = cluster.propose(("x", True))
+    cluster.run(200)
+
+    assert proposal.result is True

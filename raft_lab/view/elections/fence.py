@@ -6,8 +6,8 @@ from contextlib import redirect_stdout
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.guard.explaining import explained
 from raft_lab.guard.printing import FirstLines
-from raft_lab.guard.step import explained
 from raft_lab.guard.work_limit import limited
 
 MayWrite = Callable[[Any, int], Any]
