@@ -2,7 +2,13 @@
 # Once: Settings > Pages > Source: GitHub Actions. Then: Actions > Publish the lessons > Run workflow.
 name: Publish the lessons
 
-on: workflow_dispatch
+on:
+  workflow_dispatch:
+    inputs:
+      no-answers:
+        description: Never offer our answers to students who are stuck
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -23,6 +29,8 @@ jobs:
           python-version: "3.13"
       - run: pip install --constraint binder/requirements.txt ".[site]" axe-playwright-python
       - run: raft-lab site public --repository "$GITHUB_REPOSITORY"
+        env:
+          RAFT_LAB_NO_ANSWERS: ${{ inputs.no-answers }}
       - name: Open a lesson in the runner's Chrome, make a live click, and start the full notebook
         run: python -m website.try_out ../public
         working-directory: tests

@@ -38,3 +38,8 @@ def exact_seconds(us: int) -> str:
     """Return a time in seconds without rounding it, such as "15" or "14.999999"."""
     seconds, fraction = divmod(us, 1_000_000)
     return f"{seconds:,}.{fraction:06}".rstrip("0").removesuffix(".")
+
+
+def with_full_stop(text: str) -> str:
+    """Return a text that ends like a sentence."""
+    return text if text.endswith((".", "?", "!")) else f"{text}."

@@ -14,6 +14,7 @@ from typing import Any, NamedTuple, TypeGuard, cast
 from raft_lab.base.cell_progress import note_work
 from raft_lab.base.errors import FailureKind, HandlerError
 from raft_lab.base.values import Value
+from raft_lab.base.words import with_full_stop
 from raft_lab.compare.allowances import is_allowed
 from raft_lab.compare.case import Case, Contrast
 from raft_lab.compare.claims import CLAIMS, LATE
@@ -32,7 +33,7 @@ from raft_lab.compare.situations.small import (
 )
 from raft_lab.compare.wording import situation_in_words
 from raft_lab.guard.checks import mistake
-from raft_lab.guard.step import explained
+from raft_lab.guard.explaining import explained
 from raft_lab.raft import AppendEntries, Log, Server, Snapshot, base, with_rules
 from raft_lab.raft.state import ElectionTimeout, Event, Outcome, Receive, State
 from raft_lab.sim import Action, World
@@ -81,6 +82,8 @@ class Difference(Value):
     failure_kind: FailureKind | None = field(default=None, compare=False, repr=False)
     step_number: int | None = field(default=None, compare=False, repr=False)
     is_habit: bool = field(default=False, compare=False, repr=False)
+    _error: str = field(default="", compare=False, repr=False)  # the message, if the handler raised an error
+    _again: Callable[[], object] | None = field(default=None, compare=False, repr=False)  # repeats what has no `step`
 
     def __str__(self) -> str:
         return f"{self.situation} {self.expected} {self.found} {self.rule}".strip()
@@ -252,9 +255,7 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
             return Comparison(None, is_exact=True)
         actual = stepped(server, _with_initial_own_fields(server, situation))
     except HandlerError as error:
-        contrast = Contrast("Raft can handle this event;", f"your code fails: {error}.")
-        failure = _describe(server, situation, contrast, hint(situation), about="error")
-        return Comparison(replace(failure, failure_kind=error.kind))
+        return Comparison(failure_in(situation, server, error))
     if _fingerprint(situation.event) != event_before:  # the handler has modified its message
         _forget_situations()
         return Comparison(_impure(mistake("changed message", server), kind_of(situation)))
@@ -272,6 +273,13 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
                 return Comparison(described)
             habit = habit or described
     return Comparison(habit)
+
+
+def failure_in(situation: Situation, server: type[Server], error: HandlerError) -> Difference:
+    """Return the difference for a class that raises an error in a situation."""
+    contrast = Contrast("Raft can handle this event;", f"your code fails: {with_full_stop(str(error))}")
+    failure = _describe(server, situation, contrast, hint(situation), about="error")
+    return replace(failure, failure_kind=error.kind, _error=str(error))
 
 
 def _has_no_election_timer(situation: Situation, *servers: type[Server]) -> bool:

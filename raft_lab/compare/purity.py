@@ -35,7 +35,7 @@ SAMPLE = 10  # how many situations of each kind to try
 OUTSIDE = frozenset({"os", "pathlib", "shutil", "tempfile", "socket", "subprocess", "threading"})
 """Modules that reach files, the network, other programs or threads."""
 _IMPURE_MODULES = OUTSIDE | {"random", "_random", "secrets", "uuid", "time", "datetime", "posix", "nt", "asyncio"}
-_IMPURE_BUILTINS = frozenset({"id", "hash", "input", "open"})
+_IMPURE_BUILTINS = frozenset({"hash", "input", "open"})
 _OTHER_NAMES = tuple(  # other names for the servers, which sort in the same order but have other hashes
     {f"S{number}": f"S{number}{digits}" for number in range(1, 10)} for digits in ("1", "47", "902", "38", "6", "555")
 )
@@ -166,6 +166,8 @@ def _check_instructions(server: type[Server]) -> None:
         function = place.split(":")[0]  # a place begins with the name of its function
         for instruction in dis.get_instructions(code):
             name = instruction.argval
+            if instruction.opname == "LOAD_GLOBAL" and name == "id":
+                raise ImpureHandler(mistake("built-in id", server, where=function.split(".")[-1]))
             if instruction.opname == "LOAD_GLOBAL" and name in _IMPURE_BUILTINS:
                 raise _not_allowed(server, function, f"{name}()")
             if instruction.opname == "IMPORT_NAME" and _is_impure_module(name):

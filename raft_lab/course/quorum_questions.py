@@ -1,13 +1,14 @@
 """Ask a student's `has_quorum` about many sets of servers, above all those that are just enough or just too few."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from dataclasses import replace
 from functools import lru_cache, partial
 from itertools import combinations, count, islice, product
 
-from raft_lab import Configuration, Server
+from raft_lab import Configuration, HandlerError, Server
 from raft_lab.compare.differences import Difference
 from raft_lab.compare.situations.situation import FIVE, FOUR, JOINT, THREE, WITH_LEARNER, make_state
-from raft_lab.guard.step import explained
+from raft_lab.guard.explaining import explained
 from raft_lab.guard.work_limit import limited
 from raft_lab.sim.choices import Choices
 
@@ -31,28 +32,37 @@ _Question = tuple[Configuration, tuple[str, ...]]  # a configuration, and the se
 def first_misjudged(answer: type[Server], seed: int) -> Difference | None:
     """Return the smallest set of servers that the answer gets wrong, or None."""
     for tried, (configuration, agreed) in enumerate(_sets_of_servers(seed), start=1):
-        server = answer(make_state(1, configuration=configuration))
-        ask = partial(limited, answer, "S1", server.has_quorum, frozenset(agreed))
-        result = explained(f"{answer.__name__} failed on S1", ask)
+        ask = partial(_ask, answer, configuration, agreed)
+        question = partial(_question, configuration, agreed, tried, ask)
+        try:
+            result = ask()
+        except HandlerError as error:
+            return replace(question(), about="error", failure_kind=error.kind, _error=str(error))
+        if result is None and configuration.has_quorum(agreed):
+            return replace(question(), found='your has_quorum returns None. Did you forget "return"?')
         if bool(result) != configuration.has_quorum(agreed):
-            return _misjudged(configuration, agreed, result, tried)
+            return replace(question(), found=f"your has_quorum returns {bool(result)}.")
     return None
 
 
-def _misjudged(configuration: Configuration, agreed: tuple[str, ...], result: object, tried: int) -> Difference:
+def _ask(answer: type[Server], configuration: Configuration, agreed: tuple[str, ...]) -> object:
+    server = answer(make_state(1, configuration=configuration))
+    return explained(f"{answer.__name__} failed on S1", limited, answer, "S1", server.has_quorum, frozenset(agreed))
+
+
+def _question(
+    configuration: Configuration, agreed: tuple[str, ...], tried: int, ask: Callable[[], object]
+) -> Difference:
+    """Return a difference that still lacks what the answer does."""
     names = ", ".join(agreed) or "none"
-    found = (
-        'your has_quorum returns None. Did you forget "return"?'
-        if result is None
-        else f"your has_quorum returns {bool(result)}."
-    )
     return Difference(
         situation=f"The configuration is {configuration}. These servers agree: {names}. Your code runs on S1.",
         expected=f"has_quorum should return {configuration.has_quorum(agreed)};",
-        found=found,
+        found="",
         rule="A quorum is a majority of the voters; in joint consensus, of both lists (§6).",
         about="quorum",
         tried=tried,
+        _again=ask,
     )
 
 

@@ -1,10 +1,23 @@
-"""Run the handlers that students write, and explain their mistakes. None of this is part of Raft.
+"""Run the code that students and users write, and explain its mistakes. None of this is part of Raft.
 
-step.py           runs one step of a student's class, and explains its errors
-checks.py         checks what a class declares, and what a step leaves behind
-overrides.py      finds methods that were meant to replace one of Raft's, but do not
-work_limit.py     stops endless loops
-student_code.py   finds the code that a student's class can run
-numpy_values.py   turns numpy's values into Python's own
-printing.py       shortens what an answer prints while it is checked
+Running
+    for_servers.py    what `Server` asks of this folder
+    step.py           runs one step of a student's class
+    work_limit.py     stops endless loops
+    own_program.py    runs a user's state machine on a copy of its data
+    printing.py       shortens what an answer prints while it is checked
+    numpy_values.py   turns numpy's values into Python's own
+
+Checking
+    student_code.py   finds the code that a student's class can run
+    checks.py         checks what a class declares, and what a step leaves behind
+    overrides.py      finds methods that were meant to replace one of Raft's, but do not
+    drift.py          finds clocks and chance in a state machine
+
+Explaining
+    explaining.py     the one explanation of an error: what, where, and a suggestion
+    suggestions.py    how to repair an error
+    slips/            lines that raise no error, but cannot do what they seem to do
+    reading.py        the syntax and the values of a running line
+    spelling.py       the name that was meant
 """

@@ -1,8 +1,6 @@
 """Check what a student's class declares, and what its handlers leave behind after a step."""
 
-import difflib
 import functools
-import re
 import tomllib
 from dataclasses import fields
 from pathlib import Path
@@ -10,6 +8,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.values import NEVER, freeze
+from raft_lab.guard.spelling import closest
 from raft_lab.raft.core import Core
 from raft_lab.raft.log import Entry, Log
 from raft_lab.raft.machine import Machine
@@ -83,9 +82,8 @@ def check_results(server: Core, name_before: str) -> None:
 
 
 def _explain_undeclared(cls: type[Core], field: str) -> str:
-    in_snake_case = re.sub("([A-Z])", r"_\1", field).lower().strip("_")  # votedFor becomes voted_for
-    if meant := difflib.get_close_matches(in_snake_case, [*FIELD_TYPES, "send"], n=1, cutoff=0.8):
-        return f"{cls.__name__} set self.{field}, which is not a server's field. Did you mean self.{meant[0]}?"
+    if meant := closest(field, [*FIELD_TYPES, "send"], cutoff=0.8):
+        return f"{cls.__name__} set self.{field}, which is not a server's field. Did you mean self.{meant}?"
     return mistake("field not declared", cls, field=field)
 
 

@@ -1,32 +1,50 @@
 """Run one step of a student's class: limit its work, check its results, and explain its errors."""
 
 import dis
-import traceback
-from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import FrozenInstanceError
+from contextvars import ContextVar
 from functools import lru_cache, partial
 from itertools import pairwise
-from typing import TypeVar
+from typing import NamedTuple
 
 from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError, failure_kind_of
 from raft_lab.guard.checks import check_results, mistake
+from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.guard.student_code import student_code
-from raft_lab.guard.work_limit import is_students_file, limited
+from raft_lab.guard.work_limit import limited
 from raft_lab.raft.clients import Clients
 from raft_lab.raft.core import Core
 from raft_lab.raft.state import Event, Outcome, Receive, State
 
-T = TypeVar("T")
-
 _FAILURES = (Exception, SystemExit, GeneratorExit)  # not KeyboardInterrupt: the user must be able to stop a cell
-_MAX_ERROR_CHARS = 300
+
+
+class FailedStep(NamedTuple):
+    """A step in which a student's handler has failed, with the message of its `HandlerError`."""
+
+    cls: type[Core]
+    state: State
+    event: Event
+    now: int
+    message: str
+
+
+latest_failure: ContextVar[FailedStep | None] = ContextVar("latest_failure", default=None)
+"""A search reports only the message of an error. With this, a verdict can also show the situation and the lines."""
 
 
 def step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
     """Do what `Core.step` does, but limit the work, and turn every error into a `HandlerError` that explains it."""
+    try:
+        return _explained_step(cls, state, event, now)
+    except HandlerError as error:
+        latest_failure.set(FailedStep(cls, state, event, now, str(error)))
+        raise
+
+
+def _explained_step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
     event_name = type(event.message if isinstance(event, Receive) else event).__name__
     try:
         server = cls(state, now)
@@ -41,7 +59,7 @@ def step(cls: type[Core], state: State, event: Event, now: int) -> Outcome:
             raise HandlerError(f"{failed}: {mistake('returned nothing', cls, method=method)}") from error
         if isinstance(error, HandlerError):
             raise
-        raise HandlerError(f"{failed}: {where_it_failed(error)}", kind=failure_kind_of(error)) from error
+        raise HandlerError(f"{failed}: {explain(error)}", kind=failure_kind_of(error)) from error
 
 
 def _checked_outcome(server: Core, before: State, event_name: str) -> Outcome:
@@ -110,35 +128,3 @@ def _with_truth_values(cls: type[Core], name: str) -> type[Core]:
         return bool(getattr(cls, name)(server, *arguments))
 
     return type(cls.__name__, (cls,), {name: truth_value, "__module__": cls.__module__})
-
-
-def explained(where: str, call: Callable[..., T], *arguments: object) -> T:
-    """Call a student's code. If it fails, raise a `HandlerError` whose message begins with `where`."""
-    try:
-        return call(*arguments)
-    except HandlerError:
-        raise
-    except Exception as error:
-        raise HandlerError(f"{where}: {type(error).__name__}: {error}") from error
-
-
-def where_it_failed(error: BaseException) -> str:
-    """Describe an error, and the last line of the student's code that led to it, if there is one."""
-    description = _describe(error)
-    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if is_students_file(frame.filename)]
-    if not frames:  # for example, the function has the wrong number of parameters, so it never began
-        return description
-    last = frames[-1]
-    if last.line:
-        return f"{description} (line {last.lineno} of {last.name}: {last.line})"
-    return f"{description} (line {last.lineno} of {last.name})"
-
-
-def _describe(error: BaseException) -> str:
-    if isinstance(error, RecursionError):
-        return "it takes too long, because it calls itself again and again"
-    message = " ".join(str(error).split())[:_MAX_ERROR_CHARS]
-    text = f"{type(error).__name__}: {message}" if message else type(error).__name__
-    if isinstance(error, FrozenInstanceError):
-        return f"{text}; messages, entries and roles cannot be changed: create a new one with dataclasses.replace(…)"
-    return text

@@ -8,8 +8,10 @@ from itertools import pairwise
 from types import CodeType
 from typing import Any
 
+from raft_lab.guard.explaining import place_in
+from raft_lab.guard.spelling import closest
 from raft_lab.one_page.fields import ROLES
-from raft_lab.one_page.mistakes import PageMistake, closest, place_in, suggestion
+from raft_lab.one_page.mistakes import PageMistake, suggestion
 from raft_lab.one_page.page import Page, instructions_of
 
 HANDLERS = {

@@ -11,8 +11,9 @@ from enum import Enum
 from typing import Any
 
 from raft_lab.base.values import FrozenMap
+from raft_lab.guard.spelling import closest
 from raft_lab.one_page.freezing import ABSENT, MAPS, Freezer, Thawer, fields_of
-from raft_lab.one_page.mistakes import PageMistake, closest, suggestion
+from raft_lab.one_page.mistakes import PageMistake, suggestion
 from raft_lab.one_page.old_entries import OldEntries, has_references, refers_to_an_entry
 from raft_lab.one_page.page import ATOMS, Page
 from raft_lab.one_page.wire import is_number, lab_entry

@@ -1,30 +1,25 @@
 """Explain a mistake in a page, and find the student's line that made it."""
 
-import difflib
-import linecache
 import re
 import sys
 import tomllib
-import traceback
 from collections.abc import Callable, Iterable
 from contextlib import redirect_stdout, suppress
 from io import StringIO
 from pathlib import Path
-from types import CodeType, FrameType
+from types import FrameType
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
-from raft_lab.guard.step import where_it_failed
+from raft_lab.guard.explaining import explain, place_in, place_of
+from raft_lab.guard.spelling import closest
 from raft_lab.guard.work_limit import is_students_file
 from raft_lab.raft import Log
 
 TEXTS: dict[str, str] = tomllib.loads(Path(__file__).with_name("mistakes.toml").read_text(encoding="utf-8"))
-PLACE = re.compile(r" \(line (?P<number>\d+) of (?P<function>[\w<>]+): (?P<text>.*)\)")
-"""Matches what `place_in` has added to a message, so that a card can set it as code."""
 _TOO_MANY_FIELDS = re.compile(
     r"(RequestVote|AppendEntries)\w*\.\w+\(\) takes (?P<wanted>\d+) positional arguments but (?P<given>\d+)"
 )
-_USUAL_NAMES = {"term": "current_term", "state": "role", "leader": "leader_id", "vote": "voted_for"}
 
 
 class PageMistake(BaseException):
@@ -55,58 +50,17 @@ class NotAPage(_WithoutTraceback, TypeError):
     """Something other than a plain class was given as a page."""
 
 
-def closest(name: str, known: Iterable[str], cutoff: float = 0.7) -> str:
-    """Return the known name that `name` may be a misspelling of, or ''. Case and underscores do not count."""
-    by_letters = {_letters(other): other for other in sorted(known)}
-    if _USUAL_NAMES.get(name) in by_letters.values():
-        return _USUAL_NAMES[name]
-    matches = difflib.get_close_matches(_letters(name), by_letters, n=1, cutoff=cutoff)
-    return by_letters[matches[0]] if matches else ""
-
-
-def _letters(name: str) -> str:
-    return name.lower().replace("_", "")
-
-
 def suggestion(name: object, known: Iterable[str]) -> str:
     """Return a question to append to a sentence, or '' if no known name is like `name`."""
     meant = closest(str(name), known)
     return f' Did you mean "{meant}"?' if meant else ""
 
 
-def place_in(code: CodeType, line: int | None = None) -> str:
-    """Return a line of a function in words, to append to a sentence. By default, it is the first line."""
-    line = line or code.co_firstlineno
-    if text := linecache.getline(code.co_filename, line).strip():
-        return f" (line {line} of {code.co_name}: {text})"
-    return f" (line {line} of {code.co_name})"
-
-
-def place_of(error: BaseException) -> str:
-    """Return the student's line that was running when an error was raised, or ''."""
-    for frame, line in reversed(list(traceback.walk_tb(error.__traceback__))):
-        if is_students_file(frame.f_code.co_filename):
-            return place_in(frame.f_code, line)
-    return ""
-
-
-def explain(error: BaseException) -> str:
-    """Describe an error with the student's line. For a misspelled attribute, suggest the right one."""
+def explain_on_a_page(error: BaseException) -> str:
+    """Explain an error as everywhere else. But a page also has mistakes and habits of its own."""
     if isinstance(error, PageMistake):
         return f"{error}{error.place or place_of(error)}"
-    text = where_it_failed(error)
-    if habit := _habit_of_earlier_lessons(error):
-        return f"{text}. {TEXTS[habit]}"
-    if isinstance(error, AttributeError) and error.name:
-        if hasattr(getattr(error.obj, "host", None), error.name):
-            return f"{text}. Did you mean self.host.{error.name}?"
-        if meant := closest(error.name, [name for name in dir(error.obj) if not name.startswith("__")]):
-            return f"{text}. Did you mean {meant}?"
-    if isinstance(error, NameError) and error.name:
-        frame, _ = list(traceback.walk_tb(error.__traceback__))[-1]
-        if error.name in dir(frame.f_locals.get("self")):
-            return f"{text}. Did you mean self.{error.name}?"
-    return text
+    return explain(error, suggestion=TEXTS.get(_habit_of_earlier_lessons(error), ""))
 
 
 def _habit_of_earlier_lessons(error: BaseException) -> str:

@@ -2,7 +2,7 @@
 
 from raft_lab.base.errors import ImpureHandler
 from raft_lab.guard.checks import mistake
-from raft_lab.guard.step import explained
+from raft_lab.guard.explaining import explained
 from raft_lab.raft import Event, Outcome, Server, State, base
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.shop.server import Shop

@@ -1,5 +1,7 @@
 """In a notebook, a slip gets the reader's own line and a short message, and the advice in it can be followed."""
 
+import sys
+
 import pytest
 
 from course.kernel import Kernel
@@ -84,3 +86,20 @@ def test_pods_are_not_advised_to_wait_while_etcd_has_no_majority():
     ):
         with pytest.raises(RaftLabError, match=r"in etcd, too few servers are running.*restart\('S1'\)"):
             slip()
+
+
+def test_an_error_is_shown_even_if_ipython_has_renamed_its_formatter():
+    shown = []
+    with Kernel() as kernel:
+        kernel.shell.showtraceback = lambda *_, **__: shown.append(sys.exception())
+        shorten_errors_in_notebooks()
+        del kernel.shell.InteractiveTB
+        kernel.run("from raft_lab import Cluster\nCluster(3).crash('S9')")
+    assert "there is no server 'S9'" in str(shown[0])
+
+
+def test_an_interrupted_check_is_one_line(error_of):
+    code = "from raft_lab.course import MAY_WRITE\ndef may_write(seen, token):\n    raise KeyboardInterrupt\n"
+    assert error_of(code + "MAY_WRITE.check(may_write)") == [
+        "You stopped the check, so there is no verdict. To repeat it, run the cell again."
+    ]

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import ast
 import json
+import linecache
+import zlib
 from functools import cache
 from typing import Any
 
@@ -30,8 +32,10 @@ def answer(graded: Task, cell: str) -> Any:
     setups = [c.source for c in cells(graded) if c.cell_type == "code" and c.id.endswith("-setup")]
     definitions = ast.parse(cell)
     definitions.body = [node for node in definitions.body if not isinstance(node, ast.Expr)]
+    file = f"<{graded.name} {zlib.crc32(cell.encode())}>"
+    linecache.cache[file] = (len(cell), None, cell.splitlines(keepends=True), file)  # as in a notebook
     for code in [*setups, definitions]:
-        exec(compile(code, f"<{graded.name}>", "exec"), names)
+        exec(compile(code, file, "exec"), names)
     return names[graded.defines]
 
 

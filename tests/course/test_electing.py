@@ -41,4 +41,6 @@ def test_an_answer_that_raises_is_told_what_it_was_asked_and_in_which_line() -> 
 
     said = MAY_WRITE.check(may_write).summary
     assert said.startswith("may_write(None, 1) fails: TypeError: ")
-    assert said.endswith(" of may_write: return seen <= token)")
+    assert said.endswith(
+        " of may_write: return seen <= token). `seen` is None here. Test for that first, with `is None`."
+    )

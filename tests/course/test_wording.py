@@ -130,7 +130,7 @@ def test_a_read_that_is_answered_too_early_is_told_with_the_rule_about_reads():
 def test_a_forgotten_return_is_named_instead_of_the_message_that_it_spoiled():
     forgotten = "(last_log_term, last_log_index) >= (self.log.last_term, self.log.last_index)"
     assert verdict("up-to-date", forgotten).summary == (
-        'UpToDate failed on S1 while handling RequestVote: log_is_up_to_date returned None. Did you forget "return"?'
+        'UpToDate failed on S3 while handling RequestVote: log_is_up_to_date returned None. Did you forget "return"?'
     )
 
 

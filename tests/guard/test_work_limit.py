@@ -3,6 +3,7 @@
 import functools
 import itertools
 import sys
+import threading
 
 import pytest
 
@@ -176,7 +177,7 @@ class Edits(Server):
         (CallsTooMuchInside, "CallsTooMuchInside takes too long: fibonacci on S2"),
         (CallsItself, "CallsItself takes too long: may_vote_for .* it calls itself again and again"),
         (Leaves, "Leaves failed on S2 while handling RequestVote: SystemExit"),
-        (Edits, "messages, entries and roles cannot be changed: create a new one with dataclasses.replace"),
+        (Edits, "roles and keys cannot be changed: create a new one with `dataclasses.replace"),
     ],
 )
 def test_a_handler_that_does_not_come_back_is_an_error_and_changes_nothing(engine, said):
@@ -239,3 +240,52 @@ def test_a_loop_that_ends_is_no_error():
     cluster.timeout("S1")
     cluster.deliver_all()
     assert cluster.leader == "S1"
+
+
+def is_watched(function):
+    """Return whether Python still reports to the guard what this function does."""
+    if sys.version_info < (3, 12):
+        return sys.gettrace() is not None
+    tools = [tool for tool in range(6) if sys.monitoring.get_tool(tool) == "raft_lab.guard.work_limit"]
+    return any(sys.monitoring.get_events(t) or sys.monitoring.get_local_events(t, function.__code__) for t in tools)
+
+
+class CallsALittle(Server):
+    def on_election_timeout(self):
+        fibonacci(3)
+
+
+def test_soon_after_a_step_even_a_handlers_helper_is_left_alone_and_the_limit_still_works():
+    Cluster(3, server=CallsALittle).timeout("S1")
+    fibonacci(21)
+    assert not is_watched(fibonacci)
+
+    with pytest.raises(HandlerError, match="takes too long"):
+        Cluster(3, server=CallsTooMuch).run(1000)
+
+
+def test_other_code_cannot_turn_off_the_limit_of_a_handler_in_another_thread():
+    has_begun, may_go_on, errors = threading.Event(), threading.Event(), []
+
+    class WaitsForTheTest(Server):
+        def on_election_timeout(self):
+            has_begun.set()
+            may_go_on.wait()
+            fibonacci(26)  # more calls than a step may make
+
+    def step():
+        try:
+            Cluster(3, server=WaitsForTheTest).timeout("S1")
+        except HandlerError as error:
+            errors.append(error.kind)
+
+    thread = threading.Thread(target=step)
+    thread.start()
+    has_begun.wait()
+    fibonacci(21)
+    may_go_on.set()
+    thread.join()
+    fibonacci(21)
+
+    assert errors == ["step_limit"]
+    assert not is_watched(fibonacci)

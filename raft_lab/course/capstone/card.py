@@ -3,7 +3,6 @@
 The lesson folds the text of all stages. So the card shows the instructions for the one that the student is working on.
 """
 
-import re
 from html import escape
 from typing import TYPE_CHECKING
 
@@ -19,15 +18,14 @@ from raft_lab.course.exercises.feedback.card import (
     LINK,
     SOFT,
     WASH,
-    element,
     folded,
     invitation,
     marked_up,
+    opening,
     paragraph,
     remark_of,
     with_inline_styles,
 )
-from raft_lab.one_page.mistakes import PLACE
 
 if TYPE_CHECKING:
     from raft_lab.course.capstone.verdict import CapstoneVerdict
@@ -114,7 +112,7 @@ def _next_stage(verdict: "CapstoneVerdict") -> list[str]:
 def _instructions(stage: int) -> str:
     brief = brief_of(stage)
     duties = "".join(
-        f'<div translate="no" style="{_SIGNATURE}">{escape(code)}</div><div>{_with_code(duty)}</div>'
+        f'<div translate="no" style="{_SIGNATURE}">{escape(code)}</div><div>{marked_up(duty)}</div>'
         for code, duty in brief.write.items()
     )
     duties += paragraph(f"Stuck? There are hints below, under <b>Stage {stage}</b>.", "quiet")
@@ -124,18 +122,10 @@ def _instructions(stage: int) -> str:
     return f'<div style="display:flex;flex-wrap:wrap;gap:18px;margin-top:8px">{columns}</div>'
 
 
-def _with_code(text: str) -> str:
-    return re.sub("`(.*?)`", element("span", "code", r"\1"), escape(text))
-
-
 def _mistake(verdict: "CapstoneVerdict") -> list[str]:
     sentence = verdict.mistake or verdict.summary
     run = verdict.counterexample
-    is_error = PLACE.search(sentence) or (run and run.violation.invariant == NO_HANDLER_FAILS)
-    if is_error:  # its message is too long for a headline
-        parts = [paragraph("✗ Your code stops with an error.", "headline"), *map(_error, sentence.splitlines())]
-    else:
-        parts = [paragraph(escape(f"✗ {sentence}"), "headline")]
+    parts = opening(verdict, sentence, is_error=bool(run and run.violation.invariant == NO_HANDLER_FAILS))
     if verdict.note:
         parts.append(paragraph(marked_up(verdict.note)))
     if verdict.harm:
@@ -145,15 +135,5 @@ def _mistake(verdict: "CapstoneVerdict") -> list[str]:
     if verdict.rule:
         parts.append(folded("Show the rule", paragraph(marked_up(verdict.rule))))
     if run:
-        parts.append(paragraph(invitation(run, has_lines=bool(verdict.code)), "quiet"))
+        parts.append(paragraph(invitation(verdict, run), "quiet"))
     return parts
-
-
-def _error(sentence: str) -> str:
-    """Return a sentence about an error. If it names one of the student's lines, that line follows in a box."""
-    html = paragraph(marked_up(PLACE.sub("", sentence)))
-    if place := PLACE.search(sentence):
-        heading = paragraph(escape(f"Line {place['number']}, in {place['function']}"), "heading")
-        code = f'<div translate="no" style="margin-top:4px;font:{CODE_FONT}">{escape(place["text"])}</div>'
-        html += element("div", "case", heading + code)
-    return html

@@ -44,7 +44,17 @@ class CapstoneVerdict(Verdict):
 
     def _paragraphs(self) -> list[object]:
         headline = self.headline.removesuffix(self.caveat).rstrip()  # it is rarely the cause, so it comes last
-        return [headline, self.remark, self.where, self.harm, self._run_in_words(), self.looked, self.rule, self.caveat]
+        return [
+            headline,
+            self._slip_in_words(),
+            self.remark,
+            self.where,
+            self.harm,
+            self._run_in_words(),
+            self.looked,
+            self.rule,
+            self.caveat,
+        ]
 
     def _run_in_words(self) -> str:
         run = self.counterexample
@@ -59,8 +69,7 @@ class CapstoneVerdict(Verdict):
         return f"Your code in step {self.wrong_step}"
 
     def _appendix(self) -> str:
-        # On Python 3.11, a `Value` cannot use `super()`.
-        return Verdict._appendix(self) + reminder_of(self) if self.failed_stage else ""
+        return super()._appendix() + (reminder_of(self) if self.failed_stage else "")
 
     def __repr__(self) -> str:
         return str(self)

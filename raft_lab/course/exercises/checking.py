@@ -8,11 +8,21 @@ from typing import Any, TypeVar, cast
 
 from raft_lab.base.garbage import seldom_collecting
 from raft_lab.course.exercises.check_modes import awaited, is_recording, may_record, without_records
-from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.exercises.verdict import Verdict, with_remark
+from raft_lab.course.exercises.way_out import with_a_way_out
 from raft_lab.course.progress.answers import remember
 from raft_lab.guard.printing import FirstLines, printing_to
+from raft_lab.guard.slips.remarks import remark_on_breakpoints
 
 Check = TypeVar("Check", bound=Callable[..., Verdict])
+
+
+class _Interrupted(KeyboardInterrupt):
+    """The student has stopped a check. Like any interrupt, this also stops the cells that wait behind it."""
+
+    def _render_traceback_(self) -> list[str]:
+        """Let a notebook show one line. The traceback would contain only the check's own code."""
+        return ["You stopped the check, so there is no verdict. To repeat it, run the cell again."]
 
 
 def checks_an_answer(check: Check) -> Check:
@@ -20,7 +30,8 @@ def checks_an_answer(check: Check) -> Check:
 
     The decorated method remembers the answer for `my_answer` and for the map. In a notebook, it also records an answer
     that earns points in the cell's output; see `raft_lab.course.records`. What the answer prints appears in the
-    verdict's `code`. If a wrong answer has none, its first lines are printed instead.
+    verdict's `code`. If a wrong answer has none, its first lines are printed instead. In a lesson, the verdict may
+    offer our answer; see `way_out.py`.
     """
 
     @functools.wraps(check)
@@ -40,13 +51,23 @@ def checks_an_answer(check: Check) -> Check:
         if not (given and may_record()):
             return judge()  # without an answer, Python reports the missing argument
         answer, seed = given[0], options.get("seed", 0)
-        if is_recording():
-            from raft_lab.course.records.recording import judge_and_record
-
-            verdict = judge_and_record(exercise, answer, seed, judge)
-        else:
-            verdict = judge()
+        verdict = _for_a_student(exercise, answer, seed, judge) if is_recording() else judge()
         remember(exercise, answer, verdict)
         return verdict
 
     return cast(Check, checked)
+
+
+def _for_a_student(exercise: object, answer: Any, seed: int, judge: Callable[[], Verdict]) -> Verdict:
+    """Return the verdict in a notebook: with the record for the grader, and with help for a student who is stuck."""
+    try:
+        from raft_lab.course.records.recording import judge_and_record
+
+        verdict = judge_and_record(exercise, answer, seed, judge)
+    except KeyboardInterrupt:
+        raise _Interrupted from None
+    if not callable(answer):
+        return verdict
+    if "breakpoint()" not in verdict.summary:  # the capstone refuses it
+        verdict = with_remark(verdict, remark_on_breakpoints(answer))
+    return with_a_way_out(verdict, exercise, answer)

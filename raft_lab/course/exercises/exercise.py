@@ -18,7 +18,7 @@ from raft_lab.check.fuzz.mixes import SWARM, Mix
 from raft_lab.check.fuzz.plan import Plan
 from raft_lab.check.fuzz.runs import random_runs
 from raft_lab.check.fuzz.short_search import explore_from
-from raft_lab.compare.differences import Difference, compare_in, departure, differences, needs_own_runs, stepped
+from raft_lab.compare.differences import Difference, compare_in, departure, differences, needs_own_runs
 from raft_lab.compare.purity import refuse_impure, share_verdict
 from raft_lab.compare.situations.drawn import Drawn, drawn_situations, planned_runs, possible_in
 from raft_lab.compare.situations.situation import Situation
@@ -31,14 +31,14 @@ from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.feedback.card import situation_prefix
 from raft_lab.course.exercises.feedback.harmful_runs import harm_after_a_mistake, preferring_safety
 from raft_lab.course.exercises.feedback.harms import harm_of, harm_of_step, needs_logs, what_went_wrong
-from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.feedback.with_orders import begun_by_raft, retold, retold_random_run
+from raft_lab.course.exercises.feedback.wrong_step import on_an_error, with_the_wrong_step
 from raft_lab.course.exercises.missing_methods import borrowed_methods, server_without
 from raft_lab.course.exercises.own_methods import of_proxy
 from raft_lab.course.exercises.topics import EVERYTHING, restricted, subject_of, topics_attempted
-from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict, evidence
+from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, WALKS, Verdict, evidence, with_remark
+from raft_lab.guard.slips.remarks import remark_on_the_length
 from raft_lab.guard.student_code import student_code
-from raft_lab.raft import switched
 from raft_lab.sim import World
 from raft_lab.sim.actions import Deliver, OnServer
 from raft_lab.sim.invariants.of_raft.order import SAFETY as SAFETY
@@ -206,9 +206,12 @@ class Exercise:
         if refusal := self.refusal(answer):
             return Verdict(False, refusal)
         try:
-            return _with_code(self._judge(answer, seed), answer)
+            verdict = self._judge(answer, seed)
         except HandlerError as error:
-            return Verdict(False, str(error), layer=SITUATIONS, failure_kind=error.kind)
+            verdict = Verdict(False, str(error), layer=SITUATIONS, failure_kind=error.kind)
+        if verdict.passed and Topic.SNAPSHOTS not in self.taught:  # otherwise, the check has tried compacted logs
+            return with_remark(verdict, remark_on_the_length(answer))
+        return with_the_wrong_step(verdict, answer)
 
     def refusal(self, answer: object) -> str:
         """Return why `answer` cannot be checked, or ''."""
@@ -272,11 +275,16 @@ class Exercise:
         """Return the verdict on an answer that breaks a rule. Look for a run that shows why the rule exists."""
         if is_brief():
             return self._failed(_Mistake(SITUATIONS, difference.tried, difference))
+        if difference.about == "error":  # a search would only stop at the same error
+            shown = difference if difference.failure_kind else self._easiest_to_read(answer, difference)
+            return self._failed(_Mistake(SITUATIONS, difference.tried, shown if shown.about == "error" else difference))
         try:
             counterexample, _ = self._shortest_run(answer, has_failed=True)
             missed_goal = None if counterexample else self._missed_goal(answer)
         except HandlerError as error:
             return Verdict(False, str(error), layer=SITUATIONS, states=difference.tried, failure_kind=error.kind)
+        except (TypeError, AttributeError):  # the answer has stored something that no run can go on with
+            return self._failed(_Mistake(SITUATIONS, difference.tried, difference))
         if counterexample is None or self._departure_in(counterexample) is None:  # otherwise, the run's step is shown
             difference = self._easiest_to_read(answer, difference)
         if not (counterexample or missed_goal or difference.about in ("error", "purity") or needs_own_runs(answer)):
@@ -409,6 +417,8 @@ class Exercise:
 
     def _failed(self, mistake: _Mistake) -> Verdict:
         difference, counterexample = mistake.difference, mistake.counterexample
+        if difference and difference.about == "error" and not (counterexample or mistake.missed_goal):
+            return on_an_error(Verdict(False, difference._error, layer=mistake.layer, states=mistake.tried), difference)
         summary = harm = rule = ""
         if counterexample is not None:
             summary = f"With your handler, {what_went_wrong(counterexample.violation)}"
@@ -417,16 +427,12 @@ class Exercise:
         elif mistake.missed_goal:
             summary = f"With your handler, {mistake.missed_goal.otherwise}."
             rule = mistake.missed_goal.rule
-        elif difference and difference.about in ("error", "purity"):
-            summary = (
-                "Your code stops with an error." if difference.about == "error" else "Your code cannot be checked."
-            )
+        elif difference and difference.about == "purity":
+            summary = "Your code cannot be checked."
         elif difference:
             summary = difference.what_the_code_does()
         if difference and not harm:
             harm = harm_of_step(difference.about)
-            if mistake.missed_goal:  # the two were found independently
-                harm += " The case below may show a second mistake."
         verdict = Verdict(False, summary, difference, counterexample, layer=mistake.layer, states=mistake.tried)
         is_plain_without_logs = counterexample is not None and not needs_logs(counterexample.violation)
         return replace(verdict, harm=harm, rule=rule, show=() if is_plain_without_logs else self.show)
@@ -446,12 +452,3 @@ class Exercise:
                 situation = situation_prefix(number) + difference.situation
                 return replace(difference, situation=situation, step_number=number)
         return None
-
-
-def _with_code(verdict: Verdict, answer: type[Server]) -> Verdict:
-    """Add the lines that run in the wrong step, unless it never ends. The grader's proxy has no such lines."""
-    difference = verdict.difference
-    if verdict.passed or is_ours(answer) or not (difference and difference.step) or difference.failure_kind:
-        return verdict
-    server, situation = switched(answer, on=difference.rules_on), difference.step
-    return replace(verdict, code=tuple(lines_run(lambda: stepped(server, situation))))

@@ -13,14 +13,15 @@ from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict, evidence
+from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
-from raft_lab.guard.step import where_it_failed
 from raft_lab.guard.work_limit import limited
 
 Case = Callable[[Callable[..., Any]], str]
 """Calls the student's function, and returns what is wrong with the result, or ''. A second line has the details."""
 
 _BEFORE_THE_RULE = "\nRule: "
+_MAX_CHARS = 1_500  # of an error, with the arguments of the call
 
 
 class CaseFailure(str):
@@ -102,10 +103,12 @@ class FunctionExercise:
                 verdict = Verdict(
                     False, summary, looked=details, rule=rule, layer=SITUATIONS, states=tried, failure_kind=kind
                 )
-                if kind or is_ours(answer):  # it may never end, or it is the grader's proxy, which has no lines
-                    return replace(verdict, harm=self._harm)
-                code = lines_run(functools.partial(case, watched.function), last_call=True, times=self._times)
-                return replace(verdict, harm=self._harm, code=tuple(code))
+                harm = "" if isinstance(mistake, CaseFailure) else self._harm  # an error needs no such reason
+                if kind not in (None, FailureKind.STEP_LIMIT) or is_ours(answer):  # the grader's proxy has no lines
+                    return replace(verdict, harm=harm)
+                again = functools.partial(case, watched.function)
+                code = lines_run(again, last_call=True, times=self._times, may_not_end=kind is not None)
+                return replace(verdict, harm=harm, code=tuple(code))
         return Verdict(True, self.right, looked=evidence(self._cases_text(tried)), points=self.points)
 
     def _cases_text(self, count: int) -> str:
@@ -123,8 +126,8 @@ class FunctionExercise:
             mistake = case(watched.function)
         except (Exception, SystemExit) as error:
             arguments = ", ".join(self._argument_text(argument) for argument in watched.latest_arguments)
-            text = f"{self.name}({arguments}) fails: {where_it_failed(error)}"
-            mistake = CaseFailure(text[:600], failure_kind_of(error))
+            text = f"{self.name}({arguments}) fails: {explain(error)}"
+            mistake = CaseFailure(text[:_MAX_CHARS], failure_kind_of(error))
         # A case may hide that the answer was stopped: a simulation treats the error as the crash of a pod.
         return mistake if watched.why_stopped is None else watched.why_stopped
 

@@ -1,6 +1,6 @@
 """The result of a check."""
 
-from dataclasses import field
+from dataclasses import field, replace
 
 from raft_lab.base.errors import FailureKind
 from raft_lab.base.values import Value
@@ -77,6 +77,7 @@ class Verdict(Value):
     failure_kind: FailureKind | None = field(default=None, compare=False, kw_only=True)
     remark: str = field(default="", kw_only=True)
     code: tuple[CodeLine, ...] = field(default=(), compare=False, kw_only=True)
+    _way_out: str = field(default="", compare=False, kw_only=True)  # HTML with our answer, folded; see `way_out.py`
 
     @property
     def headline(self) -> str:
@@ -96,7 +97,16 @@ class Verdict(Value):
     def _paragraphs(self) -> list[object]:
         listing = listing_as_text(self._title_of_code(), self.code)
         mistake = [self.harm, self.difference, listing, self.counterexample]
-        return [self.headline, self.remark, self.line, *mistake, self.looked, self.rule]
+        return [self.headline, self._slip_in_words(), self.remark, self.line, *mistake, self.looked, self.rule]
+
+    def _line_with_a_slip(self) -> CodeLine | None:
+        """Return the first line in `code` with a slip, unless the summary already explains one."""
+        lines = [line for line in self.code if line.slip]
+        return lines[0] if lines and not any(line.slip in self.summary for line in lines) else None
+
+    def _slip_in_words(self) -> str:
+        line = self._line_with_a_slip()
+        return f"Look at {line}\n{line.slip}" if line else ""
 
     def _title_of_code(self) -> str:
         if self.difference is None:
@@ -106,7 +116,7 @@ class Verdict(Value):
 
     def _appendix(self) -> str:
         """Return the HTML that needs the whole width, and so comes after the card and its lab."""
-        return listing_as_html(self._title_of_code(), self.code)
+        return listing_as_html(self._title_of_code(), self.code) + self._way_out
 
     def _content(self) -> str:
         """Return the HTML inside this verdict's card."""
@@ -125,3 +135,8 @@ class Verdict(Value):
             display(lab)  # type: ignore[no-untyped-call]
         if appendix := self._appendix():
             display({"text/html": appendix, "text/plain": ""}, raw=True)  # type: ignore[no-untyped-call]
+
+
+def with_remark(verdict: Verdict, remark: str) -> Verdict:
+    """Return a verdict with one more remark, unless that is ''."""
+    return replace(verdict, remark=f"{verdict.remark}\n{remark}".strip()) if remark else verdict

@@ -1,12 +1,15 @@
 """Lesson 02: log replication."""
 
 from dataclasses import replace
+from functools import partial
 from itertools import dropwhile
 
 from raft_lab import Bounds, Cluster, Log, Server, with_rules
+from raft_lab.base.authorship import is_ours
 from raft_lab.compare.situations.topics import Topic
 from raft_lab.course.exercises.check_modes import is_brief
 from raft_lab.course.exercises.exercise import new_cluster, opened_by_raft
+from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
@@ -66,7 +69,11 @@ class _BackUp(LessonExercise):
                 leader, follower = " ".join(map(str, logs.leader)), " ".join(map(str, logs.follower)) or "none"
                 details = f"The terms are {leader} in the leader's log and {follower} in the follower's."
                 picture = logs.picture({"your code": walk})
-                return Verdict(False, waste, looked=details, layer=SITUATIONS, states=number, picture=picture)
+                verdict = Verdict(False, waste, looked=details, layer=SITUATIONS, states=number, picture=picture)
+                if is_ours(answer):  # the grader's proxy has no lines
+                    return verdict
+                code = lines_run(partial(repair, answer, logs), handlers=("refuse_entries",), last_call=True)
+                return replace(verdict, code=tuple(code))
         walks = {"one by one": L_AND_F.one_by_one(), "your code": repair(answer, L_AND_F)}
         return replace(verdict, picture=L_AND_F.picture(walks))
 
@@ -173,7 +180,7 @@ class _Figure8InTheShop(Puzzle):
 
     def progress(self, cluster: Cluster) -> Progress:
         """Return how much is solved at the current step of `cluster`, or why the reader has to go back."""
-        progress = Puzzle.progress(self, cluster)  # a `Value` cannot use super()
+        progress = super().progress(cluster)
         if all(is_reached for _, is_reached in progress.milestones):
             return progress
         return replace(progress, summary=_dead_end(cluster) or progress.summary)

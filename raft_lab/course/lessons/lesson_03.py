@@ -6,15 +6,17 @@ from itertools import pairwise
 from typing import Any, cast
 
 from raft_lab import Bounds, Cluster, HandlerError, InstallSnapshot, Log, Server, Shop, Snapshot, State
-from raft_lab.compare.situations.situation import make_state
+from raft_lab.compare.differences import difference
+from raft_lab.compare.situations.situation import Crash, Situation, make_state
 from raft_lab.compare.situations.topics import Topic
 from raft_lab.course.exercises.exercise import opened_by_raft
+from raft_lab.course.exercises.feedback.wrong_step import on_an_error
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
-from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.declaration import Lesson
 from raft_lab.guard.checks import FIELD_TYPES
-from raft_lab.guard.step import explained
+from raft_lab.guard.explaining import explained
 from raft_lab.guard.work_limit import limited
 from raft_lab.sim import World, scenarios
 from raft_lab.sim.actions import Deliver
@@ -179,6 +181,9 @@ class _Persist(LessonExercise):
 
     def _judge(self, answer: type[Server], seed: int) -> Verdict:
         """Check the answer as in any exercise. If it writes more than it must, say what would be enough."""
+        first_crash = difference(answer, Situation(make_state(0), Crash()))
+        if first_crash and first_crash.about == "error":  # then no server can even start, so no run could show it
+            return on_an_error(Verdict(False, first_crash._error, layer=SITUATIONS, states=1), first_crash)
         verdict = super()._judge(answer, seed)
         if not verdict.passed:
             return verdict

@@ -33,6 +33,7 @@ class Memory:
         passed: the answer that passed last, by the key of its item, or by the name of an instructor's own task.
         achievements: everything that was achieved, by its key.
         unsaved: why an achievement could not be saved, by its key.
+        wrong_answers: a fingerprint of each wrong answer, by the name of its task and the capstone's stage.
     """
 
     def __init__(self) -> None:
@@ -44,6 +45,7 @@ class Memory:
         self.passed: dict[str, Any] = {}
         self.achievements: dict[str, Achievement] = {}
         self.unsaved: dict[str, str] = {}
+        self.wrong_answers: dict[str, set[object]] = {}
 
 
 memory = Memory()

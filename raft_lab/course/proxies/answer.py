@@ -25,8 +25,8 @@ from raft_lab.course.proxies.protocol import (
     with_rules,
 )
 from raft_lab.guard import work_limit
+from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
-from raft_lab.guard.step import where_it_failed
 from raft_lab.guard.student_code import student_code
 from raft_lab.sim.saved import outcomes
 
@@ -174,7 +174,7 @@ class Answerer:
 
 def error_message(error: BaseException) -> str:
     """Return an error of an answer in words, with the line in which it happened."""
-    return str(error) if isinstance(error, RaftLabError) else where_it_failed(error)
+    return str(error) if isinstance(error, RaftLabError) else explain(error)
 
 
 def _describe_value(answer: Any) -> Description:

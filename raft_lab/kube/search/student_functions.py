@@ -9,8 +9,8 @@ from math import inf
 from typing import Any
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.guard.explaining import explained
 from raft_lab.guard.printing import FirstLines
-from raft_lab.guard.step import explained
 from raft_lab.guard.work_limit import limited
 from raft_lab.kube.election.elector import SECOND, MayTakeOver
 from raft_lab.kube.records import LeaderElectionRecord

@@ -18,6 +18,7 @@ from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, INSTRUCTORS
 from raft_lab.base.terminal import pip_install
 from raft_lab.course.copies.notebook_files import text_of
 from raft_lab.course.copies.unused import notebook_to_hand_out, notebooks_to_hand_out
+from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE, are_turned_off, is_assigned
 from raft_lab.tools.website.content.page_names import published_names, with_published_links
 from raft_lab.tools.website.errors import CannotPublish
 from raft_lab.tools.website.manual.copying import copy_manual
@@ -135,6 +136,8 @@ def _copy_lessons(lessons: Path, notebooks: list[Path], target: Path, repository
             raise CannotPublish(str(error)) from None
         notebook["metadata"]["kernelspec"] = _KERNEL
         (target / names[path.name]).write_text(_with_public_links(text_of(notebook), names), encoding="utf-8")
+    if are_turned_off(lessons) or any(is_assigned(path) for path in notebooks):
+        (target / NO_ANSWERS_FILE).write_text("On this site, verdicts do not offer our answers.\n", encoding="utf-8")
     copy_manual(target, repository)
 
 

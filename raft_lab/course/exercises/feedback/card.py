@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.check.fuzz.stepper import NO_HANDLER_FAILS
+from raft_lab.guard.explaining import parts_of
 
 if TYPE_CHECKING:
     from raft_lab.check.counterexample import Counterexample
@@ -23,7 +24,8 @@ if TYPE_CHECKING:
 PAPER = "https://raft.github.io/raft.pdf"
 DISSERTATION = "https://github.com/ongardie/dissertation"
 _SOURCES = re.compile(r"(?P<ours>Figure 2\b)|(?P<paper>§\d+(?:\.\d+)*|Figure \d+)|dissertation(?: \d+(?:\.\d+)*)?")
-_NAME_IN_CODE = re.compile(r"\b(?:self\.)?[a-z]+(?:_[a-z]+)+\b")
+_CODE = re.compile("`[^`]+`")
+_CODE_OR_NAME = re.compile(rf"{_CODE.pattern}|\b(?:[a-z]+\.)*[a-z]+(?:_[a-z]+)+\b")
 _SMALLEST = "The smallest case"
 _START_TAG = re.compile(r'<(?P<tag>\w+) class="rl-verdict-(?P<part>\w+)"')
 
@@ -112,8 +114,9 @@ def _reminder(verdict: "Verdict") -> list[str]:
 
 def _judgement(verdict: "Verdict") -> list[str]:
     # The grader looks for the ✓ and its sentence in saved output, so no element may come between their words.
-    parts = [_tag(verdict), paragraph(escape(verdict.headline), "headline"), *remark_of(verdict)]
-    if verdict.harm:
+    is_error = verdict.difference is not None and verdict.difference.about == "error" and not verdict.passed
+    parts = [_tag(verdict), *opening(verdict, verdict.summary, is_error=is_error), *remark_of(verdict)]
+    if verdict.harm and not verdict._line_with_a_slip():  # beside a lab, there is no room for both
         parts.append(paragraph(escape(verdict.harm), "harm"))
     if verdict.difference:
         parts.append(_situation(verdict, verdict.difference))
@@ -124,12 +127,43 @@ def _judgement(verdict: "Verdict") -> list[str]:
     if verdict.rule:
         parts.append(folded("Show the rule", paragraph(marked_up(verdict.rule))))
     if verdict.counterexample:
-        parts.append(paragraph(invitation(verdict.counterexample, has_lines=bool(verdict.code)), "quiet"))
+        parts.append(paragraph(invitation(verdict, verdict.counterexample), "quiet"))
     if links := _links_for(verdict.summary):
         parts.append(paragraph(links, "quiet"))
     if verdict.advice:
         parts.append(paragraph(escape(verdict.advice), "quiet"))
     return parts
+
+
+def opening(verdict: "Verdict", sentence: str, *, is_error: bool) -> list[str]:
+    """Return a card's headline. An error is too long for one, so it follows in a box. So does a slip in the lines."""
+    if verdict.passed:
+        return [paragraph(escape(verdict.headline), "headline")]
+    if is_error or parts_of(sentence):
+        parts = [paragraph("✗ Your code stops with an error.", "headline"), *map(_error, sentence.splitlines())]
+    else:
+        parts = [paragraph(_with_code(escape(f"✗ {sentence}")), "headline")]
+    if line := verdict._line_with_a_slip():
+        parts.append(_about_a_line(f"Look at line {line.number}, in {line.function}", line.text, "", line.slip))
+    return parts
+
+
+def _error(sentence: str) -> str:
+    """Return a sentence about an error. If it names one of the student's lines, it is in a box with that line."""
+    parts = parts_of(sentence)
+    if parts is None:
+        return paragraph(marked_up(sentence))
+    return _about_a_line(f"Line {parts.number}, in {parts.function}", parts.code, parts.error, parts.suggestion)
+
+
+def _about_a_line(heading: str, code: str, error: str, suggestion: str) -> str:
+    as_written = f'<span class="mathjax_ignore" translate="no" style="font:{CODE_FONT}">{escape(code.strip())}</span>'
+    html = paragraph(escape(heading), "heading") + paragraph(as_written)
+    if error:
+        html += paragraph(marked_up(error))
+    if suggestion:
+        html += paragraph(f"<b>{marked_up(suggestion)}</b>")
+    return element("div", "case", html)
 
 
 def remark_of(verdict: "Verdict") -> list[str]:
@@ -164,16 +198,21 @@ def _situation(verdict: "Verdict", difference: "Difference") -> str:
     else:
         title = "A smaller case than this run" if verdict.counterexample else _SMALLEST
     deed = difference.what_the_code_does()
-    seen = situation if deed in verdict.summary else situation + paragraph(f"<b>{marked_up(deed)}</b>")
+    is_said = deed in verdict.summary or difference.about == "error"
+    seen = situation if is_said else situation + paragraph(f"<b>{marked_up(deed)}</b>")
     expected = "" if difference.about in ("error", "purity") else difference.expected.removesuffix(";") + "."
     solution = (paragraph(marked_up(expected)) if expected else "") + rule
     fold = folded("What should happen here?", solution) if solution else ""
     return element("div", "case", paragraph(title, "heading") + seen + fold)
 
 
-def invitation(run: "Counterexample", *, has_lines: bool) -> str:
-    """Return HTML that says what the lab beside the card shows, and where the student's lines are."""
-    return _what_the_lab_shows(run) + (" <b>Your lines are below the lab.</b>" if has_lines else "")
+def invitation(verdict: "Verdict", run: "Counterexample") -> str:
+    """Return HTML that says what the lab beside the card shows, and what comes below it."""
+    if verdict._way_out and not verdict.passed:
+        below = "Your lines and one right answer are" if verdict.code else "One right answer is"
+    else:
+        below = "Your lines are" if verdict.code else ""
+    return _what_the_lab_shows(run) + (f" <b>{below} below the lab.</b>" if below else "")
 
 
 def _what_the_lab_shows(run: "Counterexample") -> str:
@@ -210,8 +249,11 @@ def element(tag: str, part: str, html: str) -> str:
 
 def marked_up(text: str) -> str:
     """Return text as HTML, in which names from the code look like code, and sources are links."""
-    html = _NAME_IN_CODE.sub(element("span", "code", r"\g<0>"), escape(text, quote=False))
-    return _SOURCES.sub(_link, html)
+    return _SOURCES.sub(_link, _with_code(escape(text, quote=False), _CODE_OR_NAME))
+
+
+def _with_code(html: str, code: re.Pattern[str] = _CODE) -> str:
+    return code.sub(lambda found: element("span", "code", found[0].strip("`")), html)
 
 
 def _link(source: re.Match[str]) -> str:

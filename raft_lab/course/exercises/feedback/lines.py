@@ -4,16 +4,17 @@ import io
 import linecache
 import re
 import sys
-from collections import defaultdict
-from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from types import FrameType
+from types import CodeType, FrameType
 from typing import Any, NamedTuple
 
-from raft_lab.base.authorship import is_ours
 from raft_lab.base.words import exact_seconds
 from raft_lab.guard.printing import printing_to
+from raft_lab.guard.reading import UNKNOWN, Line, attribute_of
+from raft_lab.guard.slips.finding import slip_in
 from raft_lab.guard.work_limit import is_students_file
 from raft_lab.one_page.freezing import fields_of
 from raft_lab.one_page.sorted_set import SortedSet
@@ -28,6 +29,8 @@ _DOTTED_NAME = re.compile(r"(?<![\w.])[^\W\d][\w.]*(?![\w.]| *=[^=])")  # not th
 _MAX_CHARS = 60  # of a value
 _MAX_PRINTED_CHARS = 300  # of a line
 _LONG_NUMBER = 1_000_000  # from here on, digits are grouped
+_ENDLESS_ROUNDS = 200  # are enough to show what an endless loop does
+_MAX_LOOKS = 20  # for a slip in one line of a loop
 _MAX_ROUNDS = 4  # of a loop, whose values are shown
 
 
@@ -41,6 +44,8 @@ class CodeLine(NamedTuple):
         effects: the fields that it changed, and what it asked the host to do.
         values: the simple values of its names when it began, and after an arrow those that it set or returned; or ''.
         printed: what it printed, or ''.
+        slip: why it cannot do what it seems to do, such as a method that is not called; or ''.
+        skipped: the code of the lines that follow it, but did not run.
     """
 
     number: int
@@ -49,6 +54,8 @@ class CodeLine(NamedTuple):
     effects: tuple[str, ...] = ()
     values: str = ""
     printed: str = ""
+    slip: str = ""
+    skipped: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         place = f"line {self.number} of {self.function}"
@@ -56,19 +63,24 @@ class CodeLine(NamedTuple):
 
 
 def lines_run(
-    step: Callable[[], object], handlers: tuple[str, ...] = ("",), last_call: bool = False, times: Iterable[str] = ()
+    step: Callable[[], object],
+    handlers: tuple[str, ...] = ("",),
+    last_call: bool = False,
+    times: Iterable[str] = (),
+    may_not_end: bool = False,
 ) -> list[CodeLine]:
     """Call `step`, and return the student's lines that it runs, each once, function by function.
 
     Args:
-        step: it may fail, but it must be known to end: on Python 3.11, tracing turns off the limit on its work.
+        step: it may fail. On Python 3.11, tracing turns off the limit on its work; see `may_not_end`.
         handlers: how the names of the functions begin whose calls count. What they call counts, too.
         last_call: whether only the last of these calls counts.
         times: the names whose values are microseconds. They are also shown in seconds.
+        may_not_end: whether the step may have an endless loop. Then only its first rounds run.
     """
-    tracer = _Tracer(handlers)
+    tracer = _Tracer(handlers, may_not_end)
     earlier = sys.gettrace()
-    with printing_to(tracer), suppress(Exception, SystemExit):  # the verdict already has the error
+    with printing_to(tracer), suppress(Exception, SystemExit, _Enough):  # the verdict already has the error
         sys.settrace(tracer.on_call)
         try:
             step()
@@ -80,7 +92,11 @@ def lines_run(
             functions[visit.line.function][visit.line.number].append(visit)
     assigned = {name for visit in tracer.visits for name in visit.changed}  # these may have another unit by now
     times = set(times) - assigned
-    return [_summed_up(visits[number], times) for visits in functions.values() for number in sorted(visits)]
+    return [
+        _summed_up(visits[number], times)._replace(skipped=_skipped_after(visits[number][0], visits.keys()))
+        for visits in functions.values()
+        for number in sorted(visits)
+    ]
 
 
 @dataclass
@@ -89,6 +105,7 @@ class _Visit:
 
     Attributes:
         call: the frame of the handler in which it ran.
+        code: the function that contains it.
         line: the line.
         read: the values of its names when it began.
         before: the local variables when it began.
@@ -96,9 +113,11 @@ class _Visit:
         changed: the names in `after` that it set to a new value.
         effects: as in `CodeLine`.
         printed: what it printed.
+        slip: as in `CodeLine`.
     """
 
     call: FrameType
+    code: CodeType
     line: CodeLine
     read: dict[str, str]
     before: dict[str, str]
@@ -106,6 +125,7 @@ class _Visit:
     changed: list[str] = field(default_factory=list)
     effects: set[str] = field(default_factory=set)
     printed: str = ""
+    slip: str = ""
 
 
 def _summed_up(visits: list[_Visit], times: Container[str]) -> CodeLine:
@@ -116,10 +136,25 @@ def _summed_up(visits: list[_Visit], times: Container[str]) -> CodeLine:
     results = _in_words((name for visit in visits for name in visit.changed), [visit.after for visit in visits])
     printed = "".join(visit.printed for visit in visits).rstrip()
     return visits[0].line._replace(
+        slip=next((visit.slip for visit in visits if visit.slip), ""),
         effects=tuple(sorted(set().union(*(visit.effects for visit in visits)))),
         values=f"{read} → {results}".strip() if results else read,
         printed=printed if len(printed) <= _MAX_PRINTED_CHARS else f"…{printed[-_MAX_PRINTED_CHARS:]}",
     )
+
+
+def _skipped_after(visit: _Visit, ran: Collection[int]) -> tuple[str, ...]:
+    """Return the lines between a line and the next one that ran, if a branch has left them out."""
+    following = min((number for number in ran if number > visit.line.number), default=0)
+    between = range(visit.line.number + 1, following)
+    own = {number for _, _, number in visit.code.co_lines()}
+    texts = {number: linecache.getline(visit.code.co_filename, number).rstrip() for number in between}
+    if own.isdisjoint(between):
+        return ()
+    skipped = [text for number, text in texts.items() if number in own or text.strip() == "else:"]
+    while skipped and skipped[-1].strip() in ("else:", ""):  # that branch did run
+        skipped.pop()
+    return tuple(skipped)
 
 
 def _with_seconds(values: Mapping[str, str], times: Container[str]) -> dict[str, str]:
@@ -145,15 +180,21 @@ def _in_words(names: Iterable[str], rounds: Sequence[Mapping[str, str]]) -> str:
     return "; ".join(parts)
 
 
+class _Enough(BaseException):
+    """Ends a step that would never end by itself."""
+
+
 class _Tracer(io.TextIOBase):
     """Notes each line that runs. It is also the stream to which these lines print."""
 
-    def __init__(self, handlers: tuple[str, ...]) -> None:
+    def __init__(self, handlers: tuple[str, ...], may_not_end: bool) -> None:
         self.visits: list[_Visit] = []
         self._handlers = handlers
+        self._may_not_end = may_not_end
         self._running: dict[FrameType, _Visit | None] = {}  # the current line of each call that has not returned yet
         self._server: object = None
         self._fields: dict[str, str] = {}
+        self._looks: Counter[tuple[CodeType, int]] = Counter()  # how often each line has begun
 
     @property
     def _current(self) -> _Visit | None:
@@ -171,8 +212,10 @@ class _Tracer(io.TextIOBase):
             if code.co_name in _ACTIONS and self._current and frame.f_back in self._running:
                 self._current.effects.add(code.co_name)
             return None
+        if self._may_not_end and code.co_exceptiontable:  # it might catch `_Enough`, and go on without a limit
+            raise _Enough
         if code.co_name.startswith("<"):  # a lambda or a comprehension belongs to the line that contains it
-            return None
+            return self._on_inner_line if self._current else None
         if not self._running:
             if not code.co_name.startswith(self._handlers):
                 return None
@@ -195,9 +238,25 @@ class _Tracer(io.TextIOBase):
         elif kind == "line":
             text = linecache.getline(frame.f_code.co_filename, frame.f_lineno).rstrip()
             line = CodeLine(frame.f_lineno, frame.f_code.co_name, text)
-            self.visits.append(_Visit(next(iter(self._running)), line, _values_in(text, frame.f_locals), variables))
+            handler, read = next(iter(self._running)), _values_in(text, frame.f_locals)
+            self.visits.append(_Visit(handler, frame.f_code, line, read, variables))
             self._running[frame] = self.visits[-1]
+            self._look_for_a_slip(frame)
         return self._on_line
+
+    def _on_inner_line(self, frame: FrameType, kind: str, _: Any) -> Any:
+        if kind == "line":
+            self._look_for_a_slip(frame)
+        return self._on_inner_line
+
+    def _look_for_a_slip(self, frame: FrameType) -> None:
+        self._looks[frame.f_code, frame.f_lineno] += 1
+        looks = self._looks[frame.f_code, frame.f_lineno]
+        if self._may_not_end and looks > _ENDLESS_ROUNDS:
+            raise _Enough
+        if self._current and not self._current.slip and looks <= _MAX_LOOKS:
+            with suppress(Exception):  # no object of a student, however odd, may keep the lines from being shown
+                self._current.slip = slip_in(Line(frame, frame.f_lineno))
 
     def _note_changed_fields(self) -> None:
         fields = _all_shown(fields_of(self._server))
@@ -226,9 +285,8 @@ def _values_in(text: str, variables: Mapping[str, Any]) -> dict[str, str]:
 
 def _attribute(owner: Any, name: str) -> Any:
     """Return an attribute, or `...` if it is a method, or if reading it might run the student's code."""
-    is_plain = is_ours(type(owner)) or name in getattr(type(owner), "_fields", ())
-    value = getattr(owner, name, ...) if is_plain else fields_of(owner).get(name, ...)
-    return ... if callable(value) else value
+    value = attribute_of(owner, name)
+    return ... if value is UNKNOWN or callable(value) else value
 
 
 def _all_shown(values: Mapping[str, Any]) -> dict[str, str]:

@@ -11,7 +11,7 @@ from raft_lab.base.errors import FailureKind, HandlerError, failure_kind_of
 from raft_lab.course.exercises.function import Case, CaseFailure, FunctionExercise
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.lessons.lesson_06.race import Exchange, Increment, Race
-from raft_lab.guard.step import where_it_failed
+from raft_lab.guard.explaining import explain
 from raft_lab.kv.clients.clients import Clients
 from raft_lab.kv.clients.process import Pause, Program
 from raft_lab.kv.protocol.requests import Put, Range
@@ -194,7 +194,7 @@ def _counting(increment: Increment) -> Program:
     except HandlerError:  # in the grader, the answer's process has already said where it failed
         raise
     except Exception as error:
-        raise HandlerError(where_it_failed(error), kind=failure_kind_of(error)) from None
+        raise HandlerError(explain(error), kind=failure_kind_of(error)) from None
 
 
 # --- Words ---

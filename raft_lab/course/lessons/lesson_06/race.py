@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from raft_lab import Cluster
 from raft_lab.base.errors import HandlerError, failure_kind_of
-from raft_lab.guard.step import where_it_failed
+from raft_lab.guard.explaining import explain
 from raft_lab.guard.work_limit import limited
 from raft_lab.kv.clients.process import Pause, Program, Until
 from raft_lab.kv.clients.watch import Watch
@@ -133,7 +133,7 @@ class Race:
         except HandlerError:  # in the grader, the answer's process has already said where it failed
             raise
         except Exception as error:
-            raise HandlerError(where_it_failed(error), kind=failure_kind_of(error)) from None
+            raise HandlerError(explain(error), kind=failure_kind_of(error)) from None
 
 
 def _world_with(store: Store) -> World:

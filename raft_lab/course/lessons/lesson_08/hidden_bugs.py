@@ -14,6 +14,7 @@ from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import Exercise, StartingPoint, new_cluster
 from raft_lab.course.exercises.feedback.harmful_runs import harm_after_a_mistake
 from raft_lab.course.exercises.feedback.harms import what_went_wrong
+from raft_lab.course.exercises.feedback.wrong_step import with_the_wrong_step
 from raft_lab.course.exercises.own_methods import of_proxy
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
 from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
@@ -68,9 +69,9 @@ class HideABug(Exercise):
         if not is_proxy and (refusal := self.refusal(answer)):
             return Verdict(False, refusal)
         try:
-            return self._hunt(answer)
+            return with_the_wrong_step(self._hunt(answer), answer)
         except HandlerError as error:
-            return Verdict(False, str(error), layer=SITUATIONS, failure_kind=error.kind)
+            return with_the_wrong_step(Verdict(False, str(error), layer=SITUATIONS, failure_kind=error.kind), answer)
 
     def _hunt(self, answer: type[Server]) -> Verdict:
         refuse_impure(answer)

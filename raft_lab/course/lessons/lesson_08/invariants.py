@@ -5,12 +5,14 @@ from dataclasses import replace
 from itertools import combinations
 
 from raft_lab import Bounds, Counterexample, RaftLabError, Server
+from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import failure_kind_of
 from raft_lab.check.counterexample import Run
 from raft_lab.check.fuzz.short_search import explore_from
 from raft_lab.course.exercises.allowed import not_allowed
 from raft_lab.course.exercises.checking import checks_an_answer
 from raft_lab.course.exercises.exercise import StartingPoint
+from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.course.exercises.feedback.with_orders import RaftWithOrders
 from raft_lab.course.exercises.function import is_truth_value
 from raft_lab.course.exercises.verdict import EXPLORATION, SITUATIONS, Verdict, evidence
@@ -18,6 +20,7 @@ from raft_lab.course.lessons.lesson_02 import figure_8
 from raft_lab.course.lessons.lesson_08.broken_runs import STORIES, broken_run, led_by_three, two_candidates
 from raft_lab.course.lessons.lesson_08.broken_worlds import broken_worlds
 from raft_lab.course.lessons.lesson_08.legal_worlds import MAX_SERVERS, legal_worlds
+from raft_lab.guard.explaining import explain
 from raft_lab.guard.work_limit import limited
 from raft_lab.sim import Violation, World, scenarios
 
@@ -57,16 +60,21 @@ class InvariantExercise:
             return Verdict(False, "Give check() your function, agree(world), which returns True or False.")
         if refusal := not_allowed(answer):
             return Verdict(False, refusal)
+        is_violated = _Negated(answer)
         try:
-            return self._judge(_negated(answer), seed)
+            verdict = self._judge(is_violated, seed)
         except RaftLabError as error:
             # The explorer wraps an error of the predicate in one of its own. Show the original one.
             reason = error.__cause__ if isinstance(error.__cause__, RaftLabError) else error
-            return Verdict(
-                False, f"Your invariant fails: {reason}", layer=SITUATIONS, failure_kind=failure_kind_of(reason)
-            )
+            summary, kind = f"Your invariant fails: {reason}", failure_kind_of(reason)
+            servers = _servers_text(is_violated.latest) if is_violated.latest else ""
+            verdict = Verdict(False, summary, looked=servers, layer=SITUATIONS, failure_kind=kind)
+        if verdict.passed or verdict.failure_kind or is_ours(answer):  # the grader's proxy has no lines
+            return verdict
+        world = verdict.counterexample.cluster().world if verdict.counterexample else is_violated.latest
+        return replace(verdict, code=tuple(lines_run(lambda: answer(world)))) if world else verdict
 
-    def _judge(self, is_violated: Predicate, seed: int) -> Verdict:
+    def _judge(self, is_violated: "_Negated", seed: int) -> Verdict:
         states = 0
         for states, (world, run) in enumerate(legal_worlds(seed), start=1):
             if is_violated(world):
@@ -79,7 +87,8 @@ class InvariantExercise:
                 f'Servers without the rule "{missed[0].rule}" commit different entries at one index, but your '
                 "invariant still returns True."
             )
-            return self._partly_right(summary, broken_run(missed[0]).world, len(missed), states)
+            is_violated.latest = broken_run(missed[0]).world
+            return self._partly_right(summary, is_violated.latest, len(missed), states)
         for world in broken_worlds(seed):
             states += 1
             if not is_violated(world):
@@ -103,7 +112,11 @@ def _world_text(world: World) -> str:
         for index in range(1, min(one.commit_index, other.commit_index) + 1)
         if one.log.entry(index).value != other.log.entry(index).value
     )
-    return " ".join([next(conflicts), *(_server_text(world, name) for name in world.servers)])
+    return f"{next(conflicts)} {_servers_text(world)}"
+
+
+def _servers_text(world: World) -> str:
+    return " ".join(_server_text(world, name) for name in world.servers)
 
 
 def _server_text(world: World, name: str) -> str:
@@ -116,21 +129,28 @@ def _server_text(world: World, name: str) -> str:
     return f"{name} ({', '.join(facts)}) has commit_index {server.commit_index} and last_index {server.log.last_index}."
 
 
-def _negated(answer: Predicate) -> Predicate:
-    """Return a predicate that is true where the answer is false. It raises a `RaftLabError` if the answer fails."""
+class _Negated:
+    """A predicate that is true where the answer is false. It raises a `RaftLabError` if the answer fails.
 
-    def is_violated(world: World) -> bool:
+    Attributes:
+        latest: the world about which it was asked last, or None.
+    """
+
+    def __init__(self, answer: Predicate) -> None:
+        self._answer = answer
+        self.latest: World | None = None
+
+    def __call__(self, world: World) -> bool:
+        self.latest = world
         try:
-            holds = limited(answer, "a call", answer, world)
+            holds = limited(self._answer, "a call", self._answer, world)
         except RaftLabError:
             raise
         except Exception as error:
-            raise RaftLabError(f"{type(error).__name__}: {error}") from error
+            raise RaftLabError(explain(error)) from error
         if not is_truth_value(holds):
             raise RaftLabError(f"it returned {holds!r:.60} instead of True or False.")
         return not holds
-
-    return is_violated
 
 
 def _short_refutation(known: Run, is_violated: Predicate) -> Counterexample:

@@ -9,6 +9,7 @@ from pathlib import Path
 import nbformat
 
 from raft_lab.base.decoding import decode_text
+from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE
 from raft_lab.course.progress.outline import Stop, stops
 from raft_lab.tools.website.content.cells import cell_on_page, check_recorded_cells, recorded_with
 from raft_lab.tools.website.content.prose import Heading, Prose, coloured
@@ -111,6 +112,7 @@ def write_lessons(site: Site, lessons: Sequence[Lesson], folder: Path) -> None:
 
 
 def _home_files(folder: Path) -> dict[str, str]:
-    """Return what a reader's folder has at first: an empty file for each lesson's page, and the lessons' modules."""
+    """Return what a reader's folder has at first: an empty file for each lesson's page, and what checks read."""
     pages = {f"{path.stem}.html": "" for path in sorted(folder.glob("*.ipynb"))}
-    return pages | {path.name: decode_text(path.read_bytes()) for path in sorted(folder.glob("*.py"))}
+    for_checks = [*sorted(folder.glob("*.py")), *folder.glob(NO_ANSWERS_FILE)]
+    return pages | {path.name: decode_text(path.read_bytes()) for path in for_checks}

@@ -1,0 +1,99 @@
+"""Offer our answer to a student who is stuck, and for comparison to one who has passed. It is always folded."""
+
+import ast
+import functools
+import textwrap
+import tomllib
+from collections.abc import Hashable
+from dataclasses import replace
+from pathlib import Path
+from types import CodeType
+from typing import Any
+
+from raft_lab.course.exercises.feedback.card import CODE_FONT, element, folded, marked_up, paragraph, with_inline_styles
+from raft_lab.course.exercises.feedback.coloured_code import code_as_html
+from raft_lab.course.exercises.verdict import Verdict
+from raft_lab.course.exercises.withholding import may_offer_an_answer
+from raft_lab.course.lessons.declaration import Task, task_of
+from raft_lab.course.progress.answers import memory
+from raft_lab.guard.student_code import student_code
+
+ATTEMPTS = 3
+"""How many different wrong answers a student checks before the verdict offers a right one."""
+
+_WHERE_IT_GOES = (
+    "These lines belong between `# YOUR CODE` and `# END OF YOUR CODE`. Read them, and then write your own."
+)
+_WHERE_A_STAGE_GOES = "These lines belong in your class. They use the fields of the draft, and bring their own helpers."
+_ONE_OF_MANY = "Yours has passed, so it does not have to look like this."
+
+
+def with_a_way_out(verdict: Verdict, exercise: object, answer: Any) -> Verdict:
+    """Count a wrong answer. Return the verdict with our answer, if it is time for that and the notebook may show it."""
+    task = task_of(exercise)
+    if task is None or not task.is_ours:
+        return verdict
+    failed_stage: int = getattr(verdict, "failed_stage", 0)
+    stage: int = failed_stage or getattr(verdict, "stages_passed", 0)
+    part = f"{task.name} {stage}" if task.is_capstone else task.name
+    has_passed = not failed_stage if task.is_capstone else verdict.passed
+    if not has_passed:
+        memory.wrong_answers.setdefault(part, set()).add(_fingerprint(answer))
+    is_time = has_passed or len(memory.wrong_answers[part]) >= ATTEMPTS
+    if not (is_time and part in _reasons() and may_offer_an_answer(task)):
+        return verdict
+    return replace(verdict, _way_out=_offer(task, stage, _reasons()[part], has_passed))
+
+
+def _fingerprint(answer: Any) -> Hashable:
+    """Return what two answers share if they differ only in comments and layout."""
+    code = student_code(answer)
+    functions = frozenset(
+        (each.co_code, each.co_names, repr([value for value in each.co_consts if not isinstance(value, CodeType)]))
+        for each in code.codes.values()
+    )
+    settings = vars(answer).items() if isinstance(answer, type) else ()  # such as a page's `persistent`
+    texts = (repr(value) for name, value in settings if isinstance(value, str | tuple | list | set) and name[0] != "_")
+    return functions, tuple(texts)
+
+
+@functools.cache
+def _reasons() -> dict[str, str]:
+    file = Path(__file__).parents[1] / "lessons" / "why_they_are_right.toml"
+    return tomllib.loads(file.read_text(encoding="utf-8"))
+
+
+def _offer(task: Task, stage: int, reason: str, has_passed: bool) -> str:
+    code = code_of_stage(task.solution, stage) if task.is_capstone else task.solution
+    which = f" to stage {stage}" if task.is_capstone else ""
+    title = f"Compare with our answer{which}" if has_passed else f"Stuck? Show one right answer{which}"
+    where = _WHERE_A_STAGE_GOES if task.is_capstone else _WHERE_IT_GOES
+    style = f"font:{CODE_FONT};font-size:12px;line-height:1.45;margin-top:8px"
+    listing = f'<div class="mathjax_ignore" translate="no" style="{style}">{code_as_html(code.rstrip())}</div>'
+    content = (
+        paragraph(marked_up(reason)) + listing + paragraph(marked_up(_ONE_OF_MANY if has_passed else where), "quiet")
+    )
+    return with_inline_styles(element("div", "case", folded(title, content)))
+
+
+def code_of_stage(page: str, stage: int) -> str:
+    """Return the part of our page that a stage of the capstone asks for, with all helpers that it uses."""
+    from raft_lab.course.capstone.stages import STAGES  # other checks need not load the capstone
+
+    [raft] = [node for node in ast.parse(page).body if isinstance(node, ast.ClassDef)]
+    members = {_name_of(node): node for node in raft.body}
+    wanted = list(STAGES[stage - 1].needs)
+    for name in wanted:  # it grows by the helpers
+        used = (part for part in ast.walk(members[name]) if isinstance(part, ast.Attribute))
+        on_self = [part.attr for part in used if ast.unparse(part.value) == "self" and part.attr in members]
+        wanted += [helper for helper in dict.fromkeys(on_self) if helper not in wanted]
+    return "\n\n".join(_source_of(members[name], page) for name in wanted)
+
+
+def _name_of(node: ast.stmt) -> str:
+    return ast.unparse(node.targets[0]) if isinstance(node, ast.Assign) else getattr(node, "name", "")
+
+
+def _source_of(node: ast.stmt, page: str) -> str:
+    first = min(part.lineno for part in (node, *getattr(node, "decorator_list", ())))
+    return textwrap.dedent("\n".join(page.splitlines()[first - 1 : node.end_lineno]))

@@ -1,0 +1,54 @@
+"""Decide where a verdict may offer our answer: only in a lesson that is known not to be an assignment."""
+
+import functools
+import os
+from pathlib import Path
+from typing import Any
+
+from raft_lab.base.browser import on_a_page
+from raft_lab.course.copies.notebook_files import DamagedNotebook, versions_in
+from raft_lab.course.lessons.declaration import Task
+from raft_lab.course.progress import folder
+
+NO_ANSWERS_VARIABLE = "RAFT_LAB_NO_ANSWERS"  # an instructor sets it for a hub, or while the site is built
+NO_ANSWERS_FILE = "no-answers.txt"  # a browser has no such variables, so the site has this file beside its lessons
+_UNSET = ("", "0", "false", "no")
+
+
+def may_offer_an_answer(task: Task) -> bool:
+    """Return whether the running notebook may show our answer to a task."""
+    home = folder.beside_the_notebooks()
+    if home is None or not task.is_ours or are_turned_off(home):
+        return False
+    if on_a_page():
+        return True
+    copies = [file for file in folder.copies_of_lesson(task.lesson) if os.path.isfile(file)]  # noqa: PTH113  no errors
+    is_in_the_lesson = any(task.name in _grade_ids(file) for file in copies)
+    return is_in_the_lesson and not any(map(is_assigned, copies))
+
+
+def are_turned_off(lessons: Path) -> bool:
+    """Return whether an instructor has turned off our answers, everywhere or for a folder of lessons."""
+    is_set = os.environ.get(NO_ANSWERS_VARIABLE, "").strip().lower() not in _UNSET
+    return is_set or os.path.exists(lessons / NO_ANSWERS_FILE)  # noqa: PTH110  raises no error
+
+
+def is_assigned(notebook: Path) -> bool:
+    """Return whether a notebook has cells with points, which `raft-lab assign` adds in every version."""
+    return any(_grade_ids(notebook).values())
+
+
+def _grade_ids(notebook: Path) -> dict[str, bool]:
+    """Return the names of a notebook's cells for nbgrader, each with whether it has points."""
+    try:
+        status = notebook.stat()
+        return _read_grade_ids(notebook, (status.st_mtime_ns, status.st_size))
+    except (OSError, DamagedNotebook, LookupError, TypeError, AttributeError):
+        return {}
+
+
+@functools.lru_cache(maxsize=16)
+def _read_grade_ids(notebook: Path, _version: tuple[int, int]) -> dict[str, bool]:
+    cells: list[Any] = versions_in(notebook)[0]["cells"]
+    marks = (cell.get("metadata", {}).get("nbgrader", {}) for cell in cells)
+    return {mark["grade_id"]: bool(mark.get("grade")) for mark in marks if "grade_id" in mark}

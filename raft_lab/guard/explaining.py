@@ -1,0 +1,116 @@
+"""Explain an error in a student's code. Every exercise, lab and search uses these words.
+
+    NameError: name 'log' is not defined (line 9 of on_compact: log.compact(snapshot)). Did you mean self.log?
+
+The explanation is one text, because the grader gets it from another process. `parts_of` takes it apart for a card.
+"""
+
+import linecache
+import re
+from collections.abc import Callable
+from dataclasses import FrozenInstanceError
+from types import CodeType, TracebackType
+from typing import NamedTuple, TypeVar
+
+from raft_lab.base.errors import HandlerError
+from raft_lab.guard.reading import Line
+from raft_lab.guard.suggestions import suggestion_for
+from raft_lab.guard.work_limit import is_students_file
+
+T = TypeVar("T")
+
+_MAX_ERROR_CHARS = 300
+_PLACE = re.compile(r" \(line (?P<number>\d+) of (?P<function>[\w<>]+): (?P<code>.*?)\)(?:\.?$|\. (?=[A-Z`]))", re.M)
+
+
+def explain(error: BaseException, suggestion: str = "") -> str:
+    """Describe an error, the last line of the student's code that led to it, and how it may be repaired.
+
+    Args:
+        error: the error.
+        suggestion: what to say in place of the usual suggestion.
+    """
+    text = _describe(error) + place_of(error)
+    suggestion = suggestion or _suggestion_for(error)
+    return f"{text}. {suggestion}" if suggestion else text
+
+
+def explained(where: str, call: Callable[..., T], *arguments: object) -> T:
+    """Call a student's code. If it fails, raise a `HandlerError` whose message begins with `where`."""
+    try:
+        return call(*arguments)
+    except HandlerError:
+        raise
+    except Exception as error:
+        raise HandlerError(f"{where}: {explain(error)}") from error
+
+
+def place_of(error: BaseException) -> str:
+    """Return the student's line that was running when an error was raised, to append to a sentence; or ''."""
+    place = _last_place(error)
+    return place_in(place.tb_frame.f_code, place.tb_lineno) if place else ""
+
+
+def place_in(code: CodeType, line: int | None = None) -> str:
+    """Return a line of a function in words, to append to a sentence. By default, it is the first line."""
+    line = line or code.co_firstlineno
+    if text := linecache.getline(code.co_filename, line).strip():
+        return f" (line {line} of {code.co_name}: {text})"
+    return f" (line {line} of {code.co_name})"
+
+
+class Parts(NamedTuple):
+    """An explanation that names a line.
+
+    Attributes:
+        error: the words before the line.
+        number: the line's number.
+        function: the function that contains it.
+        code: its code.
+        suggestion: the words after it, or ''.
+    """
+
+    error: str
+    number: int
+    function: str
+    code: str
+    suggestion: str
+
+
+def parts_of(explanation: str) -> Parts | None:
+    """Take a text apart at the first line that `place_in` has put into it. Return None if it has none."""
+    place = _PLACE.search(explanation)
+    if place is None:
+        return None
+    before, after = explanation[: place.start()], explanation[place.end() :]
+    return Parts(before, int(place["number"]), place["function"], place["code"], after.strip())
+
+
+def _last_place(error: BaseException) -> TracebackType | None:
+    """Return the last entry of a traceback in the student's code. A call with the wrong parameters has none."""
+    last, place = None, error.__traceback__
+    while place is not None:
+        if is_students_file(place.tb_frame.f_code.co_filename):
+            last = place
+        place = place.tb_next
+    return last
+
+
+def _describe(error: BaseException) -> str:
+    if isinstance(error, RecursionError):
+        return "it takes too long, because it calls itself again and again"
+    message = " ".join(str(error).split())[:_MAX_ERROR_CHARS]
+    return f"{type(error).__name__}: {message}" if message else type(error).__name__
+
+
+def _suggestion_for(error: BaseException) -> str:
+    if isinstance(error, FrozenInstanceError):
+        return "Messages, entries, roles and keys cannot be changed: create a new one with `dataclasses.replace(…)`."
+    place = _last_place(error)
+    if place is None or not isinstance(error, NameError | AttributeError | TypeError | LookupError | ValueError):
+        return ""
+    try:
+        line = Line(place.tb_frame, place.tb_lineno)
+        return suggestion_for(error, line, line.part_that_failed(place)).strip()
+    except Exception:  # no object of a student, however odd, may hide the error itself
+        return ""
