@@ -118,6 +118,7 @@ def test_a_suggestion_says_what_to_write(lines, suggestion):
         ("return self.role == Candidate", "`isinstance(self.role, Candidate)`"),
         ("return self.log.entry(1) == m.term", "(an Entry) with `m.term` (the number 3). They can never be equal."),
         ("return self.configuration.old is None", "`not self.configuration.old`"),
+        ("return self.configuration.old != None", "write `self.configuration.old`."),
         ("return m.term > 1 & m.term == 3", "write `and`"),
         ("return m.term * 10^6", "Write `**` instead."),
         ("return len(self.configuration.voters and {'S1'})", "write `&`"),

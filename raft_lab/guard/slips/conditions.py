@@ -124,7 +124,8 @@ def _slips_in_comparison(left: ast.expr, sign: ast.cmpop, right: ast.expr, line:
     elif isinstance(left, ast.Set) and isinstance(right, ast.Set) and not isinstance(sign, ast.Eq | ast.NotEq):
         yield "Curly brackets make sets, so this asks whether one contains the other. For pairs, write round brackets."
     elif other is None and isinstance(left, ast.Attribute) and _is_empty(one):
-        yield f"{quoted(left)} is empty here, but not None. To ask for that, write `not {ast.unparse(left)}`."
+        test = ast.UnaryOp(ast.Not(), left) if isinstance(sign, ast.Is | ast.Eq) else left
+        yield f"{quoted(left)} is empty here, but not None. In place of this comparison, write {quoted(test)}."
     elif isinstance(sign, ast.In | ast.NotIn):
         items = list(other) if isinstance(other, tuple | list | set | frozenset | dict) else []
         items = [item for item in items if item is not None]
