@@ -263,18 +263,20 @@ def is_same(one: Any, other: Any) -> bool:
 
 
 def _have_same_types(one: Any, other: Any) -> bool:
-    """Return whether two equal values have the same kind of number in each place."""
+    """Return whether two equal values have the same types in each place."""
     if one is other:
         return True
     if isinstance(one, int | float):
-        return all(isinstance(one, kind) == isinstance(other, kind) for kind in (bool, float))
-    if isinstance(one, tuple):
+        return all(isinstance(one, kind) == isinstance(other, kind) for kind in (bool, int, float))
+    if type(one) is not type(other):
+        return False
+    if isinstance(one, tuple | list):
         return all(map(_have_same_types, one, other))
-    if isinstance(one, frozenset):
+    if isinstance(one, frozenset | set):
         return sorted(map(repr, one)) == sorted(map(repr, other))
     if isinstance(one, dict):
         return _have_same_types(tuple(one.items()), tuple((key, other[key]) for key in one))
-    fields = getattr(one, "__dataclass_fields__", {}) if type(one) is type(other) else {}
+    fields = getattr(one, "__dataclass_fields__", {})
     compared = (declared.name for declared in fields.values() if declared.compare)
     return all(_have_same_types(getattr(one, name, None), getattr(other, name, None)) for name in compared)
 

@@ -177,7 +177,7 @@ def attributes_of(owner: Any) -> list[str]:
 def is_plain(value: Any) -> bool:
     """Return whether a value is of Python's own classes or of ours, so that using it runs no student's code."""
     if type(value) in _COLLECTIONS:
-        return all(map(is_plain, value))
+        return all(map(is_plain, (*value, *value.values()) if type(value) is dict else value))
     return type(value).__module__ == "builtins" or is_ours(type(value))
 
 

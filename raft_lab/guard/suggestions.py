@@ -181,7 +181,9 @@ def _for_a_loop(error: BaseException, line: Line, part: ast.AST | None) -> Itera
     """Yield suggestions if a line cannot go through a value, or cannot take it apart."""
     for statement in line.statements:
         match statement.node:
-            case ast.For(ast.Tuple() as target, items) if "unpack" in str(error):
+            case ast.For(_, items) if "unpack" in str(error) and isinstance(line.value_of(items), Log):
+                yield "A loop over a log gives pairs. Write `for index, entry in …`."
+            case ast.For(ast.Tuple([_, _]) as target, items) if _gives_no_pairs(error, line.value_of(items)):
                 method = "{}.items()" if isinstance(line.value_of(items), dict) else "enumerate({})"
                 pairs = method.format(ast.unparse(items))
                 yield f"{quoted(items)} gives single items, but {quoted(target)} needs pairs. Loop over `{pairs}`."
@@ -192,6 +194,10 @@ def _for_a_loop(error: BaseException, line: Line, part: ast.AST | None) -> Itera
             case ast.Assign([ast.Tuple(targets)], value) if "non-iterable" in str(error):
                 chain = " = ".join(map(ast.unparse, (*targets, value)))
                 yield f"There is only one value for {len(targets)} names. Give each its own, or write `{chain}`."
+
+
+def _gives_no_pairs(error: BaseException, items: object) -> bool:
+    return "non-iterable" in str(error) or ("unpack" in str(error) and isinstance(items, dict))
 
 
 def _for_a_part(error: BaseException, line: Line, part: ast.AST | None) -> Iterator[str]:

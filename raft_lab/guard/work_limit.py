@@ -31,6 +31,7 @@ from raft_lab.base.errors import FailureKind, HandlerError
 MAX_WORK = 100_000  # loop rounds and calls that a handler may use in one step; a correct one needs a few dozen
 LONG_LOG = 100  # entries
 FACTOR_FOR_LONG_LOGS = 5  # so that a handler may compare each entry with every other in the checks' longest logs
+HOLDS_WHILE_TRACING = sys.version_info >= (3, 12)  # Python 3.11 has room for only one trace function
 _WHY_STOPPED = {
     FailureKind.STEP_LIMIT: "after {:,} loop iterations and calls in one step. Which loop never ends?",
     FailureKind.ENDLESS: "because it calls itself again and again. Which call never returns?",
@@ -196,7 +197,7 @@ if sys.version_info >= (3, 12):
             with self.lock:
                 self.idle_reports = 0
                 if not sys.monitoring.get_events(tool):
-                    sys.monitoring.set_events(tool, _events.PY_START)
+                    sys.monitoring.set_events(tool, _events.PY_START | _events.PY_RESUME)
                 self.running += 1
 
         def end_handler(self) -> None:
@@ -205,7 +206,7 @@ if sys.version_info >= (3, 12):
 
         def watch_loops(self, tool: int, code: CodeType) -> None:
             self.watched[id(code)] = code
-            sys.monitoring.set_local_events(tool, code, _events.JUMP | _events.PY_RESUME)
+            sys.monitoring.set_local_events(tool, code, _events.JUMP)
 
         def stop(self) -> None:
             with self.lock:
@@ -236,7 +237,7 @@ if sys.version_info >= (3, 12):
             _charge(code, offset)
 
     def _on_start(code: CodeType, offset: int) -> Any:
-        """Count a call of a student's function, and ask Python to report that function's jumps from now on."""
+        """Count a call of a student's function or a generator's next turn, and have its jumps reported from now on."""
         if not is_students_file(code.co_filename):
             return sys.monitoring.DISABLE
         if _budget.left is not None:
@@ -254,7 +255,7 @@ if sys.version_info >= (3, 12):
             sys.monitoring.use_tool_id(number, __name__)
             sys.monitoring.register_callback(number, _events.JUMP, _on_jump)
             sys.monitoring.register_callback(number, _events.PY_START, _on_start)
-            sys.monitoring.register_callback(number, _events.PY_RESUME, _charge)
+            sys.monitoring.register_callback(number, _events.PY_RESUME, _on_start)
             atexit.register(sys.monitoring.set_events, number, 0)
             if hasattr(os, "register_at_fork"):  # Windows and browsers cannot fork
                 os.register_at_fork(after_in_child=_monitor.renew_lock)

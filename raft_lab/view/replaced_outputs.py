@@ -1,7 +1,7 @@
 """Free the labs of a cell that has run again. ipywidgets and IPython's `Out` would keep them for ever.
 
-A widget is closed when no cell shows it any longer, and no variable of the notebook has it. Jupyter's editors and
-VS Code say which cell is running. Elsewhere, nothing is closed.
+A widget is closed when no cell or box shows it any longer, and no variable of the notebook has it. Jupyter says which
+cell is running. If an editor does not, nothing is closed.
 """
 
 import re
@@ -54,7 +54,7 @@ class _Outputs:
         if not self.replaced:
             return
         variables = [value for name, value in shell.user_ns.items() if not _OUTPUT_CACHE.fullmatch(name)]
-        in_use = set(map(id, _with_contents(variables, _MAX_DEPTH)))
+        in_use = set(map(id, (*_with_contents(variables, _MAX_DEPTH), *_inside_of_boxes())))
         for widget in [widget for widget in self.replaced if id(widget) not in in_use]:
             self.replaced.remove(widget)
             widget.close()
@@ -73,7 +73,7 @@ def note_shown(widget: Closable) -> None:
 
 
 def _with_contents(values: Iterable[Any], depth: int) -> Iterator[Any]:
-    """Yield the values, and what is inside those that are collections, boxes of widgets or the user's own objects."""
+    """Yield the values, and what is inside those that are collections or the user's own objects."""
     for value in values:
         yield value
         if depth:
@@ -86,9 +86,15 @@ def _contents_of(value: Any) -> Iterable[Any]:
         return list(dict.values(value))
     if issubclass(kind, list | tuple | set):
         return list(value)
-    if kind.__module__ in ("__main__", "types") or kind.__module__.startswith("ipywidgets."):
+    if (value if kind is type else kind).__module__ in ("__main__", "types"):
         return list(getattr(value, "__dict__", {}).values())
     return ()
+
+
+def _inside_of_boxes() -> list[object]:
+    """Return the widgets that are a part of another one, such as an `HBox`. ipywidgets has no public list of them."""
+    boxes = getattr(sys.modules.get("ipywidgets.widgets.widget"), "_instances", {}).values()
+    return [child for box in list(boxes) if box.has_trait("children") for child in box.children]
 
 
 def _remove_from_output_cache(widget: Closable, shell: Any) -> None:

@@ -1,5 +1,7 @@
 """In every kind of task, an error comes with its line, a suggestion, the situation and the lines that ran."""
 
+import sys
+
 import pytest
 
 from course import answer_cells, pages
@@ -49,7 +51,13 @@ def test_the_capstone_names_slips_too():
 def test_an_endless_loop_shows_its_lines():
     verdict = verdict_on("back-up", "index -= 1", "index - 1")
     assert verdict.failure_kind == "step_limit"
-    assert "To change `index`, write `index -= 1`." in str(verdict)
+    assert "while index > self.log.first_index" in verdict.summary
+    assert ("To change `index`, write `index -= 1`." in str(verdict)) == (sys.version_info >= (3, 12))
+
+
+@pytest.mark.parametrize("name", ["may-write", "increment"])
+def test_a_loop_in_one_line_ends_too(name):
+    assert verdict_on(name, GRADED[name].solution, "while True: pass").failure_kind == "step_limit"
 
 
 def test_a_value_that_no_run_can_use_gets_a_verdict():

@@ -1,5 +1,6 @@
 """A student who is stuck can see one right answer, but never in an assignment."""
 
+import json
 import re
 import textwrap
 from html import unescape
@@ -14,6 +15,7 @@ from raft_lab.course.exercises import way_out
 from raft_lab.course.exercises.check_modes import briefly
 from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE, is_assigned
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 
 pytestmark = pytest.mark.slow
 
@@ -44,7 +46,7 @@ def test_the_third_different_wrong_answer_brings_ours_and_a_right_one_can_be_com
     assert first == second == ""
     assert third.startswith("Stuck? Show one right answerEach new leader has a higher token")
     assert right.startswith("Compare with our answer")
-    assert FENCE.solution.strip() in third
+    assert f"    {FENCE.solution.strip()}" in third  # as it is indented in the cell
 
 
 def test_comments_and_layout_make_no_new_attempt(home):
@@ -64,6 +66,12 @@ def test_an_assignment_offers_nothing_and_neither_does_its_site(tmp_path, lesson
     assert offers_in(students, [*MISTAKES, FENCE.solution]) == [""] * 4
     assert is_assigned(students / f"{CAPSTONE.lesson}.ipynb") or lessons
     assert (tmp_path / "site" / NO_ANSWERS_FILE).exists()
+
+
+def test_a_renamed_assignment_beside_the_lesson_counts_if_the_kernel_cannot_tell_which_one_runs(home):
+    lesson = json.loads((home / "07-kubernetes.ipynb").read_text(encoding="utf-8"))
+    (home / "hw3-ada.ipynb").write_text(json.dumps(with_nbgrader_cells(lesson, FENCE.lesson)), encoding="utf-8")
+    assert offers_in(home, [FENCE.solution]) == [""]
 
 
 def test_no_original_lesson_counts_as_assigned():

@@ -8,6 +8,7 @@ import threading
 import pytest
 
 from raft_lab import Cluster, HandlerError, Server
+from raft_lab.guard.work_limit import limited
 
 
 def count_for_ever():
@@ -262,6 +263,20 @@ def test_soon_after_a_step_even_a_handlers_helper_is_left_alone_and_the_limit_st
 
     with pytest.raises(HandlerError, match="takes too long"):
         Cluster(3, server=CallsTooMuch).run(1000)
+
+
+def test_a_generator_is_still_limited_after_other_code_has_run():
+    def program():
+        yield
+        for _ in range(1_000_000):
+            pass
+        yield
+
+    running = program()
+    limited(program, "a call", next, running)
+    fibonacci(21)
+    with pytest.raises(HandlerError, match="takes too long"):
+        limited(program, "a call", next, running)
 
 
 def test_other_code_cannot_turn_off_the_limit_of_a_handler_in_another_thread():

@@ -42,3 +42,10 @@ def test_a_lab_that_is_still_in_use_stays_open(run, keeping):
 
     run("first = labs = None\nCluster(3).lab()", "other")
     assert old.comm is None
+
+
+def test_a_lab_in_a_box_of_another_cell_stays_open(run):
+    old = run("lab = Cluster(3).lab()\nlab", "lab")["lab"]
+    run("from ipywidgets import HBox, VBox\ndisplay(VBox([HBox([lab])]))", "box")
+    run("lab = Cluster(3).lab()\nlab", "lab")
+    assert old.comm is not None

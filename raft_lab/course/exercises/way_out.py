@@ -2,6 +2,7 @@
 
 import ast
 import functools
+import linecache
 import textwrap
 import tomllib
 from collections.abc import Hashable
@@ -14,17 +15,16 @@ from raft_lab.course.exercises.feedback.card import CODE_FONT, element, folded, 
 from raft_lab.course.exercises.feedback.coloured_code import code_as_html
 from raft_lab.course.exercises.verdict import Verdict
 from raft_lab.course.exercises.withholding import may_offer_an_answer
-from raft_lab.course.lessons.declaration import Task, task_of
+from raft_lab.course.lessons.answer_cells import BEGIN
+from raft_lab.course.lessons.declaration import task_of
 from raft_lab.course.progress.answers import memory
 from raft_lab.guard.student_code import student_code
 
 ATTEMPTS = 3
 """How many different wrong answers a student checks before the verdict offers a right one."""
 
-_WHERE_IT_GOES = (
-    "These lines belong between `# YOUR CODE` and `# END OF YOUR CODE`. Read them, and then write your own."
-)
-_WHERE_A_STAGE_GOES = "These lines belong in your class. They use the fields of the draft, and bring their own helpers."
+_WHERE_IT_GOES = "Read it, and then write your own. To copy it, replace whole lines, and keep the indentation."
+_WHERE_A_STAGE_GOES = "This belongs inside your class, with its indentation. Delete what you have under the same names."
 _ONE_OF_MANY = "Yours has passed, so it does not have to look like this."
 
 
@@ -42,7 +42,11 @@ def with_a_way_out(verdict: Verdict, exercise: object, answer: Any) -> Verdict:
     is_time = has_passed or len(memory.wrong_answers[part]) >= ATTEMPTS
     if not (is_time and part in _reasons() and may_offer_an_answer(task)):
         return verdict
-    return replace(verdict, _way_out=_offer(task, stage, _reasons()[part], has_passed))
+    if task.is_capstone:
+        code = textwrap.indent(code_of_stage(task.solution, stage), "    ")
+    else:
+        code = textwrap.indent(task.solution, _indentation_in(answer))
+    return replace(verdict, _way_out=_offer(code, stage, _reasons()[part], has_passed))
 
 
 def _fingerprint(answer: Any) -> Hashable:
@@ -63,11 +67,18 @@ def _reasons() -> dict[str, str]:
     return tomllib.loads(file.read_text(encoding="utf-8"))
 
 
-def _offer(task: Task, stage: int, reason: str, has_passed: bool) -> str:
-    code = code_of_stage(task.solution, stage) if task.is_capstone else task.solution
-    which = f" to stage {stage}" if task.is_capstone else ""
+def _indentation_in(answer: Any) -> str:
+    """Return the indentation of the lines between the marks in the student's cell, or '' if the marks are gone."""
+    files = {code.co_filename for code in student_code(answer).codes.values()}
+    lines = (line for file in sorted(files) for line in linecache.getlines(file))
+    return next((line.partition("#")[0] for line in lines if line.strip() == BEGIN), "")
+
+
+def _offer(code: str, stage: int, reason: str, has_passed: bool) -> str:
+    """Return the folded HTML. `stage` is 0, except in the capstone."""
+    which = f" to stage {stage}" if stage else ""
     title = f"Compare with our answer{which}" if has_passed else f"Stuck? Show one right answer{which}"
-    where = _WHERE_A_STAGE_GOES if task.is_capstone else _WHERE_IT_GOES
+    where = _WHERE_A_STAGE_GOES if stage else _WHERE_IT_GOES
     style = f"font:{CODE_FONT};font-size:12px;line-height:1.45;margin-top:8px"
     listing = f'<div class="mathjax_ignore" translate="no" style="{style}">{code_as_html(code.rstrip())}</div>'
     content = (

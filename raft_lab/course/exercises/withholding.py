@@ -22,9 +22,13 @@ def may_offer_an_answer(task: Task) -> bool:
         return False
     if on_a_page():
         return True
-    copies = [file for file in folder.copies_of_lesson(task.lesson) if os.path.isfile(file)]  # noqa: PTH113  no errors
-    is_in_the_lesson = any(task.name in _grade_ids(file) for file in copies)
-    return is_in_the_lesson and not any(map(is_assigned, copies))
+    running = folder.running_notebook()
+    candidates = [
+        *folder.copies_of_lesson(task.lesson),
+        *([] if running else home.glob("*.ipynb")),
+    ]  # it may be renamed
+    copies = [file for file in candidates if task.name in _grade_ids(file)]
+    return bool(copies) and not any(is_assigned(file) for file in (*copies, running) if file)
 
 
 def are_turned_off(lessons: Path) -> bool:
@@ -47,7 +51,7 @@ def _grade_ids(notebook: Path) -> dict[str, bool]:
         return {}
 
 
-@functools.lru_cache(maxsize=16)
+@functools.lru_cache(maxsize=64)
 def _read_grade_ids(notebook: Path, _version: tuple[int, int]) -> dict[str, bool]:
     cells: list[Any] = versions_in(notebook)[0]["cells"]
     marks = (cell.get("metadata", {}).get("nbgrader", {}) for cell in cells)

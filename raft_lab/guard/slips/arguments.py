@@ -57,6 +57,8 @@ def _meant_for(argument: ast.expr, parameter: str, parameters: Collection[str]) 
         return ""
     if name in parameters:
         return f", not as `{name}`"
+    if isinstance(argument, ast.Name) and name not in _EASILY_CONFUSED:  # such as `first_of_term`, which is an index
+        return ""
     given, wanted = (_EASILY_CONFUSED.intersection(words_of(each)[-1:]) for each in (name, parameter))
     return f", but it is {with_article(min(given))}" if given and wanted and given != wanted else ""
 

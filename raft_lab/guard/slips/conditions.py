@@ -69,8 +69,8 @@ def _slips_in_and_or(node: ast.BoolOp, line: Line) -> Iterator[str]:
             yield f"After `or`, {quoted(operand)} stands alone, and is not compared with anything. Write {repeated}."
         if isinstance(node.op, ast.Or) and (choice := _choice_split_by_and(before, operand, line)):
             yield f"Python does `and` before `or`, so one side skips the other tests. Put brackets around {choice}."
-        if isinstance(node.op, ast.Or) and _exclude_two_values(before, operand):
-            yield f"A value always differs from one of two others, so {quoted(node)} is always true. Write `and`."
+        if isinstance(node.op, ast.Or) and _exclude_two_values(before, operand, line):
+            yield "A value always differs from one of two others, so this `or` is always true. Write `and`."
         if isinstance(node.op, ast.And) and _is_set(value) and _is_set(line.value_of(before)):
             yield "`and` gives just one of these two sets. For what they have in common, write `&`."
 
@@ -88,14 +88,14 @@ def _choice_split_by_and(left: ast.expr, right: ast.expr, line: Line) -> str:
     return quoted(ast.BoolOp(ast.Or(), [last, first]))
 
 
-def _exclude_two_values(left: ast.expr, right: ast.expr) -> bool:
+def _exclude_two_values(left: ast.expr, right: ast.expr, line: Line) -> bool:
     """Return whether these are tests like `vote is not None` and `vote != "S1"`."""
     match left, right:
         case (
             ast.Compare(one, [ast.IsNot() | ast.NotEq()], [ast.Constant(None)]),
-            ast.Compare(same, [ast.IsNot() | ast.NotEq()]),
+            ast.Compare(same, [ast.IsNot() | ast.NotEq()], [other]),
         ):
-            return ast.dump(one) == ast.dump(same)
+            return ast.dump(one) == ast.dump(same) and type(line.value_of(other)) in (str, int)
     return False
 
 
@@ -112,12 +112,11 @@ def _bits_in_a_condition(node: ast.Compare) -> Iterator[str]:
 
 
 def _slips_in_comparison(left: ast.expr, sign: ast.cmpop, right: ast.expr, line: Line) -> Iterator[str]:
-    for side in (left, right):
-        yield from _not_called(side, line)
-        if isinstance(side, ast.BoolOp) and not any(isinstance(part, ast.Compare) for part in side.values):
-            is_default = isinstance(side.values[-1], ast.Constant) and side.values[-1].value is not None
-            if not is_default:  # as in `(seen or 0) <= token`
-                yield f"{quoted(side)} gives only one of its values, so the other is not compared. Compare with each."
+    yield from _not_called(left, line)
+    yield from _not_called(right, line)
+    match right:
+        case ast.BoolOp(ast.Or(), [ast.Constant(), _] | [_, ast.Constant(None)]):  # unlike `seen or 0`
+            yield f"{quoted(right)} gives only one of its values, so the other is not compared. Compare with each."
     one, other = line.value_of(left), line.value_of(right)
     if ast.dump(left) == ast.dump(right):
         yield f"This line compares {quoted(left)} with itself."

@@ -46,10 +46,8 @@ def slips_in_statement(statement: Statement, line: Line) -> Iterator[str]:
         case ast.Return(ast.expr() as value):
             yield from slips_in_test(value, line) if isinstance(value, ast.ListComp | ast.GeneratorExp) else ()
             yield from _slips_in_value(value, line)
-        case ast.If(test, body, otherwise) | ast.While(test, body, otherwise):
+        case ast.If(test) | ast.While(test):
             yield from slips_in_test(test, line)
-            if isinstance(body[0], ast.Pass) and len(body) == 1 and not otherwise:
-                yield "`pass` does nothing, so Python goes on with the next lines. To stop here, write `return`."
         case ast.For() as loop:
             yield from slips_in_loop(loop, statement.function, line)
     yield from _never_running(statement)
@@ -140,7 +138,9 @@ def _how_to_keep(value: ast.expr) -> str:
 def _lost_value(name: str, statement: Statement, line: Line) -> Iterator[str]:
     """Find an assignment to a variable that was meant for another one, or that wipes out the line before it."""
     read = _names_read(statement.function)
-    if name not in read:
+    value = getattr(statement.node, "value", None)
+    is_an_alias = value is not None and ast.unparse(value) == f"self.{name}"
+    if name not in read and not is_an_alias:
         server = line.variables.get("self", UNKNOWN)
         if attribute_of(server, name) is not UNKNOWN and name in getattr(server, "__dict__", ()):
             yield f"This line sets a local variable, which nothing reads. To change the server, write `self.{name}`."

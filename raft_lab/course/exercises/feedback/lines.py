@@ -15,7 +15,7 @@ from raft_lab.base.words import exact_seconds
 from raft_lab.guard.printing import printing_to
 from raft_lab.guard.reading import UNKNOWN, Line, attribute_of
 from raft_lab.guard.slips.finding import slip_in
-from raft_lab.guard.work_limit import is_students_file
+from raft_lab.guard.work_limit import HOLDS_WHILE_TRACING, is_students_file
 from raft_lab.one_page.freezing import fields_of
 from raft_lab.one_page.sorted_set import SortedSet
 from raft_lab.one_page.wire import is_number
@@ -72,15 +72,18 @@ def lines_run(
     """Call `step`, and return the student's lines that it runs, each once, function by function.
 
     Args:
-        step: it may fail. On Python 3.11, tracing turns off the limit on its work; see `may_not_end`.
+        step: it may fail, but it must be known to end, unless `may_not_end` is set.
         handlers: how the names of the functions begin whose calls count. What they call counts, too.
         last_call: whether only the last of these calls counts.
         times: the names whose values are microseconds. They are also shown in seconds.
-        may_not_end: whether the step may have an endless loop. Then only its first rounds run.
+        may_not_end: whether the step may have an endless loop. Then only the first rounds are listed, and on Python
+            3.11 nothing is.
     """
+    if may_not_end and not HOLDS_WHILE_TRACING:
+        return []
     tracer = _Tracer(handlers, may_not_end)
     earlier = sys.gettrace()
-    with printing_to(tracer), suppress(Exception, SystemExit, _Enough):  # the verdict already has the error
+    with printing_to(tracer), suppress(Exception, SystemExit):  # the verdict already has the error
         sys.settrace(tracer.on_call)
         try:
             step()
@@ -180,10 +183,6 @@ def _in_words(names: Iterable[str], rounds: Sequence[Mapping[str, str]]) -> str:
     return "; ".join(parts)
 
 
-class _Enough(BaseException):
-    """Ends a step that would never end by itself."""
-
-
 class _Tracer(io.TextIOBase):
     """Notes each line that runs. It is also the stream to which these lines print."""
 
@@ -194,7 +193,7 @@ class _Tracer(io.TextIOBase):
         self._running: dict[FrameType, _Visit | None] = {}  # the current line of each call that has not returned yet
         self._server: object = None
         self._fields: dict[str, str] = {}
-        self._looks: Counter[tuple[CodeType, int]] = Counter()  # how often each line has begun
+        self._looks: Counter[tuple[CodeType, int]] = Counter()  # how often each line has begun in this call
 
     @property
     def _current(self) -> _Visit | None:
@@ -212,13 +211,12 @@ class _Tracer(io.TextIOBase):
             if code.co_name in _ACTIONS and self._current and frame.f_back in self._running:
                 self._current.effects.add(code.co_name)
             return None
-        if self._may_not_end and code.co_exceptiontable:  # it might catch `_Enough`, and go on without a limit
-            raise _Enough
         if code.co_name.startswith("<"):  # a lambda or a comprehension belongs to the line that contains it
             return self._on_inner_line if self._current else None
         if not self._running:
             if not code.co_name.startswith(self._handlers):
                 return None
+            self._looks.clear()
             self._server = frame.f_locals.get(code.co_varnames[0]) if code.co_argcount else None
         self._note_changed_fields()
         self._running[frame] = None
@@ -253,7 +251,7 @@ class _Tracer(io.TextIOBase):
         self._looks[frame.f_code, frame.f_lineno] += 1
         looks = self._looks[frame.f_code, frame.f_lineno]
         if self._may_not_end and looks > _ENDLESS_ROUNDS:
-            raise _Enough
+            sys.settrace(None)  # the limit on its work ends the loop
         if self._current and not self._current.slip and looks <= _MAX_LOOKS:
             with suppress(Exception):  # no object of a student, however odd, may keep the lines from being shown
                 self._current.slip = slip_in(Line(frame, frame.f_lineno))

@@ -69,7 +69,7 @@ class InvariantExercise:
             summary, kind = f"Your invariant fails: {reason}", failure_kind_of(reason)
             servers = _servers_text(is_violated.latest) if is_violated.latest else ""
             verdict = Verdict(False, summary, looked=servers, layer=SITUATIONS, failure_kind=kind)
-        if verdict.passed or verdict.failure_kind or is_ours(answer):  # the grader's proxy has no lines
+        if verdict.passed or verdict.failure_kind or is_ours(answer):  # it may never end, or is the grader's proxy
             return verdict
         world = verdict.counterexample.cluster().world if verdict.counterexample else is_violated.latest
         return replace(verdict, code=tuple(lines_run(lambda: answer(world)))) if world else verdict

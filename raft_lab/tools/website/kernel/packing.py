@@ -88,7 +88,6 @@ LOADED_LATER = (
     "course/runs/lesson_10.py",
     "course/lessons/lesson_06/",
     "course/lessons/lesson_07/",
-    "course/lessons/answer_cells.py",
     "course/lessons/graded.py",
     "course/lessons/nbgrader_cells.py",
     "course/lessons/lesson_14.py",
