@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Iterable, Mapping
-from dataclasses import FrozenInstanceError, dataclass, field
+from dataclasses import FrozenInstanceError, dataclass, field, fields, is_dataclass
+from operator import attrgetter
 from typing import Any, ClassVar, Generic, NoReturn, TypeVar, dataclass_transform
 
 from raft_lab.base.errors import HandlerError
@@ -240,7 +242,8 @@ class Chain(Generic[T]):
         if self.shared[:length] != other.shared[:length]:
             return False
         shorter, longer = (self, other) if self.length == length else (other, self)
-        if shorter.length == length and all(map(_have_same_types, self.shared[:length], other.shared)):
+        pairs = zip(self.shared[:length], other.shared, strict=False)
+        if shorter.length == length and all(_have_same_types(*pair) for pair in pairs if pair[0] is not pair[1]):
             shorter.shared = longer.shared
         return True
 
@@ -264,21 +267,27 @@ def is_same(one: Any, other: Any) -> bool:
 
 def _have_same_types(one: Any, other: Any) -> bool:
     """Return whether two equal values have the same types in each place."""
-    if one is other:
+    kind = type(one)
+    if kind is not type(other):
+        return one is NEVER or other is NEVER  # a saved run has the plain number in its place
+    if one is other or kind in (int, str):
         return True
-    if isinstance(one, int | float):
-        return all(isinstance(one, kind) == isinstance(other, kind) for kind in (bool, int, float))
-    if type(one) is not type(other):
-        return False
+    if compared := _compared_fields(kind):  # type: ignore[arg-type]  # classes are hashable
+        return _have_same_types(compared(one), compared(other))
     if isinstance(one, tuple | list):
         return all(map(_have_same_types, one, other))
     if isinstance(one, frozenset | set):
         return sorted(map(repr, one)) == sorted(map(repr, other))
     if isinstance(one, dict):
         return _have_same_types(tuple(one.items()), tuple((key, other[key]) for key in one))
-    fields = getattr(one, "__dataclass_fields__", {})
-    compared = (declared.name for declared in fields.values() if declared.compare)
-    return all(_have_same_types(getattr(one, name, None), getattr(other, name, None)) for name in compared)
+    return True
+
+
+@functools.lru_cache(maxsize=256)
+def _compared_fields(kind: type) -> attrgetter[Any] | None:
+    """Return a function that reads those fields of a dataclass that `==` compares, or None if there are none."""
+    names = [declared.name for declared in fields(kind) if declared.compare] if is_dataclass(kind) else []
+    return attrgetter(*names) if names else None
 
 
 def extend(chain: Chain[T] | None, items: Iterable[T]) -> Chain[T] | None:

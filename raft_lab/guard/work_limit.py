@@ -173,9 +173,9 @@ if sys.version_info >= (3, 12):
     _events = sys.monitoring.events
     _FREE_TOOL_IDS = (4, 3)  # Python reserves the others for debuggers, coverage tools, profilers and optimizers
 
-    _IDLE_REPORTS = 10_000
-    """Monitoring stops after this many calls and loop rounds in a row outside handlers. They take a few milliseconds,
-    about as long as Python needs to prepare all code for monitoring again. So it does not stop after every step."""
+    _IDLE_REPORTS = 500
+    """Monitoring stops after this many calls and loop rounds in a row outside handlers. They take about as long
+    as Python needs to prepare a step's code for monitoring again. So it does not stop after every step."""
 
     class _Monitor:
         """Has Python report calls and loop rounds, but only while handlers run. Reports slow down a user's code.

@@ -271,7 +271,7 @@ class Log(Shown):
     @property
     def configuration(self) -> Configuration:
         """The latest configuration in the log, committed or not, else the snapshot's (dissertation 4.1)."""
-        return self.configuration_at(self.last_index)
+        return self.configuration_at(self.last_index) if self._configurations else self.snapshot.configuration
 
     @property
     def configuration_index(self) -> int:

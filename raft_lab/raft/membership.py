@@ -1,5 +1,6 @@
 """The members of a cluster, and which of them form a quorum. Elections, commits and reads depend on it."""
 
+import functools
 from collections.abc import Callable, Iterable
 
 from raft_lab.base.values import ShownValue
@@ -41,7 +42,7 @@ class Configuration(ShownValue):
     @property
     def members(self) -> tuple[str, ...]:
         """All servers that receive entries, in a fixed order."""
-        return tuple(sorted(self.voters | self.old | self.learners))
+        return _in_order(self.voters, self.old, self.learners)
 
     def is_voter(self, server: str) -> bool:
         """Return whether `server` counts in at least one of the majorities.
@@ -91,3 +92,9 @@ class Configuration(ShownValue):
         joint = f"{names(self.old)} and " if self.old else ""
         learners = f", learners {names(self.learners)}" if self.learners else ""
         return f"{joint}{names(self.voters)}{learners}"
+
+
+@functools.lru_cache(maxsize=1024)
+def _in_order(*groups: frozenset[str]) -> tuple[str, ...]:
+    """Return the servers of all groups, sorted. Almost every step asks for the same few."""
+    return tuple(sorted(frozenset().union(*groups)))

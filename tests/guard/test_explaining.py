@@ -149,6 +149,7 @@ def test_a_slip_that_raises_no_error_is_named(lines, slip):
         "for index in range(self.log.last_index + 1, self.commit_index + 1):\n    pass",
         "for peer in self.peers:\n    if peer == m.src:\n        continue\n    return peer",
         "unused = m.term",
+        "now = self.configuration",
         "voted_for = self.voted_for",
         "if m.term > 1:\n    pass  # nothing to do",
         "return m.src == (self.voted_for or m.src)",

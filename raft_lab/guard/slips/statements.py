@@ -8,7 +8,7 @@ from itertools import pairwise
 
 from raft_lab.base.authorship import home
 from raft_lab.base.values import FrozenMap, Value
-from raft_lab.guard.checks import FIELD_TYPES
+from raft_lab.guard.checks import FIELD_TYPES, FIELDS
 from raft_lab.guard.reading import UNKNOWN, Line, Statement, attribute_of, blocks_of, is_method, quoted
 from raft_lab.guard.slips.conditions import slips_in_test
 from raft_lab.guard.slips.loops import slips_in_loop
@@ -142,7 +142,7 @@ def _lost_value(name: str, statement: Statement, line: Line) -> Iterator[str]:
     is_an_alias = value is not None and ast.unparse(value) == f"self.{name}"
     if name not in read and not is_an_alias:
         server = line.variables.get("self", UNKNOWN)
-        if attribute_of(server, name) is not UNKNOWN and name in getattr(server, "__dict__", ()):
+        if name in getattr(server, "__dict__", ()) and name not in FIELDS - FIELD_TYPES.keys():  # unlike `now`
             yield f"This line sets a local variable, which nothing reads. To change the server, write `self.{name}`."
         elif meant := closest(name, read.intersection(line.frame.f_code.co_varnames), _MISSPELLED):
             yield f"This line sets `{name}`, which nothing reads. Did you mean `{meant}`?"
