@@ -57,7 +57,8 @@ class _Diverted:
 def printing_to(stream: io.TextIOBase) -> Iterator[None]:
     """Send everything that is printed, and the messages that a student's code logs, only to a stream.
 
-    Do so only in the main thread, since all threads share one output.
+    Do so only in the main thread, since all threads share one output. Meanwhile, `breakpoint()` does nothing, because
+    nobody would see the debugger's prompt.
     """
     if threading.current_thread() is not threading.main_thread():
         yield
@@ -72,13 +73,19 @@ def printing_to(stream: io.TextIOBase) -> Iterator[None]:
         with contextlib.suppress(TypeError, ValueError):  # as in logging, a wrong format stops no program
             stream.write(f"{record.getMessage()}\n")
 
+    usual_hook, sys.breakpointhook = sys.breakpointhook, skip_breakpoint
     sys.stdout, sys.stderr = out, errors
     logging.Logger.callHandlers = divert  # type: ignore[method-assign, assignment]
     try:
         yield
     finally:
+        sys.breakpointhook = usual_hook
         logging.Logger.callHandlers = call_handlers  # type: ignore[method-assign]
         sys.stdout, sys.stderr = out.target, errors.target = out.usual, errors.usual
+
+
+def skip_breakpoint(*_: object, **__: object) -> None:
+    """Do nothing. As `sys.breakpointhook`, this lets an answer go on at a `breakpoint()`."""
 
 
 class _MutedInThread(_Diverted):

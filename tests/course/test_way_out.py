@@ -122,8 +122,7 @@ def test_every_answer_in_code_has_its_two_sentences():
     assert {len(re.findall(r"\.( |$)", reason)) for reason in way_out._reasons().values()} == {2}
 
 
-def test_a_breakpoint_gets_advice_and_costs_nothing(home, monkeypatch):
-    monkeypatch.setattr("sys.breakpointhook", lambda: None)  # as in Jupyter
+def test_a_breakpoint_gets_advice_and_costs_nothing(home):
     with new_kernel(home) as kernel:
         kernel.run(solved(FENCE).replace("allowed = ", "breakpoint()\n    allowed = "))
         verdict = kernel.shell.user_ns["_"]

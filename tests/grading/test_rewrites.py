@@ -121,6 +121,11 @@ def test_the_notebook_refuses_what_the_grader_refuses(name: str, answer: str, re
     assert reason in in_the_notebook(homework)[0].summary
 
 
+def test_a_forgotten_breakpoint_costs_no_points() -> None:
+    answer = "breakpoint()\nallowed = seen is None or token >= seen"
+    assert not difference(written(GRADED["may-write"], answer), is_right=True)
+
+
 def test_numpy_may_be_used() -> None:
     answer = "import numpy as np\n\nallowed = bool(np.greater_equal(token, seen or 0))"
     assert not difference(written(GRADED["may-write"], answer), is_right=True)

@@ -68,7 +68,7 @@ def _slips_in_and_or(node: ast.BoolOp, line: Line) -> Iterator[str]:
             repeated = quoted(ast.Compare(before.left, [ast.Eq()], [operand]))
             yield f"After `or`, {quoted(operand)} stands alone, and is not compared with anything. Write {repeated}."
         if isinstance(node.op, ast.Or) and (choice := _choice_split_by_and(before, operand, line)):
-            yield f"Python does `and` before `or`, so one side skips the other tests. Put brackets around {choice}."
+            yield f"Python does `and` before `or`. If the other tests are meant for both, put brackets around {choice}."
         if isinstance(node.op, ast.Or) and _exclude_two_values(before, operand, line):
             yield "A value always differs from one of two others, so this `or` is always true. Write `and`."
         if isinstance(node.op, ast.And) and _is_set(value) and _is_set(line.value_of(before)):
@@ -122,7 +122,7 @@ def _slips_in_comparison(left: ast.expr, sign: ast.cmpop, right: ast.expr, line:
         yield f"This line compares {quoted(left)} with itself."
     elif isinstance(left, ast.Set) and isinstance(right, ast.Set) and not isinstance(sign, ast.Eq | ast.NotEq):
         yield "Curly brackets make sets, so this asks whether one contains the other. For pairs, write round brackets."
-    elif other is None and isinstance(left, ast.Attribute) and _is_empty(one):
+    elif other is None and isinstance(left, ast.Attribute) and _is_empty(one) and not _has_a_default(left, line):
         test = ast.UnaryOp(ast.Not(), left) if isinstance(sign, ast.Is | ast.Eq) else left
         yield f"{quoted(left)} is empty here, but not None. In place of this comparison, write {quoted(test)}."
     elif isinstance(sign, ast.In | ast.NotIn):
@@ -135,6 +135,13 @@ def _slips_in_comparison(left: ast.expr, sign: ast.cmpop, right: ast.expr, line:
         yield _never_equal(left, one, right, other)
     elif isinstance(sign, ast.Is | ast.IsNot) and _are_equal_twins(one, other):
         yield "Both sides are equal here, but `is` asks whether they are the same object. Write `==` or `!=`."
+
+
+def _has_a_default(value: ast.expr, line: Line) -> bool:
+    """Return whether the line is like `old if old is not None else set()`, where the test is only needless."""
+    parts = (part for statement in line.statements for part in statement.expressions())
+    choices = (branch for part in parts if isinstance(part, ast.IfExp) for branch in (part.body, part.orelse))
+    return ast.dump(value) in map(ast.dump, choices)
 
 
 def _is_empty(value: object) -> bool:

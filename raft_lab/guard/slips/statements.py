@@ -34,7 +34,8 @@ def slips_in_statement(statement: Statement, line: Line) -> Iterator[str]:
         case ast.AnnAssign(ast.Attribute() | ast.Subscript(), _, None):
             yield "With a colon, this line stores nothing. Write `=` instead."
         case ast.Assign(targets, value):
-            yield from _slips_in_value(value, line)
+            if not _is_looped_over(targets[0], statement.function):  # then a tuple of one item is meant
+                yield from _slips_in_value(value, line)
             for target in targets:
                 yield from _slips_in_target(target, statement, line)
         case ast.AugAssign(target):
@@ -65,6 +66,11 @@ def _slips_in_value(value: ast.expr, line: Line) -> Iterator[str]:
         case ast.Call(ast.Attribute(owner, name)) if name in _CHANGE_IN_PLACE:
             if type(line.value_of(owner)) in (list, set, dict):
                 yield f"`{name}` changes {quoted(owner)} itself, and returns None. Call it in a line of its own."
+
+
+def _is_looped_over(variable: ast.expr, function: ast.FunctionDef) -> bool:
+    loops = (part for part in ast.walk(function) if isinstance(part, ast.For | ast.comprehension))
+    return any(ast.unparse(loop.iter) == ast.unparse(variable) for loop in loops)
 
 
 def is_request(kind: object) -> bool:

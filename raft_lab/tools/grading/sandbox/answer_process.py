@@ -24,6 +24,7 @@ from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.proxies.answer import Answerer, error_message
 from raft_lab.course.proxies.protocol import NEW_PICKLER, REPLY_LENGTH, Description, ProxyRequest
 from raft_lab.course.records.program import run_program
+from raft_lab.guard.printing import skip_breakpoint
 from raft_lab.guard.work_limit import work_done
 from raft_lab.tools.grading.own.modules import run_as_module
 from raft_lab.tools.grading.sandbox.definitions import NoAnswer, find
@@ -60,6 +61,7 @@ class AnswerProcess(Answerer):
 
     def serve(self) -> None:
         """Reply to requests until the grader hangs up."""
+        sys.breakpointhook = skip_breakpoint  # as in the notebook's check
         incoming = self.line.makefile("rb")
         while True:
             requests = pickle.Unpickler(incoming)  # noqa: S301  the grader wrote them
