@@ -108,7 +108,7 @@ class NeverEnds(Server):
         (DicesOfItsOwn, "DicesOfItsOwn uses random in may_vote_for"),
         (OwnDice, "OwnDice did two different things"),
         (Clocks, "Clocks uses time in may_vote_for"),
-        (Addresses, r"Addresses uses id\(\) in may_vote_for"),
+        (Addresses, r"Addresses uses id in may_vote_for.* Did you mean self\.id"),
         (Hashes, r"Hashes uses hash\(\) in may_vote_for"),
         (SharesOnTheClass, r"changes voted \(an attribute of the class SharesOnTheClass\), which all servers share"),
         (SharesAGlobal, r"changes heard \(a variable outside the class\)"),

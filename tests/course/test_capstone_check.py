@@ -208,7 +208,7 @@ def test_a_run_does_not_say_that_a_counted_vote_is_ignored():
 
 def test_the_card_sets_the_line_of_an_error_as_code():
     card = content_of(verdict_on("misspelled-field"))
-    assert ">self.votedfor = candidate</div>" in card
+    assert ">self.votedfor = candidate</span>" in card
     assert "(line" not in card
 
 

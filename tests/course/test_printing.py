@@ -28,8 +28,8 @@ def test_a_verdict_has_what_the_wrong_step_prints_and_the_check_prints_nothing(c
 
 def test_without_a_step_to_show_the_first_lines_are_printed(capsys):
     def may_write(seen, token):
-        while True:
-            print("waiting")
+        print("waiting")
+        return may_write(seen, token)
 
     assert not MAY_WRITE.check(may_write).code
     assert capsys.readouterr().out.splitlines()[SHOWN - 1 :] == [
