@@ -31,7 +31,7 @@ export async function initialize({ model }) {
   keepStillPictureFresh(widget);
   widget.on("change", () => {
     if (widget.comm_live || widget.hasChanged("_memory") || widget.hasChanged("tape")) {
-      manager.context.model.dirty = true;
+      manager.context.model.dirty = manager.raftLabHasChanged = true;
     }
   });
   widgetsSavedBy(manager).set(id, widget);
@@ -87,7 +87,12 @@ function widgetsSavedBy(manager) {
   if (manager.raftLabWidgets) return manager.raftLabWidgets;
   const widgets = manager.raftLabWidgets = new Map();
   manager.context.saveState.connect((/** @type {unknown} */ _sender, /** @type {string} */ stage) => {
-    if (stage === "started") writeWidgets(manager, widgets);
+    if (stage === "started") {
+      writeWidgets(manager, widgets);
+      manager.raftLabHasChanged = false;
+    }
+    // After a save, JupyterLab calls the notebook saved, even if a lab has changed in the meantime.
+    if (stage === "completed" && manager.raftLabHasChanged) manager.context.model.dirty = true;
   });
   document.head.append(Object.assign(document.createElement("style"), { textContent: STYLE_OF_SAVED_SLIDERS }));
   setTimeout(() => displayMissingWidgets(manager), CHECK_DISPLAY_AFTER_MS);
