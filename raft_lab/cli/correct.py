@@ -9,8 +9,8 @@ from raft_lab.cli.argument_types import Commands
 
 _DESCRIPTION = """\
 Change one student's points for one task, and update the tables and pages. These points are final: no late penalty
-changes them. They replace an earlier correction for the same student and task. A written answer gets its points in
-this way, too.
+changes them. They replace an earlier correction for the same student and task. For a written answer, they count
+instead of those in written.csv.
 
 The correction is saved in the folder's assignment.toml, so it still applies when you grade again. To take it back,
 delete its lines there, and run `raft-lab grade FOLDER`."""

@@ -1,7 +1,10 @@
-"""What `grade` and `correct` print about an assignment's folder. Even for 300 students, it should fit on a screen."""
+"""What `grade` and `correct` print about an assignment's folder: the result, what needs a look, and the next step.
 
+Warnings are never left out. The lists of students take the lines that remain, and name the file with the rest.
+"""
+
+import statistics
 import textwrap
-from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
@@ -9,46 +12,49 @@ from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, in_points, inflected
 from raft_lab.tools.grading.assignment.commands.folder import REMARKS, REPORTS, Update
 from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SKIPPED
+from raft_lab.tools.grading.assignment.publishing.causes import FIRST_MARK
 from raft_lab.tools.grading.assignment.publishing.changes import StudentChange
 from raft_lab.tools.grading.assignment.publishing.outputs import CLASS_PAGE
+from raft_lab.tools.grading.assignment.received.hand_ins import MAX_NAMED
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.deadlines import missing_from_download
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.canvas_feedback import uploads_to_answer
-from raft_lab.tools.grading.reporting.gradebook import SECOND_UPLOAD
+from raft_lab.tools.grading.reporting.moodle_feedback import without_page_in_moodle
 from raft_lab.tools.grading.reporting.reports import page_name
-from raft_lab.tools.grading.reporting.similar import equal_to_published
-from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result, is_written, waits_for_points
-from raft_lab.tools.grading.scores import about_empty_hand_in
+from raft_lab.tools.grading.results import Doubt, Mark, Result, is_written
+from raft_lab.tools.grading.scores import ScoredResult, reasons_to_look
+from raft_lab.tools.grading.written.table import WRITTEN
 
+_MAX_LINES = 14  # besides the progress bar
+_MIN_LINES_OF_A_LIST = 2
 _MAX_CHANGES = 20
-_MAX_LOOKS = 10
 _MAX_NAMES = 10
 _MAX_REASON_CHARS = 120
 
 
 def about_class(update: Update) -> list[str]:
-    """Return an overview after the first download. Later, return what has changed."""
+    """Return the result of the first download. Later, return what has changed."""
     changes = update.changes
     new, changed, gone, _ = _submissions(update)
     has_new_files = bool(new or changed or gone)
     if not (changes.students or has_new_files or update.has_new_tables or update.news):
-        return ["Nothing has changed."]
-    if changes.is_first:
-        return _paragraphs(
-            [_who_handed_in(update), *_work_done(update)],
-            _tasks(update),
-            _needing_a_look(update, update.results.results),
-            _remarks(update),
-            _next_steps(update),
-        )
-    return _paragraphs(
-        [_what_arrived(update), *_work_done(update)],
-        [*changed_grades(changes.students, update.facts.home / CHANGES), *_still_open(update)],
-        _remarks(update),
-        _next_steps(update) if update.has_new_tables else [],
-    )
+        return ["Nothing has changed.", *(_next_step(update) if update.waiting else ())]
+
+    result = [_who_handed_in(update) if changes.is_first else _what_arrived(update), *_overview(update)]
+    rest = [*_remarks(update), *(_about_returning(update) if update.has_new_tables else ())]
+    if update.has_new_tables:
+        rest += ["", *_next_step(update)]
+    looks = list(_looks(update.results.results))
+    if not changes.is_first:
+        others = [change for change in changes.students if not _is_only_a_first_mark(change)]
+        for_looks = 1 + min(len(looks), _MIN_LINES_OF_A_LIST) if looks else 0
+        room = _MAX_LINES - len(result) - len(rest) - for_looks - 2
+        if others or not update.new_marks:
+            result += changed_grades(others, update.facts.home / CHANGES, max(room, _MIN_LINES_OF_A_LIST))
+    room = _MAX_LINES - len(result) - len(rest) - 1
+    return [*result, *_needing_a_look(update, looks, max(room, _MIN_LINES_OF_A_LIST)), *rest]
 
 
 def about_student(update: Update, student: str) -> list[str]:
@@ -65,7 +71,7 @@ def about_student(update: Update, student: str) -> list[str]:
     lines = [f"{grade} The page is {update.facts.home / REPORTS / page_name(student)}.", *result.remarks]
     if any(one.has_uncounted_files for one in update.results.results if one.student == student):
         lines.append(_how_to_count_late_files(update))
-    lines += _needing_a_look(update, [result])
+    lines += _needing_a_look(update, list(_looks([result])), _MAX_LINES)
     lines += _side_effects(update, [other for other in update.changes.students if other is not change])
     return lines
 
@@ -86,20 +92,20 @@ def about_correction(update: Update, student: str, task: str) -> list[str]:
     return [f"{effect} The table and the student's page are up to date.", *_side_effects(update, others)]
 
 
-def changed_grades(changes: Sequence[StudentChange], log: Path) -> Iterator[str]:
+def changed_grades(changes: Sequence[StudentChange], log: Path, max_lines: int = _MAX_CHANGES) -> Iterator[str]:
     """Yield a line for each changed grade. If there are many, begin with the greatest losses, and refer to the log."""
     if not changes:
         yield "No grade has changed."
         return
     yield f"{counted(len(changes), 'grade has', 'grades have')} changed:"
-    if len(changes) > _MAX_CHANGES:
+    if len(changes) > max_lines:
         changes = sorted(changes, key=lambda change: (change.new or 0) - (change.old or 0))
     yield from _aligned(
         (change.student, f"{_points(change.old):>4} -> {_points(change.new)}", change.cause)
-        for change in changes[:_MAX_CHANGES]
+        for change in changes[:max_lines]
     )
-    if len(changes) > _MAX_CHANGES:
-        yield f"  and {len(changes) - _MAX_CHANGES} more, which are in {log}"
+    if len(changes) > max_lines:
+        yield f"  and {len(changes) - max_lines} more, which are in {log}"
 
 
 def _side_effects(update: Update, others: Sequence[StudentChange]) -> Iterator[str]:
@@ -107,13 +113,13 @@ def _side_effects(update: Update, others: Sequence[StudentChange]) -> Iterator[s
         yield from changed_grades(others, update.facts.home / CHANGES)
     yield from update.news
     yield from update.results.remarks
-    waiting = list(_written_to_read(update))
-    yield from waiting
-    if not waiting and (update.changes.students or update.facts.settings.written):
-        yield from _about_import(update)
-        roster = update.facts.roster
-        if roster and roster.platform is Platform.MOODLE and update.outputs.gradebook:
-            yield SECOND_UPLOAD
+    if update.waiting or update.changes.students or update.facts.settings.written:
+        yield from _about_feedback(update)
+        yield from _next_step(update)
+
+
+def _is_only_a_first_mark(change: StudentChange) -> bool:
+    return all(task.cause.startswith(FIRST_MARK) for task in change.tasks)
 
 
 def _result_of(update: Update, student: str) -> Result:
@@ -167,93 +173,59 @@ def _what_arrived(update: Update) -> str:
     return f"{update.results.title}: {text}."
 
 
-def _work_done(update: Update) -> Iterator[str]:
-    answers, different = update.marked.answers, update.marked.different
-    if answers and update.changes.is_first:
-        yield f"Graded {counted(answers, 'answer')}, of which {counted(different, 'was', 'were')} different."
-
-
-def _tasks(update: Update) -> Iterator[str]:
+def _overview(update: Update) -> Iterator[str]:
     results = update.results.handed_in()
-    width = len(str(len(results.results)))
-    counts = Counter(
-        (mark.exercise, _outcome(mark, result))
-        for result in results.results
-        for mark in result.marks
-        if (result.has_submission or mark.corrected) and not is_written(mark)
-    )
-    outcomes = dict.fromkeys(["passed", "wrong", "not started", *sorted(outcome for _, outcome in counts)])
-    like_published = {equal.task: str(equal) for equal in equal_to_published(results)}
-    yield from _aligned(
-        (task, *(f"{counts[task, outcome]:{width}} {outcome}" for outcome in outcomes), like_published.get(task, ""))
-        for task in results.exercises
-        if task not in update.facts.settings.written
-    )
+    graded = [result for result in results.results if result.has_submission]
+    sentences = []
+    if update.new_marks:
+        sentences.append(f"{counted(update.new_marks, 'written answer has', 'written answers have')} got your points.")
+    if graded:
+        median = f"{statistics.median(result.points for result in graded):g} of {in_points(graded[0].max_points)}"
+        sentences.append(f"The median is {median}{' so far' if update.waiting else ''}.")
+    corrected = [mark for result in results.results for mark in result.marks if mark.corrected and not is_written(mark)]
+    if corrected:
+        sentences.append(f"{counted(len(corrected), 'correction still applies', 'corrections still apply')}.")
+    yield " ".join([*sentences, f"See {update.facts.home / REPORTS / CLASS_PAGE}."])
     if results is not update.results:
         yield f"Nobody handed in the other lessons. The gradebook counts them only if {SETTINGS_FILE} names them."
 
 
-def _outcome(mark: Mark, result: Result) -> str:
-    if mark.passed:
-        return "passed"
-    if mark.summary == TOO_LATE:
-        return "too late"
-    if mark.summary in result.unread:
-        return "unreadable"
-    return "wrong" if mark.started else "not started"
+# --- What needs a look ---
 
 
-# --- What is left to do ---
-
-
-def _looks(results: Iterable[Result]) -> Iterator[tuple[str, str, str, str]]:
-    """Yield the student, the task, the points and the reason for each grade that may be too low."""
+def _looks(results: Iterable[Result]) -> Iterator[tuple[str, str, str]]:
+    """Yield the name, the points and the first reason for each student whose grade may be wrong."""
     for result in results:
-        if reason := about_empty_hand_in(result):
-            yield result.student, "all tasks", f"0 of {result.max_points:g}", reason
-        if result.unread and not all(mark.passed or mark.corrected for mark in result.marks):
-            yield result.student, "all tasks", f"{result.points:g} of {result.max_points:g}", result.unread[0]
-        for mark in filter(Mark.needs_a_look, result.marks):
-            reason = mark.summary if mark.doubt is Doubt.UNTESTED else mark.shown
-            yield result.student, mark.exercise, f"{mark.points:g} of {mark.max_points:g}", reason
+        is_settled = all(mark.passed or mark.corrected for mark in result.marks)
+        reasons = [reason for reason in reasons_to_look(result) if not (is_settled and reason in result.unread)]
+        reasons += map(_reason_for, filter(Mark.needs_a_look, result.marks))
+        if reasons and not (isinstance(result, ScoredResult) and result.is_excused):
+            reason = textwrap.shorten(reasons[0], _MAX_REASON_CHARS, placeholder="…")
+            more = f" (and {len(reasons) - 1} more)" if len(reasons) > 1 else ""
+            yield result.student, f"{result.points:g} of {result.max_points:g}", reason + more
 
 
-def _count_of_looks(update: Update, count: int) -> str:
-    return f"{counted(count, 'grade needs', 'grades need')} a look ({update.facts.home / REPORTS / CLASS_PAGE}#look)"
+def _reason_for(mark: Mark) -> str:
+    return f"{mark.exercise}: {mark.summary if mark.doubt is Doubt.UNTESTED else mark.shown}"
 
 
-def _needing_a_look(update: Update, results: Iterable[Result]) -> Iterator[str]:
-    looks = list(_looks(results))
+def _needing_a_look(update: Update, looks: Sequence[Sequence[str]], max_lines: int) -> Iterator[str]:
     if looks:
-        yield f"{_count_of_looks(update, len(looks))}:"
-    yield from _aligned(
-        (*cells, textwrap.shorten(reason, _MAX_REASON_CHARS, placeholder="…")) for *cells, reason in looks[:_MAX_LOOKS]
-    )
-    if len(looks) > _MAX_LOOKS:
-        yield f"  and {len(looks) - _MAX_LOOKS} more"
-
-
-def _still_open(update: Update) -> Iterator[str]:
-    results = update.results.results
-    sentences = []
-    if corrections := sum(bool(mark.corrected) for result in results for mark in result.marks if not is_written(mark)):
-        sentences.append(f"{counted(corrections, 'correction still applies', 'corrections still apply')}.")
-    if looks := list(_looks(results)):
-        sentences.append(f"{_count_of_looks(update, len(looks))}.")
-    if sentences:
-        yield " ".join(sentences)
+        count = counted(len(looks), "grade needs", "grades need")
+        end = ", such as:" if len(looks) > max_lines else ":"
+        yield f"{count} a look ({update.facts.home / REPORTS / CLASS_PAGE}#look){end}"
+    yield from _aligned(looks[:max_lines])
 
 
 def _remarks(update: Update) -> Iterator[str]:
     """Yield what is new, and what keeps work from counting. Only count the remarks that were printed before."""
     folder, roster, results = update.facts.home, update.facts.roster, update.results
     yield from update.news
-    if skipped := update.facts.handed_in.skipped:
-        yield f"{counted(len(skipped), 'skipped file is', 'skipped files are')} listed in {folder / SKIPPED}."
+    if len(skipped := update.facts.handed_in.skipped) > MAX_NAMED and update.changes.is_first:
+        yield f"{len(skipped)} skipped files are listed in {folder / SKIPPED}."
     yield from results.remarks
     if too_late := [result.student for result in results.results if result.has_uncounted_files]:
-        yield f"These students have files that came too late to count: {listed(too_late, _MAX_NAMES)}."
-        yield _how_to_count_late_files(update)
+        yield f"Files came too late to count from {listed(too_late, _MAX_NAMES)}. {_how_to_count_late_files(update)}"
     if unmatched := [result.student for result in results.results if roster and result.student not in roster.rows]:
         command = own_command("grade", folder, "FILE", "--student", "NAME")
         yield (
@@ -270,46 +242,52 @@ def _how_to_count_late_files(update: Update) -> str:
     return f"To count late files, edit [late] or [extensions] in {update.facts.home / SETTINGS_FILE}."
 
 
-def _written_to_read(update: Update) -> Iterator[str]:
-    marks = [mark for result in update.results.results if not result.is_excused for mark in result.marks]
-    if count := sum(map(waits_for_points, marks)):
-        waiting = counted(count, "written answer waits", "written answers wait")
-        page = update.facts.home / REPORTS / CLASS_PAGE
-        yield f"{waiting} for your points ({page}). Give them before you import grades or return feedback."
+# --- The next step ---
 
 
-def _about_feedback(update: Update) -> Iterator[str]:
-    outputs, roster = update.outputs, update.facts.roster
-    if outputs.feedback_zip and roster and roster.platform is Platform.CANVAS:
-        yield f"To return the students' pages, give {outputs.feedback_zip} to Canvas's Re-Upload Submissions."
-        handed_in = [result for result in update.results.results if result.has_submission]
-        answered = uploads_to_answer(update.results)
-        if others := [result.student for result in handed_in if result.student not in answered]:
-            yield (
-                "It lacks these students, who have no .ipynb or .html file of their own in Canvas. "
-                f"Send them their pages from {outputs.reports}: {listed(others, _MAX_NAMES)}."
-            )
-    elif outputs.feedback_zip:
-        yield f"To return the students' pages, upload {outputs.feedback_zip} to Moodle as feedback files."
-    elif update.changes.is_first:
-        yield f"The students' pages are in {outputs.reports}."
-
-
-def _next_steps(update: Update) -> Iterator[str]:
-    outputs = update.outputs
-    if update.changes.is_first:
-        yield f"To see how the class did, open {update.facts.home / REPORTS / CLASS_PAGE}."
-    yield from _written_to_read(update)
-    yield " ".join([*_about_import(update), f"All points are in {outputs.table}."])
-    yield from update.about_gradebook
+def _about_returning(update: Update) -> Iterator[str]:
+    """Yield what to know about the gradebook and the feedback, once it is time to return them."""
+    if not update.waiting:
+        yield from update.about_gradebook
     yield from _about_feedback(update)
 
 
-def _about_import(update: Update) -> Iterator[str]:
-    roster, file = update.facts.roster, update.outputs.gradebook
-    if not (roster and file):
+def _about_feedback(update: Update) -> Iterator[str]:
+    outputs, roster, results = update.outputs, update.facts.roster, update.results
+    if update.waiting or not (outputs.feedback_zip and roster):
         return
-    yield f"Import {file} into {roster.platform or 'your gradebook'}."
+    if roster.platform is Platform.CANVAS:
+        answered = uploads_to_answer(results)
+        lacking = [one.student for one in results.results if one.has_submission and one.student not in answered]
+        reason = "have no .ipynb or .html file of their own in Canvas"
+    else:
+        lacking = without_page_in_moodle(results, roster)
+        reason = "cannot share one page with their group"
+    if lacking:
+        yield (
+            f"{outputs.feedback_zip.name} lacks these students, who {reason}. "
+            f"Send them their pages from {outputs.reports}: {listed(lacking, _MAX_NAMES)}."
+        )
+
+
+def _next_step(update: Update) -> Iterator[str]:
+    folder, outputs, roster = update.facts.home, update.outputs, update.facts.roster
+    if update.waiting:
+        answers = counted(update.waiting, "written answer")
+        yield f"Next, fill in the points for {answers} in {folder / WRITTEN}, and run: {own_command('grade', folder)}"
+        return
+    if not (roster and outputs.gradebook):
+        yield f"Next, return the points in {outputs.table}, and the students' pages in {outputs.reports}."
+        return
+    feedback = {
+        Platform.CANVAS: f"give {outputs.feedback_zip} to Re-Upload Submissions",
+        Platform.MOODLE: f"upload {outputs.feedback_zip} as feedback files",
+        Platform.UNKNOWN: f"send the students their pages from {outputs.reports}",
+    }[roster.platform]
+    yield f"Next, import {outputs.gradebook} into {roster.platform or 'your gradebook'}, and then {feedback}."
+    if roster.platform and not (update.changes.is_first or update.has_new_class_list):
+        command = own_command("grade", folder, "--roster", "FILE")
+        yield f"If you have imported grades before, first export the class list again, and run: {command}"
 
 
 # --- Layout ---
@@ -324,8 +302,3 @@ def _aligned(rows: Iterable[Sequence[str]]) -> Iterator[str]:
     widths = [max(map(len, column)) for column in zip(*table, strict=True)]
     for row in table:
         yield "  " + "   ".join(map(str.ljust, row, widths)).rstrip()
-
-
-def _paragraphs(*paragraphs: Iterable[str]) -> list[str]:
-    texts = ("\n".join(lines) for lines in paragraphs)
-    return "\n\n".join(filter(None, texts)).split("\n")

@@ -112,17 +112,12 @@ def test_a_time_without_a_zone_is_read_on_the_clock_of_the_extension():
 def test_the_first_summary_says_what_to_look_at_and_what_to_import():
     assert Path("first.txt").read_text(encoding="utf-8").splitlines() == [
         "Homework 1: 3 of 4 students handed in.",
-        "Graded 3 answers, of which 3 were different.",
-        "",
-        "  may-write   1 passed   1 wrong   0 not started   1 unreadable   1 answer equals the published one (1 line)",
-        "",
+        "The median is 0 of 3 points. See hw1/reports/index.html.",
         "1 grade needs a look (hw1/reports/index.html#look):",
-        "  Noor   all tasks   0 of 3   07.pdf could not be read: it is a PDF; hand in the notebook itself (.ipynb).",
-        "",
-        "To see how the class did, open hw1/reports/index.html.",
-        "Import hw1/gradebook.csv into your gradebook. All points are in hw1/grades.csv.",
+        "  Noor   0 of 3   07.pdf could not be read: it is a PDF; hand in the notebook itself (.ipynb).",
         "No readable submission matches these students, so the import gives them no grade, not even 0: Cleo, Noor.",
-        "The students' pages are in hw1/reports.",
+        "",
+        "Next, import hw1/gradebook.csv into your gradebook, and then send the students their pages from hw1/reports.",
     ]
 
 
@@ -147,10 +142,10 @@ def test_a_later_download_lists_its_changes_and_names_a_correction_that_hides_a_
 
     assert said.splitlines()[:5] == [
         "Homework 1: 1 submission is new, 1 has changed, and 2 are unchanged.",
-        "",
+        "The median is 1.7 of 3 points. 1 correction still applies. See hw1/reports/index.html.",
         "1 grade has changed:",
         "  Cleo   none -> 2.4   3 points, 2 days late",
-        "1 correction still applies. 1 grade needs a look (hw1/reports/index.html#look).",
+        "1 grade needs a look (hw1/reports/index.html#look):",
     ]
     assert "Ben has handed in another answer to may-write since your correction" in said
 

@@ -103,6 +103,6 @@ def test_a_scale_in_moodle_is_refused(tmp_path: Path) -> None:
         gradebook.as_table(listed(tmp_path, text), RESULTS, "HW 1")
 
 
-def test_the_instructor_learns_how_to_make_moodle_accept_a_second_upload(tmp_path: Path) -> None:
-    worksheet = "Identifier,Full name,Grade,Maximum grade,Last modified (grade)\nParticipant 11,Ada,,100.00,-\n"
-    assert "Allow updating records" in gradebook.remarks(listed(tmp_path, worksheet), RESULTS, "HW 1")[1]
+def test_other_platforms_get_no_old_grades_or_comments_back(tmp_path: Path) -> None:
+    blackboard = "Name,Username,Quiz 1 [Total Pts: 10 Score] |7,Feedback to Learner\nAda,ada1,7,Good\n"
+    assert gradebook.as_table(listed(tmp_path, blackboard), RESULTS, "HW 1") == "Name,Username,HW 1\nAda,ada1,4\n"

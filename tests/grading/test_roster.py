@@ -188,8 +188,8 @@ def test_moodles_worksheet_is_filled_in_with_a_share_of_its_maximum(tmp_path: Pa
     people = roster(tmp_path, WORKSHEET)
     results = on_the_list(people, Results((graded("Alan Turing_501", 4, 2),)))
     assert as_table(people, results, "Homework 1").splitlines() == [
-        WORKSHEET.splitlines()[0],
-        "Participant 501,Alan Turing,at@uni.edu,Submitted,75,100.00,-",
+        "Identifier,Grade,Last modified (grade)",
+        "Participant 501,75,-",
     ]
 
 

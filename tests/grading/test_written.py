@@ -21,7 +21,7 @@ from raft_lab.tools.grading.submissions.written_cells import (
     question_cell_of,
     written_answers,
 )
-from raft_lab.tools.grading.written.questions import named_questions
+from raft_lab.tools.grading.written.questions import POINTS, named_questions, our_question
 
 LESSON = "07-kubernetes.ipynb"
 QUESTION = (question_cell_of("why-07"), f"{HEADING}\n\n{marker_of('why-07')}")
@@ -78,6 +78,13 @@ def test_each_lesson_of_the_course_offers_a_question():
     assert named_questions([], lessons) == {}
 
 
+def test_each_of_our_questions_has_a_model_answer_and_a_part_for_each_point():
+    for question in named_questions([""], [f"{number:02}-lesson" for number in range(15)]).values():
+        assert our_question(question).answer
+        assert len(our_question(question).points) == POINTS
+    assert our_question("Why?") is None
+
+
 def filled_in(folder, in_words):
     notebook = json.loads((folder / "students" / LESSON).read_text(encoding="utf-8"))
     answers = {GRADED["may-write"].cell: RIGHT["may-write"], ANSWER: in_words}
@@ -110,8 +117,9 @@ def imported(folder):
 @needs_a_sandbox
 def test_a_total_is_incomplete_until_the_answer_has_points(homework):
     code = GRADED["may-write"].points
-    assert "A &lt;b&gt;fence&lt;/b&gt; costs $5 or $6." in page(homework, "index")
-    assert "raft-lab correct hw Ada why-07 3" in page(homework, "index")
+    assert "A &lt;b&gt;fence&lt;/b&gt; costs $5 or $6." in page(homework, "Ada")
+    assert "A model answer." in page(homework, "index")
+    assert "A model answer." not in page(homework, "Ada")
     assert "incomplete" in lines_of(homework / "grades.csv")[0]["remarks"]
     assert "so far</h1>" in page(homework, "Ada")
     assert list(imported(homework)) == ["Ben", "Cleo"]
@@ -173,7 +181,7 @@ def test_a_question_that_is_not_in_the_notebook_is_reported(tmp_path):
 
 
 @needs_a_sandbox
-def test_all_answers_of_a_group_are_shown_and_no_member_gets_the_page_of_another(tmp_path):
+def test_the_best_answer_of_a_group_counts_and_no_member_gets_the_page_of_another(tmp_path):
     folder, roster, download = tmp_path / "hw", tmp_path / "class.csv", tmp_path / "submissions.zip"
     groups = ["Group", "", "one", "one", "two", "two"]
     lines = [f"{line},{group}" for line, group in zip(CANVAS.splitlines(), groups, strict=True)]
@@ -183,10 +191,14 @@ def test_all_answers_of_a_group_are_shown_and_no_member_gets_the_page_of_another
         for start, text in {"ada_101_9001": "A fence.", "ben_102_9002": "See Ada.", "cleo_103_9003": "No."}.items():
             archive.writestr(f"{start}_{LESSON}", filled_in(folder, text))
 
-    assert "Send them their pages" in succeed("grade", folder, download)
+    succeed("grade", folder, download)
+    table = folder / "written.csv"
+    text = table.read_text(encoding="utf-8").replace('fence.”",""', 'fence.”","3"').replace('”",""', '”","1"')
+    table.write_text(text, encoding="utf-8")
+    assert "Send them their pages" in succeed("grade", folder)
 
+    assert [line["why-07"] for line in lines_of(folder / "grades.csv")] == ["3", "3", "1"]
     assert "A fence." in page(folder, "Ben")
-    assert "See Ada." in page(folder, "Ben")
     with zipfile.ZipFile(folder / "feedback.zip") as feedback:
         assert feedback.namelist() == [f"cleo_103_9003_{LESSON}"]
 

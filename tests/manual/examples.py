@@ -5,6 +5,7 @@
 | nothing | Python runs. In `sh`, every line must be a `raft-lab` command, and runs. |
 | `<!-- file: s1.log -->` | The block is written to that file. |
 | `<!-- uncomment in: a.toml -->` | That file has the block's lines as comments, and their `#` is removed. |
+| `<!-- fill in: a.csv -->` | The block's cells are typed into that table, in the lines with the same first cell. |
 | `<!-- exit: 1 -->` | Each command of the block ends with this exit code. |
 | `<!-- raises: RaftLabError -->` | The Python block raises this error, which becomes its output. |
 | `<!-- only raft-lab: WHY -->` | The `raft-lab` lines run, and the block's other lines do not. |
@@ -28,6 +29,7 @@ import mistune
 COMMENTS = (
     "file",
     "uncomment in",
+    "fill in",
     "exit",
     "raises",
     "only raft-lab",

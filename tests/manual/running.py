@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ast
 import contextlib
+import csv
 import importlib
 import io
 import linecache
@@ -64,7 +65,7 @@ def check_page(page: Path, folder: Path, renew: bool = False) -> None:
 
 
 def _check_form(example: Example) -> None:
-    for comment in ("file", "uncomment in", "exit", "raises", "only raft-lab", "tested in", "not run"):
+    for comment in ("file", "uncomment in", "fill in", "exit", "raises", "only raft-lab", "tested in", "not run"):
         if example.comments.get(comment) == "":
             raise example.error(f"The comment `{comment}` needs a colon and a value.")
     for test in example.named_tests:
@@ -109,6 +110,8 @@ def _run_page(page: Path, renew: bool) -> None:
             _write_file(example)
         elif "uncomment in" in example.comments:
             _uncomment(example)
+        elif "fill in" in example.comments:
+            _fill_in(example)
         elif example.runs:
             is_python = example.language == "python"
             printed = (
@@ -136,6 +139,17 @@ def _uncomment(example: Example) -> None:
         if count != 1:
             raise example.error(f"{path} has {count} comments with the line: {line}")
     path.write_text(text, encoding="utf-8")
+
+
+def _fill_in(example: Example) -> None:
+    path = Path(example.comments["fill in"])
+    lines = list(csv.DictReader(io.StringIO(path.read_text(encoding="utf-8-sig"))))
+    for typed in csv.DictReader(io.StringIO(example.code), skipinitialspace=True):
+        column, name = next(iter(typed.items()))
+        [line] = [line for line in lines if line[column] == name]
+        line.update({title: cell for title, cell in typed.items() if not cell.endswith("…”")})
+    with path.open("w", encoding="utf-8", newline="") as file:
+        csv.writer(file).writerows([lines[0].keys(), *(line.values() for line in lines)])
 
 
 def _run_python(example: Example, name: str, namespace: dict[str, Any]) -> str:

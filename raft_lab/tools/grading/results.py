@@ -31,11 +31,13 @@ TOO_LATE = "Handed in too late to count."
 TOO_MANY = "There are too many answers to grade them all, so an instructor should look at this submission."
 UNTESTED = "An answer got no points although no case showed a mistake in it, so an instructor should look at it."
 SKIPPED = "A file that was not graded seems to contain an answer, so an instructor should look at it."
+NOT_READ_YET = "Your instructor has not yet given points for this answer."
 BEFORE_A_REMARK = "\nRemark: "  # in the summary of an answer that has passed
 BY_HAND = "the instructor"  # the layer of a written answer, which no check judges
 NOT_STARTED = "not started"  # replaces the mistake in tables
 UNREAD = "notebook"  # replaces the exercise's name in tables if a whole notebook could not be read
 UNREAD_PROGRAM = "program"  # replaces it if programs are graded
+MISTAKE_COLUMNS = ("exercise", "title", "property or rule", "caught by", "students", "who")
 _NO_LAYER = "–"
 _DIGITS_OF_A_SUM = 10  # so that 3.2 + 6.4 is 9.6, and not 9.600000000000001
 
@@ -290,7 +292,7 @@ def is_written(mark: Mark) -> bool:
 
 def waits_for_points(mark: Mark) -> bool:
     """Return whether a mark is for a written answer that the instructor has yet to read."""
-    return is_written(mark) and mark.started and not mark.corrected and mark.summary != TOO_LATE
+    return is_written(mark) and mark.summary == NOT_READ_YET
 
 
 def broken_property(mark: Mark) -> str:
@@ -440,7 +442,7 @@ class Results(Value):
 
     def table(self) -> str:
         """Return as CSV which students broke which property."""
-        rows = [["exercise", "title", "property or rule", "caught by", "students", "who"]]
+        rows = [list(MISTAKE_COLUMNS)]
         for (exercise, reason, layer), students in self.mistakes().items():
             name = UNREAD_PROGRAM if exercise == UNREAD and self.are_for_programs else exercise
             rows.append([name, self.course.title_of(name), reason, layer, str(len(students)), ", ".join(students)])

@@ -28,6 +28,7 @@ class Account(Value):
         percent_off: that penalty.
         before_penalty: the points with the task's weight.
         before_correction: the points after the penalty.
+        is_marked: whether it is a written answer that has its points from the instructor's table.
     """
 
     answer: str = ""
@@ -40,12 +41,35 @@ class Account(Value):
     percent_off: float = 0.0
     before_penalty: float = 0.0
     before_correction: float = 0.0
+    is_marked: bool = False
+
+
+class WrittenAnswer(Value):
+    """A text that the instructor must read, because it may be the one that counts.
+
+    Attributes:
+        sender: the student or group that handed it in.
+        text: the answer.
+        days_late: for how many days there is a penalty.
+        percent_off: that penalty.
+    """
+
+    sender: str
+    text: str
+    days_late: int = 0
+    percent_off: float = 0.0
 
 
 class ScoredMark(Mark):
-    """A mark with its final points, and with the `account` that explains them."""
+    """A mark with its final points.
+
+    Attributes:
+        account: explains these points.
+        written_answers: for a written question, the answer in each hand-in that may count.
+    """
 
     account: Account = field(default_factory=Account)
+    written_answers: tuple[WrittenAnswer, ...] = ()
 
 
 class ScoredResult(Result):
@@ -56,9 +80,12 @@ class ScoredResult(Result):
         has_uncounted_files: whether a file came too late to count.
         hand_ins: the hash and the reported time of each hand-in that belongs to the student.
         files: the names of the student's files.
+        filed_as: the names under which these files came. In a platform's download, they may be those of groups.
+        surprises: sentences about what may have made the grade wrong, such as a missing notebook or an unclear date.
         is_empty: whether these files could be read, but answer no task, and the instructor has given no points either.
         is_excused: whether the platform says that the student is excused from the assignment.
         on_platform: the grade as the gradebook gets it, such as "3.33 of 20 points in Canvas", or ''.
+        is_changed_on_platform: whether the instructor has changed the grade there, so that the import leaves it out.
     """
 
     marks: tuple[ScoredMark, ...]
@@ -66,9 +93,12 @@ class ScoredResult(Result):
     has_uncounted_files: bool = False
     hand_ins: tuple[tuple[str, str], ...] = ()
     files: tuple[str, ...] = ()
+    filed_as: tuple[str, ...] = ()
+    surprises: tuple[str, ...] = ()
     is_empty: bool = False
     is_excused: bool = False
     on_platform: str = ""
+    is_changed_on_platform: bool = False
 
 
 def about_empty_hand_in(result: Result) -> str:
@@ -76,6 +106,16 @@ def about_empty_hand_in(result: Result) -> str:
     if not (isinstance(result, ScoredResult) and result.is_empty):
         return ""
     return f"No task is answered in what we received: {listed(result.files, _MAX_FILES_NAMED)}."
+
+
+def surprises_in(result: Result) -> tuple[str, ...]:
+    """Return the `surprises` of a result. One that no assignment has scored has none."""
+    return result.surprises if isinstance(result, ScoredResult) else ()
+
+
+def reasons_to_look(result: Result) -> list[str]:
+    """Return why an instructor should look at a student's whole submission. Single marks have their own reasons."""
+    return list(filter(None, [about_empty_hand_in(result), *result.unread, *surprises_in(result)]))
 
 
 class ScoredResults(Results):
@@ -95,3 +135,8 @@ class ScoredResults(Results):
     def handed_in(self) -> Results:
         """Leave out the lessons that nobody handed in, unless the instructor has assigned them."""
         return self if self.has_chosen_tasks else Results.handed_in(self)
+
+
+def assignment_title(results: Results) -> str:
+    """Return the title of the assignment that has these results, or '' if they belong to none."""
+    return results.title if isinstance(results, ScoredResults) else ""

@@ -243,9 +243,10 @@ class ClassList:
     def _memberships(self) -> Iterator[tuple[str, str]]:
         """Yield pairs of a group and one of its members."""
         group_columns = [column for column, title in enumerate(self.header) if _GROUPS.fullmatch(title)]
+        is_a_worksheet = self.platform is Platform.MOODLE and "status" in self.titles  # it has the group that hands in
         for column in group_columns:
             for student, row in self.rows.items():
-                for group in _groups_in(row[column]):
+                for group in _groups_in(row[column], is_one_name=is_a_worksheet):
                     yield group, student
 
 
@@ -259,10 +260,11 @@ def _is_an_id(cell: str) -> bool:
     return plain(cell) not in _NO_ID and not _ROUNDED.search(cell)
 
 
-def _groups_in(cell: str) -> list[str]:
+def _groups_in(cell: str, is_one_name: bool) -> list[str]:
     if "unable to make submissions" in cell:  # Moodle says this about a student in no group, or in several
         return []
-    groups = restored_id(normalize("NFKC", cell)).split(",")
+    text = restored_id(normalize("NFKC", cell))
+    groups = [text] if is_one_name else text.split(",")
     return [group.strip().casefold() for group in groups if plain(group) not in _NO_GROUP]
 
 

@@ -5,10 +5,12 @@ from collections.abc import Iterator
 from datetime import UTC, date, datetime, tzinfo
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.tools.grading.classroom.class_list import Platform
 from raft_lab.tools.grading.classroom.dates import UNCLEAR_ZONE, read_date, read_deadline, zoned
+from raft_lab.tools.grading.classroom.moodle_dates import DUE_DATE
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.results import Results
-from raft_lab.tools.grading.submissions.names import LATE, upload_number
+from raft_lab.tools.grading.submissions.names import LATE, ON_TIME, upload_number
 from raft_lab.tools.grading.submissions.submission import Submission
 
 MOODLES_TIME = "last modified (submission)"  # the title of a column in its worksheet
@@ -26,6 +28,11 @@ def read_time(text: str, zone: tzinfo | None = UTC) -> datetime | date | None:
     """Return the minute or the day in a text, on the clock of this `zone`. Return None if the text is not clear."""
     when = None if UNCLEAR_ZONE.fullmatch(text.strip()) else read_date(text, zone)
     return when.replace(second=0, microsecond=0) if isinstance(when, datetime) else when
+
+
+def is_unreadable_time(reported: str) -> bool:
+    """Return whether a platform has said when files came, but in words that are not clear."""
+    return reported not in ("", LATE, ON_TIME) and read_time(reported) is None
 
 
 def as_text(when: datetime | date) -> str:
@@ -70,6 +77,8 @@ def columns_without_effect(roster: Roster, has_deadline: bool) -> Iterator[str]:
     """Yield a remark for each column of the class list that seems to have deadlines, but is not used."""
     for title, heading in zip(roster.titles, roster.header, strict=True):
         if not _LIKE_DEADLINE.search(title) or not any(_filled_cells(roster, name, title) for name in roster.rows):
+            continue
+        if title == DUE_DATE and roster.platform is Platform.MOODLE:
             continue
         if title == "deadline" and not has_deadline:
             yield f"The column {heading} of the class list has no effect without a deadline, so all late work counts."

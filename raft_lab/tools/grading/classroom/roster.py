@@ -1,6 +1,7 @@
 """Decide which student on the class list each submission belongs to, and who handed in nothing."""
 
 import copy
+import html
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
@@ -154,7 +155,7 @@ class Roster(ClassList):
         filed_as = _filed_as(name)
         without_id = re.sub(r"_\d+$", "", filed_as)
         for text in (plain(without_id), plain(filed_as)):  # a final number may be a member's ID, or the group's own
-            matching = [members for group, members in self.groups.items() if text == _name_in_files(group)]
+            matching = [members for group, members in self.groups.items() if text in _names_in_files(group)]
             if len(matching) == 1:
                 return matching[0]
         return []
@@ -230,6 +231,13 @@ class Roster(ClassList):
 
     # Feedback
 
+    def is_group_with_number(self, name: str) -> bool:
+        """Return whether a submission is named like Moodle's "Team 1_7": a group on the list, and then its number."""
+        submission = _NameAndId.parse(name)
+        if not (submission and submission.id.isdigit()) or self.students_called(name):
+            return False
+        return any(plain(submission.name) in _names_in_files(group) for group in self.groups)
+
     def moodle_folder(self, student: str) -> str:
         """Return the name of the folder by which Moodle knows a student of its grading worksheet."""
         participant = re.sub(r"\D", "", self.rows[student][self.titles.index("identifier")])
@@ -242,6 +250,8 @@ def _filed_as(name: str) -> str:
     return student_of(name, lessons=())
 
 
-def _name_in_files(group: str) -> str:
-    """Return the name of a group's files, as `plain` writes it. The group 7 hands in as group7."""
-    return f"group{group}" if group.isdigit() else plain(group)
+def _names_in_files(group: str) -> tuple[str, ...]:
+    """Return the possible names of a group's files, as `plain` writes them."""
+    if group.isdigit():
+        return group, f"group{group}"
+    return plain(group), plain(html.escape(group, quote=False))  # Moodle turns R&D into Ramp;D

@@ -43,6 +43,11 @@ def read_table(path: Path, weight: Callable[[str], int]) -> list[list[str]]:
     return table
 
 
+def delimiter_of(path: Path, weight: Callable[[str], int]) -> str:
+    """Return the delimiter with which `read_table` reads a file."""
+    return _most_likely_table(path, _read_text(path), weight)[0]
+
+
 def _read_text(path: Path) -> str:
     if _is_workbook(path):
         raise RaftLabError(f"{path} is not a table: save it as CSV")
@@ -120,6 +125,19 @@ def as_csv(rows: Iterable[Iterable[str]], formulas: bool = False) -> str:
     for row in rows:
         writer.writerow(row if formulas else map(_never_a_formula, row))
     return output.getvalue()
+
+
+def as_quoted_csv(rows: Iterable[Iterable[str]], delimiter: str) -> str:
+    """Return a table of prose as CSV. All cells get quotes, since a spreadsheet may split at several delimiters."""
+    output = io.StringIO()
+    writer = csv.writer(output, delimiter=delimiter, lineterminator="\n", quoting=csv.QUOTE_ALL)
+    writer.writerows(map(_never_a_formula, row) for row in rows)
+    return output.getvalue()
+
+
+def unescaped(cell: str) -> str:
+    """Remove the apostrophe with which we keep a cell from being a formula."""
+    return cell[1:] if cell.startswith(("'=", "'+", "'-", "'@")) else cell
 
 
 def _never_a_formula(cell: str) -> str:

@@ -177,7 +177,9 @@ class _Checker:
         failures = _failures_in(verdict)
         if not failures.isdisjoint(TOO_MUCH_WORK):  # so that tables list all endless answers together
             mark = replace(mark, property=ENDLESS)
-        is_replayed_puzzle = isinstance(self.task.exercise, RunExercise) and description.get("kind") == "value"
+        # A puzzle's line can be empty here, if code takes it from a cluster that the student has moved by hand.
+        has_a_line = description.get("kind") == "value" and not verdict.is_reminder
+        is_replayed_puzzle = isinstance(self.task.exercise, RunExercise) and has_a_line
         # The check of purity tries cases, too.
         is_endless = description.get("impure") and read_failure_kind(description.get("failure_kind"))
         return Checked(

@@ -1,5 +1,10 @@
-"""Write the points in the columns of the class list, so that Canvas or Moodle can import them."""
+"""Write the points in the columns of the class list, so that Canvas or Moodle can import them.
 
+A platform imports every column that it knows. So the file has only the points, and what identifies their student:
+a comment or another grade from an older export would overwrite the newer one.
+"""
+
+from collections.abc import Collection
 from dataclasses import replace
 
 from raft_lab.base.words import counted, in_points
@@ -11,13 +16,10 @@ from raft_lab.tools.grading.results import Mark, Result, Results, waits_for_poin
 from raft_lab.tools.grading.scores import ScoredResult, ScoredResults
 
 _EXCUSED = "Excused in Canvas, so these points do not go to the gradebook."
-SECOND_UPLOAD = (
-    'When you upload grades a second time, tick "Allow updating records that have been modified more recently". '
-    "Otherwise, Moodle skips the grades that were saved after you exported the worksheet."
-)
 
 _MAX_NAMES = 10  # in a remark that may apply to the whole class
 _CANVAS_IDS = ("id", "sis user id", "sis login id", "integration id", "root account")  # as its import expects them
+_MOODLES_COLUMNS = ("identifier", "grade", "last modified (grade)")  # with the last, it skips grades that are newer
 
 
 def as_table(class_list: ClassList, results: Results, title: str) -> str:
@@ -39,8 +41,9 @@ def as_table(class_list: ClassList, results: Results, title: str) -> str:
     elif column.position is not None:
         rows = _for_moodles_worksheet(class_list, points, column.position)
     else:
-        rows = [[*class_list.header, title]]
-        rows += [[*class_list.rows[student], text] for student, text in points.items()]
+        columns = sorted({*class_list.name_columns, *class_list.id_columns})
+        rows = [[*_cells_in(class_list.header, columns), title]]
+        rows += [[*_cells_in(class_list.rows[student], columns), text] for student, text in points.items()]
     return as_csv(rows, formulas=True)  # the platform must get its own cells back unchanged
 
 
@@ -48,13 +51,21 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
     """Return what the instructor should know before importing `as_table`. `column_for` explains `title_source`."""
     column = column_for(class_list, title, title_source)
     lines = about_the_column(class_list, title, results.results[0].max_points, title_source)
-    if "last modified (grade)" in class_list.titles:
-        lines.append(SECOND_UPLOAD)
     if excused := _excused(class_list, column):
         lines.append(f"These students are excused in Canvas, and the import leaves them so: {', '.join(excused)}.")
 
     imported = _points_to_import(class_list, results, column)
-    left_out = [student for student in class_list.rows if student not in imported and student not in excused]
+    changed_there = [result for result in results.results if _is_changed_on_platform(result)]
+    if kept := [
+        f"{one.student} ({_present_grade(class_list, one.student, column)}, not {_scaled_points(one, column)})"
+        for one in changed_there
+    ]:
+        lines.append(
+            f"The import keeps these grades, which were changed in {class_list.platform}: {listed(kept, _MAX_NAMES)}. "
+            "To replace one, delete it there, and export the class list again."
+        )
+    explained = {*imported, *excused, *(result.student for result in changed_there)}
+    left_out = [student for student in class_list.rows if student not in explained]
     incomplete = {result.student for result in results.results if any(map(waits_for_points, result.marks))}
     if count := len(incomplete.intersection(left_out)):
         lines.append(f"The import leaves out {counted(count, 'student')} whose written answers have no points yet.")
@@ -72,7 +83,7 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
     locked, replaced = [], []
     for student, points in imported.items():
         row = class_list.rows[student]
-        present = "" if column.position is None else row[column.position]
+        present = _present_grade(class_list, student, column)
         if class_list.by_title(row).get("grade can be changed") == "No":
             locked.append(student)
         elif number(present) not in (None, number(points)):
@@ -84,8 +95,20 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
     return lines
 
 
-def as_on_platform(class_list: ClassList, results: ScoredResults, title: str) -> ScoredResults:
-    """Return the results with who is excused from the assignment with this title, and with what the others import."""
+def present_and_new_grades(class_list: ClassList, results: Results, title: str) -> dict[str, tuple[str, str]]:
+    """Return each student's grade in the class list, which may be '', and the one that the import would give."""
+    column = column_for(class_list, title)
+    imported = _points_to_import(class_list, results.handed_in(), column)
+    return {student: (_present_grade(class_list, student, column), new) for student, new in imported.items()}
+
+
+def as_on_platform(
+    class_list: ClassList, results: ScoredResults, title: str, changed_there: Collection[str] = ()
+) -> ScoredResults:
+    """Return the results with who is excused from the assignment with this title, and with what the others import.
+
+    The students in `changed_there` keep the grades that they have on the platform.
+    """
     column = column_for(class_list, title)
     excused = _excused(class_list, column)
     imported = _points_to_import(class_list, results.handed_in(), column)
@@ -93,12 +116,22 @@ def as_on_platform(class_list: ClassList, results: ScoredResults, title: str) ->
     def of_student(result: ScoredResult) -> ScoredResult:
         if result.student in excused:
             return replace(result, remarks=(*result.remarks, _EXCUSED), is_excused=True)
+        if result.student in changed_there:
+            return replace(result, is_changed_on_platform=True)
         if result.student in imported and column.maximum and class_list.platform:
             grade = f"{imported[result.student]} of {in_points(column.maximum)} in {class_list.platform}"
             return replace(result, on_platform=grade)
         return result
 
     return replace(results, results=tuple(map(of_student, results.results)))
+
+
+def _present_grade(class_list: ClassList, student: str, column: Column) -> str:
+    return "" if column.position is None else class_list.rows[student][column.position]
+
+
+def _is_changed_on_platform(result: Result) -> bool:
+    return isinstance(result, ScoredResult) and result.is_changed_on_platform
 
 
 def _excused(class_list: ClassList, column: Column) -> list[str]:
@@ -113,7 +146,7 @@ def _points_to_import(class_list: ClassList, results: Results, column: Column) -
     return {
         result.student: _scaled_points(result, column)
         for result in results.results
-        if result.student in students and _has_a_grade(result)
+        if result.student in students and _has_a_grade(result) and not _is_changed_on_platform(result)
     }
 
 
@@ -151,14 +184,10 @@ def _scaled_points(result: Result, column: Column) -> str:
 
 def _for_canvas(class_list: ClassList, points: dict[str, str], title: str, max_points: float) -> list[Row]:
     columns = _canvas_columns(class_list)
-
-    def identifying_cells(row: Row) -> Row:
-        return [row[column] for column in columns]
-
     empty_cells = [""] * (len(columns) - 1)
-    rows = [[*identifying_cells(class_list.header), title], [POINTS_POSSIBLE, *empty_cells, f"{max_points:g}"]]
+    rows = [[*_cells_in(class_list.header, columns), title], [POINTS_POSSIBLE, *empty_cells, f"{max_points:g}"]]
     for student, text in points.items():
-        rows.append([*identifying_cells(class_list.rows[student]), text])
+        rows.append([*_cells_in(class_list.rows[student], columns), text])
     return rows
 
 
@@ -171,9 +200,14 @@ def _canvas_columns(class_list: ClassList) -> list[int]:
 
 
 def _for_moodles_worksheet(class_list: ClassList, points: dict[str, str], grade_column: int) -> list[Row]:
-    rows = [class_list.header]
+    columns = [column for column, title in enumerate(class_list.titles) if title in _MOODLES_COLUMNS]
+    rows = [_cells_in(class_list.header, columns)]
     for student, text in points.items():
         row = list(class_list.rows[student])
         row[grade_column] = text
-        rows.append(row)
+        rows.append(_cells_in(row, columns))
     return rows
+
+
+def _cells_in(row: Row, columns: list[int]) -> Row:
+    return [row[column] for column in columns]

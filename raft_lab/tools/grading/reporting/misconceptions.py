@@ -1,10 +1,21 @@
-"""Group a class's wrong answers by the rule that they break. The class page and the lecture both show these groups."""
+"""Group a class's wrong answers by the rule that they break. The class page, the lecture and mistakes.csv show them."""
 
 import re
 from collections import defaultdict
 from typing import NamedTuple
 
-from raft_lab.tools.grading.results import BEFORE_A_REMARK, TOO_LATE, Doubt, Mark, Result, Results, is_written
+from raft_lab.tools.grading.classroom.tables import as_csv
+from raft_lab.tools.grading.results import (
+    BEFORE_A_REMARK,
+    MISTAKE_COLUMNS,
+    TOO_LATE,
+    Doubt,
+    Mark,
+    Result,
+    Results,
+    is_written,
+)
+from raft_lab.tools.grading.scores import ScoredResult
 
 
 class Misconception(NamedTuple):
@@ -24,9 +35,11 @@ class Misconception(NamedTuple):
 
 
 def misconceptions(results: Results) -> list[Misconception]:
-    """Return the mistakes of a class, the most frequent first."""
+    """Return the mistakes of a class, the most frequent first. Students who are excused are left out."""
     groups: dict[tuple[str, str, bool], dict[str, Mark]] = defaultdict(dict)
     for result in results.results:
+        if isinstance(result, ScoredResult) and result.is_excused:
+            continue
         for mark in result.marks:
             if mark.passed and BEFORE_A_REMARK in mark.summary:
                 remark = mark.summary.partition(BEFORE_A_REMARK)[2]
@@ -36,6 +49,16 @@ def misconceptions(results: Results) -> list[Misconception]:
                 groups[mark.exercise, mark.rule or mark.property or verdict, False][result.student] = mark
     found = [Misconception(exercise, rule, marks, passed) for (exercise, rule, passed), marks in groups.items()]
     return sorted(found, key=lambda one: (-len(one.marks), results.exercises.index(one.exercise), one.rule))
+
+
+def table_of_misconceptions(results: Results) -> str:
+    """Return the mistakes of a class as CSV, in the columns of `Results.table`."""
+    rows = [list(MISTAKE_COLUMNS)]
+    for exercise, rule, marks, has_passed in misconceptions(results):
+        reason = f"Passed, with this remark: {rule}" if has_passed else rule
+        layers = ", ".join(sorted({mark.layer for mark in marks.values() if mark.layer and not has_passed}))
+        rows.append([exercise, results.course.title_of(exercise), reason, layers, str(len(marks)), ", ".join(marks)])
+    return as_csv(rows)
 
 
 def _shows_a_mistake(mark: Mark, result: Result) -> bool:

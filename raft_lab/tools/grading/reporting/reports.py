@@ -3,7 +3,6 @@
 The pages work offline. Their layout is in templates/.
 """
 
-import shlex
 import statistics
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -29,8 +28,16 @@ from raft_lab.tools.grading.results import (
     is_written,
     waits_for_points,
 )
-from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, about_empty_hand_in
+from raft_lab.tools.grading.scores import (
+    ScoredResult,
+    ScoredResults,
+    about_empty_hand_in,
+    assignment_title,
+    reasons_to_look,
+    surprises_in,
+)
 from raft_lab.tools.grading.submissions.names import file_name
+from raft_lab.tools.grading.written.questions import our_question
 
 FEW = 5  # the class page hides longer lists of names until they are opened
 _WHAT_A_LAYER_COUNTS = {EXPLORATION: "states", WALKS: "actions"}
@@ -38,18 +45,18 @@ _WHAT_A_LAYER_COUNTS = {EXPLORATION: "states", WALKS: "actions"}
 _STYLE = style_of("reports.css")
 
 
-def student_page(result: Result, course: Course = OURS) -> str:
-    """Return one student's report as HTML. The `course` has the titles of the tasks."""
+def student_page(result: Result, course: Course = OURS, assignment: str = "") -> str:
+    """Return one student's report as HTML. The `course` has the titles of the tasks, and `assignment` is its title."""
     from raft_lab.view.lab import page
 
     runs = {mark.exercise: dict(mark.run) for mark in _explained(result) if mark.run is not None}
-    body = _report(result, course, run_numbers={exercise: number for number, exercise in enumerate(runs)})
-    return page.with_runs(f"{result.student}: Raft", body, list(runs.values()), style=_STYLE)
+    body = _report(result, course, assignment, run_numbers={exercise: number for number, exercise in enumerate(runs)})
+    return page.with_runs(f"{result.student}: {assignment or 'Raft'}", body, list(runs.values()), style=_STYLE)
 
 
-def report_without_runs(result: Result, course: Course) -> str:
+def report_without_runs(result: Result, course: Course, assignment: str) -> str:
     """Return the content of a student's page for a place without scripts. It tells each run in sentences."""
-    return _report(result, course, run_numbers={})
+    return _report(result, course, assignment, run_numbers={})
 
 
 def _explained(result: Result) -> list[Mark]:
@@ -57,11 +64,13 @@ def _explained(result: Result) -> list[Mark]:
     return [mark for mark in result.marks if mark.started or mark.notebook or is_written(mark)]
 
 
-def _report(result: Result, course: Course, run_numbers: Mapping[str, int]) -> str:
+def _report(result: Result, course: Course, assignment: str, run_numbers: Mapping[str, int]) -> str:
     result = result.for_the_student(course)
     return rendered(
         "student.html",
         result=result,
+        assignment=assignment,
+        surprises=surprises_in(result),
         is_excused=_is_excused(result),
         on_platform=result.on_platform if isinstance(result, ScoredResult) else "",
         about_empty_hand_in=about_empty_hand_in(result),
@@ -89,19 +98,18 @@ def _asides_of(mark: Mark) -> list[str]:
     return asides
 
 
-def class_page(results: Results, links: Mapping[str, str], *, folder: str = "FOLDER", has_lecture: bool = False) -> str:
+def class_page(results: Results, links: Mapping[str, str], *, has_lecture: bool = False) -> str:
     """Return the class page: how the class did, what it misunderstood, and whom to look at.
 
     Args:
         results: the class's results.
         links: the address of each student's report, by name.
-        folder: the name of the assignment's folder, for the commands on the page.
-        has_lecture: whether that folder has lecture.html.
+        has_lecture: whether the assignment's folder has lecture.html.
     """
     from raft_lab.view.lab import page
 
     counted = results.handed_in()
-    title = results.title if isinstance(results, ScoredResults) else ""
+    title = assignment_title(results)
     not_excused = replace(counted, results=tuple(result for result in counted.results if not _is_excused(result)))
     graded = [result for result in not_excused.results if _has_work(result)]
     submission_count = sum(result.has_submission for result in results.results)
@@ -121,13 +129,12 @@ def class_page(results: Results, links: Mapping[str, str], *, folder: str = "FOL
         note_counts=Counter(note for result in counted.results for note in _notes_on(result)),
         passed_by=Counter(mark.exercise for result in graded for mark in result.marks if mark.passed),
         misconceptions=misconceptions(not_excused),
-        folder=folder,
         has_lecture=has_lecture,
         to_check=[result for result in not_excused.results if _needs_a_look(result)],
         too_late=[one.student for one in graded if isinstance(one, ScoredResult) and one.has_uncounted_files],
-        about_empty_hand_in=about_empty_hand_in,
+        reasons_to_look=reasons_to_look,
         written=_written_answers(not_excused),
-        quoted=shlex.quote,
+        our_question=our_question,
         exercises=counted.exercises,
         results=counted.results,
         points_of=_points_of,
@@ -153,7 +160,7 @@ def _is_excused(result: Result) -> bool:
 
 
 def _needs_a_look(result: Result) -> bool:
-    return bool(result.unread or about_empty_hand_in(result)) or any(mark.needs_a_look() for mark in result.marks)
+    return bool(reasons_to_look(result)) or any(mark.needs_a_look() for mark in result.marks)
 
 
 def _written_answers(results: Results) -> dict[str, dict[str, Mark]]:

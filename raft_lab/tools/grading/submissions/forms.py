@@ -34,6 +34,8 @@ _MAX_RESULT_CHARS = 300
 _MAX_TEXT_CHARS = 5_000  # characters that are read of a text cell, which may contain a whole picture
 _DEFINITION = re.compile(r"^[ \t]*(def|class) \w+[(:]", re.MULTILINE)
 _POINTS = re.compile(r'"text/plain": \[?"(\d+\.?\d*)"')
+_WIDGET_VIEW = "application/vnd.jupyter.widget-view+json"
+_WIDGET_STATE = "application/vnd.jupyter.widget-state+json"
 
 
 class Cell(Value):
@@ -133,7 +135,8 @@ def _cells_between(parts: list[str]) -> Iterator[Cell]:
 
 
 def _of_notebook(text: str) -> Iterator[Cell]:
-    cells = list(map(_mapping, _all_cells(_read_json(text))))
+    notebook = _read_json(text)
+    cells = list(map(_mapping, _all_cells(notebook)))
     is_a_quiz = any(map(_is_of_a_quiz, cells))
     for cell in cells:
         metadata = _mapping(cell.get("metadata"))
@@ -149,10 +152,29 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         names = tuple(name for name in ids if isinstance(name, str) and name)
         output = cell.get("outputs")
         answers = str(nbgrader.get("grade_id") or "") if nbgrader.get("solution") else ""
-        yield Cell(names, code, result_shown(code, output), records_in(json.dumps(output)), answers)
+        records = records_in(json.dumps(output))
+        in_labs = [] if records else list(_successes_in_labs(output, notebook))
+        yield Cell(names, code, result_shown(code, [output, *in_labs]), records, answers)
     texts = ((str(cell.get("id")), _source_of(cell)) for cell in cells if isinstance(cell.get("source"), str | list))
     for name, answer in written_answers(texts).items():
         yield Cell((answer_cell_of(name), "text"), f"# {json.dumps(answer)}")
+
+
+def _successes_in_labs(output: object, notebook: dict[str, Any]) -> Iterator[str]:
+    """Yield the ✓ of each solved puzzle in a cell's output. In early versions, only the widget's state has it."""
+    for item in output if isinstance(output, list) else ():
+        model = _value_at(item, "data", _WIDGET_VIEW, "model_id")
+        state = _value_at(notebook, "metadata", "widgets", _WIDGET_STATE, "state", str(model), "state")
+        summary = str(_value_at(state, "progress", "summary"))
+        if summary.startswith("Solved, "):
+            yield f"✓ {summary}"
+
+
+def _value_at(value: Any, *keys: str) -> Any:
+    """Return the value under these keys in nested JSON objects, or None."""
+    for key in keys:
+        value = _mapping(value).get(key)
+    return value
 
 
 def _is_of_a_quiz(cell: dict[str, Any]) -> bool:

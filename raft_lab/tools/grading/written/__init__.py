@@ -1,5 +1,8 @@
 """Questions that students answer in words. No check runs: the instructor reads the answers, and gives the points.
 
-questions.py   our questions, and the cells that put a question into a lesson
-answers.py     the mark for a written answer, whose text submissions/written_cells.py has found
+The files:
+
+    questions.py   our questions with their model answers, and the cells that put a question into a lesson
+    answers.py     the mark for a written answer, whose text submissions/written_cells.py has found
+    table.py       written.csv, in which the instructor gives the points
 """

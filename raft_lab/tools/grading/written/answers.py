@@ -1,27 +1,83 @@
-"""Make the mark of a written answer. It has the text, and no points until the instructor gives some."""
+"""Make the mark of a written answer. It has the text, and no points until the instructor gives some.
+
+These points belong to one text of one student. So they stay when the notebook is handed in again, and never pass to
+another text.
+"""
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
+from typing import NamedTuple, Self
 
 from raft_lab.base.files import Unreadable
+from raft_lab.base.words import in_points
 from raft_lab.tools.grading.plain_text import without_accidental_markup
-from raft_lab.tools.grading.results import BY_HAND, Mark, Result
+from raft_lab.tools.grading.result_keys import hash_of
+from raft_lab.tools.grading.results import BY_HAND, NOT_READ_YET, Mark
 from raft_lab.tools.grading.submissions.forms import Cell, code_cells
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of
-from raft_lab.tools.grading.written.questions import POINTS
 
-_NOT_READ_YET = "Your instructor has not yet given points for this answer."
+UNMARKED_VERSION = "The answer was marked, but another version of it has no points yet."
 _NO_ANSWER = "The notebook has no text below this question."
 _NO_QUESTION = "The files do not have this question. It is read only from the .ipynb file that was handed out."
 
 
-def with_written_marks(result: Result, hand_in: Submission, questions: Mapping[str, str]) -> Result:
-    """Return the result of a hand-in with a mark for each of the written `questions`, which are given by name."""
-    marks = (_mark_of(hand_in, name, question) for name, question in questions.items())
-    return replace(result, marks=(*result.marks, *marks))
+class AnswerId(NamedTuple):
+    """Identifies a written answer. Saved tables contain it, so the hashes must never change.
+
+    Attributes:
+        of_sender: a hash of the question's name, and of who handed the answer in.
+        of_text: a hash of the question's name, and of the answer's words.
+    """
+
+    of_sender: str
+    of_text: str
+
+    @classmethod
+    def of(cls, question: str, sender: str, text: str) -> Self:
+        """Return the id of this answer."""
+        return cls(hash_of(question, sender)[:8], hash_of(question, " ".join(text.split()))[:8])
+
+
+class Given(NamedTuple):
+    """What the instructor has given for an answer: its points before any late penalty, and a comment."""
+
+    points: float
+    comment: str = ""
+
+
+def written_mark(
+    hand_in: Submission, sender: str, name: str, question: str, max_points: float, given: Mapping[AnswerId, Given]
+) -> Mark:
+    """Return a hand-in's mark for a written question, before any late penalty.
+
+    Args:
+        hand_in: the files.
+        sender: the student or group that handed them in, as named in the table.
+        name: the name of the question.
+        question: its text.
+        max_points: what it is worth.
+        given: the instructor's points for all answers.
+    """
+    mark = replace(_unread_mark(hand_in, name, question), max_points=max_points)
+    if not mark.started:
+        return mark
+    answer = AnswerId.of(name, sender, mark.source)
+    if answer not in given:
+        has_changed = any(other.of_sender == answer.of_sender for other in given)
+        return replace(mark, shown=UNMARKED_VERSION if has_changed else "")
+    points, comment = given[answer]
+    summary = f"Your instructor gives {in_points(points)}" + (f": {comment}" if comment else ".")
+    return replace(mark, points=points, passed=points == max_points, summary=summary)
+
+
+def texts_in(hand_in: Submission, questions: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield the name of each question that a hand-in answers, with that answer."""
+    for name, question in questions.items():
+        if text := _unread_mark(hand_in, name, question).source:
+            yield name, text
 
 
 def is_asked_in(notebook: Path, name: str, question: str) -> bool:
@@ -39,8 +95,8 @@ def _texts_for(name: str, cells: Iterable[Cell]) -> list[str]:
     return [json.loads(cell.source.removeprefix("# ")) for cell in ours]
 
 
-def _mark_of(hand_in: Submission, name: str, question: str) -> Mark:
-    mark = Mark(name, 0.0, POINTS, passed=False, summary=_NO_ANSWER, layer=BY_HAND, situation=question, started=False)
+def _unread_mark(hand_in: Submission, name: str, question: str) -> Mark:
+    mark = Mark(name, 0.0, 0.0, passed=False, summary=_NO_ANSWER, layer=BY_HAND, situation=question, started=False)
     as_asked = without_accidental_markup(question)
     found = [
         (text.replace(as_asked, "").strip(), file.name)
@@ -51,7 +107,7 @@ def _mark_of(hand_in: Submission, name: str, question: str) -> Mark:
     if answers:
         labelled = [f"[In {file}:]\n{text}" for text, file in answers.items()]
         text = "\n\n".join(labelled if len(answers) > 1 else answers)
-        return replace(mark, summary=_NOT_READ_YET, source=text, notebook=", ".join(answers.values()), started=True)
+        return replace(mark, summary=NOT_READ_YET, source=text, notebook=", ".join(answers.values()), started=True)
     if found:
         return replace(mark, notebook=found[0][1])
     has_other_answers = any(file.cells for file in hand_in.notebooks)  # unreadable files are reported as such

@@ -3,6 +3,7 @@
 import tomllib
 from collections.abc import Mapping, Sequence
 from pathlib import Path
+from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.course.copies.notebook_files import Json, markdown_cell
@@ -21,6 +22,31 @@ POINTS = 3.0
 """What a written answer is worth, unless the assignment's settings say otherwise."""
 
 
+class OurQuestion(NamedTuple):
+    """A question of ours, with what only instructors may see.
+
+    Attributes:
+        question: what students are asked.
+        answer: an answer that earns all points.
+        points: the parts of an answer that earn one point each.
+    """
+
+    question: str
+    answer: str
+    points: list[str]
+
+
+def our_question(text: str) -> OurQuestion | None:
+    """Return our question with this text. One that an instructor has written or changed has no model answer."""
+    return next((ours for ours in _our_questions().values() if ours.question == text), None)
+
+
+def _our_questions() -> dict[str, OurQuestion]:
+    """Return our questions by the numbers of their lessons."""
+    saved = tomllib.loads(Path(__file__).with_name("questions.toml").read_text(encoding="utf-8"))
+    return {lesson: OurQuestion(**fields) for lesson, fields in saved.items()}
+
+
 def named_questions(asked: Sequence[str], lessons: Sequence[str]) -> dict[str, str]:
     """Return the questions that the option --written asks for, by their names.
 
@@ -32,8 +58,8 @@ def named_questions(asked: Sequence[str], lessons: Sequence[str]) -> dict[str, s
     Raises:
         RaftLabError: ours are asked for, but none of the lessons has one.
     """
-    ours = tomllib.loads(Path(__file__).with_name("questions.toml").read_text(encoding="utf-8"))
-    offered = {f"why-{lesson[:2]}": ours[lesson[:2]] for lesson in lessons if lesson[:2] in ours}
+    ours = _our_questions()
+    offered = {f"why-{lesson[:2]}": ours[lesson[:2]].question for lesson in lessons if lesson[:2] in ours}
     if "" in asked and not offered:
         raise RaftLabError('only lessons 01 to 07 have a written question. Add your own: --written "Why …?"')
     questions = {name: text for name, text in offered.items() if name in asked or "" in asked}

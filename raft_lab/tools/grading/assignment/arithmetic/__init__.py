@@ -6,5 +6,6 @@ The files:
     lateness.py          how late a hand-in is, and what that costs
     choosing.py          which answer counts
     correcting.py        the instructor's own points
+    surprises.py         missing notebooks, empty answers and skipped files, which need a look
     remarks.py           what is checked and said before grading
 """

@@ -13,9 +13,10 @@ from raft_lab.tools.grading.assignment.arithmetic.lateness import Lateness
 from raft_lab.tools.grading.classroom.deadlines import upload_of
 from raft_lab.tools.grading.marks.choices import answer_in, mark_of_choice
 from raft_lab.tools.grading.marks.marking import IN_FILES
-from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result, fields_of, is_written
-from raft_lab.tools.grading.scores import NO_ANSWERS, Account, ScoredMark
+from raft_lab.tools.grading.results import TOO_LATE, Doubt, Mark, Result, fields_of, is_written, waits_for_points
+from raft_lab.tools.grading.scores import NO_ANSWERS, Account, ScoredMark, WrittenAnswer
 from raft_lab.tools.grading.submissions.submission import Submission
+from raft_lab.tools.grading.written.answers import UNMARKED_VERSION
 
 THE_LATEST = "The exercise was handed in more than once; the latest answer on time counts."
 BEST_AFTER_PENALTY = "The exercise was handed in more than once; the best result after the late penalty counts."
@@ -89,25 +90,39 @@ def counting_mark(hand_ins: Sequence[Dated], name: str, task: Task | None, weigh
         for mark in one.result.marks
         if mark.exercise == name
     ]
+    texts = _texts_to_read(attempts, latest)
     if task and isinstance(task.exercise, Choice):
         best = _without_second_tries(attempts, task, latest)
+    elif texts:
+        best = _best_marked_text(attempts, texts, latest)
     else:
         best = _best(_chosen_for_each_sender(attempts, task, latest))
-    if is_written(best.mark) and best.is_counted_answer:
-        best = _with_all_texts(best, attempts)
     hashes = sorted({_hash_of(attempt) for attempt in attempts if attempt.has_answer})
-    return _scored(best, weight, all_answers=" ".join(hashes) or NO_ANSWERS)
+    mark = _scored(best, weight, all_answers=" ".join(hashes) or NO_ANSWERS)
+    return replace(mark, written_answers=tuple(map(_as_written_answer, texts))) if texts else mark
 
 
-def _with_all_texts(best: _Attempt, attempts: list[_Attempt]) -> _Attempt:
-    """No check can say which written answer is best, so the instructor gets each one that counts."""
-    others = {one.mark.source: one.hand_in.lateness for one in reversed(attempts) if one.is_counted_answer}
-    del others[best.mark.source]
-    further = (
-        f"[{'A late' if lateness.days_late else 'Another'} hand-in has this answer:]\n{text}"
-        for text, lateness in others.items()
-    )
-    return best.changed(source="\n\n".join([best.mark.source, *further]))
+def _texts_to_read(attempts: list[_Attempt], latest: bool) -> list[_Attempt]:
+    """Return the written answers that may count. No check can say which is best, so the instructor reads each."""
+    by_sender: dict[str, list[_Attempt]] = {}
+    for one in attempts:
+        if is_written(one.mark) and one.is_counted_answer:
+            by_sender.setdefault(one.hand_in.sender, []).append(one)
+    return [one for answers in by_sender.values() for one in _candidates(answers, latest)]
+
+
+def _best_marked_text(attempts: list[_Attempt], texts: list[_Attempt], latest: bool) -> _Attempt:
+    """Return the written answer that counts. A new text replaces a marked one only when it has its own points."""
+    marked = [one for one in attempts if one.is_counted_answer and not waits_for_points(one.mark)]
+    if not marked:
+        return _best(texts)
+    best = _best(_chosen_for_each_sender(marked, None, latest))
+    return best.changed(shown=UNMARKED_VERSION) if any(waits_for_points(one.mark) for one in texts) else best
+
+
+def _as_written_answer(attempt: _Attempt) -> WrittenAnswer:
+    lateness = attempt.hand_in.lateness
+    return WrittenAnswer(attempt.hand_in.sender, attempt.mark.source, lateness.days_late, lateness.percent_off)
 
 
 def _has_answer(hand_in: Submission, mark: Mark, task: Task | None) -> bool:
@@ -161,13 +176,7 @@ def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attem
     if task and isinstance(task.exercise, Choice):
         return _with_doubt_about(without_answer, _answer_to_question(answers, task, task.exercise))
 
-    if is_written(answers[0].mark):
-        return _best(answers)
-
-    candidates = answers
-    if latest:  # a late answer replaces an earlier one only if it earns more
-        candidates = _latest([one for one in answers if not one.hand_in.lateness.days_late])
-        candidates += [one for one in answers if one.hand_in.lateness.days_late]
+    candidates = _candidates(answers, latest)
     best = _best(candidates)
     if len(candidates) < len(answers) and not best.hand_in.lateness.days_late:
         best = _with_note(best, THE_LATEST)
@@ -175,6 +184,14 @@ def _chosen(attempts: list[_Attempt], task: Task | None, latest: bool) -> _Attem
         has_penalty = any(one.hand_in.lateness.percent_off for one in candidates)
         best = _with_note(best, BEST_AFTER_PENALTY if has_penalty else IN_FILES)
     return _with_doubt_about(candidates + without_answer, best)
+
+
+def _candidates(answers: list[_Attempt], latest: bool) -> list[_Attempt]:
+    """Return those of one sender's answers among which the best one counts."""
+    if not latest:
+        return answers
+    late = [one for one in answers if one.hand_in.lateness.days_late]  # these count only if they earn more
+    return _latest([one for one in answers if not one.hand_in.lateness.days_late]) + late
 
 
 def _answer_to_question(answers: list[_Attempt], task: Task, choice: Choice) -> _Attempt:
@@ -214,7 +231,7 @@ def _unless_too_late(attempt: _Attempt) -> _Attempt:
     if attempt.hand_in.lateness.counts or not (attempt.has_answer or mark.shown):
         return attempt
     if is_written(mark):
-        return attempt.changed(summary=TOO_LATE, source="", shown="")
+        return attempt.changed(points=0.0, passed=False, summary=TOO_LATE, source="", shown="")
     return attempt._replace(mark=Mark(mark.exercise, 0.0, mark.max_points, False, TOO_LATE, notebook=mark.notebook))
 
 
@@ -247,9 +264,7 @@ def _scored(attempt: _Attempt, weight: float, all_answers: str) -> ScoredMark:
     mark, lateness = attempt.mark, attempt.hand_in.lateness
     share = mark.points / mark.max_points if mark.max_points else float(mark.passed)
     earned = mark.points
-    if is_written(mark):  # its notebook shows no points that the weight could contradict
-        mark = replace(mark, max_points=weight)
-    elif weight != mark.max_points:
+    if weight != mark.max_points:
         earned = weight if share == 1 else _rounded(share * weight)
         worth = f"In this assignment, the exercise is worth {in_points(weight)} instead of {mark.max_points:g}."
         mark = replace(mark, max_points=weight, note=f"{mark.note} {worth}".strip())
@@ -272,6 +287,7 @@ def _scored(attempt: _Attempt, weight: float, all_answers: str) -> ScoredMark:
         percent_off=lateness.percent_off,
         before_penalty=earned,
         before_correction=points,
+        is_marked=is_written(mark) and attempt.is_counted_answer and not waits_for_points(mark),
     )
     return ScoredMark(**{**fields_of(mark, Mark), "points": points}, account=account)
 

@@ -12,8 +12,15 @@ from typing import NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import counted
 from raft_lab.tools.grading.assignment.settings.settings import Late, Settings
-from raft_lab.tools.grading.classroom.deadlines import as_text, listed_deadlines, read_time, reported_time
+from raft_lab.tools.grading.classroom.deadlines import (
+    as_text,
+    is_unreadable_time,
+    listed_deadlines,
+    read_time,
+    reported_time,
+)
 from raft_lab.tools.grading.classroom.finding import find_student
+from raft_lab.tools.grading.classroom.moodle_dates import MoodlesDates, moodles_dates
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -34,6 +41,7 @@ class Lateness(NamedTuple):
         counts: whether it can earn points.
         days_late: for how many days there is a penalty.
         percent_off: that penalty.
+        unclear_date: if it counts as on time only because a date cannot be read, a sentence about that date.
     """
 
     time: str = ""
@@ -45,6 +53,7 @@ class Lateness(NamedTuple):
     counts: bool = True
     days_late: int = 0
     percent_off: float = 0.0
+    unclear_date: str = ""
 
     def late_remark(self) -> str:
         """Return the words that come before the names of late files."""
@@ -72,7 +81,8 @@ class Deadlines:
     Attributes:
         on_the_list: the dates on the class list, by student.
         in_settings: the dates in the settings, by student.
-        extensions: the later of these two, for the students for whom it is after the deadline of the class.
+        in_moodle: the dates in Moodle's worksheet. They count only for students who have neither of the above.
+        extensions: the date that counts, for the students for whom it is after the deadline of the class.
         unmatched: a message for each extension whose student is unknown. Without a class list, that is no mistake,
             because the student may not have handed in yet.
 
@@ -85,18 +95,25 @@ class Deadlines:
         self._roster = roster
         self.on_the_list: dict[str, datetime] = {}
         self.in_settings: dict[str, datetime] = {}
+        self.in_moodle = MoodlesDates(None, {}, {})
         self.extensions: dict[str, datetime] = {}
         self.unmatched: list[str] = []
         if settings.deadline is None:
             return
         if roster:
             self.on_the_list = listed_deadlines(roster, settings.deadline.tzinfo)
+            self.in_moodle = moodles_dates(roster, settings.deadline)
         for name, due in settings.extensions.items():
             if student := self._student_called(name, students):
                 self.in_settings[student] = max(due, self.in_settings.get(student, due))
-        for student, due in (*self.on_the_list.items(), *self.in_settings.items()):
+        from_moodle = [item for item in self.in_moodle.personal.items() if not self.is_set_by_hand(item[0])]
+        for student, due in (*self.on_the_list.items(), *self.in_settings.items(), *from_moodle):
             if due > self.extensions.get(student, settings.deadline):
                 self.extensions[student] = _on_the_clock_of(settings.deadline, due)
+
+    def is_set_by_hand(self, student: str) -> bool:
+        """Return whether the instructor has given a student a date in the assignment's folder."""
+        return student in self.on_the_list or student in self.in_settings
 
     def _student_called(self, name: str, students: Collection[str]) -> str | None:
         try:
@@ -114,6 +131,10 @@ class Deadlines:
 
     def _lateness(self, filed_as: str, reported: str) -> Lateness:
         lateness = self._lateness_with(self._extension_for(filed_as), reported)
+        if lateness.is_late and (unclear := self._unclear_deadline_for(filed_as)):
+            lateness = Lateness(lateness.time, is_unknown=True, unclear_date=unclear)
+        elif lateness.due and is_unreadable_time(reported):
+            lateness = lateness._replace(unclear_date=f"The time “{reported:.100}” cannot be read")
         return lateness._replace(is_late_for_class=self._lateness_with(None, reported).is_late)
 
     def _lateness_with(self, extension: datetime | None, reported: str) -> Lateness:
@@ -152,8 +173,17 @@ class Deadlines:
         """Return the extension for the files with this name. A group has the latest one of its members."""
         if not self.extensions:
             return None
-        students = [filed_as, *self._roster.owners(filed_as)] if self._roster else [filed_as]
+        students = self._students_with(filed_as)
         return max((self.extensions[student] for student in students if student in self.extensions), default=None)
+
+    def _unclear_deadline_for(self, filed_as: str) -> str:
+        """Return a sentence if Moodle may allow more time for the files with this name, or else ''."""
+        unclear = self.in_moodle.unclear
+        students = [student for student in self._students_with(filed_as) if not self.is_set_by_hand(student)]
+        return next((unclear[student] for student in students if student in unclear), "")
+
+    def _students_with(self, filed_as: str) -> list[str]:
+        return (self._roster and self._roster.owners(filed_as)) or [filed_as]
 
     def _is_within_grace(self, when: datetime, due: datetime) -> bool:
         minutes_late = (when - due.replace(tzinfo=None)) / timedelta(minutes=1)

@@ -12,7 +12,7 @@ from raft_lab.tools.grading.classroom.deadlines import (
     as_text,
     columns_without_effect,
     files_with_work,
-    read_time,
+    is_unreadable_time,
     reported_time,
 )
 from raft_lab.tools.grading.classroom.roster import Roster
@@ -51,24 +51,43 @@ def remarks_before_grading(
 def _about_extensions(deadlines: Deadlines, deadline: datetime) -> Iterator[str]:
     if deadlines.extensions:
         yield f"These students have an extension: {_with_dates(deadlines.extensions)}."
-    for place, dates in (("on the class list", deadlines.on_the_list), ("under [extensions]", deadlines.in_settings)):
+    moodle = deadlines.in_moodle
+    places = {
+        "on the class list": deadlines.on_the_list,
+        "under [extensions]": deadlines.in_settings,
+        "in Moodle": moodle.personal,
+    }
+    for place, dates in places.items():
         if earlier := {student: due for student, due in dates.items() if due < deadline}:
             yield f"These dates {place} are before the deadline, so they have no effect: {_with_dates(earlier)}."
     for message in deadlines.unmatched:
         yield f"An extension has no effect until a submission matches it. {message}"
+    if moodle.of_class and moodle.of_class != deadline:
+        yield (
+            f"Most students' due date in Moodle is {as_text(moodle.of_class)}, but the assignment's deadline counts: "
+            f"{as_text(deadline)}. If they should be the same, check that deadline and its time zone."
+        )
+    overruled = {
+        student: due
+        for student, due in moodle.personal.items()
+        if deadlines.is_set_by_hand(student) and due > deadlines.extensions.get(student, deadline)
+    }
+    if overruled:
+        yield f"Your own dates count for these students, although Moodle's are later: {_with_dates(overruled)}."
 
 
 def _with_dates(dates: Mapping[str, datetime]) -> str:
-    return ", ".join(f"{student} ({as_text(due)})" for student, due in dates.items())
+    return listed([f"{student} ({as_text(due)})" for student, due in dates.items()], _MAX_NAMES)
 
 
 def _about_unknown_times(hand_ins: Sequence[Submission], deadlines: Deadlines, roster: Roster | None) -> Iterator[str]:
-    unknown = [hand_in for hand_in in hand_ins if files_with_work(hand_in) and deadlines.lateness(hand_in).is_unknown]
+    with_work = [(hand_in, deadlines.lateness(hand_in)) for hand_in in hand_ins if files_with_work(hand_in)]
+    unknown = [hand_in for hand_in, lateness in with_work if lateness.is_unknown and not lateness.time]
     students = dict.fromkeys(roster.listed_as(one.student) if roster else one.student for one in unknown)
     if students:
         names = listed(list(students), _MAX_NAMES)
         yield f"The time of these students' work is not known, so it counts even if it was late: {names}."
-    if unread := [text for text in map(reported_time, unknown) if text not in ("", LATE) and not read_time(text)]:
+    if unread := list(filter(is_unreadable_time, map(reported_time, unknown))):
         yield f"A time such as {unread[0]!r} cannot be read, or can mean two days. Use the platform in English."
 
 
@@ -98,10 +117,11 @@ def _about_partners(hand_ins: Sequence[Submission], deadlines: Deadlines, roster
 
 def _about_canvas(hand_ins: Sequence[Submission], settings: Settings) -> Iterator[str]:
     reported = set(map(reported_time, hand_ins))
-    if reported & {LATE, ON_TIME}:
-        yield "Canvas's file names have no times. Its mark LATE decides, so check that Canvas has the same due date."
+    if reported.isdisjoint((LATE, ON_TIME)):
+        return
+    remark = "Canvas's file names have no times. Its mark LATE decides, so check that Canvas has the same due date."
     late = settings.late
     if LATE in reported and late:
-        days = counted(days_if_marked_late(late), "day")
-        rule = f"A file that Canvas marks as LATE counts as {days} late (if_time_unknown)"
-        yield f"{rule}, even if it came within grace_minutes." if late.grace_minutes else f"{rule}."
+        remark += f" A file with that mark counts as {counted(days_if_marked_late(late), 'day')} late (if_time_unknown)"
+        remark += ", even if it came within grace_minutes." if late.grace_minutes else "."
+    yield remark

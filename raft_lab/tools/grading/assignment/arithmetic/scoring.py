@@ -6,10 +6,11 @@ the instructor's points.
 
 import hashlib
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from raft_lab import __version__
+from raft_lab.base.values import FrozenMap
 from raft_lab.base.words import names
 from raft_lab.tools.grading.assignment.arithmetic.choosing import Dated, counting_mark
 from raft_lab.tools.grading.assignment.arithmetic.correcting import corrected
@@ -22,13 +23,18 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import NOTHING_HANDED_IN, Result, waits_for_points
 from raft_lab.tools.grading.scores import ScoredMark, ScoredResult, ScoredResults
 from raft_lab.tools.grading.submissions.submission import Submission
-from raft_lab.tools.grading.written.answers import with_written_marks
+from raft_lab.tools.grading.written.answers import AnswerId, Given, written_mark
 
 _UNKNOWN = "Counted, although the time is not known"
 
 
 def scored(
-    hand_ins: Sequence[Submission], marked: Sequence[Result], settings: Settings, roster: Roster | None, course: Course
+    hand_ins: Sequence[Submission],
+    marked: Sequence[Result],
+    settings: Settings,
+    roster: Roster | None,
+    course: Course,
+    given: Mapping[AnswerId, Given] = FrozenMap(),
 ) -> ScoredResults:
     """Return the grade of each student on the class list, followed by those of unknown students.
 
@@ -38,6 +44,7 @@ def scored(
         settings: the assignment's rules.
         roster: the class list, from `Roster.among` for these hand-ins.
         course: the tasks, with their usual points.
+        given: the instructor's points for written answers.
 
     Raises:
         RaftLabError: an extension or a correction names no single student, or a correction has too many points.
@@ -45,22 +52,18 @@ def scored(
     owners = owners_of(hand_ins, roster, settings.group_work)
     by_student: dict[str, list[Dated]] = {student: [] for student in students_in_table(owners, roster)}
     deadlines = Deadlines(settings, roster, by_student)
-    dated = [
-        Dated(
-            hand_in,
-            digest=hand_in.digest(),
-            sender=roster.listed_as(hand_in.student) if roster else hand_in.student,
-            lateness=deadlines.lateness(hand_in),
-            result=with_written_marks(
-                with_partial_credit(result) if settings.partial_credit else result, hand_in, settings.written
-            ),
-        )
-        for hand_in, result in zip(hand_ins, marked, strict=True)
-    ]
+    weights = settings.max_points(course)
+    questions = {name: question for name, question in settings.written.items() if name in weights}
+    dated = []
+    for hand_in, checked in zip(hand_ins, marked, strict=True):
+        sender = sender_of(hand_in, roster)
+        result = with_partial_credit(checked) if settings.partial_credit else checked
+        written = (written_mark(hand_in, sender, name, text, weights[name], given) for name, text in questions.items())
+        result = replace(result, marks=(*result.marks, *written))
+        dated.append(Dated(hand_in, hand_in.digest(), sender, deadlines.lateness(hand_in), result))
     for one in sorted(dated, key=lambda one: (order_of_arrival(one.files), one.digest)):
         for student in owners[one.files.student]:
             by_student[student].append(one)
-    weights = settings.max_points(course)
     results = ScoredResults(
         tuple(_result_of(student, own, weights, settings, course) for student, own in by_student.items()),
         course,
@@ -78,6 +81,11 @@ def _with_what_is_missing(result: ScoredResult) -> ScoredResult:
         return replace(result, remarks=(*result.remarks, remark))
     all_was_read = result.has_submission and not (result.unread or result.has_uncounted_files)
     return replace(result, is_empty=all_was_read and not any(mark.started for mark in result.marks))
+
+
+def sender_of(hand_in: Submission, roster: Roster | None) -> str:
+    """Return the student or group that a hand-in came from, as named in the table."""
+    return roster.listed_as(hand_in.student) if roster else hand_in.student
 
 
 def owners_of(hand_ins: Sequence[Submission], roster: Roster | None, group_work: bool) -> dict[str, list[str]]:
@@ -103,6 +111,7 @@ def _result_of(
     latest = settings.counts == "latest"
     marks = (counting_mark(hand_ins, name, course.tasks.get(name), most, latest) for name, most in weights.items())
     unread = (reason for one in hand_ins if not _was_replaced(one, hand_ins) for reason in one.result.unread)
+    unclear_dates = filter(None, (one.lateness.unclear_date for one in hand_ins))
     return ScoredResult(
         student,
         key=hashlib.sha256(" ".join(sorted(one.digest for one in hand_ins)).encode()).hexdigest(),
@@ -114,6 +123,8 @@ def _result_of(
         has_uncounted_files=not all(one.lateness.counts for one in hand_ins),
         hand_ins=tuple((one.digest, reported_time(one.files)) for one in hand_ins),
         files=tuple(dict.fromkeys(file.name for one in hand_ins for file in one.files.notebooks)),
+        filed_as=tuple(dict.fromkeys(one.files.student for one in hand_ins)),
+        surprises=tuple(dict.fromkeys(f"{sentence}, so the work counts as on time." for sentence in unclear_dates)),
     )
 
 
@@ -137,7 +148,7 @@ def _remarks_for(student: str, hand_ins: list[Dated], times_matter: bool) -> Ite
             yield f"The deadline was {lateness.due}."
         if lateness.is_late:
             files_by_remark[lateness.late_remark()] += [file.name for file in one.files.notebooks]
-        elif lateness.is_unknown and times_matter:
+        elif lateness.is_unknown and times_matter and not lateness.time:
             files_by_remark[_UNKNOWN] += files_with_work(one.files)
     for remark, files in files_by_remark.items():
         if files:

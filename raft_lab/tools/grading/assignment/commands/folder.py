@@ -6,7 +6,7 @@ Every command computes the whole table from all facts. So the table never depend
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from datetime import UTC
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import NamedTuple
 
@@ -25,6 +25,7 @@ from raft_lab.tools.grading.assignment.commands.updating import (
     remarks_on,
     remarks_on_uncertain_marks,
 )
+from raft_lab.tools.grading.assignment.publishing.changed_on_platform import changed_on_platform
 from raft_lab.tools.grading.assignment.publishing.changes import Changes, keep_edits_of_gradebook, record_changes
 from raft_lab.tools.grading.assignment.publishing.last_table import SAVED_TABLE, Table, last_table
 from raft_lab.tools.grading.assignment.publishing.outputs import BYTE_ORDER_MARK, Outputs, stage
@@ -36,6 +37,7 @@ from raft_lab.tools.grading.assignment.settings.settings_file import read_text, 
 from raft_lab.tools.grading.assignment.settings.settings_text import with_correction, with_setting
 from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant
+from raft_lab.tools.grading.classroom.moodle_dates import has_moodles_dates, moodles_dates
 from raft_lab.tools.grading.classroom.newer_list import NewerList, merged
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.grader import Marked
@@ -44,6 +46,7 @@ from raft_lab.tools.grading.own.pitfalls import advice_on
 from raft_lab.tools.grading.reporting import gradebook
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, column_for
 from raft_lab.tools.grading.scores import ScoredResults
+from raft_lab.tools.grading.written.table import WRITTEN, WrittenTable
 
 GRADES = "grades.csv"
 GRADEBOOK = "gradebook.csv"
@@ -71,6 +74,9 @@ class Update(NamedTuple):
         news: remarks that the last command did not make.
         old_remarks: remarks that it did make, and that still apply.
         about_gradebook: what to know before importing the gradebook, or why there is none.
+        has_new_class_list: whether this command has brought a class list.
+        new_marks: how many written answers have just got their points.
+        waiting: how many still need them.
     """
 
     facts: Facts
@@ -83,6 +89,9 @@ class Update(NamedTuple):
     news: list[str]
     old_remarks: list[str]
     about_gradebook: list[str]
+    has_new_class_list: bool
+    new_marks: int
+    waiting: int
 
 
 class Assignment:
@@ -99,6 +108,7 @@ class Assignment:
         self._transaction = transaction
         self._news = list(edited_originals(folder))
         self._new_class_list: Path | None = None
+        self._written: WrittenTable | None = None
         transaction.watch(folder / SETTINGS_FILE)
         self._text = read_text(folder)
         self.settings = settings_in(self._text, folder / SETTINGS_FILE)
@@ -111,14 +121,15 @@ class Assignment:
     def replace_class_list(self, file: Path) -> None:
         """Use a newer class list from now on. Students whom it lacks keep their rows."""
         is_in_an_assignment = (file.parent / SAVED / SAVED_TABLE).exists()
-        if is_in_an_assignment and file.name in (GRADES, GRADEBOOK, MISTAKES, CHANGES, SKIPPED):
+        if is_in_an_assignment and file.name in (GRADES, GRADEBOOK, MISTAKES, CHANGES, SKIPPED, WRITTEN):
             raise RaftLabError(f"{file} is a result of grading. --roster needs the class list from your platform.")
         name = self.settings.class_list
         if not _OUR_COPY.fullmatch(name):  # other assignments may share that file, so it stays as it is
             name = free_name_for_class_list(file, self.folder)
         if self._roster:
             newer = merged(self._roster, file)
-            self._news += _differences(self._roster, newer, file, self.folder / self.settings.class_list)
+            kept = self.folder / self.settings.class_list
+            self._news += _differences(self._roster, newer, file, kept, self.settings.deadline)
             roster, content = newer.roster, newer.content
         else:
             roster, content = Roster(file), file.read_bytes()
@@ -145,7 +156,14 @@ class Assignment:
             raise RaftLabError(f"{folder} has no submissions yet. Name their zip file or folder, as in: {command}")
         tasks = settings.assigned(self.course)
         work = hand_ins(downloads, self.course, tasks, settings.program, roster, cache=folder / SAVED / "read")
-        return Facts(settings, self.course, work, folder)
+        facts = Facts(settings, self.course, work, folder)
+        if not settings.written:
+            return facts
+        self._transaction.watch(folder / WRITTEN)
+        weights = settings.max_points(self.course)
+        self._written = WrittenTable(folder / WRITTEN, folder / SAVED / WRITTEN, facts.written_answers(), weights)
+        self._news += self._written.remarks
+        return facts._replace(given=self._written.given)
 
     def grade(self, facts: Facts, machines: Machines, student: str = "", gradescope: Path | None = None) -> Update:
         """Stage the grades that follow from the facts.
@@ -199,9 +217,14 @@ class Assignment:
         outputs, about_gradebook = self._outputs(gradescope)
         results = facts.scored(marked.results)
         if roster and outputs.gradebook:
-            results = gradebook.as_on_platform(roster, results, outputs.title)
+            grades = gradebook.present_and_new_grades(roster, results, outputs.title)
+            changed_there = changed_on_platform(transaction, folder / SAVED, grades)
+            results = gradebook.as_on_platform(roster, results, outputs.title, changed_there)
             about_gradebook = gradebook.remarks(roster, results.handed_in(), outputs.title)
         remarks = [*remarks, *remarks_on_uncertain_marks(facts, marked)]
+        if self._written:
+            self._stage_written_answers(self._written, results)
+            remarks += self._written.overruled(results)
         if not self.settings.seed and not self.settings.quiz:
             remarks = [*remarks, f"The seed in {SETTINGS_FILE} is 0, so students could try the very same cases."]
 
@@ -223,7 +246,27 @@ class Assignment:
         old = self._save_remarks(remarks)
         new = [remark for remark in remarks if remark not in old]
         news = [*self._news, *changes.remarks, *new, *about_pages]
-        return Update(facts, marked, results, before, changes, outputs, has_new_tables, news, old, about_gradebook)
+        return Update(
+            facts,
+            marked,
+            results,
+            before,
+            changes,
+            outputs,
+            has_new_tables,
+            news,
+            old,
+            about_gradebook,
+            has_new_class_list=bool(self._new_class_list),
+            new_marks=self._written.new_marks if self._written else 0,
+            waiting=self._written.waiting(results) if self._written else 0,
+        )
+
+    def _stage_written_answers(self, table: WrittenTable, results: ScoredResults) -> None:
+        text = table.text(results)
+        if not table.is_up_to_date(text):
+            self._transaction.write(self.folder / WRITTEN, BYTE_ORDER_MARK + text)
+        self._transaction.write(self.folder / SAVED / WRITTEN, text)
 
     def _save_remarks(self, remarks: list[str]) -> list[str]:
         """Stage the file of remarks. Return those that the last command has already made."""
@@ -246,7 +289,7 @@ class Assignment:
         """Return the outputs that the class list allows. If it allows no gradebook, also return the reason."""
         folder, roster = self.folder, self._roster
         outputs = Outputs(folder / GRADES, folder / REPORTS, folder / MISTAKES, gradescope, title=self.settings.title)
-        outputs = outputs._replace(lecture=folder / LECTURE)
+        outputs = outputs._replace(lecture=folder / LECTURE, is_like_class_page=True)
         if not roster:
             return outputs, []
         if roster.platform:
@@ -268,7 +311,7 @@ def _text_in(file: Path) -> str:
     return file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
 
 
-def _differences(old: Roster, newer: NewerList, given: Path, kept: Path) -> Iterator[str]:
+def _differences(old: Roster, newer: NewerList, given: Path, kept: Path, deadline: datetime | None) -> Iterator[str]:
     """Yield what a newer class list changes. Refuse one that seems to be for another class."""
     new, gone, added = newer.roster, newer.kept, newer.added
     is_a_section = new.titles == old.titles and len(added) < len(old.rows) - len(gone)
@@ -291,5 +334,9 @@ def _differences(old: Roster, newer: NewerList, given: Path, kept: Path) -> Iter
             f"{given} lacks the column Deadline, so students would lose their extensions. "
             f"Move these to [extensions] in {SETTINGS_FILE}, and delete that column in {kept}."
         )
-    if not gone and not added and old.rows != new.rows:
-        yield "The new class list has the same students."
+    in_moodle = moodles_dates(old, deadline) if deadline else None
+    if in_moodle and (in_moodle.personal or in_moodle.unclear) and not has_moodles_dates(new):
+        raise RaftLabError(
+            f"{given} is not Moodle's grading worksheet, so students would lose their extensions. "
+            'Choose "Download grading worksheet" in this assignment, and give that file.'
+        )

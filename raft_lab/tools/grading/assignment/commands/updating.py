@@ -5,15 +5,17 @@ answers that have no saved mark. The rest is arithmetic.
 """
 
 import os
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from contextlib import contextmanager
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
-from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, scored, students_in_table
+from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, scored, sender_of, students_in_table
+from raft_lab.tools.grading.assignment.arithmetic.surprises import with_surprises
 from raft_lab.tools.grading.assignment.received.hand_ins import HandIns
 from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.finding import find_student, similar_students, students_meant
@@ -29,13 +31,16 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Result
 from raft_lab.tools.grading.sandbox.fork_server import NOT_HERE
 from raft_lab.tools.grading.scores import ScoredResults
+from raft_lab.tools.grading.submissions.left_out import Reason
 from raft_lab.tools.grading.submissions.names import plain
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.workers import start_workers
+from raft_lab.tools.grading.written.answers import AnswerId, Given, texts_in
 
 SAVED = ".saved"
 CHANGES = "changes.csv"
 SKIPPED = "skipped.csv"
+STUDENTS = "students"
 
 
 class Facts(NamedTuple):
@@ -46,12 +51,14 @@ class Facts(NamedTuple):
         course: the tasks.
         handed_in: the students' files, and the class list.
         home: the folder that the paths in the settings are relative to. For a quiz, this is where its secret is.
+        given: the instructor's points for written answers.
     """
 
     settings: Settings
     course: Course
     handed_in: HandIns
     home: Path
+    given: Mapping[AnswerId, Given] = FrozenMap()
 
     @property
     def roster(self) -> Roster | None:
@@ -71,9 +78,30 @@ class Facts(NamedTuple):
         """Return the names in the table."""
         return students_in_table(self.owners(), self.roster)
 
+    def written_answers(self) -> dict[AnswerId, tuple[str, str]]:
+        """Return the question and the sender of each written answer, whether or not it counts."""
+        answers = {}
+        for hand_in in self.hand_ins:
+            sender = sender_of(hand_in, self.roster)
+            for question, text in texts_in(hand_in, self.settings.written):
+                answers[AnswerId.of(question, sender, text)] = question, sender
+        return answers
+
     def scored(self, marked: Sequence[Result]) -> ScoredResults:
         """Return the grades that follow from the result of each hand-in."""
-        return scored(self.hand_ins, marked, self.settings, self.roster, self.course)
+        results = scored(self.hand_ins, marked, self.settings, self.roster, self.course, self.given)
+        return with_surprises(results, self._skipped_by_student())
+
+    def _skipped_by_student(self) -> dict[str, list[str]]:
+        """Return the skipped files that students have made. Many hand in the whole folder that they were given."""
+        handed_out = {file.name for file in (self.home / STUDENTS).rglob("*")}
+        by_student: dict[str, list[str]] = {}
+        for _, sender, file, reason in self.handed_in.skipped:
+            if sender and reason is not Reason.HIDDEN and PurePosixPath(file).name not in handed_out:
+                owners = self.roster.owners(sender, self.settings.group_work) if self.roster else []
+                for student in owners or [sender]:
+                    by_student.setdefault(student, []).append(file)
+        return {student: list(dict.fromkeys(files)) for student, files in by_student.items()}
 
 
 class Machines(NamedTuple):

@@ -11,6 +11,7 @@ from raft_lab.tools.grading.assignment.publishing.last_table import Cell, Studen
 
 HANDED_IN = "handed in"
 UNKNOWN = "the cause is not known"
+FIRST_MARK = "your points for a written answer"
 
 _CORRECTION_REMOVED = "a correction was removed"
 _RULES_FOR_MARKS = {
@@ -46,6 +47,12 @@ def causes_of(task: str, old: StudentRow, new: StudentRow, in_both_tables: Colle
     about_files = list(_about_files(old, new, in_both_tables))
     if not (before and now and old.hand_ins):
         return causes + about_files or [UNKNOWN]
+    if now.account.is_marked and not (causes or before.account.is_marked):
+        return [FIRST_MARK]
+    if before.account.is_marked and not now.account.is_marked and before.account.due == now.account.due:
+        return [*causes, *about_files, "no written answer with your points counts now"]
+    if now.account.is_marked and before.account.before_penalty != now.account.before_penalty:
+        return [*causes, "other points for a written answer"]
     if before.max_points != now.max_points and now.points:
         causes.append(f"{task} is now worth {in_points(now.max_points)}")
     if (before.account.share, before.account.percent_off) != (now.account.share, now.account.percent_off):

@@ -103,6 +103,7 @@ def record_changes(
     remarks = [
         *_about_maximum(last.rows, rows),
         *_about_reweighted_corrections(last.rows, rows),
+        *_about_reweighted_marks(last.rows, rows),
         *_about_hidden_answers(last.rows, rows, settings),
         *_about_withdrawn_grades(students, rows),
     ]
@@ -184,6 +185,18 @@ def _about_reweighted_corrections(old_rows: dict[str, StudentRow], new_rows: dic
             yield (
                 f"The correction of {task} for {student} gave {before.points:g} of {before.max_points:g}, and now "
                 f"gives {now.points:g} of {now.max_points:g}. If it should follow the new weight, correct it again."
+            )
+
+
+def _about_reweighted_marks(old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow]) -> Iterator[str]:
+    """Yield a remark for each written question that has a new weight, although answers to it were marked."""
+    before = {task: cell for row in old_rows.values() for task, cell in row.cells.items() if cell.account.is_marked}
+    now = {task: cell for row in new_rows.values() for task, cell in row.cells.items() if task in before}
+    for task, cell in now.items():
+        if cell.max_points != before[task].max_points:
+            yield (
+                f"You have marked {task} out of {before[task].max_points:g}, and now it is worth {cell.max_points:g}. "
+                "Your points stay as they are, until you change them."
             )
 
 

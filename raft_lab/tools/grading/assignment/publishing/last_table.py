@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.assignment.settings.settings import Settings
-from raft_lab.tools.grading.classroom.tables import number, read_table
+from raft_lab.tools.grading.classroom.tables import number, read_table, unescaped
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.result_keys import grader_version
 from raft_lab.tools.grading.scores import Account, ScoredResults
@@ -141,12 +141,7 @@ def read_grades(table: Path | None) -> list[Line]:
 
 def _read_lines(file: Path, columns: tuple[str, ...]) -> list[Line]:
     header, *rows = read_table(file, weight=columns.count)
-    return [dict(zip(header, map(_unescaped, row), strict=True)) for row in rows]
-
-
-def _unescaped(cell: str) -> str:
-    """Remove the apostrophe with which `as_csv` keeps a name from being a formula."""
-    return cell[1:] if cell.startswith(("'=", "'+", "'-", "'@")) else cell
+    return [dict(zip(header, map(unescaped, row), strict=True)) for row in rows]
 
 
 def _added_up(log: list[Line]) -> Table:

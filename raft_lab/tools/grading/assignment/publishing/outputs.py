@@ -15,9 +15,12 @@ from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.reporting import gradebook
 from raft_lab.tools.grading.reporting.canvas_feedback import files_for_canvas
 from raft_lab.tools.grading.reporting.lecture import lecture_page
+from raft_lab.tools.grading.reporting.misconceptions import table_of_misconceptions
+from raft_lab.tools.grading.reporting.moodle_feedback import pages_for_moodle
 from raft_lab.tools.grading.reporting.outdated import Outdated, find_outdated, sealed
 from raft_lab.tools.grading.reporting.reports import class_page, page_name, student_page
 from raft_lab.tools.grading.results import Results
+from raft_lab.tools.grading.scores import assignment_title
 from raft_lab.tools.grading.submissions.names import file_name
 
 BYTE_ORDER_MARK = "\ufeff"  # Excel needs it to read accents
@@ -41,6 +44,8 @@ class Outputs(NamedTuple):
         lecture: the slides about the frequent mistakes. They are removed if there are none.
         title: chooses the column in the gradebook.
         is_for_excel: whether the table begins with a byte order mark, which instructors' older scripts cannot read.
+        is_like_class_page: whether the table of mistakes has the groups of the class page. The earlier options list
+            each failed answer by its broken property, and also missing work.
     """
 
     table: Path | None = None
@@ -53,6 +58,7 @@ class Outputs(NamedTuple):
     lecture: Path | None = None
     title: str = ""
     is_for_excel: bool = True
+    is_like_class_page: bool = False
 
     @property
     def main(self) -> Path | None:
@@ -65,7 +71,7 @@ class Outputs(NamedTuple):
         if self.table:
             texts[self.table] = BYTE_ORDER_MARK + results.csv() if self.is_for_excel else results.csv()
         if self.mistakes:
-            texts[self.mistakes] = results.table()
+            texts[self.mistakes] = table_of_misconceptions(results) if self.is_like_class_page else results.table()
         if self.gradebook and roster:
             texts[self.gradebook] = gradebook.as_table(roster, results.handed_in(), self.title)
         return texts
@@ -96,21 +102,21 @@ def stage(
     lecture = lecture_page(results.handed_in(), outputs.title) if outputs.lecture else ""
     if outputs.reports or outputs.feedback or outputs.feedback_zip:
         graded = [result for result in results.handed_in().results if not only or result.student in only]
-        pages = {result.student: student_page(result, results.course) for result in graded}
+        pages = {result.student: student_page(result, results.course, assignment_title(results)) for result in graded}
     if outputs.reports:
         remarks += _stage_reports(transaction, outputs.reports, results, pages, not only, has_lecture=bool(lecture))
     if outputs.gradescope:
         remarks += _stage_gradescope(transaction, outputs.gradescope, results, student)
     if outputs.feedback and roster:
-        names = _names_for_moodle(results, roster)
-        remarks += _stage_pages(transaction, outputs.feedback, f"*/{_FEEDBACK_PAGE}", names, pages, not only).remarks()
+        files = _files_for_moodle(results, roster, pages)
+        remarks += _stage_pages(transaction, outputs.feedback, f"*/{_FEEDBACK_PAGE}", files, not only).remarks()
     if outputs.lecture:
         _stage_lecture(transaction, outputs.lecture, lecture)
     if outputs.feedback_zip and roster and roster.platform is Platform.CANVAS:
         _stage_zip(transaction, outputs.feedback_zip, files_for_canvas(results.handed_in(), pages))
     elif outputs.feedback_zip and roster:
-        names = _names_for_moodle(results, roster)
-        _stage_zip(transaction, outputs.feedback_zip, {name: pages[owner] for owner, name in names.items()})
+        files = _files_for_moodle(results, roster, pages)
+        _stage_zip(transaction, outputs.feedback_zip, {name: page for name, page in files.items() if page})
     return remarks
 
 
@@ -122,18 +128,13 @@ def _stage_lecture(transaction: Transaction, file: Path, page: str) -> None:
 
 
 def _stage_pages(
-    transaction: Transaction,
-    folder: Path,
-    pattern: str,
-    names: Mapping[str, str],
-    pages: Mapping[str, str],
-    is_whole_class: bool,
+    transaction: Transaction, folder: Path, pattern: str, files: Mapping[str, str | None], is_whole_class: bool
 ) -> Outdated:
-    """Stage the students' `pages` under their `names`. For a whole class, remove our others that fit the `pattern`."""
-    for student, name in names.items():
-        if student in pages:
-            transaction.write(folder / name, sealed(name, pages[student]))
-    outdated = find_outdated(folder, pattern, [CLASS_PAGE, *names.values()], remove=is_whole_class)
+    """Stage the `files` that have a new text. For a whole class, remove our others that fit the `pattern`."""
+    for name, page in files.items():
+        if page is not None:
+            transaction.write(folder / name, sealed(name, page))
+    outdated = find_outdated(folder, pattern, [CLASS_PAGE, *files], remove=is_whole_class)
     for path in outdated.paths_to_remove():
         transaction.remove(path)
     return outdated
@@ -150,12 +151,12 @@ def _stage_reports(
     # A new folder for one student's appeal must not get the points of the class.
     here = [one for one in results.results if one.student in pages or (folder / page_name(one.student)).exists()]
     names = {result.student: page_name(result.student) for result in here}
-    outdated = _stage_pages(transaction, folder, "*.html", names, pages, is_whole_class)
+    files = {name: pages.get(student) for student, name in names.items()}
+    outdated = _stage_pages(transaction, folder, "*.html", files, is_whole_class)
     if not is_whole_class and outdated.kept and (folder / CLASS_PAGE).exists():
         return [*outdated.remarks(), f"{folder / CLASS_PAGE} was not updated, because it would lose these students."]
     links = {student: quote(name) for student, name in names.items()}
-    assignment = folder.resolve().parent.name
-    page = class_page(replace(results, results=tuple(here)), links, folder=assignment, has_lecture=has_lecture)
+    page = class_page(replace(results, results=tuple(here)), links, has_lecture=has_lecture)
     transaction.write(folder / CLASS_PAGE, page)
     return list(outdated.remarks())
 
@@ -174,13 +175,18 @@ def _stage_gradescope(transaction: Transaction, folder: Path, results: Results, 
     return list(find_outdated(folder, f"*/{_GRADESCOPE_FILE}", files, remove=False).remarks())
 
 
-def _names_for_moodle(results: Results, roster: Roster) -> dict[str, str]:
-    """Return where Moodle expects the page of each listed student who has work or a correction."""
-    return {
-        result.student: f"{roster.moodle_folder(result.student)}/{_FEEDBACK_PAGE}"
-        for result in results.results
-        if result.student in roster.rows and (result.has_submission or any(mark.corrected for mark in result.marks))
-    }
+def _files_for_moodle(results: Results, roster: Roster, pages: Mapping[str, str]) -> dict[str, str | None]:
+    """Return the text of each file that Moodle gets, by its path. It is None if that student's page is not updated."""
+    files: dict[str, str | None] = {}
+    for folder, result in pages_for_moodle(results.handed_in(), roster).items():
+        is_for_a_group = result.student not in roster.rows
+        page = (
+            student_page(result, results.course, assignment_title(results))
+            if is_for_a_group
+            else pages.get(result.student)
+        )
+        files[f"{folder}/{_FEEDBACK_PAGE}"] = page
+    return files
 
 
 def _stage_zip(transaction: Transaction, file: Path, pages: Mapping[str, str]) -> None:

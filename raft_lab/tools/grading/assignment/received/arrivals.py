@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from raft_lab.tools.grading.assignment.received.downloads import Download
 from raft_lab.tools.grading.classroom.dates import read_date
-from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME, upload_of
+from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME, is_unreadable_time, upload_of
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.notebooks import Notebook
@@ -40,7 +40,7 @@ def arrivals(submission: Submission, download: Download, worksheets: Sequence[Ro
         yield Arrival(_dated(submission, download.handed_in), download.handed_in, download)
         return
     if times := {_time_on(worksheet, submission.student) for worksheet in worksheets} - {""}:
-        for time in times:
+        for time in {time for time in times if not is_unreadable_time(time)} or times:
             yield Arrival(_dated(submission, time), time, download, is_from_worksheet=True)
         return
     for in_name in {file.handed_in for file in (*submission.notebooks, *submission.skipped)}:
@@ -105,9 +105,14 @@ def in_conflict(own: Sequence[Arrival]) -> list[Arrival]:
 
 
 def _knows_better(other: Arrival, arrival: Arrival) -> bool:
-    """Return whether another download is more exact about the time: anything beats nothing, and a date beats LATE."""
+    """Return whether another download is more exact about the time.
+
+    Anything beats nothing, a clear time beats one that cannot be read, and a date beats LATE.
+    """
     if other.download is arrival.download or not other.time:
         return False
+    if is_unreadable_time(arrival.time):
+        return not is_unreadable_time(other.time)
     return not arrival.time or (arrival.time == LATE and other.time not in (LATE, ON_TIME))
 
 

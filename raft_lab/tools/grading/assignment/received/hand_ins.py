@@ -32,7 +32,7 @@ from raft_lab.tools.grading.submissions.listing import is_single_file
 from raft_lab.tools.grading.submissions.one_student import files_of, names_of_work
 from raft_lab.tools.grading.submissions.submission import Submission, refuse_packed_class
 
-_MAX_NAMED = 5  # files or students in one remark
+MAX_NAMED = 5  # files or students in one remark
 
 
 class Skipped(NamedTuple):
@@ -183,7 +183,7 @@ def _refuse_other_class(path: Path, submissions: Sequence[Submission], roster: R
     names = [submission.student for submission in submissions]
     if roster and not any(roster.students_called(name) or roster.owners(name) for name in names):
         raise RaftLabError(
-            f"No name in {path} is on the class list: {listed(names, _MAX_NAMED)}. If it is one student's work, add "
+            f"No name in {path} is on the class list: {listed(names, MAX_NAMED)}. If it is one student's work, add "
             "--student NAME. If you have a newer class list, add --roster CLASS.csv."
         )
 
@@ -230,7 +230,7 @@ def _about_worksheets(by_student: Mapping[str, Sequence[Arrival]], roster: Roste
         places = sorted({str(arrival.download.kept_at) for found in conflicts.values() for arrival in found})
         yield (
             "These students have changed their files, but Moodle's worksheet gives both versions the same time, so "
-            f"one time is wrong: {listed(list(conflicts), _MAX_NAMED)}. The files are in {' and '.join(places)}. "
+            f"one time is wrong: {listed(list(conflicts), MAX_NAMED)}. The files are in {' and '.join(places)}. "
             "Grade each download with --roster and the worksheet that was exported with it."
         )
     if MOODLES_TIME not in roster.titles:
@@ -244,7 +244,7 @@ def _about_worksheets(by_student: Mapping[str, Sequence[Arrival]], roster: Roste
                 undated[download.kept_at].append(student)
     for path, students in sorted(undated.items()):
         yield (
-            f"No worksheet from Moodle tells when these students handed in: {listed(students, _MAX_NAMED)}. "
+            f"No worksheet from Moodle tells when these students handed in: {listed(students, MAX_NAMED)}. "
             f"If they did so in Moodle, export the grading worksheet now, and grade {shlex.quote(str(path))} "
             "with --roster and that file."
         )
@@ -252,7 +252,7 @@ def _about_worksheets(by_student: Mapping[str, Sequence[Arrival]], roster: Roste
     if changed and not undated:
         yield (
             "Moodle's worksheet shows that these students have changed their submissions since your download: "
-            f"{listed(changed, _MAX_NAMED)}. Download the files and the worksheet again, and grade them together."
+            f"{listed(changed, MAX_NAMED)}. Download the files and the worksheet again, and grade them together."
         )
 
 
@@ -268,4 +268,4 @@ def _about_skipped(skipped: Sequence[Skipped]) -> Iterator[str]:
     for reason in Reason:
         files = [file for file in skipped if file.reason is reason]
         if names := dict.fromkeys(f"{file.file} ({file.student})" if file.student else file.file for file in files):
-            yield f"Skipped, because {reason}: {listed(list(names), _MAX_NAMED)}."
+            yield f"Skipped, because {reason}: {listed(list(names), MAX_NAMED)}."

@@ -17,7 +17,7 @@ SETTINGS_FILE = "assignment.toml"
 CLASS_LIST = "class.csv"
 THIS_VERSION = ".".join(__version__.split(".")[:2])
 """The part of raft_lab's version that an assignment depends on, such as 1.2."""
-VERSIONS_WITH_THESE_TASKS = ("1.1", "1.2", "1.3", THIS_VERSION)
+VERSIONS_WITH_THESE_TASKS = ("1.1", "1.2", "1.3", "1.4", THIS_VERSION)
 """An assignment from any of these opens unchanged, because they have the same tasks and points."""
 
 _DEFAULT_LEVELS = (1, 2, 3, 4)
@@ -75,7 +75,7 @@ class Settings(Value):
         levels: the levels at which programs are graded. Without any, these are 1 to 4.
         partial_credit: whether a program earns some points at a level that it fails.
         quiz: whether this is a quiz with personal puzzles. Its secret is in the assignment's folder.
-        written: the questions that students answer in words, by name. Their points come from corrections.
+        written: the questions that students answer in words, by name. Their points are in written.csv.
         points: other weights, by task. 0 leaves a task out.
         late: how late files count. None means that they do not count.
         extensions: later deadlines with their time zones, by a student's name, ID or email address.

@@ -26,7 +26,7 @@ _COMMENTS = {
     "deadline": "with its time zone, so that every computer agrees",
     "counts": 'which answer to a task counts: "best" (the default) or "latest"',
     "group_work": "needs a column Group in the class list",
-    "[written]": "the questions in the notebooks; give their points with `raft-lab correct`",
+    "[written]": "the questions in the notebooks; `raft-lab grade` puts the answers into written.csv",
     "[points]": "0 leaves a task out. Tell students: their notebooks still show the usual points",
     "[late]": "without this table, files after the deadline do not count",
     "percent_per_day": "of the points earned, for each day that has begun",

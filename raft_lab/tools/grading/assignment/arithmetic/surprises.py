@@ -1,0 +1,65 @@
+"""Find what may have cost a student points, although no single answer shows it.
+
+The doubts about one answer are in its mark. Those here need the whole result. Each ends once the instructor has
+corrected one of the tasks that it is about, even to 0.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from raft_lab.base.words import inflected, names
+from raft_lab.tools.grading.long_lists import listed
+from raft_lab.tools.grading.register import Course
+from raft_lab.tools.grading.results import Mark, is_written
+from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredMark, ScoredResult, ScoredResults
+
+_MAX_FILES_NAMED = 3
+
+
+def with_surprises(results: ScoredResults, skipped: Mapping[str, Sequence[str]]) -> ScoredResults:
+    """Add sentences to the `surprises` of each result.
+
+    Args:
+        results: the final grades.
+        skipped: the names of each student's files that were not graded.
+    """
+    counting = results.handed_in().exercises
+
+    def of_student(result: ScoredResult) -> ScoredResult:
+        marks = [mark for mark in result.marks if mark.exercise in counting]
+        found = list(_about_skipped_files(marks, skipped.get(result.student, ())))
+        if result.has_submission and not result.is_empty:  # an empty hand-in has its own sentence
+            found = [*_about_missing_notebooks(marks, results.course), *_about_empty_answers(marks), *found]
+        return replace(result, surprises=(*result.surprises, *found))
+
+    return replace(results, results=tuple(map(of_student, results.results)))
+
+
+def _about_missing_notebooks(marks: Sequence[Mark], course: Course) -> Iterator[str]:
+    """Yield a sentence for each lesson with a task that is in none of the files, not even as a draft."""
+    by_lesson: dict[str, list[Mark]] = {}
+    for mark in marks:
+        if task := course.tasks.get(mark.exercise):
+            by_lesson.setdefault(task.lesson, []).append(mark)
+    for lesson, own in by_lesson.items():
+        missing = [mark.exercise for mark in own if not (mark.started or mark.notebook)]
+        if not missing or any(mark.corrected for mark in own):
+            continue
+        if len(missing) == len(own):
+            yield f"The notebook {lesson} is missing."
+        else:
+            yield f"No file has {names(missing)} from {lesson}."
+
+
+def _about_empty_answers(marks: Sequence[Mark]) -> Iterator[str]:
+    """Yield a sentence if a student who has earned points has no text below a question. It may be somewhere else."""
+    empty = [mark.exercise for mark in marks if is_written(mark) and mark.notebook and not mark.started]
+    if empty and any(mark.points for mark in marks):
+        yield f"There is no text below the {inflected(len(empty), 'question')} {names(empty)}."
+
+
+def _about_skipped_files(marks: Sequence[ScoredMark], files: Sequence[str]) -> Iterator[str]:
+    """Yield a sentence if tasks have no answer, and files that were not graded might have it."""
+    was_settled = any(mark.corrected and mark.account.all_answers == NO_ANSWERS for mark in marks)
+    if files and not was_settled and not all(mark.started for mark in marks):
+        yield f"Some answers are missing, and these files were not graded: {listed(files, _MAX_FILES_NAMED)}."

@@ -1,0 +1,98 @@
+"""A zero that no check explains needs a look, and the command still fits on a screen."""
+
+import json
+import os
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from grading.handed_in import cell, notebook
+from grading.term_files import NOTEBOOK, RIGHT, WRONG, lines_of, succeed
+from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.marks.marking import grade_answer
+from raft_lab.tools.grading.submissions.forms import code_cells
+from raft_lab.tools.grading.submissions.notebooks import Notebook
+from raft_lab.tools.grading.submissions.submission import Submission
+from raft_lab.tools.grading.submissions.written_cells import answer_cell_of
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
+
+ETCD = "06-etcd.ipynb"
+
+
+def filled_in(code, in_words):
+    lesson = json.loads(Path("hw/students", NOTEBOOK).read_bytes())
+    answers = {GRADED["may-write"].cell: code, answer_cell_of("why-07"): in_words}
+    return json.dumps(
+        lesson | {"cells": [one | {"source": answers.get(one["id"], one["source"])} for one in lesson["cells"]]}
+    )
+
+
+def reasons_on_class_page():
+    page = Path("hw/reports/index.html").read_text(encoding="utf-8")
+    summaries = [part.partition("</summary>")[0] for part in page.split("<summary><b>")[1:]]
+    return dict(summary.split("</b>: ") for summary in summaries)
+
+
+def test_a_missing_notebook_an_empty_answer_and_a_skipped_file_need_a_look(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    succeed("assign", "hw", "--exercises=revisions,may-write", "--written=why-07")
+    draft, complete = Path("hw/students", ETCD).read_text(encoding="utf-8"), filled_in(RIGHT["may-write"], "A fence.")
+    files = {
+        "ada": {ETCD: draft, NOTEBOOK: complete, "glossary.md": "The whole folder was handed in."},
+        "ben": {ETCD: draft, NOTEBOOK: filled_in(WRONG["may-write"], "")},
+        "cleo": {ETCD: draft, NOTEBOOK: filled_in(RIGHT["may-write"], "")},
+        "dan": {ETCD: draft, NOTEBOOK: complete, "answers.txt": "A revision counts writes."},
+        **{f"forgetful-{letter}": {NOTEBOOK: complete} for letter in "abcdefghijklmnop"},
+    }
+    with zipfile.ZipFile("all.zip", "w") as archive:
+        for student, own in files.items():
+            for name, text in own.items():
+                archive.writestr(f"{student}/{name}", text)
+
+    said = succeed("grade", "hw", "all.zip")
+
+    assert reasons_on_class_page() == {
+        "cleo": "There is no text below the question why-07.",
+        "dan": "Some answers are missing, and these files were not graded: answers.txt.",
+        **{student: "The notebook 06-etcd is missing." for student in files if "-" in student},
+    }
+    printed = said[said.index("Homework: ") :].splitlines()
+    assert printed[2] == "18 grades need a look (hw/reports/index.html#look), such as:"
+    assert len(printed) == 14  # and the progress bar
+    assert [(line["exercise"], line["who"]) for line in lines_of(Path("hw/mistakes.csv"))] == [("may-write", "ben")]
+
+    for student, task in {"cleo": "why-07", "dan": "revisions", "forgetful-a": "revisions"}.items():
+        succeed("correct", "hw", student, task, 0)
+    assert min(reasons_on_class_page()) == "forgetful-b"
+
+
+def mark_for_figure_8(text):
+    file = Notebook("02-log-replication.ipynb", code_cells("02.ipynb", text.encode()))
+    return grade_answer(Submission("ada", (file,)), "figure-8")
+
+
+LAB = "from raft_lab.course.tasks import FIGURE_8\n\ncluster = FIGURE_8.begin()\nFIGURE_8.play(cluster)"
+SOLVED = "Solved, with 14 of 20 actions."
+
+
+@pytest.mark.parametrize("outputs", [[], [{"data": {"text/plain": [f"✓ {SOLVED}"]}}]], ids=["cleared", "saved"])
+def test_a_puzzle_whose_line_comes_from_moves_in_other_cells_needs_a_look(outputs):
+    """The cells are those of fb2dd5f. The grader runs only what an answer names, so this cluster has not moved."""
+    answer = cell(GRADED["figure-8"].cell, "my_run = FIGURE_8.check(cluster).way\nFIGURE_8_RUN.check(my_run)")
+    cells = [cell("lab", LAB), cell("moves", 'cluster.crash("S1")'), answer | {"outputs": outputs}]
+
+    mark = mark_for_figure_8(notebook(cells))
+
+    assert (mark.points, mark.needs_a_look()) == (0, True)
+
+
+@pytest.mark.parametrize(("summary", "needs_a_look"), [(SOLVED, True), ("Not solved yet, after 3 of 20.", False)])
+def test_a_tick_that_only_an_old_lab_shows_needs_a_look(summary, needs_a_look):
+    lab = cell("lab", LAB) | {"outputs": [{"data": {"application/vnd.jupyter.widget-view+json": {"model_id": "m"}}}]}
+    draft = cell(GRADED["figure-8"].cell, 'my_run = ""\n\nFIGURE_8_RUN.check(my_run)')
+    models = {"state": {"m": {"state": {"progress": {"summary": summary}}}}}
+    saved = {"cells": [lab, draft], "metadata": {"widgets": {"application/vnd.jupyter.widget-state+json": models}}}
+
+    assert mark_for_figure_8(json.dumps(saved)).needs_a_look() == needs_a_look
