@@ -23,7 +23,7 @@ from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.reporting.canvas_feedback import uploads_to_answer
 from raft_lab.tools.grading.reporting.moodle_feedback import without_page_in_moodle
 from raft_lab.tools.grading.reporting.reports import page_name
-from raft_lab.tools.grading.results import Doubt, Mark, Result, is_written
+from raft_lab.tools.grading.results import Doubt, Mark, Result
 from raft_lab.tools.grading.scores import ScoredResult, reasons_to_look
 from raft_lab.tools.grading.written.table import WRITTEN
 
@@ -113,6 +113,9 @@ def _side_effects(update: Update, others: Sequence[StudentChange]) -> Iterator[s
         yield from changed_grades(others, update.facts.home / CHANGES)
     yield from update.news
     yield from update.results.remarks
+    changed = {change.student for change in update.changes.students}
+    if kept := [one.student for one in update.results.results if one.is_changed_on_platform and one.student in changed]:
+        yield f"The import leaves out {listed(kept, _MAX_NAMES)}, whose grade you have changed on the platform."
     if update.waiting or update.changes.students or update.facts.settings.written:
         yield from _about_feedback(update)
         yield from _next_step(update)
@@ -182,7 +185,7 @@ def _overview(update: Update) -> Iterator[str]:
     if graded:
         median = f"{statistics.median(result.points for result in graded):g} of {in_points(graded[0].max_points)}"
         sentences.append(f"The median is {median}{' so far' if update.waiting else ''}.")
-    corrected = [mark for result in results.results for mark in result.marks if mark.corrected and not is_written(mark)]
+    corrected = [mark for result in results.results for mark in result.marks if mark.corrected]
     if corrected:
         sentences.append(f"{counted(len(corrected), 'correction still applies', 'corrections still apply')}.")
     yield " ".join([*sentences, f"See {update.facts.home / REPORTS / CLASS_PAGE}."])
@@ -262,7 +265,7 @@ def _about_feedback(update: Update) -> Iterator[str]:
         reason = "have no .ipynb or .html file of their own in Canvas"
     else:
         lacking = without_page_in_moodle(results, roster)
-        reason = "cannot share one page with their group"
+        reason = "cannot share a page with a group in the download"
     if lacking:
         yield (
             f"{outputs.feedback_zip.name} lacks these students, who {reason}. "
@@ -284,10 +287,10 @@ def _next_step(update: Update) -> Iterator[str]:
         Platform.MOODLE: f"upload {outputs.feedback_zip} as feedback files",
         Platform.UNKNOWN: f"send the students their pages from {outputs.reports}",
     }[roster.platform]
-    yield f"Next, import {outputs.gradebook} into {roster.platform or 'your gradebook'}, and then {feedback}."
     if roster.platform and not (update.changes.is_first or update.has_new_class_list):
         command = own_command("grade", folder, "--roster", "FILE")
         yield f"If you have imported grades before, first export the class list again, and run: {command}"
+    yield f"Next, import {outputs.gradebook} into {roster.platform or 'your gradebook'}, and then {feedback}."
 
 
 # --- Layout ---

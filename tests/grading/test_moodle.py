@@ -13,6 +13,8 @@ from grading.term_files import NOTEBOOK, RIGHT, lines_of, raft_lab, succeed
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
+from raft_lab.tools.grading.assignment.publishing.changed_on_platform import changed_on_platform
+from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
 from raft_lab.tools.grading.assignment.settings.settings import Late, Settings
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
 from raft_lab.tools.grading.classroom.roster import Roster
@@ -21,6 +23,7 @@ from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
 EXPORTS = Path(__file__).with_name("exports")
+WORKSHEET = EXPORTS / "moodle-4.5.csv"
 DECEMBER_10 = Settings(deadline=datetime.fromisoformat("2026-12-10T12:00-05:00"), late=Late(percent_per_day=10))
 with_the_command = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers need Linux or macOS")]
 
@@ -32,10 +35,13 @@ def edited(name, target, old="", new=""):
     return target
 
 
-def lateness_of(first_name, settings=DECEMBER_10, worksheet=EXPORTS / "moodle-4.5.csv"):
-    roster, student = Roster(worksheet), f"{first_name} Student"
-    [time] = roster.cells(student, MOODLES_TIME)
-    return Deadlines(settings, roster, []).lateness(Submission(student, (Notebook(NOTEBOOK, (), handed_in=time),)))
+def hand_in_of(first_name, worksheet=WORKSHEET):
+    [time] = Roster(worksheet).cells(f"{first_name} Student", MOODLES_TIME)
+    return Submission(f"{first_name} Student", (Notebook(NOTEBOOK, (), handed_in=time),))
+
+
+def lateness_of(first_name, settings=DECEMBER_10, worksheet=WORKSHEET):
+    return Deadlines(settings, Roster(worksheet), []).lateness(hand_in_of(first_name, worksheet))
 
 
 DAYS_LATE = {
@@ -54,7 +60,7 @@ def test_the_instructors_own_date_wins_even_if_it_is_earlier():
     settings = replace(
         DECEMBER_10, extensions={"ext@example.invalid": datetime.fromisoformat("2026-12-11T12:00-05:00")}
     )
-    remarks = remarks_before_grading([], settings, Roster(EXPORTS / "moodle-4.5.csv"), OURS)
+    remarks = remarks_before_grading([], settings, Roster(WORKSHEET), OURS)
 
     assert lateness_of("Ext", settings).days_late == 1
     assert "Your own dates count for these students, although Moodle's are later: Ext Student" in remarks[-1]
@@ -62,10 +68,10 @@ def test_the_instructors_own_date_wins_even_if_it_is_earlier():
 
 def test_moodles_date_for_the_class_does_not_replace_the_deadline():
     settings = replace(DECEMBER_10, deadline=datetime.fromisoformat("2026-12-08T12:00-05:00"))
-    remarks = remarks_before_grading([], settings, Roster(EXPORTS / "moodle-4.5.csv"), OURS)
+    remarks = remarks_before_grading([hand_in_of("Ontime")], settings, Roster(WORKSHEET), OURS)
 
     assert (lateness_of("Ontime", settings).days_late, lateness_of("Uover", settings).days_late) == (1, 0)
-    assert "Most students' due date in Moodle is 2026-12-10 12:00" in remarks[-1]
+    assert "but on time in Moodle: Ontime Student." in remarks[-1]
 
 
 @pytest.mark.parametrize(
@@ -92,6 +98,27 @@ def test_a_group_is_found_under_the_name_that_moodle_gives_its_folder():
         name: [f"{one} Student"] for name, one in folders.items()
     }
     assert all(map(roster.is_group_with_number, folders))
+    assert roster.owners("A name that the group no longer has_27") == []
+
+
+EXPORTS_AND_GRADES = {  # each step has the grade in the export, or None before the student hands in, and ours
+    "our own grade is replaced": ([("", "50"), ("50.00", "70")], False),
+    "so is one that Moodle rounds": ([("", "72.22"), ("", "80"), ("72", "80")], False),
+    "and one from before the first import": ([("30.00", "50"), ("30.00", "50")], False),
+    "and a zero for missing work": ([None, ("", "90"), ("0.00", "90")], False),
+    "a zero for cheating stays": ([("", "90"), ("0.00", "90")], True),
+    "a raised grade outlasts an appeal": ([("", "80"), ("95.00", "80"), ("95.00", "85")], True),
+    "a restored grade stays": ([("", "100"), ("100.00", "0"), ("0.00", "0"), ("100.00", "0")], True),
+}
+
+
+@pytest.mark.parametrize(("steps", "is_kept"), EXPORTS_AND_GRADES.values(), ids=EXPORTS_AND_GRADES)
+def test_an_import_replaces_only_grades_that_the_instructor_has_not_changed(tmp_path, steps, is_kept):
+    for step in steps:
+        with Transaction(tmp_path) as transaction:
+            kept = changed_on_platform(transaction, tmp_path, {"Ada": step} if step else {}, [] if step else ["Ada"])
+            transaction.commit()
+    assert bool(kept) == is_kept
 
 
 def graded(worksheet, *senders):
@@ -141,8 +168,8 @@ class TestTheCommand:
         assert "changed in Moodle: Is Late (86.00, not 0)" in said
         assert succeed("grade", "hw") == "Nothing has changed.\n"
 
-        succeed("correct", "hw", "Is Late", "may-write", 3)  # the instructor has seen the 86, and decides anew
-        assert uploaded_grades()["11"] == "100"
+        assert "The import leaves out Is Late" in succeed("correct", "hw", "Is Late", "may-write", 1)
+        assert "11" not in uploaded_grades()
 
     def test_an_unreadable_extension_needs_a_look_until_the_instructor_gives_the_date(self):
         worksheet = edited("moodle-4.3.csv", Path("class.csv"), "until: Wednesday, 23 December", "until: 23 Dezember")
@@ -174,3 +201,6 @@ class TestTheCommand:
         said = succeed("correct", "hw", "Member Two", "may-write", 0, "Did not take part")
         assert feedback() == {}
         assert "Send them their pages from hw/reports: Member One, Member Two." in said
+
+        succeed("grade", "hw", "--roster", edited("moodle-4.3-groups.csv", Path("new.csv"), "Team 1", "Dragons"))
+        assert feedback() == {}  # Moodle would give a page with Member Two's number to the group with that number

@@ -41,7 +41,7 @@ def test_a_missing_notebook_an_empty_answer_and_a_skipped_file_need_a_look(tmp_p
     draft, complete = Path("hw/students", ETCD).read_text(encoding="utf-8"), filled_in(RIGHT["may-write"], "A fence.")
     files = {
         "ada": {ETCD: draft, NOTEBOOK: complete, "glossary.md": "The whole folder was handed in."},
-        "ben": {ETCD: draft, NOTEBOOK: filled_in(WRONG["may-write"], "")},
+        "ben": {ETCD: draft, NOTEBOOK: filled_in(WRONG["may-write"], "No idea.")},
         "cleo": {ETCD: draft, NOTEBOOK: filled_in(RIGHT["may-write"], "")},
         "dan": {ETCD: draft, NOTEBOOK: complete, "answers.txt": "A revision counts writes."},
         **{f"forgetful-{letter}": {NOTEBOOK: complete} for letter in "abcdefghijklmnop"},

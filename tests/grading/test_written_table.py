@@ -126,13 +126,37 @@ def test_a_table_that_lacks_nothing_is_not_written_again():
     assert TABLE.read_bytes() == typed
 
 
+def test_a_header_that_was_sorted_in_among_the_lines_costs_no_mark():
+    lines = with_points(MARKS)
+    with TABLE.open("w", encoding="utf-8", newline="") as file:
+        csv.writer(file).writerows(sorted([list(lines[0]), *(list(line.values()) for line in lines)]))
+    succeed("grade", "hw")
+    assert points() == MARKS == {line["student"]: line["points"] for line in lines_of(TABLE)}
+
+
+def test_only_a_dash_removes_a_comment():
+    for comment, is_on_the_page in [("Well put", True), ("", True), ("-", False)]:
+        save([line | {"comment": comment} for line in with_points(MARKS)])
+        assert "Nothing has changed" not in succeed("grade", "hw")
+        assert ("Well put" in Path("hw/reports/ada.html").read_text(encoding="utf-8")) == is_on_the_page
+
+
+def test_a_mark_that_counts_again_because_of_an_extension_is_listed_with_that_cause():
+    hand_in({"dan": "A fence."}, "2026-10-09T09:00")
+    mark({**MARKS, "dan": "3"})
+    edit_settings("[late]", "[late]\nlast_day = 1")
+    assert "the rules for late work have changed" in succeed("grade", "hw")
+    edit_settings("[late]", "[extensions]\ndan = 2026-10-10\n[late]")
+    assert "0 -> 3   an extension until 10 October" in succeed("grade", "hw")
+
+
 def test_the_copies_of_two_markers_add_up_and_a_lost_table_comes_back():
     first, second = with_points({"ada": "0.5", "ben": "1"}), with_points({"cleo": "1.5", "007": "0"})
     for copy in (first, second):
         save(copy)
         said = succeed("grade", "hw")
     assert points() == MARKS
-    assert "lacked your earlier points for ada, ben" in said
+    assert "lacked your earlier points or comments for ada, ben" in said
 
     TABLE.unlink()
     succeed("grade", "hw")
@@ -178,8 +202,8 @@ def test_marks_outlast_a_class_list_with_other_names_and_a_download_that_is_with
     shutil.rmtree("hw/downloads")
     succeed("grade", "hw")
     assert {line["note"] for line in lines_of(TABLE)} == {"This answer does not count now."}
-    hand_in(ANSWERS)
-    assert points()["Ada Lovelace"] == "0.5"
+    hand_in({"ada": ANSWERS["ada"], "dan": ANSWERS["cleo"]})
+    assert (points()["Ada Lovelace"], points()["dan"]) == ("0.5", "0")
 
 
 def test_a_new_weight_keeps_the_points_and_says_so():
@@ -193,7 +217,7 @@ SLIPS = {
     "a date": ({"points": "01. Mai"}, "the line for ada and why has '01. Mai' as its points"),
     "too many": ({"points": "4"}, "gives 4 points, but the question is worth 3"),
     "a formula": ({"comment": "#NAME?"}, "Begin a comment with a word"),
-    "a line of one's own": ({"id": ""}, "has points, but no id"),
+    "a line of one's own": ({"id": ""}, "has the points 0.5, but no id"),
     "a partial sort": ({"student": "ben"}, "sort all columns together"),
 }
 

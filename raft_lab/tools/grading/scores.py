@@ -28,7 +28,7 @@ class Account(Value):
         percent_off: that penalty.
         before_penalty: the points with the task's weight.
         before_correction: the points after the penalty.
-        is_marked: whether it is a written answer that has its points from the instructor's table.
+        given: for a written question, the points that the instructor's table has for the student's answers.
     """
 
     answer: str = ""
@@ -41,7 +41,7 @@ class Account(Value):
     percent_off: float = 0.0
     before_penalty: float = 0.0
     before_correction: float = 0.0
-    is_marked: bool = False
+    given: str = ""
 
 
 class WrittenAnswer(Value):

@@ -107,6 +107,7 @@ class ClassList:
         header: the names of the columns.
         titles: the same in lower case.
         platform: the platform that exported the list.
+        is_worksheet: whether it is Moodle's grading worksheet. That shows extensions, and the group that hands in.
         canvas_assignments: the assignments that have a column, if the list is from Canvas.
         name_columns: the numbers of the columns that make up a name, family name last.
         id_columns: the numbers of the columns with IDs and addresses that tell students apart.
@@ -126,6 +127,7 @@ class ClassList:
         self.header, *rows = self.table
         self.titles = [normalize("NFKC", title).casefold() for title in self.header]
         self.platform = _platform_with(self.titles)
+        self.is_worksheet = self.platform is Platform.MOODLE and "status" in self.titles
         self.canvas_assignments = _canvas_assignments(self.header, rows) if self.platform is Platform.CANVAS else []
         self.name_columns = _name_columns(self.header)
 
@@ -243,10 +245,9 @@ class ClassList:
     def _memberships(self) -> Iterator[tuple[str, str]]:
         """Yield pairs of a group and one of its members."""
         group_columns = [column for column, title in enumerate(self.header) if _GROUPS.fullmatch(title)]
-        is_a_worksheet = self.platform is Platform.MOODLE and "status" in self.titles  # it has the group that hands in
         for column in group_columns:
             for student, row in self.rows.items():
-                for group in _groups_in(row[column], is_one_name=is_a_worksheet):
+                for group in _groups_in(row[column], is_one_name=self.is_worksheet):
                     yield group, student
 
 

@@ -21,34 +21,26 @@ _LIKE_AN_EXTENSION = re.compile(r"exten[sd]|\d{4}", re.IGNORECASE)  # a site can
 
 
 class MoodlesDates(NamedTuple):
-    """When work is due, according to Moodle.
+    """Who has another due date than the class, according to Moodle.
 
     Attributes:
-        of_class: the due date of the students without an override, or None if the worksheet does not tell it.
         personal: the date of each student who has an extension or an override.
         unclear: a sentence about each student whose date cannot be read.
     """
 
-    of_class: datetime | None
     personal: dict[str, datetime]
     unclear: dict[str, str]
-
-
-def has_moodles_dates(roster: Roster) -> bool:
-    """Return whether a class list is a worksheet that would show extensions."""
-    return roster.platform is Platform.MOODLE and _STATUS in roster.titles
 
 
 def moodles_dates(roster: Roster, deadline: datetime) -> MoodlesDates:
     """Return the dates in a worksheet, on the clock of the assignment's `deadline`. Other class lists have none."""
     if roster.platform is not Platform.MOODLE:
-        return MoodlesDates(None, {}, {})
-    rows = {student: roster.by_title(row) for student, row in roster.rows.items()}
-    due_dates = {student: _date_in(row.get(DUE_DATE, ""), deadline) for student, row in rows.items()}
+        return MoodlesDates({}, {})
+    due_dates = {student: _date_in(_cell(roster, student, DUE_DATE), deadline) for student in roster.rows}
     usual = _usual(list(due_dates.values()), deadline)
-    dates = MoodlesDates(usual if isinstance(usual, datetime) else None, {}, {})
-    for student, row in rows.items():
-        own = _extension_in(row.get(_STATUS, ""), deadline) or due_dates[student]
+    dates = MoodlesDates({}, {})
+    for student in roster.rows:
+        own = _extension_in(_cell(roster, student, _STATUS), deadline) or due_dates[student]
         if own == usual:
             continue
         if isinstance(own, datetime):
@@ -58,6 +50,17 @@ def moodles_dates(roster: Roster, deadline: datetime) -> MoodlesDates:
         elif not roster.is_unknown_to_platform(student):  # the override has removed it, or has not mentioned it
             dates.unclear[student] = "Moodle shows no due date for this student"
     return dates
+
+
+def on_time_in_moodle(roster: Roster) -> list[str]:
+    """Return the students who have handed in, and whom the worksheet does not call late."""
+    statuses = {student: _cell(roster, student, _STATUS) for student in roster.rows} if roster.is_worksheet else {}
+    return [student for student, status in statuses.items() if status.startswith("Submitted") and " late" not in status]
+
+
+def _cell(roster: Roster, student: str, title: str) -> str:
+    """Return a student's cell in the first column with this title. An instructor may have added another."""
+    return roster.rows[student][roster.titles.index(title)] if title in roster.titles else ""
 
 
 def _usual(due_dates: list[datetime | str], deadline: datetime) -> datetime | str:

@@ -103,6 +103,8 @@ class Roster(ClassList):
         if self._is_decided_by_id(submission):
             if not by_id:
                 return list(filter(self.is_unknown_to_platform, self._exactly(submission.name)))
+            if self.is_worksheet and self.groups:  # the number may be that of a group which has a new name
+                by_id = [student for student in by_id if resembles(self.people[student].name, submission.name)]
             return [] if self._contradiction(submission) else by_id
         # The number may be from another system and equal an ID by chance, so the name must not contradict it.
         by_name = self._exactly(submission.name) or self._despite_damage(submission.name)

@@ -43,9 +43,16 @@ def read_table(path: Path, weight: Callable[[str], int]) -> list[list[str]]:
     return table
 
 
-def delimiter_of(path: Path, weight: Callable[[str], int]) -> str:
-    """Return the delimiter with which `read_table` reads a file."""
-    return _most_likely_table(path, _read_text(path), weight)[0]
+def read_rows(path: Path, weight: Callable[[str], int]) -> tuple[str, list[list[str]]]:
+    """Return a file's delimiter, and all its rows that are not empty. Its header may be anywhere among them.
+
+    The arguments and the errors are those of `read_table`.
+    """
+    text = _read_text(path)
+    tables = {delimiter: _rows(text, delimiter) for delimiter in _DELIMITERS}
+    delimiter = max(tables, key=lambda one: max((sum(map(weight, row)) for row in tables[one]), default=0))
+    _refuse_open_quote(path, text, delimiter)
+    return delimiter, tables[delimiter]
 
 
 def _read_text(path: Path) -> str:
@@ -147,7 +154,7 @@ def _never_a_formula(cell: str) -> str:
 
 def number(text: str) -> float | None:
     """Return the number in a cell, which may have a decimal comma, or None if there is none."""
-    return float(text.replace(",", ".")) if re.fullmatch(r"\d+([.,]\d+)?", text) else None
+    return float(text.replace(",", ".")) if re.fullmatch(r"\d+([.,]\d+)?|[.,]\d+", text) else None
 
 
 def restored_id(text: str) -> str:

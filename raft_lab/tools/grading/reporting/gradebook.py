@@ -62,7 +62,7 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
     ]:
         lines.append(
             f"The import keeps these grades, which were changed in {class_list.platform}: {listed(kept, _MAX_NAMES)}. "
-            "To replace one, delete it there, and export the class list again."
+            "To take our points, enter them there."
         )
     explained = {*imported, *excused, *(result.student for result in changed_there)}
     left_out = [student for student in class_list.rows if student not in explained]

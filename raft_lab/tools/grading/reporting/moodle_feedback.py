@@ -15,21 +15,24 @@ from raft_lab.tools.grading.scores import ScoredResult
 def pages_for_moodle(results: Results, roster: Roster) -> dict[str, Result]:
     """Return the result that each folder gets. A group's has the name of the group."""
     graded = _graded(results, roster)
-    if not (groups := _groups(graded, roster)):
+    if not _is_for_groups(graded, roster):
         return {roster.moodle_folder(result.student): result for result in graded}
-    return {
-        f"{group}_assignsubmission_file": replace(members[0], student=re.sub(r"_\d+$", "", group))
-        for group, members in groups.items()
-        if _have_the_same_page(members)
-    }
+    pages: dict[str, Result] = {}
+    for group, members in _groups_with_one_page(graded, roster).items():
+        first = members[0]
+        on_platform = first.on_platform if all(one.on_platform == first.on_platform for one in members) else ""
+        name = re.sub(r"_\d+$", "", group)
+        pages[f"{group}_assignsubmission_file"] = replace(first, student=name, on_platform=on_platform)
+    return pages
 
 
 def without_page_in_moodle(results: Results, roster: Roster) -> list[str]:
     """Return the students whom no folder reaches: they have other points than their group, or it handed in nothing."""
     graded = _graded(results, roster)
-    groups = _groups(graded, roster)
-    reached = {one.student for members in groups.values() if _have_the_same_page(members) for one in members}
-    return [result.student for result in graded if groups and result.student not in reached]
+    if not _is_for_groups(graded, roster):
+        return []
+    reached = {one.student for members in _groups_with_one_page(graded, roster).values() for one in members}
+    return [result.student for result in graded if result.student not in reached]
 
 
 def _graded(results: Results, roster: Roster) -> list[Result]:
@@ -41,16 +44,19 @@ def _graded(results: Results, roster: Roster) -> list[Result]:
     ]
 
 
-def _groups(graded: list[Result], roster: Roster) -> dict[str, list[Result]]:
-    """Return the members of each group that has handed in to Moodle, by its name and number in the download."""
-    groups: dict[str, list[Result]] = {}
+def _is_for_groups(graded: list[Result], roster: Roster) -> bool:
+    """Return whether Moodle takes the numbers for those of groups. An instructor may also have added the column."""
+    names = [name for result in graded if isinstance(result, ScoredResult) for name in result.filed_as]
+    if any(map(roster.is_group_with_number, names)):
+        return True
+    return roster.is_worksheet and bool(roster.groups) and not any(re.search(r"_\d+$", name) for name in names)
+
+
+def _groups_with_one_page(graded: list[Result], roster: Roster) -> dict[str, list[ScoredResult]]:
+    """Return the members of each group in which all have the same marks, by its name and number in the download."""
+    groups: dict[str, list[ScoredResult]] = {}
     for result in graded:
-        for name in result.filed_as if isinstance(result, ScoredResult) else ():
-            if roster.is_group_with_number(name):
+        if isinstance(result, ScoredResult):
+            for name in filter(roster.is_group_with_number, result.filed_as):
                 groups.setdefault(name, []).append(result)
-    return groups
-
-
-def _have_the_same_page(members: list[Result]) -> bool:
-    first, *others = members
-    return all(replace(other, student=first.student) == first for other in others)
+    return {name: members for name, members in groups.items() if all(one.marks == members[0].marks for one in members)}

@@ -4,5 +4,6 @@ The files:
 
     questions.py   our questions with their model answers, and the cells that put a question into a lesson
     answers.py     the mark for a written answer, whose text submissions/written_cells.py has found
-    table.py       written.csv, in which the instructor gives the points
+    table.py       which points and comments written.csv gives to which answer
+    sheet.py       that file, as spreadsheets save it
 """

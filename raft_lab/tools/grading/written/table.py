@@ -1,40 +1,33 @@
-"""Read and write `written.csv`, in which the instructor gives points and comments for written answers.
+"""Match the answers with the lines of `written.csv`, in which the instructor gives points and comments.
 
 A spreadsheet may sort this table, and change its delimiter, its encoding and its numbers. So a line is known only by
 its id, and only its points and its comment count. All other cells are there to be read, and are written again.
 
-An empty cell never takes a mark back, because the file may be an older copy, or that of a second marker. Such marks
-come from a copy of the last table.
+An empty cell never takes a mark or a comment back, because the file may be an older copy, or that of a second marker.
+They then come from a copy of the last table.
 """
 
 import re
-import textwrap
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import counted, in_points, printable
-from raft_lab.tools.grading.classroom.tables import as_quoted_csv, delimiter_of, number, read_table, unescaped
+from raft_lab.tools.grading.classroom.tables import number
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.scores import ScoredMark, ScoredResults, WrittenAnswer
 from raft_lab.tools.grading.written.answers import AnswerId, Given
+from raft_lab.tools.grading.written.sheet import Line, as_text_cell, read_sheet
 
 WRITTEN = "written.csv"
 
-_COLUMNS = ("student", "question", "answer", "points", "out of", "comment", "note", "id")
-_NEEDED_COLUMNS = ("id", "points", "comment")
 _ID = re.compile(r"w([0-9a-f]{8})x([0-9a-f]{8})")  # the letters keep a spreadsheet from taking it for a number
 _SPREADSHEETS_ERROR = re.compile(r"#(NAME\?|VALUE!|WERT!|REF!|DIV/0!|N/A)|Err:\d{3}")
-_LIKE_A_FORMULA = re.compile(r"""(^|;)(?=[ "]*[=+@-])""", re.MULTILINE)
-_WORKBOOKS = (".xlsx", ".xls", ".ods", ".numbers")
-_ANSWER_WIDTH = 90  # characters; a spreadsheet breaks no lines by itself
-_MAX_ANSWER_CHARS = 30_000  # a cell in Excel takes little more
 _MAX_NAMES = 5
+_NO_COMMENT = "-"
+_WITHOUT_ID = "Delete that line. If an answer has no line, give its points with `raft-lab correct`"
 _NOT_COUNTED = "This answer does not count now."
-
-Line = dict[str, str]
-"""The cells of a line, by the titles of their columns."""
 
 
 class WrittenTable:
@@ -60,13 +53,15 @@ class WrittenTable:
     ) -> None:
         self._file = file
         self._answers = answers
-        self._as_read = _read_lines(file)
-        self._lines = self._by_id(self._as_read)
-        earlier = self._by_id(_read_lines(last_copy), is_ours=True)
-        was_marked = {answer for answer, line in earlier.items() if line["points"]}
-        self.new_marks = sum(bool(line["points"]) and one not in was_marked for one, line in self._lines.items())
-        self.remarks = [*self._restore_marks(earlier), *self._about_workbooks()]
-        self._follow_renamed_students()
+        self._sheet = read_sheet(file)
+        self._lines = self._by_id(self._sheet.lines)
+        earlier = self._by_id(read_sheet(last_copy).lines, is_ours=True)
+        newly_marked = [one for one, line in self._lines.items() if line["points"] and not _has_points(earlier, one)]
+        self.new_marks = len(answers.keys() & newly_marked)
+        self.remarks = [*self._sheet.remarks, *self._restore_marks(earlier)]
+        if foreign := sum(one not in answers and one not in earlier for one in newly_marked):
+            self.remarks.append(f"{file} has points for {counted(foreign, 'answer')} that no download has.")
+        self._follow_renamed_students(earlier)
         self.given = {
             answer: self._given_in(line, max_points.get(answers[answer][0]) if answer in answers else None)
             for answer, line in self._lines.items()
@@ -76,13 +71,13 @@ class WrittenTable:
     # Reading
 
     def _by_id(self, lines: Iterable[Line], is_ours: bool = False) -> dict[AnswerId, Line]:
-        """Return the lines by their ids. Of equal ids, as in two markers' joined tables, the one with points counts."""
+        """Return the lines by their ids. Of equal ids, as in two markers' joined tables, the filled cells count."""
         found: dict[AnswerId, Line] = {}
         answered = set(self._answers.values())
         for line in lines:
             if not (match := _ID.fullmatch(line["id"].lower())):
                 if line["points"]:
-                    raise self._mistake(line, "has points, but no id. Use `raft-lab correct` for such points")
+                    raise self._mistake(line, f"has the points {line['points']:.20}, but no id. {_WITHOUT_ID}")
                 continue
             answer = AnswerId(*match.groups())
             if not is_ours and answer in self._answers and _is_misplaced(line, self._answers[answer], answered):
@@ -90,35 +85,33 @@ class WrittenTable:
             other = found.get(answer)
             if other and line["points"] and other["points"] and number(line["points"]) != number(other["points"]):
                 raise self._mistake(line, "is there twice, with different points")
-            if not other or (line["points"] and not other["points"]):
-                found[answer] = line
+            found[answer] = line | {column: cell for column, cell in (other or {}).items() if cell}
         return found
 
     def _restore_marks(self, earlier: Mapping[AnswerId, Line]) -> Iterator[str]:
         restored = []
         for answer, old in earlier.items():
             line = self._lines.get(answer, old | {"points": "", "comment": ""})
-            if line["points"] or not (old["points"] or old["comment"]):
-                continue
-            self._lines[answer] = line | {"points": old["points"], "comment": line["comment"] or old["comment"]}
-            if old["points"]:
+            if lost := {column: old[column] for column in ("points", "comment") if old[column] and not line[column]}:
+                self._lines[answer] = line | lost
                 restored.append(old["student"])
         if restored:
             yield (
-                f"{self._file} lacked your earlier points for {listed(restored, _MAX_NAMES)}. "
-                "They still count, and are back in it. To change them, type other points."
+                f"{self._file} lacked your earlier points or comments for {listed(restored, _MAX_NAMES)}. "
+                f"They still count, and are back in it. To remove a comment, replace it with {_NO_COMMENT}"
             )
 
-    def _follow_renamed_students(self) -> None:
-        """Give an answer the line of the same text, if that line's own answer is gone. Its student has a new name."""
+    def _follow_renamed_students(self, earlier: Mapping[AnswerId, Line]) -> None:
+        """Give an answer the line of the same text, if that line's answer has just gone. Its student has a new name."""
         without_answer = defaultdict(list)
         for answer, line in self._lines.items():
-            if answer not in self._answers and line["points"]:
+            was_counted = earlier.get(answer, line)["note"] != _NOT_COUNTED
+            if answer not in self._answers and line["points"] and was_counted:
                 without_answer[answer.of_text].append(answer)
         for answer in self._answers:
             candidates = without_answer[answer.of_text]
             marks = {(number(self._lines[one]["points"]), self._lines[one]["comment"]) for one in candidates}
-            if len(marks) == 1 and not self._lines.get(answer, {}).get("points"):
+            if len(marks) == 1 and not _has_points(self._lines, answer):
                 self._lines[answer] = self._lines.pop(candidates.pop())
 
     def _given_in(self, line: Line, max_points: float | None) -> Given:
@@ -129,27 +122,16 @@ class WrittenTable:
             raise self._mistake(line, f"gives {in_points(points)}, but the question is worth {max_points:g}")
         if _SPREADSHEETS_ERROR.fullmatch(line["comment"]):
             raise self._mistake(line, f"has the comment {line['comment']}. Begin a comment with a word, not a sign")
-        return Given(points, printable(" ".join(line["comment"].split())))
+        return Given(points, "" if line["comment"] == _NO_COMMENT else printable(" ".join(line["comment"].split())))
 
     def _mistake(self, line: Line, problem: str) -> RaftLabError:
         where = printable(" and ".join(filter(None, [line["student"][:60], line["question"][:40]])) or line["id"][:40])
-        return RaftLabError(f"In {self._file}, the line for {where or 'an answer'} {problem}.")
-
-    def _about_workbooks(self) -> Iterator[str]:
-        if not self._file.exists():
-            return
-        for workbook in map(self._file.with_suffix, _WORKBOOKS):
-            if workbook.exists() and workbook.stat().st_mtime > self._file.stat().st_mtime:
-                yield f"{workbook} is newer than {self._file}, but it is not read. Save it as CSV, under that name."
+        return RaftLabError(f"In {self._file}, {f'the line for {where}' if where else 'a line'} {problem}.")
 
     # Writing
 
     def text(self, results: ScoredResults) -> str:
         """Return the table for these results. It keeps the instructor's order, delimiter and further columns."""
-        header = list(self._as_read[0] if self._as_read else _COLUMNS)
-        delimiter = delimiter_of(self._file, _weight_in_header) if self._as_read else ","
-        has_decimal_commas = delimiter == ";" or any("," in line["points"] for line in self._as_read)
-
         lines = {
             answer: line | {"note": _NOT_COUNTED}
             for answer, line in self._lines.items()
@@ -158,21 +140,12 @@ class WrittenTable:
         new_lines = self._lines_for(results)
         for answer, cells in new_lines.items():
             lines[answer] = self._lines.get(answer, {}) | cells
-        rows = [header]
-        for answer in dict.fromkeys([*self._lines, *new_lines]):
-            if answer in lines:
-                line = lines[answer] | {"id": f"w{answer.of_sender}x{answer.of_text}"}
-                for column in ("points", "out of"):  # in some languages, a spreadsheet takes 1.5 for a day in May
-                    line[column] = re.sub("[.,]", "," if has_decimal_commas else ".", line.get(column, ""))
-                rows.append([line.get(column, "") for column in header])
-        return as_quoted_csv(rows, delimiter)
+        in_order = [answer for answer in dict.fromkeys([*self._lines, *new_lines]) if answer in lines]
+        return self._sheet.text_with(lines[one] | {"id": f"w{one.of_sender}x{one.of_text}"} for one in in_order)
 
     def is_up_to_date(self, text: str) -> bool:
         """Return whether the file already has the cells of this `text`. It may still be open in a spreadsheet."""
-        if not self._as_read:
-            return False
-        rows = [list(self._as_read[0]), *(list(line.values()) for line in self._as_read)]
-        return text == as_quoted_csv(rows, delimiter_of(self._file, _weight_in_header))
+        return self._sheet.is_regular and text == self._sheet.text_with(self._sheet.lines)
 
     def waiting(self, results: ScoredResults) -> int:
         """Return how many answers need points."""
@@ -208,7 +181,7 @@ class WrittenTable:
             lines[answer] = {
                 "student": written.sender,
                 "question": mark.exercise,
-                "answer": _as_cell(written.text),
+                "answer": as_text_cell(written.text),
                 "out of": f"{mark.max_points:g}",
                 "note": " ".join(notes),
             }
@@ -226,37 +199,11 @@ def _uses_of_answers(results: ScoredResults) -> dict[AnswerId, list[tuple[Writte
     return uses
 
 
-def _read_lines(file: Path) -> list[Line]:
-    """Return the lines of a table. Each has all of our columns, after those of the file."""
-    if not file.exists():
-        return []
-    header, *rows = read_table(file, _weight_in_header)
-    titles = [title.casefold() if _weight_in_header(title) else title for title in header]
-    for column in _NEEDED_COLUMNS:
-        if titles.count(column) != 1:
-            raise RaftLabError(
-                f"{file} needs exactly one column called {column}. If your spreadsheet shows all in one column, import "
-                "the file with the comma as its delimiter. For a new table with your earlier marks, rename this one."
-            )
-    lines = [dict(zip(titles, map(unescaped, row), strict=True)) for row in rows]
-    return [line | {column: "" for column in _COLUMNS if column not in line} for line in lines]
-
-
-def _weight_in_header(cell: str) -> int:
-    return cell.casefold() in _COLUMNS
+def _has_points(lines: Mapping[AnswerId, Line], answer: AnswerId) -> bool:
+    return answer in lines and bool(lines[answer]["points"])
 
 
 def _is_misplaced(line: Line, own: tuple[str, str], answered: set[tuple[str, str]]) -> bool:
     """Return whether a line names the question and student of another answer. A spreadsheet may also damage a name."""
     named = line["question"], line["student"]
     return named != own and named in answered
-
-
-def _as_cell(answer: str) -> str:
-    """Return an answer in short lines, and in a form that no spreadsheet takes for a formula, a number or a date.
-
-    If a spreadsheet expects another delimiter, a new cell begins with each line, and after each semicolon.
-    """
-    paragraphs = (printable(" ".join(line.split())) for line in answer[:_MAX_ANSWER_CHARS].splitlines())
-    text = "\n".join(textwrap.fill(paragraph, _ANSWER_WIDTH) for paragraph in paragraphs if paragraph)
-    return _LIKE_A_FORMULA.sub("\\1\N{NO-BREAK SPACE}", f"“{text}”")

@@ -98,7 +98,8 @@ def counting_mark(hand_ins: Sequence[Dated], name: str, task: Task | None, weigh
     else:
         best = _best(_chosen_for_each_sender(attempts, task, latest))
     hashes = sorted({_hash_of(attempt) for attempt in attempts if attempt.has_answer})
-    mark = _scored(best, weight, all_answers=" ".join(hashes) or NO_ANSWERS)
+    given = {f"{one.mark.points:g}" for one in attempts if _is_marked_text(one)}
+    mark = _scored(best, weight, all_answers=" ".join(hashes) or NO_ANSWERS, given=" ".join(sorted(given)))
     return replace(mark, written_answers=tuple(map(_as_written_answer, texts))) if texts else mark
 
 
@@ -113,11 +114,15 @@ def _texts_to_read(attempts: list[_Attempt], latest: bool) -> list[_Attempt]:
 
 def _best_marked_text(attempts: list[_Attempt], texts: list[_Attempt], latest: bool) -> _Attempt:
     """Return the written answer that counts. A new text replaces a marked one only when it has its own points."""
-    marked = [one for one in attempts if one.is_counted_answer and not waits_for_points(one.mark)]
+    marked = [one for one in attempts if one.is_counted_answer and _is_marked_text(one)]
     if not marked:
         return _best(texts)
     best = _best(_chosen_for_each_sender(marked, None, latest))
     return best.changed(shown=UNMARKED_VERSION) if any(waits_for_points(one.mark) for one in texts) else best
+
+
+def _is_marked_text(attempt: _Attempt) -> bool:
+    return is_written(attempt.mark) and attempt.has_answer and not waits_for_points(attempt.mark)
 
 
 def _as_written_answer(attempt: _Attempt) -> WrittenAnswer:
@@ -259,7 +264,7 @@ def _hash_of(attempt: _Attempt) -> str:
     return hashlib.sha256(ascii(answer).encode()).hexdigest()[:8]
 
 
-def _scored(attempt: _Attempt, weight: float, all_answers: str) -> ScoredMark:
+def _scored(attempt: _Attempt, weight: float, all_answers: str, given: str) -> ScoredMark:
     """Apply the weight and the penalty, and explain both to the student."""
     mark, lateness = attempt.mark, attempt.hand_in.lateness
     share = mark.points / mark.max_points if mark.max_points else float(mark.passed)
@@ -287,7 +292,7 @@ def _scored(attempt: _Attempt, weight: float, all_answers: str) -> ScoredMark:
         percent_off=lateness.percent_off,
         before_penalty=earned,
         before_correction=points,
-        is_marked=is_written(mark) and attempt.is_counted_answer and not waits_for_points(mark),
+        given=given,
     )
     return ScoredMark(**{**fields_of(mark, Mark), "points": points}, account=account)
 

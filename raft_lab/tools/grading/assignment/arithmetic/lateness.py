@@ -95,7 +95,7 @@ class Deadlines:
         self._roster = roster
         self.on_the_list: dict[str, datetime] = {}
         self.in_settings: dict[str, datetime] = {}
-        self.in_moodle = MoodlesDates(None, {}, {})
+        self.in_moodle = MoodlesDates({}, {})
         self.extensions: dict[str, datetime] = {}
         self.unmatched: list[str] = []
         if settings.deadline is None:

@@ -9,12 +9,14 @@ from raft_lab.tools.grading.assignment.arithmetic.lateness import Deadlines, day
 from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, students_in_table
 from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.deadlines import (
+    MOODLES_TIME,
     as_text,
     columns_without_effect,
     files_with_work,
     is_unreadable_time,
     reported_time,
 )
+from raft_lab.tools.grading.classroom.moodle_dates import on_time_in_moodle
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.long_lists import listed
 from raft_lab.tools.grading.register import Course
@@ -41,6 +43,8 @@ def remarks_before_grading(
         remarks += _about_unknown_times(hand_ins, deadlines, roster)
         remarks += _about_clock_changes(hand_ins, deadlines)
         remarks += _about_canvas(hand_ins, settings)
+        if roster:
+            remarks += _about_moodle(hand_ins, deadlines, roster)
         if roster and settings.group_work:
             remarks += _about_partners(hand_ins, deadlines, roster)
     if left_out := sorted({one.task for one in settings.corrections}.difference(settings.max_points(course))):
@@ -62,11 +66,6 @@ def _about_extensions(deadlines: Deadlines, deadline: datetime) -> Iterator[str]
             yield f"These dates {place} are before the deadline, so they have no effect: {_with_dates(earlier)}."
     for message in deadlines.unmatched:
         yield f"An extension has no effect until a submission matches it. {message}"
-    if moodle.of_class and moodle.of_class != deadline:
-        yield (
-            f"Most students' due date in Moodle is {as_text(moodle.of_class)}, but the assignment's deadline counts: "
-            f"{as_text(deadline)}. If they should be the same, check that deadline and its time zone."
-        )
     overruled = {
         student: due
         for student, due in moodle.personal.items()
@@ -112,6 +111,23 @@ def _about_partners(hand_ins: Sequence[Submission], deadlines: Deadlines, roster
         yield (
             f"The extension for {member} does not cover the late files that {sender} handed in for their group. "
             f"If it should, give it to {sender}, too."
+        )
+
+
+def _about_moodle(hand_ins: Sequence[Submission], deadlines: Deadlines, roster: Roster) -> Iterator[str]:
+    """Yield a remark if work is late for us but not for Moodle. Its due date or its time zone must differ from ours."""
+    on_time = {student for student in on_time_in_moodle(roster) if not deadlines.is_set_by_hand(student)}
+    students = [
+        student
+        for hand_in in hand_ins
+        if deadlines.lateness(hand_in).is_late
+        for student in on_time.intersection(roster.owners(hand_in.student))
+        if reported_time(hand_in) in roster.cells(student, MOODLES_TIME)
+    ]
+    if students:
+        yield (
+            f"These students are late by the assignment's deadline, but on time in Moodle: "
+            f"{listed(sorted(set(students)), _MAX_NAMES)}. Check that deadline and its time zone."
         )
 
 

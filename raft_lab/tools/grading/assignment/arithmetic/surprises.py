@@ -52,9 +52,9 @@ def _about_missing_notebooks(marks: Sequence[Mark], course: Course) -> Iterator[
 
 
 def _about_empty_answers(marks: Sequence[Mark]) -> Iterator[str]:
-    """Yield a sentence if a student who has earned points has no text below a question. It may be somewhere else."""
+    """Yield a sentence if a student who has worked on tasks has no text below a question. It may be elsewhere."""
     empty = [mark.exercise for mark in marks if is_written(mark) and mark.notebook and not mark.started]
-    if empty and any(mark.points for mark in marks):
+    if empty and any(mark.started for mark in marks):
         yield f"There is no text below the {inflected(len(empty), 'question')} {names(empty)}."
 
 

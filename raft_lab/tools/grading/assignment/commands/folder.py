@@ -37,7 +37,7 @@ from raft_lab.tools.grading.assignment.settings.settings_file import read_text, 
 from raft_lab.tools.grading.assignment.settings.settings_text import with_correction, with_setting
 from raft_lab.tools.grading.classroom.deadlines import listed_deadlines
 from raft_lab.tools.grading.classroom.finding import find_student, lasting_name, students_meant
-from raft_lab.tools.grading.classroom.moodle_dates import has_moodles_dates, moodles_dates
+from raft_lab.tools.grading.classroom.moodle_dates import moodles_dates
 from raft_lab.tools.grading.classroom.newer_list import NewerList, merged
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.grader import Marked
@@ -70,7 +70,7 @@ class Update(NamedTuple):
         before: the last table.
         changes: how the grades differ from it.
         outputs: where they are.
-        has_new_tables: whether any table gets another text. That can happen without a change of points.
+        has_new_tables: whether any table or the class list gets another text, even if no points change.
         news: remarks that the last command did not make.
         old_remarks: remarks that it did make, and that still apply.
         about_gradebook: what to know before importing the gradebook, or why there is none.
@@ -108,6 +108,7 @@ class Assignment:
         self._transaction = transaction
         self._news = list(edited_originals(folder))
         self._new_class_list: Path | None = None
+        self._has_other_class_list = False
         self._written: WrittenTable | None = None
         transaction.watch(folder / SETTINGS_FILE)
         self._text = read_text(folder)
@@ -137,6 +138,7 @@ class Assignment:
         self._transaction.write(self.folder / name, content)
         if self.settings.class_list != name:
             self._edit_settings(with_setting(self._text, "class_list", name))
+        self._has_other_class_list = not self._roster or self._roster.rows != roster.rows
         self._roster = roster
         self._new_class_list = file
 
@@ -218,12 +220,14 @@ class Assignment:
         results = facts.scored(marked.results)
         if roster and outputs.gradebook:
             grades = gradebook.present_and_new_grades(roster, results, outputs.title)
-            changed_there = changed_on_platform(transaction, folder / SAVED, grades)
+            without_work = [result.student for result in results.results if not result.has_submission]
+            changed_there = changed_on_platform(transaction, folder / SAVED, grades, without_work)
             results = gradebook.as_on_platform(roster, results, outputs.title, changed_there)
             about_gradebook = gradebook.remarks(roster, results.handed_in(), outputs.title)
         remarks = [*remarks, *remarks_on_uncertain_marks(facts, marked)]
+        has_new_input = self._has_other_class_list
         if self._written:
-            self._stage_written_answers(self._written, results)
+            has_new_input |= self._stage_written_answers(self._written, results)
             remarks += self._written.overruled(results)
         if not self.settings.seed and not self.settings.quiz:
             remarks = [*remarks, f"The seed in {SETTINGS_FILE} is 0, so students could try the very same cases."]
@@ -233,7 +237,7 @@ class Assignment:
         changes = record_changes(transaction, results, self.settings, saved=saved, log=log, table=outputs.table)
         tables = outputs.tables(results, roster)
         self._news += self._about_new_title(before)
-        has_new_tables = any(_text_in(file) != text for file, text in tables.items())
+        has_new_tables = has_new_input or any(_text_in(file) != text for file, text in tables.items())
         self._news += keep_edits_of_gradebook(
             transaction, folder / GRADEBOOK, tables.get(folder / GRADEBOOK, ""), saved
         )
@@ -262,11 +266,13 @@ class Assignment:
             waiting=self._written.waiting(results) if self._written else 0,
         )
 
-    def _stage_written_answers(self, table: WrittenTable, results: ScoredResults) -> None:
+    def _stage_written_answers(self, table: WrittenTable, results: ScoredResults) -> bool:
+        """Stage written.csv and its spare copy. Return whether they differ from those of the last command."""
         text = table.text(results)
         if not table.is_up_to_date(text):
             self._transaction.write(self.folder / WRITTEN, BYTE_ORDER_MARK + text)
         self._transaction.write(self.folder / SAVED / WRITTEN, text)
+        return text != _text_in(self.folder / SAVED / WRITTEN)
 
     def _save_remarks(self, remarks: list[str]) -> list[str]:
         """Stage the file of remarks. Return those that the last command has already made."""
@@ -335,7 +341,7 @@ def _differences(old: Roster, newer: NewerList, given: Path, kept: Path, deadlin
             f"Move these to [extensions] in {SETTINGS_FILE}, and delete that column in {kept}."
         )
     in_moodle = moodles_dates(old, deadline) if deadline else None
-    if in_moodle and (in_moodle.personal or in_moodle.unclear) and not has_moodles_dates(new):
+    if in_moodle and (in_moodle.personal or in_moodle.unclear) and not new.is_worksheet:
         raise RaftLabError(
             f"{given} is not Moodle's grading worksheet, so students would lose their extensions. "
             'Choose "Download grading worksheet" in this assignment, and give that file.'

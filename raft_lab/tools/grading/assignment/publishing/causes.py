@@ -47,16 +47,12 @@ def causes_of(task: str, old: StudentRow, new: StudentRow, in_both_tables: Colle
     about_files = list(_about_files(old, new, in_both_tables))
     if not (before and now and old.hand_ins):
         return causes + about_files or [UNKNOWN]
-    if now.account.is_marked and not (causes or before.account.is_marked):
-        return [FIRST_MARK]
-    if before.account.is_marked and not now.account.is_marked and before.account.due == now.account.due:
-        return [*causes, *about_files, "no written answer with your points counts now"]
-    if now.account.is_marked and before.account.before_penalty != now.account.before_penalty:
-        return [*causes, "other points for a written answer"]
-    if before.max_points != now.max_points and now.points:
+    if before.max_points != now.max_points and now.points and not now.account.given:
         causes.append(f"{task} is now worth {in_points(now.max_points)}")
     if (before.account.share, before.account.percent_off) != (now.account.share, now.account.percent_off):
         causes += [*about_files, *_about_rules(old, new, before, now)]
+    if before.account.given != now.account.given and (now.account.given or not about_files):
+        causes.append("your points in written.csv have changed" if before.account.given else FIRST_MARK)
     if not causes and old.rules == new.rules and before.account.share != now.account.share:
         return ["the answer was checked again"]
     return causes or [UNKNOWN]

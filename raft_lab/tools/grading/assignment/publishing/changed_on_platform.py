@@ -1,10 +1,11 @@
 """Notice grades that the instructor has changed on the platform, so that the next import does not undo that.
 
-An export does not say who gave a grade. So we remember the grades that an import may replace: those that we have
-offered, and those that the class list had whenever our own grade was new. The command has named the latter.
+An export does not say who gave a grade. So we remember each student's grades that an import may replace, oldest
+first: the one that was there before, and those that we have offered since. Once an export shows one of them, the
+earlier ones can come back only by hand.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
@@ -16,21 +17,28 @@ FORMAT = JsonFormat("raft_lab replaceable grades", version=1)
 _FILE = "replaceable.json"
 
 
-def changed_on_platform(transaction: Transaction, saved: Path, grades: Mapping[str, tuple[str, str]]) -> list[str]:
-    """Return the students whose grade has changed on the platform, while ours has not. Stage what to remember.
+def changed_on_platform(
+    transaction: Transaction, saved: Path, grades: Mapping[str, tuple[str, str]], without_work: Iterable[str]
+) -> list[str]:
+    """Return the students who have a grade on the platform that we must not replace. Stage what to remember.
 
     Args:
         transaction: will publish the gradebook.
         saved: the folder in which the grades are remembered.
         grades: each student's grade in the class list, and ours.
+        without_work: the students who have handed in nothing. Instructors enter 0 for them, until a late file comes.
     """
-    replaceable = _read(saved / _FILE)  # each student's list ends with our latest grade
+    replaceable = _read(saved / _FILE)
+    for student in without_work:
+        replaceable.setdefault(student, ["0"])
     changed = []
     for student, (present, ours) in grades.items():
-        known = replaceable.setdefault(student, [])
-        if known[-1:] != [ours]:
-            known += [present, ours]
-        elif number(present) is not None and not any(_is_shown_as(grade, present) for grade in known):
+        known = replaceable.setdefault(student, [present])
+        if ours not in known[-1:]:
+            known.append(ours)
+        if places := [place for place, grade in enumerate(known) if _is_shown_as(grade, present)]:
+            del known[: places[0]]
+        elif number(present) is not None:
             changed.append(student)
     transaction.write(saved / _FILE, FORMAT.text({"grades": replaceable}))
     return changed

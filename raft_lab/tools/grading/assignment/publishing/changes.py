@@ -190,7 +190,7 @@ def _about_reweighted_corrections(old_rows: dict[str, StudentRow], new_rows: dic
 
 def _about_reweighted_marks(old_rows: dict[str, StudentRow], new_rows: dict[str, StudentRow]) -> Iterator[str]:
     """Yield a remark for each written question that has a new weight, although answers to it were marked."""
-    before = {task: cell for row in old_rows.values() for task, cell in row.cells.items() if cell.account.is_marked}
+    before = {task: cell for row in old_rows.values() for task, cell in row.cells.items() if cell.account.given}
     now = {task: cell for row in new_rows.values() for task, cell in row.cells.items() if task in before}
     for task, cell in now.items():
         if cell.max_points != before[task].max_points:
