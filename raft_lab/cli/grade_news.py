@@ -265,7 +265,7 @@ def _about_feedback(update: Update) -> Iterator[str]:
         reason = "have no .ipynb or .html file of their own in Canvas"
     else:
         lacking = without_page_in_moodle(results, roster)
-        reason = "cannot share a page with a group in the download"
+        reason = "cannot share a page with their group. Delete any older page of theirs in Moodle"
     if lacking:
         yield (
             f"{outputs.feedback_zip.name} lacks these students, who {reason}. "

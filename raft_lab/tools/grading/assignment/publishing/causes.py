@@ -51,7 +51,7 @@ def causes_of(task: str, old: StudentRow, new: StudentRow, in_both_tables: Colle
         causes.append(f"{task} is now worth {in_points(now.max_points)}")
     if (before.account.share, before.account.percent_off) != (now.account.share, now.account.percent_off):
         causes += [*about_files, *_about_rules(old, new, before, now)]
-    if before.account.given != now.account.given and (now.account.given or not about_files):
+    if before.account.given != now.account.given and not about_files:
         causes.append("your points in written.csv have changed" if before.account.given else FIRST_MARK)
     if not causes and old.rules == new.rules and before.account.share != now.account.share:
         return ["the answer was checked again"]
