@@ -74,7 +74,7 @@ def mutants_of(draft: str, code: str) -> list[Mutant]:
             continue
         # A number or a name alone would not say which place in the line is meant.
         shown = parents[node] if isinstance(node, ast.Constant | ast.Name | ast.Attribute) else node
-        for new in (*_other_values(node), *_with_less(node)):
+        for new in small_changes_of(node):
             change = _change_in_words(shown, _replaced(shown, node, new))
             changed = ast.unparse(_replaced(tree, node, new))
             by_cell.setdefault(changed, Mutant(line, change, changed))
@@ -89,6 +89,11 @@ def passes(check: Callable[[], Verdict | Mark]) -> bool:
             if not check().passed:
                 return False
         return check().passed
+
+
+def small_changes_of(node: ast.AST) -> list[ast.AST]:
+    """Return what a person might have written in place of this node by mistake."""
+    return [*_other_values(node), *_with_less(node)]
 
 
 def _other_values(node: ast.AST) -> Iterator[ast.AST]:

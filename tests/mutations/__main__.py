@@ -1,0 +1,143 @@
+"""Mutation testing: plant random bugs, one at a time, and see whether the quick suite notices them.
+
+    python -m mutations raft sim kv kube --seed 1
+
+This works in a copy of the checkout, and needs Python 3.12 or newer on Linux or macOS. For each bug, it first runs the
+tests that reach its line, and then the whole suite. A bug that survives may also change nothing: a person must judge.
+"""
+
+import argparse
+import hashlib
+import json
+import random
+import re
+import resource
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from mutations.bugs import Bug, bugs_in
+from suites import read_costs
+
+ROOT = Path(__file__).parents[2]
+CACHE = ROOT / ".pytest_cache" / "lines"
+PYTEST = (sys.executable, "-m", "pytest", "--suite=quick", "-n0", "-q", "--tb=no", "-o", "pythonpath=. tests")
+WITH_PLUGIN = (*PYTEST, "-p", "mutations.plugin")
+MAX_MEMORY = 8 << 30
+MIN_SECONDS, SLOWDOWN = 15, 4  # a run with a bug that takes longer than this has met an endless loop
+
+
+class Checkout:
+    """A copy of the repository, in which bugs are planted."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        shutil.copytree(ROOT, folder, ignore=shutil.ignore_patterns(".venv*", ".*_cache", "my-lessons"), symlinks=True)
+        self._costs = {file: cost.seconds for file, cost in read_costs()["quick"].items()}
+        self._lines = dict(self._lines_of_tests())
+
+    def catcher_of(self, bug: Bug, tries_whole_suite: bool) -> str:
+        """Return the first test that fails with this bug, or '' if none does."""
+        reaching = [test for test, lines in self._lines.items() if not lines.get(bug.file, set()).isdisjoint(bug.lines)]
+        own_folder = f"tests/{bug.file.split('/')[1]}/"
+        near = [test for test in reaching or self._lines if test.startswith(own_folder)]
+        far = [test for test in reaching if not test.startswith(own_folder)]
+        with self._planted(bug):
+            catcher = self._first_failure(near) or self._first_failure(far)
+            if catcher or not tries_whole_suite:
+                return catcher
+            return self._run(PYTEST, sum(self._costs.values()))
+
+    @contextmanager
+    def _planted(self, bug: Bug) -> Iterator[None]:
+        file = self.folder / bug.file
+        source = file.read_text(encoding="utf-8")
+
+        def write(text: str) -> None:
+            file.write_text(text, encoding="utf-8")
+            for compiled in file.parent.glob(f"__pycache__/{file.stem}.*"):  # its time stamp is too coarse
+                compiled.unlink()
+
+        write(bug.planted_in(source))
+        try:
+            yield
+        finally:
+            write(source)
+
+    def _first_failure(self, tests: list[str]) -> str:
+        if not tests:
+            return ""
+        files = sorted({test.partition("::")[0] for test in tests}, key=lambda file: (self._costs.get(file, 0), file))
+        chosen = self.folder.with_name("chosen.json")
+        chosen.write_text(json.dumps(tests), encoding="utf-8")
+        seconds = sum(self._costs.get(file, 1) for file in files)
+        return self._run((*WITH_PLUGIN, f"--only-from={chosen}", *files), seconds)
+
+    def _run(self, command: tuple[str, ...], usual_seconds: float) -> str:
+        seconds = int(MIN_SECONDS + SLOWDOWN * usual_seconds)
+
+        def limit() -> None:
+            resource.setrlimit(resource.RLIMIT_CPU, (seconds, seconds))
+            resource.setrlimit(resource.RLIMIT_DATA, (MAX_MEMORY, MAX_MEMORY))
+
+        try:
+            done = subprocess.run(
+                [*command, "-x"],
+                cwd=self.folder,
+                capture_output=True,
+                text=True,
+                preexec_fn=limit,
+                timeout=20 * seconds,
+            )
+        except subprocess.TimeoutExpired:
+            return "a test that hangs"
+        if done.returncode in (0, 5):  # 5 means that no test was chosen
+            return ""
+        failure = re.search(r"^(?:FAILED|ERROR) (.{1,150})", done.stdout, re.MULTILINE)
+        return failure[1] if failure else f"pytest, which ends with {done.returncode}"
+
+    def _lines_of_tests(self) -> Iterator[tuple[str, dict[str, set[int]]]]:
+        """Yield the lines that each quick test runs. They are recorded again only for the files that have changed."""
+        code = hashlib.sha256(b"".join(map(Path.read_bytes, sorted(ROOT.glob("raft_lab/**/*.py"))))).digest()
+        records = {
+            file: CACHE / hashlib.sha256(code + file.encode() + (ROOT / file).read_bytes()).hexdigest()
+            for file in self._costs
+        }
+        if missing := [file for file, record in records.items() if not record.exists()]:
+            output = self.folder.with_name("lines.jsonl")
+            subprocess.run([*WITH_PLUGIN, f"--lines-into={output}", *missing], cwd=self.folder, check=True)
+            lines = output.read_text(encoding="utf-8").splitlines(keepends=True)
+            CACHE.mkdir(parents=True, exist_ok=True)
+            for file in missing:
+                records[file].write_text("".join(line for line in lines if line.startswith(f'["{file}::')), "utf-8")
+        for record in records.values():
+            for test, lines_by_file in map(json.loads, record.read_text(encoding="utf-8").splitlines()):
+                yield test, {file: set(numbers) for file, numbers in lines_by_file.items()}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("places", nargs="+", help="folders or files in raft_lab")
+    parser.add_argument("--seed", type=int, default=0)
+    parser.add_argument("--count", type=int, default=25, help="how many bugs to plant in each place")
+    parser.add_argument("--only", type=int, nargs="+", help="plant only the bugs with these numbers")
+    parser.add_argument("--hurry", action="store_true", help="run only the tests that reach a bug's line")
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory() as folder:
+        checkout = Checkout(Path(folder).resolve() / "main")
+        for place in options.places:
+            bugs = bugs_in(ROOT / "raft_lab" / place, ROOT)
+            random.Random(options.seed).shuffle(bugs)
+            catchers = []
+            for number in options.only or range(1, min(options.count, len(bugs)) + 1):
+                catchers.append(checkout.catcher_of(bugs[number - 1], tries_whole_suite=not options.hurry))
+                outcome = f"caught by {catchers[-1]}" if catchers[-1] else "SURVIVED"
+                print(f"{number:3} {bugs[number - 1]}\n      {outcome}", flush=True)
+            print(f"{place}: {sum(map(bool, catchers))} of {len(catchers)} caught, drawn from {len(bugs)} bugs.")
+
+
+main()
