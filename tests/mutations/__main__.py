@@ -1,6 +1,6 @@
 """Mutation testing: plant random bugs, one at a time, and see whether the quick suite notices them.
 
-    python -m mutations raft sim kv kube --seed 1
+    python -m mutations --seed 1
 
 This works in a copy of the checkout, and needs Python 3.12 or newer on Linux or macOS. For each bug, it first runs the
 tests that reach its line, and then the whole suite. A bug that survives may also change nothing: a person must judge.
@@ -9,6 +9,7 @@ tests that reach its line, and then the whole suite. A bug that survives may als
 import argparse
 import hashlib
 import json
+import os
 import random
 import re
 import resource
@@ -24,6 +25,7 @@ from mutations.bugs import Bug, bugs_in
 from suites import read_costs
 
 ROOT = Path(__file__).parents[2]
+FOLDERS = ("raft", "sim", "kv", "kube")
 CACHE = ROOT / ".pytest_cache" / "lines"
 PYTEST = (sys.executable, "-m", "pytest", "--suite=quick", "-n0", "-q", "--tb=no", "-o", "pythonpath=. tests")
 WITH_PLUGIN = (*PYTEST, "-p", "mutations.plugin")
@@ -37,6 +39,7 @@ class Checkout:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         shutil.copytree(ROOT, folder, ignore=shutil.ignore_patterns(".venv*", ".*_cache", "my-lessons"), symlinks=True)
+        os.environ["PYTHONPATH"] = str(folder)  # for the processes that tests start
         self._costs = {file: cost.seconds for file, cost in read_costs()["quick"].items()}
         self._lines = dict(self._lines_of_tests())
 
@@ -102,7 +105,8 @@ class Checkout:
 
     def _lines_of_tests(self) -> Iterator[tuple[str, dict[str, set[int]]]]:
         """Yield the lines that each quick test runs. They are recorded again only for the files that have changed."""
-        code = hashlib.sha256(b"".join(map(Path.read_bytes, sorted(ROOT.glob("raft_lab/**/*.py"))))).digest()
+        sources = [file for folder in FOLDERS for file in sorted((ROOT / "raft_lab" / folder).rglob("*.py"))]
+        code = hashlib.sha256(b"".join(map(Path.read_bytes, sources))).digest()
         records = {
             file: CACHE / hashlib.sha256(code + file.encode() + (ROOT / file).read_bytes()).hexdigest()
             for file in self._costs
@@ -121,7 +125,7 @@ class Checkout:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("places", nargs="+", help="folders or files in raft_lab")
+    parser.add_argument("places", nargs="*", default=FOLDERS, help=f"any of {FOLDERS}, or files and folders in them")
     parser.add_argument("--seed", type=int, default=0)
     parser.add_argument("--count", type=int, default=25, help="how many bugs to plant in each place")
     parser.add_argument("--only", type=int, nargs="+", help="plant only the bugs with these numbers")

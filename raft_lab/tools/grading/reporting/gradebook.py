@@ -92,7 +92,7 @@ def remarks(class_list: ClassList, results: Results, title: str, title_source: s
         lines.append(f"Moodle will skip these grades, which are locked or overridden: {listed(locked, _MAX_NAMES)}.")
     if replaced:
         lines.append(
-            f"The import replaces these points, so check that you did not give them by hand: {listed(replaced, _MAX_NAMES)}."
+            f"The import replaces these points, so check that they are not your own: {listed(replaced, _MAX_NAMES)}."
         )
     return lines
 
