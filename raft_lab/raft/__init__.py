@@ -1,20 +1,20 @@
-"""A single Raft server, without a network, a clock or a user interface. It imports no other library.
+"""A single Raft server, without a network, a clock or a user interface.
 
-Read the files in this order, with the extended version of the Raft paper open:
+README.md has the order in which to read it, and a table from the paper's rules to these methods.
 
-    state.py, messages.py   the data of Figure 2. `State.machine`, the state machine, is in machine.py
-    log.py, membership.py   the log (5.3) and the configuration (6). The docstrings are enough at first
-    core.py                 how a server handles one event
-    election.py             sections 5.1, 5.2 and 5.4.1
-    replication.py          sections 5.3 and 5.4.2
-    snapshots.py            section 7
-    leadership.py           pre-vote, disruptive servers and leadership transfer
-    reconfiguration.py      section 6
-    clients.py              section 8
-    server.py               all parts together
-    rules.py, switching.py  turn single rules off or on, to show why each is needed
+    state.py, messages.py     the data of Figure 2. `State.machine`, the state machine, is in machine.py
+    log.py, membership.py     the log (5.3) and the configuration (6)
+    core.py                   how a server handles one event
+    election.py               sections 5.1, 5.2 and 5.4.1
+    replication.py            sections 5.3 and 5.4.2
+    snapshots.py              section 7
+    leadership.py             pre-vote, disruptive servers and leadership transfer
+    reconfiguration.py        section 6
+    clients.py                section 8
+    server.py                 all parts together
+    rules.py, switching.py    turn single rules off or on, to show why each is needed
     quorums.py, omissions.py  what the classes in the folder `relatives` change or leave out
-    guarding.py             the hook through which the folder `guard` runs a user's subclass
+    guarding.py               the hook through which the folder `guard` runs a user's subclass
 
 From core.py to server.py, the class in each file extends the class in the file before it.
 

@@ -14,7 +14,7 @@ class Election(Core):
         """All servers: on a higher term in any message, adopt that term and become a follower (5.1)."""
         if m.term > self.current_term:
             self.current_term = m.term
-            self.voted_for = None
+            self.voted_for = None  # only here: a vote that is cleared within its term could elect a second leader
             if self.steps_down():
                 self.role = Follower()
 
@@ -73,7 +73,7 @@ class Election(Core):
         )
         if granted:
             self.voted_for = m.src
-            self.reset_election_timer()
+            self.reset_election_timer()  # not after a refusal, or an outdated candidate could delay all better ones
         self.send(RequestVoteReply(self.id, m.src, self.current_term, granted))
 
     def may_vote_for(self, candidate: str) -> bool:
@@ -93,6 +93,7 @@ class Election(Core):
 
     def on_request_vote_reply(self, m: RequestVoteReply) -> None:
         """Candidates: count the votes of this term (section 5.2)."""
+        # A delayed vote from an earlier term must not count, and the set keeps a repeated one from counting twice.
         if isinstance(self.role, Candidate) and m.term == self.current_term and m.vote_granted:
             self.role = Candidate(self.role.votes | {m.src})
             self.tally()
@@ -107,6 +108,7 @@ class Election(Core):
         next_index = self.log.last_index + 1
         if self.appends_no_op():
             self.log = self.log.append(Entry(self.current_term, Noop()))
+        # Start with new records. Since this server last led, another leader may have overwritten what matched then.
         progress = Progress(next_index, round_end=self.log.last_index)
         self.role = Leader(FrozenMap(dict.fromkeys(self.peers, progress)))
         self.replicate()

@@ -58,6 +58,7 @@ class Leadership(Snapshots):
             and not self.follows_a_live_leader()
             and self.log_is_up_to_date(m.last_log_index, m.last_log_term)
         )
+        # Answer even an outdated request. Otherwise, its sender may never learn the current term.
         self.send(PreVoteReply(self.id, m.src, m.term if granted else self.current_term, granted))
 
     def on_pre_vote_reply(self, m: PreVoteReply) -> None:
@@ -104,7 +105,7 @@ class Leadership(Snapshots):
 
     def may_stay_leader(self, servers: Collection[str]) -> bool:
         """Return whether a leader that reaches only `servers`, including itself, can still do its work (6.2)."""
-        return self.has_quorum(servers)
+        return self.has_quorum(servers)  # counting them would include learners, which cannot commit anything
 
     # Leadership transfer (dissertation 3.10)
 

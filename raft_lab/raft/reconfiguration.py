@@ -100,7 +100,7 @@ class Reconfiguration(Leadership):
         if not isinstance(self.role, Leader) or self.log.configuration_index > self.commit_index:
             return
         latest = self.configuration
-        if latest.is_joint:
+        if latest.is_joint:  # even if an earlier leader began this change, which would otherwise never end
             self.append_configuration(Configuration(latest.voters, learners=latest.learners))
             self.replicate()
         elif not latest.is_voter(self.id):

@@ -87,11 +87,13 @@ class Replication(Election):
             self.refuse_term(m)
             return
         self.follow(m.src)
+        # A heartbeat must pass this check, too. The leader takes every success as proof that the logs match.
         if not self.log_matches(m.prev_log_index, m.prev_log_term):
             self.refuse_entries(m)
             return
         self.store_entries(m)
         match_index = self.known_match(m)
+        # `min` keeps an old leader's entries from being committed, and `max` a delayed message from undoing a commit.
         self.commit_index = max(self.commit_index, min(m.leader_commit, match_index))
         self.apply_committed()
         for read in m.reads:  # the leader has confirmed these reads of this server's clients (6.4)
@@ -115,7 +117,7 @@ class Replication(Election):
                 continue  # the snapshot covers it
             if index <= self.log.last_index:
                 if not self.conflicts(index, entry):
-                    continue
+                    continue  # a delayed message must not delete later entries, which the leader may have counted
                 self.log = self.log.truncate(index)
             self.log = self.log.append(*m.entries[offset:])
             return
@@ -180,7 +182,7 @@ class Replication(Election):
         if known is None:
             return
         if m.success:
-            self.note_match(m.src, m.match_index)
+            self.note_match(m.src, m.match_index)  # not our last index: the log may have grown since the request
         else:
             rejects_latest_request = m.prev_log_index == known.next_index - 1
             has_confirmed_that_entry = m.prev_log_index <= known.match_index
@@ -211,7 +213,7 @@ class Replication(Election):
         assert isinstance(self.role, Leader)
         known = self.role.progress[peer]
         has_advanced = match_index > known.match_index
-        match_index = max(known.match_index, match_index)
+        match_index = max(known.match_index, match_index)  # replies can overtake each other
         next_index = max(known.next_index, match_index + 1)
         if has_advanced or next_index > known.next_index:
             self.note_progress(peer, replace(known, next_index=next_index, match_index=match_index))
@@ -276,6 +278,7 @@ class Replication(Election):
 
     def may_commit(self, index: int) -> bool:
         """Return whether copies on a quorum commit entry `index`: only if it is from the current term (5.4.2)."""
+        # This is Figure 8: an older entry can be overwritten even after a majority has stored it.
         return self.log.term(index) == self.current_term
 
     def apply_committed(self) -> None:

@@ -22,7 +22,7 @@ class Snapshots(Replication):
 
     def on_compact(self) -> None:
         """Replace the applied entries of the log with a snapshot of the state machine (section 7)."""
-        index = self.last_applied
+        index = self.last_applied  # never further: an entry that is not committed may still be overwritten
         # There must be something new to compact. And if a rule is off, the log may have lost applied entries.
         if self.log.snapshot.last_included_index < index <= self.log.last_index:
             configuration = self.log.configuration_at(index)
@@ -39,7 +39,7 @@ class Snapshots(Replication):
             return
         self.follow(m.src)
         index = m.snapshot.last_included_index
-        if index > self.commit_index:
+        if index > self.commit_index:  # a delayed snapshot would take the state machine back in time
             self.log = self.log.compact(m.snapshot) if self.keeps_tail(m.snapshot) else Log(m.snapshot)
             self.commit_index = self.last_applied = index
             self.machine = m.snapshot.machine
@@ -47,6 +47,7 @@ class Snapshots(Replication):
 
     def keeps_tail(self, snapshot: Snapshot) -> bool:
         """Return whether to keep the entries after the snapshot: if the log has its last entry (Figure 13, step 6)."""
+        # The leader may have counted those entries towards a commit, so deleting them could lose it.
         return self.log.matches(snapshot.last_included_index, snapshot.last_included_term)
 
     def on_install_snapshot_reply(self, m: InstallSnapshotReply) -> None:
