@@ -90,12 +90,14 @@ def pytest_choose_samples(items: list[pytest.Item]) -> None:
     """Give the mark `nightly` to all but N cases of a test with the mark `sample(N)`.
 
     The cases are chosen by a hash of their names. So they are spread evenly, and a new case displaces at most one.
+    With `per`, each value of that parameter gets N cases.
     """
     cases = defaultdict(list)
     for item in items:
         if (sample := item.get_closest_marker("sample")) and not item.get_closest_marker("nightly"):
-            cases[item.nodeid.partition("[")[0], sample.args[0]].append(item)
-    for (_, size), of_one_test in cases.items():
+            group = item.callspec.params[sample.kwargs["per"]] if sample.kwargs else None
+            cases[item.nodeid.partition("[")[0], group, sample.args[0]].append(item)
+    for (_, _, size), of_one_test in cases.items():
         of_one_test.sort(key=lambda case: hashlib.sha256(case.name.encode()).digest())
         for case in of_one_test[size:]:
             case.add_marker("nightly")

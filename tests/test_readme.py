@@ -14,6 +14,7 @@ ROOT = Path(__file__).parents[1]
 LESSONS = ROOT / "lessons"
 MANUAL = LESSONS / "manual"
 README = (ROOT / "README.md").read_text(encoding="utf-8")
+ENGINES_PAGE = (ROOT / "raft_lab" / "raft" / "README.md").read_text(encoding="utf-8")
 INSTALLING = (MANUAL / "installing.md").read_text(encoding="utf-8")
 CHARACTERS_ON_GITHUB = 88  # longer lines of code are cut off at the edge
 
@@ -62,6 +63,34 @@ def test_the_question_gets_the_answer_that_the_text_gives() -> None:
 
     assert "Can these logs occur? Yes." in str(names["answer"])
     assert "Who can win the next election? S2 and S3." in str(names["answer"])
+
+
+@pytest.mark.slow
+def test_the_changed_rule_gets_the_answer_that_the_text_gives() -> None:
+    names = {}
+    exec(block_after("from older terms?").replace("\nfuzz(", "\nreport = fuzz("), names)
+
+    assert str(names["report"]).startswith("Not safe")
+    assert "committed" in str(names["report"]).splitlines()[0]
+
+
+def lines_in(*patterns: str) -> int:
+    return sum(file.read_bytes().count(b"\n") for pattern in patterns for file in ROOT.glob(f"raft_lab/{pattern}"))
+
+
+def test_the_sizes_are_true() -> None:
+    six_files = re.findall(r"(?m)^\d\. \[`(\w+\.py)`\]", ENGINES_PAGE)
+    assert len(six_files) == 6
+    assert lines_in(*(f"raft/{name}" for name in six_files)) < 1000
+    assert f"about {round(lines_in('**/*.py', '**/*.js', '**/*.css'), -5):,} lines" in README
+
+
+def test_each_method_on_the_engines_page_is_in_its_file() -> None:
+    rows = re.findall(r"\| `(\w+)` \| \[(\w+\.py)\]", ENGINES_PAGE)
+    assert len(rows) > 10
+    assert [
+        name for name, file in rows if f"def {name}(" not in (ROOT / "raft_lab/raft" / file).read_text("utf-8")
+    ] == []
 
 
 def test_it_is_short() -> None:

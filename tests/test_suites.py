@@ -1,5 +1,6 @@
 """The quick tests and the rest make up the whole, and a run says what it has left out."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -73,6 +74,14 @@ def test_a_sample_always_has_the_same_cases_and_the_others_run_at_night(run):
     assert len(sample) == 3
     assert len(sample & passed(21)) >= 2
     assert len(sample | passed(20, "-m", "nightly")) == 20
+
+
+def test_a_sample_can_have_cases_for_each_value_of_a_parameter(run):
+    test = SAMPLED.format(count=5).replace("(3)", '(2, per="task")\n@pytest.mark.parametrize("task", "abc")')
+    lines = run(test.replace("(number)", "(number, task)")).outlines
+    assert sorted(re.search(r"\b[abc]\b", line.partition("[")[2])[0] for line in lines if "PASSED" in line) == [
+        *"aabbcc"
+    ]
 
 
 def test_the_quick_suite_says_what_it_left_out_even_if_workers_ran_it(run):

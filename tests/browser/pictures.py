@@ -1,6 +1,6 @@
 """Take the pictures in `lessons/images`, in a real JupyterLab. `animation.py` records the animation.
 
-python -m browser.pictures                # in the folder tests; needs pillow, Go and kubectl, and the font Inter
+python -m browser.pictures                # in the folder tests; needs pillow, Go, Kubernetes, and the font Inter
 python -m browser.pictures game incident  # some of them
 """
 
@@ -164,6 +164,20 @@ def kubernetes(studio: Studio) -> Image.Image:
     return studio.shoot(cells.nth(1))
 
 
+def real_kubernetes(studio: Studio) -> Image.Image:
+    """The real control plane on the one-page Raft, after Raft's leader and a scheduler have been killed."""
+    cells = studio.run(
+        "real-kubernetes",
+        "from raft_lab import as_server, one_page\nfrom raft_lab.kv import KVServer\nfrom raft_lab.tools import serve\n"
+        "serve.real_kubernetes(as_server(one_page.Raft, KVServer))",
+    )
+    panel = cells.locator(".rl-control-plane")
+    for label in ("Run kubectl", "Find it", "Crash S", "Kill scheduler", "Ask kubectl"):
+        panel.locator(".rl-tour-button", has_text=label).click()
+    panel.get_by_text("Seat 14 is still sold.").first.wait_for()
+    return studio.shoot(panel)
+
+
 def grading(studio: Studio) -> Image.Image:
     """The page of an invented student who got one of three tasks wrong."""
     answers = {name: GRADED[name].solution for name in ("up-to-date", "tally")}
@@ -178,7 +192,7 @@ def grading(studio: Studio) -> Image.Image:
 
 SUBJECTS: dict[str, Callable[[Studio], Image.Image]] = {
     take.__name__.replace("_", "-"): take
-    for take in (python, shortest_run, game, any_language, incident, kubernetes, grading)
+    for take in (python, shortest_run, game, any_language, incident, kubernetes, real_kubernetes, grading)
 }
 
 

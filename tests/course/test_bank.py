@@ -25,7 +25,7 @@ def each(bank: dict[str, dict[str, str]]):
     return pytest.mark.parametrize(("name", "title"), rows, ids=[f"{name}: {title}" for name, title in rows])
 
 
-@pytest.mark.sample(20)
+@pytest.mark.sample(1, per="name")
 @each(ALL_RIGHT)
 def test_a_right_answer_that_looks_different_passes(name: str, title: str) -> None:
     exercise = GRADED[name].exercise
@@ -34,7 +34,7 @@ def test_a_right_answer_that_looks_different_passes(name: str, title: str) -> No
     assert verdict.points == exercise.points
 
 
-@pytest.mark.sample(25)
+@pytest.mark.sample(1, per="name")
 @each(ALL_WRONG)
 def test_a_wrong_answer_is_caught_and_told(name: str, title: str) -> None:
     exercise = GRADED[name].exercise
@@ -44,7 +44,7 @@ def test_a_wrong_answer_is_caught_and_told(name: str, title: str) -> None:
     assert len(verdict.summary) > 10
 
 
-@pytest.mark.sample(45)
+@pytest.mark.sample(2, per="name")
 @each(NEARLY_RIGHT)
 @pytest.mark.tools
 def test_a_nearly_right_answer_gets_no_tick(name: str, title: str) -> None:

@@ -8,10 +8,14 @@ from course import answer_cells
 from raft_lab.course.lessons.answer_cells import split
 from raft_lab.course.lessons.graded import GRADED
 
-each = pytest.mark.parametrize("graded", GRADED.values(), ids=GRADED)
+each = pytest.mark.parametrize(
+    "graded",
+    [pytest.param(task, marks=() if task.lesson < "08" else pytest.mark.nightly) for task in GRADED.values()],
+    ids=GRADED,
+)
+"""The later lessons' tests in a browser check their solutions, too."""
 
 
-@pytest.mark.sample(8)
 @pytest.mark.slow
 @each
 def test_the_solution_earns_all_points(graded) -> None:
@@ -20,7 +24,6 @@ def test_the_solution_earns_all_points(graded) -> None:
     assert verdict.points == graded.exercise.points > 0
 
 
-@pytest.mark.sample(8)
 @pytest.mark.slow
 @each
 def test_the_draft_earns_nothing_and_is_told_why(graded) -> None:

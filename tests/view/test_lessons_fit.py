@@ -10,7 +10,8 @@ from repetitions import repetitions
 from view.fit import fit_problems, phone_problems
 from view.gallery import LESSONS, NOTEBOOK_ON_A_LAPTOP, PHONE, Shown, widgets_of
 
-OTHER_LESSONS = sorted({path.name[:2] for path in LESSONS.glob("[0-9][0-9]-*.ipynb")} - {"01"})
+NUMBERS = sorted(path.name[:2] for path in LESSONS.glob("[0-9][0-9]-*.ipynb"))
+COURSE, LATER_LESSONS = NUMBERS[:8], NUMBERS[8:]
 SITE_MARGINS = 24
 LARGER_NOTEBOOKS = {
     "without the file browser": {"width": 1250, "height": 529},
@@ -34,7 +35,7 @@ CONFUSIONS = """(widget) => {
 
 
 @pytest.mark.usefixtures("fast_animations")
-@pytest.mark.parametrize("lesson", ["01", *repetitions(*OTHER_LESSONS)])
+@pytest.mark.parametrize("lesson", [*COURSE, *repetitions(*LATER_LESSONS)])
 def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):
     problems = {}
     for cell, widget in widgets_of(lesson):
