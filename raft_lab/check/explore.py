@@ -49,7 +49,7 @@ class Report(Value):
     """The result of an exploration.
 
     Attributes:
-        states: how many different situations it reached. With symmetry, situations that differ only in the servers'
+        states: how many different states it reached. With symmetry, states that differ only in the servers'
             names count once.
         transitions: how many actions it tried.
         depth: the length of the longest run that led somewhere new.
@@ -67,7 +67,7 @@ class Report(Value):
         bytes_per_state: memory for each state, including remembered steps, measured with `sys.getsizeof`.
         difference: the smallest situation in which the class differs from Raft, if it was looked for.
         has_goal: whether the search was given `until`.
-        levels: how many situations it first reached after 0, 1, 2 and more actions.
+        levels: how many states it first reached after 0, 1, 2 and more actions.
         promises: in words, which invariants it checked, and which of Raft's it left out. It is '' for a class that
             makes all of Raft's promises.
         refused: the names of the bounds that it has set to 0, because the servers refuse such actions.
@@ -188,7 +188,7 @@ def explore(
         reach: questions about a world, by name. The report says which of them came true in some run. A search that
             never reaches a leader proves nothing.
         until: stop at the nearest world for which this is true; the report has the run to it.
-        symmetry: whether to treat situations that differ only in the servers' names as one. "auto" does so where it
+        symmetry: whether to treat states that differ only in the servers' names as one. "auto" does so where it
             cannot miss anything. The handlers must treat all servers alike, which only Raft's own are known to do
             (except when they choose a successor after a change of members). The search must have no questions, since
             a question or an invariant of yours may name a server. There must be at most five servers, which have 120

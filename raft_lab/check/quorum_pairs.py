@@ -30,10 +30,10 @@ class PairResult(Value):
         size: how many servers the cluster has.
         elect: how many votes make a leader.
         commit: how many copies commit an entry.
-        situations: how many different situations the search looked at, each after a whole election or order.
+        situations: how many different states the search looked at, each after a whole election or order.
         counterexample: a run that loses a committed command, or None. In a shop, it goes on until Ben is turned away
             at the door. None is no proof that the pair is safe.
-        any_commit: whether the servers committed an order in any situation. Otherwise, they had nothing to lose.
+        any_commit: whether the servers committed an order in any state. Otherwise, they had nothing to lose.
     """
 
     size: int
@@ -51,7 +51,7 @@ class PairResult(Value):
         if not self.any_commit:
             return f"{pair}: these servers never committed an order, so the search could not test them."
         return (
-            f"{pair}: the search found no loss in {self.situations:,} situations. It let S1 and S{self.size} each try "
+            f"{pair}: the search found no loss in {self.situations:,} states. It let S1 and S{self.size} each try "
             "to win one election and to commit one order. It tried every sequence, and each order reached any number "
             "of neighbours. This is not a proof."
         )
@@ -99,11 +99,11 @@ def search_pair(server: type[Server], size: int, elect: int, commit: int) -> Pai
         [election(first), order(first, order_for(cluster, "Ben", WANTED_SEAT))],
         [election(last), order(last, order_for(cluster, "Cleo", WANTED_SEAT))],
     ]
-    situations = 0
+    states = 0
     found = None
     any_commit = False
     for path in interleavings(Path(cluster.world), scripts):
-        situations += 1
+        states += 1
         any_commit = any_commit or _has_committed_an_order(path.world)
         if _lost_command(path.world) is None:
             continue
@@ -113,7 +113,7 @@ def search_pair(server: type[Server], size: int, elect: int, commit: int) -> Pai
         found = found or _counterexample(cluster, path, _lost_command)
         if not cluster.world.is_shop:  # in a shop, a later loss may still harm Ben
             break
-    return PairResult(size, elect, commit, situations, found, any_commit)
+    return PairResult(size, elect, commit, states, found, any_commit)
 
 
 def search_pairs(server: type[Server], size: int) -> dict[tuple[int, int], PairResult]:

@@ -70,16 +70,16 @@ def order(leader: str, command: str) -> Round:
 def interleavings(start: Path, scripts: Sequence[Sequence[Round]]) -> Iterator[Path]:
     """Play the rounds of all scripts in every order that keeps the order within each script.
 
-    Yield the path after each round, those with fewer rounds first. A situation that was reached before is left out.
+    Yield the path after each round, those with fewer rounds first. A world that was reached before is left out.
     """
     level = [(start, (0,) * len(scripts))]  # each path, with how many rounds of each script it has played
     while level:
         reached: dict[object, tuple[Path, tuple[int, ...]]] = {}
         for before, played_before in level:
             for path, played in _next_rounds(before, played_before, scripts):
-                situation = (path.world.servers, path.world.ghosts, played)  # each round begins with its own partition
-                if situation not in reached:
-                    reached[situation] = (path, played)
+                state = (path.world.servers, path.world.ghosts, played)  # each round begins with its own partition
+                if state not in reached:
+                    reached[state] = (path, played)
                     yield path
         level = list(reached.values())
 

@@ -179,11 +179,11 @@ SHOPS = tuple(map(_shop_that_shows, _HARMS))
 TheosShop0, TheosShop1, TheosShop2, TheosShop3, TheosShop4, TheosShop5 = SHOPS  # their names in saved runs
 
 
-def _start(situation: Callable[[type[Shop]], Cluster], harm: _Harm | None = None) -> Callable[[], Cluster]:
-    """Return a function that makes a cluster whose step 0 is this situation. Its picture shows the `harm`."""
+def _start(scenario: Callable[[type[Shop]], Cluster], harm: _Harm | None = None) -> Callable[[], Cluster]:
+    """Return a function that makes a cluster whose step 0 is this scenario. Its picture shows the `harm`."""
 
     def begin() -> Cluster:
-        cluster = situation(SHOPS[_HARMS.index(harm)])
+        cluster = scenario(SHOPS[_HARMS.index(harm)])
         return Cluster.at(cluster.world, timing=cluster.schedule.timing)
 
     return begin
@@ -191,12 +191,12 @@ def _start(situation: Callable[[type[Shop]], Cluster], harm: _Harm | None = None
 
 def _claim_against(
     harm: _Harm,
-    situation: Callable[[type[Shop]], Cluster],
+    scenario: Callable[[type[Shop]], Cluster],
     task: str,
     is_too_late: Callable[[World], bool] | None = None,
 ) -> Claim:
     """Return the claim that a `harm` never happens."""
-    return Claim(_start(situation, harm), task, lambda world: any(harm(world)), is_too_late=is_too_late)
+    return Claim(_start(scenario, harm), task, lambda world: any(harm(world)), is_too_late=is_too_late)
 
 
 _ELECT_A_LEADER_WITHOUT_THE_SALE = "Get a leader elected that lacks Ben's sale."

@@ -74,7 +74,7 @@ def _elect_s1_for_term_4(director: Director, *others: str) -> None:
 
 
 def _handed_over(cluster: Cluster, server: type[Server], function: str) -> Cluster:
-    """Return a cluster of this class that begins in the same situation, after Mia has gone home."""
+    """Return a cluster of this class that begins in the same state, after Mia has gone home."""
     cluster.swap(with_rules(server, "one entry a message"))
     world = cluster.world
     diary = Customers(visits=world.customers.visits.without("Mia"), earlier_orders=FrozenMap({"Mia": 1}))

@@ -93,7 +93,7 @@ class Play:
 
     @property
     def position(self) -> Position:
-        """The situation now, as the referee knows it."""
+        """The position now, as the referee knows it."""
         so_far = self.made or self.prepared
         return so_far[-1].position if so_far else self._opening
 

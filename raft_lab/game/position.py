@@ -1,4 +1,4 @@
-"""A situation in a game, as a small value that a search can compare and remember quickly."""
+"""A position in a game, as a small value that a search can compare and remember quickly."""
 
 from typing import Generic, NamedTuple, TypeVar
 

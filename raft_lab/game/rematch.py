@@ -84,7 +84,7 @@ class Rematch:
     def _lasting_difference(self, attempt: Play) -> TurningPoint | None:
         # Raft and a backup differ in every single step, so only the outcomes of their moves can be compared.
         is_raft = not has_backup(attempt.level.board.server)
-        summary = _situation if is_raft else _leaders_and_tickets
+        summary = _position if is_raft else _leaders_and_tickets
         found = None
         for number, (without, repeated) in enumerate(zip(attempt.made, self.moves, strict=True)):
             with_rule = repeated.made
@@ -121,7 +121,7 @@ def _first_differing_steps(with_rule: Made, without: Made) -> tuple[Step, Step]:
     return next(((one, other) for one, other in pairs if effect(one) != effect(other)), (with_rule.end, without.end))
 
 
-def _situation(made: Made) -> tuple[object, ...]:
+def _position(made: Made) -> tuple[object, ...]:
     """Return the servers, the customers and the messages in flight after a move."""
     at = made.position
     return [_essentials(state) for state in at.states], at.customers, [message.value for message in at.flying]

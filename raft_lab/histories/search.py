@@ -1,10 +1,10 @@
 """Search for an order that explains a history: Wing and Gong's algorithm with Lowe's cache, as in Porcupine.
 
 The search places one operation after another. It chooses among those that were called before the earliest return that
-is still to be placed. If none fits, it backtracks. It never enters the same situation twice.
+is still to be placed. If none fits, it backtracks. It never enters the same node twice.
 
 Answered operations are numbered in order of return, and the unanswered ones come after them. The model's states are
-numbered in the order in which the search finds them. For speed, a situation of the search is four integers:
+numbered in the order in which the search finds them. For speed, a node of the search is four integers:
 
     base                the lowest number that is not placed; all operations before it are placed
     placed_answered     a bit mask of the answered operations that are placed after it: bit i is operation `base + i`
@@ -31,8 +31,8 @@ _DOES_NOT_FIT = -1  # in place of the number of a state
 
 
 @dataclass(slots=True)
-class _Situation:
-    """A situation of the search, and the operations that have not been tried from there.
+class _Node:
+    """A node of the search, and the operations that have not been tried from there.
 
     The module's docstring explains the first four fields.
 
@@ -101,7 +101,7 @@ class OrderSearch:
         # For each `(base, placed_answered, state)` that the search has reached, the `placed_unanswered` of each visit
         self._visited: dict[tuple[int, int, int], list[int]] = {}
         self._order: list[int] = []  # the numbers of the placed operations
-        self._stack: list[_Situation] = []  # the situations to which the search can backtrack
+        self._stack: list[_Node] = []  # the nodes to which the search can backtrack
         self._enter(base=0, placed_answered=0, placed_unanswered=0, state=0)
 
     @property
@@ -118,14 +118,14 @@ class OrderSearch:
                 self.found_order = False
                 self.failed = True
                 return
-            situation = self._stack[-1]
-            if situation.untried_answered or situation.untried_unanswered:
-                self._try_next_operation(situation)
+            node = self._stack[-1]
+            if node.untried_answered or node.untried_unanswered:
+                self._try_next_operation(node)
             else:
                 self._stack.pop()
 
     def states_before(self, number: int) -> list[Any]:
-        """Return the model's states in all visited situations in which this answered operation could be placed next."""
+        """Return the model's states in all visited nodes in which this answered operation could be placed next."""
         earliest_base = bisect_left(self.returns, self.operations[number].called)
         states = set()
         for base, placed_answered, state in self._visited:
@@ -165,34 +165,34 @@ class OrderSearch:
             self._states.append(model_state)
         return number
 
-    def _try_next_operation(self, situation: _Situation) -> None:
+    def _try_next_operation(self, node: _Node) -> None:
         """Try to place one more operation. Answered ones come first, and of those, the one that returns first."""
-        del self._order[situation.order_length :]  # undo what earlier attempts from this situation have placed
+        del self._order[node.order_length :]  # undo what earlier attempts from this node have placed
         self.steps += 1
-        placed_answered = situation.placed_answered
-        placed_unanswered = situation.placed_unanswered
-        if situation.untried_answered:
-            bit = situation.untried_answered & -situation.untried_answered
-            situation.untried_answered ^= bit
+        placed_answered = node.placed_answered
+        placed_unanswered = node.placed_unanswered
+        if node.untried_answered:
+            bit = node.untried_answered & -node.untried_answered
+            node.untried_answered ^= bit
             placed_answered |= bit
-            number = situation.base + bit.bit_length() - 1
+            number = node.base + bit.bit_length() - 1
         else:
-            bit = situation.untried_unanswered & -situation.untried_unanswered
-            situation.untried_unanswered ^= bit
+            bit = node.untried_unanswered & -node.untried_unanswered
+            node.untried_unanswered ^= bit
             placed_unanswered |= bit
             number = self._answered_count + bit.bit_length() - 1
 
-        state = self._state_after(number, situation.state)
+        state = self._state_after(number, node.state)
         if state == _DOES_NOT_FIT:
             return
         is_unanswered = number >= self._answered_count
-        if is_unanswered and state == situation.state:
+        if is_unanswered and state == node.state:
             return  # an unanswered operation that changes nothing explains nothing
         self._order.append(number)
-        self._enter(situation.base, placed_answered, placed_unanswered, state)
+        self._enter(node.base, placed_answered, placed_unanswered, state)
 
     def _enter(self, base: int, placed_answered: int, placed_unanswered: int, state: int) -> None:
-        """Put a situation on the stack, unless it completes the order, is a dead end, or has been visited before."""
+        """Put a node on the stack, unless it completes the order, is a dead end, or has been visited before."""
         base, placed_answered = self._place_fitting_reads(base, placed_answered, state)
         if base > self.furthest:
             self.furthest = base
@@ -213,10 +213,10 @@ class OrderSearch:
 
         untried_answered = self._next_writes[base] & ~placed_answered
         untried_unanswered = self._next_unanswered[base] & ~placed_unanswered
-        situation = _Situation(
+        node = _Node(
             base, placed_answered, placed_unanswered, state, untried_answered, untried_unanswered, len(self._order)
         )
-        self._stack.append(situation)
+        self._stack.append(node)
 
     def _place_fitting_reads(self, base: int, placed_answered: int, state: int) -> tuple[int, int]:
         """Place all reads that fit the state, and return the new `base` and `placed_answered`.

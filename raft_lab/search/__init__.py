@@ -1,1 +1,1 @@
-"""The engine of `explore`: visit every situation that a cluster can reach within given bounds."""
+"""The engine of `explore`: visit every world that a cluster can reach within given bounds."""

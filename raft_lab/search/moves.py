@@ -19,7 +19,7 @@ from raft_lab.sim.world import World
 class Bounds(Value):
     """Limits for every run of a search.
 
-    If a situation exceeds the bound `messages`, the search still checks it but does not continue from it.
+    If a world exceeds the bound `messages`, the search still checks it but does not continue from it.
 
     Two things have no bound. Reads by lease need clocks, which stand still in a search; use `fuzz` for them. A new
     server does nothing until it is added, so boot it before the search and allow `reconfigurations`.
@@ -47,7 +47,7 @@ class Bounds(Value):
         transfers: how many times an administrator asks a leader to hand over.
         compactions: how many times a server replaces applied entries with a snapshot.
         depth: the most actions in a run.
-        states: the most situations in the whole search.
+        states: the most worlds in the whole search.
         wipes: how many crashed servers restart with an empty disk; at least as many may crash. This breaks some
             invariants at once: choose others.
 

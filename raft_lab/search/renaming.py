@@ -1,4 +1,4 @@
-"""Give the servers other names. To Raft the situation stays the same, but a student's handler may prefer S1."""
+"""Give the servers other names. To Raft the world stays the same, but a student's handler may prefer S1."""
 
 import functools
 import itertools

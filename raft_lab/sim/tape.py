@@ -68,7 +68,7 @@ class _WeaklyReferable:
 
 
 class Step(Value, _WeaklyReferable):
-    """One step of a run: an action, and the situation that it led to. It prints as a sentence.
+    """One step of a run: an action, and the world that it led to. It prints as a sentence.
 
     Attributes:
         id: the number of the step, in the order in which steps were added. 0 is the beginning.

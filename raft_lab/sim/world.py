@@ -1,6 +1,6 @@
 """The world: every server, every message in flight and every broken link, as one value.
 
-It has only the protocol's state, without time or order of messages. Situations that Raft cannot tell apart are equal.
+It has only the protocol's state, without time or order of messages. Worlds that Raft cannot tell apart are equal.
 """
 
 from __future__ import annotations

@@ -28,7 +28,7 @@ Scenario = Callable[[type[Server]], Cluster]
 
 @dataclass(frozen=True)
 class Bug:
-    """A bug, what it breaks, and the situation that shows it."""
+    """A bug, what it breaks, and the state that shows it."""
 
     number: int
     server: type[Server]

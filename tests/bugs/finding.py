@@ -16,7 +16,7 @@ class Finding:
     """The result of the method that is meant for the bug.
 
     Attributes:
-        states: situations looked at; for a stuck run, steps.
+        states: states looked at; for a stuck run, steps.
         seconds: how long it took, the scenario included.
         counterexample: the run, for a bug of safety.
         goes_on: whether a healed cluster went on, for one of liveness.

@@ -1,4 +1,4 @@
-"""Situations from which the bugs show."""
+"""States from which the bugs show."""
 
 from __future__ import annotations
 

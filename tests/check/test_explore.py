@@ -144,7 +144,7 @@ def test_it_sees_what_a_search_without_any_ideas_sees(model):
     search = Search(engine)
     found = search.run(bounds.depth)
     assert (found.states, found.transitions, found.depth) == (len(seen.states), seen.transitions, seen.depth)
-    assert {situation(engine, search, state) for state in search.parents if state & BEYOND != BEYOND} == seen.states
+    assert {world_of(engine, search, state) for state in search.parents if state & BEYOND != BEYOND} == seen.states
     assert len(seen.states) > 100
 
 
@@ -229,7 +229,7 @@ SYMMETRIC = (
 @pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize("model", SYMMETRIC)
-def test_with_symmetry_one_situation_of_each_orbit_is_left(model):
+def test_with_symmetry_one_state_of_each_orbit_is_left(model):
     make, limits = MODELS[model]
     cluster, bounds = make(), Bounds(**limits)
     names = list(cluster.servers)
@@ -239,13 +239,13 @@ def test_with_symmetry_one_situation_of_each_orbit_is_left(model):
         for world, left in naive.search(cluster, bounds).states
     }
     report = explore(cluster, bounds=bounds)
-    assert sum(map(len, orbits)) == len(frozenset[Any]().union(*orbits)), "no situation is in two orbits"
+    assert sum(map(len, orbits)) == len(frozenset[Any]().union(*orbits)), "no state is in two orbits"
     assert report.states == len(orbits)
     assert report.symmetry == len(orders) > 1
     assert "with servers treated as interchangeable" in str(report)
 
 
-def situation(engine, search, state):
+def world_of(engine, search, state):
     vector, bag = search.parts(state)
     left = engine.locals.seen[vector[-1]]
     return engine.world(vector, bag), tuple(getattr(left, name) for name in naive.BUDGETS)
@@ -290,7 +290,7 @@ def test_what_is_not_there_is_not_found():
 
 
 def test_questions_are_asked_of_every_server():
-    """Questions may name servers, so no situation represents another: here, only S2 may lead."""
+    """Questions may name servers, so no state represents another: here, only S2 may lead."""
     report = explore(Cluster(3), term=1, reach={"S2 leads": lambda w: w.servers["S2"].is_leader})
     assert report.reached == {"S2 leads": True}
 

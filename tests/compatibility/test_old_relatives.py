@@ -22,6 +22,6 @@ def test_a_run_has_the_same_steps_and_states(name):
 
 @pytest.mark.parametrize("name", SHARED)
 @pytest.mark.parametrize("form", ["line", "link"])
-def test_a_shared_run_leads_to_the_same_situation_as_its_file(name, form):
+def test_a_shared_run_leads_to_the_same_state_as_its_file(name, form):
     cluster = Cluster.from_share(SHARED[name][form])
     assert (cluster.world, cluster.differs) == (Cluster.load(FOLDER / f"{name}.json").world, "")

@@ -53,7 +53,7 @@ def test_only_a_crash_exposes_the_second_patch(bound: str, is_found: bool) -> No
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("states", "headline"), [(100, "gave up after 100"), (50_000, "found nothing")])
-def test_the_bars_of_a_search_add_up_to_its_situations(states: int, headline: str) -> None:
+def test_the_bars_of_a_search_add_up_to_its_states(states: int, headline: str) -> None:
     report = explore(Cluster(3, server=Shop), term=1, commands=0, states=states)
     assert sum(report.levels) == report.states
     assert len(report.levels) == report.depth + 1

@@ -14,7 +14,7 @@ from raft_lab.course.card.contents import contents
 from raft_lab.course.proof.contents import contents as proof_contents
 from raft_lab.tools.website.content.wording import worded_for_page
 from raft_lab.view.lab import Lab
-from raft_lab.view.lab.encoding.situation import caption_in_lab
+from raft_lab.view.lab.encoding.caption import caption_in_lab
 from view.gallery import widgets_of
 
 FOLD = re.compile(r"<details>\s*<summary>(.*?)</summary>.*?</details>", flags=re.DOTALL)

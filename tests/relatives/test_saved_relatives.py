@@ -39,7 +39,7 @@ def is_the_same(opened: Cluster, cluster: Cluster) -> bool:
 
 
 @pytest.mark.parametrize("server", CLASSES)
-def test_a_file_a_line_and_a_link_lead_to_the_same_situation(server, tmp_path):
+def test_a_file_a_line_and_a_link_lead_to_the_same_state(server, tmp_path):
     cluster = during_an_election(server)
     cluster.save(tmp_path / "run.json")
     assert is_the_same(Cluster.load(tmp_path / "run.json"), cluster)
@@ -108,7 +108,7 @@ def test_a_forged_link_is_refused(settings, reason):
         (lambda: during_an_election(Paxos), Server, "Server is not Paxos"),
     ],
 )
-def test_a_first_situation_that_does_not_fit_its_class_is_refused(story, server, reason, tmp_path):
+def test_a_first_state_that_does_not_fit_its_class_is_refused(story, server, reason, tmp_path):
     forged = Cluster.at(replace(story().world, behaviour=server))
     forged.save(tmp_path / "run.json")
     with pytest.raises(TraceError, match=reason):

@@ -6,14 +6,14 @@ import zlib
 
 from raft_lab import Shop
 from raft_lab.sim import scenarios
-from raft_lab.sim.saved import links, situation
+from raft_lab.sim.saved import links, prepared_start
 from raft_lab.sim.saved.values import encode
 
 
 def with_start(data: object) -> str:
-    """Return a line whose first situation is this JSON, or these bytes."""
+    """Return a line whose first state is this JSON, or these bytes."""
     text = data if isinstance(data, bytes) else json.dumps(data).encode()
-    packer = zlib.compressobj(9, zdict=situation._USUAL_TEXT)
+    packer = zlib.compressobj(9, zdict=prepared_start._USUAL_TEXT)
     word = base64.b64encode(packer.compress(text) + packer.flush(), b"-.").decode().rstrip("=")
     return f"raft-lab:1;3;server=Shop;from=1{word}"
 
@@ -56,7 +56,7 @@ HOSTILE = {
         "pods cannot 'save'",
     ),
     "a compression bomb": (with_start(b" " * 10_000_000), "more than 200000 bytes"),
-    "a start that is not compressed": ("raft-lab:1;3;from=1AAAA", "its first situation is damaged"),
+    "a start that is not compressed": ("raft-lab:1;3;from=1AAAA", "its first state is damaged"),
     "a start of a later version": ("raft-lab:1;3;from=2AAAA", "has version '2'"),
     "a start of another type": (with_start([{"is": "Server"}]), "expected World"),
     "a huge index": (forged('"last_included_index": 0', '"last_included_index": 1000000000'), "too large a number"),

@@ -42,7 +42,7 @@ def test_servers_that_are_no_shop_have_no_customers(blank_page: Any) -> None:
     expect(page.locator(".rl-client")).to_have_count(0)
 
 
-@pytest.mark.parametrize(("states", "said"), [(20_000, "found nothing"), (100, "gave up after 100 situations")])
+@pytest.mark.parametrize(("states", "said"), [(20_000, "found nothing"), (100, "gave up after 100 states")])
 def test_a_search_without_a_counterexample_says_whether_it_finished(blank_page: Any, states: int, said: str) -> None:
     page = Shown(blank_page, search(Shop, term=1, states=states)).page
     expect(page.locator(".rl-headline")).to_contain_text(said)

@@ -58,14 +58,14 @@ def test_on_any_way_through_the_recording_a_session_gives_the_same_answers():
     recording, dice = recorded_answers(), random.Random(1)
     for _ in range(8):
         session = GameSession(0)
-        situation = recording["situations"]["start"]["open 0"]["next"]
+        position = recording["positions"]["start"]["open 0"]["next"]
         for _ in range(25):
-            steps = recording["situations"][situation]
+            steps = recording["positions"][position]
             keys = [key for key in steps if key != "start again" or dice.random() < 0.2]
             key = dice.choice(keys)
             recorded = {field: recording["parts"][place] for field, place in steps[key]["answer"].items()}
-            assert as_seen(recorded) == as_seen(session.answer(request_behind(key))), (situation, key)
-            situation = steps[key]["next"]
+            assert as_seen(recorded) == as_seen(session.answer(request_behind(key))), (position, key)
+            position = steps[key]["next"]
 
 
 def test_only_our_own_lessons_get_a_picture_and_a_duration():

@@ -85,7 +85,7 @@ def test_the_address_is_the_run(open_page, server):
     with_logs = Cluster(3, logs={"S1": [(1, "set x 1")]})
     for cluster in (with_logs, with_five_servers()):
         go_to(page, links.write(cluster.now))
-        page.get_by_text("This run begins in a prepared situation").wait_for()
+        page.get_by_text("This run begins in a prepared state").wait_for()
 
 
 @pytest.mark.nightly

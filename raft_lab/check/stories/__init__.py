@@ -1,4 +1,4 @@
-"""Directed runs, called stories, that lead into the situations in which a rule of Raft matters.
+"""Directed runs, called stories, that lead into the cases in which a rule of Raft matters.
 
 The capstone's check judges each of their steps. `fuzz` plays them first, and counts only harm.
 

@@ -1,4 +1,4 @@
-"""The directed runs. Each leads into situations in which a rule of Raft matters, and `Trial` judges every step.
+"""The directed runs. Each leads into cases in which a rule of Raft matters, and `Trial` judges every step.
 
 They say who hears from whom, and never count messages or entries. So they work with or without a no-op, and with any
 way to batch entries or to go back. Simple stories come first, because a verdict shows the first mistake.

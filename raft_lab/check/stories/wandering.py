@@ -1,4 +1,4 @@
-"""Random runs, for the situations that no story has foreseen."""
+"""Random runs, for the cases that no story has foreseen."""
 
 from functools import partial
 

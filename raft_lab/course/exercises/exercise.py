@@ -50,10 +50,10 @@ _ALWAYS_CHECKED = ("Progress", "Linearizability", "No Handler Fails")  # in rand
 _STEPS_BETWEEN_LOOKS = 20  # how often a `Goal` looks whether it is reached
 
 Opening = Callable[[type[Server]], Cluster]
-"""A function that makes a cluster of the answer's servers in a certain situation."""
+"""A function that makes a cluster of the answer's servers in a certain state."""
 
 StartingPoint = tuple[Opening, Bounds]
-"""A situation from which to explore, and how far."""
+"""A state from which to explore, and how far."""
 
 _PRAISE = "Your {method} does what "
 
@@ -71,12 +71,12 @@ class Looked(NamedTuple):
 
 
 def opened_by_raft(begin: Callable[..., Cluster]) -> Opening:
-    """Return an opening in which Raft's own servers create the situation, and the answer's servers take over.
+    """Return an opening in which Raft's own servers prepare the cluster, and the answer's servers take over.
 
-    A wrong answer might never get into that situation by itself.
+    A wrong answer might never get into that state by itself.
 
     Args:
-        begin: a function that returns a cluster in the situation. If it has an optional parameter `server`, it can
+        begin: a function that returns a cluster in that state. If it has an optional parameter `server`, it can
             use `order_for`, so that verdicts show customers' orders.
     """
 

@@ -1,4 +1,4 @@
-"""Puzzles: lead a cluster to a certain situation, by clicks or by code. The student's own run is checked."""
+"""Puzzles: lead a cluster to a certain state, by clicks or by code. The student's own run is checked."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from html import escape
@@ -132,7 +132,7 @@ class PlayOptions(TypedDict, total=False):
 
 
 class Puzzle(Value):
-    """A situation that students must create, by clicks or by code.
+    """A state of the cluster that students must create, by clicks or by code.
 
     Attributes:
         task: what to do, in one or two sentences.

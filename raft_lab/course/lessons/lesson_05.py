@@ -98,7 +98,7 @@ LESSON.exercise("stale-read", "A run: a stale read", STALE_READ_RUN, cell="l5-st
 
 # --- Sessions ---
 def _taken_over(begin: Callable[[type[Server]], Cluster], answer: type[Server]) -> Cluster:
-    """Let Raft create a situation, and the answer take over. In the run that a verdict shows, both run a `Shop`."""
+    """Let Raft prepare the cluster, and the answer take over. In the run that a verdict shows, both run a `Shop`."""
     is_for_the_verdict = ServerTraits(answer).takes_orders
     cluster = begin(Shop if is_for_the_verdict else Server)
     cluster.swap(as_shop(answer) if is_for_the_verdict else answer)

@@ -48,13 +48,13 @@ class PersonalPuzzle(NamedTuple):
         """Return the puzzle as a level with this `title`."""
         board = self.kind.board
         referee = Referee(board)
-        start = " ".join(_situation(referee, referee.start(self.prepared)))
+        start = " ".join(_position_in_words(referee, referee.start(self.prepared)))
         flaws = (level.words.flaw for level in LEVELS if board.without and level.board.without == board.without)
         words = Words(title, flaw=next(flaws, _NO_FLAW), start=start)
         return Level(board, self.goal, words, par=MOVES, prepared=self.prepared)
 
 
-def _situation(referee: Referee, at: Position) -> Iterator[str]:
+def _position_in_words(referee: Referee, at: Position) -> Iterator[str]:
     """Yield sentences about the network, the leaders and the customers who have come. None of them has an answer."""
     for move in referee.moves:
         if isinstance(move, PartitionMove) and move.links == at.cuts:

@@ -13,7 +13,7 @@ from raft_lab.kube.search.stage import FIRST_TOKEN, MOMENT_S, StagedElection
 SAMPLE_TOKENS = ((FIRST_TOKEN, FIRST_TOKEN + 1), (FIRST_TOKEN, FIRST_TOKEN + 3), (1, 2), (10, 11), (999, 70_000))
 """The tokens of a leader and its successor with which a student's fence is tried."""
 
-MAX_SITUATIONS = 2000  # a fence that counts its calls has endless situations, and each call is slow
+MAX_STATES = 2000  # a fence that counts its calls has endless states, and each call is slow
 
 
 class _Resource(NamedTuple):
@@ -36,7 +36,7 @@ class Orders(NamedTuple):
 
     Attributes:
         harmful: the writers in the shortest order that ends with a late write; empty if none was found.
-        visited: how many situations of the resource were visited.
+        visited: how many states of the resource were visited.
         is_complete: whether these were all.
     """
 
@@ -46,10 +46,10 @@ class Orders(NamedTuple):
 
 
 def try_all_orders(fence: Fence, tokens: Sequence[int], most: int) -> Orders:
-    """Look for an order of writes in which the fence accepts a late one. Give up after `most` situations."""
+    """Look for an order of writes in which the fence accepts a late one. Give up after `most` states."""
     orders: dict[_Resource, tuple[str, ...]] = {_Resource(): ()}
     queue = deque(orders)
-    while queue and len(orders) <= min(most, MAX_SITUATIONS):
+    while queue and len(orders) <= min(most, MAX_STATES):
         resource = queue.popleft()
         for pod, token in zip((OLD, NEW), tokens, strict=True):
             _, after = resource.after_write(fence, pod, token)
@@ -80,7 +80,7 @@ def write_in_the_worst_order(stage: StagedElection, within_s: float, most: int) 
     electors = stage.electors
     tokens = [turn.token for turn in (electors[OLD].turn, electors[NEW].turn) if turn]
     if not callable(stage.question.fence):
-        most = MAX_SITUATIONS  # a user's limit is only about their own fence
+        most = MAX_STATES  # a user's limit is only about their own fence
     writers = try_all_orders(_as_function(stage.question.fence), tokens, most).harmful
     for pod in writers:
         electors.write(pod)

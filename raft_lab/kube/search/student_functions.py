@@ -35,7 +35,7 @@ def checked(function: Callable[..., Any], result_type: type, expected: str) -> C
             result = explained(f"{name} fails", with_work_limit, *arguments)
         if not isinstance(result, result_type) or (isinstance(result, tuple) and len(result) != 2):
             raise HandlerError(f"{name} must return {expected}, but yours returned {result!r:.60}.")
-        # What a fence remembers becomes part of a situation, and situations are kept in a dict.
+        # What a fence remembers becomes part of a state, and states are kept in a dict.
         explained(f"{name} must remember something that cannot change", hash, result)
         return result
 

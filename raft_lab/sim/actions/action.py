@@ -40,7 +40,7 @@ class Action(Shown):
         """Return why this is impossible, and what would make it possible. Return None if it is possible.
 
         Args:
-            world: the situation before the action.
+            world: the cluster before the action.
 
         Raises:
             UnknownName: the action names a server that does not exist.
@@ -51,7 +51,7 @@ class Action(Shown):
         """Return the effect of this action. The world itself does not change.
 
         Args:
-            world: the situation before the action. The action must be possible there.
+            world: the cluster before the action. The action must be possible there.
             now: the clock of the server that handles it, in microseconds.
 
         Raises:

@@ -26,7 +26,7 @@ def every(world: World) -> Iterator[Action]:
     of the configuration, leadership transfers, latencies). Lost disks and pauses are left out, too.
 
     Args:
-        world: the situation, such as `cluster.world`.
+        world: the state of the cluster, such as `cluster.world`.
     """
     for message in world.network:
         yield from (Deliver(message), Drop(message), Duplicate(message))
@@ -44,7 +44,7 @@ def enabled(world: World) -> list[Action]:
     """Return the actions of `every` that are possible.
 
     Args:
-        world: the situation, such as `cluster.world`.
+        world: the state of the cluster, such as `cluster.world`.
 
     Example:
         >>> from raft_lab import Cluster

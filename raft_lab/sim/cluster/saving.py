@@ -16,10 +16,10 @@ from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.saved import links, share, trace
 from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
+from raft_lab.sim.saved.prepared_start import PreparedStart
 from raft_lab.sim.saved.recorded import Reader, perform
 from raft_lab.sim.saved.server_classes import servers_by_name
 from raft_lab.sim.saved.share import Part
-from raft_lab.sim.saved.situation import Situation
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.saved.violations import with_servers
 from raft_lab.sim.tape import Step
@@ -146,7 +146,7 @@ class Saving(Clock, TimeTravel):
                 in that site's playground. Unlike a line, a link can also begin with a scenario.
 
         Raises:
-            TraceError: clients would not repeat the run, or a line would begin in a situation that was set up by hand.
+            TraceError: clients would not repeat the run, or a line would begin in a state that was set up by hand.
                 Or a link would need your own class, more than 10,000 steps or more than 16,000 characters. Use `save`
                 for those.
             ValueError: `site` is not an address.
@@ -174,7 +174,7 @@ class Saving(Clock, TimeTravel):
         return text
 
     def _repeats(self, text: str, last: Step) -> bool:
-        """Return whether a share line leads to the same situation again."""
+        """Return whether a share line leads to the same state again."""
         classes = {base(step.world.behaviour) for step in last.path()}
         try:
             return not type(self).from_share(text, *classes).differs
@@ -207,7 +207,7 @@ class Saving(Clock, TimeTravel):
         with share.explained(text, is_link):
             line = links.read(text, limits).line if is_link else text
             start, parts, end = share.read(line, known, limits)
-            cluster = cls._prepared(start) if isinstance(start, Situation) else cls(**start)
+            cluster = cls._prepared(start) if isinstance(start, PreparedStart) else cls(**start)
             length = sum(move if isinstance(move, int) else 1 for _, move in parts)
             cluster.step_limit = max(cluster.step_limit, length)  # `limits` has allowed this length
             cluster._do_again(parts, limits)
@@ -215,8 +215,8 @@ class Saving(Clock, TimeTravel):
         return cluster
 
     @classmethod
-    def _prepared(cls, start: Situation) -> Self:
-        """Return a cluster that begins in the situation of a share line, with code that does the same."""
+    def _prepared(cls, start: PreparedStart) -> Self:
+        """Return a cluster that begins in the state of a share line, with code that does the same."""
         cluster = cls.resume(*start)
         cluster.origin = f'cluster = Cluster.from_share("{share.beginning(cluster.now)};{share.ending(cluster.now)}")'
         return cluster
@@ -227,13 +227,13 @@ class Saving(Clock, TimeTravel):
             return share.write_way(self.now)
 
     def follow_way(self, text: str) -> None:
-        """Repeat the steps of another cluster that started in the present situation.
+        """Repeat the steps of another cluster that started in the present state.
 
         Args:
             text: what its `share_way()` returned.
 
         Raises:
-            TraceError: the text is damaged, has a newer version, or leads to another situation from here.
+            TraceError: the text is damaged, has a newer version, or leads to another state from here.
         """
         parts, end = share.read_way(text)
         with share.explained(text):

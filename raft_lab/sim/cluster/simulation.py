@@ -86,7 +86,7 @@ class Simulation:
     def at(
         cls, world: World, *, seed: int = 0, timing: Timing | None = None, origin: str = "", now_us: int = 0
     ) -> Self:
-        """Return a cluster that starts in a given situation.
+        """Return a cluster that starts in a given world.
 
         Args:
             world: the servers and the network at the start.
@@ -99,7 +99,7 @@ class Simulation:
 
     @classmethod
     def resume(cls, world: World, schedule: Schedule | None = None, origin: str = "") -> Self:
-        """Return a cluster whose tape begins in this situation. It will do the same as the one that it comes from.
+        """Return a cluster whose tape begins in this world. It will do the same as the one that it comes from.
 
         To let a paused server go on, use `wake` instead.
 
@@ -114,7 +114,7 @@ class Simulation:
         if schedule is None:  # pods have a `resume` that ends a pause, so users try it here, too
             raise TypeError("to let a paused server go on, use cluster.wake('S1'); resume needs a world and a schedule")
         cluster = cls.__new__(cls)
-        Simulation.__init__(cluster, world, schedule, origin or "cluster = …  # a situation that was set up by hand")
+        Simulation.__init__(cluster, world, schedule, origin or "cluster = …  # a world that was set up by hand")
         return cluster
 
     @property

@@ -30,7 +30,7 @@ MAX_WORK = 20_000  # for one search, in victories that it considers. Counting th
 
 _WORK_FOR_A_GUESS = 1_000
 _ANY_NUMBER = 1_000_000  # of leaders after the last term of the logs
-_COMPARISONS_PER_VICTORY = 40  # this many comparisons of two situations take about as long as one victory
+_COMPARISONS_PER_VICTORY = 40  # this many comparisons of two states take about as long as one victory
 
 PartialLogs = Mapping[str, Terms | None]
 """The log of each server, or None if it may be any."""

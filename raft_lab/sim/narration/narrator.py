@@ -11,11 +11,11 @@ from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
 from raft_lab.sim.narration.captions.choice import Caption, caption_of, during, leading_fact
+from raft_lab.sim.narration.captions.conditions import condition, only_goes_on
 from raft_lab.sim.narration.captions.details import Details, ServerDetails
 from raft_lab.sim.narration.captions.opening import opening_fact
 from raft_lab.sim.narration.captions.paxos_details import PaxosDetails
 from raft_lab.sim.narration.captions.recorded import recorded_caption
-from raft_lab.sim.narration.captions.situations import only_goes_on, situation
 from raft_lab.sim.narration.facts.backup import backup_event, on_the_cable
 from raft_lab.sim.narration.facts.commands import client_asks, clients_hear, with_named_entries
 from raft_lab.sim.narration.facts.environment import environment_changes
@@ -57,21 +57,21 @@ def _explain_environment(before: World, action: Action, done: Transition, on_tap
     if has_backup(before.behaviour):
         fact = on_the_cable(fact, action)
         return _with_caption(Sentence(fact.text, facts=(fact,)), caption_of(fact, details=details))  # no rule of Raft
-    caption = _caption_in_situation(fact, before, done.world, on_tape, lambda told: caption_of(told, details=details))
+    caption = _caption_in_condition(fact, before, done.world, on_tape, lambda told: caption_of(told, details=details))
     return _with_caption(with_rule_of(before.behaviour, tell([fact])), caption)
 
 
-def _caption_in_situation(
+def _caption_in_condition(
     lead: Fact, before: World, after: World, on_tape: "Step | None", caption: Callable[[Fact], Caption]
 ) -> Caption:
-    """Return the `caption` of the situation if that says more than the fact `lead`, and otherwise that of `lead`."""
+    """Return the `caption` of the condition if that says more than the fact `lead`, and otherwise that of `lead`."""
     words = words_of(before.behaviour)
-    found = situation(after, lead, words)
+    found = condition(after, lead, words)
     if found is None or not only_goes_on(found, lead, before, words):
         return caption(found or lead)
-    # If the situation arose at the previous step, that step may have had something more important to tell.
+    # If the condition arose at the previous step, that step may have had something more important to tell.
     previous = on_tape.parent if on_tape else None
-    has_just_arisen = previous and previous.parent and situation(previous.parent.world, lead, words) != found
+    has_just_arisen = previous and previous.parent and condition(previous.parent.world, lead, words) != found
     if previous and has_just_arisen and previous.sentence.headline != caption(found).headline:
         return caption(found)
     return during(caption(found), caption(lead))
@@ -128,7 +128,7 @@ def _caption(step: ServerStep, facts: list[Fact], words: MachineWords, on_tape: 
     def caption(told: Fact) -> Caption:
         return caption_of(told, facts, details(step, told, facts, words))
 
-    return _caption_in_situation(lead, step.before, step.done.world, on_tape, caption)
+    return _caption_in_condition(lead, step.before, step.done.world, on_tape, caption)
 
 
 def _explain_swap(old: Behaviour, new: Behaviour) -> Sentence:
@@ -160,7 +160,7 @@ def _is_promised(invariant: str, behaviour: Behaviour) -> bool:
 
 
 def opening(world: World, regions: Mapping[str, str]) -> Sentence:
-    """Describe the situation in which a run begins. `regions` says where servers are."""
+    """Describe the world in which a run begins. `regions` says where servers are."""
     return _with_caption(Sentence(_opening_text(world, regions)), caption_of(opening_fact(world)))
 
 

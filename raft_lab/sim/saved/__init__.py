@@ -5,7 +5,7 @@ recorded.py         what each step in a run file did, and how it is played back
 outcomes.py         the short form of one server's step
 share.py            share lines
 share_settings.py   the part of a share line that creates the cluster
-situation.py        a prepared first situation, as one word of such a line
+prepared_start.py   a prepared first state, as one word of such a line
 links.py            share lines as links to a site's playground
 limits.py           how large a run a line or a link may describe
 pasted.py           finds a share line in an e-mail or a chat message

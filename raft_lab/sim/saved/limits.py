@@ -24,8 +24,8 @@ class Limits(Value):
         max_chars: the number of characters in the line.
         max_action_chars: the number of characters in one action, such as a command, and in any text of the start.
         max_steps: the number of steps that the clock chooses.
-        max_start_bytes: the number of bytes in a prepared first situation, when it is unpacked.
-        max_count: the highest index and the highest term in the first situation.
+        max_start_bytes: the number of bytes in a prepared first state, when it is unpacked.
+        max_count: the highest index and the highest term in the first state.
         max_messages: the number of messages that are in flight at the same time.
         max_hours: the time on the cluster's clock, and the length of each timer.
         allows_other_classes: whether the line may name a user's class, or a separate program. That program never runs.
@@ -63,7 +63,7 @@ class Limits(Value):
             raise Unreadable(f"one of its clocks has a speed below {_SLOWEST_CLOCK}")
 
     def check_start(self, data: Any, field: str = "") -> None:
-        """Raise `Unreadable` if a first situation, as JSON, has too long a text or too large a number in `field`."""
+        """Raise `Unreadable` if a first state, as JSON, has too long a text or too large a number in `field`."""
         match data:
             case dict():
                 for name, item in data.items():
@@ -72,9 +72,9 @@ class Limits(Value):
                 for item in data:
                     self.check_start(item, field)
             case str() if len(data) > self.max_action_chars:
-                raise Unreadable(f"its first situation has a text of more than {self.max_action_chars} characters")
+                raise Unreadable(f"its first state has a text of more than {self.max_action_chars} characters")
             case int() if abs(data) > self._largest_in(field) and (data, field[-3:]) != (NEVER, "_at"):
-                raise Unreadable(f"its first situation has too large a number in {field[:40]!r}")
+                raise Unreadable(f"its first state has too large a number in {field[:40]!r}")
 
     def _largest_in(self, field: str) -> float:
         if field.endswith(("_us", "_at")):

@@ -20,7 +20,7 @@ from raft_lab.raft import Server, base
 from raft_lab.raft.switching import without_quorums
 from raft_lab.sim.actions import Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
-from raft_lab.sim.saved import share, situation
+from raft_lab.sim.saved import prepared_start, share
 from raft_lab.sim.saved.class_table import SERVERS, load_class
 from raft_lab.sim.saved.limits import OF_LINKS, Limits
 from raft_lab.sim.saved.pasted import line_in
@@ -115,7 +115,7 @@ def _check_size(step: Step) -> None:
         if step.id > 0:
             raise Unreadable("its beginning was deleted")
         OF_LINKS.check_timing(step.schedule.timing)
-        situation.check_size(step.world, step.schedule, OF_LINKS)
+        prepared_start.check_size(step.world, step.schedule, OF_LINKS)
 
 
 def _why_not_named(behaviour: Behaviour) -> str:

@@ -26,9 +26,9 @@ from raft_lab.sim.saved.action_text import FindAction, action_text, read_action
 from raft_lab.sim.saved.final_state import hashed_forms, to_hash
 from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.pasted import line_in
+from raft_lab.sim.saved.prepared_start import PreparedStart
 from raft_lab.sim.saved.server_classes import ServerClasses
 from raft_lab.sim.saved.share_settings import is_new_cluster, read_start, write_start
-from raft_lab.sim.saved.situation import Situation
 from raft_lab.sim.saved.values import fingerprint
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
@@ -78,7 +78,7 @@ def write(now: Step, with_clients: bool = False) -> str:
     if not is_new_cluster(start):
         raise TraceError(
             with_python(
-                "this run does not begin with a new cluster, and its first situation is too much for a short string: "
+                "this run does not begin with a new cluster, and its first state is too much for a short string: "
                 "save it as a file instead",
                 ", cluster.save('run.json'), or make a link with cluster.share(site='https://…')",
             )
@@ -150,7 +150,7 @@ def timed_steps(text: str) -> int:
 # Reading
 
 
-def read(text: str, known: ServerClasses, limits: Limits) -> tuple[dict[str, Any] | Situation, list[Part], str]:
+def read(text: str, known: ServerClasses, limits: Limits) -> tuple[dict[str, Any] | PreparedStart, list[Part], str]:
     """Read a line of `write`.
 
     Args:
@@ -159,7 +159,7 @@ def read(text: str, known: ServerClasses, limits: Limits) -> tuple[dict[str, Any
         limits: how large the run may be.
 
     Returns:
-        The arguments of `Cluster` or a prepared situation, the moves, and the hash of the final state ('' if none).
+        The arguments of `Cluster` or a prepared state, the moves, and the hash of the final state ('' if none).
 
     Raises:
         Unreadable: the line is damaged, is too large, has a newer version, or needs another class. Damage can also
@@ -273,7 +273,7 @@ def explained(text: str, is_link: bool = False) -> Iterator[None]:
 
 
 def difference(now: Step, end: str) -> str:
-    """Say that a run leads to another situation than when it was shared with the hash `end`. Return '' if not."""
+    """Say that a run leads to another state than when it was shared with the hash `end`. Return '' if not."""
     # The line can have no hash, the quick one (from the lab, or with clients), or that of the whole world.
     if end in ("", _quick_hash(now)) or end in map(_hash, hashed_forms(now.world)):
         return ""

@@ -3,7 +3,7 @@
     3;seed=7;latency_us=1000-2000;speeds=S1:0.5;rules=pre-vote;logs=S1:1.set+x+1,2.no-op|S2:1.set+x+1
 
 The number of servers, or their names, comes first. Apart from the seed, settings that have their defaults are left out.
-If no new cluster starts as the run does, `from=` contains the whole first situation (situation.py) in place of `logs=`.
+If no new cluster starts as the run does, `from=` contains the first state (prepared_start.py) in place of `logs=`.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -17,11 +17,11 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server, base, switched
 from raft_lab.sim.arguments import check_timing, server_names
 from raft_lab.sim.given_logs.contradictions import why_impossible
-from raft_lab.sim.saved import situation
+from raft_lab.sim.saved import prepared_start
 from raft_lab.sim.saved.class_table import SERVERS
 from raft_lab.sim.saved.limits import Limits
+from raft_lab.sim.saved.prepared_start import PreparedStart
 from raft_lab.sim.saved.server_classes import ServerClasses, name_without_quorums, saved_name, server_named
-from raft_lab.sim.saved.situation import Situation
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.start import first_world, logs_argument, servers_argument
 from raft_lab.sim.tape import Step
@@ -52,7 +52,7 @@ def write_start(start: Step) -> list[str]:
     """Return the parts that describe the cluster at its first step.
 
     Raises:
-        TraceError: the servers have no class, or the situation has a value that cannot be saved.
+        TraceError: the servers have no class, or the state has a value that cannot be saved.
     """
     world, schedule = start.world, start.schedule
     server = world.behaviour
@@ -62,7 +62,7 @@ def write_start(start: Step) -> list[str]:
     settings |= {name: _write_value(value) for name, value in schedule.timing.changes().items()}
     settings |= write_handlers(server)
     if not is_new_cluster(start):
-        settings["from"] = situation.pack(world, schedule)
+        settings["from"] = prepared_start.pack(world, schedule)
     elif logs := logs_argument(world):
         settings["logs"] = "|".join(_write_log(name, entries) for name, entries in logs.items())
     return [_write_servers(servers_argument(world)), *(f"{name}={text}" for name, text in settings.items())]
@@ -119,8 +119,10 @@ def _write_log(server: str, entries: list[tuple[int, str]]) -> str:
 # Reading. Each function removes the settings that it has read, so that unknown ones remain.
 
 
-def read_start(servers: str, settings: Settings, known: ServerClasses, limits: Limits) -> dict[str, Any] | Situation:
-    """Return the arguments of `Cluster`, or the prepared situation, that `write_start` described.
+def read_start(
+    servers: str, settings: Settings, known: ServerClasses, limits: Limits
+) -> dict[str, Any] | PreparedStart:
+    """Return the arguments of `Cluster`, or the prepared state, that `write_start` described.
 
     Args:
         servers: the first part, with the number or the names of the servers.
@@ -145,13 +147,13 @@ def read_start(servers: str, settings: Settings, known: ServerClasses, limits: L
     if settings:
         raise Unreadable(f"there is no setting {min(settings)!r}")
     if word:
-        return situation.unpack(word, arguments["server"], arguments["seed"], arguments["timing"], limits)
+        return prepared_start.unpack(word, arguments["server"], arguments["seed"], arguments["timing"], limits)
     logs_terms = {name: [term for term, _ in log] for name, log in arguments.get("logs", {}).items()}
     if why_impossible(logs_terms):  # earlier versions accepted some logs that `Cluster` refuses
         names = server_names(arguments["servers"])
         check_timing(arguments["timing"], names)
         world = first_world(names, arguments["server"], arguments["logs"])
-        return Situation(world, Schedule.begin(world, arguments["seed"], arguments["timing"]))
+        return PreparedStart(world, Schedule.begin(world, arguments["seed"], arguments["timing"]))
     return arguments
 
 

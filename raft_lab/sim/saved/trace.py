@@ -171,7 +171,7 @@ def _parse(text: str) -> object:
 
 
 def start_of(content: dict[str, Any], known: ServerClasses) -> tuple[World, Schedule, str]:
-    """Return the situation in which a saved run starts, and the Python code that created it."""
+    """Return the state in which a saved run starts, and the Python code that created it."""
     # The class comes first: importing it registers the types of its commands and data, which the world contains.
     behaviour = _decode_behaviour(content["behaviour"], known)
     world = replace(decode(content["world"], World), behaviour=behaviour)

@@ -1,4 +1,4 @@
-"""Well-known situations by name. Each function returns a cluster.
+"""Well-known runs by name. Each function returns a cluster.
 
 Its argument `server` is the class with the servers' handlers, so you can try the same run with a rule turned off. Steps
 that are impossible with these handlers, such as the arrival of a message that they never sent, are skipped.

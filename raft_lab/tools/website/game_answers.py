@@ -1,6 +1,6 @@
 """The game's answers to a visitor's first requests, recorded so that these need not wait for Python.
 
-The recording is a graph. Its nodes are the situations of a game, and each edge is a request with the very answer that
+The recording is a graph. Its nodes are the positions of a game, and each edge is a request with the very answer that
 a `GameSession` gives. It has the beginning of each level. In level 0, it also has every shortest win with its rematch,
 and each single step aside. `static/game_model.js` follows the graph, and lets Python take over where it ends.
 """
@@ -21,20 +21,20 @@ def recorded_answers() -> Json:
     """Return the recording as the type `GameRecording` in `static/game/types.d.ts` describes it."""
     on_the_way = _beginnings_of_shortest_wins()
     start = GameSession().state()
-    situations: dict[str, Json] = {}
+    positions: dict[str, Json] = {}
     paths: deque[tuple[list[Json], Json]] = deque([([], start)])  # the requests that lead to a state, and that state
     shared = _SharedParts()
     while paths:
         path, state = paths.popleft()
         name = _name_of(state)
-        if name in situations:
+        if name in positions:
             continue
-        situations[name] = {}
+        positions[name] = {}
         for request in _likely_requests(state, on_the_way):
             answer = _last_answer([*path, request])
-            situations[name][_key_of(request)] = _step_to(answer, shared)
+            positions[name][_key_of(request)] = _step_to(answer, shared)
             paths.append(([*path, request], answer))
-    return {"start": _step_to(start, shared), "situations": situations, "parts": shared.parts}
+    return {"start": _step_to(start, shared), "positions": positions, "parts": shared.parts}
 
 
 def _beginnings_of_shortest_wins() -> set[str]:
@@ -86,7 +86,7 @@ def _line_of(state: Json) -> str:
 
 
 def _name_of(state: Json) -> str:
-    """Name a situation by all that decides the answers in it."""
+    """Name a position by all that decides the answers in it."""
     if state["may_open_map"]:
         return "start"
     return f"level {state['level']['number']}, {state['phase']}: {_line_of(state)}"

@@ -7,7 +7,7 @@ from raft_lab.base.words import inflected
 from raft_lab.sim import Cluster, Step
 from raft_lab.view.alt_text import image_with_text
 from raft_lab.view.lab.encoding import frames
-from raft_lab.view.lab.encoding.situation import caption_in_lab
+from raft_lab.view.lab.encoding.caption import caption_in_lab
 from raft_lab.view.palette import ALARM, ALARM_WASH, FONT, INK, LINE, PAPER, SOFT
 from raft_lab.view.payload import Json
 from raft_lab.view.picture.clients import clients

@@ -10,7 +10,7 @@ from raft_lab.view.rehearsals.words import words_of
 from raft_lab.view.rehearsals.workers import Sell
 from raft_lab.view.widget import Picture
 
-MAX_SITUATIONS = 5000
+MAX_STATES = 5000
 _FAULT_WORDS = {CRASH: "crashed", FREEZE: "frozen"}
 
 
@@ -26,7 +26,7 @@ def box_office_picture(sell: Sell, *, fault: str = "") -> Picture:
         fault: what you can do, once, to a worker that has a key with a lease: "crash", "freeze", or "" for nothing.
 
     Returns:
-        The picture. Its `frames` are all situations that can arise, and the last one is the beginning. Its `solution`
+        The picture. Its `frames` are all states that can arise, and the last one is the beginning. Its `solution`
         has the numbers of the moves on a shortest way to a double sale, or is None if there is none.
 
     Raises:
@@ -51,7 +51,7 @@ def box_office_picture(sell: Sell, *, fault: str = "") -> Picture:
 
 
 class _Frames:
-    """The frames of all situations of a rehearsal. Situations that look alike from there on share one frame."""
+    """The frames of all states of a rehearsal. States that look alike from there on share one frame."""
 
     def __init__(self, rehearsal: Rehearsal) -> None:
         self.frames: list[Json] = []  # each comes after those to which its moves lead
@@ -63,7 +63,7 @@ class _Frames:
         """Add the frames of an office and of all that can follow it. Return the position of its own frame."""
         if office.identity in self._by_office:
             return self._by_office[office.identity]
-        if len(self._by_office) > MAX_SITUATIONS:
+        if len(self._by_office) > MAX_STATES:
             raise RaftLabError("These workers can run in too many orders to try them all. Let them make fewer calls.")
         moves = [self._encode_move(move, office) for move in self._rehearsal.moves(office)]
         frame = {**_encode_office(office, self._rehearsal), "moves": moves}

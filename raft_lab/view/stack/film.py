@@ -5,7 +5,7 @@ from contextlib import contextmanager
 from dataclasses import asdict
 
 from raft_lab.sim import Cluster, Step
-from raft_lab.view.lab.encoding.situation import caption_in_lab
+from raft_lab.view.lab.encoding.caption import caption_in_lab
 from raft_lab.view.payload import Json
 from raft_lab.view.stack.etcd import EtcdLayer
 from raft_lab.view.stack.frames import News, Programs

@@ -542,7 +542,7 @@ type StepSummary = Pick<Step, "verb" | "actor" | "message">;
 // The stage
 
 /** All that a layout depends on. */
-interface Situation {
+interface LayoutFacts {
   width: number;
   /** How high the stage may be, or Infinity. */
   maxHeight: number;

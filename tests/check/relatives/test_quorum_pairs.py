@@ -70,7 +70,7 @@ def test_optional_rules_hide_no_loss(rule):
 
 def test_a_result_without_a_loss_says_what_was_searched_and_claims_no_proof():
     result = search_pair(Shop, 4, elect=3, commit=2)
-    assert f"found no loss in {result.situations} situations" in str(result)
+    assert f"found no loss in {result.situations} states" in str(result)
     assert "S1 and S4" in str(result)
     assert str(result).endswith("This is not a proof.")
 

@@ -71,7 +71,7 @@ def order_in_flight(shop):
     return cluster, {"term": 2, "messages": 4}
 
 
-def misses_a_sale(design, situation, shop=NamesReadIndex):
+def misses_a_sale(design, scenario, shop=NamesReadIndex):
     """Return whether a backup that begins after Ben has his ticket can lack his seat."""
 
     def copies(world):
@@ -85,7 +85,7 @@ def misses_a_sale(design, situation, shop=NamesReadIndex):
     def lacks_the_seat(world):
         return any("seat14" not in copy for copy in copies(world))
 
-    cluster, bounds = situation(shop)
+    cluster, bounds = scenario(shop)
     return can_happen(cluster, lacks_the_seat, passing=lambda world: bool(copies(world)), reads=1, **bounds)
 
 
@@ -94,12 +94,12 @@ def test_the_lesson_states_this_repair():
 
 
 @pytest.mark.parametrize(
-    "situation", [deposed_leader, crashed_leader, pytest.param(order_in_flight, marks=pytest.mark.nightly)]
+    "scenario", [deposed_leader, crashed_leader, pytest.param(order_in_flight, marks=pytest.mark.nightly)]
 )
-def test_only_a_follower_that_has_applied_the_read_index_is_sure_to_have_the_sale(situation):
-    assert misses_a_sale(any_follower, situation)
-    assert misses_a_sale(caught_up, situation)
-    assert not misses_a_sale(applied_the_read_index, situation)
+def test_only_a_follower_that_has_applied_the_read_index_is_sure_to_have_the_sale(scenario):
+    assert misses_a_sale(any_follower, scenario)
+    assert misses_a_sale(caught_up, scenario)
+    assert not misses_a_sale(applied_the_read_index, scenario)
 
 
 def test_every_part_of_the_repair_is_needed():

@@ -78,7 +78,7 @@ them by name. Raft keeps all of them except "One Candidate per Term"."""
 SCENARIOS_OPENING = """\
 # Scenarios
 
-A scenario is a function that returns a cluster in a well-known situation. Use one to begin a lecture, an experiment or
+A scenario is a function that returns a cluster in a well-known state. Use one to begin a lecture, an experiment or
 a puzzle. Its argument `server` is the class of the servers, so you can try the same run without a [rule](rules.md).
 
 ```python
@@ -194,7 +194,7 @@ def scenarios_page() -> list[str]:
     exported = [getattr(scenarios, name) for name in scenarios.__all__]
     blocks = [SCENARIOS_OPENING]
     for topic, functions in _by_topic(filter(inspect.isfunction, exported), lambda function: function).items():
-        blocks += [f"## {topic}", md.table(["Scenario", "Situation", "Servers", "Steps"], map(_scenario, functions))]
+        blocks += [f"## {topic}", md.table(["Scenario", "What happens", "Servers", "Steps"], map(_scenario, functions))]
     of_levels = [(str(level), " · ".join(one.name for one in scenarios_of(level))) for level in LEVELS]
     return [
         *blocks,
@@ -213,8 +213,8 @@ def _scenario(scenario: Callable[..., Cluster]) -> tuple[str, str, str, str]:
         elif parameter.default is not Server:
             sentences.append(f"The default class is `{literal(parameter.default)}`.")
     name = md.anchor(md.slug("scenario", scenario.__name__)) + md.code(scenario.__name__)
-    situation = md.inline(" ".join(sentences), links_on("scenarios.md"))
-    return name, situation, str(len(cluster.servers)), str(len(cluster.history) - 1)
+    description = md.inline(" ".join(sentences), links_on("scenarios.md"))
+    return name, description, str(len(cluster.servers)), str(len(cluster.history) - 1)
 
 
 def _by_topic(things: Iterable, function_of: Callable) -> dict[str, list]:

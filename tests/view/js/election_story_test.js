@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Film } from "../../../raft_lab/view/static/elections/film.js";
 import { ElectionHistory } from "../../../raft_lab/view/static/elections/history.js";
 import { routeOf } from "../../../raft_lab/view/static/elections/routes.js";
-import { describeSituation } from "../../../raft_lab/view/static/elections/situation.js";
+import { describeStatus } from "../../../raft_lab/view/static/elections/status.js";
 
 const SECOND = 1e6;
 
@@ -47,7 +47,7 @@ function historyOf(parts, holder = "pod-a") {
 
 /** @param {ElectionHistory} history */
 function lastWords(history) {
-  const { headline, reason } = describeSituation(history, history.nowUs);
+  const { headline, reason } = describeStatus(history, history.nowUs);
   return `${headline} ${reason}`;
 }
 
@@ -77,8 +77,8 @@ Deno.test("a pod whose lease was taken away still works", () => {
 Deno.test("in a shop, the disaster is the second ticket, not the second worker", () => {
   const marks = [mark("pod-b", "accepted", { ticket: { seat: 14, customer: "Cleo", owner: "Ben" } })];
   const history = historyOf({ sells_tickets: true, spans: [span("pod-b", "works", 5)], marks });
-  assert.ok(!describeSituation(history, 8 * SECOND).isDisaster);
-  assert.ok(describeSituation(history, 9 * SECOND).isDisaster);
+  assert.ok(!describeStatus(history, 8 * SECOND).isDisaster);
+  assert.ok(describeStatus(history, 9 * SECOND).isDisaster);
   assert.deepEqual(history.turningPoints(), [0, 5 * SECOND, 9 * SECOND]);
 });
 

@@ -17,7 +17,7 @@ const PHONE = { width: 380, height: 408 };
 function planFor(serverCount, { width, height }, differences = {}, usualHeight = height) {
   const ids = Array.from({ length: serverCount }, (_, index) => `S${index + 1}`);
   const level = /** @type {GameLevel} */ ({ servers: ids, customers: ["Ben", "Cleo"], tools: [], ...differences });
-  return planOf(level, /** @type {Situation} */ ({ ids, width, maxHeight: height, partition: [ids] }), usualHeight);
+  return planOf(level, /** @type {LayoutFacts} */ ({ ids, width, maxHeight: height, partition: [ids] }), usualHeight);
 }
 
 Deno.test("up to five servers fit a laptop and a phone", () => {

@@ -13,7 +13,7 @@ const PLAIN = { logCount: 3, hasControls: true, hasAside: false };
  * Plan a stage with clients, as wide as it is beside a question on a laptop.
  * @param {number} serverCount
  * @param {number} maxHeight
- * @param {Partial<Situation>} [changes]
+ * @param {Partial<LayoutFacts>} [changes]
  */
 function planOf(serverCount, maxHeight, changes = {}) {
   const ids = Array.from({ length: serverCount }, (_, index) => `S${index + 1}`);

@@ -5,7 +5,7 @@ import { pileHeight, scaleFor } from "../../../raft_lab/view/static/pictures/sea
 
 const ROOM = { width: 48, height: 54 };
 
-Deno.test("a small search has one dot for each situation", () => {
+Deno.test("a small search has one dot for each state", () => {
   assert.deepEqual(scaleFor([1, 2, 28], ROOM), { unit: 1, pitch: 8, across: 6 });
 });
 

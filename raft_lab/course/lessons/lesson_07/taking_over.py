@@ -42,8 +42,8 @@ class TakeOverExercise(FunctionExercise):
         return super()._argument_text(argument)
 
 
-class _Situation(NamedTuple):
-    """A situation in which a pod on standby decides whether to take over. The defaults are the plainest values.
+class _Case(NamedTuple):
+    """A case in which a pod on standby decides whether to take over. The defaults are the plainest values.
 
     Attributes:
         duration_s: the lease duration.
@@ -77,17 +77,15 @@ class _Situation(NamedTuple):
 
 def take_over_cases(seed: int) -> Iterator[Case]:
     """Yield single decisions. Cases about whose clock counts come first, as in the lesson."""
-    for situation in _situations(seed):
-        yield functools.partial(_plainest_mistake, situation)
+    for case in _cases(seed):
+        yield functools.partial(_plainest_mistake, case)
 
 
 @functools.lru_cache(maxsize=2)
-def _situations(seed: int) -> list[_Situation]:
+def _cases(seed: int) -> list[_Case]:
     choices = Choices("clocks", seed)
     plain = itertools.product(("pod-a", ""), (0, -_HOUR, _HOUR), (15, 10, 60), (0, 9, 14, 16, 59, 61))
-    situations = [
-        _Situation(duration_s, waited_s * SECOND, holder, skew_us) for holder, skew_us, duration_s, waited_s in plain
-    ]
+    cases = [_Case(duration_s, waited_s * SECOND, holder, skew_us) for holder, skew_us, duration_s, waited_s in plain]
     odd_durations_s = (
         choices.between(3, 9),
         choices.between(16, 59),
@@ -97,8 +95,8 @@ def _situations(seed: int) -> list[_Situation]:
     for duration_s in (15, 1, 2, *odd_durations_s, choices.between(86_401, 200_000)):
         for waited_us in _waits_us(choices, duration_s * SECOND):
             holders = (*choices.shuffled(_HOLDERS)[:4], "")
-            situations += [_drawn(choices, duration_s, waited_us, holder) for holder in holders]
-    return list(dict.fromkeys(situations))
+            cases += [_drawn(choices, duration_s, waited_us, holder) for holder in holders]
+    return list(dict.fromkeys(cases))
 
 
 def _waits_us(choices: Choices, limit_us: int) -> Iterator[int]:
@@ -109,8 +107,8 @@ def _waits_us(choices: Choices, limit_us: int) -> Iterator[int]:
     yield from (_HOUR, _DAY, 2**32, 400 * _DAY)  # these look short if the larger units or bits are cut off
 
 
-def _drawn(choices: Choices, duration_s: int, waited_us: int, holder: str) -> _Situation:
-    """Return a situation in which everything that must not matter is drawn at random."""
+def _drawn(choices: Choices, duration_s: int, waited_us: int, holder: str) -> _Case:
+    """Return a case in which everything that must not matter is drawn at random."""
     since_1970_us = choices.between(20_000 * _DAY, 21_000 * _DAY)
     observed_us = choices.one_of(
         (0, choices.between(1, SECOND), choices.between(SECOND, _DAY), since_1970_us, since_1970_us)
@@ -118,74 +116,74 @@ def _drawn(choices: Choices, duration_s: int, waited_us: int, holder: str) -> _S
     skew_us = choices.one_of((0, -1, -1, 1, 1)) * choices.up_to_digits(11) * 1_000
     led_s = choices.one_of((0, choices.up_to_digits(7))) if holder else 0
     transitions = choices.one_of((0, 1, choices.up_to_digits(4)))
-    return _Situation(duration_s, waited_us, holder, max(skew_us, -observed_us), led_s, observed_us, transitions)
+    return _Case(duration_s, waited_us, holder, max(skew_us, -observed_us), led_s, observed_us, transitions)
 
 
-def _plainest_mistake(situation: _Situation, may_take_over: Callable[..., Any]) -> str:
+def _plainest_mistake(case: _Case, may_take_over: Callable[..., Any]) -> str:
     """Return what is wrong, or ''. Use plain values for all that the mistake does not depend on."""
-    mistake = _in_one_decision(situation, may_take_over)
+    mistake = _in_one_decision(case, may_take_over)
     if not mistake:
         return ""
-    for field, value in _Situation._field_defaults.items():
-        plainer = situation._replace(**{field: value})
-        if plainer != situation and plainer.renewed_us >= 0 and (again := _in_one_decision(plainer, may_take_over)):
-            situation, mistake = plainer, again
+    for field, value in _Case._field_defaults.items():
+        plainer = case._replace(**{field: value})
+        if plainer != case and plainer.renewed_us >= 0 and (again := _in_one_decision(plainer, may_take_over)):
+            case, mistake = plainer, again
     for clock_us in _SHORT_CLOCKS_US:
-        readable = situation._replace(observed_us=clock_us)
+        readable = case._replace(observed_us=clock_us)
         if readable.renewed_us >= readable.led_s * SECOND and (again := _in_one_decision(readable, may_take_over)):
             return again
-    return _in_one_decision(situation, may_take_over) or mistake  # the verdict lists the lines of the last call
+    return _in_one_decision(case, may_take_over) or mistake  # the verdict lists the lines of the last call
 
 
-def _in_one_decision(situation: _Situation, may_take_over: Callable[..., Any]) -> str:
-    """Return what is wrong with the answer's decision in this situation, or ''."""
-    given = may_take_over(situation.record, situation.observed_us, situation.observed_us + situation.waited_us)
+def _in_one_decision(case: _Case, may_take_over: Callable[..., Any]) -> str:
+    """Return what is wrong with the answer's decision in this case, or ''."""
+    given = may_take_over(case.record, case.observed_us, case.observed_us + case.waited_us)
     if not is_truth_value(given):
         return f"may_take_over must return True or False, but yours returned {given!r:.60}."
-    is_free = not situation.holder or situation.waited_us >= situation.duration_s * SECOND
-    may_still_wait = situation.holder and situation.waited_us < (situation.duration_s + 1) * SECOND
+    is_free = not case.holder or case.waited_us >= case.duration_s * SECOND
+    may_still_wait = case.holder and case.waited_us < (case.duration_s + 1) * SECOND
     if given == is_free or (may_still_wait and not given):
         return ""
-    scene = " ".join([_record_text(situation), _waiting_text(situation), *_unusual_facts(situation)])
+    scene = " ".join([_record_text(case), _waiting_text(case), *_unusual_facts(case)])
     if is_free:
-        return with_rule(f"{scene} You may take over, but your function waits.", _why_free(situation))
+        return with_rule(f"{scene} You may take over, but your function waits.", _why_free(case))
     mistake = f"{scene} You must wait, but your function takes over, and then there can be two leaders."
     return with_rule(mistake, _OWN_CLOCK)
 
 
-def _unusual_facts(situation: _Situation) -> Iterator[str]:
+def _unusual_facts(case: _Case) -> Iterator[str]:
     """Yield a sentence for each further value that the mistake depends on."""
-    plain = _Situation(situation.duration_s, situation.waited_us)
-    if situation.observed_us not in (plain.observed_us, *_SHORT_CLOCKS_US):
-        yield f"Your clock showed {exact_seconds(situation.observed_us)} s then."
-    if situation.led_s not in (0, plain.led_s):
-        led_us = min(situation.led_s * SECOND, situation.renewed_us)
+    plain = _Case(case.duration_s, case.waited_us)
+    if case.observed_us not in (plain.observed_us, *_SHORT_CLOCKS_US):
+        yield f"Your clock showed {exact_seconds(case.observed_us)} s then."
+    if case.led_s not in (0, plain.led_s):
+        led_us = min(case.led_s * SECOND, case.renewed_us)
         yield f"The holder had led for {exact_seconds(led_us)} s."
-    if situation.transitions != plain.transitions:
-        yield f"The record's leader_transitions is {situation.transitions:,}."
+    if case.transitions != plain.transitions:
+        yield f"The record's leader_transitions is {case.transitions:,}."
 
 
-def _record_text(situation: _Situation) -> str:
-    if not situation.holder:
+def _record_text(case: _Case) -> str:
+    if not case.holder:
         return "The record names no holder: the last one released the lease."
-    holds = "holds" if situation.led_s else "has just taken"
-    lease = f"{situation.holder} {holds} the lease for {situation.duration_s:,} s"
-    if situation.skew_us > 0:
-        return f"{lease}, and its clock is {exact_seconds(situation.skew_us)} s ahead of yours."
-    if situation.skew_us < 0:
-        return f"{lease}, and its clock is {exact_seconds(-situation.skew_us)} s behind yours."
+    holds = "holds" if case.led_s else "has just taken"
+    lease = f"{case.holder} {holds} the lease for {case.duration_s:,} s"
+    if case.skew_us > 0:
+        return f"{lease}, and its clock is {exact_seconds(case.skew_us)} s ahead of yours."
+    if case.skew_us < 0:
+        return f"{lease}, and its clock is {exact_seconds(-case.skew_us)} s behind yours."
     return f"{lease}."
 
 
-def _waiting_text(situation: _Situation) -> str:
-    if situation.waited_us:
-        return f"You saw the record change {exact_seconds(situation.waited_us)} s ago."
+def _waiting_text(case: _Case) -> str:
+    if case.waited_us:
+        return f"You saw the record change {exact_seconds(case.waited_us)} s ago."
     return "You saw the record change just now."
 
 
-def _why_free(situation: _Situation) -> str:
-    if not situation.holder:
+def _why_free(case: _Case) -> str:
+    if not case.holder:
         return "An empty name means that the lease is free."
-    if situation.skew_us:
+    if case.skew_us:
         return f"The lease was not renewed in all that time. {_OWN_CLOCK}"
     return "The lease was not renewed in all that time."

@@ -1,4 +1,4 @@
-"""The scenes of lesson 08, and the situations from which its searches start."""
+"""The scenes of lesson 08, and the states from which its searches start."""
 
 from raft_lab import Cluster, Server, Shop
 from raft_lab.course import question

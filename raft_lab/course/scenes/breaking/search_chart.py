@@ -1,4 +1,4 @@
-"""A picture of a search: the situations that it reached with each further step, and the run that it found."""
+"""A picture of a search: the states that it reached with each further step, and the run that it found."""
 
 from raft_lab import Cluster, explore
 from raft_lab.check.explore import Report
@@ -15,7 +15,7 @@ def _gave_up(report: Report) -> bool:
 
 
 def _headline(report: Report) -> str:
-    tried = f"{report.states:,} situations"
+    tried = f"{report.states:,} states"
     if found := report.counterexample:
         invariant = found.violation.invariant
         result = "sells a seat twice" if invariant == TWO_TICKETS else f"breaks {invariant}"
@@ -42,7 +42,7 @@ def chart(report: Report) -> Picture | Report:
         report: what `explore` has returned.
 
     Returns:
-        A picture that works without a kernel. It has the `report`, a `headline`, the number of new situations at each
+        A picture that works without a kernel. It has the `report`, a `headline`, the number of new states at each
         depth (`levels`), whether the search `gave_up`, and the words for each step of the counterexample (`film`).
         A report of anything else, such as a handler's error, is returned as it is.
     """

@@ -70,10 +70,10 @@ def caption_of(lead: Fact, facts: Sequence[Fact] = (), details: object = None) -
     )
 
 
-def during(situation: Caption, step: Caption) -> Caption:
-    """Return the caption for a step in a lasting situation. Its reason tells the step, so that each one looks new."""
+def during(condition: Caption, step: Caption) -> Caption:
+    """Return the caption for a step in a lasting condition. Its reason tells the step, so that each one looks new."""
     whole = f"{step.headline} {step.reason}"
-    return Caption(situation.headline, whole if len(whole) <= MAX_REASON_CHARS else step.headline)
+    return Caption(condition.headline, whole if len(whole) <= MAX_REASON_CHARS else step.headline)
 
 
 def _first_that_fits(

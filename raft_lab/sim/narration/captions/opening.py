@@ -1,10 +1,10 @@
-"""The caption of the situation in which a run begins."""
+"""The caption of the world in which a run begins."""
 
 from raft_lab.base.words import names
 from raft_lab.raft import Command
 from raft_lab.sim.copies import Copy
+from raft_lab.sim.narration.captions.conditions import condition, running_leaders
 from raft_lab.sim.narration.captions.details import number_in_words
-from raft_lab.sim.narration.captions.situations import running_leaders, situation
 from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.narration.wording import OPENING, Fact, entries_text
 from raft_lab.sim.shop.backup import has_backup
@@ -26,7 +26,7 @@ def opening_fact(world: World) -> Fact:
         return Fact("opens_with_copies" if count > 1 else "opens_with_one_copy", data={"servers": servers.capitalize()})
     if all(state.current_term == 0 for state in world.servers.values()):
         return Fact("opens_fresh" if count > 1 else "opens_alone", data={"servers": servers.capitalize()})
-    return situation(world, None, words_of(behaviour)) or _leadership(world, servers)
+    return condition(world, None, words_of(behaviour)) or _leadership(world, servers)
 
 
 def _primary_and_backup(world: World) -> Fact:

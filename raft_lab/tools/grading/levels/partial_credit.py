@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from raft_lab.tools.grading.results import PASSED, Mark, Result
 
-SHARE_OF_SCENARIOS = 0.5  # they test only a few situations, so they must never earn most of a level's points
+SHARE_OF_SCENARIOS = 0.5  # they test only a few cases, so they must never earn most of a level's points
 
 
 def with_partial_credit(result: Result) -> Result:

@@ -1,1 +1,1 @@
-"""Directed scenarios, which lead a program into the situations that random runs seldom reach."""
+"""Directed scenarios, which lead a program into the cases that random runs seldom reach."""

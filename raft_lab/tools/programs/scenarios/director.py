@@ -1,4 +1,4 @@
-"""Steer any correct program into a situation, by goals such as "S1 wins an election with the vote of S2".
+"""Steer any correct program into a chosen state, by goals such as "S1 wins an election with the vote of S2".
 
 The director looks only at the states that servers report, never at the types or the number of their messages. If a
 goal is not reached, it raises `NotReached`. That never fails a program; `expectations.py` has the goals that do.

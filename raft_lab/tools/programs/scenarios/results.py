@@ -8,12 +8,12 @@ class ScenarioResult(Value):
     """How a program did in one directed scenario.
 
     A scenario has three possible ends. The program passes it, or fails it, or does something else that Raft allows, so
-    that the situation never arises. The last counts neither for nor against the program.
+    that the case never arises. The last counts neither for nor against the program.
 
     Attributes:
         name: the name of the scenario, such as "Figure 8".
         counterexample: the run that goes wrong, or None.
-        not_reached: why the situation did not arise, or ''.
+        not_reached: why the case did not arise, or ''.
     """
 
     name: str
@@ -22,5 +22,5 @@ class ScenarioResult(Value):
 
     @property
     def passed(self) -> bool:
-        """Whether the situation arose, and nothing went wrong in it."""
+        """Whether the case arose, and nothing went wrong in it."""
         return self.counterexample is None and not self.not_reached

@@ -25,7 +25,7 @@ Script = Callable[[Director], None]
 
 @dataclass(frozen=True)
 class Scenario:
-    """A story that leads a program into one situation.
+    """A story that leads a program into one chosen state.
 
     Attributes:
         name: its name, such as "Figure 8".
@@ -102,7 +102,7 @@ def play(scenario: Scenario, server: type[Program], shorten: bool = True) -> Sce
 
 
 def _tell_story(scenario: Scenario, director: Director) -> str:
-    """Run the script. Return why its situation did not arise, or ''."""
+    """Run the script. Return why its case did not arise, or ''."""
     not_reached = ""
     try:
         scenario.script(director)

@@ -42,7 +42,7 @@ class Reported(Enum):
     STOPS = auto()
     INITIALIZES = auto()  # Vault sets up its storage, for which it has just run a temporary Raft
 
-    # Warnings that are harmless in some situations. `hashicorp_warnings.py` knows in which.
+    # Warnings that are harmless in some cases. `hashicorp_warnings.py` knows in which.
     SIDE_EFFECT = auto()
     KEEPS_LEADER = auto()  # it refuses to vote, and names its leader
     FAILS_TO_JOIN = auto()

@@ -30,12 +30,12 @@ def read_logs(lines: Sequence[HashicorpLine]) -> Iterator[list[Observation]]:
     use_host_names(lines)
     streams = _streams_of_servers(lines)
     names = Names(streams)
-    situation = Surroundings(streams, names)
+    surroundings = Surroundings(streams, names)
     for stream in streams.values():
         log = _HashicorpLog(names, _uses_pre_vote(stream))
         results = []
-        for line, is_explained in zip(stream, situation.explains(stream), strict=True):
-            if situation.repeats_a_victory(line):
+        for line, is_explained in zip(stream, surroundings.explains(stream), strict=True):
+            if surroundings.repeats_a_victory(line):
                 continue
             observation = log.observe(line) if is_explained else log.read(line)
             if observation:

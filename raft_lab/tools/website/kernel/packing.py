@@ -46,7 +46,7 @@ ADVANCED = (
     "course/scenes/tour/core.py",
     "course/scenes/tour/growing.py",
     "course/scenes/tour/own_rule.py",
-    "course/scenes/tour/situations.py",
+    "course/scenes/tour/preparing.py",
     "game/personal/",
     "histories/",
     "guard/drift.py",

@@ -23,8 +23,8 @@ export class GameModel {
    * @type {GameRequest[]}
    */
   #recordedRequests = [];
-  /** The name of the present situation in the recording. */
-  #situation;
+  /** The name of the present position in the recording. */
+  #position;
   /** @type {Promise<WidgetOutput | undefined> | undefined} */
   #opened;
   /** The id of Python's game, once that gives the answers. */
@@ -40,7 +40,7 @@ export class GameModel {
     this.recording = recording;
     this.link = link;
     this.options = options;
-    this.#situation = recording.start.next;
+    this.#position = recording.start.next;
     this.shown = this.#recordedAnswer({ do: "open", level: parseInt(link) }) ?? this.#unpacked(recording.start);
     this.#python.addEventListener("widget", (event) => {
       const { widget, state } = /** @type {CustomEvent} */ (event).detail;
@@ -139,9 +139,9 @@ export class GameModel {
    * @param {GameRequest} request
    */
   #recordedAnswer(request) {
-    const step = this.recording.situations[this.#situation][Object.values(request).join(" ")];
+    const step = this.recording.positions[this.#position][Object.values(request).join(" ")];
     if (!step) return undefined;
-    this.#situation = step.next;
+    this.#position = step.next;
     return this.#unpacked(step);
   }
 

@@ -28,12 +28,12 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import promised_by
 from raft_lab.view.lab.encoding.answers import encode_client_traffic
 from raft_lab.view.lab.encoding.badge import badge_of
+from raft_lab.view.lab.encoding.caption import caption_in_lab
 from raft_lab.view.lab.encoding.clients import encode_layer
 from raft_lab.view.lab.encoding.marks import marked_customer, marks
 from raft_lab.view.lab.encoding.messages import encode_flight, flight_id
 from raft_lab.view.lab.encoding.relatives import encode_relative
 from raft_lab.view.lab.encoding.servers import due_times, encode_log, encode_server, log_patch, shows_own_data
-from raft_lab.view.lab.encoding.situation import caption_in_lab
 from raft_lab.view.lab.encoding.stores import encode_store, holds_store
 from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.payload import Json, cut, merge_patch

@@ -11,7 +11,7 @@ import { KernelLink } from "../frame/kernel_link.js";
 import { Film } from "./film.js";
 import { ElectionHistory, REQUEST_US } from "./history.js";
 import { routeOf } from "./routes.js";
-import { overlapWords } from "./situation.js";
+import { overlapWords } from "./status.js";
 
 /** While playing, we show or request this much time at once. */
 const PLAY_SLICE_MS = 500;

@@ -19,7 +19,7 @@ import { ElectionQuestion } from "./question.js";
 import { ElectionRemote } from "./remote.js";
 import { resourcePart } from "./resource.js";
 import { sharePart } from "./share.js";
-import { describeSituation } from "./situation.js";
+import { describeStatus } from "./status.js";
 import { podCard, serversCard } from "./stations.js";
 import { TimeBar } from "./time_bar.js";
 import { Timeline } from "./timeline.js";
@@ -135,7 +135,7 @@ class ElectorsView {
   /** @param {Parts} parts a brief picture has no status line, so its caption shows the session's remark */
   #paintCaption({ isBrief }) {
     const { history, shownUs, remark, film, isRunning } = this.session;
-    const { headline, reason, isDisaster = false } = describeSituation(history, shownUs);
+    const { headline, reason, isDisaster = false } = describeStatus(history, shownUs);
     this.frame.showDisaster(isDisaster);
     this.frame.caption.show({
       headline,

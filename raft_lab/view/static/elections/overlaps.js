@@ -7,7 +7,7 @@ import { markup } from "../common/dom.js";
 import { clamp } from "../common/numbers.js";
 import { secondsText } from "../common/words.js";
 import { BAR_LETTER_WIDTH, centredBaseline, ROW_GAP, textThatFits } from "./layout.js";
-import { overlapWords } from "./situation.js";
+import { overlapWords } from "./status.js";
 
 // Lengths in pixels
 const FLAG = { y: 17, height: 18, padding: 12 };

@@ -10,7 +10,7 @@ import { centredBaseline, MEASURES_HEIGHT, ROW_GAP, rowNameOf, Scale, textThatFi
 import { legendItem, Marks } from "./marks.js";
 import { measurePart } from "./measures.js";
 import { overlapBars, overlapFlags, overlapFrame } from "./overlaps.js";
-import { describeSituation } from "./situation.js";
+import { describeStatus } from "./status.js";
 
 /** @typedef {import("./layout.js").TimelineLook} TimelineLook */
 
@@ -71,7 +71,7 @@ export class Timeline {
 
     setAttribute(this.#chart, "aria-valuemax", Math.round(history.nowUs / US_PER_SECOND));
     setAttribute(this.#chart, "aria-valuenow", Math.round(shownUs / US_PER_SECOND));
-    const { headline, reason } = describeSituation(history, shownUs);
+    const { headline, reason } = describeStatus(history, shownUs);
     setAttribute(this.#chart, "aria-valuetext", `${secondsText(shownUs)}. ${headline} ${reason}`.trim());
   }
 

@@ -20,12 +20,12 @@ const HEADROOM = 5;
 const WIDE_HALL = 810;
 
 /**
- * @param {Situation} situation
+ * @param {LayoutFacts} layoutFacts
  * @param {number} buttonCount for each server
  * @returns {Plan}
  */
-export function planOfHall(situation, buttonCount) {
-  const plan = hallPlan(situation);
+export function planOfHall(layoutFacts, buttonCount) {
+  const plan = hallPlan(layoutFacts);
   const [left, right] = plan.seats.values();
   const y = left.y + plan.card.height / 2 * plan.card.scale + THOUGHT_HEIGHT + BUTTON_HEIGHT / 2;
   const reach = (buttonCount - 1) * BUTTON.pitch / 2;
@@ -34,7 +34,7 @@ export function planOfHall(situation, buttonCount) {
     const middles = spread(seat.x - reach, seat.x + reach, buttonCount);
     return middles.map((x) => boxAround({ x, y }, BUTTON.width, BUTTON_HEIGHT));
   };
-  const isWide = situation.width >= WIDE_HALL;
+  const isWide = layoutFacts.width >= WIDE_HALL;
   const ceiling = isWide ? 0 : y + BUTTON_HEIGHT / 2 + HEADROOM;
   const hasRoomForCable = right.x - left.x - FULL_CARD.width >= NARROWEST_CABLE;
   return {

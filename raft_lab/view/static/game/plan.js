@@ -45,14 +45,14 @@ export function showsLogs({ is_for_visitors }) {
 
 /**
  * @param {GameLevel} level
- * @param {Situation} situation
+ * @param {LayoutFacts} layoutFacts
  * @param {number} [usualHeight] the room without a long caption. It decides on the design, so that such a caption only
  *   moves the stations closer together, as long as they do not touch.
  * @returns {Plan}
  */
-export function planOf(level, situation, usualHeight = situation.maxHeight) {
-  const { ids, width, maxHeight } = situation;
-  if (ids.length === 2) return planOfHall(situation, kindsAtServer(level).length - 1); // the cable replaces "tear"
+export function planOf(level, layoutFacts, usualHeight = layoutFacts.maxHeight) {
+  const { ids, width, maxHeight } = layoutFacts;
+  if (ids.length === 2) return planOfHall(layoutFacts, kindsAtServer(level).length - 1); // the cable replaces "tear"
   const wingCount = wingsThatFit(level, { width, height: usualHeight });
   /** @type {(design: Design, height: number) => Draft} */
   const draftAt = (design, height) => draftOf(level, design, { width, height }, wingCount);
@@ -62,9 +62,9 @@ export function planOf(level, situation, usualHeight = situation.maxHeight) {
   const candidates = designs.slice(Math.max(0, firstRoomy));
   for (let height = maxHeight; height < ids.length * FLOOR_HEIGHT.perRow; height += GROWTH) {
     const draft = candidates.map((design) => draftAt(design, height)).find((one) => hasAisles(one, 0));
-    if (draft) return finished(draft, level, situation);
+    if (draft) return finished(draft, level, layoutFacts);
   }
-  return finished(draftAt(candidates[0], maxHeight), level, situation);
+  return finished(draftAt(candidates[0], maxHeight), level, layoutFacts);
 }
 
 /**
@@ -162,7 +162,7 @@ function pairsOf(items) {
  * Give each server its station, and say what the stage must keep free.
  * @param {Draft} draft
  * @param {GameLevel} level
- * @param {Situation} situation
+ * @param {LayoutFacts} layoutFacts
  * @returns {Plan}
  */
 function finished({ design, floor, wingCount, stations }, level, { ids, partition, maxHeight }) {

@@ -77,7 +77,7 @@ export class Table {
     this.host = host;
     const { level } = host.state;
     this.stage = new Stage(() => {}, {
-      planOf: (situation) => planOf(level, situation, this.#usualHeight),
+      planOf: (layoutFacts) => planOf(level, layoutFacts, this.#usualHeight),
       onShown: () => host.repaint(),
     });
     this.stage.element.inert = true; // the handles speak for it

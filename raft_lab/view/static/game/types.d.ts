@@ -60,12 +60,12 @@ interface GameOptions {
 interface GameRecording {
   /** The state of a new game. */
   start: RecordedStep;
-  /** For each situation, the steps that lead on from it, by the values of their requests, as in "move tear S1". */
-  situations: Record<string, Record<string, RecordedStep>>;
+  /** For each position, the steps that lead on from it, by the values of their requests, as in "move tear S1". */
+  positions: Record<string, Record<string, RecordedStep>>;
   parts: unknown[];
 }
 
-/** The name of the next situation, and for each field of a `GameState`, the place of its value in `parts`. */
+/** The name of the next position, and for each field of a `GameState`, the place of its value in `parts`. */
 type RecordedStep = { next: string; answer: Record<string, number> };
 
 /** The address that the player wanted to copy, and whether that worked. */

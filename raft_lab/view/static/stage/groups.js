@@ -29,18 +29,18 @@ const WIDEST_PITCH = 205;
 /**
  * Return the most generous plan that fits the height. First the row gets flatter, then the counts get smaller, and then
  * the cards. If none fits, return the lowest.
- * @param {Situation} situation
+ * @param {LayoutFacts} layoutFacts
  * @param {Configuration} joint
  * @returns {Plan}
  */
-export function groupsPlan(situation, joint) {
-  const { ids, maxHeight, needsRoomForClients } = situation;
+export function groupsPlan(layoutFacts, joint) {
+  const { ids, maxHeight, needsRoomForClients } = layoutFacts;
   const usualStagger = needsRoomForClients ? STAGGER : TALL_STAGGER;
   const plans = cardSizesFor(ids.length).flatMap((card) => [
-    planWith(situation, joint, { card, stagger: usualStagger, countsHeight: ROOM_FOR_COUNTS.large }),
-    planWith(situation, joint, { card, stagger: FLAT_STAGGER, countsHeight: ROOM_FOR_COUNTS.large }),
-    planWith(situation, joint, { card, stagger: FLAT_STAGGER, countsHeight: ROOM_FOR_COUNTS.small }),
-    planWith(situation, joint, { card, stagger: 0, countsHeight: ROOM_FOR_COUNTS.small }),
+    planWith(layoutFacts, joint, { card, stagger: usualStagger, countsHeight: ROOM_FOR_COUNTS.large }),
+    planWith(layoutFacts, joint, { card, stagger: FLAT_STAGGER, countsHeight: ROOM_FOR_COUNTS.large }),
+    planWith(layoutFacts, joint, { card, stagger: FLAT_STAGGER, countsHeight: ROOM_FOR_COUNTS.small }),
+    planWith(layoutFacts, joint, { card, stagger: 0, countsHeight: ROOM_FOR_COUNTS.small }),
   ]);
   return plans.find(({ height }) => height <= maxHeight) ?? plans[plans.length - 1];
 }
@@ -48,7 +48,7 @@ export function groupsPlan(situation, joint) {
 /**
  * Seat the servers in sections: only old, both, only new, and neither. They go from left to right if the stage is wide
  * enough, and otherwise from top to bottom.
- * @param {Situation} situation
+ * @param {LayoutFacts} layoutFacts
  * @param {Configuration} joint
  * @param {{card: CardSize, stagger: number, countsHeight: number}} measures
  * @returns {Plan}

@@ -71,7 +71,7 @@ export function hallSizeFor(width) {
 }
 
 /**
- * @param {Situation} situation
+ * @param {LayoutFacts} layoutFacts
  * @returns {Plan}
  */
 export function hallPlan({ width, maxHeight, ids }) {

@@ -1,6 +1,6 @@
 /**
  * The plan of the stage: where the floor and the servers are, and where clients can stand. It follows from its room and
- * from the few facts of a frame that `situationOf` collects, so most steps keep the layout of the step before.
+ * from the few facts of a frame that `layoutFactsOf` collects, so most steps keep the layout of the step before.
  *
  * The stage is never scaled, so that all text keeps its size. In a narrow or low lab, its parts are rearranged instead.
  */
@@ -25,9 +25,9 @@ const ROLES_WITHOUT_RAFT = ["primary", "backup", "copy"];
  * @param {number} width
  * @param {boolean} needsRoomForClients
  * @param {number} [maxHeight]
- * @returns {Situation}
+ * @returns {LayoutFacts}
  */
-export function situationOf(frame, width, needsRoomForClients, maxHeight = Infinity) {
+export function layoutFactsOf(frame, width, needsRoomForClients, maxHeight = Infinity) {
   const ids = Object.keys(frame.servers);
   const { old, voters } = frame.quorum;
   const hasTwoGroups = [old, voters].every((group) => group.some((id) => ids.includes(id)));
@@ -52,12 +52,12 @@ export function hasOnlyBackup({ servers, shop }) {
 }
 
 /**
- * @param {Situation} situation
+ * @param {LayoutFacts} layoutFacts
  * @param {Plan} plan
  * @returns {Layout}
  */
-export function layoutOf(situation, plan) {
-  const { ids, partition, width } = situation;
+export function layoutOf(layoutFacts, plan) {
+  const { ids, partition, width } = layoutFacts;
   const { seats, card, floor } = plan;
   const routes = new Routes(seats, card, floor, plan.isTight);
   const hasCable = ids.length === 2 && plan.kind !== "groups";
@@ -96,23 +96,23 @@ function boxWithNotes(seat, card) {
 
 /**
  * Return the plan of a lab's stage.
- * @param {Situation} situation
+ * @param {LayoutFacts} layoutFacts
  * @returns {Plan}
  */
-export function usualPlan(situation) {
-  const { isHall, joint, maxHeight } = situation;
-  if (isHall) return { ...hallPlan(situation), maxHeight };
-  if (joint) return { ...groupsPlan(situation, joint), maxHeight };
-  const generous = floorPlan(situation);
-  const prefersWing = situation.needsRoomForClients && generous.wingCount === 0 &&
-    situation.width >= NARROWEST_WITH_WING;
-  const plan = generous.height <= maxHeight && !prefersWing ? generous : tightFloorPlan(situation);
+export function usualPlan(layoutFacts) {
+  const { isHall, joint, maxHeight } = layoutFacts;
+  if (isHall) return { ...hallPlan(layoutFacts), maxHeight };
+  if (joint) return { ...groupsPlan(layoutFacts, joint), maxHeight };
+  const generous = floorPlan(layoutFacts);
+  const prefersWing = layoutFacts.needsRoomForClients && generous.wingCount === 0 &&
+    layoutFacts.width >= NARROWEST_WITH_WING;
+  const plan = generous.height <= maxHeight && !prefersWing ? generous : tightFloorPlan(layoutFacts);
   return plan ? { ...plan, maxHeight } : generous;
 }
 
 /**
  * Plan the usual picture: the floor, with a wing for clients on one or both sides, or else with a strip above it.
- * @param {Situation} situation
+ * @param {LayoutFacts} layoutFacts
  * @returns {Plan}
  */
 function floorPlan({ width, ids, partition, needsRoomForClients }) {

@@ -11,7 +11,7 @@ import { refusersAt } from "../run/ballots.js";
 import { finishAnimations } from "./animations.js";
 import { Cards } from "./cards.js";
 import { Flight } from "./flight.js";
-import { layoutOf, situationOf, usualPlan } from "./layout.js";
+import { layoutFactsOf, layoutOf, usualPlan } from "./layout.js";
 import { animateStep, Before } from "./motion.js";
 import { sceneryOf, sceneryOfClients } from "./scenery.js";
 
@@ -65,8 +65,8 @@ export class Stage {
 
   /**
    * @param {(target: Target, element: SVGElement) => void} onClick
-   * @param {{planOf?: (situation: Situation) => Plan, onShown?: () => void}} [options] another way to seat the servers,
-   *   and a function to call after each new picture
+   * @param {{planOf?: (layoutFacts: LayoutFacts) => Plan, onShown?: () => void}} [options] another way to seat
+   *   the servers, and a function to call after each new picture
    */
   constructor(onClick, { planOf = usualPlan, onShown = () => {} } = {}) {
     this.onClick = onClick;
@@ -261,9 +261,9 @@ export class Stage {
 
   /** @param {Frame} frame */
   #layoutOf(frame) {
-    const situation = situationOf(frame, this.#width, this.#hasHadClients, this.#maxHeight);
-    const key = JSON.stringify(situation);
-    const layout = this.#layouts.get(key) ?? layoutOf(situation, this.planOf(situation));
+    const layoutFacts = layoutFactsOf(frame, this.#width, this.#hasHadClients, this.#maxHeight);
+    const key = JSON.stringify(layoutFacts);
+    const layout = this.#layouts.get(key) ?? layoutOf(layoutFacts, this.planOf(layoutFacts));
     if (this.#layouts.size >= MAX_LAYOUTS_KEPT) this.#layouts.clear();
     this.#layouts.set(key, layout);
     return layout;

@@ -49,7 +49,7 @@ const TIGHT_RINGS = {
 };
 
 /**
- * @param {Situation} situation
+ * @param {LayoutFacts} layoutFacts
  * @returns {Plan | undefined} undefined if not even the smallest cards fit
  */
 export function tightFloorPlan({ width, maxHeight, ids, partition, needsRoomForClients }) {

@@ -26,7 +26,7 @@ const ABOUT_LOGS = {
   refusal: "These logs cannot be examined",
 };
 
-export const PREPARED = "This run begins in a prepared situation. The lab does not check whether Raft can reach it.";
+export const PREPARED = "This run begins in a prepared state. The lab does not check whether Raft can reach it.";
 
 /** It dispatches "change" when `state`, `link` or the step on screen has changed. */
 export class RunPlace extends EventTarget {
@@ -77,7 +77,7 @@ export class RunPlace extends EventTarget {
   }
 
   /**
-   * Does a link say what its servers had at the start? Anyone can write down a situation that Raft would never reach,
+   * Does a link say what its servers had at the start? Anyone can write down a state that Raft would never reach,
    * so a page must not present that as Raft's work. Python has already compared the start of a claim or a puzzle with ours.
    */
   get isPrepared() {

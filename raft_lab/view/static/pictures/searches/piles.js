@@ -1,10 +1,10 @@
-/** A search as piles of dots: one pile for each step from the start, with the situations that it first reached there. */
+/** A search as piles of dots: one pile for each step from the start, with the states that it first reached there. */
 
 import { markup } from "../../common/dom.js";
 
 /**
  * @typedef {object} Scale
- * @property {number} unit how many situations a dot stands for
+ * @property {number} unit how many states a dot stands for
  * @property {number} pitch the distance between two dots
  * @property {number} across how many dots lie side by side
  */
@@ -15,8 +15,8 @@ const UNITS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 10_000, 100_000, 1_000_
 const DOT_TO_PITCH = 0.78;
 
 /**
- * Return the largest dots, for the fewest situations each, with which the highest pile fits.
- * @param {number[]} levels how many situations each pile has
+ * Return the largest dots, for the fewest states each, with which the highest pile fits.
+ * @param {number[]} levels how many states each pile has
  * @param {Room} room for one pile
  * @returns {Scale}
  */

@@ -34,7 +34,7 @@ function showWithRun(container, { headline, levels, film, tape }) {
   return new FoundRun(container, LABEL, tape, (run) => {
     const beads = film.map((shot, step) => run.beadPart(shot, step));
     return markup`
-      ${headingPart({ headline, reason: keyOf(scale, "situation") })}
+      ${headingPart({ headline, reason: keyOf(scale, "state") })}
       <div class="rf-chart">
         ${piles.map((pile, step) => markup`<div class="rf-column">${pile}${beads[step]}</div>`)}
         ${beads.length > piles.length && sequelPart(beads.slice(piles.length))}
@@ -66,7 +66,7 @@ function showWithRavi(container, { headline, levels, gave_up: gaveUp }) {
       ${chartPart(pileParts(levels, scale, gaveUp ? "gave up" : "finished"))}
       ${raviPart(gaveUp ? "So, no cheated customer?" : "I told you so!")}
     </div>`;
-  frame.caption.show({ headline, reason: keyOf(scale, "situation") });
+  frame.caption.show({ headline, reason: keyOf(scale, "state") });
   return frame;
 }
 

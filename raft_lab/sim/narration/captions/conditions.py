@@ -1,4 +1,4 @@
-"""Situations that say more than a routine step does. Each is a fact about the world after the step."""
+"""Conditions that say more than a routine step does. Each is a fact about the world after the step."""
 
 from collections.abc import Iterator
 from typing import Any, NamedTuple
@@ -20,10 +20,10 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 ROUTINE = frozenset({"sends_heartbeats", "hears", "answers_heartbeat", "has_already", "drop_cut", "wait"})
-"""The kinds of facts whose caption gives way to any situation."""
+"""The kinds of facts whose caption gives way to any condition."""
 
 COPYING = frozenset({"stores_from", "peer_stores"})
-"""The kinds of facts whose caption gives way to a situation that counts copies."""
+"""The kinds of facts whose caption gives way to a condition that counts copies."""
 
 _MAX_ENTRIES_SEARCHED = 20  # how many entries are searched for a command, so that long logs cost no time
 
@@ -35,8 +35,8 @@ class LoggedCommand(NamedTuple):
     op: Any
 
 
-def situation(world: World, lead: Fact | None, words: MachineWords) -> Fact | None:
-    """Return the situation that says more than the fact `lead`, or None. The beginning of a run has no such fact."""
+def condition(world: World, lead: Fact | None, words: MachineWords) -> Fact | None:
+    """Return the condition that says more than the fact `lead`, or None. The beginning of a run has no such fact."""
     if lead is None or lead.kind in ROUTINE:
         return _two_leaders(world, words) or _not_in_both_groups(world, words)
     if lead.kind in COPYING:
@@ -49,8 +49,8 @@ def situation(world: World, lead: Fact | None, words: MachineWords) -> Fact | No
 
 
 def only_goes_on(found: Fact, lead: Fact, before: World, words: MachineWords) -> bool:
-    """Return whether a routine step has left the situation `found` as it was. Mere waiting has nothing else to tell."""
-    return lead.kind in ROUTINE and lead.kind != "wait" and situation(before, lead, words) == found
+    """Return whether a routine step has left the condition `found` as it was. Mere waiting has nothing else to tell."""
+    return lead.kind in ROUTINE and lead.kind != "wait" and condition(before, lead, words) == found
 
 
 def running_leaders(world: World) -> list[State]:

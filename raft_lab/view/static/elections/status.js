@@ -6,7 +6,7 @@ import { listed, secondsText } from "../common/words.js";
 const JUST_TAKEN_OVER_US = 5_000_000;
 
 /**
- * @typedef {object} Situation
+ * @typedef {object} Status
  * @property {string} headline
  * @property {string} reason may be ""
  * @property {boolean} [isDisaster] whether several pods work at once, which an election is meant to prevent
@@ -15,18 +15,18 @@ const JUST_TAKEN_OVER_US = 5_000_000;
 /**
  * @param {ElectionHistory} history
  * @param {number} timeUs
- * @returns {Situation}
+ * @returns {Status}
  */
-export function describeSituation(history, timeUs) {
-  const situation = describePods(history, timeUs);
-  if (!history.picture.sells_tickets) return situation;
+export function describeStatus(history, timeUs) {
+  const status = describePods(history, timeUs);
+  if (!history.picture.sells_tickets) return status;
   const doubleSales = history.doubleSales(timeUs);
   // In a shop, the promise is about seats. Two pods at work do not break it if the printer refuses one of them.
-  if (doubleSales.length === 0) return describeSoundShop(situation, history, timeUs);
+  if (doubleSales.length === 0) return describeSoundShop(status, history, timeUs);
   const seats = new Set(doubleSales.map(({ ticket }) => ticket?.seat));
   const [first] = seats;
   const headline = seats.size === 1 ? `Seat ${first} is sold twice.` : `${seats.size} seats are sold twice.`;
-  if (situation.isDisaster) return { headline, reason: situation.headline, isDisaster: true };
+  if (status.isDisaster) return { headline, reason: status.headline, isDisaster: true };
   const overlap = history.overlaps.findLast(({ what, to }) => what === "works" && to <= timeUs);
   if (!overlap) return { headline, reason: "A former leader's ticket has arrived late.", isDisaster: true };
   const length = secondsText(overlap.to - overlap.from);
@@ -36,10 +36,10 @@ export function describeSituation(history, timeUs) {
 
 /**
  * Describe a shop in which no seat is sold twice.
- * @param {Situation} pods what the pods do
+ * @param {Status} pods what the pods do
  * @param {ElectionHistory} history
  * @param {number} timeUs
- * @returns {Situation}
+ * @returns {Status}
  */
 function describeSoundShop({ headline, reason }, history, timeUs) {
   const workers = history.podsWith("works", timeUs);
@@ -83,7 +83,7 @@ function resourceWords(history) {
 /**
  * @param {ElectionHistory} history
  * @param {number} timeUs
- * @returns {Situation}
+ * @returns {Status}
  */
 function describePods(history, timeUs) {
   const workers = history.podsWith("works", timeUs);
@@ -148,7 +148,7 @@ function latestWrite(pod, history, timeUs) {
  * Describe a time at which no pod works or believes that it leads.
  * @param {ElectionHistory} history
  * @param {number} timeUs
- * @returns {Situation}
+ * @returns {Status}
  */
 function describeVacancy(history, timeUs) {
   const version = history.version(timeUs);
@@ -169,7 +169,7 @@ function describeVacancy(history, timeUs) {
  * @param {string} pod
  * @param {ElectionHistory} history
  * @param {number} timeUs
- * @returns {Situation}
+ * @returns {Status}
  */
 function describeLeader(pod, history, timeUs) {
   const { headline, reason: belief } = describeActivity(pod, history, timeUs);
@@ -187,7 +187,7 @@ function describeLeader(pod, history, timeUs) {
  * @param {string} pod
  * @param {ElectionHistory} history
  * @param {number} timeUs
- * @returns {Situation}
+ * @returns {Status}
  */
 function describeActivity(pod, history, timeUs) {
   if (history.has(pod, "paused", timeUs)) {

@@ -1,4 +1,4 @@
-"""A prepared first situation as one word, for runs that do not begin with a new cluster.
+"""A prepared first state as one word, for runs that do not begin with a new cluster.
 
 The word is a digit for its version, followed by the JSON of values.py, compressed and in Base64. It contains the world,
 and the schedule unless that follows from the seed. It contains no class: the line names that.
@@ -57,7 +57,7 @@ _USUAL_TEXT = (
 )
 
 
-class Situation(NamedTuple):
+class PreparedStart(NamedTuple):
     """A world and its schedule, from which `Cluster.resume` continues."""
 
     world: World
@@ -65,18 +65,18 @@ class Situation(NamedTuple):
 
 
 def pack(world: World, schedule: Schedule) -> str:
-    """Return a situation as a word. Raise a `TraceError` if it has a value that cannot be saved."""
+    """Return a state as a word. Raise a `TraceError` if it has a value that cannot be saved."""
     packer = zlib.compressobj(level=9, zdict=_USUAL_TEXT)
     packed = packer.compress(_compact(_as_json(world, schedule))) + packer.flush()
     return _VERSION + base64.b64encode(packed, _LAST_LETTERS).decode().rstrip("=")
 
 
 def check_size(world: World, schedule: Schedule, limits: Limits) -> None:
-    """Raise `Unreadable` if a reader with these limits would refuse to begin in this situation."""
+    """Raise `Unreadable` if a reader with these limits would refuse to begin in this state."""
     data = _as_json(world, schedule)
     limits.check_start(data)
     if len(_compact(data)) > limits.max_start_bytes:
-        raise Unreadable(f"its first situation has more than {limits.max_start_bytes} bytes")
+        raise Unreadable(f"its first state has more than {limits.max_start_bytes} bytes")
 
 
 def _compact(data: list[Any]) -> bytes:
@@ -95,8 +95,8 @@ def _in_order(items: Mapping[Any, Any]) -> list[Any]:
     return [[encode(key), encode(item)] for key, item in items.items()]
 
 
-def unpack(word: str, server: type[Server], seed: int, timing: Timing, limits: Limits) -> Situation:
-    """Return the situation in a word of `pack`, with the class, the seed and the timing that its line names.
+def unpack(word: str, server: type[Server], seed: int, timing: Timing, limits: Limits) -> PreparedStart:
+    """Return the state in a word of `pack`, with the class, the seed and the timing that its line names.
 
     Raises:
         Unreadable: the word is damaged, has a newer version, or exceeds a limit. The errors of `decode` also pass.
@@ -108,29 +108,29 @@ def unpack(word: str, server: type[Server], seed: int, timing: Timing, limits: L
     if why := why_unfit(server, world):
         raise Unreadable(why)
     if len(data) == 1:
-        return Situation(world, Schedule.begin(world, seed, timing))
+        return PreparedStart(world, Schedule.begin(world, seed, timing))
     schedule = replace(decode(data[1], Schedule), seed=seed, timing=timing)
     if Counter(flight.message for flight in schedule.flights) != dict(world.network):
-        raise Unreadable("its first situation has two different lists of messages")
-    return Situation(world, schedule)
+        raise Unreadable("its first state has two different lists of messages")
+    return PreparedStart(world, schedule)
 
 
 def _inflated(word: str, max_bytes: int) -> bytes:
     """Return the JSON in a word. Stop at `max_bytes`, because a short word can unpack to a thousand times its size."""
     version, letters = word[:1], word[1:]
     if version != _VERSION:
-        raise Unreadable(f"its first situation has version {version!r}, and this raft_lab reads {_VERSION}")
+        raise Unreadable(f"its first state has version {version!r}, and this raft_lab reads {_VERSION}")
     unpacker = zlib.decompressobj(zdict=_USUAL_TEXT)
     try:
         missing = -len(letters) % 4  # Base64 needs groups of four letters, and a link leaves out the padding
         padding = "=" * missing
         text = unpacker.decompress(base64.b64decode(letters + padding, _LAST_LETTERS, validate=True), max_bytes + 1)
     except (zlib.error, ValueError):
-        raise Unreadable("its first situation is damaged") from None
+        raise Unreadable("its first state is damaged") from None
     if len(text) > max_bytes:
-        raise Unreadable(f"its first situation has more than {max_bytes} bytes")
+        raise Unreadable(f"its first state has more than {max_bytes} bytes")
     if not unpacker.eof:
-        raise Unreadable("its first situation is damaged")
+        raise Unreadable("its first state is damaged")
     return text
 
 
@@ -142,4 +142,4 @@ def _check_world(world: World, limits: Limits) -> None:
     mentioned = {*world.crashed, *world.paused, *(message.src for message in world.network)}
     mentioned.update(name for link in world.cuts for name in link)
     if mentioned - names or any(state.id != name for name, state in world.servers.items()):
-        raise Unreadable("its first situation names a server that it does not have")
+        raise Unreadable("its first state names a server that it does not have")

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Sequence
 from raft_lab.base.words import names
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.narration.captions.choice import Caption, caption_of
+from raft_lab.sim.narration.captions.conditions import condition, running_leaders
 from raft_lab.sim.narration.captions.opening import opening_fact
-from raft_lab.sim.narration.captions.situations import running_leaders, situation
 from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.narration.wording import Sentence
 from raft_lab.sim.shop.backup import has_backup
@@ -26,8 +26,8 @@ def caption_in_lab(step: Step, sentence: Sentence) -> Caption:
     is_beginning = step.parent is None
     if not (is_beginning or isinstance(step.action, actions.Wait)):
         return own
-    if ServerTraits(world.behaviour).is_read_from_logs or situation(world, None, words_of(world.behaviour)):
-        return own  # it is all that is known, or it already describes the situation
+    if ServerTraits(world.behaviour).is_read_from_logs or condition(world, None, words_of(world.behaviour)):
+        return own  # it is all that is known, or it already describes the condition
     troubles = " ".join(_troubles(step))
     if is_beginning:
         return Caption(own.headline, troubles or own.reason)
