@@ -138,7 +138,7 @@ LIES = {
 
 
 def test_a_false_statement_is_noticed():
-    """Each fact is told with one detail changed, and instead of another fact of the same run."""
+    """Each fact is told with one detail changed."""
     seen = {}
     for seed in range(8):
         for before, action, done in RandomRun(f"lies {seed}").steps(200):
