@@ -11,7 +11,6 @@ import subprocess
 import threading
 import time
 import urllib.request
-from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -19,7 +18,7 @@ import grpc
 
 import needs
 from raft_lab.kv.protocol import wire
-from raft_lab.kv.protocol.requests import LeaseKeepAlive
+from raft_lab.kv.protocol.errors import EtcdError
 
 
 @dataclass(frozen=True)
@@ -96,7 +95,23 @@ def real_cluster(directory: Path, count=3):
             member.end()
 
 
-class RealEtcd:
+class Etcd:
+    """An etcd that takes our requests. A subclass defines `call`, `open_stream`, `clock_us` and `version`."""
+
+    def ask(self, request):
+        """Send a request, and return the response or the error as one of our values."""
+        name = "Maintenance/HashKV" if isinstance(request, HashKV) else wire.method_of(request)
+        answer = self.call(name, wire.to_message(request))
+        return answer if isinstance(answer, EtcdError) else wire.to_value(answer)
+
+    @property
+    def loses_compacted_deletions(self):
+        """Whether this etcd has the bug of issue 18089."""
+        version = tuple(map(int, self.version.split(".")[:3]))
+        return version < (3, 4, 34) or (3, 5) <= version < (3, 5, 16)
+
+
+class RealEtcd(Etcd):
     """An etcd of one member and a channel to it; use it in a `with`."""
 
     def __init__(self, directory: Path, *options: str):
@@ -119,23 +134,24 @@ class RealEtcd:
             self.methods[name] = wire.callable_of(self.channel, name)
         return self.methods[name]
 
-    def ask(self, request):
-        """Send a request, and return the response or the error as one of our values."""
-        name = "Maintenance/HashKV" if isinstance(request, HashKV) else wire.method_of(request)
-        method, message = self.method(name), wire.to_message(request)
+    def call(self, name, message):
+        """Send a message to a method, and return etcd's message or an `EtcdError`."""
         try:
-            if isinstance(request, LeaseKeepAlive):
-                return wire.to_value(next(method(iter([message]))))
-            return wire.to_value(method(message, timeout=60))
+            if wire.METHOD[name].stream_in:
+                return next(self.method(name)(iter([message])))
+            return self.method(name)(message, timeout=60)
         except grpc.RpcError as error:
             return wire.error_of(error)
 
+    def open_stream(self):
+        return WatchStream(self)
+
+    def clock_us(self):
+        return time.monotonic_ns() // 1000
+
     @functools.cached_property
-    def loses_compacted_deletions(self):
-        """Whether this etcd has the bug of issue 18089."""
-        status = self.method("Maintenance/Status")(wire.message_class("StatusRequest")(), timeout=60)
-        version = tuple(map(int, status.version.split(".")[:3]))
-        return version < (3, 4, 34) or (3, 5) <= version < (3, 5, 16)
+    def version(self):
+        return self.method("Maintenance/Status")(wire.message_class("StatusRequest")(), timeout=60).version
 
     def number_size(self):
         """Return the size of this member's request ids as varints. An id is 16 bits of the member's id and 48 more."""
@@ -158,7 +174,6 @@ class WatchStream:
     def __init__(self, etcd: RealEtcd):
         self.etcd = etcd
         self.told = {}
-        self.count = Counter()
         self.requests = queue.SimpleQueue()
         self.arrived = threading.Condition()
         self.call = etcd.method("Watch/Watch")(iter(self.requests.get, None))
@@ -168,10 +183,12 @@ class WatchStream:
     def _listen(self):
         with contextlib.suppress(grpc.RpcError):
             for message in self.call:
-                response = wire.to_value(message)
                 with self.arrived:
-                    self.told.setdefault(response.watch_id, []).append(response)
+                    self.receive(message)
                     self.arrived.notify_all()
+
+    def receive(self, message):
+        self.told.setdefault(message.watch_id, []).append(wire.to_value(message))
 
     def send(self, **choice):
         self.requests.put(wire.message_class("WatchRequest")(**choice))

@@ -1,9 +1,11 @@
 """The keys at one revision, beside a plain dict: in order, and never changed by what is written later."""
 
 import random
+import tracemalloc
 
 import pytest
 
+from raft_lab.base.showing import text_of
 from raft_lab.kv.protocol.responses import KeyValue
 from raft_lab.kv.store.keyspace import EMPTY, keyspace
 
@@ -42,6 +44,71 @@ def test_all_can_be_deleted_and_written_again():
         empty = empty.without(key)
     assert (list(empty), empty) == ([], EMPTY)
     assert empty.with_item(KeyValue(b"new")).between(b"", None) == [KeyValue(b"new")]
+
+
+def test_ranges_may_begin_and_end_at_any_key_or_between_keys():
+    stored = KEYS[1:140:2]  # enough for several blocks
+    keys = keyspace((KeyValue(key), 0) for key in stored)
+    for place, key in enumerate(KEYS[:142]):
+        assert keys.get(key) == (KeyValue(key) if key in stored else None)
+        for begin, end in ((b"", key), (key, b"z"), (key, key), (key, KEYS[place + 1]), (KEYS[place + 3], key)):
+            inside = [other for other in stored if begin <= other < end]
+            assert ([kv.key for kv in keys.between(begin, end)], keys.count(begin, end)) == (inside, len(inside))
+
+
+@pytest.mark.parametrize("gone", [slice(0, 40), slice(30, 70), slice(60, 100)], ids=["first", "middle", "last"])
+def test_a_long_run_of_keys_can_be_deleted_and_written_again(gone):
+    keys = keyspace((KeyValue(key), 0) for key in KEYS[:100])
+    for key in KEYS[gone]:
+        keys = keys.without(key)
+    assert ([kv.key for kv in keys], len(keys)) == (KEYS[: gone.start] + KEYS[gone.stop : 100], 60)
+    for key in KEYS[gone]:
+        keys = keys.with_item(KeyValue(key))
+    assert [kv.key for kv in keys] == KEYS[:100]
+    assert [keys.get(key).key for key in KEYS[:100]] == KEYS[:100]
+
+
+def test_a_key_remembers_only_the_position_of_its_latest_write():
+    third = EMPTY.with_item(KeyValue(b"a"), sub=2)
+    later = [third, third.with_item(KeyValue(b"a"), sub=1), third.with_item(KeyValue(b"a")), third.without(b"a")]
+    assert [keys.sub_revision(b"a") for keys in later] == [2, 1, 0, 0]
+
+
+def test_a_write_does_not_copy_all_keys():
+    keys, kv = keyspace((KeyValue(key), 0) for key in KEYS), KeyValue(KEYS[200], b"new")
+    tracemalloc.start()
+    try:
+        revisions = [keys.with_item(kv) for _ in range(100)]
+        used, _ = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert used / len(revisions) < 8 * len(KEYS) / 2  # a copy would have a pointer to each key
+
+
+def test_equal_key_spaces_compare_their_values_only_once():
+    comparisons = []
+
+    class Counted(bytes):
+        def __eq__(self, other):
+            comparisons.append(other)
+            return bytes(self) == bytes(other)
+
+    one, other = (EMPTY.with_item(KeyValue(b"a", Counted(b"1"))) for _ in range(2))
+    assert [one == other, one == other, other == one] == [True] * 3
+    assert len(comparisons) == 1
+    assert hash(one) == hash(other)
+
+
+def test_comparing_unequal_key_spaces_changes_neither():
+    one, other = EMPTY.with_item(KeyValue(b"a")), EMPTY.with_item(KeyValue(b"b"))
+    assert one != other
+    assert one != [KeyValue(b"a")]
+    assert (list(one), list(other)) == ([KeyValue(b"a")], [KeyValue(b"b")])
+
+
+def test_a_notebook_shortens_a_long_key_space():
+    assert repr(keyspace([(KeyValue(b"b", b"2"), 0), (KeyValue(b"a", b"1"), 0)])) == "KeySpace(a = 1, b = 2)"
+    assert "… 11 more …" in text_of(keyspace((KeyValue(key), 0) for key in KEYS[:20]))
 
 
 def test_equal_contents_are_equal_however_they_came_about():

@@ -1,10 +1,16 @@
 """What a request is made of is looked at where it is made."""
 
+import pickle
+import sys
+
 import numpy as np
 import pytest
 
 from raft_lab import Cluster
+from raft_lab.base import browser
+from raft_lab.base.showing import text_of
 from raft_lab.kv import KV, KVServer
+from raft_lab.kv.protocol import errors, requests as etcd
 from raft_lab.kv.protocol.requests import (
     Compaction,
     Compare,
@@ -18,6 +24,8 @@ from raft_lab.kv.protocol.requests import (
     WatchCreate,
 )
 from raft_lab.kv.protocol.responses import KeyValue, WatchResponse
+from raft_lab.kv.protocol.schemas import message_classes
+from raft_lab.kv.protocol.wire import SCHEMA
 
 
 @pytest.mark.parametrize(
@@ -35,6 +43,10 @@ from raft_lab.kv.protocol.responses import KeyValue, WatchResponse
         (lambda: Txn([True]), r'compare of Txn is a list of conditions such as value\("x"\) == "1", not \[True\]'),
         (lambda: Txn((), Put("a")), r"success of Txn is a list of Range, Put, DeleteRange or Txn, not Put\("),
         (lambda: Txn((), (), ["put a 1"]), "failure of Txn is a list of Range, Put, DeleteRange or Txn"),
+        (lambda: Txn((), [Put("a"), Compare("a")]), "success of Txn is a list of"),
+        (lambda: Txn([Compare("a"), None]), "compare of Txn is a list of"),
+        (lambda: Txn((), [Put("a"), etcd.PutResponse(2)]), "success of Txn contains a response"),
+        (lambda: Compare("a", value=True), "keys and values are bytes or text, not True"),
         (lambda: Compaction("3"), "revision of Compaction is a whole number, not '3'"),
         (lambda: LeaseGrant(None), "ttl of LeaseGrant is a whole number, not None"),
         (lambda: WatchCreate("a", filters=1), "filters of WatchCreate is a list of whole numbers, not 1"),
@@ -46,10 +58,13 @@ def test_what_is_of_another_type_is_refused_with_its_name(make, says):
         make()
 
 
-@pytest.mark.parametrize("make", [lambda: Put("a", lease=2**63), lambda: Compare("a", value=-(2**64))])
-def test_numbers_have_64_bits(make):
-    with pytest.raises(ValueError, match="is a number of 64 bits"):
-        make()
+@pytest.mark.parametrize("sign", [1, -1])
+@pytest.mark.parametrize(("kind", "field"), [(Put, "lease"), (Compare, "value")])
+def test_numbers_have_64_bits(kind, field, sign):
+    largest = sign * (2**63 - 1)
+    assert getattr(kind("a", **{field: largest}), field) == largest
+    with pytest.raises(ValueError, match=f"{field} of {kind.__name__} is a number of 64 bits"):
+        kind("a", **{field: largest + sign})
 
 
 def test_text_is_taken_as_bytes_and_lists_as_tuples():
@@ -84,3 +99,70 @@ def test_flags_can_come_from_numpy_like_numbers():
     request = Range("a", limit=np.int64(3), keys_only=np.True_)
     assert request == Range("a", limit=3, keys_only=True)
     assert request.keys_only is True
+
+
+def test_responses_whose_zeros_matter_print_all_their_fields():
+    assert repr(Txn()) == "Txn(compare=(), success=(), failure=())"
+    assert repr(etcd.TxnResponse(2)) == "TxnResponse(revision=2, succeeded=False, responses=())"
+    kinds = [kind for name, kind in vars(etcd).items() if name.endswith("Response")]
+    brief = {kind for kind in kinds if "revision=0" not in repr(kind())}
+    assert brief == {etcd.Response, etcd.RangeResponse, etcd.PutResponse, WatchResponse}
+
+
+def test_a_notebook_shows_the_details_of_a_response_only_if_they_are_set():
+    assert text_of(etcd.PutResponse(2)) == "PutResponse(revision=2)"
+    assert text_of(etcd.RangeResponse(2)) == "RangeResponse(revision=2, kvs=(), count=0)"
+    assert "more=True" in text_of(etcd.RangeResponse(2, more=True))
+    assert "blue" in etcd.RangeResponse(2, (KeyValue(b"color", b"blue"),), count=1)._repr_html_()
+
+
+def test_an_event_prints_its_value_unless_it_is_a_deletion():
+    kv = KeyValue(b"a key", b"1")
+    assert [str(etcd.Event(kind, kv)) for kind in ("PUT", "DELETE")] == ["PUT 'a key' = 1", "DELETE 'a key'"]
+
+
+def test_a_range_response_is_true_if_it_has_keys_or_a_count():
+    responses = [etcd.RangeResponse(2), etcd.RangeResponse(2, count=1), etcd.RangeResponse(2, (KeyValue(b"a"),))]
+    assert [bool(response) for response in responses] == [False, True, True]
+
+
+def test_comparing_a_range_response_warns_only_for_text():
+    assert etcd.RangeResponse(2) != etcd.RangeResponse
+    with pytest.warns(UserWarning, match="never equals a text"):
+        assert etcd.RangeResponse(2) != b"1"
+
+
+@pytest.mark.parametrize("op", [Put("a"), Range("a"), DeleteRange("a"), Txn()], ids=str)
+def test_an_operation_counts_as_true_with_a_warning(op):
+    with pytest.warns(UserWarning, match=f"A {type(op).__name__} always counts as true"):
+        assert op
+
+
+def test_only_ranges_and_questions_about_leases_need_no_log_entry():
+    reads = [Range("a"), etcd.LeaseTimeToLive(1), etcd.LeaseLeases(), Txn(), Txn((), [Range("a")], [Range("b")])]
+    writes = [Put("a"), DeleteRange("a"), Compaction(1), LeaseGrant(5), etcd.LeaseKeepAlive(1), etcd.Barrier()]
+    mixed = [Txn((), [Range("a"), Put("a")]), Txn((), [Range("a")], [DeleteRange("a")]), Txn((), [Txn()])]
+    assert [str(request) for request in reads + writes + mixed if etcd.only_reads(request)] == list(map(str, reads))
+
+
+@pytest.mark.parametrize(
+    ("prefix", "end"),
+    [("a", b"b"), ("abc", b"abd"), (b"a\xfe", b"a\xff"), (b"ab\xff\xff", b"ac"), (b"\xff", b"\0"), ("", b"\0")],
+)
+def test_a_prefix_ends_where_its_last_byte_below_255_is_one_higher(prefix, end):
+    assert etcd.prefix_end(prefix) == end
+
+
+def test_errors_are_values_that_can_be_sent_to_another_process():
+    copy = pickle.loads(pickle.dumps(errors.NO_LEADER))
+    assert (copy.code, str(copy)) == ("UNAVAILABLE", "etcdserver: no leader")
+    assert len({copy, errors.NO_LEADER, errors.TIMED_OUT}) == 2
+
+
+def test_without_protobuf_the_error_says_what_to_install(monkeypatch):
+    monkeypatch.setitem(sys.modules, "google.protobuf", None)
+    with pytest.raises(errors.MissingLibrary, match=r"(?s)needs grpcio and protobuf: .*pip install.*grpcio"):
+        message_classes(SCHEMA)
+    monkeypatch.setattr(browser, "IN_BROWSER", True)
+    with pytest.raises(browser.NotInBrowser):
+        message_classes(SCHEMA)

@@ -1,21 +1,28 @@
 """The store alone: revisions, ranges, deletions, compaction, and what is refused."""
 
+import pickle
+from dataclasses import replace
+
+import pytest
+
 from raft_lab.kv.protocol import errors
 from raft_lab.kv.protocol.keys import prefix_end
 from raft_lab.kv.protocol.requests import (
+    Barrier,
     Compaction,
+    Compare,
     DeleteRange,
-    LeaseExtend,
     LeaseGrant,
-    LeaseTimeToLive,
     Put,
     Range,
     SortOrder,
     SortTarget,
+    Txn,
+    WatchCreate,
 )
-from raft_lab.kv.protocol.responses import KeyValue
+from raft_lab.kv.protocol.responses import DeleteRangeResponse, KeyValue, Response
 from raft_lab.kv.server import apply
-from raft_lab.kv.store.store import Store
+from raft_lab.kv.store.store import Store, store_of
 
 
 def after(*requests, store=None):
@@ -54,7 +61,7 @@ def test_the_past_can_be_read_and_the_answer_names_the_present():
 
 def test_deleting_nothing_makes_no_revision():
     store = after(Put("a"))
-    assert apply(store, DeleteRange("b", prefix_end("b"))) == (store, asked(store, DeleteRange("x")))
+    assert apply(store, DeleteRange("b", prefix_end("b"))) == (store, DeleteRangeResponse(revision=2, deleted=0))
 
 
 def test_a_prefix_is_a_range():
@@ -93,13 +100,92 @@ def test_what_is_refused_changes_nothing():
     }
 
 
-def test_a_store_that_was_written_down_is_the_same_store():
-    from raft_lab.kv.store.store import store_of
-
-    store = after(Put("a"), Put("b"), Compaction(3), Put("a", "2"), DeleteRange("b"))
-    assert store_of(store.contents()) == store
+def test_a_refusal_keeps_no_stack_frames_alive():
+    assert asked(Store(), Put("")).__traceback__ is None
 
 
-def test_a_new_leader_gives_a_lease_its_time_again_and_an_election_timeout():
-    store, _ = apply(after(LeaseGrant(10, id=1)), LeaseExtend(), clock_us=8_000_000)
-    assert apply(store, LeaseTimeToLive(1), clock_us=8_000_000)[1].ttl == 11
+def test_a_barrier_changes_nothing_and_reports_the_revision():
+    store = after(Put("a"))
+    assert apply(store, Barrier()) == (store, Response(revision=2))
+
+
+def test_a_watch_is_not_a_request_to_the_store():
+    with pytest.raises(TypeError, match=r"a request is one of .*Put.*, not WatchCreate"):
+        apply(Store(), WatchCreate("a"))
+
+
+@pytest.mark.parametrize(
+    "txn_of",
+    [
+        lambda size: Txn([Compare("a")] * size),
+        lambda size: Txn((), [Range("a")] * size),
+        lambda size: Txn((), (), [Range("a")] * size),
+        lambda size: Txn([Compare("a")] * size, [Range("a")] * 128, [Range("a")] * 128),
+        lambda size: Txn([Compare("a")] * 100, (), [Txn((), [Range("a")] * (size - 100))]),
+        lambda size: Txn((), [Txn((), [Txn([Compare("a")] * (size - 2))])]),
+    ],
+    ids=["conditions", "success", "failure", "all three", "nested", "nested twice"],
+)
+def test_a_transaction_may_have_128_operations_including_nested_ones(txn_of):
+    assert asked(Store(), txn_of(128)).succeeded
+    assert asked(Store(), txn_of(129)) == errors.TOO_MANY_OPS
+
+
+def test_a_store_does_not_see_what_later_stores_have_written():
+    early = after(Put("a", "1"), Put("a", "2"))
+    one, other = after(Put("a", "one"), store=early), after(Put("a", "other"), store=early)
+    assert [store.shown()["a"] for store in (early, one, other)] == ["2", "one", "other"]
+    assert [after(Compaction(2), store=store).revision for store in (early, one)] == [3, 4]
+    assert len(early.contents().changes) == 2
+
+
+def test_the_state_before_a_revision_is_known_only_after_the_compacted_one():
+    store = after(Put("a", "2"), Put("a", "3"), Put("a", "4"), Put("a", "5"), Compaction(3))
+    before = [store.before(revision, b"a") for revision in (2, 3, 4, 5)]
+    assert [kv and kv.value for kv in before] == [None, None, b"3", b"4"]
+
+
+def test_revision_0_means_the_latest_one():
+    store = after(Put("a", "1"), Put("a", "2"), Compaction(2))
+    assert store.at(0).get(b"a").value == b"2"
+
+
+def test_stores_are_equal_if_their_histories_are():
+    histories = [[], [Compaction(0)], [LeaseGrant(5)], [Put("a")], [Put("b")], [Put("a"), DeleteRange("a")]]
+    assert len({after(*history) for history in histories * 2}) == len(histories)
+    assert [after(*history) == Store() for history in histories] == [True] + [False] * 5
+
+
+def test_a_store_describes_itself_briefly():
+    store = after(Put("b", "x y"), Put("a", "1"), Put("b", "x y"))
+    assert str(store) == "2 keys at revision 4"
+    assert str(after(LeaseGrant(5), LeaseGrant(5), store=store)) == "2 keys at revision 4, 2 leases"
+    assert (store.shown(), store.shown(most=1)) == ({"a": "1", "b": "'x y'"}, {"a": "1"})
+
+
+BUSY = after(
+    LeaseGrant(10, id=7),
+    Put("x"),
+    Txn((), [Put("c", lease=7), DeleteRange("x"), Put("a")]),
+    Txn((), [Put("d"), Put("b", lease=7)]),
+    DeleteRange("a"),
+)
+
+
+def everything_in(store):
+    """Return all that can be read from a store. `==` skips the keys of each revision, and the compacted deletions."""
+    revisions = range(store.base_revision, store.revision + 1)
+    return [(list(store.at(n)), store.events(n)) for n in revisions], store.keys, store.compacted, dict(store.leases)
+
+
+@pytest.mark.parametrize("compactions", [[], [Compaction(3)], [Compaction(5)]], ids=["none", "partly", "all"])
+def test_a_store_that_was_written_down_is_the_same_store(compactions):
+    store = after(*compactions, store=BUSY)
+    for copy in (store_of(store.contents()), pickle.loads(pickle.dumps(store))):
+        assert copy == store
+        assert everything_in(copy) == everything_in(store)
+
+
+def test_a_store_from_before_compacted_deletions_were_saved_is_still_equal():
+    store = after(Compaction(3), store=BUSY)
+    assert store_of(replace(store.contents(), base_deletions=())) == store
