@@ -7,7 +7,7 @@ import pytest
 
 from raft_lab.base.showing import text_of
 from raft_lab.kv.protocol.responses import KeyValue
-from raft_lab.kv.store.keyspace import EMPTY, keyspace
+from raft_lab.kv.store.keyspace import EMPTY, KeySpace, keyspace
 
 KEYS = [b"key/%03d" % number for number in range(400)]
 
@@ -85,18 +85,12 @@ def test_a_write_does_not_copy_all_keys():
     assert used / len(revisions) < 8 * len(KEYS) / 2  # a copy would have a pointer to each key
 
 
-def test_equal_key_spaces_compare_their_values_only_once():
-    comparisons = []
-
-    class Counted(bytes):
-        def __eq__(self, other):
-            comparisons.append(other)
-            return bytes(self) == bytes(other)
-
-    one, other = (EMPTY.with_item(KeyValue(b"a", Counted(b"1"))) for _ in range(2))
-    assert [one == other, one == other, other == one] == [True] * 3
-    assert len(comparisons) == 1
+def test_comparing_equal_key_spaces_again_does_not_read_their_keys(monkeypatch):
+    one, other = (EMPTY.with_item(KeyValue(b"a")) for _ in range(2))
+    assert one == other
     assert hash(one) == hash(other)
+    monkeypatch.delattr(KeySpace, "__iter__")
+    assert one == other
 
 
 def test_comparing_unequal_key_spaces_changes_neither():
