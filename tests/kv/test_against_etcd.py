@@ -30,6 +30,7 @@ from raft_lab.kv.protocol.requests import (
     Txn,
     WatchCreate,
 )
+from raft_lab.kv.protocol.wire import to_message
 from raft_lab.kv.server import MAX_REQUEST_BYTES, apply
 from raft_lab.kv.store import watch_stream
 from raft_lab.kv.store.encoding import request_size
@@ -275,11 +276,14 @@ def test_what_is_too_large_for_one_message_comes_in_the_same_parts(pair):
 def test_who_asks_for_it_is_told_of_progress(tmp_path):
     with RealEtcd(tmp_path, "--experimental-watch-progress-notify-interval=200ms") as etcd:
         pair = Pair(etcd)
-        pair.ask(WatchCreate("a", progress_notify=True))
         pair.ask(WatchCreate("a"))
+        # Only etcd has a timer, and it may fire at any time. So the pair cannot compare this watcher after each call.
+        request, told = WatchCreate("a", progress_notify=True), pair.theirs.told
+        pair.stream, created = watch_stream.create(pair.stream, pair.store, request)
+        pair.theirs.send(create_request=to_message(request))
+        pair.theirs.wait({1: 1})
         pair.ask(Put("b", "1"))
         pair.ask(Put("b", "2"))
-        pair.theirs.wait({0: 4})
-        told = pair.theirs.told
-        assert set(told[0][-2:]) == set(watch_stream.notices(pair.stream, pair.store))
-        assert told[1] == pair.told[1]
+        pair.theirs.wait({1: len(told[1]) + 2})  # the first of these may be from before the last put
+        assert (told[1][0], told[1][-1]) == (created, *watch_stream.notices(pair.stream, pair.store))
+        assert told[0] == pair.told[0]
