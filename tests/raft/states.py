@@ -4,7 +4,20 @@ from __future__ import annotations
 
 from dataclasses import fields, replace
 
-from raft_lab import Candidate, Command, Configuration, Entry, Follower, Leader, Log, Message, Progress, Server, State
+from raft_lab import (
+    AppendEntriesReply,
+    Candidate,
+    Command,
+    Configuration,
+    Entry,
+    Follower,
+    Leader,
+    Log,
+    Message,
+    Progress,
+    Server,
+    State,
+)
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft.log import Snapshot
 from raft_lab.raft.machine import Machine
@@ -96,3 +109,49 @@ def indexes(state: State, peer: str) -> tuple[int, int]:
 
 def terms(state: State) -> list[int]:
     return [entry.term for _, entry in state.log]
+
+
+# In the states below, the current term, the last entry's term, the commit index and the last index all differ. The
+# server is S3 of five, so other names sort before and after its own. This exposes code that uses the wrong one.
+
+OLD_TERMS = (1, 2, 2, 4, 5, 5)
+
+
+def s3(role: Follower | Candidate | None = None, **options) -> State:
+    """Return S3 in term 7. It has six entries from earlier terms, of which four are committed."""
+    return server(*OLD_TERMS, **{"term": 7, "commit": 4, "id": "S3", "configuration": FIVE, "role": role, **options})
+
+
+def s3_leading(own_entries: int = 0, **options) -> State:
+    """Return `s3()` as the leader, with this many more entries from its own term."""
+    return leader(
+        *OLD_TERMS, *[7] * own_entries, **{"term": 7, "commit": 4, "id": "S3", "configuration": FIVE, **options}
+    )
+
+
+def with_role(state: State, **changes) -> State:
+    """Return the state with some fields of its role changed."""
+    return replace(state, role=replace(state.role, **changes))
+
+
+def with_progress(state: State, *peers: str, **changes) -> State:
+    """Return a leader's state with some fields of its records for `peers` changed."""
+    for peer in peers:
+        state = replace(state, role=state.role.with_progress(peer, replace(state.role.progress[peer], **changes)))
+    return state
+
+
+def behind_in_applying(state: State) -> State:
+    """Return the state with its last two committed entries not applied yet. Figure 2 allows that."""
+    applied = server(*terms(state), commit=state.commit_index - 2)
+    return replace(state, last_applied=applied.last_applied, machine=applied.machine)
+
+
+def success(state: State, peer: str, match_index: int, **echoed: int) -> AppendEntriesReply:
+    """Return the reply in which `peer` tells this leader that their logs match up to `match_index`."""
+    return AppendEntriesReply(peer, state.id, state.current_term, True, match_index, **echoed)
+
+
+def changes_nothing(outcome: Outcome, before: State) -> bool:
+    """Return whether a step kept the state and the timers, and sent no message and no answer."""
+    return outcome == Outcome(before, (), False, ())

@@ -1,6 +1,7 @@
 """The rule "batching": what comes while an answer is awaited goes in one message (dissertation 10.2.2)."""
 
-from raft_lab import AppendEntries, Cluster
+from raft.states import ask, s3_leading
+from raft_lab import AppendEntries, Cluster, Server, with_rules
 
 
 def entries_on_their_way(cluster):
@@ -33,3 +34,8 @@ def test_what_is_lost_goes_with_the_next_heartbeat():
     cluster.drop("S1", "S2")
     cluster.heartbeat("S1")
     assert entries_on_their_way(cluster) == [4]
+
+
+def test_a_new_command_goes_only_to_followers_that_have_confirmed_every_earlier_entry():
+    state = s3_leading(match={"S1": 6, "S2": 5, "S4": 6})
+    assert [m.dst for m in ask(state, "set x 1", with_rules(Server, "batching")).messages] == ["S1", "S4"]

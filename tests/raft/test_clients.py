@@ -4,7 +4,21 @@ from dataclasses import replace
 
 import pytest
 
-from raft.states import FIVE, beat, entries, receive, server, time_out
+from raft.states import (
+    FIVE,
+    behind_in_applying,
+    changes_nothing,
+    entries,
+    leader,
+    receive,
+    s3,
+    s3_leading,
+    server,
+    success,
+    time_out,
+    with_progress,
+    with_role,
+)
 from raft_lab import (
     AppendEntries,
     AppendEntriesReply,
@@ -19,6 +33,7 @@ from raft_lab import (
     Leader,
     Machine,
     Progress,
+    ReadIndex,
     RequestVoteReply,
     Server,
     Session,
@@ -32,6 +47,9 @@ from raft_lab.raft.state import (
     Accepted,
     Applied,
     ClientRequest,
+    Compact,
+    DiskWritten,
+    ElectionTimeout,
     Outcome,
     PendingRead,
     ReadDone,
@@ -90,7 +108,7 @@ ROUNDS = {
 @pytest.mark.parametrize("case", ROUNDS)
 def test_it_is_answered_when_a_quorum_has_answered_a_round_that_began_after_it(case):
     answers, done = ROUNDS[case]
-    state = beat(read(steady()).state).state  # round 6 is on its way too
+    state = with_role(read(steady()).state, round=6)  # round 6 is on its way too
     given = []
     for peer, number in answers:
         outcome = ack(state, peer, number)
@@ -433,3 +451,159 @@ def test_the_state_machine_answers_with_what_it_did(op):
     state = replace(steady(ALONE), machine=Machine(FrozenMap({"y": "0"})))
     machine, (reply,) = run(Command(op), state=state)
     assert (dict(machine.data), reply) == OPS[op]
+
+
+def test_opening_a_session_again_does_not_forget_its_commands():
+    machine, replies = run(OPEN, add(1), OPEN, add(1))
+    assert replies == [None, "1", None, "1"]
+    assert machine.data["x"] == "1"
+
+
+def test_a_session_stores_the_latest_number_its_reply_and_the_log_time():
+    opened, _ = run(Command("noise", time_us=50), Command("hello", "alice", 0, 20))
+    used, _ = run(OPEN, Command("noise", time_us=50), add(4, at=20))
+    assert opened.sessions == {"alice": Session(0, None, 50)}
+    assert used.sessions == {"alice": Session(4, "1", 50)}
+
+
+def test_a_users_state_machine_may_change_its_data_in_place():
+    class InPlace(Server):
+        def apply(self, data, op):
+            data["last"] = op
+            return data, "done"
+
+    before = steady(ALONE)
+    after = InPlace.step(before, ClientRequest("hello")).state
+    assert after.machine.data == {**before.machine.data, "last": "hello"}
+    assert "last" not in before.machine.data
+
+
+# --- The readIndex, and which index an answer reports ---------------------------------------------------------------
+
+
+def committed_in_term_7() -> State:
+    """Return S3 as a leader in round 12 that has committed 8 of its 10 entries. All answered at time 0."""
+    return with_role(s3_leading(4, commit=8), round=12)
+
+
+def waiting_for(state: State, pending: PendingRead) -> State:
+    """Return the leader with one waiting read, whose round S1 has confirmed. One more server makes a majority."""
+    return with_progress(with_role(state, reads=(pending,)), "S1", acked_round=pending.round)
+
+
+@pytest.mark.parametrize("how", ["local", "lease"])
+def test_an_immediate_answer_reports_the_last_applied_index(how):
+    state = behind_in_applying(s3_leading(4, commit=9))
+    assert read(state, how).answers == (ReadDone("r1", 7, state.machine.data),)
+
+
+def test_the_read_index_is_the_commit_index_and_a_lease_does_not_replace_the_round():
+    outcome = read(behind_in_applying(committed_in_term_7()), "read-index")
+    assert outcome.answers == ()
+    assert (outcome.state.role.round, outcome.state.role.reads) == (13, (PendingRead("r1", 13, index=8),))
+
+
+@pytest.mark.parametrize(("commit", "read_index"), [(6, 0), (7, 7)])
+@pytest.mark.parametrize("applying", [lambda state: state, behind_in_applying], ids=["applied", "not applied"])
+def test_a_read_gets_its_read_index_from_the_first_commit_of_the_term_on(commit, read_index, applying):
+    assert read(applying(s3_leading(2, commit=commit))).state.role.reads[0].index == read_index
+
+
+def test_a_leader_without_an_entry_of_its_own_term_has_no_read_index():
+    assert read(s3_leading(commit=6)).state.role.reads[0].index == 0
+
+
+def test_the_read_index_can_be_the_very_first_entry():
+    state = leader(1, commit=1, configuration=ALONE)
+    assert read(state).answers == (ReadDone("r1", 1, state.machine.data),)
+
+
+@pytest.mark.parametrize(("read_index", "is_answered"), [(6, True), (7, True), (8, False)])
+def test_a_read_keeps_its_read_index_and_waits_until_that_entry_is_applied(read_index, is_answered):
+    pending = PendingRead("r1", 12, read_index)
+    state = waiting_for(behind_in_applying(with_role(s3_leading(4, commit=9), round=12)), pending)
+    outcome = receive(state, success(state, "S5", 0, round=12))
+    assert outcome.answers == ((ReadDone("r1", 7, state.machine.data),) if is_answered else ())
+    assert outcome.state.role.reads == (() if is_answered else (pending,))
+
+
+@pytest.mark.parametrize("peers", [("S1", "S2"), ("S4", "S5")])
+def test_any_two_followers_of_four_confirm_a_read_or_grant_a_lease(peers):
+    state = read(committed_in_term_7()).state
+    one = receive(state, success(state, peers[0], 0, round=13, sent_at=500_000))
+    two = receive(one.state, success(state, peers[1], 0, round=13, sent_at=500_000))
+    assert (len(one.answers), len(two.answers)) == (0, 1)
+    assert [len(read(each.state, "lease", now=500_001).answers) for each in (one, two)] == [0, 1]
+
+
+def test_a_leader_counts_as_having_answered_its_own_latest_round():
+    leading = Server(with_progress(committed_in_term_7(), "S2", acked_round=9))
+    assert [leading.acked_round(name) for name in ("S1", "S2", "S3", "S4")] == [0, 9, 12, 0]
+    assert Server(s3()).acked_round("S3") == 0
+
+
+def test_a_follower_has_no_lease_even_after_a_commit_in_the_current_term():
+    state = server(1, commit=1, role=Follower("S2"))
+    assert Server(state).has_lease() is False
+    assert read(state, "lease").answers == (Rejected("S2", "S1 is not the leader"),)
+
+
+def test_a_commit_by_the_leaders_own_disk_answers_a_waiting_read():
+    engine = with_rules(Server, "slow disk")
+    state = server(term=0, configuration=ALONE)
+    for event in (ElectionTimeout(), DiskWritten(), ReadRequest("r1")):
+        state = engine.step(state, event).state
+    assert engine.step(state, DiskWritten()).answers == (ReadDone("r1", 1, state.machine.data),)
+
+
+# --- Reads that a follower passes on (rule "follower reads") --------------------------------------------------------
+
+PASSING_ON = with_rules(Server, "follower reads")
+
+
+def test_a_follower_passes_a_read_on_only_if_it_knows_the_leader():
+    outcome = PASSING_ON.step(s3(Follower("S2")), ReadRequest("r1"))
+    assert (outcome.messages, outcome.answers) == ((ReadIndex("S3", "S2", 7, "r1"),), ())
+    outcome = PASSING_ON.step(s3(), ReadRequest("r1"))
+    assert (outcome.messages, outcome.answers) == ((), (Rejected(None, "S3 is not the leader"),))
+
+
+def test_a_leader_starts_a_round_for_a_followers_read():
+    outcome = receive(s3_leading(), ReadIndex("S2", "S3", 7, "r1"))
+    assert outcome.state.role.reads == (PendingRead("r1", round=1, index=0, follower="S2"),)
+    assert [m.round for m in outcome.messages] == [1, 1, 1, 1]
+
+
+@pytest.mark.parametrize(
+    ("state", "request_"),
+    [
+        (committed_in_term_7(), ReadIndex("S9", "S3", 7, "r1")),
+        (committed_in_term_7(), ReadIndex("S2", "S3", 6, "r1")),
+        (s3(Follower("S1")), ReadIndex("S2", "S3", 7, "r1")),
+    ],
+    ids=["the sender is no member", "the term is over", "the receiver does not lead"],
+)
+def test_a_passed_on_read_is_ignored_unless_a_member_sends_it_to_the_leader_of_its_term(state, request_):
+    assert changes_nothing(receive(state, request_), state)
+
+
+@pytest.mark.parametrize(
+    ("snapshot_index", "match", "is_confirmed"),
+    [(0, 6, False), (0, 7, True), (0, 9, True), (8, 7, False), (8, 8, True)],
+)
+def test_a_follower_may_answer_once_it_has_the_read_index_and_the_leaders_snapshot(snapshot_index, match, is_confirmed):
+    state = with_progress(committed_in_term_7(), "S2", match_index=match)
+    if snapshot_index:
+        state = Server.step(state, Compact()).state
+    state = waiting_for(state, PendingRead("r1", 12, index=7, follower="S2"))
+    outcome = receive(state, success(state, "S5", 0, round=12))
+    confirmation = AppendEntries("S3", "S2", 7, match, 7, (), 8, round=12, reads=("r1",))
+    assert outcome.messages == ((confirmation,) if is_confirmed else ())
+    assert outcome.answers == ()
+    assert len(outcome.state.role.reads) == (0 if is_confirmed else 1)
+
+
+def test_a_follower_answers_confirmed_reads_after_it_has_applied_the_new_commits():
+    outcome = receive(s3(), AppendEntries("S2", "S3", 7, 6, 5, (), 5, reads=("r1", "r2")))
+    data = s3(commit=5).machine.data
+    assert outcome.answers == (ReadDone("r1", 5, data), ReadDone("r2", 5, data))

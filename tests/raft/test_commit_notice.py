@@ -2,7 +2,8 @@
 
 import pytest
 
-from raft_lab import Cluster, Timing
+from raft.states import behind_in_applying, receive, s3_leading, success
+from raft_lab import Cluster, Server, Timing, with_rules
 
 
 def after_a_command(servers=3, **options):
@@ -36,3 +37,21 @@ def test_each_follower_is_told_once():
     steps = after_a_command(rules="commit notice").history
     sent = [m.dst for step in steps for m in step.transition.sent if getattr(m, "leader_commit", 0) == 2]
     assert sorted(sent) == ["S2", "S3"]
+
+
+NOTICES = {
+    # the commit index, the match indexes | who now confirms which entry | who gets a message with which commit index
+    "the commit goes to followers with the whole log": (7, {"S1": 8, "S2": 7}, ("S4", 8), [("S1", 8), ("S4", 8)]),
+    "no commit, no notice": (7, {"S1": 7, "S2": 7}, ("S4", 8), []),
+    "a follower that catches up later": (8, {"S1": 8, "S2": 8}, ("S4", 8), [("S4", 8)]),
+    "a repeated reply": (8, {"S1": 8, "S2": 8}, ("S2", 8), []),
+}
+
+
+@pytest.mark.parametrize("case", NOTICES)
+def test_a_follower_gets_the_notice_once_it_has_the_whole_log(case):
+    commit, match, reply, notices = NOTICES[case]
+    state = behind_in_applying(s3_leading(2, commit=commit, match=match))
+    outcome = receive(state, success(state, *reply), with_rules(Server, "commit notice"))
+    assert [(m.dst, m.leader_commit) for m in outcome.messages] == notices
+    assert receive(state, success(state, *reply)).messages == ()

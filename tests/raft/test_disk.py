@@ -2,7 +2,7 @@
 
 import pytest
 
-from raft.states import FIVE, answer, entries, leader, receive, sent, server, time_out
+from raft.states import FIVE, answer, changes_nothing, entries, leader, receive, s3, sent, server, time_out
 from raft_lab import (
     AppendEntries,
     AppendEntriesReply,
@@ -197,3 +197,44 @@ def test_without_the_rule_everything_is_on_disk_when_a_step_ends(case):
     assert (outcome.state.disk, outcome.state.waiting) == (None, ())
     left = Server.crashed(outcome.state)
     assert (left.current_term, left.log) == (outcome.state.current_term, outcome.state.log)
+
+
+# --- A term that is newer than the last entry --------------------------------------------------------------------
+
+
+def test_a_crash_restores_the_term_on_disk_even_if_no_entry_has_it():
+    voted = got(s3(), RequestVote("S2", "S3", 8, 6, 5)).state
+    assert voted.on_disk == Disk(7, None, s3().log)
+    assert crashed(voted).current_term == 7
+    done = written(voted).state
+    assert (done.disk, done.on_disk) == (None, Disk(8, "S2", s3().log))
+    assert crashed(done).current_term == 8
+
+
+def test_nothing_waits_if_the_term_is_on_disk_but_no_entry_has_it():
+    outcome = got(s3(), AppendEntries("S2", "S3", 7, 6, 5, (), 0))
+    assert (len(outcome.messages), outcome.state.disk) == (1, None)
+
+
+def test_a_message_leaves_when_its_write_is_done_even_if_that_step_starts_another_write():
+    candidate = time_out(server(term=0, configuration=Configuration({"S1"})), SLOW).state
+    refusing = got(candidate, RequestVote("S2", "S1", 1, 0, 0)).state
+    outcome = written(refusing)
+    assert outcome.state.disk is not None, "the new leader's no-op is not written yet"
+    assert (outcome.messages, outcome.state.waiting) == ((RequestVoteReply("S1", "S2", 1, False),), ())
+
+
+@pytest.mark.parametrize(("vote", "votes"), [("S3", {"S3"}), ("S2", set()), ("S4", set()), (None, set())])
+def test_a_candidate_counts_itself_only_if_the_written_vote_is_for_itself(vote, votes):
+    """Without the rule "step down on a higher term", a candidate can have voted for another server."""
+    assert written(s3(Candidate(), vote=vote)).state.role == Candidate(votes)
+
+
+def test_a_write_does_not_turn_a_former_candidate_back_into_one():
+    state = s3(Follower("S2"), vote="S3")
+    assert changes_nothing(written(state), state)
+
+
+def test_the_durable_index_ends_where_the_log_on_disk_differs():
+    assert s3().durable_index == 6
+    assert got(s3(), AppendEntries("S2", "S3", 7, 5, 5, entries(7, 7, first=6), 0)).state.durable_index == 5

@@ -2,17 +2,36 @@
 
 import pytest
 
-from raft.states import FIVE, THREE, answer, beat, indexes, leader, log, receive, sent, server, terms, time_out
+from raft.states import (
+    FIVE,
+    THREE,
+    answer,
+    beat,
+    changes_nothing,
+    indexes,
+    leader,
+    log,
+    receive,
+    s3,
+    sent,
+    server,
+    terms,
+    time_out,
+)
 from raft_lab import (
     AppendEntries,
     AppendEntriesReply,
     Candidate,
     Configuration,
+    Entry,
     Follower,
+    Leader,
     Noop,
+    Progress,
     RequestVote,
     RequestVoteReply,
 )
+from raft_lab.base.values import NEVER
 
 # --- Starting an election -------------------------------------------------------------------------------
 
@@ -228,3 +247,31 @@ def test_a_log_longer_than_the_leaders_says_nothing_of_who_leads():
     assert log(1, 1) != log(1)
     state = receive(server(1, 1, 1), AppendEntries("S2", "S1", 1, 1, 1, (), 0)).state
     assert state.role == Follower("S2")
+
+
+# --- A term that is newer than the last entry ---------------------------------------------------------------
+
+
+def test_a_candidate_asks_every_other_voter_whatever_its_own_name_is():
+    assert time_out(s3()).messages == tuple(RequestVote("S3", peer, 8, 6, 5) for peer in ("S1", "S2", "S4", "S5"))
+
+
+@pytest.mark.parametrize(
+    ("last_index", "last_term", "granted"), [(5, 5, False), (6, 5, True), (7, 5, True), (9, 4, False), (1, 6, True)]
+)
+def test_a_voter_compares_logs_by_its_last_entry_and_not_by_its_current_term(last_index, last_term, granted):
+    outcome = receive(s3(), RequestVote("S2", "S3", 7, last_index, last_term))
+    assert outcome.messages == (RequestVoteReply("S3", "S2", 7, granted),)
+
+
+@pytest.mark.parametrize("term", [5, 6, 7])
+def test_a_term_that_is_only_higher_than_that_of_the_last_entry_changes_nothing(term):
+    state = s3(Candidate({"S3"}), vote="S3")
+    assert changes_nothing(receive(state, RequestVoteReply("S2", "S3", term, False)), state)
+
+
+def test_a_new_leader_starts_every_record_at_its_no_op():
+    state = receive(s3(Candidate({"S1", "S3"}), vote="S3"), RequestVoteReply("S5", "S3", 7, True)).state
+    start = Progress(next_index=7, match_index=0, acked_round=0, acked_at=NEVER, rounds=0, round_end=7)
+    assert state.role == Leader(dict.fromkeys(("S1", "S2", "S4", "S5"), start), 0, (), frozenset(), None, False)
+    assert state.log == s3().log.append(Entry(7, Noop()))

@@ -1,13 +1,14 @@
 """The log: immutable, shared, cheap to grow and to cut; compared with a plain list."""
 
 import copy
+import itertools
 import pickle
 import random
 
 import pytest
 
 from raft.states import THREE, entries, log
-from raft_lab import Command, Configuration, Entry, Log
+from raft_lab import Command, Configuration, Entry, Log, Noop
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft.log import Snapshot
 from raft_lab.raft.machine import Machine
@@ -236,3 +237,111 @@ def test_a_copied_or_pickled_log_is_an_equal_one(one, make):
 def test_a_log_prints_its_last_entries():
     assert repr(log(1)) == "Log[1: set e1 1 (term 1)]"
     assert repr(log(*[1] * 20)).startswith("Log[… 13: ")
+
+
+# --- Every index of every small log ------------------------------------------------------------------------
+
+HISTORY = (*entries(1, 2), Entry(2, FOUR), Entry(4, Configuration({"S1", "S2"})), *entries(5, 5, first=5))
+CONFIGURATIONS = (THREE, THREE, THREE, FOUR, *[Configuration({"S1", "S2"})] * 3)  # at index 0, 1, 2 and so on
+SHAPES = [(compacted, last) for last in range(7) for compacted in range(last + 1)]
+
+
+def part_of(history: tuple[Entry, ...], compacted: int, last: int) -> Log:
+    """Return the log with the entries up to `last`, of which a snapshot has replaced those up to `compacted`."""
+    term = history[compacted - 1].term if compacted else 0
+    return Log(Snapshot(CONFIGURATIONS[compacted], compacted, term), history[compacted:last])
+
+
+@pytest.mark.parametrize(("compacted", "last"), SHAPES)
+def test_every_index_is_inside_the_snapshot_in_the_log_or_beyond_its_end(compacted, last):
+    one = part_of(HISTORY, compacted, last)
+    terms = [0, *(entry.term for entry in HISTORY)]
+    for index in range(last + 3):
+        if compacted < index <= last:
+            assert one.entry(index) == HISTORY[index - 1]
+        else:
+            with pytest.raises(IndexError):
+                one.entry(index)
+        if compacted <= index <= last:
+            assert one.term(index) == terms[index]
+            assert one.configuration_at(index) == CONFIGURATIONS[index]
+            assert one.truncate(index + 1) == part_of(HISTORY, compacted, index)
+            assert one.truncate(index + 1).configuration == CONFIGURATIONS[index]
+            assert [term for term in range(7) if one.matches(index, term)] == [terms[index]]
+            if index:
+                assert one.compact(part_of(HISTORY, index, index).snapshot) == part_of(HISTORY, index, last)
+        else:
+            assert {one.matches(index, term) for term in range(7)} == {index < compacted}
+            with pytest.raises(IndexError):
+                one.term(index)
+            with pytest.raises(IndexError):
+                one.truncate(index + 1)
+        assert one.after(index) == HISTORY[max(index, compacted) : last]
+        for limit in range(max(0, compacted - index), 4):
+            assert one.after(index, limit) == HISTORY[max(index, compacted) : min(index + limit, last)]
+    assert one.configuration_index == max(compacted, *(index for index in (0, 3, 4) if index <= last))
+    for term in range(7):
+        assert one.last_index_of_term(term) == max(compacted, *(i for i in range(last + 1) if terms[i] <= term))
+
+
+@pytest.mark.parametrize("shared", range(5))
+def test_two_logs_have_the_same_prefix_up_to_where_they_fork(shared):
+    """Both histories have the same first `shared` entries. Only committed entries, which never fork, are compacted."""
+    mine, theirs = entries(1, 2, 3, 4), entries(*[1, 2, 3, 4][:shared], *[9] * (4 - shared))
+    shapes = [(compacted, last) for compacted, last in SHAPES if compacted <= shared and last <= 4]
+    for my_shape, their_shape in itertools.product(shapes, shapes):
+        one, other = part_of(mine, *my_shape), part_of(theirs, *their_shape)
+        common = min(shared, one.last_index, other.last_index)
+        assert one.common_with(other) == common
+        assert [one.same_prefix(other, index) for index in range(6)] == [index <= common for index in range(6)]
+        assert (one == other) is (my_shape == their_shape and one.last_index <= shared)
+
+
+@pytest.mark.parametrize("term", [1, 3])
+def test_a_snapshots_last_term_is_compared_but_not_the_entries_that_it_replaced(term):
+    whole, compacted = log(1, 1, 1, 1, term), Log(BASE)
+    for one, other in [(whole, compacted), (compacted, whole)]:
+        assert [one.same_prefix(other, index) for index in (3, 4, 5)] == [True, True, False]
+    assert (whole.common_with(compacted), compacted.common_with(whole)) == (4, 5)
+
+
+def test_what_both_snapshots_cover_is_not_compared():
+    assert Log(BASE).same_prefix(Log(Snapshot(FOUR, 5, 3)), 5) is True
+
+
+@pytest.mark.parametrize("differing", range(3))
+def test_one_different_command_after_the_later_snapshot_ends_the_common_prefix(differing):
+    tail = list(entries(2, 2, 2, first=6))
+    tail[differing] = Entry(2, Command("another"))
+    whole = log(1, 1, 1, 2, 2, 2, 2, 2)
+    assert whole.common_with(Log(BASE, tail)) == Log(BASE, tail).common_with(whole) == 5 + differing
+
+
+def test_logs_with_the_same_entries_on_different_snapshots_differ():
+    assert Log(BASE, entries(3, first=6)) != Log(Snapshot(THREE, 5, 2), entries(3, first=6))
+
+
+@pytest.mark.parametrize(
+    ("one", "index", "why"),
+    [
+        (log(1), 0, "there is no entry 0; the first entry of a log has index 1"),
+        (Log(BASE), 5, "entry 5 is inside the snapshot; the log starts at 6"),
+        (Log(BASE, entries(3, 3, first=6)), 4, "the log holds entries 6 to 7, not 4"),
+        (Log(BASE, entries(3, 3, first=6)), 8, "the log holds entries 6 to 7, not 8"),
+    ],
+)
+def test_the_error_for_a_missing_entry_says_which_entries_exist(one, index, why):
+    with pytest.raises(IndexError, match=f"^{why}$"):
+        one.entry(index)
+
+
+def test_a_log_prints_its_snapshot_and_the_index_of_each_entry():
+    one = Log(BASE, [Entry(2, Noop()), Entry(3, Command("a"))])
+    assert repr(one) == "Log[snapshot up to 5, 6: no-op (term 2), 7: a (term 3)]"
+    assert str(one) == "Log[snapshot up to 5 (term 2), 6: no-op (term 2), 7: a (term 3)]"
+    assert (repr(log()), str(log(1))) == ("Log[]", "Log[1: set e1 1 (term 1)]")
+
+
+@pytest.mark.parametrize(("count", "beginning"), [(8, "Log[snapshot up to 5, 6: "), (9, "Log[… 7: ")])
+def test_the_repr_of_a_log_has_at_most_eight_entries(count, beginning):
+    assert repr(Log(BASE, entries(*[2] * count, first=6))).startswith(beginning)

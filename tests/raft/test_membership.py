@@ -1,8 +1,28 @@
 """Changing the members: section 6; dissertation, chapter 4."""
 
+from dataclasses import replace
+
 import pytest
 
-from raft.states import FIVE, THREE, answer, leader, receive, sent, server, time_out
+from raft.states import (
+    FIVE,
+    THREE,
+    answer,
+    behind_in_applying,
+    changes_nothing,
+    entries,
+    leader,
+    log,
+    receive,
+    s3,
+    s3_leading,
+    sent,
+    server,
+    success,
+    time_out,
+    with_progress,
+    with_role,
+)
 from raft_lab import (
     AppendEntries,
     AppendEntriesReply,
@@ -18,7 +38,8 @@ from raft_lab import (
     TimeoutNow,
     with_rules,
 )
-from raft_lab.raft.state import Accepted, ChangeConfiguration, Outcome, Rejected
+from raft_lab.raft.reconfiguration import CHANGE_IN_PROGRESS
+from raft_lab.raft.state import Accepted, ChangeConfiguration, Outcome, PendingRead, Rejected
 
 JOINT = Configuration(voters={"S1", "S4", "S5"}, old={"S1", "S2", "S3"})
 
@@ -349,3 +370,110 @@ def test_a_candidate_outside_its_configuration_does_not_count_its_own_vote():
     state = receive(state, RequestVoteReply("S2", "S1", 2, True)).state
     assert not state.is_leader, "one vote of three"
     assert receive(state, RequestVoteReply("S4", "S1", 2, True)).state.is_leader
+
+
+# --- Every field, and both sides of each boundary -----------------------------------------------------------------
+
+
+def with_a_change_at_index_4(commit: int, configuration: Configuration) -> State:
+    """Return S1 as the leader of term 1. Of its six entries, the fourth changes `THREE` to this configuration."""
+    state = leader(1, 1, 1, 1, 1, 1, commit=commit, configuration=configuration)
+    return replace(state, log=log(1, 1, 1).append(Entry(1, configuration), *entries(1, 1, first=5)))
+
+
+@pytest.mark.parametrize(("commit", "may"), [(2, True), (3, True), (4, False), (5, False)])
+def test_a_removed_server_campaigns_only_until_it_knows_that_its_removal_is_committed(commit, may):
+    state = behind_in_applying(replace(with_a_change_at_index_4(commit, WITHOUT_ME), role=Follower()))
+    assert Server(state).may_campaign() is may
+
+
+def test_a_later_uncommitted_change_does_not_let_a_removed_server_campaign_again():
+    state = with_configurations(2, THREE, WITHOUT_ME, Configuration({"S2", "S3", "S4"}))
+    assert changes_nothing(time_out(state), state)
+
+
+@pytest.mark.parametrize(
+    ("commit", "reply"), [(3, Rejected("S1", CHANGE_IN_PROGRESS)), (4, Accepted(7, 1)), (5, Accepted(7, 1))]
+)
+def test_the_next_change_may_begin_as_soon_as_the_last_configuration_is_committed(commit, reply):
+    state = behind_in_applying(with_a_change_at_index_4(commit, THREE))
+    assert change(state, "S1", "S2").answers == (reply,)
+
+
+@pytest.mark.parametrize(("commit", "is_finished"), [(3, False), (4, True), (5, True)])
+def test_the_leader_appends_the_new_configuration_once_the_joint_one_is_committed(commit, is_finished):
+    joint = replace(JOINT, learners={"S6"})
+    state = stored(with_a_change_at_index_4(2, joint), "S2", "S4", upto=commit)
+    assert state.commit_index == commit
+    assert state.configuration == (Configuration(JOINT.voters, learners={"S6"}) if is_finished else joint)
+
+
+def test_a_leader_whose_configuration_is_committed_and_includes_it_stays():
+    state = stored(with_a_change_at_index_4(2, THREE), "S2")
+    assert (state.is_leader, state.commit_index, state.log.last_index) == (True, 6, 6)
+
+
+@pytest.mark.parametrize("voters", [("S1", "S2"), ("S1", "S2", "S3", "S4"), ("S1", "S2", "S4")])
+def test_removing_adding_and_replacing_a_voter_all_use_joint_consensus_by_default(voters):
+    state = Server.step(steady("S4"), ChangeConfiguration(frozenset(voters))).state
+    assert state.configuration == Configuration(voters, old=THREE.voters)
+
+
+@pytest.mark.parametrize("voters", [("S1", "S2"), ("S1", "S2", "S3"), ("S1", "S2", "S3", "S4")])
+def test_a_single_server_change_may_remove_keep_or_add_a_voter_and_no_voter_stays_a_learner(voters):
+    state = change(steady("S4"), *voters, learners=("S2", "S5"), single=True).state
+    assert state.configuration == Configuration(voters, learners={"S5"})
+
+
+def test_a_new_member_gets_the_configuration_first_and_it_has_the_current_term():
+    outcome = change(s3_leading(), *FIVE.voters, learners=("S6",))
+    entry = Entry(7, replace(FIVE, learners={"S6"}))
+    assert outcome.answers == (Accepted(7, 7),)
+    assert outcome.state.role.progress["S6"] == Progress(next_index=7, round_end=7)
+    assert outcome.messages[-1] == AppendEntries("S3", "S6", 7, 6, 5, (entry,), 4)
+
+
+def test_a_change_drops_only_the_reads_of_removed_servers():
+    reads = tuple(PendingRead(f"of {name}", 9, 2, follower=name) for name in ("", "S2", "S3"))
+    state = change(with_role(steady(), reads=reads), "S1", "S2", single=True).state
+    assert state.role.reads == reads[:2]
+
+
+def test_a_follower_that_appends_a_configuration_stays_a_follower():
+    working_copy = Server(s3(Follower("S2")))
+    working_copy.append_configuration(THREE)
+    working_copy.after_commit()
+    assert (working_copy.configuration, working_copy.role) == (THREE, Follower("S2"))
+    assert working_copy.has_caught_up("S2") is False
+
+
+def test_a_refused_change_names_the_server_to_ask_next():
+    assert change(s3(Follower("S2")), "S1").reply.leader_id == "S2"
+    handing_over = with_role(steady(), transferee="S2")
+    outcome = change(handing_over, "S1", "S2")
+    assert outcome.answers == (Rejected("S1", "S1 is handing over leadership to S2"),)
+    assert outcome.state == handing_over
+
+
+@pytest.mark.parametrize(
+    ("known_match", "reported_match", "after"),
+    [(0, 3, (2, 4)), (0, 4, (3, 7)), (0, 5, (3, 7)), (3, 1, (2, 4)), (4, 1, (3, 7))],
+)
+def test_a_learner_finishes_a_catch_up_round_at_its_end_and_the_next_ends_with_the_next_new_entry(
+    known_match, reported_match, after
+):
+    state = s3_leading(configuration=Configuration(THREE.voters, learners={"S4"}))
+    state = with_progress(state, "S2", "S4", match_index=known_match, rounds=2, round_end=4)
+    for peer in ("S2", "S4"):
+        state = receive(state, success(state, peer, reported_match)).state
+    learner, voter = state.role.progress["S4"], state.role.progress["S2"]
+    assert (learner.rounds, learner.round_end) == after
+    assert learner.match_index == max(known_match, reported_match)
+    assert (voter.rounds, voter.round_end) == (2, 4)
+    assert Server(state).has_caught_up("S4")
+
+
+def test_the_reply_that_commits_its_own_senders_removal_gets_no_more_entries():
+    state = stored(with_a_change_at_index_4(2, JOINT), "S4", upto=4)
+    outcome = receive(state, success(state, "S2", 4))
+    assert [m.dst for m in outcome.messages] == ["S4", "S5"]

@@ -5,6 +5,7 @@ import itertools
 import pytest
 
 from raft_lab import Configuration
+from raft_lab.raft.quorums import Quorums
 
 NAMES = "abcdefg"
 
@@ -73,3 +74,40 @@ def test_configurations_are_values_and_print_in_a_fixed_order():
     assert hash(Configuration("ab")) == hash(Configuration(["b", "a"]))
     assert str(Configuration("ba", old="ac", learners="x")) == "{a, c} and {a, b}, learners {x}"
     assert eval(repr(Configuration("ba", old="ac"))) == Configuration("ba", old="ac")
+
+
+def test_a_plain_configuration_prints_only_its_voters():
+    assert str(Configuration("ba")) == "{a, b}"
+    assert repr(Configuration("ba", "c", "d")) == "Configuration(['a', 'b'], ['c'], ['d'])"
+
+
+# --- Quorums of other sizes ---
+
+
+@pytest.mark.parametrize(("size", "majority"), [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3)])
+def test_a_quorum_is_a_majority_unless_its_size_is_given(size, majority):
+    voters = NAMES[:size]
+    assert (Quorums(elect=7).votes_needed(voters), Quorums(elect=7).copies_needed(voters)) == (7, majority)
+    assert (Quorums(commit=7).votes_needed(voters), Quorums(commit=7).copies_needed(voters)) == (majority, 7)
+
+
+@pytest.mark.parametrize(("quorums", "votes", "copies"), [(Quorums(), 3, 3), (Quorums(4, 2), 4, 2)])
+def test_enough_voters_elect_or_commit_and_learners_do_not_count(quorums, votes, copies):
+    configuration = Configuration("abcde", learners="x")
+    for count in range(6):
+        servers = NAMES[:count] + "x"
+        assert quorums.can_elect(configuration, servers) is (count >= votes)
+        assert quorums.can_commit(configuration, servers) is (count >= copies)
+
+
+@pytest.mark.parametrize(
+    ("quorums", "are_majorities", "text"),
+    [
+        (Quorums(), True, "a majority to elect, a majority to commit"),
+        (Quorums(elect=4), False, "4 votes to elect, a majority to commit"),
+        (Quorums(commit=2), False, "a majority to elect, 2 copies to commit"),
+        (Quorums(1, 1), False, "1 vote to elect, 1 copy to commit"),
+    ],
+)
+def test_quorums_describe_their_sizes(quorums, are_majorities, text):
+    assert (quorums.are_majorities, str(quorums)) == (are_majorities, text)

@@ -4,7 +4,27 @@ import itertools
 
 import pytest
 
-from raft.states import FIVE, answer, ask, beat, entries, indexes, leader, log, receive, sent, server, terms
+from raft.states import (
+    FIVE,
+    answer,
+    ask,
+    beat,
+    behind_in_applying,
+    changes_nothing,
+    entries,
+    indexes,
+    leader,
+    log,
+    receive,
+    s3,
+    s3_leading,
+    sent,
+    server,
+    success,
+    terms,
+    with_progress,
+    with_role,
+)
 from raft_lab import (
     AppendEntries,
     AppendEntriesReply,
@@ -16,8 +36,9 @@ from raft_lab import (
     Leader,
     RequestVoteReply,
     Server,
+    with_rules,
 )
-from raft_lab.raft.state import Accepted, Rejected
+from raft_lab.raft.state import Accepted, Applied, HeartbeatTimeout, Rejected
 
 
 def append(prev: int, *new: int, prev_term: int | None = None, term: int | None = None, commit: int = 0, src="S2"):
@@ -268,7 +289,7 @@ def match_where_they_meet(one, other):
 
 def acknowledged(state, *answers):
     for peer, match in answers:
-        state = receive(state, AppendEntriesReply(peer, "S1", state.current_term, True, match, 0)).state
+        state = receive(state, success(state, peer, match)).state
     return state
 
 
@@ -361,3 +382,145 @@ def test_a_student_may_name_a_method_after_the_rpc():
             self.log = self.log.append(*entries)
 
     assert beat(leader(1), Mine).messages == beat(leader(1)).messages
+
+
+# --- Every field, and both sides of each boundary --------------------------------------------------------------
+
+
+def test_a_heartbeat_carries_the_current_term_the_commit_index_the_round_and_the_time():
+    state = with_role(behind_in_applying(s3_leading(next_={"S1": 1, "S2": 4, "S4": 6})), round=12)
+    assert Server.step(state, HeartbeatTimeout(), now=99).messages == (
+        AppendEntries("S3", "S1", 7, 0, 0, entries(1, 2, 2, 4, 5, 5), 4, round=12, sent_at=99),
+        AppendEntries("S3", "S2", 7, 3, 2, entries(4, 5, 5, first=4), 4, round=12, sent_at=99),
+        AppendEntries("S3", "S4", 7, 5, 5, entries(5, first=6), 4, round=12, sent_at=99),
+        AppendEntries("S3", "S5", 7, 6, 5, (), 4, round=12, sent_at=99),
+    )
+
+
+def test_a_message_carries_at_most_100_entries_by_default():
+    assert len(beat(leader(*[1] * 102, next_={"S2": 1})).messages[0].entries) == 100
+
+
+def test_a_new_command_gets_the_current_term_and_not_that_of_the_last_entry():
+    outcome = ask(s3_leading(), "set x 1")
+    assert outcome.state.log.entry(7) == Entry(7, Command("set x 1"))
+    assert outcome.answers == (Accepted(index=7, term=7),)
+
+
+@pytest.mark.parametrize(
+    ("prev", "hint"),
+    [(1, (1, 1)), (2, (2, 2)), (3, (2, 2)), (4, (4, 4)), (5, (5, 5)), (6, (5, 5)), (7, (7, 0)), (8, (7, 0))],
+)
+def test_a_rejection_names_the_conflicting_term_and_its_first_index(prev, hint):
+    outcome = receive(s3(), AppendEntries("S2", "S3", 7, prev, 6, (), 0, round=12))
+    assert outcome.messages == (AppendEntriesReply("S3", "S2", 7, False, 0, prev, *hint, round=12),)
+
+
+@pytest.mark.parametrize("term", [4, 6], ids=["older", "newer"])
+def test_an_entry_of_any_other_term_is_a_conflict(term):
+    state = receive(s3(), AppendEntries("S2", "S3", 7, 4, 4, entries(term, first=5), 0)).state
+    assert terms(state) == [1, 2, 2, 4, term]
+
+
+def test_a_follower_keeps_its_commit_index_and_applies_what_is_still_unapplied():
+    state = receive(behind_in_applying(s3()), AppendEntries("S2", "S3", 7, 6, 5, (), 1)).state
+    assert state == s3(Follower("S2"))
+
+
+@pytest.mark.parametrize(
+    ("match", "new_indexes", "sends_from"),
+    [(1, (5, 2), None), (2, (5, 2), None), (3, (5, 3), 5), (4, (5, 4), 5), (5, (6, 5), 6), (6, (7, 6), None)],
+)
+def test_after_a_success_the_leader_sends_more_only_if_the_follower_advanced_and_still_lacks_entries(
+    match, new_indexes, sends_from
+):
+    state = s3_leading(match={"S2": 2}, next_={"S2": 5})
+    outcome = receive(state, success(state, "S2", match))
+    assert indexes(outcome.state, "S2") == new_indexes
+    assert [m.prev_log_index + 1 for m in outcome.messages] == ([sends_from] if sends_from else [])
+
+
+def test_next_index_ends_up_beyond_match_index_even_after_a_repeated_success():
+    state = s3_leading(match={"S2": 4}, next_={"S2": 4})
+    assert indexes(receive(state, success(state, "S2", 4)).state, "S2") == (5, 4)
+
+
+REJECTIONS = {
+    # matchIndex, nextIndex | the rejected prevLogIndex, conflict index, conflict term | new nextIndex, None if ignored
+    "of a request that began earlier": ((0, 6), (4, 1, 0), None),
+    "of a request that began later": ((0, 6), (6, 1, 0), None),
+    "of an entry that the follower has confirmed since": ((5, 6), (5, 1, 0), None),
+    "of the entry after the last confirmed one": ((4, 6), (5, 1, 0), 5),
+    "with a hint that would not go back": ((0, 6), (5, 5, 5), 5),
+    "with a term of which the leader has one entry": ((0, 7), (6, 2, 4), 5),
+    "with a term of which the leader has two entries": ((0, 7), (6, 1, 2), 4),
+    "with a term that the leader lacks": ((0, 7), (6, 2, 3), 2),
+}
+
+
+@pytest.mark.parametrize("case", REJECTIONS)
+def test_the_leader_retries_after_a_rejection_of_its_latest_request_and_ignores_others(case):
+    (match, next_index), rejected, retry_at = REJECTIONS[case]
+    state = s3_leading(match={"S2": match}, next_={"S2": next_index})
+    outcome = receive(state, AppendEntriesReply("S2", "S3", 7, False, 0, *rejected))
+    if retry_at is None:
+        assert changes_nothing(outcome, state)
+    else:
+        assert indexes(outcome.state, "S2") == (retry_at, match)
+        assert answer(outcome).prev_log_index == retry_at - 1
+
+
+def test_the_leader_remembers_the_latest_round_and_time_that_each_follower_has_acknowledged():
+    state = s3_leading()
+    for number, sent_at in [(3, 30), (5, 50), (4, 40)]:
+        state = receive(state, success(state, "S2", 0, round=number, sent_at=sent_at)).state
+    assert state == with_progress(s3_leading(), "S2", acked_round=5, acked_at=50)
+
+
+def test_a_reply_from_the_term_of_the_last_entry_is_stale():
+    state = s3_leading()
+    assert changes_nothing(receive(state, AppendEntriesReply("S2", "S3", 5, True, 6)), state)
+
+
+@pytest.mark.parametrize("peers", [("S1", "S2"), ("S2", "S4"), ("S4", "S5")])
+@pytest.mark.parametrize(("stored", "commit"), [(3, 4), (5, 4), (6, 4), (7, 7), (8, 8)])
+def test_any_majority_commits_from_the_first_entry_of_the_current_term_on(peers, stored, commit):
+    state = acknowledged(s3_leading(3), (peers[0], stored))
+    assert state.commit_index == 4
+    assert acknowledged(state, (peers[1], stored)).commit_index == commit
+
+
+def test_a_leader_without_an_entry_of_its_own_term_commits_nothing():
+    assert acknowledged(s3_leading(), ("S1", 6), ("S2", 6)).commit_index == 4
+
+
+@pytest.mark.parametrize("stored", [8, 9])
+def test_a_leaders_commit_index_never_decreases(stored):
+    """After a membership change, the new majority may store less than the old one has committed."""
+    state = behind_in_applying(s3_leading(4, commit=10, match={"S1": stored}))
+    assert acknowledged(state, ("S2", stored)).commit_index == 10
+
+
+def test_the_leader_answers_each_newly_committed_command_with_its_own_index():
+    state = s3_leading(3, commit=6, match={"S1": 8})
+    assert receive(state, success(state, "S4", 8)).answers == (
+        Applied(7, Command("set e7 7"), "7"),
+        Applied(8, Command("set e8 7"), "7"),
+    )
+
+
+def test_match_index_is_the_leaders_own_last_index_and_zero_for_unknown_servers():
+    leading = Server(s3_leading(match={"S2": 2, "S4": 5}))
+    assert [leading.match_index(name) for name in ("S1", "S2", "S3", "S4", "S9")] == [0, 2, 6, 5, 0]
+    assert Server(s3()).match_index("S2") == 0
+
+
+def test_with_one_entry_a_message_only_the_next_entry_is_sent():
+    engine = with_rules(Server, "one entry a message")
+    assert beat(s3_leading(next_={"S1": 2}), engine).messages[0].entries == entries(2, first=2)
+
+
+def test_backing_up_a_whole_term_ignores_the_leaders_own_entries_of_that_term():
+    rejection = AppendEntriesReply("S2", "S3", 7, False, 0, 6, conflict_index=2, conflict_term=2)
+    assert indexes(receive(s3_leading(), rejection).state, "S2") == (4, 0)
+    assert indexes(receive(s3_leading(), rejection, with_rules(Server, "back up a whole term")).state, "S2") == (2, 0)

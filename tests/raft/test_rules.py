@@ -323,24 +323,24 @@ def test_a_switch_that_changes_nothing_is_refused(server, rule, on, sentence):
 # --- Switches and a student's class ------------------------------------------------------------------------------
 
 
-class VotesForAnyLog(without(Server, "one vote per term")):
-    """Has a method of its own, and inherits from a class with a switched rule."""
+class VotesForAnyone(without(Server, "one vote per term")):
+    """Overrides the very method that the switch of its base class has replaced."""
 
     durable = {"promises": 7}
 
-    def log_is_up_to_date(self, last_log_index, last_log_term):
+    def may_vote_for(self, candidate):
         return "always"
 
 
 def test_a_students_own_method_stays_however_many_rules_are_switched():
-    changed = without(without(VotesForAnyLog, "durable vote"), "current-term commit")
+    changed = without(without(VotesForAnyone, "durable vote"), "current-term commit")
     assert changed.rules_off == ("one vote per term", "durable vote", "current-term commit")
-    assert changed.log_is_up_to_date(None, 0, 0) == "always"
+    assert changed.may_vote_for(None, "S2") == "always"
     assert pickle.loads(pickle.dumps(changed)) is changed
 
 
 def test_a_crash_without_the_durable_vote_loses_only_the_vote():
-    forgetful = without(VotesForAnyLog, "durable vote")
+    forgetful = without(VotesForAnyone, "durable vote")
     state = Cluster(3, server=forgetful).world.servers["S1"]
     assert forgetful.crashed(state).extra == {"promises": 7}
 

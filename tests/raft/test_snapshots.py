@@ -1,8 +1,27 @@
 """Compaction and InstallSnapshot: section 7, Figure 13, and where a log and a snapshot meet."""
 
+from dataclasses import replace
+
 import pytest
 
-from raft.states import THREE, answer, beat, entries, indexes, leader, log, receive, sent, server, terms
+from raft.states import (
+    FIVE,
+    THREE,
+    answer,
+    beat,
+    behind_in_applying,
+    entries,
+    indexes,
+    leader,
+    log,
+    receive,
+    s3,
+    s3_leading,
+    sent,
+    server,
+    terms,
+    with_role,
+)
 from raft_lab import (
     AppendEntries,
     AppendEntriesReply,
@@ -17,10 +36,11 @@ from raft_lab import (
     Server,
     Snapshot,
     State,
+    with_rules,
 )
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft.machine import Session
-from raft_lab.raft.state import Compact
+from raft_lab.raft.state import Compact, HeartbeatTimeout
 
 MACHINE = Machine(FrozenMap({"x": "1"}), FrozenMap({"alice": Session(2, "1", 5)}), 7)
 
@@ -251,3 +271,60 @@ def test_logs_of_which_one_is_compacted_are_equal_where_both_reach():
     assert short.same_prefix(whole, 4)
     assert whole.same_prefix(short, 4)
     assert not short.same_prefix(log(1, 1, 2, 3), 4)
+
+
+# --- Every field, and both sides of each boundary ----------------------------------------------------------------
+
+
+def test_a_snapshot_ends_at_the_last_applied_entry_and_not_at_the_commit_index():
+    state = behind_in_applying(s3(commit=6))
+    assert compact(state).log == Log(Snapshot(FIVE, 4, 4, state.machine), entries(5, 5, first=5))
+
+
+def test_a_server_that_has_lost_applied_entries_does_not_compact():
+    """This can happen if a rule is off."""
+    state = replace(s3(), log=s3().log.truncate(4))
+    assert compact(state) is state
+
+
+def test_a_snapshot_includes_a_configuration_that_is_its_last_entry():
+    state = receive(s3(), AppendEntries("S2", "S3", 7, 6, 5, (Entry(7, THREE),), 7)).state
+    assert compact(state).log.snapshot.configuration == THREE
+
+
+@pytest.mark.parametrize(("commit", "snapshot_index"), [(2, 1), (3, 1), (4, 4), (5, 5)])
+def test_automatic_compaction_counts_the_applied_entries_after_the_snapshot(commit, snapshot_index):
+    class Tidy(Server):
+        compact_above = 2
+
+    state = receive(compact(s3(commit=1)), AppendEntries("S2", "S3", 7, 6, 5, (), commit), Tidy).state
+    assert state.log.snapshot.last_included_index == snapshot_index
+
+
+@pytest.mark.parametrize(("index", "term", "is_installed"), [(3, 2, False), (4, 4, False), (5, 5, True)])
+def test_a_snapshot_is_installed_only_if_it_goes_beyond_the_commit_index(index, term, is_installed):
+    message = InstallSnapshot("S2", "S3", 7, snapshot(index, term), round=9, sent_at=77)
+    outcome = receive(behind_in_applying(s3()), message, with_rules(Server, "leader stickiness"))
+    assert (outcome.state.machine == MACHINE) == is_installed
+    assert outcome.messages == (InstallSnapshotReply("S3", "S2", 7, index, round=9, sent_at=77),)
+
+
+@pytest.mark.parametrize(("index", "term", "tail"), [(3, 2, [4, 5, 5]), (4, 4, [5, 5]), (4, 2, []), (4, 5, [])])
+def test_only_the_entry_at_the_snapshots_last_index_decides_whether_the_tail_stays(index, term, tail):
+    assert terms(receive(s3(commit=0), InstallSnapshot("S2", "S3", 7, snapshot(index, term))).state) == tail
+
+
+def test_a_sent_snapshot_carries_the_current_term_the_round_and_the_time():
+    state = with_role(compact(s3_leading(next_={"S1": 4})), round=12)
+    message = Server.step(state, HeartbeatTimeout(), now=99).messages[0]
+    assert message == InstallSnapshot("S3", "S1", 7, state.log.snapshot, round=12, sent_at=99)
+
+
+def test_the_first_entry_after_a_snapshot_can_conflict():
+    state = receive(compact(s3()), AppendEntries("S2", "S3", 7, 2, 2, entries(2, 4, 6, first=3), 0)).state
+    assert list(state.log) == [(5, *entries(6, first=5))]
+
+
+def test_a_conflicting_term_that_is_older_than_the_snapshot_leads_to_the_snapshot():
+    rejection = AppendEntriesReply("S2", "S3", 7, False, 0, 6, conflict_index=2, conflict_term=3)
+    assert type(answer(receive(compact(s3_leading()), rejection))) is InstallSnapshot

@@ -3,10 +3,24 @@
 import itertools
 import pickle
 import random
+from dataclasses import replace
 
 import pytest
 
-from raft.states import THREE, beat, entries, leader, log, receive, server, time_out
+from raft.states import (
+    THREE,
+    beat,
+    behind_in_applying,
+    entries,
+    leader,
+    log,
+    receive,
+    s3,
+    s3_leading,
+    server,
+    time_out,
+    with_role,
+)
 from raft_lab import (
     AppendEntries,
     AppendEntriesReply,
@@ -17,6 +31,7 @@ from raft_lab import (
     RequestVote,
     RequestVoteReply,
     Server,
+    State,
 )
 from raft_lab.base.values import FrozenMap
 from raft_lab.check.fuzz.generation.random_run import RandomRun
@@ -311,3 +326,63 @@ def test_a_state_machine_may_build_on_the_one_there_is():
 def test_a_world_with_optional_rules_can_be_pickled():
     world = Cluster(3, rules=["pre-vote"]).world
     assert pickle.loads(pickle.dumps(world)) == world
+
+
+# --- The working copy, and its timers ----------------------------------------------------------------------
+
+
+def test_a_step_that_does_nothing_keeps_every_field():
+    state = replace(behind_in_applying(s3(Follower("S2"), vote="S4")), extra=FrozenMap({"of another class": 1}))
+    assert beat(state).state is state
+
+
+def test_a_new_server_starts_in_term_0_at_time_0():
+    assert Server.initial("S1", log()) == State("S1", 0, None, log(), 0, 0, Machine(), Follower(None, False))
+    assert Server(s3()).now == 0
+
+
+def test_a_crash_keeps_a_term_that_no_entry_has():
+    assert Server.crashed(s3(vote="S2")) == s3(vote="S2", commit=0)
+
+
+@pytest.mark.parametrize(
+    ("state", "timers"),
+    [
+        (s3(), ("election",)),
+        (s3(Candidate({"S3"})), ("election",)),
+        (s3(Follower("S2", in_touch=True)), ("election", "silence")),
+        (s3(id="S9"), ()),
+        (s3_leading(), ("heartbeat",)),
+        (with_role(s3_leading(), in_touch=frozenset({"S2"})), ("heartbeat",)),
+        (with_role(s3_leading(), transferee="S2"), ("heartbeat", "quorum")),
+        (replace(s3(), disk=s3(term=6).on_disk), ("election", "disk")),
+    ],
+)
+def test_the_running_timers_depend_on_the_role(state, timers):
+    assert Server.timers(state) == timers
+
+
+def test_a_handler_that_returns_its_reply_instead_of_sending_it_is_refused():
+    class Returning(Server):
+        def on_request_vote(self, m):
+            return RequestVoteReply(self.id, m.src, self.current_term, True)
+
+    with pytest.raises(HandlerError, match="on_request_vote"):
+        receive(server(), RequestVote("S2", "S1", 1, 0, 0), Returning)
+
+
+def test_a_subclass_that_declares_an_init_is_refused():
+    with pytest.raises(HandlerError, match="__init__"):
+        type("Initializing", (Server,), {"__init__": lambda self: None})
+
+
+def test_the_fields_of_several_base_classes_are_combined():
+    class Other(Server):
+        durable = {"other": 1}
+        volatile = {"elections": 5}
+
+    class Both(Counting, Other):
+        pass
+
+    extra = Both.initial("S1", log()).extra
+    assert (extra["other"], extra["last"], extra["elections"]) == (1, None, 0)

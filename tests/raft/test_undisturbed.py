@@ -2,7 +2,23 @@
 
 import pytest
 
-from raft.states import FIVE, THREE, answer, ask, beat, leader, receive, sent, server, time_out
+from raft.states import (
+    FIVE,
+    THREE,
+    answer,
+    ask,
+    beat,
+    changes_nothing,
+    leader,
+    receive,
+    s3,
+    s3_leading,
+    sent,
+    server,
+    success,
+    time_out,
+    with_role,
+)
 from raft_lab import (
     AppendEntries,
     AppendEntriesReply,
@@ -20,7 +36,16 @@ from raft_lab import (
     TimeoutNow,
     with_rules,
 )
-from raft_lab.raft.state import Accepted, PreCandidate, QuorumTimeout, Rejected, Silence, TransferLeadership
+from raft_lab.raft.state import (
+    Accepted,
+    Outcome,
+    PreCandidate,
+    QuorumTimeout,
+    Rejected,
+    Restart,
+    Silence,
+    TransferLeadership,
+)
 
 ASKING = with_rules(Server, "pre-vote")
 STICKY = with_rules(Server, "leader stickiness")
@@ -53,7 +78,6 @@ PRE_VOTES = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", [Follower(), Follower("S3"), Candidate({"S1"}), PreCandidate({"S1"})])
 @pytest.mark.parametrize("case", PRE_VOTES)
 def test_saying_whether_one_would_vote_changes_no_term_no_vote_and_no_timer(case, role):
@@ -181,8 +205,8 @@ def test_only_requests_for_votes_are_ignored(m):
 
 @pytest.mark.parametrize(
     "state",
-    [server(1), server(1, role=Candidate({"S1"}), vote="S1"), STICKY.crashed(in_touch())],
-    ids=["has heard no one", "a candidate", "restarted"],
+    [server(1), server(1, role=Candidate({"S1"}), vote="S1")],
+    ids=["has heard no one", "a candidate"],
 )
 def test_who_is_in_touch_with_no_leader_listens(state):
     assert receive(state, REQUESTS[1], STICKY).state.current_term == 9
@@ -410,3 +434,72 @@ def test_what_is_sent_meanwhile_is_still_replicated():
     state = hand_over(leader(1, 1, match={"S2": 2}), "S2").state
     assert {m.dst for m in sent(beat(state))} == {"S2", "S3"}
     assert set(state.role.progress) == set(THREE.members) - {"S1"}
+
+
+@pytest.mark.parametrize("to", ["S2", "S4"])
+def test_a_transfer_reports_the_last_index_and_the_current_term_and_starts_its_timer(to):
+    state = s3_leading(match={to: 6})
+    assert hand_over(state, to) == Outcome(
+        with_role(state, transferee=to, asked_over=True), (TimeoutNow("S3", to, 7),), True, (Accepted(6, 7),)
+    )
+
+
+def test_a_leader_keeps_its_lease_until_it_really_asks_its_successor():
+    state = s3_leading(match={"S2": 5})
+    assert hand_over(state, "S2").state == with_role(state, transferee="S2", asked_over=False)
+
+
+def test_a_refused_transfer_names_the_server_to_ask_next():
+    assert hand_over(s3(Follower("S2")), "S4").reply.leader_id == "S2"
+    assert [hand_over(s3_leading(), to).reply.leader_id for to in ("S3", "S9")] == ["S3", "S3"]
+
+
+@pytest.mark.parametrize(("term", "term_after"), [(5, 7), (6, 7), (7, 8)])
+def test_timeout_now_starts_an_election_only_in_the_current_term(term, term_after):
+    assert receive(s3(), TimeoutNow("S2", "S3", term)).state.current_term == term_after
+
+
+# --- Which servers these rules apply to ------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    "state", [s3_leading(), s3(configuration=Configuration({"S1"}, learners={"S3"}))], ids=["a leader", "a learner"]
+)
+def test_leaders_and_learners_do_not_ask_for_pre_votes(state):
+    assert changes_nothing(time_out(state, ASKING), state)
+
+
+def test_only_voters_are_asked_for_pre_votes():
+    state = s3(configuration=Configuration({"S2", "S3", "S4"}, learners={"S1", "S5"}))
+    assert time_out(state, ASKING).messages == (PreVote("S3", "S2", 8, 6, 5), PreVote("S3", "S4", 8, 6, 5))
+
+
+@pytest.mark.parametrize(
+    ("term", "last_index", "reply"), [(6, 6, (7, False)), (7, 6, (7, False)), (8, 5, (7, False)), (8, 6, (8, True))]
+)
+def test_a_pre_vote_is_compared_with_the_current_term_and_the_last_entry(term, last_index, reply):
+    assert receive(s3(), PreVote("S2", "S3", term, last_index, 5)).messages == (PreVoteReply("S3", "S2", *reply),)
+
+
+@pytest.mark.parametrize("was_in_touch", [True, False])
+def test_a_higher_term_does_not_end_stickiness_because_a_lease_may_depend_on_it(was_in_touch):
+    state = receive(s3(Follower("S2", was_in_touch)), AppendEntriesReply("S4", "S3", 8, False), STICKY).state
+    assert (state.current_term, state.role) == (8, Follower(None, was_in_touch))
+
+
+def test_with_stickiness_a_restarted_server_ignores_candidates_at_first():
+    state = STICKY.step(STICKY.crashed(s3()), Restart()).state
+    assert state.role == Follower(None, in_touch=True)
+    assert changes_nothing(receive(state, RequestVote("S2", "S3", 8, 6, 5), STICKY), state)
+    assert Server.step(Server.crashed(s3()), Restart()).state.role == Follower(None, in_touch=False)
+
+
+@pytest.mark.parametrize("state", [s3(Candidate({"S3"})), s3(PreCandidate({"S3"})), s3_leading()])
+def test_silence_concerns_only_followers(state):
+    assert changes_nothing(STICKY.step(state, Silence()), state)
+
+
+def test_only_with_check_quorum_does_a_leader_record_who_has_answered():
+    state = s3_leading()
+    assert receive(state, success(state, "S2", 0), CHECKING).state.role.in_touch == {"S2"}
+    assert receive(state, success(state, "S2", 0)).state.role.in_touch == set()
