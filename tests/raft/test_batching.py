@@ -17,11 +17,11 @@ def a_leader(**options):
     return cluster
 
 
-def test_without_it_every_command_sends_all_that_is_unanswered():
+def test_without_batching_every_command_resends_all_unconfirmed_entries():
     assert entries_on_their_way(a_leader()) == [1, 2, 3, 4]
 
 
-def test_with_it_the_rest_goes_together_once_the_first_is_answered():
+def test_with_batching_later_commands_are_sent_together_after_the_first_is_confirmed():
     cluster = a_leader(rules="batching")
     assert entries_on_their_way(cluster) == [1]
     cluster.deliver("S1", "S2")
@@ -29,7 +29,7 @@ def test_with_it_the_rest_goes_together_once_the_first_is_answered():
     assert entries_on_their_way(cluster) == [3]
 
 
-def test_what_is_lost_goes_with_the_next_heartbeat():
+def test_the_next_heartbeat_resends_lost_entries():
     cluster = a_leader(rules="batching")
     cluster.drop("S1", "S2")
     cluster.heartbeat("S1")

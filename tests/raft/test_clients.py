@@ -106,7 +106,7 @@ ROUNDS = {
 
 
 @pytest.mark.parametrize("case", ROUNDS)
-def test_it_is_answered_when_a_quorum_has_answered_a_round_that_began_after_it(case):
+def test_a_read_is_answered_when_a_quorum_has_acknowledged_a_round_that_began_after_it(case):
     answers, done = ROUNDS[case]
     state = with_role(read(steady()).state, round=6)  # round 6 is on its way too
     given = []
@@ -118,7 +118,7 @@ def test_it_is_answered_when_a_quorum_has_answered_a_round_that_began_after_it(c
     assert (state.role.reads == ()) == done
 
 
-def test_a_refusal_and_an_answer_about_a_snapshot_confirm_a_round_too():
+def test_a_rejection_and_a_snapshot_reply_also_confirm_a_round():
     state = read(steady()).state
     state = receive(state, AppendEntriesReply("S2", "S1", 1, False, 0, 1, 1, round=5)).state
     outcome = receive(state, InstallSnapshotReply("S3", "S1", 1, 2, round=5))
@@ -143,7 +143,7 @@ def test_learners_do_not_confirm():
         assert outcome.answers == ()
 
 
-def test_several_reads_are_answered_each_by_its_own_round():
+def test_each_read_waits_for_its_own_round():
     state = read(read(steady(), id="r1").state, id="r2").state
     state = ack(state, "S2", 6).state
     outcome = ack(state, "S3", 5)
@@ -152,7 +152,7 @@ def test_several_reads_are_answered_each_by_its_own_round():
     assert [answer.id for answer in ack(outcome.state, "S3", 6).answers] == ["r2"]
 
 
-def test_a_server_alone_is_its_own_quorum():
+def test_a_single_server_is_its_own_quorum():
     assert read(steady(ALONE)).answers == (ReadDone("r1", 2, steady(ALONE).machine.data),)
 
 
@@ -169,7 +169,7 @@ def test_a_new_leader_first_commits_an_entry_of_its_own_term():
     assert dict(done.answers[-1].data) == {"e1": "1", "e2": "1"}
 
 
-def test_a_read_waits_until_what_it_reads_is_applied():
+def test_a_read_waits_until_its_read_index_is_applied():
     """By hand: in this engine what is committed is applied in the same step."""
     state = steady(configuration=Configuration({"S1", "S2", "S3"}))
     late = replace(state, last_applied=1, role=replace(state.role, reads=(PendingRead("r1", 4, index=2),)))
@@ -180,7 +180,7 @@ def test_a_read_waits_until_what_it_reads_is_applied():
     assert ack(in_time, "S2", 4).answers == (ReadDone("r1", 2, state.machine.data),)
 
 
-def test_what_is_committed_after_the_read_came_may_be_seen_by_it():
+def test_a_read_may_see_entries_that_were_committed_after_it_arrived():
     state = read(steady(Configuration({"S1", "S2", "S3"}))).state
     state = Server.step(state, ClientRequest("set x new")).state
     outcome = ack(state, "S2", round=6, match=3)
@@ -190,7 +190,7 @@ def test_what_is_committed_after_the_read_came_may_be_seen_by_it():
     assert done.data["x"] == "new"
 
 
-def test_a_refusal_of_a_message_of_an_earlier_reign_confirms_no_round_and_no_lease_of_this_one():
+def test_rejecting_a_message_of_an_earlier_term_confirms_no_round_and_no_lease():
     """A server leads again. What it sent in its first reign is refused in the term of its second (6.4, 6.4.1)."""
     state = read(steady(configuration=Configuration({"S1", "S2", "S3"}))).state
     state = replace(state, current_term=2, log=state.log.append(*entries(2, first=3)), commit_index=3, last_applied=3)
@@ -207,7 +207,7 @@ def test_a_refusal_of_a_message_of_an_earlier_reign_confirms_no_round_and_no_lea
         assert (known.acked_round, known.acked_at) == (0, NEVER)
 
 
-def test_who_is_deposed_answers_no_read_any_more():
+def test_a_leader_that_steps_down_answers_no_waiting_read():
     state = read(steady()).state
     state = receive(state, AppendEntriesReply("S2", "S1", 2, False)).state
     assert state.role == Follower()
@@ -216,7 +216,7 @@ def test_who_is_deposed_answers_no_read_any_more():
 
 @pytest.mark.parametrize("how", ["read-index", "lease"])
 @pytest.mark.parametrize(("role", "hint"), [(Follower("S2"), "S2"), (Candidate({"S1"}), None)])
-def test_who_does_not_lead_turns_a_strong_read_away(how, role, hint):
+def test_followers_and_candidates_reject_linearizable_reads(how, role, hint):
     before = server(1, role=role)
     outcome = read(before, how)
     assert outcome.reply == Rejected(hint, "S1 is not the leader")
@@ -224,7 +224,7 @@ def test_who_does_not_lead_turns_a_strong_read_away(how, role, hint):
 
 
 @pytest.mark.parametrize("role", [Follower("S2"), Candidate({"S1"}), Leader({})])
-def test_a_local_read_is_answered_at_once_by_anyone_with_what_it_has(role):
+def test_any_server_answers_a_local_read_at_once_from_its_own_state_machine(role):
     before = server(1, 1, commit=1, role=role, configuration=ALONE)
     outcome = read(before, "local")
     assert outcome.answers == (ReadDone("r1", 1, before.machine.data),)
@@ -245,7 +245,7 @@ LEASES = {
 
 
 @pytest.mark.parametrize("case", LEASES)
-def test_a_lease_holds_as_long_as_no_other_can_have_been_elected(case):
+def test_a_lease_lasts_only_while_no_other_leader_can_have_been_elected(case):
     heard, now, holds = LEASES[case]
     state = steady()
     progress = {peer: Progress(3, 2, acked_at=at) for peer, at in zip(("S2", "S3", "S4", "S5"), heard, strict=True)}
@@ -255,14 +255,14 @@ def test_a_lease_holds_as_long_as_no_other_can_have_been_elected(case):
     assert bool(outcome.messages) != holds, "without a lease it asks a quorum instead"
 
 
-def test_the_lease_runs_from_when_a_message_was_sent_not_from_when_its_answer_came():
+def test_a_lease_begins_when_the_heartbeat_was_sent_and_not_when_its_reply_arrived():
     state = steady(Configuration({"S1", "S2", "S3"}))
     state = ack(state, "S2", 4, sent_at=50_000, now=180_000).state
     assert read(state, "lease", now=184_999).answers
     assert not read(state, "lease", now=185_000).answers
 
 
-def test_only_who_is_sticky_gives_a_lease():
+def test_a_follower_grants_a_lease_only_with_leader_stickiness():
     m = AppendEntries("S1", "S2", 1, 0, 0, (), 0, round=9, sent_at=100)
     (sticky,) = receive(server(id="S2"), m, STICKY).messages
     (fickle,) = receive(server(id="S2"), m).messages
@@ -270,21 +270,21 @@ def test_only_who_is_sticky_gives_a_lease():
     assert (fickle.round, fickle.sent_at) == (9, NEVER)
 
 
-def test_a_lease_is_worth_nothing_while_a_transfer_is_on():
+def test_a_leader_does_not_use_its_lease_during_a_leadership_transfer():
     """Another one may be elected at once, without any timeout."""
     state = Server.step(steady(acked_at=0), TransferLeadership("S2")).state
     assert not read(state, "lease", now=1).answers
     assert read(steady(acked_at=0), "lease", now=1).answers
 
 
-def test_nor_where_voters_do_not_hold_on_to_a_leader():
+def test_a_leader_does_not_use_a_lease_without_leader_stickiness():
     """Without stickiness another one may be elected at any time, whoever has heard from whom."""
     outcome = Server.step(steady(acked_at=0), ReadRequest("r1", "lease"), 1)
     assert outcome.answers == ()
     assert outcome.messages, "it asks a quorum instead"
 
 
-def test_nor_before_the_leaders_own_commit():
+def test_a_leader_does_not_use_a_lease_before_it_commits_an_entry_of_its_term():
     state = time_out(server(1, 1, commit=1, configuration=Configuration({"S1", "S2", "S3"}))).state
     state = receive(state, RequestVoteReply("S2", "S1", 2, True)).state
     state = ack(state, "S2", 1, match=2, sent_at=0).state
@@ -339,7 +339,7 @@ ONCE = {
 
 
 @pytest.mark.parametrize("case", ONCE)
-def test_a_command_that_comes_again_gets_the_reply_that_it_got_and_does_nothing(case):
+def test_a_repeated_command_gets_the_stored_reply_and_is_not_applied_again(case):
     commands, x, replies = ONCE[case]
     machine, given = run(*commands)
     assert machine.data.get("x") == x
@@ -384,7 +384,7 @@ def test_a_session_expires_by_log_time(case):
     assert machine.clock_us == max(command.time_us for command in commands)
 
 
-def test_what_expires_expires_on_every_server_alike_whatever_their_own_clocks_show():
+def test_sessions_expire_on_all_servers_alike_regardless_of_their_clocks():
     commands = (OPEN, add(1), add(2, at=MINUTE // 2), add(3, at=2 * MINUTE))
     leading, _ = run(*commands, state=server(vote="S1", configuration=ALONE, role=Leader({})))
     new = tuple(Entry(1, command) for command in commands)
@@ -399,7 +399,7 @@ def test_the_leader_stamps_commands_with_its_clock():
     assert state.log.entry(3) == Entry(1, Command("add x 1", "alice", 3, 42))
 
 
-def test_the_reply_goes_to_the_client_of_the_leader_that_applies_it():
+def test_only_the_leader_replies_to_the_client_when_it_applies_a_command():
     state = Server.step(steady(Configuration({"S1", "S2", "S3"})), ClientRequest("add x 1")).state
     outcome = ack(state, "S2", 5, match=3)
     assert outcome.answers == (Applied(3, Command("add x 1"), "1"),)
@@ -447,7 +447,7 @@ OPS = {
 
 
 @pytest.mark.parametrize("op", OPS)
-def test_the_state_machine_answers_with_what_it_did(op):
+def test_the_state_machine_replies_with_the_value_of_the_key(op):
     state = replace(steady(ALONE), machine=Machine(FrozenMap({"y": "0"})))
     machine, (reply,) = run(Command(op), state=state)
     assert (dict(machine.data), reply) == OPS[op]

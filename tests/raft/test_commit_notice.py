@@ -21,7 +21,7 @@ def committed(cluster):
 
 
 @pytest.mark.parametrize("servers", [3, 5])
-def test_without_it_followers_wait_for_the_next_heartbeat(servers):
+def test_without_the_commit_notice_followers_wait_for_the_next_heartbeat(servers):
     cluster = after_a_command(servers)
     assert committed(cluster) == [2] + (servers - 1) * [1]
     cluster.run(100)
@@ -29,11 +29,11 @@ def test_without_it_followers_wait_for_the_next_heartbeat(servers):
 
 
 @pytest.mark.parametrize("servers", [3, 5])
-def test_with_it_they_know_at_once(servers):
+def test_with_the_commit_notice_followers_learn_of_a_commit_at_once(servers):
     assert committed(after_a_command(servers, rules="commit notice")) == servers * [2]
 
 
-def test_each_follower_is_told_once():
+def test_each_follower_gets_one_commit_notice():
     steps = after_a_command(rules="commit notice").history
     sent = [m.dst for step in steps for m in step.transition.sent if getattr(m, "leader_commit", 0) == 2]
     assert sorted(sent) == ["S2", "S3"]

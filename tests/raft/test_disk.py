@@ -52,7 +52,7 @@ PROMISES = {
 
 
 @pytest.mark.parametrize("case", PROMISES)
-def test_an_answer_waits_until_what_it_rests_on_is_on_disk(case):
+def test_a_reply_waits_until_the_state_that_it_depends_on_is_on_disk(case):
     message, reply = PROMISES[case]
     before = server(1)
     outcome = got(before, message)
@@ -70,7 +70,7 @@ def test_an_answer_waits_until_what_it_rests_on_is_on_disk(case):
 
 
 @pytest.mark.parametrize("case", PROMISES)
-def test_a_crash_before_that_takes_it_back_and_no_one_was_told(case):
+def test_a_crash_before_the_write_loses_both_the_change_and_its_reply(case):
     message, _ = PROMISES[case]
     before = server(1)
     left = crashed(got(before, message).state)
@@ -80,27 +80,27 @@ def test_a_crash_before_that_takes_it_back_and_no_one_was_told(case):
 
 
 @pytest.mark.parametrize("case", PROMISES)
-def test_a_crash_after_that_takes_nothing_durable(case):
+def test_a_crash_after_the_write_keeps_the_term_the_vote_and_the_log(case):
     message, _ = PROMISES[case]
     state = written(got(server(1), message).state).state
     left = crashed(state)
     assert (left.current_term, left.voted_for, left.log) == (state.current_term, state.voted_for, state.log)
 
 
-def test_a_vote_that_was_lost_with_the_crash_may_be_given_again_and_one_on_disk_may_not():
+def test_after_a_crash_a_server_votes_again_only_if_its_vote_was_not_on_disk():
     voted = got(server(1), RequestVote("S2", "S1", 2, 1, 1)).state
     other = RequestVote("S3", "S1", 2, 1, 1)
     assert answer(written(got(crashed(voted), other).state)).vote_granted
     assert not answer(got(crashed(written(voted).state), other)).vote_granted
 
 
-def test_what_rests_on_nothing_new_is_answered_at_once():
+def test_a_reply_that_depends_on_no_new_state_is_sent_at_once():
     heartbeat = AppendEntries("S2", "S1", 1, 1, 1, (), 0)
     assert answer(got(server(1), heartbeat)) == AppendEntriesReply("S1", "S2", 1, True, 1, 1)
     assert not answer(got(server(1, vote="S3"), RequestVote("S2", "S1", 1, 1, 1))).vote_granted
 
 
-def test_while_something_waits_a_later_answer_waits_behind_it():
+def test_later_replies_also_wait_for_a_pending_write():
     state = got(server(1), AppendEntries("S2", "S1", 1, 1, 1, entries(1, first=2), 0)).state
     outcome = got(state, AppendEntries("S2", "S1", 1, 2, 1, (), 0))
     assert outcome.messages == ()
@@ -112,7 +112,7 @@ def test_a_pre_vote_promises_nothing_and_does_not_wait():
     assert got(state, PreVote("S3", "S1", 2, 9, 1)).messages == (PreVoteReply("S1", "S3", 2, True),)
 
 
-def test_the_write_that_ends_covers_all_that_was_to_be_written():
+def test_one_write_covers_all_pending_changes():
     state = got(server(1), RequestVote("S2", "S1", 2, 1, 1)).state
     state = got(state, AppendEntries("S2", "S1", 2, 1, 1, entries(2, first=2), 0)).state
     assert state.disk == Disk(1, None, server(1).log), "the first state that is on disk stays it"
@@ -132,12 +132,12 @@ def test_a_candidate_asks_and_counts_itself_when_its_term_and_vote_are_on_disk()
     assert [m.dst for m in done.messages] == ["S2", "S3", "S4", "S5"]
 
 
-def test_a_candidate_that_crashes_before_that_has_never_been_one():
+def test_a_candidate_that_crashes_before_the_write_returns_to_its_old_term():
     left = crashed(time_out(server(1), SLOW).state)
     assert (left.current_term, left.voted_for) == (1, None)
 
 
-def test_alone_it_leads_when_the_disk_has_written_and_commits_at_the_next_write():
+def test_a_single_server_leads_after_one_write_and_commits_after_the_next():
     state = time_out(server(term=0, configuration=Configuration({"S1"})), SLOW).state
     assert not state.is_leader
     state = written(state).state
@@ -160,13 +160,13 @@ def test_a_leader_sends_entries_to_the_others_while_its_own_disk_still_writes():
     assert outcome.state.durable_index == 1
 
 
-def test_it_does_not_count_itself_before_they_are_on_its_own_disk():
+def test_a_leader_counts_its_own_copy_only_once_it_is_on_disk():
     state = got(proposed().state, AppendEntriesReply("S2", "S1", 1, True, 2)).state
     assert state.commit_index == 1, "S2 alone stores entry 2"
     assert written(state).state.commit_index == 2
 
 
-def test_the_others_alone_may_commit_them():
+def test_a_majority_of_followers_can_commit_an_entry_before_the_leader_has_written_it():
     state = proposed().state
     for peer in ("S2", "S3"):
         state = got(state, AppendEntriesReply(peer, "S1", 1, True, 2)).state
@@ -181,7 +181,7 @@ def test_after_the_crash_of_a_leader_its_unwritten_entries_are_gone():
     assert left.role == Follower()
 
 
-def test_its_heartbeats_do_not_wait():
+def test_heartbeats_do_not_wait_for_the_disk():
     state = proposed().state
     assert len(SLOW.step(state, HeartbeatTimeout()).messages) == 2
 
@@ -190,7 +190,7 @@ def test_its_heartbeats_do_not_wait():
 
 
 @pytest.mark.parametrize("case", PROMISES)
-def test_without_the_rule_everything_is_on_disk_when_a_step_ends(case):
+def test_without_a_slow_disk_everything_is_written_when_a_step_ends(case):
     message, _ = PROMISES[case]
     outcome = receive(server(1), message)
     assert len(outcome.messages) == 1

@@ -51,7 +51,7 @@ def test_a_leader_has_no_election_timeout():
     assert time_out(state).state == state
 
 
-def test_a_server_alone_elects_itself_at_once():
+def test_a_single_server_elects_itself_at_once():
     state = time_out(server(configuration=Configuration({"S1"}), term=0)).state
     assert state.is_leader
     assert state.commit_index == 1, "its no-op is on a majority of one"
@@ -86,7 +86,7 @@ VOTES = {
 
 
 @pytest.mark.parametrize("case", VOTES)
-def test_a_vote_is_given_once_a_term_and_only_to_a_log_at_least_as_up_to_date(case):
+def test_a_vote_is_granted_once_per_term_and_only_to_a_log_at_least_as_up_to_date(case):
     (term, vote, mine), (its_term, last_index, last_term), (granted, term_after, vote_after) = VOTES[case]
     outcome = receive(server(*mine, term=term, vote=vote), RequestVote("S2", "S1", its_term, last_index, last_term))
     assert answer(outcome) == RequestVoteReply("S1", "S2", term_after, granted)
@@ -94,7 +94,7 @@ def test_a_vote_is_given_once_a_term_and_only_to_a_log_at_least_as_up_to_date(ca
 
 
 @pytest.mark.parametrize("case", VOTES)
-def test_the_election_timer_starts_anew_if_and_only_if_a_vote_is_given(case):
+def test_the_election_timer_is_reset_if_and_only_if_a_vote_is_granted(case):
     (term, vote, mine), (its_term, last_index, last_term), (granted, _, _) = VOTES[case]
     outcome = receive(server(*mine, term=term, vote=vote), RequestVote("S2", "S1", its_term, last_index, last_term))
     assert outcome.timer_reset == granted
@@ -105,7 +105,7 @@ def test_a_server_votes_for_a_candidate_that_its_own_configuration_does_not_know
     assert answer(outcome).vote_granted
 
 
-def test_a_leader_asked_in_its_own_term_refuses_and_stays():
+def test_a_leader_denies_a_vote_in_its_own_term_and_stays_leader():
     state = leader(1)
     outcome = receive(state, RequestVote("S2", "S1", 1, 5, 1))
     assert not answer(outcome).vote_granted
@@ -135,11 +135,11 @@ def test_a_higher_term_in_any_message_makes_a_follower_of_that_term_without_a_vo
 
 
 @pytest.mark.parametrize("message", HIGHER[:3] + HIGHER[4:], ids=lambda m: type(m).__name__)
-def test_seeing_a_higher_term_does_not_by_itself_start_the_election_timer_anew(message):
+def test_a_higher_term_alone_does_not_reset_the_election_timer(message):
     assert not receive(server(3), message).timer_reset
 
 
-def test_the_same_term_never_takes_a_vote_back():
+def test_a_message_of_the_same_term_never_clears_the_vote():
     voted = server(1, vote="S3")
     assert receive(voted, AppendEntries("S2", "S1", 1, 0, 0, (), 0)).state.voted_for == "S3"
 
@@ -165,7 +165,7 @@ def test_a_vote_that_arrives_twice_counts_once():
     assert state.role == Candidate({"S1", "S2"})
 
 
-def test_a_refusal_is_no_vote():
+def test_a_denied_vote_does_not_count():
     assert receive(candidate(), RequestVoteReply("S2", "S1", 2, False)).state == candidate()
 
 
@@ -193,7 +193,7 @@ def test_a_joint_configuration_needs_both_majorities():
     assert receive(state, RequestVoteReply("S4", "S1", 2, True)).state.is_leader
 
 
-def test_a_learners_vote_counts_nothing():
+def test_a_learners_vote_does_not_count():
     state = candidate(configuration=Configuration({"S1", "S2", "S3"}, learners={"S4", "S5"}))
     for name in ("S4", "S5"):
         state = receive(state, RequestVoteReply(name, "S1", 2, True)).state
@@ -216,7 +216,7 @@ def test_a_new_leader_assumes_nothing_of_its_followers_logs():
     assert [indexes(state, peer) for peer in ("S2", "S3")] == [(2, 0), (2, 0)]
 
 
-def test_a_leader_elected_again_remembers_nothing_of_its_former_reign():
+def test_a_re_elected_leader_reinitializes_next_index_and_match_index():
     state = leader(1, 1, match={"S2": 2, "S3": 2})
     state = receive(state, RequestVoteReply("S2", "S1", 2, False)).state
     state = time_out(state).state
@@ -224,7 +224,7 @@ def test_a_leader_elected_again_remembers_nothing_of_its_former_reign():
     assert [indexes(state, peer) for peer in ("S2", "S3")] == [(3, 0), (3, 0)]
 
 
-def test_a_candidate_concedes_to_the_leader_of_its_term():
+def test_a_candidate_follows_the_leader_of_its_term():
     outcome = receive(candidate(), AppendEntries("S3", "S1", 2, 0, 0, (), 0))
     assert outcome.state.role == Follower("S3")
     assert outcome.state.voted_for == "S1", "its vote of this term stays given"
@@ -243,7 +243,7 @@ def test_only_a_leader_has_heartbeats():
     assert [m.dst for m in beat(leader(1)).messages] == ["S2", "S3"]
 
 
-def test_a_log_longer_than_the_leaders_says_nothing_of_who_leads():
+def test_a_server_with_a_longer_log_still_follows_the_leader():
     assert log(1, 1) != log(1)
     state = receive(server(1, 1, 1), AppendEntries("S2", "S1", 1, 1, 1, (), 0)).state
     assert state.role == Follower("S2")

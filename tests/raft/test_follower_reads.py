@@ -46,7 +46,7 @@ def test_a_follower_asks_the_leader_and_answers_from_its_own_copy():
     assert check_linearizable(cluster).linearizable
 
 
-def test_a_follower_of_a_replaced_leader_does_not_answer():
+def test_a_follower_of_a_deposed_leader_does_not_answer():
     cluster = a_cluster(5)
     a_new_leader_writes_x(cluster)
     read = cluster.read("S2")
@@ -58,7 +58,7 @@ def test_a_follower_of_a_replaced_leader_does_not_answer():
     assert read.status == "unknown", "S1 has stepped down, so the client must ask again"
 
 
-def test_without_the_round_of_heartbeats_it_would_answer_with_old_data():
+def test_without_the_heartbeat_round_a_follower_serves_a_stale_read():
     cluster = a_cluster(5, without="read-index round")
     a_new_leader_writes_x(cluster)
     read = cluster.read("S2")
@@ -74,7 +74,7 @@ def test_a_follower_without_the_rule_names_the_leader():
     assert read.reply.leader_id == "S1"
 
 
-def test_a_repeated_answer_of_the_leader_is_still_right():
+def test_a_duplicated_read_confirmation_is_harmless():
     cluster = a_cluster()
     cluster.read("S2")
     cluster.duplicate(until_s2_may_answer(cluster))
@@ -122,7 +122,7 @@ def test_a_server_that_was_removed_gets_no_answer():
 
 
 @pytest.mark.slow
-def test_no_short_run_breaks_a_promise():
+def test_no_short_run_violates_an_invariant():
     may_answer = {"may answer": lambda world: any(getattr(m, "reads", ()) for m in world.network)}
     limits = {"term": 2, "log": 4, "reads": 1, "commands": 1, "crashes": 1, "duplicates": 1, "depth": 8}
     report = explore(a_cluster(2), reach=may_answer, **limits)

@@ -21,7 +21,7 @@ def served(cluster: Cluster) -> bool:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seeds", batches(RUNS, size=20))
-def test_no_lease_read_is_stale_whatever_else_happens(seeds):
+def test_no_lease_read_is_stale_in_random_runs(seeds):
     seen = Counter()
     for seed in seeds:
         rng = random.Random(f"lease {seed}")
@@ -108,7 +108,7 @@ def cut_off_until_it_campaigns(cluster: Cluster) -> None:
     assert cluster["S2"].role.in_touch
 
 
-def test_a_lease_is_served_and_who_gave_it_does_not_vote():
+def test_a_follower_that_granted_a_lease_does_not_vote_while_the_leader_uses_it():
     cluster = steady()
     cut_off_until_it_campaigns(cluster)
     take_over(cluster, "S3", "S2")
@@ -118,7 +118,7 @@ def test_a_lease_is_served_and_who_gave_it_does_not_vote():
     assert cluster.violations == []
 
 
-def test_a_lease_outlives_the_crash_of_who_gave_it():
+def test_a_lease_stays_safe_if_a_follower_that_granted_it_restarts():
     """A server that restarts cannot know whom it has heard from a moment ago: it must not vote at once."""
     cluster = steady()
     cut_off_until_it_campaigns(cluster)
@@ -129,7 +129,7 @@ def test_a_lease_outlives_the_crash_of_who_gave_it():
     assert cluster.violations == []
 
 
-def test_a_lease_is_worth_nothing_any_more_once_someone_was_told_to_take_over():
+def test_a_leader_that_has_sent_timeout_now_has_no_lease_for_the_rest_of_its_term():
     """The transfer is given up, but what was sent is still on its way, and stickiness does not hold it back."""
     cluster = steady()
     cluster.transfer_leadership("S2")
@@ -146,7 +146,7 @@ def test_a_lease_is_worth_nothing_any_more_once_someone_was_told_to_take_over():
     assert cluster.violations == []
 
 
-def test_who_was_not_sticky_when_it_answered_has_lent_nothing():
+def test_a_reply_sent_without_leader_stickiness_grants_no_lease():
     """The rule is switched on while the cluster runs: what was acknowledged before binds nobody."""
     cluster = Cluster(3, seed=2)
     cluster.timeout("S1")

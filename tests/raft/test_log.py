@@ -45,7 +45,7 @@ def agrees(real: Log, model: Model) -> None:
 
 @pytest.mark.parametrize("base", [Snapshot(THREE), BASE], ids=["from the beginning", "on a snapshot"])
 @pytest.mark.parametrize("seed", range(8))
-def test_a_log_does_what_a_list_would_do(seed, base):
+def test_a_log_behaves_like_a_list(seed, base):
     rng = random.Random(f"log {seed}")
     family = [(Log(base), Model(base))]
     for number in range(120):
@@ -77,7 +77,7 @@ def test_a_log_does_what_a_list_would_do(seed, base):
             assert one.same_prefix(other, reach) == same
 
 
-def test_changing_a_log_makes_another_and_leaves_it_as_it_was():
+def test_changing_a_log_returns_a_new_one_and_keeps_the_original():
     one = log(1, 1, 2)
     longer, shorter = one.append(*entries(3, first=4)), one.truncate(2)
     assert [len(x) for x in (one, longer, shorter)] == [3, 4, 1]
@@ -85,14 +85,14 @@ def test_changing_a_log_makes_another_and_leaves_it_as_it_was():
     assert shorter.append(*entries(1, 2, first=2)) == one
 
 
-def test_the_terms_after_a_place_come_in_order_and_at_most_so_many():
+def test_after_returns_the_following_entries_in_order_up_to_a_limit():
     one = log(1, 1, 2, 3)
     assert one.after(2) == entries(1, 1, 2, 3)[2:]
     assert one.after(0, limit=2) == entries(1, 1)
     assert one.after(4) == one.after(9) == one.after(0, limit=0) == ()
 
 
-def test_forks_share_what_they_have_in_common():
+def test_forked_logs_share_their_common_prefix():
     trunk = log(*[1] * 1000)
     one, other = trunk.append(*entries(2, first=1001)), trunk.append(*entries(3, first=1001))
     assert trunk._entries.shared is one._entries.shared
@@ -109,18 +109,18 @@ def test_a_long_log_can_be_built_cut_and_read_without_recursion():
 
 
 @pytest.mark.parametrize("index", [-1, 0, 4, 5])
-def test_an_entry_that_is_not_there_is_an_index_error(index):
+def test_a_missing_entry_raises_an_index_error(index):
     with pytest.raises(IndexError):
         log(1, 1, 1).entry(index)
 
 
 @pytest.mark.parametrize("index", [-1, 4])
-def test_the_term_of_nothing_is_an_index_error(index):
+def test_the_term_of_a_missing_entry_raises_an_index_error(index):
     with pytest.raises(IndexError):
         log(1, 1, 1).term(index)
 
 
-def test_index_zero_is_the_beginning_of_everything():
+def test_index_zero_has_term_zero_in_every_log():
     assert log(1).term(0) == 0
     assert log().matches(0, 0)
     assert log(1).matches(0, 0)
@@ -130,7 +130,7 @@ def test_index_zero_is_the_beginning_of_everything():
 # --- On a snapshot -----------------------------------------------------------------------------------------
 
 
-def test_on_a_snapshot_indexes_go_on():
+def test_indexes_continue_after_a_snapshot():
     one = Log(BASE, [Entry(2, Command("a")), Entry(3, Command("b"))])
     assert (one.first_index, one.last_index, len(one)) == (6, 7, 2)
     assert (one.term(5), one.term(6), one.term(7)) == (2, 2, 3)
@@ -140,7 +140,7 @@ def test_on_a_snapshot_indexes_go_on():
         one.term(4)
 
 
-def test_what_a_snapshot_covers_is_committed_so_it_matches():
+def test_entries_inside_the_snapshot_pass_the_consistency_check():
     one = Log(BASE, [Entry(3, Command("a"))])
     assert one.matches(3, 1)
     assert one.matches(5, 2)
@@ -174,7 +174,7 @@ def test_a_configuration_is_in_use_from_the_moment_it_is_appended():
     assert one.append(*entries(1, first=3)).configuration == FOUR
 
 
-def test_a_configuration_goes_back_with_the_log():
+def test_truncating_the_log_restores_the_earlier_configuration():
     five = Configuration({"S1", "S2", "S3", "S4", "S5"})
     one = log(1).append(Entry(1, FOUR), *entries(1, first=3), Entry(2, five), *entries(2, first=5))
     assert one.configuration == five
@@ -184,7 +184,7 @@ def test_a_configuration_goes_back_with_the_log():
     assert one.truncate(1).configuration == THREE
 
 
-def test_without_one_in_the_log_the_snapshots_configuration_is_in_use():
+def test_a_log_without_a_configuration_entry_uses_that_of_its_snapshot():
     one = Log(BASE).append(Entry(2, THREE))
     assert one.configuration == THREE
     assert one.truncate(6).configuration == FOUR
@@ -204,7 +204,7 @@ def test_the_last_index_of_a_term_is_the_last_whose_term_is_not_above_it(terms):
 # --- Values ------------------------------------------------------------------------------------------------
 
 
-def test_equal_logs_are_equal_however_they_came_about():
+def test_logs_with_the_same_entries_are_equal_however_they_were_built():
     one, other = log(1, 1, 2), log(1, 1, 1, 1).truncate(3).append(*entries(2, first=3))
     assert one == other
     assert hash(one) == hash(other)
@@ -218,7 +218,7 @@ def test_different_logs_differ(other):
     assert log(1, 1, 2) != other
 
 
-def test_comparing_changes_nothing_that_can_be_seen():
+def test_comparing_logs_does_not_change_them():
     one, other = log(*[1] * 40), log(*[1] * 40)
     before = list(one), list(other)
     assert one == other

@@ -76,7 +76,7 @@ def test_a_leader_uses_a_configuration_as_soon_as_it_has_appended_it():
     assert [m.dst for m in outcome.messages] == ["S2", "S3", "S4", "S5"]
 
 
-def test_so_does_a_follower_and_it_goes_back_when_the_entry_is_overwritten():
+def test_a_follower_uses_an_uncommitted_configuration_until_its_entry_is_overwritten():
     state = receive(server(1), AppendEntries("S2", "S1", 1, 1, 1, (Entry(1, FIVE),), 0)).state
     assert state.configuration == FIVE
     assert state.commit_index == 0
@@ -86,7 +86,7 @@ def test_so_does_a_follower_and_it_goes_back_when_the_entry_is_overwritten():
     assert gone.configuration == THREE
 
 
-def test_after_a_restart_a_server_uses_the_latest_in_its_log_committed_or_not():
+def test_a_restarted_server_uses_the_latest_configuration_in_its_log_committed_or_not():
     state = receive(server(1), AppendEntries("S2", "S1", 1, 1, 1, (Entry(1, FIVE),), 0)).state
     assert Server.crashed(state).configuration == FIVE
 
@@ -104,13 +104,13 @@ JOINT_COMMITS = {
 
 
 @pytest.mark.parametrize("case", JOINT_COMMITS)
-def test_a_joint_configuration_is_committed_by_two_majorities_each_for_itself(case):
+def test_committing_a_joint_configuration_needs_separate_majorities(case):
     who, committed = JOINT_COMMITS[case]
     state = stored(change(steady("S4", "S5"), "S1", "S4", "S5").state, *who, upto=3)
     assert (state.commit_index == 3) == committed
 
 
-def test_when_it_is_committed_the_new_one_follows_at_once():
+def test_the_new_configuration_is_appended_as_soon_as_the_joint_one_is_committed():
     state = change(steady("S4", "S5"), "S1", "S4", "S5").state
     state = stored(state, "S2", upto=3)
     outcome = receive(state, AppendEntriesReply("S4", "S1", 1, True, 3))
@@ -149,7 +149,7 @@ def elected_amid_a_change(commit: int) -> State:
 
 
 @pytest.mark.parametrize("commit", [0, 2], ids=["not known to be committed", "committed"])
-def test_a_new_leader_finishes_the_change_of_the_one_before(commit):
+def test_a_new_leader_finishes_the_previous_leaders_membership_change(commit):
     state = elected_amid_a_change(commit)
     assert state.configuration == JOINT
     state = stored(state, "S2", "S4", upto=3)
@@ -157,7 +157,7 @@ def test_a_new_leader_finishes_the_change_of_the_one_before(commit):
     assert state.configuration == Configuration({"S1", "S4", "S5"})
 
 
-def test_joint_votes_are_counted_each_for_itself_too():
+def test_an_election_in_a_joint_configuration_needs_separate_majorities():
     state = time_out(server(1, configuration=JOINT)).state
     assert {m.dst for m in time_out(server(1, configuration=JOINT)).messages} == {"S2", "S3", "S4", "S5"}
     for voter in ("S2", "S3"):
@@ -178,7 +178,7 @@ def test_a_single_change_needs_no_joint_configuration():
     assert stored(state, "S4").commit_index == 3
 
 
-def test_learners_come_and_go_without_a_joint_configuration():
+def test_adding_or_removing_a_learner_needs_no_joint_configuration():
     outcome = change(steady(), "S1", "S2", "S3", learners=("S4",))
     assert outcome.state.configuration == Configuration({"S1", "S2", "S3"}, learners={"S4"})
     assert stored(outcome.state, "S2").commit_index == 3
@@ -257,7 +257,7 @@ def test_once_the_leader_has_committed_in_its_term_a_single_change_may_begin():
     assert isinstance(change(state, "S1", "S2", single=True).reply, Accepted)
 
 
-def test_a_joint_change_may_begin_before_that():
+def test_joint_consensus_may_begin_before_the_leader_has_committed_in_its_term():
     """Its majorities overlap with those of any configuration before it, so it needs no such guard."""
     assert isinstance(change(new_leader(), "S1", "S2").reply, Accepted)
 
@@ -281,7 +281,7 @@ def test_a_learner_does_not_campaign_but_votes_if_it_is_asked():
     assert answer(receive(learner, RequestVote("S2", "S4", 2, 1, 1))).vote_granted
 
 
-def test_a_learner_has_caught_up_when_it_stores_all_that_was_there_when_its_round_began():
+def test_a_learner_has_caught_up_when_it_stores_all_entries_from_before_its_round():
     """Dissertation 4.2.1; messages carry one entry, so that it takes a while."""
     engine = with_rules(Server, "one entry a message")
     state = change(leader(1, 1, 1, match={"S2": 3, "S3": 3}, commit=3), "S1", "S2", "S3", learners=("S4",)).state
@@ -314,7 +314,7 @@ def test_a_leader_outside_the_new_configuration_manages_it_and_does_not_count_it
     assert state.is_leader
 
 
-def test_when_it_is_committed_without_it_the_leader_hands_over_to_who_has_most_and_steps_down():
+def test_a_removed_leader_hands_over_to_the_most_up_to_date_voter_and_steps_down():
     state = stored(removed_leader(), "S3", upto=4)
     outcome = receive(state, AppendEntriesReply("S4", "S1", 1, True, 4))
     assert outcome.state.commit_index == 4
@@ -356,7 +356,7 @@ CAMPAIGNS = {
 
 
 @pytest.mark.parametrize("case", CAMPAIGNS)
-def test_who_may_start_an_election(case):
+def test_only_voters_and_servers_whose_removal_is_uncommitted_start_elections(case):
     commit, configurations, may = CAMPAIGNS[case]
     state = with_configurations(commit, *configurations)
     outcome = time_out(state)

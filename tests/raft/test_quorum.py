@@ -41,14 +41,14 @@ def test_quorum_min_is_the_largest_number_that_a_quorum_has_reached(size):
         assert configuration.quorum_min(value.__getitem__) == best
 
 
-def test_joint_quorum_min_is_the_lesser_of_both_halves():
+def test_joint_quorum_min_is_the_lesser_of_the_old_and_the_new_configuration():
     value = {"a": 9, "b": 9, "c": 1, "d": 3, "e": 2}
     assert Configuration("abc").quorum_min(value.__getitem__) == 9
     assert Configuration("cde").quorum_min(value.__getitem__) == 2
     assert Configuration("cde", old="abc").quorum_min(value.__getitem__) == 2
 
 
-def test_learners_and_strangers_do_not_count():
+def test_learners_and_non_members_do_not_count():
     configuration = Configuration("abc", learners="de")
     assert not configuration.has_quorum("ade")
     assert not configuration.has_quorum("axyz")

@@ -66,7 +66,7 @@ STORED = {
 
 
 @pytest.mark.parametrize("case", STORED)
-def test_entries_are_placed_where_they_belong_and_only_conflicts_are_deleted(case):
+def test_a_follower_appends_new_entries_and_deletes_only_from_a_conflict_on(case):
     mine, (prev, prev_term, new), (after, match) = STORED[case]
     outcome = receive(server(*mine, term=2), append(prev, *new, prev_term=prev_term, term=2))
     assert terms(outcome.state) == list(after)
@@ -86,7 +86,7 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("case", REFUSED)
-def test_entries_that_do_not_fit_are_refused_and_the_log_stays_as_it_is(case):
+def test_entries_that_fail_the_consistency_check_are_rejected_and_the_log_is_unchanged(case):
     mine, (prev, prev_term), (index, term) = REFUSED[case]
     outcome = receive(server(*mine, term=3), append(prev, 3, prev_term=prev_term, term=3, commit=prev + 1))
     assert answer(outcome) == AppendEntriesReply("S1", "S2", 3, False, 0, prev, index, term)
@@ -122,7 +122,7 @@ COMMITS = {
 
 
 @pytest.mark.parametrize("case", COMMITS)
-def test_a_follower_commits_what_the_leader_has_committed_as_far_as_their_logs_are_known_to_match(case):
+def test_a_follower_commits_up_to_leader_commit_but_not_beyond_the_last_new_entry(case):
     mine, commit, (prev, new, leader_commit), after = COMMITS[case]
     state = receive(server(*mine, commit=commit), append(prev, *new, commit=leader_commit)).state
     assert state.commit_index == after
@@ -130,7 +130,7 @@ def test_a_follower_commits_what_the_leader_has_committed_as_far_as_their_logs_a
     assert len(state.machine.data) == after
 
 
-def test_a_leftover_behind_the_request_is_not_committed():
+def test_a_stale_entry_after_the_requests_entries_is_not_committed():
     """ScyllaDB 9965, copycat 265: min(leaderCommit, last index) commits another leader's entries."""
     state = server(1, 2, 2, term=3)
     outcome = receive(state, append(1, term=3, commit=3))
@@ -157,14 +157,14 @@ def test_a_clients_command_is_appended_and_sent_with_what_each_follower_lacks():
     [(Follower(), None), (Follower("S2"), "S2"), (Candidate({"S1"}), None)],
     ids=["follower", "led", "candidate"],
 )
-def test_who_does_not_lead_appends_nothing_and_says_who_does(role, hint):
+def test_followers_and_candidates_reject_commands_and_name_the_leader(role, hint):
     before = server(1, role=role)
     outcome = ask(before, "set x 1")
     assert (outcome.state, outcome.messages) == (before, ())
     assert outcome.answers == (Rejected(hint, "S1 is not the leader"),)
 
 
-def test_a_heartbeat_sends_again_what_may_have_been_lost():
+def test_a_heartbeat_resends_unconfirmed_entries():
     outcome = beat(leader(1, 1, match={"S2": 1, "S3": 2}, next_={"S2": 2}, commit=2))
     assert sent(outcome) == (
         AppendEntries("S1", "S2", 1, 1, 1, entries(1, first=2), 2),
@@ -186,24 +186,24 @@ def test_a_message_carries_a_limited_number_of_entries_and_the_next_follows_the_
 # --- A leader's bookkeeping ---------------------------------------------------------------------------------
 
 
-def test_a_success_says_how_far_a_follower_matches():
+def test_a_successful_reply_updates_next_index_and_match_index():
     outcome = receive(leader(1, 1, next_={"S2": 1}, configuration=FIVE), AppendEntriesReply("S2", "S1", 1, True, 2, 0))
     assert indexes(outcome.state, "S2") == (3, 2)
 
 
-def test_an_old_success_takes_nothing_back():
+def test_a_stale_success_does_not_lower_match_index():
     state = leader(1, 1, match={"S2": 2}, configuration=FIVE)
     assert receive(state, AppendEntriesReply("S2", "S1", 1, True, 1, 0)).state == state
 
 
-def test_what_was_appended_after_sending_is_not_taken_as_stored():
+def test_entries_appended_after_a_request_do_not_count_as_replicated():
     """MIT guide: matchIndex = nextIndex - 1 at reply time counts entries that were never sent."""
     state = ask(leader(1, next_={"S2": 1}, configuration=FIVE), "late").state
     outcome = receive(state, AppendEntriesReply("S2", "S1", 1, True, 1, 0))
     assert indexes(outcome.state, "S2")[1] == 1
 
 
-def test_after_a_refusal_the_leader_goes_back_and_sends_again():
+def test_after_a_rejection_the_leader_lowers_next_index_and_retries():
     outcome = receive(leader(1, 1, 1), AppendEntriesReply("S2", "S1", 1, False, 0, 3, 2, 0))
     assert indexes(outcome.state, "S2") == (2, 0)
     assert answer(outcome) == AppendEntries("S1", "S2", 1, 1, 1, entries(1, 1, first=2), 0)
@@ -219,33 +219,33 @@ RETRIES = {
 
 
 @pytest.mark.parametrize("case", RETRIES)
-def test_a_refusal_says_where_to_try_next_so_that_whole_terms_are_skipped(case):
+def test_a_rejections_hint_lets_the_leader_skip_whole_terms(case):
     mine, (index, term), next_index = RETRIES[case]
     state = leader(*mine, term=4)
     outcome = receive(state, AppendEntriesReply("S2", "S1", 4, False, 0, 4, index, term))
     assert indexes(outcome.state, "S2") == (next_index, 0)
 
 
-def test_an_old_refusal_is_ignored():
+def test_a_stale_rejection_is_ignored():
     state = leader(1, 1, 1, next_={"S2": 2})
     outcome = receive(state, AppendEntriesReply("S2", "S1", 1, False, 0, 3, 1, 0))
     assert (outcome.state, outcome.messages) == (state, ())
 
 
-def test_no_refusal_takes_next_index_back_to_what_is_known_to_match():
+def test_a_rejection_never_lowers_next_index_to_match_index():
     state = leader(1, 1, 1, match={"S2": 2}, next_={"S2": 4})
     outcome = receive(state, AppendEntriesReply("S2", "S1", 1, False, 0, 3, 1, 0))
     assert indexes(outcome.state, "S2") == (3, 2)
 
 
 @pytest.mark.parametrize("success", [True, False])
-def test_answers_of_an_earlier_reign_do_not_count(success):
+def test_replies_from_an_earlier_term_are_ignored(success):
     state = leader(1, 1, 3, term=3, next_={"S2": 3})
     outcome = receive(state, AppendEntriesReply("S2", "S1", 1, success, 2 * success, 2, 1, 0))
     assert (outcome.state, outcome.messages) == (state, ())
 
 
-def test_a_refusal_with_a_higher_term_deposes_and_is_no_reason_to_go_back():
+def test_a_rejection_with_a_higher_term_makes_the_leader_step_down_without_a_retry():
     outcome = receive(leader(1), AppendEntriesReply("S2", "S1", 2, False, 0, 1))
     assert outcome.state.role == Follower()
     assert sent(outcome) == ()
@@ -256,7 +256,7 @@ def test_an_answer_of_a_server_outside_the_configuration_is_ignored():
     assert receive(state, AppendEntriesReply("S9", "S1", 1, True, 1, 0)).state == state
 
 
-def test_whatever_two_logs_look_like_the_leader_finds_where_they_agree():
+def test_for_any_two_logs_the_leader_finds_the_last_matching_entry():
     """Every pair of small logs: probing ends, with equal logs, and never asks about the same place twice."""
     logs = [t for n in range(5) for t in itertools.combinations_with_replacement((1, 2, 3), n)]
     pairs = [(mine, theirs) for mine, theirs in itertools.product(logs, logs) if match_where_they_meet(mine, theirs)]
@@ -304,11 +304,11 @@ def test_an_entry_of_the_leaders_term_is_committed_when_a_majority_stores_it():
     assert dict(state.machine.data) == {"e1": "1", "e2": "1"}
 
 
-def test_an_answer_that_arrives_twice_is_one_answer():
+def test_a_duplicated_reply_counts_once():
     assert acknowledged(leader(1, configuration=FIVE), ("S2", 1), ("S2", 1), ("S2", 1)).commit_index == 0
 
 
-def test_an_entry_of_an_older_term_is_not_committed_by_counting():
+def test_an_entry_of_an_older_term_is_not_committed_by_counting_replicas():
     """Figure 8: it can still be overwritten though a majority stores it."""
     state = leader(1, 2, 4, term=4, next_={"S2": 1, "S3": 1})
     state = acknowledged(state, ("S2", 2))
@@ -335,7 +335,7 @@ def test_a_majority_is_more_than_half():
     assert acknowledged(state, ("S3", 1)).commit_index == 1
 
 
-def test_a_new_leader_commits_what_came_before_with_its_no_op():
+def test_a_new_leader_commits_earlier_entries_with_its_no_op():
     state = server(1, 1, term=2, vote="S1", role=Candidate({"S1"}))
     state = receive(state, RequestVoteReply("S2", "S1", 2, True)).state
     assert isinstance(state.role, Leader)

@@ -61,13 +61,13 @@ def broken(cluster: Cluster) -> set[str]:
 # --- Rules that Raft needs ---------------------------------------------------------------------------------------
 
 
-def test_every_rule_that_raft_needs_has_a_run_that_needs_it():
+def test_every_safety_rule_has_a_run_that_needs_it():
     assert set(NEEDED) == {each.name for each in RULES if each.protects}
     assert {rule(name).protects for name in NEEDED} <= {invariant.name for invariant in INVARIANTS}
 
 
 @pytest.mark.parametrize("name", NEEDED)
-def test_without_the_rule_what_it_protects_is_broken(name):
+def test_without_a_rule_its_invariant_is_violated(name):
     assert rule(name).protects in broken(NEEDED[name](without(Server, name)))
 
 
@@ -88,7 +88,7 @@ def test_no_scenario_breaks_anything_in_raft(name):
 @pytest.mark.sample(22)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SCENARIOS)
-def test_nor_with_any_rule_that_raft_leaves_open(name):
+def test_no_scenario_breaks_anything_with_an_optional_rule(name):
     expected = {"Fresh Reads", "Lease"} if name == "stale_lease_read" else set()
     for option in PLAYED_WITH:
         assert broken(SCENARIOS[name](with_rules(Server, option))) <= expected, option
@@ -107,7 +107,7 @@ def test_without_the_no_op_an_old_entry_waits_for_the_next_command():
     assert (cluster["S1"].commit_index, read.status, cluster.violations) == (2, "done", [])
 
 
-def test_a_lease_is_worth_what_the_clocks_are_worth():
+def test_a_lease_read_is_stale_only_if_the_leaders_clock_is_slow():
     def served(cluster):
         return [
             step
@@ -132,20 +132,20 @@ def test_a_lease_is_worth_what_the_clocks_are_worth():
     [((), False), (("check-quorum",), False), (("pre-vote",), True), (("leader stickiness",), True)],
     ids=["plain", "check-quorum", "pre-vote", "stickiness"],
 )
-def test_who_cannot_win_does_not_depose_a_leader_that_works(scene, rules, undisturbed):
+def test_pre_vote_and_stickiness_keep_a_disruptive_server_from_deposing_the_leader(scene, rules, undisturbed):
     cluster = scene(with_rules(Server, *rules))
     assert cluster["S1"].is_leader == undisturbed
     assert (cluster["S1"].current_term == 1) == undisturbed
     assert (cluster["S2"].current_term == 1) == undisturbed
 
 
-def test_with_stickiness_alone_the_outsiders_term_runs_away_and_with_pre_vote_it_stays():
+def test_an_isolated_servers_term_grows_with_stickiness_but_not_with_pre_vote():
     assert scenarios.asymmetric_partition(with_rules(Server, "leader stickiness"))["S3"].current_term == 4
     assert scenarios.asymmetric_partition(with_rules(Server, "pre-vote"))["S3"].current_term == 1
 
 
 @pytest.mark.parametrize(("rules", "leads"), [((), True), (("check-quorum",), False)], ids=["plain", "check-quorum"])
-def test_a_leader_without_a_quorum_steps_down_if_it_looks(rules, leads):
+def test_a_leader_without_a_quorum_steps_down_only_with_check_quorum(rules, leads):
     cluster = scenarios.stale_leader(with_rules(Server, *rules))
     cluster.run(700)
     assert cluster["S1"].is_leader == leads
@@ -163,14 +163,14 @@ def test_a_leader_without_a_quorum_steps_down_if_it_looks(rules, leads):
     ],
     ids=["plain", "undisturbed", "check-quorum too"],
 )
-def test_a_leader_that_is_heard_but_hears_nobody_holds_everything_up_unless_it_looks(rules, goes_on):
+def test_a_leader_that_can_send_but_not_receive_blocks_the_cluster_without_check_quorum(rules, goes_on):
     cluster = scenarios.deaf_leader(with_rules(Server, *rules))
     assert [s.id for s in cluster.world.servers.values() if s.is_leader] == (["S2"] if goes_on else ["S1"])
     assert (cluster.world.ghosts.committed.last_index > 1) == goes_on
     assert cluster.violations == []
 
 
-def test_a_leader_with_a_quorum_looks_and_stays():
+def test_with_check_quorum_a_leader_that_has_a_quorum_stays():
     cluster = Cluster(5, seed=1, rules=["check-quorum"])
     cluster.run_until(leader=True)
     leader = cluster.leader
@@ -184,7 +184,7 @@ def test_a_leader_with_a_quorum_looks_and_stays():
 # --- The switches ------------------------------------------------------------------------------------------------
 
 
-def test_each_rule_has_a_name_of_its_own_a_statement_and_a_place():
+def test_each_rule_has_a_unique_name_a_statement_and_a_section():
     assert len({rule.name for rule in RULES}) == len(RULES)
     for one in RULES:
         assert one.statement.endswith(".")
@@ -192,7 +192,7 @@ def test_each_rule_has_a_name_of_its_own_a_statement_and_a_place():
         assert one.methods
 
 
-def test_a_cluster_says_what_was_changed_and_what_is_optional_is_no_change():
+def test_a_cluster_reports_its_modifications_but_not_its_optional_rules():
     assert Cluster(3).modified == ""
     assert Cluster(3, rules=["pre-vote", "slow disk"]).modified == ""
     assert Cluster(3, without=["election restriction"]).modified == "without election restriction"
@@ -206,7 +206,7 @@ def test_a_cluster_says_what_was_changed_and_what_is_optional_is_no_change():
     assert Cluster(3, server=Mine, without=["durable vote"]).modified == "handlers of Mine, without durable vote"
 
 
-def test_a_saved_and_loaded_run_still_says_so(tmp_path):
+def test_a_saved_and_loaded_run_keeps_its_switches(tmp_path):
     cluster = Cluster(3, seed=4, without=["election restriction"], rules=["pre-vote"])
     cluster.run(500)
     cluster.save(tmp_path / "run.json")
@@ -217,7 +217,7 @@ def test_a_saved_and_loaded_run_still_says_so(tmp_path):
     assert "without=['election restriction']" in loaded.code()
 
 
-def test_a_rule_that_is_turned_off_on_the_way_is_told_from_then_on_also_in_a_file(tmp_path):
+def test_a_rule_that_is_turned_off_during_a_run_is_reported_from_that_step_on(tmp_path):
     cluster = scenarios.leader_completeness(without(Server, "election restriction"))
     assert cluster.modified == "without election restriction"
     assert broken(cluster) == {"Leader Completeness"}
@@ -249,7 +249,7 @@ def test_switching_the_same_rules_gives_the_same_class():
     ],
     ids=["no such rule", "no such rule to turn off", "off already", "on already"],
 )
-def test_what_cannot_be_switched_is_refused_in_one_sentence(call, sentence):
+def test_an_invalid_switch_is_refused_in_one_sentence(call, sentence):
     with pytest.raises(RaftLabError) as caught:
         call()
     assert sentence in str(caught.value)
@@ -266,7 +266,7 @@ class Broadcasting(with_rules(Server, "pre-vote")):
         self.asked += 1
 
 
-def test_a_class_on_top_of_a_switched_one_keeps_its_handlers_and_the_rule(tmp_path):
+def test_a_subclass_of_a_switched_class_keeps_its_handlers_and_the_rule(tmp_path):
     cluster = Cluster(3, seed=1, server=Broadcasting)
     assert cluster.world.behaviour is Broadcasting
     assert cluster.modified == "handlers of Broadcasting"

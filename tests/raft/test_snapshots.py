@@ -71,7 +71,7 @@ COMPACTED = {
 
 
 @pytest.mark.parametrize("case", COMPACTED)
-def test_a_snapshot_takes_the_place_of_what_is_applied_and_of_nothing_else(case):
+def test_a_snapshot_replaces_exactly_the_applied_entries(case):
     mine, applied, (index, term, left) = COMPACTED[case]
     before = server(*mine, commit=applied)
     after = compact(before)
@@ -89,7 +89,7 @@ def test_with_nothing_applied_since_the_last_snapshot_there_is_nothing_to_compac
     assert compact(server(1, 1)) == server(1, 1)
 
 
-def test_a_snapshot_holds_the_configuration_as_of_its_end_and_not_a_later_one():
+def test_a_snapshot_has_the_configuration_at_its_last_included_index():
     two = Configuration({"S1", "S2"})
     state = server(1, 1, commit=2)
     grown = State("S1", 1, None, state.log.append(Entry(1, two)), commit_index=2, last_applied=2, machine=state.machine)
@@ -100,14 +100,14 @@ def test_a_snapshot_holds_the_configuration_as_of_its_end_and_not_a_later_one():
     assert compact(later).log.snapshot.configuration == two
 
 
-def test_a_crash_keeps_the_snapshot_and_begins_with_what_it_holds():
+def test_a_crash_keeps_the_snapshot_and_restores_the_state_machine_from_it():
     state = compact(server(1, 1, 2, commit=2))
     left = Server.crashed(state)
     assert left.log == state.log
     assert (left.commit_index, left.last_applied, left.machine) == (2, 2, state.machine)
 
 
-def test_a_log_that_grows_too_long_is_compacted_by_itself():
+def test_a_log_that_grows_too_long_is_compacted_automatically():
     class Tidy(Server):
         compact_above = 3
 
@@ -134,7 +134,7 @@ INSTALLED = {
 
 
 @pytest.mark.parametrize("case", INSTALLED)
-def test_a_snapshot_is_taken_if_it_tells_something_new_and_a_tail_stays_only_if_it_fits(case):
+def test_a_follower_installs_a_newer_snapshot_and_keeps_later_entries_only_if_its_log_matches(case):
     mine, commit, (index, term), left, commit_after = INSTALLED[case]
     before = server(*mine, term=3, commit=commit)
     outcome = receive(before, install(index, term))
@@ -160,13 +160,13 @@ def test_a_snapshot_of_an_old_term_is_refused_with_the_newer_term_and_changes_no
     assert outcome.messages == (InstallSnapshotReply("S1", "S2", 5, 0),)
 
 
-def test_a_snapshot_of_a_higher_term_deposes():
+def test_a_snapshot_of_a_higher_term_makes_a_leader_step_down():
     state = receive(leader(1, 1), install(3, 2, term=4)).state
     assert (state.current_term, state.role, state.voted_for) == (4, Follower("S2"), None)
     assert state.log == Log(snapshot(3, 2))
 
 
-def test_a_candidate_concedes_to_a_leader_that_sends_a_snapshot():
+def test_a_candidate_follows_a_leader_that_sends_a_snapshot():
     state = receive(server(1, term=3, vote="S1", role=Candidate({"S1"})), install(3, 1)).state
     assert state.role == Follower("S2")
     assert state.voted_for == "S1"
@@ -184,7 +184,7 @@ def test_the_same_snapshot_twice_is_the_same_as_once():
     assert answer(again).match_index == 3
 
 
-def test_a_snapshot_that_arrives_late_takes_back_nothing_that_came_after_it():
+def test_a_delayed_snapshot_does_not_discard_later_entries():
     state = receive(server(term=3), install(3, 1)).state
     state = receive(state, AppendEntries("S2", "S1", 3, 3, 1, entries(3, 3, first=4), 5)).state
     after = receive(state, install(3, 1)).state
@@ -204,7 +204,7 @@ AROUND = {
 
 
 @pytest.mark.parametrize("case", AROUND)
-def test_what_a_snapshot_covers_is_committed_and_so_matches(case):
+def test_append_entries_that_overlaps_the_snapshot_is_accepted(case):
     (prev, prev_term, new), match, left = AROUND[case]
     state = Server.initial("S1", Log(snapshot(3, 1)), 2)
     outcome = receive(state, AppendEntries("S2", "S1", 2, prev, prev_term, entries(*new, first=prev + 1), 0))
@@ -221,7 +221,7 @@ def compacted_leader(*mine: int, applied: int, **options) -> State:
     return compact(leader(*mine, commit=applied, **options))
 
 
-def test_a_follower_that_needs_what_is_compacted_gets_the_snapshot_and_the_others_get_entries():
+def test_only_a_follower_that_needs_compacted_entries_gets_the_snapshot():
     state = compacted_leader(1, 1, 1, applied=2, match={"S2": 2}, next_={"S2": 3, "S3": 1})
     assert sent(beat(state)) == (
         AppendEntries("S1", "S2", 1, 2, 1, entries(1, first=3), 2),
@@ -230,42 +230,42 @@ def test_a_follower_that_needs_what_is_compacted_gets_the_snapshot_and_the_other
 
 
 @pytest.mark.parametrize(("next_index", "gets"), [(1, InstallSnapshot), (2, InstallSnapshot), (3, AppendEntries)])
-def test_a_snapshot_is_sent_only_where_the_entry_before_is_gone(next_index, gets):
+def test_a_snapshot_is_sent_only_if_the_next_entry_is_compacted(next_index, gets):
     state = compacted_leader(1, 1, 1, applied=2, next_={"S3": next_index})
     assert type(beat(state).messages[1]) is gets
 
 
-def test_after_the_answer_the_leader_goes_on_behind_the_snapshot():
+def test_after_the_snapshot_reply_the_leader_sends_the_following_entries():
     state = compacted_leader(1, 1, 1, applied=2, match={"S2": 3}, next_={"S3": 1})
     outcome = receive(state, InstallSnapshotReply("S3", "S1", 1, 2))
     assert indexes(outcome.state, "S3") == (3, 2)
     assert answer(outcome) == AppendEntries("S1", "S3", 1, 2, 1, entries(1, first=3), outcome.state.commit_index)
 
 
-def test_the_answer_counts_towards_the_commit():
+def test_a_snapshot_reply_counts_towards_the_commit():
     state = compacted_leader(1, 1, applied=1, next_={"S2": 1})
     assert receive(state, InstallSnapshotReply("S2", "S1", 1, 2)).state.commit_index == 2
 
 
 @pytest.mark.parametrize("term", [1, 2])
-def test_an_answer_of_another_reign_does_not_count(term):
+def test_a_snapshot_reply_from_an_earlier_term_is_ignored(term):
     state = compacted_leader(1, 1, applied=1, term=3, next_={"S2": 1})
     assert receive(state, InstallSnapshotReply("S2", "S1", term, 2)).state == state
 
 
-def test_an_answer_with_a_higher_term_deposes():
+def test_a_snapshot_reply_with_a_higher_term_makes_the_leader_step_down():
     state = receive(leader(1), InstallSnapshotReply("S2", "S1", 4, 0)).state
     assert (state.current_term, state.role) == (4, Follower())
 
 
-def test_a_refusal_that_points_into_the_compacted_prefix_is_answered_with_the_snapshot():
+def test_a_rejection_that_points_into_the_compacted_prefix_is_answered_with_the_snapshot():
     state = compacted_leader(1, 1, 1, 1, applied=3)
     outcome = receive(state, AppendEntriesReply("S2", "S1", 1, False, 0, 4, 1, 0))
     assert answer(outcome) == InstallSnapshot("S1", "S2", 1, state.log.snapshot)
     assert indexes(outcome.state, "S2") == (1, 0)
 
 
-def test_logs_of_which_one_is_compacted_are_equal_where_both_reach():
+def test_a_compacted_log_has_the_same_prefix_as_the_whole_log():
     whole = log(1, 1, 2, 2)
     short = compact(server(1, 1, 2, 2, commit=3)).log
     assert short.same_prefix(whole, 4)

@@ -69,7 +69,7 @@ EVENTS = [
 ]
 
 
-def test_a_step_changes_nothing_that_it_was_given():
+def test_a_step_does_not_change_its_arguments():
     for state, event in itertools.product(STATES, EVENTS):
         before = pickle.dumps(state), hash(state), repr(state)
         Server.step(state, event)
@@ -96,7 +96,7 @@ def test_an_event_that_changes_nothing_gives_back_the_very_same_state():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(6))
-def test_whatever_happens_servers_stay_well_formed_values(seed):
+def test_servers_stay_well_formed_values_in_random_runs(seed):
     walk = RandomRun(f"well-formed {seed}")
     for _, _, done in walk.steps(200):
         for state in done.world.servers.values():
@@ -138,7 +138,7 @@ def test_a_vote_survives_a_crash_and_is_not_given_again():
     assert reply == RequestVoteReply("S1", "S3", 2, False)
 
 
-def test_after_a_crash_the_snapshot_is_where_a_server_begins():
+def test_a_restarted_server_begins_at_its_snapshot():
     base = Snapshot(THREE, 3, 1, Machine(FrozenMap({"x": "1"})))
     left = Server.crashed(Server.initial("S1", Log(base, entries(1, first=4)), 1))
     assert (left.commit_index, left.last_applied, left.machine) == (3, 3, base.machine)
@@ -182,7 +182,7 @@ def test_declared_fields_are_kept_as_immutable_values():
     hash(counting())
 
 
-def test_a_crash_keeps_the_durable_ones_only():
+def test_a_crash_keeps_only_the_durable_fields():
     assert Counting.crashed(counting()).extra == {
         "asked_by": frozenset({"S2"}),
         "last": "S2",
@@ -192,7 +192,7 @@ def test_a_crash_keeps_the_durable_ones_only():
     }
 
 
-def test_first_values_are_never_shared_between_servers_or_changed():
+def test_initial_values_are_never_shared_between_servers_or_changed():
     counting()
     assert Counting.initial("S2", log()).extra == {
         "asked_by": frozenset(),
@@ -213,7 +213,7 @@ def test_a_step_of_a_subclass_leaves_the_state_before_it_alone():
     assert repr(state) == text
 
 
-def test_declared_fields_begin_anew_when_an_engine_is_swapped_in():
+def test_declared_fields_get_their_initial_values_when_a_class_is_swapped_in():
     cluster = Cluster(3)
     cluster.timeout("S1")
     cluster.swap(Counting)
@@ -311,7 +311,7 @@ def test_a_subclass_that_changes_nothing_is_raft(seed):
         assert [s.log for s in one.world.servers.values()] == [s.log for s in other.world.servers.values()]
 
 
-def test_a_state_machine_may_build_on_the_one_there_is():
+def test_a_state_machine_may_extend_the_standard_one():
     class Shouting(Server):
         def apply(self, data, op):
             data, reply = super().apply(data, op)

@@ -56,7 +56,7 @@ BOTH = with_rules(Server, "pre-vote", "leader stickiness")
 
 
 @pytest.mark.parametrize("role", [Follower(), Follower("S2"), Candidate({"S1"}), PreCandidate({"S1", "S2"})])
-def test_before_a_server_starts_a_term_it_asks_and_nothing_durable_changes(role):
+def test_a_server_asks_for_pre_votes_without_changing_its_persistent_state(role):
     before = server(1, 2, term=4, vote="S3", role=role)
     outcome = time_out(before, ASKING)
     assert (outcome.state.current_term, outcome.state.voted_for, outcome.state.log) == (4, "S3", before.log)
@@ -80,7 +80,7 @@ PRE_VOTES = {
 
 @pytest.mark.parametrize("role", [Follower(), Follower("S3"), Candidate({"S1"}), PreCandidate({"S1"})])
 @pytest.mark.parametrize("case", PRE_VOTES)
-def test_saying_whether_one_would_vote_changes_no_term_no_vote_and_no_timer(case, role):
+def test_answering_a_pre_vote_changes_neither_term_nor_vote_nor_timer(case, role):
     (term, vote, mine), (its_term, last_index, last_term), granted = PRE_VOTES[case]
     before = server(*mine, term=term, vote=vote, role=role)
     outcome = receive(before, PreVote("S2", "S1", its_term, last_index, last_term), ASKING)
@@ -96,7 +96,7 @@ def pre_candidate(*grants: str, configuration: Configuration = FIVE):
     return state
 
 
-def test_with_a_quorum_of_grants_the_term_begins():
+def test_a_quorum_of_pre_votes_starts_the_election():
     state = pre_candidate("S2")
     assert (state.current_term, state.role) == (3, PreCandidate({"S1", "S2"}))
     outcome = receive(state, PreVoteReply("S3", "S1", 4, True), ASKING)
@@ -114,24 +114,24 @@ def test_with_a_quorum_of_grants_the_term_begins():
     ],
     ids=["the same again", "a refusal", "of an earlier attempt", "for a later term"],
 )
-def test_what_is_no_new_grant_for_the_next_term_does_not_count(reply):
+def test_only_a_new_pre_vote_for_the_next_term_counts(reply):
     state = pre_candidate("S2")
     outcome = receive(state, reply, ASKING)
     assert (outcome.state, outcome.messages) == (state, ())
 
 
 @pytest.mark.parametrize("role", [Follower("S2"), Candidate({"S1"}), Leader({})])
-def test_only_a_pre_candidate_counts_grants(role):
+def test_only_a_pre_candidate_counts_pre_votes(role):
     state = server(1, term=3, role=role, configuration=Configuration({"S1"}))
     assert receive(state, PreVoteReply("S2", "S1", 4, True), ASKING).state == state
 
 
-def test_a_refusal_of_a_higher_term_makes_a_follower_of_that_term():
+def test_a_denied_pre_vote_with_a_higher_term_makes_a_follower_of_that_term():
     state = receive(pre_candidate(), PreVoteReply("S2", "S1", 8, False), ASKING).state
     assert (state.current_term, state.role) == (8, Follower())
 
 
-def test_the_grant_speaks_of_a_term_that_nobody_has_begun():
+def test_a_granted_pre_vote_does_not_raise_the_current_term():
     """Who has moved on to another role must not take it for news of a higher term."""
     state = receive(server(1, term=3), PreVoteReply("S2", "S1", 4, True), ASKING).state
     assert state.current_term == 3
@@ -142,14 +142,14 @@ def test_a_pre_candidate_follows_the_leader_of_its_term():
     assert state.role == Follower("S4")
 
 
-def test_grants_are_counted_in_both_halves_of_a_joint_configuration():
+def test_pre_votes_in_a_joint_configuration_need_separate_majorities():
     joint = Configuration({"S1", "S4", "S5"}, old={"S1", "S2", "S3"})
     state = pre_candidate("S2", "S3", configuration=joint)
     assert isinstance(state.role, PreCandidate)
     assert isinstance(receive(state, PreVoteReply("S5", "S1", 4, True), ASKING).state.role, Candidate)
 
 
-def test_alone_a_server_asks_no_one_and_leads():
+def test_a_single_server_needs_no_pre_votes():
     assert time_out(server(term=0, configuration=Configuration({"S1"})), ASKING).state.is_leader
 
 
@@ -164,7 +164,7 @@ REQUESTS = [RequestVote("S3", "S1", 1, 1, 1), RequestVote("S3", "S1", 9, 5, 8)]
 
 
 @pytest.mark.parametrize("m", REQUESTS, ids=["its term", "a higher term"])
-def test_who_has_just_heard_from_a_leader_does_not_even_hear_a_candidate(m):
+def test_a_follower_that_has_just_heard_from_a_leader_ignores_vote_requests(m):
     before = in_touch()
     assert before.role == Follower("S2", in_touch=True)
     outcome = receive(before, m, STICKY)
@@ -172,19 +172,19 @@ def test_who_has_just_heard_from_a_leader_does_not_even_hear_a_candidate(m):
     assert (outcome.messages, outcome.timer_reset) == ((), False)
 
 
-def test_nor_does_a_leader():
+def test_with_stickiness_a_leader_ignores_vote_requests():
     before = leader(1)
     outcome = receive(before, RequestVote("S3", "S1", 9, 5, 8), STICKY)
     assert (outcome.state, outcome.messages) == (before, ())
 
 
-def test_after_the_shortest_election_timeout_it_votes_again():
+def test_a_follower_votes_again_after_the_minimum_election_timeout():
     state = STICKY.step(in_touch(), Silence()).state
     assert state.role == Follower("S2")
     assert answer(receive(state, REQUESTS[1], STICKY)) == RequestVoteReply("S1", "S3", 9, True)
 
 
-def test_an_election_that_the_leader_has_asked_for_is_heard():
+def test_stickiness_does_not_block_the_election_of_a_leadership_transfer():
     m = RequestVote("S3", "S1", 9, 5, 8, disrupt=True)
     assert answer(receive(in_touch(), m, STICKY)) == RequestVoteReply("S1", "S3", 9, True)
     assert answer(receive(leader(1), m, STICKY)) == RequestVoteReply("S1", "S3", 9, True)
@@ -204,21 +204,19 @@ def test_only_requests_for_votes_are_ignored(m):
 
 
 @pytest.mark.parametrize(
-    "state",
-    [server(1), server(1, role=Candidate({"S1"}), vote="S1")],
-    ids=["has heard no one", "a candidate"],
+    "state", [server(1), server(1, role=Candidate({"S1"}), vote="S1")], ids=["has heard no one", "a candidate"]
 )
-def test_who_is_in_touch_with_no_leader_listens(state):
+def test_a_server_without_a_current_leader_handles_vote_requests(state):
     assert receive(state, REQUESTS[1], STICKY).state.current_term == 9
 
 
-def test_without_the_rule_no_one_is_in_touch():
+def test_without_stickiness_a_follower_never_ignores_vote_requests():
     state = receive(server(1), AppendEntries("S2", "S1", 1, 1, 1, (), 0)).state
     assert state.role == Follower("S2", in_touch=False)
     assert receive(state, REQUESTS[1]).state.current_term == 9
 
 
-def test_with_both_rules_who_is_in_touch_refuses_pre_votes():
+def test_with_stickiness_a_follower_of_a_current_leader_denies_pre_votes():
     before = in_touch()
     outcome = receive(before, PreVote("S3", "S1", 2, 1, 1), BOTH)
     assert outcome.state is before
@@ -258,31 +256,31 @@ def test_a_leader_that_has_not_heard_from_a_quorum_steps_down(case):
     [AppendEntriesReply("S2", "S1", 1, False, 0, 1, 1), InstallSnapshotReply("S2", "S1", 1, 1)],
     ids=["a refusal", "an answer about a snapshot"],
 )
-def test_any_answer_of_its_term_is_a_sign_of_life(reply):
+def test_any_reply_of_the_current_term_counts_for_check_quorum(reply):
     state = receive(leader(1), reply, CHECKING).state
     assert CHECKING.step(state, QuorumTimeout()).state.is_leader
 
 
-def test_an_answer_of_an_earlier_term_is_none():
+def test_a_reply_of_an_earlier_term_does_not_count_for_check_quorum():
     state = receive(leader(3, term=3), AppendEntriesReply("S2", "S1", 2, True, 1), CHECKING).state
     assert not CHECKING.step(state, QuorumTimeout()).state.is_leader
 
 
-def test_learners_are_no_quorum():
+def test_learners_do_not_count_for_check_quorum():
     state = leader(1, configuration=Configuration({"S1", "S2", "S3"}, learners={"S4", "S5"}))
     for peer in ("S4", "S5"):
         state = receive(state, AppendEntriesReply(peer, "S1", 1, True, 1), CHECKING).state
     assert not CHECKING.step(state, QuorumTimeout()).state.is_leader
 
 
-def test_without_the_rule_a_leader_does_not_look():
+def test_without_check_quorum_a_leader_has_no_quorum_timer_and_stays():
     assert Server.step(leader(1), QuorumTimeout()).state.is_leader
     assert "quorum" not in Server.timers(leader(1))
     assert "quorum" in CHECKING.timers(leader(1))
 
 
 @pytest.mark.parametrize("role", [Follower("S2"), Candidate({"S1"})])
-def test_who_does_not_lead_has_nothing_to_check(role):
+def test_followers_and_candidates_ignore_the_quorum_timeout(role):
     state = server(1, role=role)
     assert CHECKING.step(state, QuorumTimeout()).state == state
 
@@ -294,7 +292,7 @@ def hand_over(state, to):
     return Server.step(state, TransferLeadership(to))
 
 
-def test_who_has_the_whole_log_is_told_at_once():
+def test_a_successor_with_the_whole_log_gets_timeout_now_at_once():
     outcome = hand_over(leader(1, 1, match={"S2": 2}), "S2")
     assert isinstance(outcome.reply, Accepted)
     assert outcome.messages == (TimeoutNow("S1", "S2", 1),)
@@ -302,7 +300,7 @@ def test_who_has_the_whole_log_is_told_at_once():
     assert outcome.state.role.transferee == "S2"
 
 
-def test_who_lacks_something_is_told_when_it_has_everything_and_not_before():
+def test_a_successor_that_lacks_entries_gets_timeout_now_only_after_it_catches_up():
     outcome = hand_over(leader(1, 1, 1, match={"S2": 1}, next_={"S2": 2}), "S2")
     assert outcome.messages == ()
     partly = receive(outcome.state, AppendEntriesReply("S2", "S1", 1, True, 2))
@@ -313,14 +311,14 @@ def test_who_lacks_something_is_told_when_it_has_everything_and_not_before():
     assert not [m for m in other.messages if isinstance(m, TimeoutNow)], "another one's answer is no reason"
 
 
-def test_meanwhile_commands_are_turned_away_to_the_one_who_takes_over():
+def test_during_a_transfer_clients_are_redirected_to_the_successor():
     state = hand_over(leader(1, match={"S2": 1}), "S2").state
     outcome = ask(state, "set x 1")
     assert (outcome.state, outcome.messages) == (state, ())
     assert outcome.reply == Rejected("S2", "S1 is handing over leadership")
 
 
-def test_a_transfer_that_takes_too_long_is_given_up_and_commands_are_taken_again():
+def test_a_transfer_that_times_out_is_aborted_and_commands_are_accepted_again():
     state = hand_over(leader(1, match={"S2": 1}), "S2").state
     assert "quorum" in Server.timers(state), "there is a timer for it, whatever the rules"
     state = Server.step(state, QuorumTimeout()).state
@@ -340,14 +338,14 @@ def test_a_transfer_that_takes_too_long_is_given_up_and_commands_are_taken_again
     ],
     ids=["to itself", "to a stranger", "to a learner", "by a follower"],
 )
-def test_what_cannot_be_handed_over_is_refused(state, to, reason):
+def test_an_impossible_transfer_is_refused(state, to, reason):
     outcome = hand_over(state, to)
     assert (outcome.state, outcome.messages) == (state, ())
     assert outcome.reply.reason == reason
 
 
 @pytest.mark.parametrize("engine", [Server, ASKING, BOTH], ids=["plain", "pre-vote", "pre-vote and stickiness"])
-def test_who_is_told_starts_a_term_at_once_and_asks_with_the_leaders_blessing(engine):
+def test_timeout_now_starts_an_election_that_skips_pre_vote_and_stickiness(engine):
     state = receive(server(1, role=Follower("S2")), AppendEntries("S2", "S1", 1, 1, 1, (), 0), engine).state
     outcome = receive(state, TimeoutNow("S2", "S1", 1), engine)
     assert (outcome.state.current_term, outcome.state.role) == (2, Candidate({"S1"}))
@@ -367,12 +365,12 @@ def test_who_is_told_starts_a_term_at_once_and_asks_with_the_leaders_blessing(en
     ],
     ids=["of a term that is over", "a leader", "a learner", "a stranger"],
 )
-def test_who_may_not_campaign_does_not_because_of_that_either(state):
+def test_timeout_now_is_ignored_if_it_is_stale_or_the_server_may_not_campaign(state):
     outcome = receive(state, TimeoutNow("S2", "S1", 1))
     assert (outcome.state, outcome.messages) == (state, ())
 
 
-def test_an_ordinary_campaign_has_no_blessing():
+def test_an_ordinary_election_does_not_override_stickiness():
     assert not any(m.disrupt for m in time_out(server(1)).messages)
 
 
@@ -395,7 +393,7 @@ def test_a_transfer_from_beginning_to_end(rules):
     assert cluster.violations == []
 
 
-def test_what_an_administrator_knows_of_a_transfer():
+def test_a_transfer_reports_its_status():
     cluster = Cluster(3, seed=1)
     cluster.timeout("S1")
     cluster.deliver_all()
@@ -410,7 +408,7 @@ def test_what_an_administrator_knows_of_a_transfer():
     assert repr(transfer) == "<hand over from S1 to S2: overtaken>"
 
 
-def test_transfers_that_are_asked_for_again_and_again_do_not_put_off_the_check_for_a_quorum():
+def test_repeated_transfer_requests_do_not_postpone_check_quorum():
     """Each transfer has a whole timeout, which begins when it is asked for: a second one waits for the first."""
     cluster = Cluster(3, seed=1, rules=["check-quorum"])
     cluster.run_until(leader=True)
@@ -430,7 +428,7 @@ def test_a_second_transfer_waits_for_the_first():
     assert outcome.reply == Rejected("S1", "S1 is handing over leadership to S2")
 
 
-def test_what_is_sent_meanwhile_is_still_replicated():
+def test_a_leader_keeps_replicating_during_a_transfer():
     state = hand_over(leader(1, 1, match={"S2": 2}), "S2").state
     assert {m.dst for m in sent(beat(state))} == {"S2", "S3"}
     assert set(state.role.progress) == set(THREE.members) - {"S1"}
