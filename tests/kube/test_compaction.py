@@ -2,9 +2,11 @@
 
 import pytest
 
+from kube.direct_store import DirectStore
 from kube.stores import Server
 from raft_lab.kube.api.compaction import KEY, compact
 from raft_lab.kv import EtcdError
+from raft_lab.kv.protocol.requests import Put, Range
 
 
 def test_the_first_round_only_takes_notice(api: Server) -> None:
@@ -33,3 +35,22 @@ def test_of_two_api_servers_one_compacts(api: Server) -> None:
     other = api.store.run(compact(*other))
 
     assert one[0] == other[0] == api.store.get(KEY).kvs[0].version == 2
+
+
+def test_the_compacted_revision_is_exactly_the_one_that_the_last_round_saw() -> None:
+    store = DirectStore()
+    first = store.run(compact())
+    assert (store.state.compacted, store.ask(Range(KEY)).kvs[0].value) == (-1, b"0")
+    store.ask(Put(b"x", b"1"))
+
+    assert store.run(compact(*first)) == (2, 4)
+    assert (store.state.compacted, store.ask(Range(KEY)).kvs[0].value) == (2, b"2")
+
+
+def test_an_api_server_that_loses_the_race_learns_the_version_and_compacts_nothing() -> None:
+    store = DirectStore()
+    assert store.run(compact(5, 1)) == (0, 1), "the key does not exist"
+    store.run(compact())
+
+    assert store.run(compact(0, 2)) == (1, 2)
+    assert store.state.compacted == -1

@@ -4,8 +4,15 @@ import json
 
 import pytest
 
+from kube.direct_store import DirectServer
 from kube.stores import Server, lease, refused
 from raft_lab.kube import Create, Get, Patch, Update
+from raft_lab.kube.api.field_paths import dotted, leaves, paths_in, without
+
+
+@pytest.fixture
+def api() -> DirectServer:
+    return DirectServer()
 
 
 def settings(**data):
@@ -241,3 +248,152 @@ def test_an_object_that_is_too_long_for_the_annotation_loses_it(api: Server) -> 
     after = api(apply(settings(a="x" * 300_000), "kubectl"))
 
     assert "annotations" not in after["metadata"]
+
+
+def test_the_annotation_has_the_patch_as_compact_sorted_json_without_itself(api: Server) -> None:
+    applied_by_client(api, a="1")
+    patch = settings(a="ä")
+    patch["metadata"]["annotations"] = {LAST_APPLIED: "old", "note": "x"}
+
+    annotations = api(apply(patch, "kubectl", force=True))["metadata"]["annotations"]
+
+    assert annotations == {
+        "note": "x",
+        LAST_APPLIED: '{"apiVersion":"v1","data":{"a":"ä"},"kind":"ConfigMap",'
+        '"metadata":{"annotations":{"note":"x"},"name":"settings"}}\n',
+    }
+
+
+@pytest.mark.parametrize("manager", ["helm", "me"])
+def test_only_kubectl_uses_or_updates_the_annotation(api: Server, manager: str) -> None:
+    applied_by_client(api, a="1")
+
+    assert refused(api, apply(settings(a="3"), manager)).code == 409
+    assert json.loads(api(apply(settings(b="2"), manager))["metadata"]["annotations"][LAST_APPLIED]) == settings(a="1")
+
+
+def test_kubectl_adds_no_annotation_and_does_not_own_the_one_that_the_server_updates(api: Server) -> None:
+    assert "annotations" not in api(apply({**settings(a="1"), "metadata": {"name": "new"}}, "kubectl"))["metadata"]
+    applied_by_client(api, a="1")
+
+    assert managed(api(apply(settings(a="3"), "kubectl"))) == {
+        ("kubectl-client-side-apply", "Update"): {"f:metadata": {"f:annotations": {f"f:{LAST_APPLIED}": {}}}},
+        ("kubectl", "Apply"): {"f:data": {"f:a": {}}},
+    }
+
+
+def test_kubectl_does_not_take_over_a_field_that_another_client_has_lowered(api: Server) -> None:
+    applied_by_client(api, a="1")
+    changed(api, {"data": {"a": "0"}})
+
+    assert refused(api, apply(settings(a="3"), "kubectl")).code == 409
+
+
+def test_conflicts_are_grouped_by_manager(api: Server) -> None:
+    for manager, data in [("c", {"x": "1"}), ("a", {"z": "1", "y": "1"})]:
+        api(apply(settings(**data), manager))
+
+    assert refused(api, apply(settings(x="0", y="0", z="2"))).message == (
+        'Apply failed with 3 conflicts: conflicts with "a":\n- .data.y\n- .data.z\nconflicts with "c":\n- .data.x'
+    )
+
+
+def test_a_manager_does_not_own_the_required_fields_that_it_leaves_out(api: Server) -> None:
+    event = {"apiVersion": "v1", "kind": "Event", "metadata": {"name": "e"}, "reason": "Started"}
+
+    assert managed(api(apply(event, resource="events"))) == {("me", "Apply"): {"f:reason": {}}}
+
+
+def test_a_manager_may_change_its_own_fields_and_its_time_shows_its_last_change(api: Server) -> None:
+    def seconds(request: Patch) -> dict[str, str]:
+        return {entry["manager"]: entry["time"][-3:-1] for entry in api(request)["metadata"]["managedFields"]}
+
+    def edit(**data: str | None) -> Patch:
+        return Patch("configmaps", "default", "settings", {"data": data}, manager="editor")
+
+    assert seconds(apply(settings(a="1", b="1", c="1"))) == {"me": "01"}
+    assert seconds(apply(settings(a="2", b="1", c="1"))) == {"me": "02"}, "another value"
+    assert seconds(apply(settings(a="2"), "you")) == {"me": "02", "you": "03"}
+    assert seconds(apply(settings(b="1", c="1"))) == {"me": "04", "you": "03"}, "fewer fields, the same object"
+    assert seconds(edit(d="1")) == {"me": "04", "you": "03", "editor": "05"}
+    assert seconds(edit(d="1")) == {"me": "04", "you": "03", "editor": "05"}
+    assert seconds(edit(c=None)) == {"me": "04", "you": "03", "editor": "07"}, "another manager's field is removed"
+
+
+def test_an_updater_keeps_its_earlier_fields_until_they_are_removed(api: Server) -> None:
+    api(Create("configmaps", "default", settings(a="1", b="1"), manager="editor"))
+
+    after = api(Update("configmaps", "default", "settings", settings(b="1", c="1"), manager="editor"))
+
+    assert managed(after) == {("editor", "Update"): {"f:data": {"f:b": {}, "f:c": {}}}}
+
+
+def test_a_client_can_replace_or_clear_the_managed_fields(api: Server) -> None:
+    def with_entries(*entries: object) -> dict:
+        return api(Patch("configmaps", "default", "settings", {"metadata": {"managedFields": list(entries)}}))
+
+    api(apply(settings(a="1")))
+    entry = {"manager": "you", "operation": "Update", "fieldsV1": {"f:data": {".": {}, "f:a": {}}}}
+
+    after = with_entries(entry, {**entry, "manager": "x", "subresource": "status"}, {**entry, "operation": "Other"})
+
+    assert after["metadata"]["managedFields"] == [
+        {**entry, "apiVersion": "v1", "fieldsType": "FieldsV1", "fieldsV1": {"f:data": {"f:a": {}}}}
+    ]
+    assert "managedFields" not in with_entries({})["metadata"]
+
+
+# The paths of fields, in the notation of structured-merge-diff
+
+OWNER = ("f:metadata", "f:ownerReferences", 'k:{"uid":"1"}')
+FINALIZER = ("f:metadata", "f:finalizers", 'v:"x"')
+
+
+def test_lists_are_single_fields_except_in_the_metadata_and_some_fields_have_no_owner() -> None:
+    meta = {
+        "name": "a",
+        "generateName": "g",
+        "resourceVersion": "2",
+        "finalizers": ["x"],
+        "ownerReferences": [{"uid": "1"}],
+    }
+
+    assert dict(leaves({"kind": "Endpoints", "apiVersion": "v1", "metadata": meta, "subsets": [1, 2]})) == {
+        ("f:metadata", "f:generateName"): "g",
+        FINALIZER: "x",
+        OWNER: {"uid": "1"},
+        ("f:subsets",): [1, 2],
+    }
+
+
+def test_malformed_lists_in_the_metadata_still_have_paths() -> None:
+    assert dict(leaves({"metadata": {"finalizers": None, "ownerReferences": [5]}})) == {
+        FINALIZER[:2]: None,
+        (*OWNER[:2], 'k:{"uid":""}'): 5,
+    }
+
+
+def test_paths_are_printed_as_in_kubectls_conflicts() -> None:
+    assert (dotted(OWNER), dotted(FINALIZER)) == ('.metadata.ownerReferences[uid="1"]', '.metadata.finalizers[="x"]')
+
+
+def test_the_tree_of_a_real_api_server_is_read_with_whole_list_items() -> None:
+    owners = {".": {}, OWNER[2]: {".": {}, "f:name": {}}}
+    tree = {"f:metadata": {"f:ownerReferences": owners, "f:labels": {".": {}}}, "f:a": 5, "f:b": {".": {}, "f:c": {}}}
+
+    assert list(paths_in(tree)) == [OWNER, ("f:metadata", "f:labels"), ("f:a",), ("f:b", "f:c")]
+
+
+@pytest.mark.parametrize(
+    ("path", "rest"),
+    [
+        (("f:b",), {"a": 1, "c": ["w", "x", "y"]}),
+        (("f:c", 'v:"x"'), {"a": 1, "b": 2, "c": ["w", "y"]}),
+        (("f:d", "f:e"), None),
+        (("f:a", "f:e"), None),
+    ],
+)
+def test_removing_a_path_keeps_everything_else(path: tuple[str, ...], rest: object) -> None:
+    obj = {"a": 1, "b": 2, "c": ["w", "x", "y"]}
+
+    assert without(obj, path) == (rest or obj)

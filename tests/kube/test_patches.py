@@ -1,9 +1,19 @@
 """The four kinds of patches."""
 
+import copy
+
 import pytest
 
+from kube.direct_store import DirectServer
 from kube.stores import Server, lease, refused
-from raft_lab.kube import Create, Delete, Get, Patch
+from raft_lab.kube import ApiError, Create, Delete, Get, Patch
+from raft_lab.kube.api.patches import patched
+
+
+@pytest.fixture
+def api() -> DirectServer:
+    return DirectServer()
+
 
 A = "/metadata/annotations/a"
 TYPE = {"apiVersion": "v1", "kind": "ConfigMap"}
@@ -100,3 +110,71 @@ def test_a_dry_run_says_what_would_be_and_writes_nothing(api: Server) -> None:
 
     assert (nothing.code, exists.code, patched["spec"]["holderIdentity"]) == (404, 409, "b")
     assert api(Get("leases", "default", "app")) == created
+
+
+# The functions behind the requests
+
+
+@pytest.mark.parametrize("how", ["merge", "strategic"])
+@pytest.mark.parametrize(
+    ("original", "patch", "result"),
+    [  # from RFC 7386, appendix A
+        ({"a": "b"}, {"a": "c"}, {"a": "c"}),
+        ({"a": "b"}, {"b": "c"}, {"a": "b", "b": "c"}),
+        ({"a": "b", "b": "c"}, {"a": None}, {"b": "c"}),
+        ({"a": ["b"]}, {"a": "c"}, {"a": "c"}),
+        ({"a": {"b": "c"}}, {"a": {"b": "d", "c": None}}, {"a": {"b": "d"}}),
+        ({"a": [{"b": "c"}]}, {"a": [1]}, {"a": [1]}),
+        ({"e": None}, {"a": 1}, {"e": None, "a": 1}),
+        ([1, 2], {"a": "b", "c": None}, {"a": "b"}),
+        ({}, {"a": {"bb": {"ccc": None}}}, {"a": {"bb": {}}}),
+    ],
+)
+def test_merging_follows_the_rfc_and_keeps_the_original(how: str, original: object, patch: object, result: object):
+    given = copy.deepcopy(original)
+
+    assert (patched(given, patch, how), given) == (result, original)
+
+
+@pytest.mark.parametrize(
+    ("patch", "result"),
+    [
+        ({"labels": {"$patch": "delete"}}, {"labels": {}}),
+        ({"labels": {"$patch": "merge", "b": "2"}}, {"labels": {"a": "1", "b": "2"}}),
+        ({"labels": {"$patch": "replace", "b": "2", "c": None}}, {"labels": {"b": "2"}}),
+        ({"labels": {"$retainKeys": ["b"], "b": "2"}}, {"labels": {"b": "2"}}),
+        ({"finalizers": ["y", "x"], "$setElementOrder/finalizers": ["x", "y"]}, {"finalizers": ["x", "y"]}),
+        ({"finalizers": "y"}, {"finalizers": "y"}),
+        ({"$deleteFromPrimitiveList/finalizers": ["x"]}, {"finalizers": []}),
+        ({"ownerReferences": [{"uid": "x", "name": "new"}]}, {"ownerReferences": [{**OWNERS[0], "name": "new"}]}),
+        ({"ownerReferences": [{"uid": "y", "$patch": "delete"}]}, {}),
+        ({"ownerReferences": [{"uid": "y", "$patch": "merge"}]}, {"ownerReferences": [OWNERS[0], {"uid": "y"}]}),
+    ],
+)
+def test_the_directives_of_a_strategic_patch(patch: object, result: dict) -> None:
+    meta = {"labels": {"a": "1"}, "finalizers": ["x"], "ownerReferences": OWNERS[:1]}
+
+    assert patched({"metadata": meta}, {"metadata": patch}, "strategic") == {"metadata": meta | result}
+
+
+@pytest.mark.parametrize(
+    ("how", "patch", "message"),
+    [
+        ("apply", "x" * 100, 'patch is an object, not "' + "x" * 39),
+        ("strategic", {1}, 'a strategic patch is an object, not "{1}"'),
+        ("strategic", {"$patch": "add"}, 'Unknown patch type: "add" in {"$patch": "add"}'),
+        ("strategic", {"$patch": "zap"}, 'Unknown patch type: "zap" in {"$patch": "zap"}'),
+        (
+            "strategic",
+            {"metadata": {"ownerReferences": ["uid"]}},
+            'map: "uid" does not contain declared merge key: uid',
+        ),
+        ("apply", {"kind": "Lease"}, ' "" is invalid: apiVersion: Required value'),
+        ("apply", {"apiVersion": "v1"}, ' "" is invalid: kind: Required value'),
+    ],
+)
+def test_a_malformed_patch_is_refused_with_its_cause(how: str, patch: object, message: str) -> None:
+    with pytest.raises(ApiError) as error:
+        patched({}, patch, how)
+
+    assert error.value.message.endswith(message)
