@@ -289,6 +289,12 @@ def test_kubectl_does_not_take_over_a_field_that_another_client_has_lowered(api:
     assert refused(api, apply(settings(a="3"), "kubectl")).code == 409
 
 
+def test_an_apply_without_a_manager_only_merges(api: Server) -> None:
+    api(apply(settings(a="1", b="1")))
+
+    assert api(apply({**settings(a="2"), "bogus": 1}, manager=""))["data"] == {"a": "2", "b": "1"}
+
+
 def test_conflicts_are_grouped_by_manager(api: Server) -> None:
     for manager, data in [("c", {"x": "1"}), ("a", {"z": "1", "y": "1"})]:
         api(apply(settings(**data), manager))

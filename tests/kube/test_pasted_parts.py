@@ -261,6 +261,8 @@ def test_documents_without_a_record_are_refused(document, why):
     [
         ('[{"spec": {"holderIdentity": "a"}}, {"other": 1}]', 1),
         ('["spec"]', 0),
+        ('[{"other": 1}]', 0),
+        ('[{"other": 1}, [{"spec": {}}]]', 0),
         ('{"other": 1}', 0),
         ('{"first": [{"kind": "Lease"}]}', 0),
         ('{"first": ["kind"]}', 0),

@@ -38,6 +38,7 @@ from raft_lab.raft.state import (
     Rejected,
 )
 from raft_lab.raft.vocabulary import Vocabulary
+from raft_lab.sim.saved.values import decode, encode
 
 SNAPSHOT = Snapshot(THREE)
 HEAD = ("S1", "S2", 1)
@@ -95,6 +96,12 @@ def test_plain_sets_dicts_and_lists_are_frozen(plain, frozen):
 )
 def test_a_message_hides_the_fields_of_extensions_while_they_are_unused(message, shown):
     assert repr(message) == f"{type(message).__name__}(src='S1', dst='S2', term=1, {shown})"
+
+
+def test_saved_runs_from_before_follower_reads_lack_their_fields():
+    for value, later_field in [(AppendEntries(*HEAD, 0, 0, (), 0), "reads"), (PendingRead("r", 1), "follower")]:
+        assert later_field not in encode(value)
+        assert decode(encode(value), type(value)) == value
 
 
 def test_roles_and_states_hide_the_fields_of_extensions_while_they_are_unused():

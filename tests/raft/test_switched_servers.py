@@ -236,6 +236,7 @@ NOT_RAFT = {
     "compaction and a lower limit": subclass(compact_above=5, max_entries_per_message=2),
     "compaction and a higher limit": subclass(compact_above=5, max_entries_per_message=200),
     "a program on Paxos": subclass(Paxos, apply=program, another_machine=True),
+    "quorums of the wrong type": subclass(quorums=3),
     "a name of its own": subclass(known_as="Raft"),
     "a page of its own": subclass(page=int),
 }
