@@ -9,44 +9,26 @@ from raft_lab.kube import Electors, can_two_work
 from raft_lab.kube.election.elector import BadConfig
 from raft_lab.kube.pods.timeline import PAUSED
 
-SHORT = (5, 4, 3)  # client-go accepts a lease that ends before its leader gives up
-
 
 @pytest.mark.parametrize(
     ("durations", "question", "possible"),
     [
         ((), {"cuts": 0}, False),
-        ((), {"pauses": 1}, True),
         ((), {"cuts": 1}, False),
-        (SHORT, {"cuts": 1}, True),
-        ((), {"pauses": 1, "fence": "none"}, True),
         ((), {"pauses": 1, "fence": "resourceVersion"}, False),
-        ((), {"cuts": 1, "delayed_writes": 1, "fence": "none"}, True),
         ((), {"cuts": 1, "delayed_writes": 1, "fence": "resourceVersion"}, False),
-        ((), {"deleted_leases": 1, "fence": "leaseTransitions"}, True),
         ((), {"deleted_leases": 1, "fence": "resourceVersion"}, False),
-        ((), {"cuts": 1, "slow_clocks": 1}, True),
-        ((6, 4, 1), {"cuts": 2}, True),  # the answer to a renewal comes late, and the leader counts from then on
         ((20, 10, 2), {"cuts": 2}, True),  # the renewal times out, and a late read then finds that it was stored
         ((23, 10, 2), {"cuts": 2}, False),
-        ((), {"cuts": 1, "release_on_cancel": True}, True),
         ((18, 10, 2), {"cuts": 1, "release_on_cancel": True}, False),
-        ((60, 15, 5), {"cuts": 2, "release_on_cancel": True}, True),
-        ((60, 15, 5), {"cuts": 0, "release_on_cancel": True, "time_to_stop": 0.1}, True),
-        ((), {"cuts": 1, "request_timeout": 0}, True),
         ((), {"cuts": 1, "request_timeout": 14}, False),
         ((), {"cuts": 1, "request_timeout": 16}, True),
-        ((30, 10, 2), {"cuts": 2, "request_timeout": 21}, True),
-        ((2.9, 2.6, 0.2), {"cuts": 1}, True),
         ((2, 1.8, 0.1), {"cuts": 1}, True),
         ((2, 0.75, 0.5), {"cuts": 1}, False),  # only one more renewal fits into the second of the first
         ((12.9, 10.5, 2), {"cuts": 1}, True),
-        ((1, 0.5, 0.3), {"cuts": 0}, True),
         ((0.9, 0.5, 0.3), {"pauses": 1}, False),  # the API server refuses a Lease of 0 s, so nobody leads
         ((), {"cuts": 1, "time_to_stop": 2.9}, False),
-        ((), {"cuts": 1, "time_to_stop": 3.005}, True),  # the shortest overlap for which there is a run
         ((), {"cuts": 1, "time_to_stop": 3.1}, True),
-        ((), {"cuts": 0, "time_to_stop": 14}, True),
         ((25, 10, 2), {"cuts": 1, "slow_clocks": 1}, False),
         ((137, 107, 26), {"cuts": 1}, False),
         ((137, 107, 26), {"cuts": 2}, True),
@@ -57,7 +39,7 @@ SHORT = (5, 4, 3)  # client-go accepts a lease that ends before its leader gives
     ],
 )
 def test_what_can_happen(durations, question, possible):
-    """If it is possible, the lab's pods have done it, too."""
+    """If it is possible, the lab's pods have done it, too. test_overlap_runs.py follows more such runs step by step."""
     answer = can_two_work(*durations, **question)
     assert answer.possible is possible
     assert (answer.electors is not None) == possible
@@ -80,7 +62,8 @@ def test_a_run_is_told_in_sentences_and_opens_in_the_lab():
     assert answer.overlap == pytest.approx(10)
     assert answer.electors.timeline.intervals(PAUSED, "pod-a")
     assert "pod-b has seen no change for 15 s" in answer._repr_html_()
-    assert answer.lab().electors is answer.electors
+    lab = answer.lab(title="A pause")
+    assert (lab.electors, lab.title) == (answer.electors, "A pause")
 
 
 def test_never_gives_its_reason_and_the_defaults_that_it_assumes():
@@ -104,7 +87,14 @@ def test_what_depends_on_the_speed_of_requests_is_unknown():
     answer = can_two_work(12, 10, 2, cuts=1)
     assert answer.possible is None
     assert str(answer).startswith("Unknown. The leader stops after 2 + 10 = 12 s, and the others wait 12 s, so ")
+    assert answer.reason.endswith("the speed of single requests decides.")
+    with pytest.raises(ValueError, match='no run to show, because the answer is "Unknown"'):
+        answer.lab()
     assert can_two_work(13, 10, 2, cuts=1).possible is False
+
+
+def test_nobody_leads_if_the_lease_is_rounded_down_to_nothing():
+    assert can_two_work(0.9, 0.5, 0.3).reason.startswith("No pod ever leads: client-go rounds 0.9 s down to 0 s")
 
 
 def test_attempts_to_take_the_lease_can_look_alike():
@@ -123,8 +113,35 @@ def test_without_faults_it_tries_the_usual_ones():
     assert "ask with release_on_cancel=True" in str(answer)
     assert [name for name, one in answer.by_fault.items() if one.possible is False] == ["no fault", "one cut"]
     assert answer.electors is answer.by_fault["one pause"].electors
-    assert can_two_work(fence="resourceVersion").possible is False
-    assert "Nobody deletes the Lease" not in str(can_two_work(fence="resourceVersion"))
+    assert answer.reason == "It can happen with one pause, two cuts, a cut and a slow clock, or a deleted Lease."
+    lines = str(answer).splitlines()
+    assert [line.partition(". ")[0] for line in lines[2:8]] == [
+        "  - No fault (cuts=0): Never",
+        "  - One cut (cuts=1): Never",
+        "  - One pause (pauses=1): Yes",
+        "  - Two cuts (cuts=2): Yes",
+        "  - A cut and a slow clock (cuts=1, slow_clocks=1): Yes",
+        "  - A deleted Lease (deleted_leases=1): Yes",
+    ]
+    assert lines[8].startswith('Each "Never" assumes')
+    assert lines[9:-2] == [f"  - {assumption}" for assumption in answer.by_fault["one cut"].assumptions[:5]]
+    assert lines[-2].startswith("For a whole answer, name the fault.")
+    assert lines[-1] == "To see the run with one pause, call .lab()."
+
+
+def test_with_a_fence_the_usual_faults_include_a_delayed_write():
+    answer = can_two_work(fence="resourceVersion")
+    assert answer.possible is False
+    assert str(answer).startswith("Never. Each new leader has a higher resourceVersion")
+    assert "  - A delayed write (delayed_writes=1): Never." in str(answer)
+    assert "Nobody deletes the Lease" not in str(answer)
+    assert ".lab()" not in str(answer)
+
+
+def test_if_it_happens_without_a_fault_no_fault_is_blamed():
+    answer = can_two_work(2, 1.5, 1, release_on_cancel=True, time_to_stop=0.1)
+    assert answer.reason.startswith("At a shutdown, the leader releases the lease at once")
+    assert "Never" not in str(answer)
 
 
 @pytest.mark.slow
@@ -224,6 +241,7 @@ def test_a_function_that_depends_on_the_clocks_of_others_or_remembers_something(
     wrong = can_two_work(cuts=0, may_take_over=hates_the_future)
     assert wrong.possible
     assert "pod-a's clock is an hour ahead." in str(wrong)
+    assert wrong.reason.startswith("A wrong clock misleads your may_take_over")
     assert can_two_work(may_take_over=remembers, pauses=1).possible
 
 
@@ -237,7 +255,6 @@ def test_a_wrong_clock_is_blamed_only_if_it_is_needed() -> None:
     assert "clock" not in str(can_two_work(pauses=1, may_take_over=trusts_the_record))
 
 
-@pytest.mark.slow
 def test_a_function_that_changes_its_mind_in_a_long_election() -> None:
     def counts_from_the_takeover(record, observed_at, now):
         return now - record.acquire_time_us > 15_000_000
@@ -257,6 +274,7 @@ def test_a_fence_that_remembers_refused_tokens_gets_a_clear_run() -> None:
         "The resource refuses a write of pod-a with token 9 (your fence remembered 12).",
         "The resource accepts a write of pod-a with token 9 (your fence remembered 9). This write is late.",
     ]
+    assert answer.may_write(12, 9) == (False, 9)
     assert answer.lab().electors is answer.electors
 
 
@@ -267,7 +285,7 @@ def test_a_fence_with_endless_situations_is_unknown() -> None:
 
     answer = can_two_work(pauses=1, fence=counts, most=50)
     assert answer.possible is None
-    assert str(answer).startswith("Unknown. Your fence accepted no late write in ")
+    assert str(answer).startswith("Unknown. Your fence accepted no late write in 5")
 
 
 def test_a_fence_that_compares_tokens_as_text_is_found() -> None:
@@ -283,9 +301,11 @@ def test_your_own_fence():
         allowed = seen is None or token >= seen
         return allowed, (token if allowed else seen)
 
-    assert can_two_work(pauses=1, fence=may_write).possible is False
-    assert "Your fence treats all leaders like the pairs with these tokens" in str(can_two_work(fence=may_write))
-    assert can_two_work(fence=may_write).reason.startswith("Your fence accepts no late write")
+    answer = can_two_work(fence=may_write)
+    assert answer.possible is False
+    assert answer.by_fault["one pause"].situations == 5 * 3  # for each pair of tokens, it remembers none or one
+    assert "Your fence treats all leaders like the pairs with these tokens" in str(answer)
+    assert answer.reason.startswith("Your fence accepts no late write")
     assert can_two_work(pauses=1, fence=lambda seen, token: (True, token)).possible
 
 

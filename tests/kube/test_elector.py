@@ -1,5 +1,7 @@
 """client-go's own test scenarios on our elector: its requests, its reactions to the answers, and its callbacks."""
 
+from dataclasses import replace
+
 import pytest
 
 from kube.scripted import (
@@ -16,9 +18,9 @@ from kube.scripted import (
 )
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.election.context import Ask, NoAnswer, Sleep
-from raft_lab.kube.election.elector import BadConfig, LeaderCallbacks, LeaderElectionConfig, LeaderElector
+from raft_lab.kube.election.elector import BadConfig, LeaderCallbacks, LeaderElectionConfig, LeaderElector, elector_with
 from raft_lab.kube.election.locks import ObjectLock
-from raft_lab.kube.records import LeaderElectionRecord
+from raft_lab.kube.records import LeaderElectionRecord, annotation_of, of_spec
 
 Record = LeaderElectionRecord
 NEVER, PAST, FUTURE = -(1 << 62), BEGIN - 3_600_000 * SECOND, BEGIN + 3_600_000 * SECOND
@@ -112,6 +114,82 @@ def test_a_new_process_says_that_it_leads_as_soon_as_it_has_read_its_own_identit
     assert baz.elector.is_leader
 
 
+def exact(api, **config):
+    """Return a candidate whose clock does not move when it is read."""
+    baz = Candidate(api, **config)
+    baz.clock.tick_us = 0
+    return baz
+
+
+def tries(baz):
+    return baz.do(baz.elector.try_acquire_or_renew(baz.context))
+
+
+@pytest.mark.parametrize(("waited_us", "takes"), [(3 * SECOND - 1, False), (3 * SECOND, True)])
+def test_a_lease_expires_exactly_its_duration_after_it_was_seen_to_change(waited_us, takes):
+    baz = exact(api_with(Record("bing", 3), "leases"))
+    tries(baz)
+    baz.clock.step(waited_us)
+    assert tries(baz) is takes
+
+
+def test_a_change_starts_the_wait_again_even_if_its_time_is_earlier():
+    api = OneObject(object_with(Record("bing", 3, BEGIN, BEGIN)))
+    baz = exact(api)
+    for renewed_us in (BEGIN, BEGIN + SECOND, BEGIN - SECOND):
+        api.written(object_with(Record("bing", 3, BEGIN, renewed_us)))
+        assert not tries(baz)
+        baz.clock.step(3 * SECOND)
+
+
+def test_a_takeover_writes_a_new_record_and_a_renewal_changes_only_its_renew_time():
+    api = OneObject(object_with(Record("", 60, 0, 0, leader_transitions=4)))
+    baz = exact(api, lease_duration_us=10_900_000)
+    assert tries(baz)
+    assert of_spec(api.object["spec"]) == Record("baz", 10, BEGIN, BEGIN, 5)
+    for seconds, calls in [(9, ["update"]), (10, ["get", "update"])]:  # it reads first if its lease has expired
+        api.calls.clear()
+        baz.clock.step(seconds * SECOND)
+        baz.elector.observed_raw_record = annotation_of(baz.elector.observed_record).encode()
+        assert tries(baz)
+        assert (of_spec(api.object["spec"]), api.calls) == (Record("baz", 10, BEGIN, baz.clock.time_us, 5), calls)
+
+
+@pytest.mark.parametrize(
+    ("answers", "calls"),
+    [
+        ({"get": NoAnswer("timeout")}, ["get"]),
+        ({"get": CONFLICT}, ["get"]),
+        ({"get": ApiError(503, "ServiceUnavailable", "")}, ["get"]),
+        ({"get": {"spec": {"holderIdentity": 7}}}, ["get"]),
+        ({"get": NOT_FOUND, "create": CONFLICT}, ["get", "create"]),
+        ({"get": object_with(None), "update": CONFLICT}, ["get", "update"]),
+    ],
+)
+def test_an_attempt_ends_with_its_first_failure(answers, calls):
+    api = ScriptedApi(**{verb: lambda _, answer=answer: answer for verb, answer in answers.items()})
+    baz = Candidate(api)
+    assert (tries(baz), baz.elector.is_leader, api.calls) == (False, False, calls)
+
+
+def test_your_own_rule_gets_times_of_day_and_decides_only_about_the_leases_of_others():
+    asked = []
+
+    def after_a_second(record, observed_at, now):
+        asked.append((record.holder_identity, observed_at, now))
+        return now - observed_at >= SECOND
+
+    baz = exact(OneObject(object_with(Record("bing", 60))))
+    baz.clock.wall_us = lambda: baz.clock.time_us + 7
+    baz.elector = elector_with(after_a_second)(baz.elector.config, baz.clock)
+    assert not tries(baz)
+    baz.clock.step(SECOND)
+    assert tries(baz)
+    baz.clock.step(60 * SECOND)
+    assert tries(baz)
+    assert asked == [("bing", BEGIN + 7, BEGIN + 7), ("bing", BEGIN + 7, BEGIN + SECOND + 7)]
+
+
 # Release
 
 
@@ -128,7 +206,7 @@ def test_release_gives_the_lease_back_and_says_so():
     assert baz.reports.calls == ["leader is 'baz'", "leader is ''"]
     spec = api.object["spec"]
     assert (spec["holderIdentity"], spec["leaseDurationSeconds"], spec["leaseTransitions"]) == ("", 1, 0)
-    assert spec["renewTime"] == spec["acquireTime"]
+    assert spec["renewTime"] == spec["acquireTime"] is not None
 
 
 def test_release_keeps_the_number_of_transitions():
@@ -157,11 +235,19 @@ def test_release_tries_again_when_a_renewal_has_come_in_between():
     assert api.calls == ["get", "update", "get", "update"]
 
 
-@pytest.mark.parametrize("error", [NOT_FOUND, ApiError(500, "InternalError", "etcdserver: no leader")])
+@pytest.mark.parametrize("error", [NOT_FOUND, ApiError(500, "InternalError", "etcdserver: no leader"), NoAnswer()])
 def test_release_fails_when_the_record_cannot_be_read(error):
-    baz = Candidate(ScriptedApi(get=lambda request: error))
+    answers = iter([error])  # it asks only once
+    baz = Candidate(ScriptedApi(get=lambda request: next(answers)))
     baz.observes(Record("baz"), BEGIN)
-    assert not baz.do(baz.elector.release())
+    assert baz.do(baz.elector.release()) is False
+
+
+def test_a_release_has_a_renew_deadline_of_its_own():
+    baz = exact(OneObject())
+    baz.context.cancel()
+    context = next(baz.elector.release()).context
+    assert (context.done, context.deadline_us) == (False, BEGIN + 5 * SECOND)
 
 
 def test_release_leaves_alone_what_belongs_to_somebody_else():
@@ -278,6 +364,51 @@ def test_on_stopped_leading_is_called_although_it_never_led():
     assert baz.reports.calls == ["leader is 'bing'", "stopped"]
 
 
+def test_a_callback_that_fails_ends_the_work_and_the_end_is_still_reported():
+    baz = Candidate(OneObject())
+
+    def fail(context):
+        baz.reports.started(context)
+        raise ZeroDivisionError
+
+    callbacks = replace(baz.reports.callbacks(), on_started_leading=fail)
+    with pytest.raises(ZeroDivisionError):
+        baz.do(LeaderElector(replace(baz.elector.config, callbacks=callbacks), baz.clock).run(baz.context))
+    assert baz.reports.calls == ["leader is 'baz'", "started", "stopped"]
+    assert (baz.reports.leading.canceled, baz.context.canceled) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("read_takes_s", "attempts_s"),
+    [
+        (0, [0, 2, 4, 6, 8]),
+        (0.5, [0, 2, 4, 6, 8]),
+        (1.999999, [0, 2, 4, 6, 8]),
+        (3, [0, 3, 6, 9]),  # the next beat has passed, so it tries again at once
+    ],
+)
+def test_a_leader_that_cannot_renew_tries_on_a_fixed_beat(read_takes_s, attempts_s):
+    assert failed_renewals(lambda _: read_takes_s) == attempts_s
+
+
+def test_beats_that_a_leader_has_missed_are_skipped():
+    assert failed_renewals(lambda attempt: 5 if attempt == 1 else 0) == [0, 5, 6, 8]
+
+
+def failed_renewals(read_takes_s):
+    """Return when a leader begins its attempts, if every request fails. Its renew deadline is 10 s."""
+    attempts_s = []
+
+    def get(request):
+        attempts_s.append((baz.clock.time_us - BEGIN) / SECOND)
+        baz.clock.step(round(read_takes_s(len(attempts_s)) * SECOND))
+        return NoAnswer("timeout")
+
+    baz = exact(ScriptedApi(get=get), lease_duration_us=15 * SECOND, renew_deadline_us=10 * SECOND)
+    baz.do(baz.elector.renew(baz.context))
+    return attempts_s
+
+
 def test_waits_between_tries_differ_by_up_to_2_2_times_the_retry_period():
     def first_wait(jitter):
         baz = Candidate(api_with(Record("bing", 60), "leases"))
@@ -367,6 +498,7 @@ OBJECTIONS = [
         {"lease_duration_us": 1, "renew_deadline_us": 0, "retry_period_us": -1},
         "renewDeadline must be greater than zero",
     ),
+    ({"renew_deadline_us": SECOND}, "renewDeadline must be greater than retryPeriod*JitterFactor"),
     ({"lease_duration_us": 2, "renew_deadline_us": 1, "retry_period_us": 0}, "retryPeriod must be greater than zero"),
     ({"lock": ObjectLock("leases", "foo", "bar", "")}, "Lock identity is empty"),
 ]
@@ -377,6 +509,13 @@ def test_what_makes_no_sense_is_refused_in_client_gos_words(changes, words):
     with pytest.raises(BadConfig) as error:
         LeaderElector(config(**changes), FakeClock())
     assert str(error.value) == words
+
+
+def test_the_defaults_are_client_gos_and_a_few_microseconds_are_enough():
+    usual = config()
+    assert (usual.lease_duration_us, usual.renew_deadline_us, usual.retry_period_us) == (15e6, 10e6, 2e6)
+    assert usual.release_on_cancel is False
+    config(lease_duration_us=3, renew_deadline_us=2, retry_period_us=1).check()
 
 
 def test_of_two_objections_the_first_is_told():

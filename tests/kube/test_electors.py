@@ -416,6 +416,15 @@ def test_a_renewal_below_the_pods_is_a_transaction_that_becomes_an_entry():
     cluster.forward()
     assert "txn if mod(/registry/leases/default/demo) = " in str(cluster.now.sentence)
     assert len(cluster[cluster.leader].log) == before + 1
+    assert cluster.servers == ("S1", "S2", "S3")
+
+
+def test_the_pods_of_the_lessons_start_one_after_the_other_and_are_restarted():
+    electors = scenarios.demo_of_2019(seed=3, ttl=8)
+    starts_us = [event.us for event in electors.timeline.events if event.what == "starts"]
+    assert [us - starts_us[0] for us in (*starts_us, electors.now_us)] == [0, 200_000, 400_000, 600_000]
+    assert electors.settings == Settings(kind="sidecar", ttl=8, restart_after=20)
+    assert (electors.cluster.seed, electors.leader, electors.lease.lease_duration_seconds) == (3, "pod-a", 8)
 
 
 def test_editors_know_every_setting_and_help_explains_it():

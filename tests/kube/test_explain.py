@@ -44,8 +44,51 @@ def test_todays_lease_calls_the_count_by_another_name_and_says_when_it_was_given
     assert rows["holderIdentity"][1].startswith("nobody leads")
 
 
+@pytest.mark.parametrize(
+    ("given", "field", "is_doubted"),
+    [
+        ('{"holderIdentity":"a","leaderTransitions":0}', "leaderTransitions", True),
+        ('{"holderIdentity":"a","leaderTransitions":1}', "leaderTransitions", False),
+        ({"spec": {"holderIdentity": "a", "leaseTransitions": 0}}, "leaseTransitions", False),
+    ],
+)
+def test_only_a_zero_in_an_annotation_may_come_from_the_sidecar(given, field, is_doubted):
+    assert ("means nothing" in words(explain(given))[field][1]) is is_doubted
+
+
+def test_each_field_that_is_set_gets_a_row():
+    time = "2019-02-27T17:02:11.000000Z"
+    coordinated = {"holderIdentity": "a", "renewTime": time, "strategy": "Oldest", "preferredHolder": "b"}
+    rows = words(explain({"spec": coordinated}))
+    assert list(rows) == list(coordinated)
+    assert "after taking it" not in rows["renewTime"][1]
+    assert list(words(explain({"spec": {"holderIdentity": "a", "acquireTime": time}}))) == [
+        "holderIdentity",
+        "acquireTime",
+    ]
+    assert words(explain({"kind": "Lease"}))["holderIdentity"][0] == "null"
+
+
+def test_a_list_names_its_objects_and_a_heartbeat_is_no_election():
+    spec = {"leaseDurationSeconds": 40, "renewTime": "2019-02-27T17:02:11.000000Z"}
+    election = {"metadata": {"name": "app"}, "spec": {"holderIdentity": "a"}}
+    node = {"metadata": {"namespace": "kube-node-lease", "name": "n1"}, "spec": {"holderIdentity": "n1", **spec}}
+
+    assert list(words(explain(election))) == ["holderIdentity"]
+    assert list(words(explain(node))) == ["name", "holderIdentity", "renewTime"]
+    both = explain([election, node])
+    assert both.record.holder_identity == "a"
+    assert [(value, "heartbeat" in text) for name, value, text in both.rows if name == "name"] == [
+        ('"app"', False),
+        ('"kube-node-lease/n1"', True),
+    ]
+
+
 def test_it_is_read_as_text_and_as_a_table():
-    assert str(explain(OF_THE_TALK)).splitlines()[1].startswith("leaseDurationSeconds  10  ")
+    assert str(explain({"spec": {"holderIdentity": "pod-a", "leaseTransitions": 2}})).splitlines() == [
+        'holderIdentity    "pod-a"  who leads, usually the name of a pod',
+        "leaseTransitions  2        how many times the lease has moved to another holder",
+    ]
     assert explain('{"holderIdentity":"<b>"}')._repr_html_().count("&lt;b&gt;") == 1
 
 

@@ -5,7 +5,7 @@ import pytest
 
 from kube.worlds import QUICK, quiet, started
 from raft_lab.kube.api.requests import Delete
-from raft_lab.kube.pods.guarded import Guarded
+from raft_lab.kube.pods.guarded import Guarded, Write
 from raft_lab.kv.protocol.requests import Put
 from raft_lab.kv.server import apply
 from raft_lab.kv.store.store import Store
@@ -112,6 +112,26 @@ def test_the_store_itself_compares_tokens(tokens, taken):
             kv = store.at(store.revision).get(b"key")
             guarded.record_write(kv.value, kv.mod_revision)
     assert tuple(write.token for write in guarded.writes) == taken
+
+
+def test_a_rejected_write_is_recorded_and_learns_the_newest_token():
+    guarded = Guarded("key", "leaseTransitions")
+    store, accepted = apply(Store(), guarded.request(token=7, turn=30, who="b", number=1))
+    late = guarded.request(token=6, turn=20, who="pod with spaces", number=4)
+    _, refusal = apply(store, late)
+    guarded.record_answer(late, refusal)
+
+    assert [guarded.is_rejected(response) for response in (accepted, refusal, None)] == [False, True, False]
+    assert guarded.rejected == [Write(revision=2, token=6, turn=20, who="pod with spaces", number=4)]
+    assert (guarded.token_of(late), guarded.newest_token(refusal)) == (6, 7)
+    assert repr(guarded) == "<Guarded with fencing='leaseTransitions': 0 accepted, 1 rejected>"
+
+
+def test_every_write_of_an_earlier_turn_after_one_of_a_later_turn_is_interleaved():
+    guarded = Guarded()
+    for revision, turn in enumerate([0, 2, 2, 5, 2, 3, 5, 6]):
+        guarded.record_write(guarded.request(0, turn, "me", 1).value, revision)
+    assert [write.revision for write in guarded.interleaved] == [4, 5]
 
 
 def test_without_fencing_a_write_is_a_plain_put():

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from kube.scripted import BEGIN, NOT_FOUND, SECOND, FakeClock, OneObject, ScriptedApi, object_with, run_program
+from kube.scripted import BEGIN, SECOND, FakeClock, OneObject, object_with, run_program
 from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.election.context import Context
 from raft_lab.kube.election.locks import UNKNOWN_LEADER, LockError, MultiLock, ObjectLock, new_lock
@@ -38,7 +38,12 @@ def test_what_is_created_can_be_read_and_changed(lock_type):
 
     assert do(api, lock.get(CONTEXT))[0].holder_identity == "you"
     assert lock.resource_version == "3"
-    assert api.object["metadata"]["name"] == "bar"
+    assert (api.object["metadata"]["namespace"], api.object["metadata"]["name"]) == ("foo", "bar")
+    assert api.object["apiVersion"] == ("coordination.k8s.io/v1" if lock_type == "leases" else "v1")
+    assert ("spec" in api.object, "annotations" in api.object["metadata"]) == (
+        lock_type == "leases",
+        lock_type != "leases",
+    )
     assert api.object["kind"] == {"leases": "Lease", "endpoints": "Endpoints", "configmaps": "ConfigMap"}[lock_type]
 
 
@@ -61,6 +66,14 @@ def test_what_was_not_read_cannot_be_changed(lock_type, words):
     with pytest.raises(LockError, match=f"^{words} not initialized, call get or create first$"):
         do(api, lock.update(CONTEXT, RECORD))
     assert api.calls == []
+
+
+@pytest.mark.parametrize("lock_type", LOCKS)
+def test_an_object_without_a_record_is_free(lock_type):
+    lock = new_lock(lock_type, "foo", "bar", "me")
+    assert lock.resource_version == ""
+    record, raw = do(OneObject({"metadata": {}}), lock.get(CONTEXT))
+    assert (record, bool(raw)) == (LeaderElectionRecord("", 0, None, None, 0), lock_type == "leases")
 
 
 def test_after_a_conflict_every_update_fails_until_the_object_is_read():
@@ -101,6 +114,23 @@ def test_a_lease_and_a_record_say_the_same():
         assert of_spec(spec_of(record)) == record
     assert spec_of(full)["renewTime"] == "2023-11-14T22:13:20.234567Z"
     assert of_spec({}) == LeaderElectionRecord()
+    assert list(spec_of(full))[-2:] == ["strategy", "preferredHolder"]
+    assert spec_of(LeaderElectionRecord()) == {
+        "holderIdentity": "",
+        "leaseDurationSeconds": 0,
+        "acquireTime": None,
+        "renewTime": None,
+        "leaseTransitions": 0,
+    }
+
+
+@pytest.mark.parametrize(
+    "fields", [["x" * 300], {"holderIdentity": ["x" * 300]}, {"leaderTransitions": "x" * 300}, {"renewTime": "x" * 300}]
+)
+def test_an_error_quotes_only_the_beginning_of_a_long_value(fields):
+    with pytest.raises(BadRecord) as error:
+        of_annotation(json.dumps(fields))
+    assert len(str(error.value)) == 200
 
 
 def test_an_annotation_has_client_gos_order_and_whole_seconds():
@@ -171,6 +201,11 @@ def test_who_holds_one_half_only_does_not_lead():
     do(both, theirs.create(CONTEXT, LeaderElectionRecord("you", 15)))
     with pytest.raises(ApiError):
         do(both, mine.create(CONTEXT, LeaderElectionRecord("me", 15)))
+    record, raw = do(both, mine.get(CONTEXT))
+    assert record == LeaderElectionRecord(UNKNOWN_LEADER, 15)
+    assert raw.decode() == f"{annotation_of(record)},{annotation_of(LeaderElectionRecord('you', 15))}"
+
+    do(both, theirs.update(CONTEXT, LeaderElectionRecord("another", 15)))
     assert do(both, mine.get(CONTEXT))[0].holder_identity == UNKNOWN_LEADER
 
 
@@ -183,12 +218,44 @@ def test_two_locks_are_written_together():
     assert (record.holder_identity, record.leader_transitions) == ("me", 2)
     assert raw.count(b"holderIdentity") == 2
     assert isinstance(lock, MultiLock)
+    assert of_spec(both.of["leases"].object["spec"]).leader_transitions == 2
 
 
 def test_an_old_elector_that_knows_only_the_first_lock_is_respected():
     both = Both()
     do(both, new_lock("endpoints", "foo", "bar", "old").create(CONTEXT, LeaderElectionRecord("old", 15)))
-    assert do(both, new_lock("endpointsleases", "foo", "bar", "me").get(CONTEXT))[0].holder_identity == "old"
+    for identity in ("me", "young"):
+        assert do(both, new_lock("endpointsleases", "foo", "bar", identity).get(CONTEXT))[0].holder_identity == "old"
+    with pytest.raises(ApiError, match="not found"):  # its own half is not enough for a new elector
+        do(both, new_lock("endpointsleases", "foo", "bar", "old").get(CONTEXT))
+
+
+@pytest.mark.parametrize("write", ["create", "update"])
+def test_a_write_adds_the_lease_that_an_old_elector_has_left_out(write):
+    both, heard = Both(), []
+    both.of["endpoints"].written(object_with(LeaderElectionRecord("old", 15), "endpoints"))
+    lock = new_lock("endpointsleases", "foo", "bar", "me", recorder=heard.append)
+    do(both, lock.get(CONTEXT))
+    both.of["leases"].calls.clear()
+
+    do(both, getattr(lock, write)(CONTEXT, RECORD))
+
+    assert both.of["leases"].calls == {"create": ["create"], "update": ["get", "create"]}[write]
+    assert (of_spec(both.of["leases"].object["spec"]), lock.resource_version) == (RECORD, "2")
+    lock.record_event("became leader")
+    assert heard == ["me became leader"] * 2  # once for each object
+
+
+@pytest.mark.parametrize("error", [ApiError(400, "Aborted", "no"), ApiError(503, "ServiceUnavailable", "no")])
+def test_other_errors_of_one_lock_fail_a_read_and_a_create_but_not_an_update(error):
+    both, lock = Both(), new_lock("endpointsleases", "foo", "bar", "me")
+    do(both, lock.create(CONTEXT, LeaderElectionRecord("you", 15)))
+    both.of["leases"].answers["get"] = both.of["endpoints"].answers["create"] = lambda _: error
+    for program in (lock.get(CONTEXT), lock.create(CONTEXT, RECORD)):
+        with pytest.raises(ApiError, match=r"^no$"):
+            do(both, program)
+    do(both, lock.update(CONTEXT, RECORD))
+    assert of_spec(both.of["leases"].object["spec"]) == RECORD
 
 
 @pytest.mark.parametrize("lock_type", ["", "pods", "leasesleases", "podsleases"])
@@ -201,4 +268,4 @@ def test_the_lock_gives_a_request_no_longer_than_its_own_time():
     lock = ObjectLock("leases", "foo", "bar", "me", timeout_us=SECOND)
     asked = next(lock.get(CONTEXT.with_timeout(3 * SECOND)))
     assert asked.context.deadline_us == CLOCK.time_us + SECOND
-    assert ScriptedApi(get=lambda request: NOT_FOUND).calls == []
+    assert next(lock.get(CONTEXT.with_timeout(5))).context.deadline_us == CLOCK.time_us + 5

@@ -160,12 +160,10 @@ def all_runs(settings: Settings, cuts: int) -> Iterator[Run]:
         choices[-1] += 1
 
 
-def slow(*values: Any) -> Any:
+def nightly(*values: Any) -> Any:
     return pytest.param(*values, marks=pytest.mark.nightly)
 
 
-@pytest.mark.sample(4)
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("deadline", "retry", "timeout", "release", "cuts", "slack"),
     [
@@ -178,17 +176,17 @@ def slow(*values: Any) -> Any:
         (1.5, 0.45, None, False, 1, 0),
         (1.5, 0.5, None, False, 1, 0),
         (1.5, 0.45, 0.25, True, 1, 0),
-        (4, 3, None, False, 2, 0),
-        (0.13, 0.1, 0.8, False, 2, 0.1),  # the second attempt to take the lease looks like the first
-        slow(10, 2, None, False, 2, 0),
-        slow(7, 2, 1.5, False, 2, 0),
-        slow(4, 1, 9, False, 2, 0),
-        slow(2.5, 0.5, None, False, 2, 0),
-        slow(1.5, 0.7, None, False, 2, 0),
-        slow(3, 1.1, 0.6, False, 2, 1),
-        slow(1.5, 0.45, 0.25, False, 2, 1),
-        slow(2, 1.5, 1, False, 3, 0),
-        slow(2, 1.5, 5, False, 3, 0),
+        nightly(4, 3, None, False, 2, 0),
+        nightly(0.13, 0.1, 0.8, False, 2, 0.1),  # the second attempt to take the lease looks like the first
+        nightly(10, 2, None, False, 2, 0),
+        nightly(7, 2, 1.5, False, 2, 0),
+        nightly(4, 1, 9, False, 2, 0),
+        nightly(2.5, 0.5, None, False, 2, 0),
+        nightly(1.5, 0.7, None, False, 2, 0),
+        nightly(3, 1.1, 0.6, False, 2, 1),
+        nightly(1.5, 0.45, 0.25, False, 2, 1),
+        nightly(2, 1.5, 1, False, 3, 0),
+        nightly(2, 1.5, 5, False, 3, 0),
     ],
 )
 def test_no_leader_works_longer_than_the_proof_says(deadline, retry, timeout, release, cuts, slack) -> None:

@@ -5,14 +5,15 @@ import re
 
 import pytest
 
-from kube.scripted import BEGIN, FakeClock, OneObject, run_program
+from kube.scripted import BEGIN, CONFLICT, FakeClock, OneObject, object_with, run_program
 from kube.worlds import SECOND, last_renewal, quiet, started, when
+from raft_lab.kube.api.errors import ApiError
 from raft_lab.kube.api.requests import Get, Patch
 from raft_lab.kube.election.context import Context
 from raft_lab.kube.election.locks import ObjectLock
 from raft_lab.kube.election.sidecar import Sidecar
 from raft_lab.kube.explain import explain
-from raft_lab.kube.records import ANNOTATION, LeaderElectionRecord, annotation_of
+from raft_lab.kube.records import ANNOTATION, LeaderElectionRecord, annotation_of, of_annotation
 
 DEMO = "mboye-leader-election-demo"
 PODS = [f"{DEMO}-5d4b8c9f7-{suffix}" for suffix in ("x2x4z", "q8k7p", "v6l9m")]
@@ -130,16 +131,106 @@ def test_it_does_not_give_the_lease_back_and_does_not_take_an_empty_one_at_once(
     assert when(electors, "b", "b became leader") > emptied + 10
 
 
+class Scripted:
+    """The sidecar "baz", and an API whose Endpoints object has this record."""
+
+    def __init__(self, record=None):
+        self.api, self.clock, self.events = OneObject(object_with(record, "endpoints")), FakeClock(BEGIN), []
+        self.context = Context(self.clock)
+        self.sidecar = Sidecar(ObjectLock("endpoints", "foo", "bar", "baz", self.events.append), self.clock)
+
+    def do(self, program):
+        return run_program(program(self.context), self.api, self.clock)
+
+    def tries(self):
+        return self.do(self.sidecar.elector.try_acquire_or_renew)
+
+    @property
+    def stored(self):
+        return of_annotation(self.api.object["metadata"]["annotations"][ANNOTATION])
+
+
+FAILURE = ApiError(503, "ServiceUnavailable", "try later")
+
+
+def test_it_creates_a_missing_object_but_not_after_another_error():
+    baz = Scripted()
+    baz.api.object = None
+    assert baz.tries()
+    assert (baz.api.calls, baz.stored.holder_identity) == (["get", "create"], "baz")
+    for error in (FAILURE, CONFLICT):
+        baz.api.answers["get"] = lambda _, error=error: error
+        assert baz.tries() is False
+        assert baz.do(baz.sidecar.run) == f"failed to create election: {error}"
+    assert baz.api.calls[2:] == ["get"] * 4
+
+
+@pytest.mark.parametrize("holder", ["another", "zed"])
+def test_the_lease_of_another_sidecar_is_not_its_own_and_each_renewal_starts_the_wait_again(holder):
+    baz = Scripted()
+    for renewed_us in (BEGIN, BEGIN + SECOND):
+        baz.api.written(object_with(LeaderElectionRecord(holder, 10, BEGIN, renewed_us), "endpoints"))
+        assert baz.tries() is False
+        baz.clock.step(11 * SECOND)
+    assert baz.tries()
+
+
+@pytest.mark.parametrize(
+    ("read_takes_s", "attempts_s"), [(0, [2.5, 5]), (1, [2.5, 5]), (4, [2.5, 6.5])]
+)  # the second attempt is at the deadline, or as soon after it as it can be
+def test_a_leader_sleeps_before_each_attempt_and_tries_a_last_time_at_its_deadline(read_takes_s, attempts_s):
+    baz, attempts = Scripted(), []
+
+    def get(request):
+        attempts.append((baz.clock.time_us - BEGIN) / SECOND)
+        baz.clock.step(read_takes_s * SECOND)
+        return FAILURE
+
+    baz.api.answers["get"] = get
+    baz.do(baz.sidecar.elector.renew)
+    assert (attempts, baz.events) == (attempts_s, ["baz stopped leading"])
+
+
+def test_the_name_that_it_answers_follows_each_read_and_is_empty_after_a_failed_one():
+    baz, names = Scripted(LeaderElectionRecord("baz", 10)), []
+    own, theirs = baz.api.object, object_with(LeaderElectionRecord("bing", 10), "endpoints")
+    # It checks that the object exists, reads the leader, and acquires. Two renewals fail, and so does the next read.
+    answers = [own, theirs, own, FAILURE, FAILURE, FAILURE, theirs, theirs, own]
+
+    def get(request):
+        names.append(baz.sidecar.name)
+        if len(names) == len(answers) - 1:
+            baz.context.cancel()
+        return answers[len(names) - 1]
+
+    baz.api.answers["get"] = get
+    assert baz.do(baz.sidecar.run) == ""
+    assert names == ["", "", "bing", "baz", "baz", "baz", "", "bing"]
+
+
+def test_a_sidecar_that_is_stopped_during_its_takeover_does_not_lead():
+    baz = Scripted()
+
+    def update(request):
+        baz.context.cancel()
+        return request.object
+
+    baz.api.answers["update"] = update
+    assert baz.do(baz.sidecar.elector.acquire) is False
+
+
 def test_it_waits_for_as_long_as_it_was_itself_told_and_not_for_what_the_record_says():
-    clock = FakeClock(BEGIN, tick_us=1)
-    api = OneObject()
-    other = ObjectLock("endpoints", "foo", "bar", "bing")
-    run_program(other.create(Context(clock), LeaderElectionRecord("bing", 600)), api, clock)
-    sidecar = Sidecar(ObjectLock("endpoints", "foo", "bar", "baz"), clock)
-    tried = sidecar.elector.try_acquire_or_renew(Context(clock))
-    assert not run_program(tried, api, clock)
-    clock.step(10 * SECOND)
-    assert run_program(sidecar.elector.try_acquire_or_renew(Context(clock)), api, clock)
+    baz = Scripted(LeaderElectionRecord("bing", 600, leader_transitions=4))
+    assert baz.tries() is False
+    baz.clock.step(10 * SECOND - 1)
+    assert baz.tries() is False
+    baz.clock.step(1)
+    assert baz.tries()
+    taken_us = BEGIN + 10 * SECOND
+    assert baz.stored == LeaderElectionRecord("baz", 10, taken_us, taken_us, leader_transitions=5)
+    baz.clock.step(SECOND)
+    assert baz.tries()
+    assert baz.stored == LeaderElectionRecord("baz", 10, taken_us, taken_us + SECOND, leader_transitions=0)
 
 
 def test_every_renewal_reads_first():

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from kube.worlds import SECOND, quiet, started, with_raft
+from kube.worlds import MS, SECOND, quiet, started, steady, with_raft
 from raft_lab import ActionRefused, Cluster, TraceError
 from raft_lab.kube import scenarios
 from raft_lab.kube.api.requests import Delete, Get
@@ -69,6 +69,61 @@ def test_an_action_in_the_past_begins_a_branch_and_the_other_one_stays(electors:
     electors.cluster.goto(end)
     assert facts(electors) == before
     assert len(electors.cluster.branches) == 2
+
+
+def crashed_and_restarted() -> Electors:
+    """Return a run of 1 s. Its only pod starts at 0.1 s, leads from 0.14 s, crashes at 0.5 s, and restarts at once."""
+    electors = steady()
+    electors.run(0.1)
+    electors.start("a")
+    electors.run(0.4)
+    electors.crash("a")
+    electors.restart("a", speed=2)
+    electors.run(0.5)
+    return electors
+
+
+def test_a_time_leads_to_the_last_step_that_is_not_later() -> None:
+    electors = crashed_and_restarted()
+    end, then = electors.cluster.now, facts(electors)
+    for seconds, now_ms, workers in [(0.14, 140, ("a",)), (0.139999, 130, ()), (0, 0, ()), (1, 1000, ("a",))]:
+        electors.goto(seconds)
+        assert (electors.now_us, electors.workers, electors.present_us) == (now_ms * MS, workers, SECOND)
+    for seconds in (-0.000001, 1.000001):
+        with pytest.raises(ActionRefused, match="this run goes from 0 to 1 s"):
+            electors.goto(seconds)
+
+    electors.back(0.5)
+    assert (electors.now_us, electors["a"].starts) == (500 * MS, 2)
+    electors.to_present()
+    assert (electors.cluster.now, facts(electors)) == (end, then)
+    electors.run(0.14)
+    electors.back()
+    assert electors.now_us == 140 * MS
+
+
+def test_the_code_of_a_run_has_the_actions_and_the_time_between_them() -> None:
+    electors = crashed_and_restarted()
+    lines = ["run(0.1)", "start('a')", "run(0.4)", "crash('a')", "restart('a', speed=2)", "run(0.5)"]
+    assert electors.code().splitlines() == [f"electors.{line}" for line in lines]
+
+    end = electors.cluster.now
+    electors.cluster.crash("S1")
+    assert electors.code(since=end) == "electors.cluster.crash('S1')"
+    electors.goto(0.1)
+    assert electors.code(since=end) == "electors.run(0.1)\nelectors.start('a')"  # `end` is not on the way here
+    electors.cluster.goto(0)
+    assert electors.code() == ""
+
+
+def test_each_election_of_a_cluster_has_its_own_code() -> None:
+    first = steady()
+    second = Electors(first.cluster, election="other")
+    first.start("a")
+    second.start("b")
+    assert [line[:19] for line in second.code().splitlines()] == ["# A user acts on th", "electors.start('b')"]
+    assert first.code().splitlines()[1] == "electors.start('a')"
+    assert repr(first.branches[0]).startswith("<Branch until 0.00 s, after A user acts on the pods")
 
 
 def test_a_command_by_hand_does_not_disturb_pods() -> None:

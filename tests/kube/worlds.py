@@ -9,7 +9,7 @@ from raft_lab.kube.pods.electors import Electors
 from raft_lab.kv import KVServer
 from raft_lab.sim.timing import Timing
 
-SECOND = 1_000_000
+MS, SECOND = 1000, 1_000_000
 QUIET = Timing(election_timeout_us=(20 * SECOND, 40 * SECOND), heartbeat_us=10 * SECOND)
 """Rare heartbeats, for tests that are not about Raft."""
 QUICK = {"lease_duration": 6, "renew_deadline": 4, "retry_period": 1}
@@ -23,6 +23,11 @@ def quiet(seed: int = 1, **options: Any) -> Electors:
     cluster.timeout("S1")
     cluster.run_until(leader=True)
     return Electors(cluster, **options)
+
+
+def steady(**options: Any) -> Electors:
+    """Return electors whose times are easy to work out: each message takes 10 ms, and no pause is random."""
+    return quiet(**{"latency": (0.01, 0.01), "jitter": 0, **QUICK, **options})
 
 
 def with_raft(seed: int = 1, servers: int = 3, timing: Timing | None = None, **options: Any) -> Electors:
