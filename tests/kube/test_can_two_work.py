@@ -259,11 +259,15 @@ def test_a_function_that_changes_its_mind_in_a_long_election() -> None:
     def counts_from_the_takeover(record, observed_at, now):
         return now - record.acquire_time_us > 15_000_000
 
+    answer = can_two_work(cuts=0, may_take_over=counts_from_the_takeover)
+    assert str(answer).startswith("Yes. Your may_take_over gets less patient as the election goes on.")
+
+
+@pytest.mark.slow
+def test_a_function_that_is_impatient_only_after_more_takeovers_than_a_run_has_is_unknown() -> None:
     def dislikes_many_transitions(record, observed_at, now):
         return record.leader_transitions > 1 or waits(record, observed_at, now)
 
-    answer = can_two_work(cuts=0, may_take_over=counts_from_the_takeover)
-    assert str(answer).startswith("Yes. Your may_take_over gets less patient as the election goes on.")
     assert can_two_work(cuts=1, may_take_over=dislikes_many_transitions).possible is None
 
 

@@ -13,6 +13,7 @@ from kube.worlds import SECOND
 from raft_lab import ActionRefused
 from raft_lab.kube import can_two_work
 from raft_lab.kube.search.attacks import attacks
+from raft_lab.kube.search.fences import DELAYED_WRITE, tell_writes
 from raft_lab.kube.search.question import NEW, OLD, Patience
 from raft_lab.kube.search.stage import MESSAGE_S, StagedElection
 
@@ -235,6 +236,17 @@ def test_a_run_that_uses_up_its_requests_ends_while_both_work(monkeypatch):
     assert "stops working" not in answer.text
 
 
+def test_a_delayed_write_that_the_store_rejects_is_left_out_of_the_story():
+    stage = stage_for(asked(5, 4, 3, delayed_writes=1, fence="leaseTransitions"))
+    DELAYED_WRITE.perform(stage)
+    assert tell_writes(stage) is False
+    assert [line.partition("The resource ")[2] for line in stage.story().splitlines() if "The resource" in line] == [
+        "accepts a write of pod-a with token 0.",
+        "accepts a write of pod-b with token 1.",
+    ]
+    assert [write.who for write in stage.electors.guarded.rejected] == [OLD]
+
+
 # The stage
 
 
@@ -328,6 +340,7 @@ def test_a_run_may_have_600_requests_and_more_for_its_end():
     calls += [None] * 600
     stage.wait(1)
     stage.wait_until(lambda: stage.electors.now_us > 2 * SECOND)
+    assert stage.electors.now_us > 2 * SECOND
 
     calls.append(None)
     before_us = stage.electors.now_us

@@ -271,8 +271,8 @@ def test_the_leader_is_the_worker_that_acquired_the_lease_last(fencing, token):
     assert (electors.workers, electors.leader) == (("a", "b"), "b")
     assert electors["b"].turn == Turn("b", version=5, token=token)
 
-    for pod in "bb":
-        electors.write(pod)
+    electors.write("b")
+    electors.write("b")
     electors.run(0.1)
     assert electors.guarded.writes == [Write(7, token, 5, "b", 1), Write(8, token, 5, "b", 2)]
     electors.write("a")

@@ -11,10 +11,22 @@ from raft_lab.kube.election.settings import check_durations, duration_us, to_us
 
 def test_the_defaults_are_those_of_kubernetes_own_components():
     assert asdict(Settings()) == {
-        "kind": "client-go", "lock": "leases", "elector": LeaderElector, "ttl": 10,
-        "lease_duration": 15, "renew_deadline": 10, "retry_period": 2, "request_timeout": None, "jitter": None,
-        "release_on_cancel": False, "unique_identity": False, "restart_after": None, "time_to_stop": 0,
-        "speed": 1, "offset": 0, "work_every": 1,
+        "kind": "client-go",
+        "lock": "leases",
+        "elector": LeaderElector,
+        "ttl": 10,
+        "lease_duration": 15,
+        "renew_deadline": 10,
+        "retry_period": 2,
+        "request_timeout": None,
+        "jitter": None,
+        "release_on_cancel": False,
+        "unique_identity": False,
+        "restart_after": None,
+        "time_to_stop": 0,
+        "speed": 1,
+        "offset": 0,
+        "work_every": 1,
     }
 
 
