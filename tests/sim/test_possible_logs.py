@@ -17,11 +17,15 @@ OLD_LINE = "raft-lab:2;3;seed=0;logs=S1:1.a,2.b|S2:2.c;step:26;wait:3087;end=a0b
         ({"S1": [2, 1]}, ("terms", ("S1",), (2,), 1)),
         ({"S1": [1, 3], "S2": [2, 3]}, ("matching", ("S1", "S2"), (2, 2), 3)),
         ({"S1": [1, 1, 2], "S2": [1, 2, 3]}, ("leaders", ("S1", "S2"), (3, 2), 2)),
+        ({"S1": [1, 2, 3], "S2": [1, 1, 2]}, ("leaders", ("S1", "S2"), (2, 3), 2)),
+        ({"S1": [1, 2, 3, 4], "S2": [1, 1, 3]}, ("matching", ("S1", "S2"), (3, 3), 3)),
+        ({"S1": [3, 3, 2, 1]}, ("terms", ("S1",), (3,), 2)),
     ],
 )
 def test_a_reason_names_the_entries_that_show_it(logs, expected):
     [reason] = why_impossible(logs)
     assert reason[:4] == expected
+    assert reason.kind == "terms" or all(f"entry {index} " in reason.sentence for index in reason.indexes)
     with pytest.raises(ValueError, match="no run can produce"):
         Cluster(3, logs={name: [(term, "a") for term in terms] for name, terms in logs.items()})
 

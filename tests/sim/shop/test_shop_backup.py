@@ -2,13 +2,28 @@
 
 import contextlib
 import random
+from dataclasses import replace
 
 import pytest
 
-from raft_lab import ActionRefused, Cluster, PrimaryAndBackup, Server, Shop, history_of
+from raft_lab import ActionRefused, Cluster, Command, Entry, PrimaryAndBackup, Server, Shop, Ticket, history_of
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply
+from raft_lab.raft.state import (
+    Applied,
+    ClientRequest,
+    ElectionTimeout,
+    Follower,
+    HeartbeatTimeout,
+    Progress,
+    ReadDone,
+    ReadRequest,
+    Receive,
+    Rejected,
+    Restart,
+)
 from raft_lab.sim import scenarios
 from raft_lab.sim.copies import Copy
-from raft_lab.sim.shop.backup import latest_sale, was_backup
+from raft_lab.sim.shop.backup import has_backup, latest_sale, was_backup
 from raft_lab.sim.violations import promised_by
 
 
@@ -124,3 +139,89 @@ def test_the_history_has_the_answers_of_servers_without_a_log(server, op):
     [operation] = history_of(cluster).operations
     [answer] = cluster.now.transition.answers
     assert (operation.unknown, operation.result) == (False, answer.reply)
+
+
+# Single steps
+
+
+def outcome_of(name: str, *events):
+    """Return the outcome of the last of these events at a new server. A text is a customer's command."""
+    state = Cluster(2, server=PrimaryAndBackup)[name]
+    for event in events:
+        outcome = PrimaryAndBackup.step(state, ClientRequest(event) if isinstance(event, str) else event)
+        state = outcome.state
+    return outcome
+
+
+def copies(src: str, dst: str, confirmed: int, *sales: str) -> AppendEntries:
+    return AppendEntries(src, dst, 0, confirmed, 0, tuple(Entry(0, Command(sale)) for sale in sales), 0)
+
+
+def confirmation(src: str, dst: str, count: int) -> AppendEntriesReply:
+    return AppendEntriesReply(src, dst, 0, success=True, match_index=count)
+
+
+def test_the_first_server_begins_as_primary_and_both_stay_in_term_0():
+    cluster = Cluster(2, server=PrimaryAndBackup)
+    assert (cluster["S1"].role.progress, cluster["S2"].role) == ({"S2": Progress(next_index=1)}, Follower("S1"))
+    assert PrimaryAndBackup.initial("S2", cluster["S2"].log) == cluster["S2"]
+    assert [has_backup(server) for server in (PrimaryAndBackup, Shop, cluster)] == [True, False, False]
+
+
+def test_a_sale_is_answered_and_copied_with_the_number_of_its_seat():
+    outcome = outcome_of("S1", "buy any Ben")
+    assert outcome.answers == (Applied(0, Command("buy any Ben"), Ticket(14, "Ben")),)
+    assert (outcome.messages, latest_sale(outcome.state)) == ((copies("S1", "S2", 0, "buy 14 Ben"),), "buy 14 Ben")
+
+
+@pytest.mark.parametrize("op", ["buy 14 Ben", "buy 14 Cleo", "show 14 Ben"])
+def test_a_command_that_sells_nothing_is_not_copied(op):
+    assert outcome_of("S1", "buy 14 Ben", op).messages == ()
+
+
+def test_a_primary_sells_an_order_in_a_session_once():
+    opening, order = (ClientRequest("buy any Ben", "ben", seq) for seq in (0, 1))
+    outcome = outcome_of("S1", opening, order, order)
+    assert outcome.answers == (Applied(0, Command("buy any Ben", "ben", 1), Ticket(14, "Ben")),)
+
+
+def test_a_backup_sells_nothing_and_answers_only_local_reads():
+    for request in ("buy 14 Ben", ReadRequest("r1"), ReadRequest("r1", "lease")):
+        assert outcome_of("S2", request).answers == (Rejected("S1", "S2 is only the backup"),)
+    assert outcome_of("S2", ReadRequest("r1", "local")).answers == (ReadDone("r1", 0, {}),)
+    assert outcome_of("S1", "buy 14 Ben", ReadRequest("r1")).answers == (ReadDone("r1", 0, {"seat14": "Ben"}),)
+
+
+@pytest.mark.parametrize(("counts", "confirmed"), [([], 0), ([1], 1), ([2], 2), ([2, 1], 2), ([1, 2], 2), ([3], 0)])
+def test_a_heartbeat_repeats_the_sales_that_are_not_confirmed(counts, confirmed):
+    sales = "buy 14 Ben", "buy 15 Cleo"
+    outcome = outcome_of("S1", *sales, *(Receive(confirmation("S2", "S1", n)) for n in counts), HeartbeatTimeout())
+    assert outcome.messages == (copies("S1", "S2", confirmed, *sales[confirmed:]),)
+
+
+def test_a_backup_confirms_all_copies_but_keeps_the_first_sale_of_a_seat():
+    outcome = outcome_of("S2", Receive(copies("S1", "S2", 3, "buy 14 Ben", "buy 14 Cleo")))
+    assert (outcome.state.machine.data, latest_sale(outcome.state)) == ({"seat14": "Ben"}, "buy 14 Ben")
+    assert (outcome.messages, outcome.timer_reset) == ((confirmation("S2", "S1", 5),), True)
+
+
+def test_a_backup_that_takes_over_says_so_at_once():
+    assert outcome_of("S2", ElectionTimeout()).messages == (copies("S2", "S1", 0),)
+
+
+def test_the_second_primary_gives_way_only_once_the_first_has_all_its_sales():
+    takes_over, heartbeat = (ElectionTimeout(), "buy 14 Ben"), Receive(copies("S1", "S2", 0))
+    assert outcome_of("S2", *takes_over, heartbeat).state.is_leader
+    assert outcome_of("S2", *takes_over, Receive(confirmation("S1", "S2", 1)), heartbeat).state.role == Follower("S1")
+    assert outcome_of("S1", Receive(copies("S2", "S1", 0))).state.is_leader
+
+
+def test_a_restarted_server_is_a_backup_that_follows_whichever_server_sells():
+    assert outcome_of("S1", Restart()).state.role == Follower()
+    assert outcome_of("S1", Restart(), Receive(copies("S2", "S1", 0))).state.role == Follower("S2")
+
+
+def test_a_crash_keeps_the_sales_but_not_the_takeover():
+    before = outcome_of("S2", ElectionTimeout(), "buy 14 Ben").state
+    extra = before.extra.with_item("took_over", value=False)
+    assert PrimaryAndBackup.crashed(before) == replace(before, role=Follower(), extra=extra)

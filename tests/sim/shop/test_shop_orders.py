@@ -3,9 +3,12 @@
 import pytest
 
 from raft_lab import INVARIANTS, ActionRefused, Cluster, Server, Shop, Ticket, UnknownName
+from raft_lab.base.values import FrozenMap
 from raft_lab.sim import scenarios
+from raft_lab.sim.shop.arguments import check_customer, check_numbered, checked_order, checked_seat
 from raft_lab.sim.shop.harms import harms
-from raft_lab.sim.shop.orders import Order, order_of, pronoun, question_of
+from raft_lab.sim.shop.orders import Order, order_of, owners, pronoun, question_of, seats_owned, shop_order_of
+from raft_lab.sim.shop.server import as_shop
 from raft_lab.sim.violations import promised_by
 
 
@@ -40,11 +43,35 @@ def test_the_name_of_a_read_says_who_asks_about_which_seat():
 
 
 def test_only_the_people_of_the_course_have_a_gender():
-    assert [pronoun(name) for name in ("Ben", "Cleo", "Sam")] == ["his", "her", "their"]
+    assert [pronoun(name) for name in ("Ben", "Dan", "Sam")] == ["his", "his", "their"]
+    assert {pronoun(name) for name in ("Ada", "Cleo", "Mia", "Noor")} == {"her"}
+
+
+def test_a_shop_carries_out_every_order_except_set():
+    assert shop_order_of("set seat14 Ben") is None
+    assert [shop_order_of(f"{kind} b7 Ben") for kind in ("buy", "show")] == [
+        Order("buy", "b7", "Ben"),
+        Order("show", "b7", "Ben"),
+    ]
+
+
+def test_only_keys_that_begin_with_seat_have_owners():
+    data = FrozenMap({"seat14": "Ben", "seatB7": "Ben", "seat15": ("Ben",), "x": "Ben", 7: "Ben"})
+    assert owners(data) == {"14": "Ben", "B7": "Ben", "15": ("Ben",)}
+    assert [seats_owned(data, name) for name in ("Ben", "Cleo")] == [2, 0]
+
+
+def test_any_class_can_get_the_shops_state_machine():
+    class Mine(Server):
+        compact_above = 7
+
+    shop = as_shop(Mine)
+    assert (shop.__name__, shop.__module__, shop.compact_above, shop.apply) == ("Mine", __name__, 7, Shop.apply)
+    assert [as_shop(server) for server in (Mine, shop, Server, Shop)] == [shop, shop, Shop, Shop]
 
 
 def test_a_seat_is_sold_once():
-    assert answers("buy B7 Ben", "buy B7 Cleo") == [Ticket("B7", "Ben", payments=1), "sold out"]
+    assert answers("buy b7 Ben", "buy b7 Cleo", "buy b7 Ada") == [Ticket("b7", "Ben"), "sold out", "sold out"]
 
 
 def test_a_customer_who_orders_his_own_seat_again_pays_nothing():
@@ -58,7 +85,8 @@ def test_any_seat_is_the_first_free_one_of_the_hall():
 
 
 def test_the_door_lets_only_the_owner_in():
-    assert answers("buy 14 Ben", "show 14 Ben", "show 14 Cleo")[1:] == ["come in", "unknown ticket"]
+    _, owner, *others = answers("buy 14 Ben", "show 14 Ben", "show 14 Ada", "show 14 Cleo", "show 15 Ben")
+    assert (owner, others) == ("come in", ["unknown ticket"] * 3)
 
 
 @pytest.mark.parametrize("op", ["by 14 Ben", "buy 14", "ask 14", "set seat14 Cleo"])
@@ -122,6 +150,38 @@ def test_a_customer_needs_a_shop_and_a_server(method):
         getattr(Cluster(3, server=Shop), method)("Ben", server="S9")
 
 
+def test_without_a_shop_the_advice_names_the_plain_request():
+    world = Cluster(1).world
+    for kind, instead in (("buy", "propose"), ("ask", "read")):
+        with pytest.raises(ActionRefused, match=f"use cluster.{instead}"):
+            checked_order(world, kind, "Ben", 14)
+
+
+def test_each_seat_has_one_spelling():
+    spellings = {0: "0", "00": "0", "070": "70", 14.0: "14", "ANY": "any", "b7": "b7", "0x": "0x", 10**40 - 1: "9" * 40}
+    assert {seat: checked_seat(seat, "") for seat in spellings} == spellings
+    with pytest.raises(ActionRefused, match="a number or one word"):
+        checked_seat(10**40, "")
+
+
+def test_a_number_is_a_seat_even_if_a_server_has_it_as_its_name():
+    world = Cluster(["14"], server=Shop).world
+    assert [checked_order(world, "ask", "Ben", seat).seat for seat in (14, "b7")] == ["14", "b7"]
+
+
+def test_a_customers_name_has_one_to_forty_characters():
+    check_customer("B")
+    check_customer("B" * 40)
+    for name, advice in (("", "needs a name"), ("Ben ", "no space at either end"), ("A\tB", "only visible")):
+        with pytest.raises(ActionRefused, match=advice):
+            check_customer(name)
+
+
+def test_only_an_order_in_a_session_needs_a_number():
+    for client, seq in (("", 0), ("ben", 1), ("ben", 2)):
+        check_numbered(Order("buy", "14", "Ben"), client, seq)
+
+
 def test_nobody_asks_about_any_seat():
     with pytest.raises(ActionRefused, match="about one seat"):
         scenarios.led(3, Shop).ask("Ben", "any")
@@ -145,8 +205,9 @@ def test_another_spelling_is_not_another_seat(seat):
 
 def test_a_ticket_takes_a_number_for_its_seat_and_explains_other_mistakes():
     assert Ticket(14, "Ben") == Ticket("14", "Ben")
-    with pytest.raises(TypeError, match="a ticket looks like"):
-        Ticket("14", "Ben", payments=None)
+    for fields in ((None, "Ben", 1), ("14", None, 1), ("14", "Ben", None)):
+        with pytest.raises(TypeError, match="a ticket looks like"):
+            Ticket(*fields)
 
 
 class Careless(Shop):
