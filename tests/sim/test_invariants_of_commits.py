@@ -223,6 +223,8 @@ def test_a_leader_counts_in_its_latest_configuration_unless_it_appends_that_afte
     assert not commits("Commit Rule", "1a 1{12345}", (0, 1), "", "", "1a", "1a")
     log = "1{145} 1{12345}"
     assert not commits("Commit Rule", log, (0, 1), "", "", "1{145}", "", old_log="1{145}")
+    log = "1{145} 1a"
+    assert not commits("Commit Rule", f"{log} 1{{12345}}", (1, 2), "", "", log, "", old_log=log)
 
 
 def test_a_class_that_waits_for_commits_may_count_in_an_earlier_configuration():

@@ -23,6 +23,7 @@ from raft_lab.raft.state import (
 )
 from raft_lab.sim import scenarios
 from raft_lab.sim.copies import Copy
+from raft_lab.sim.invariants.of_the_shop import SHOP_INVARIANTS
 from raft_lab.sim.shop.backup import has_backup, latest_sale, was_backup
 from raft_lab.sim.violations import promised_by
 
@@ -88,7 +89,7 @@ def test_after_healing_they_exchange_their_sales_but_cannot_undo_the_harm():
 
 
 def test_they_promise_only_what_the_shop_promises():
-    assert len(promised_by(PrimaryAndBackup)) == 4
+    assert promised_by(PrimaryAndBackup) == list(SHOP_INVARIANTS)
 
 
 @pytest.mark.parametrize(
@@ -109,8 +110,9 @@ def test_what_only_raft_can_do_is_refused():
     ):
         with pytest.raises(ActionRefused, match="backup"):
             attempt()
-    assert cluster.reconfigure(remove={"S2"}).status == "rejected"
-    assert cluster.transfer_leadership("S2").status == "rejected"
+    for request in (cluster.reconfigure(remove={"S2"}), cluster.transfer_leadership("S2")):
+        [answer] = request.step.transition.answers
+        assert (request.status, type(answer), answer.leader_id) == ("rejected", Rejected, "S1")
 
 
 @pytest.mark.parametrize("seed", range(10))

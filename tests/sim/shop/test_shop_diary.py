@@ -245,4 +245,4 @@ def test_a_step_without_answers_harms_nobody():
 
 
 def test_each_promise_is_stated_in_a_sentence():
-    assert all(promise.statement.endswith(".") for promise in SHOP_INVARIANTS)
+    assert all(promise.statement.endswith(".") and promise.section == "the shop" for promise in SHOP_INVARIANTS)
