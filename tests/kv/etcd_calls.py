@@ -135,8 +135,7 @@ CALLS = {
         *(Range(*ALL, revision=revision) for revision in range(-2, 8)),
         Range(*ALL, revision=3, count_only=True),
         *(HashKV(revision) for revision in range(-1, 8)),
-        *(doing(Put("a", "3"), Range("a", revision=revision)) for revision in (7, 6, 2, 1, 0)),
-        *(doing(Range("a", revision=revision)) for revision in (-1, -2)),
+        *(doing(Put("a", "3"), Range("a", revision=revision)) for revision in (7, 6, 2, 1, 0, -1, -2)),
     ],
     "compactions": [
         *HISTORY,

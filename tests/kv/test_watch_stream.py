@@ -83,9 +83,10 @@ def test_canceling_one_ended_watcher_keeps_the_others():
     assert [len(cancel(stream, store, watch_id)[1]) for watch_id in (0, 1, 2)] == [1, 0, 1]
 
 
-def test_a_watcher_of_the_compacted_revision_gets_its_puts_and_deletions_in_order():
-    store = after(Put("a"), Put("x"), Txn((), [Put("c", "1"), DeleteRange("a"), Put("b", "2")]), Compaction(4))
-    _, [response] = poll(watching(store, WatchCreate("\0", "\0", start_revision=4, prev_kv=True)), store)
+@pytest.mark.parametrize("later", [[], [Put("x")]], ids=["at once", "after another write"])
+def test_a_watcher_of_the_compacted_revision_gets_its_puts_and_deletions_in_order(later):
+    store = after(Put("a"), Put("x"), Txn((), [Put("c", "1"), DeleteRange("a"), Put("b", "2")]), Compaction(4), *later)
+    _, [response] = poll(watching(store, WatchCreate("a", "d", start_revision=4, prev_kv=True)), store)
     assert response.events == (
         Event("PUT", KeyValue(b"c", b"1", 4, 4, 1)),
         Event("DELETE", KeyValue(b"a", mod_revision=4)),

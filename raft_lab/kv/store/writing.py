@@ -42,14 +42,14 @@ class Writing:
         store = self.store
         if self.events:
             changes = Chain(Change(tuple(self.events), self.keys), store.changes)
-            return Store(store.base, store.base_revision, changes, store.compacted, self.leases)
+            return Store(store.base, store.base_revision, changes, store.compacted, self.leases, store.base_deletions)
         if self.leases is not store.leases:
             return replace(store, leases=self.leases)
         return store
 
     def range(self, op: etcd.Range) -> etcd.RangeResponse:
         """Read the keys that `op` asks for. Raise an `EtcdError` if its revision is compacted or does not exist yet."""
-        keys = self.store.at(op.revision) if op.revision else self.keys
+        keys = self.store.at(op.revision) if op.revision > 0 else self.keys
         begin, end = etcd.span(op.key, op.range_end)
         if op.count_only:
             return etcd.RangeResponse(self.revision, count=keys.count(begin, end))
