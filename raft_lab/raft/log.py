@@ -221,7 +221,7 @@ class Log(Shown):
             ['b (term 1)', 'c (term 3)']
         """
         last = self.last_index if limit is None else min(self.last_index, index + limit)
-        if self._entries is None or last <= index:
+        if self._entries is None or last <= max(index, self.snapshot.last_included_index):
             return ()
         begin = max(0, index - self.snapshot.last_included_index)
         return tuple(self._entries.shared[begin : self._upto(last)])

@@ -282,7 +282,7 @@ def test_a_fence_that_remembers_refused_tokens_gets_a_clear_run() -> None:
     assert answer.lab().electors is answer.electors
 
 
-def test_a_fence_with_endless_situations_is_unknown() -> None:
+def test_a_fence_with_endless_states_is_unknown() -> None:
     def counts(seen, token):
         newest, calls = seen or (0, 0)
         return token >= newest, (max(token, newest), calls + 1)

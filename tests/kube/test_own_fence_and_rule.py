@@ -31,7 +31,7 @@ def test_the_shortest_order_that_gets_a_late_write_through_a_fence(fence, harmfu
     assert (orders.harmful, orders.is_complete) == (harmful, not harmful)
 
 
-def test_a_fence_has_a_situation_for_each_thing_that_it_can_remember():
+def test_a_fence_has_a_state_for_each_thing_that_it_can_remember():
     """The correct fence remembers nothing, the old token, or the new one."""
     assert try_all_orders(keeps_the_newest, (1, 2), most=3) == Orders((), visited=3, is_complete=True)
     assert try_all_orders(keeps_the_newest, (1, 2), most=2) == Orders((), visited=3, is_complete=False)

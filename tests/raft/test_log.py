@@ -277,7 +277,7 @@ def test_every_index_is_inside_the_snapshot_in_the_log_or_beyond_its_end(compact
             with pytest.raises(IndexError):
                 one.truncate(index + 1)
         assert one.after(index) == HISTORY[max(index, compacted) : last]
-        for limit in range(max(0, compacted - index), 4):
+        for limit in range(4):
             assert one.after(index, limit) == HISTORY[max(index, compacted) : min(index + limit, last)]
     assert one.configuration_index == max(compacted, *(index for index in (0, 3, 4) if index <= last))
     for term in range(7):

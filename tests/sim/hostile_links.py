@@ -19,7 +19,7 @@ def with_start(data: object) -> str:
 
 
 def forged(old: str, new: str) -> str:
-    """Return a line that begins with an order in flight, after a change to the JSON of that situation."""
+    """Return a line that begins with an order in flight, after a change to the JSON of that state."""
     cluster = scenarios.led(3, Shop)
     cluster.propose("buy 14 Ben")
     text = json.dumps([encode(cluster.world)])

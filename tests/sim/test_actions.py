@@ -1,4 +1,4 @@
-"""When each action is possible, and what it does. Equal situations are equal worlds, however they were reached."""
+"""When each action is possible, and what it does. Equal states are equal worlds, however they were reached."""
 
 from dataclasses import replace
 

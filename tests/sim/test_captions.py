@@ -159,7 +159,7 @@ def test_a_scene_ends_with_its_headline(scene, headline):
 
 
 @pytest.mark.parametrize("scene", ["two_leaders_one_ticket", "moving_house"])
-def test_routine_steps_in_a_lasting_situation_tell_what_they_did(scene):
+def test_routine_steps_in_a_lasting_condition_tell_what_they_did(scene):
     cluster = getattr(scenarios, scene)()
     headline, reason = caption(cluster.now)
     step = cluster.heartbeat("S3")

@@ -75,7 +75,7 @@ def test_handlers_of_ones_own_travel_by_name():
         Cluster.from_share(cluster.share())
 
 
-def test_a_situation_set_up_by_hand_is_for_a_file():
+def test_a_state_set_up_by_hand_is_for_a_file():
     cluster = Cluster.at(busy().world, seed=1)
     with pytest.raises(TraceError, match=r"save it as a file instead"):
         cluster.share()

@@ -191,7 +191,7 @@ def _config_map(config: Object) -> Iterator[Cause]:
         if not _is_config_key(key):
             yield invalid_value(f"binaryData[{key}]", key, CONFIG_KEY.message)
     text_bytes = sum(len(text.encode()) for text in data.values())
-    binary_bytes = sum(len(encoded) * 3 // 4 for encoded in binary.values())  # base64 has four letters for three bytes
+    binary_bytes = sum(len(text.rstrip("=")) * 3 // 4 for text in binary.values())  # base64: four letters, three bytes
     if text_bytes + binary_bytes > MAX_CONFIG_BYTES:
         yield too_long("", MAX_CONFIG_BYTES)
 

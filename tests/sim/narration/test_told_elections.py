@@ -42,6 +42,19 @@ def answer(dst, term, granted=True):
 # --- Timeouts ---
 
 
+def test_a_server_that_campaigns_without_a_new_term_does_not_stay_as_it_is():
+    role, request = Candidate(servers("2")), RequestVote("S2", "S1", 3, 0, 0)
+    told = as_if(world(follower("S2", 3)), Timeout("S2"), role=role, voted_for="S2", sends=[request])
+    assert "S2 is now a candidate in term 3, and asks S1 for a vote." in told.text
+
+
+def test_a_no_op_that_is_compacted_at_once_is_no_new_configuration():
+    class Compacting(Server):
+        compact_above = 0
+
+    assert "appends_configuration" not in kinds(explain(world(size=1, server=Compacting), Timeout("S1")))
+
+
 def test_a_timeout_starts_an_election_and_a_second_one_tries_again():
     first = explain(world(follower("S2", 3, "1:a")), Timeout("S2"))
     assert first.text == (

@@ -107,10 +107,10 @@ def test_a_last_text_is_cut_only_if_it_is_far_too_long():
     assert headline(161) == "S" * 152 + " crashes…"
 
 
-def test_a_lasting_situation_keeps_the_steps_reason_only_if_it_fits():
-    situation = Caption("Two leaders.", "Why.")
-    assert during(situation, Caption("Step.", "x" * 114)) == ("Two leaders.", "Step. " + "x" * 114)
-    assert during(situation, Caption("Step.", "x" * 115)) == ("Two leaders.", "Step.")
+def test_a_lasting_condition_keeps_the_steps_reason_only_if_it_fits():
+    condition = Caption("Two leaders.", "Why.")
+    assert during(condition, Caption("Step.", "x" * 114)) == ("Two leaders.", "Step. " + "x" * 114)
+    assert during(condition, Caption("Step.", "x" * 115)) == ("Two leaders.", "Step.")
 
 
 def test_a_share_of_the_voters_counts_both_groups_but_no_learner():

@@ -1,6 +1,7 @@
 """Facts about what happens inside one server: its timers, its disk, crashes and restarts."""
 
 from raft_lab.base.words import inflected, names
+from raft_lab.raft.messages import RequestVote
 from raft_lab.raft.state import Leader
 from raft_lab.sim import actions
 from raft_lab.sim.copies import Copy
@@ -43,6 +44,8 @@ def _election_timeout(step: ServerStep) -> list[Fact]:
     timeout = step.fact("timer_ran_out")
     if changed := changes(step):
         return [timeout, *changed]
+    if asked := frozenset(m.dst for m in step.done.sent if isinstance(m, RequestVote)):  # without a new term
+        return [timeout, step.fact("is_candidate", term=step.new.current_term, asked=asked)]
     is_voter = step.new.configuration.is_voter(step.name)
     return [timeout, step.fact("does_nothing" if is_voter else "is_no_voter")]
 

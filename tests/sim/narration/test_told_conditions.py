@@ -1,4 +1,4 @@
-"""When a caption tells the situation instead of the step, and how beginnings and recorded steps are told."""
+"""When a caption tells the condition instead of the step, and how beginnings and recorded steps are told."""
 
 from dataclasses import replace
 
@@ -25,7 +25,7 @@ from sim.narration.prepared import (
 )
 
 ONE_MAJORITY, ONE_TICKET = "Two leaders, but only one has a majority.", "Two leaders, but only one ticket."
-NO_SITUATION = "Time passes."
+NO_CONDITION = "Time passes."
 
 
 def waiting(before):
@@ -58,7 +58,7 @@ def test_two_leaders_are_told_with_the_oldest_waiting_command_and_the_latest_com
     assert waiting(flexible).headline == "Two leaders, but only one reaches enough servers."
 
 
-def test_two_leaders_are_no_situation_unless_exactly_one_can_commit_and_has():
+def test_two_leaders_are_no_condition_unless_exactly_one_can_commit_and_has():
     three = two_leaders(size=3).with_state(leader("S2", 3, "2:b"))
     for before in (
         three,
@@ -77,7 +77,7 @@ def test_two_leaders_are_no_situation_unless_exactly_one_can_commit_and_has():
         two_leaders(down="2"),
         two_leaders(new="2:- 2:b", copy="2:-"),  # the commit had no majority
     ):
-        assert waiting(before).headline == NO_SITUATION
+        assert waiting(before).headline == NO_CONDITION
 
 
 def test_two_leaders_have_one_ticket_if_only_the_later_one_has_sold_the_seat_to_another_customer():
@@ -130,7 +130,7 @@ def test_in_a_shop_the_customers_diary_says_who_waits_and_who_has_the_ticket():
     assert sold_by("S0") == sold_by("S2") == ONE_MAJORITY
 
 
-def test_a_routine_step_tells_a_situation_that_it_starts_and_otherwise_itself():
+def test_a_routine_step_tells_a_condition_that_it_starts_and_otherwise_itself():
     lasting = explain(two_leaders(), Heartbeat("S1"))
     assert caption(lasting) == (
         f"{ONE_MAJORITY} | S1 sends heartbeats. They also carry entries that a follower has not confirmed yet."
@@ -143,7 +143,7 @@ def test_a_routine_step_tells_a_situation_that_it_starts_and_otherwise_itself():
     assert explain(two_leaders(), confirmation("S2", "S1", 2, 1)).headline == "S2 confirms that it has “b”."
 
 
-def test_a_situation_is_explained_once_at_the_first_step_that_has_room_for_it():
+def test_a_condition_is_explained_once_at_the_first_step_that_has_room_for_it():
     def explains(step):
         return step.sentence.reason.startswith("S1 has committed “b”.")
 
@@ -274,10 +274,10 @@ def test_most_voters_are_not_enough_without_a_majority_of_both_groups():
         moving("23", "1:{123}{145} 1:a", 5, leader("S5", 2)),
         replace(moving("23"), crashed=frozenset({"S1"})),
     ):
-        assert waiting(before).headline == NO_SITUATION
+        assert waiting(before).headline == NO_CONDITION
 
 
-def test_the_copy_that_makes_most_voters_tells_the_situation_with_its_reason():
+def test_the_copy_that_makes_most_voters_tells_the_condition_with_its_reason():
     before = moving("2", "1:{123}{145} 1:a", 5, follower("S3", 1, "1:{123}{145}", commit=1))
     copy = append("S1", "S3", 1, "1:a", after=(1, 1))
     full = (
