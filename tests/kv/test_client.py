@@ -2,9 +2,11 @@
 
 import pytest
 
+from kv.quiet import quiet_cluster
 from raft_lab import ActionRefused, Cluster, check_linearizable, kv
 from raft_lab.kv import KV, NODELETE, EtcdError, KVServer, Put, Range, Unknown, etcd, value, version
 from raft_lab.kv.clients.clients import Clients, clients_of
+from raft_lab.kv.clients.concurrency import acquire
 from raft_lab.kv.clients.process import Program
 from raft_lab.kv.protocol.requests import Compaction, RegisterClient
 from raft_lab.raft.log import Command
@@ -73,23 +75,17 @@ def test_a_member_waits_for_the_paused_leader_that_it_forwarded_a_write_to(clust
     assert write.done
 
 
-def test_a_command_whose_answer_was_lost_is_sent_again_and_happens_once(cluster: Cluster, store: KV) -> None:
-    store.put("x", "0")
-    leader = cluster.leader
+def test_a_command_whose_answer_was_lost_is_sent_again_and_happens_once() -> None:
+    cluster = quiet_cluster()
     clients = clients_of(cluster)
-    other = clients.start(put("x", "1"))
-    clients.run_until(
-        lambda: (
-            any("put x 1" in str(entry) for _, entry in cluster[leader].log)
-            and cluster.world.ghosts.committed.last_index < cluster[leader].log.last_index
-        )
-    )
-    cluster.run_until(committed=Put("x", "1"))
-    cluster.crash(leader)
-    store.wait(2)
+    write = clients.start(put("x", "1"))
+    clients.run_until(lambda: "put x 1" in [str(entry.value) for _, entry in cluster["S2"].log])
+    cluster.crash("S1")  # the next leader commits the entry, but has no connection to the client
+    cluster.elect("S2")
 
-    assert other.result.revision == 3
-    assert store.get("x").kvs[0].version == 2
+    assert clients.finish(write).revision == 2
+    assert commands(cluster) == ["open a session", "put x 1", "put x 1"]
+    assert KV(cluster).get("x").kvs[0].version == 1
 
 
 def put(key: str, text: str) -> Program:
@@ -282,11 +278,14 @@ def test_what_was_asked_is_asked_again_by_who_goes_back_before_the_answer(cluste
 
 def test_a_lock_is_held_by_one_at_a_time_and_its_token_grows(cluster: Cluster, store: KV) -> None:
     with store.lock("door") as first:
-        waiting = store.get("door/", prefix=True).count
-    with KV(cluster).lock("door") as second:
-        pass
+        rival = clients_of(cluster).start(acquire("door", KV(cluster).lease(10).id))
+        store.wait(0.2)
+        assert (store.get("door/", prefix=True).count, rival.done) == (2, False)
 
-    assert (waiting, second.revision > first.revision, store.get("door/", prefix=True).count) == (1, True, 0)
+    second = clients_of(cluster).finish(rival)
+
+    assert second.revision > first.revision
+    assert [key.key for key in store.get("door/", prefix=True).kvs] == [second.key]
 
 
 def test_who_stops_waiting_leaves_the_queue(cluster: Cluster, store: KV, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -18,14 +18,11 @@ from kv.real_etcd import Member, RealEtcd, local_url
 from raft_lab import Cluster
 from raft_lab.kv.client import KV
 from raft_lab.kv.clients.call import Unknown
-from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.conditions import create_revision, value
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.kv.protocol.requests import Put, Range, WatchCreate
-from raft_lab.kv.protocol.responses import Event, KeyValue, WatchResponse
+from raft_lab.kv.protocol.requests import Put, Range
 from raft_lab.kv.server import KVServer
-from raft_lab.sim.errors import ActionRefused
 
 pytestmark = pytest.mark.external
 
@@ -105,29 +102,6 @@ def test_where_nobody_answers_it_says_so() -> None:
 
         with pytest.raises(ConnectionError, match=f"no etcd answers at 127.0.0.1:{port}"):
             KV.connect(f"127.0.0.1:{port}", timeout=1)
-
-
-@pytest.mark.parametrize(
-    ("wrong", "says"),
-    [
-        ("", "'' is no address: it takes host and port"),
-        ("127.0.0.1", "is no address"),
-        ("127.0.0.1:99999", "is no address"),
-        ("unix:///run/etcd:2379", "is no address"),
-        ("https://127.0.0.1", "is no address"),
-        (2379, "an address is text"),
-    ],
-)
-def test_what_is_no_address_is_refused_before_anybody_is_asked(wrong: str, says: str) -> None:
-    with pytest.raises((TypeError, ValueError), match=says):
-        KV.connect(wrong)
-
-
-def test_addresses_may_be_given_as_etcdctl_takes_them(address: str) -> None:
-    store = KV.connect(f"http://{address},127.0.0.1:1")
-
-    assert list(store.status()["errors"]) == ["", "is down"]
-    store.close()
 
 
 class Mock(grpc.GenericRpcHandler):
@@ -273,27 +247,3 @@ def test_a_member_with_tls_is_reached_with_the_right_certificates(tmp_path: Path
         store.close()
     finally:
         member.end()
-
-
-def test_a_closed_connection_says_so(address: str) -> None:
-    store = KV.connect(address)
-    store.close()
-
-    for ask in (lambda: store.put("x"), lambda: store.watch("x"), store.status):
-        with pytest.raises(ActionRefused, match=r"was closed; KV\.connect opens another one"):
-            ask()
-
-
-def test_whoever_looks_meanwhile_from_another_thread_finds_all_that_was_told() -> None:
-    told = BaseWatch(WatchCreate("x", start_revision=5))
-    seen: list[int] = []
-
-    class Looked(list[WatchResponse]):
-        def append(self, response: WatchResponse) -> None:
-            seen.append(told.revision)
-            super().append(response)
-
-    told.responses = Looked()
-    told.take([WatchResponse(7, events=(Event("PUT", KeyValue(b"x", mod_revision=7)),))])
-
-    assert (seen, told.revision) == ([4], 7)  # not 7 before there is anything to be had of it

@@ -10,9 +10,9 @@ from raft_lab import ActionRefused, Cluster, Command, as_server
 from raft_lab.kube import Electors
 from raft_lab.kube.scenarios import CALM
 from raft_lab.kv import KV, EtcdError, KVServer, Put, version
-from raft_lab.kv.protocol.requests import Barrier
+from raft_lab.kv.protocol.requests import Barrier, LeaseExpire, LeaseGrant
 from raft_lab.one_page import Raft
-from raft_lab.raft.state import ReadDone
+from raft_lab.raft.state import Applied, ReadDone, Rejected
 from raft_lab.sim.narration.narrator import narrate
 from sim.explanation_facts import is_true
 
@@ -132,8 +132,10 @@ def test_a_single_server_reads_at_once():
 
 def test_a_page_that_drops_commands_serves_no_read():
     page = page_of(PLAIN.replace("self.append(command)", "self.on_heartbeat_timeout()"))
+    cluster = led_by_s1(page)
     with pytest.raises(EtcdError, match="timed out"):
-        KV(led_by_s1(page)).get("seat")
+        KV(cluster).get("seat")
+    assert cluster["S1"].role.reads == ()  # otherwise, each retry would leave one behind
 
 
 def test_after_a_power_cut_a_page_without_a_no_op_fills_the_store_again():
@@ -144,6 +146,64 @@ def test_after_a_power_cut_a_page_without_a_no_op_fills_the_store_again():
         cluster.restart(server)
     cluster.run(5000)
     assert [cluster[server].machine.data.shown() for server in cluster] == [{"seat": "Ben"}] * 3
+
+
+def test_a_stale_read_needs_no_barrier_and_a_follower_sends_a_strong_one_to_the_leader():
+    cluster = led_by_s1(right_page("forgets-leader"))
+
+    cluster.read("S1", how="local", name="stale")
+    cluster.read("S2", name="strong")
+
+    assert (barriers_in(cluster["S1"].log), answered_reads(cluster)) == ([], ["stale"])
+    assert [(type(answer), answer.leader_id) for answer in cluster.now.transition.answers] == [(Rejected, "S1")]
+
+
+def test_clients_hear_nothing_of_a_barrier_but_still_get_the_answers_of_its_step():
+    cluster = led_by_s1()
+    cluster.propose(Put("seat", "Ben"))
+    written = cluster.now.id
+    cluster.read("S1", name="early")
+    cluster.read("S1", name="late")  # its barrier is proposed in the step that answers the first read
+
+    cluster.deliver_all()
+
+    answers = [answer for step in cluster.history[written + 1 :] for answer in step.transition.answers]
+    assert [(type(answer), answer.index) for answer in answers] == [(Applied, 2), (ReadDone, 3), (ReadDone, 4)]
+    assert cluster["S1"].role.reads == ()
+
+
+@pytest.mark.parametrize(("size", "answered"), [(1, [LeaseExpire()]), (3, [])])
+def test_a_lease_ends_with_one_entry_at_the_leaders_next_heartbeat(size, answered):
+    cluster = led_by_s1(size=size)
+    cluster.propose(LeaseGrant(2, 7))
+    cluster.deliver_all()
+    cluster.heartbeat("S1")
+    cluster.stall(2000)
+    cluster.read("S1", how="local")
+    assert cluster["S1"].log.last_index == 2
+
+    step = cluster.heartbeat("S1")
+    cluster.heartbeat("S1")
+
+    assert [entry.value.op for entry in cluster["S1"].log.after(2)] == [LeaseExpire()]
+    assert [answer.command.op for answer in step.transition.answers] == answered
+
+
+@pytest.mark.parametrize(("has_old_entry", "barriers"), [(True, [3]), (False, [])])
+def test_a_leader_without_a_no_op_adds_one_barrier_if_it_cannot_apply_its_log(has_old_entry, barriers):
+    cluster = led_by_s1(right_page("figure-2"))
+    cluster.propose(Put("seat", "Ben"))
+    cluster.deliver_all()
+    cluster.heartbeat("S1")
+    if has_old_entry:  # S2 gets this entry, but does not hear that it is committed
+        cluster.propose(Put("seat", "Cleo"))
+    cluster.deliver_all()
+    cluster.elect("S2")
+
+    cluster.heartbeat("S2")
+    cluster.heartbeat("S2")
+
+    assert barriers_in(cluster["S2"].log) == barriers
 
 
 def test_what_a_page_cannot_do_is_refused_with_the_reason():
