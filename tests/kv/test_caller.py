@@ -291,12 +291,7 @@ def test_a_write_that_is_in_some_log_may_still_happen(mia):
 
 
 @pytest.mark.parametrize(
-    ("error", "says"),
-    [
-        (Unknown(PUT), "no answer to put x 1 within 0 s"),
-        (Unknown(PUT, 1_500_000), "no answer to put x 1 within 1.5 s"),
-        (Unknown(PUT, 100_000, "Socket closed"), "no answer to put x 1 within 0.1 s (Socket closed)"),
-    ],
+    ("details", "says"), [((), "0 s"), ((1_500_000,), "1.5 s"), ((100_000, "Socket closed"), "0.1 s (Socket closed)")]
 )
-def test_an_unknown_outcome_says_how_long_the_client_waited_and_why_it_stopped(error, says):
-    assert str(error).startswith(f"{says}: it may have happened")
+def test_an_unknown_outcome_says_how_long_the_client_waited_and_why_it_stopped(details, says):
+    assert str(Unknown(PUT, *details)).startswith(f"no answer to put x 1 within {says}: it may have happened")

@@ -125,6 +125,15 @@ def test_a_client_that_has_lost_its_place_while_waiting_does_not_get_the_lock(cl
         Clients(cluster).finish(second)
 
 
+def test_a_waiting_client_keeps_its_place_when_its_value_changes(cluster, store):
+    (_, first), (second, _) = join(cluster, 1), join(cluster, 2)
+    store.put("door/2", "new", ignore_lease=True)
+
+    first.revoke()
+
+    assert Clients(cluster).finish(second) == Turn(b"door/2", 3)
+
+
 def test_a_name_need_not_be_text_even_in_an_error(cluster, store):
     store.put(b"\xff/first")
     process = Clients(cluster).start(concurrency.acquire(b"\xff", (lease := store.lease(60, id=1)).id))

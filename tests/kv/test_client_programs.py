@@ -269,6 +269,13 @@ def test_a_program_that_waits_for_a_watch_continues_once_for_each_batch_of_news(
     assert Clients(cluster).finish(process) == [[b"1"], [b"2"]]
 
 
+def test_a_program_gets_the_news_that_its_watch_has_already_without_a_further_step():
+    KV(cluster := quiet_cluster(1)).put("x", "1")
+    watch = Clients(cluster).watch(WatchCreate("x", start_revision=1))
+
+    assert Clients(cluster).proceed(ForwardingCaller("pod"), doing(watch)).result == [tuple(watch.responses)]
+
+
 def test_watches_are_spread_over_the_members_unless_one_is_named(clients):
     servers = []
     for _ in range(4):
@@ -480,14 +487,14 @@ def test_a_run_with_clients_that_is_opened_again_keeps_each_client_at_its_member
 
 
 def test_only_the_program_whose_session_sends_an_unexpected_command_is_ended(cluster, clients):
-    processes = [clients.start(doing(Pause(5000)), name) for name in ("ann", "bob", "cleo")]
+    processes = [clients.start(doing(Pause(5000)), name) for name in ("ann", "cleo", "bob")]
     clients.at(5000, lambda: None)
 
     cluster.read("S1")
     cluster.propose(PUT)
     cluster.propose(PUT, client="bob", seq=1)
 
-    assert [process.done for process in processes] == [False, True, False]
+    assert [process.done for process in processes] == [False, False, True]
     assert (len(clients.processes), len(clients.others)) == (3, 3)
 
 
@@ -544,6 +551,7 @@ def test_without_the_beginning_programs_are_lost_but_clients_and_watches_go_on()
 
     assert (clients.processes, clients.watches, clients.heard) == ([], [watch], cluster.now)
     assert store.put("x", "2").revision == 3  # in its old session, this would count as a copy of the first command
+    assert len(cluster["S1"].machine.sessions) == 2
     with pytest.raises(ActionRefused, match="beginning of this run was deleted"):
         store.history()
 
@@ -555,8 +563,9 @@ def test_without_the_beginning_pods_wait_until_the_cluster_is_back_at_their_step
     delete_steps_before(cluster, start)
 
     cluster.back()
-    with pytest.raises(ActionRefused, match="go to step 2 first"):
-        clients.next()
+    for use in (clients.next, lambda: clients.start(doing())):
+        with pytest.raises(ActionRefused, match="go to step 2 first"):
+            use()
 
     cluster.goto(2)
     assert (clients.next(), pods.calls) == (None, [("begin",)])

@@ -61,6 +61,7 @@ def test_a_program_gets_each_response_once():
     watch = BaseWatch(WatchCreate("x"))
     first, second, third = changes_at(2), changes_at(3, 4), changes_at(5)
 
+    assert (watch.revision, watch.hand_over()) == (0, ())
     assert watch.take([first, WatchResponse(2), second]) == 2
     assert (watch.hand_over(), watch.hand_over()) == ((first, second), ())
     watch.take([third])

@@ -125,9 +125,25 @@ def test_a_page_does_not_answer_a_read_that_the_engine_has_not_confirmed():
 
 
 def test_a_single_server_reads_at_once():
-    store = KV(Cluster(1, server=as_server(Raft, KVServer)))
+    cluster = Cluster(1, server=as_server(Raft, KVServer))
+    store = KV(cluster)
     store.put("seat", "Ben")
-    assert store.get("seat").kvs[0].value == b"Ben"
+    before_ms = cluster.time_ms
+    assert (store.get("seat").kvs[0].value, cluster.time_ms) == (b"Ben", before_ms)
+
+
+@pytest.mark.parametrize(("commits_both_at_once", "index"), [(False, 2), (True, 3)])
+def test_a_write_behind_a_barrier_neither_delays_the_read_nor_needs_another_barrier(commits_both_at_once, index):
+    cluster = led_by_s1()
+    cluster.read("S1", name="r")
+    for message in cluster.messages if commits_both_at_once else ():
+        cluster.drop(message)
+    cluster.propose(Put("seat", "Ben"))
+
+    cluster.deliver_all()
+
+    [read] = [one for step in cluster.history for one in step.transition.answers if isinstance(one, ReadDone)]
+    assert (read.index, barriers_in(cluster["S1"].log), cluster["S1"].role.reads) == (index, [2], ())
 
 
 def test_a_page_that_drops_commands_serves_no_read():
@@ -204,6 +220,14 @@ def test_a_leader_without_a_no_op_adds_one_barrier_if_it_cannot_apply_its_log(ha
     cluster.heartbeat("S2")
 
     assert barriers_in(cluster["S2"].log) == barriers
+
+
+def test_without_a_no_op_a_terms_first_entry_can_be_a_write_of_the_history():
+    cluster = led_by_s1(right_page("figure-2"))
+    cluster.propose(Put("seat", "Ben"))
+    cluster.deliver_all()
+
+    assert [operation.argument for operation in KV(cluster).history().operations] == [Put("seat", "Ben")]
 
 
 def test_what_a_page_cannot_do_is_refused_with_the_reason():

@@ -82,7 +82,7 @@ def test_addresses_may_be_written_as_etcdctl_takes_them(etcd, connect, given, me
 
 
 @pytest.mark.parametrize(
-    "wrong", ["", "host", ":1", "host:", "host:x", "host:0", "host:65536", "unix:///a:1", "https://a"]
+    "wrong", ["", "host", ":1", "host:", "host:x", "host:0", "host:65536", "host:99999", "unix:///a:1", "https://a"]
 )
 def test_what_is_no_address_is_refused_before_any_channel_is_opened(etcd, wrong):
     with pytest.raises(ValueError, match="is no address: it takes host and port"):
@@ -234,8 +234,8 @@ def test_every_call_waits_for_five_seconds_unless_the_user_chooses_otherwise(etc
     for options, seconds in (({}, 5), ({"timeout": 0.5}, 0.5)):
         lease = connect(**options).lease(10)
 
-        assert lease.keep_alive_once() == 10
-        assert [timeout for _, timeout, _ in etcd.details] == [seconds] * 2
+        assert (lease.keep_alive_once(), lease.revoke().revision) == (10, 1)
+        assert [timeout for _, timeout, _ in etcd.details] == [seconds] * 3
 
 
 @pytest.mark.parametrize("request_", [Range("x"), LeaseKeepAlive(7)], ids=str)
@@ -316,7 +316,7 @@ def test_a_write_goes_to_each_member_at_most_once(etcd, connect):
     assert etcd.asked() == [A, B, C]
 
 
-def test_a_write_that_may_have_happened_is_not_repeated_and_the_next_one_avoids_that_member(etcd, connect):
+def test_a_write_that_may_have_happened_is_not_repeated_and_the_next_one_avoids_that_member(etcd, connect, threads):
     store = connect()
     for channel in etcd.values():
         channel.failures = [SOCKET_CLOSED]
@@ -325,6 +325,8 @@ def test_a_write_that_may_have_happened_is_not_repeated_and_the_next_one_avoids_
         with pytest.raises(Unknown):
             store.put("x")
 
+    etcd[A].watch_calls = [WatchCall(CREATED, COMPACTED)]
+    assert store.watch("x").server == A
     assert (store.put("x").revision, etcd.asked()) == (2, [A, B, C, A])
 
 
