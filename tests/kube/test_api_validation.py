@@ -122,6 +122,7 @@ CONFIGS = {
     "valid keys": ({"data": {".a": "", "A_b-c": ""}, "binaryData": {"b": ""}}, []),
     "dots as keys": ({"data": {".": ""}, "binaryData": {"..": ""}}, ["data[.] Invalid", "binaryData[..] Invalid"]),
     "a slash in a key": ({"binaryData": {"a/b": ""}}, ["binaryData[a/b] Invalid"]),
+    "1 MiB with padding": ({"data": {"a": "ä" * (512 * KIB - 2)}, "binaryData": {"b": "AAAAAA=="}}, []),
     "the same key twice": ({"data": {"a": ""}, "binaryData": {"a": ""}}, ["data[a] Invalid"]),
     "1 MiB": ({"data": {"a": "ä" * (512 * KIB - 3)}, "binaryData": {"b": "AAAAAAAA"}}, []),
     "one byte more": ({"data": {"a": "ä" * (512 * KIB - 3), "c": "x"}, "binaryData": {"b": "AAAAAAAA"}}, [" TooLong"]),
