@@ -20,8 +20,6 @@ from raft_lab.kv.remote.failures import grpc
 from raft_lab.kv.remote.watch import RemoteWatch
 from raft_lab.sim.errors import ActionRefused
 
-"""The status of a member that does not answer."""
-
 _CHANNEL_OPTIONS = [
     ("grpc.max_receive_message_length", -1),
     ("grpc.keepalive_time_ms", 8_000),  # so that a watch notices within 15 seconds when its member hangs
