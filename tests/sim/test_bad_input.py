@@ -20,7 +20,7 @@ from raft_lab import (
     UnknownName,
 )
 from raft_lab.base.files import MAX_FILE_BYTES
-from raft_lab.sim.actions import Crash, Deliver, Partition, SetLatency, Timeout
+from raft_lab.sim.actions import Crash, Deliver, Drop, Partition, SetLatency, Timeout
 from raft_lab.sim.saved.limits import OF_LINES
 from raft_lab.sim.saved.trace import WITH_CLIENTS
 
@@ -152,17 +152,17 @@ def test_waiting_for_no_number_of_milliseconds_is_refused(ms):
         cluster.wait(ms)
 
 
-def test_a_message_to_a_server_that_does_not_exist_is_refused_or_lost():
+def test_a_message_to_a_server_that_does_not_exist_is_lost():
     class Writing(Server):
         def on_election_timeout(self):
             self.send(RequestVote(self.id, "S9", 1, 0, 0))
 
     cluster = Cluster(3, server=Writing)
-    try:
-        cluster.timeout("S1")
-    except HandlerError:
-        return
-    cluster.step(60)
+    cluster.timeout("S1")
+    [message] = cluster.messages
+    with pytest.raises(ActionRefused, match="there is no server 'S9'"):
+        cluster.deliver(message)
+    assert cluster.step().action == Drop(message)
 
 
 @pytest.mark.parametrize("method", ["propose", "transfer_leadership"])

@@ -79,6 +79,12 @@ def test_a_client_goes_first_unless_a_server_is_due_earlier(at_us, is_first):
     assert cluster.next_due() is None
 
 
+def test_a_wait_that_is_no_duration_is_refused_as_such_even_if_something_is_due():
+    cluster = Cluster(1)
+    with pytest.raises(ActionRefused, match="only moves forward"):
+        cluster.perform(Wait(10**16))
+
+
 def test_if_all_servers_are_paused_the_refusal_says_which_to_wake():
     cluster = Cluster(2)
     cluster.pause("S2")

@@ -13,10 +13,13 @@ from raft_lab import (
     Shop,
     Timing,
     UnknownName,
+    as_server,
     with_rules,
     without,
 )
+from raft_lab.one_page import Raft
 from raft_lab.raft import Snapshot
+from raft_lab.raft.messages import RequestVoteReply
 from raft_lab.sim import actions as act
 from raft_lab.sim.errors import NoLeader
 from raft_lab.sim.learners import caught_up_learners
@@ -110,6 +113,8 @@ def test_actions_at_the_edges_of_what_is_possible():
     ]  # fmt: skip
     impossible = {
         "only moves forward": [act.Stall(us) for us in (0, -1, 1.0, THIRTY_YEARS_US + 1)],
+        "a latency is more than 0": [act.SetLatency("S1", "S2", THIRTY_YEARS_US + 1)],
+        "is the leader of term 1": [act.Timeout("S1")],
         "can only be delayed": [act.Delay(request, 0)],
         "not in flight": [act.Delay(replace(request, term=9), 1)],
         "a session has a name": [
@@ -120,6 +125,7 @@ def test_actions_at_the_edges_of_what_is_possible():
         "a read has a name": [act.Read("S1", name) for name in ("", 5, ["r"])],
         "no kind of read": [act.Read("S1", "new", "quick")],
         "needs a name": [act.Boot(""), act.Boot(5)],
+        "without spaces around them": [act.Boot(" S5"), act.Boot("S5 ")],
         "already a server": [act.Boot("S1")],
         "not a voting member": [act.Timeout("S4")],
         "leader stickiness": [act.Silence("S1"), act.Silence("S2")],
@@ -217,6 +223,7 @@ def test_a_change_of_members_is_refused_before_any_server_starts():
     for arguments, error, why in [
         ({}, ActionRefused, "nothing would change"),
         ({"add": ["S9", "S8"]}, UnknownName, r"no server 'S8'.*learners=\{'S8'\}"),
+        ({"remove": "S9"}, UnknownName, "no server 'S9'; the servers are"),
         ({"learners": "S4", "server": "S2"}, ActionRefused, "only a running leader"),
         ({"learners": [f"L{n}" for n in range(23)]}, ActionRefused, "at most 25 servers"),
     ]:
@@ -325,6 +332,7 @@ def test_dropping_by_names_loses_all_different_messages_but_only_one_of_equal_co
         (["S2", "S1"], [vote, reply]),
         (["S2", "S3"], [to_s3]),
         (["S2", "S1", "RequestVoteReply"], [reply]),
+        (["S2", None, RequestVoteReply], [reply]),
         (["S2", None, "RequestVote"], [vote, to_s3, to_s3]),
         (["S2", None, "AppendEntries"], []),
     ]:
@@ -391,3 +399,36 @@ def test_a_cluster_prints_who_leads():
         "S2 is the primary>",
         "no primary>",
     ]
+
+
+def test_without_a_leader_the_advice_names_the_method_that_was_called():
+    cluster = Cluster(2, server=Shop)
+    for method in ("order", "ask"):
+        with pytest.raises(ActionRefused, match=rf"cluster\.{method}\(…"):
+            getattr(cluster, method)("Ben")
+
+
+def test_of_two_leaders_the_one_with_the_later_term_counts_whatever_its_log():
+    cluster = led(without=["no-op"])
+    cluster.elect("S2", voters="S3")
+    assert (roles(cluster), cluster.leader) == ("L1 L2 F2", "S2")
+
+
+def test_a_delay_prints_as_its_call_and_is_20_ms_unless_it_is_given():
+    cluster = Cluster(2)
+    cluster.timeout("S1")
+    assert str(cluster.delay("S1", "S2").action) == f"cluster.delay({cluster.messages[0]!r}, ms=20)"
+
+
+def test_a_server_compacts_only_what_it_has_applied_and_still_has():
+    state = led(1)["S1"]
+    assert "its log has lost" in act.Compact("S1").refused_by(replace(state, last_applied=2))
+    assert act.Compact("S1").refused_by(replace(state, commit_index=2)) is None
+    assert "applied nothing" in act.Compact("S1").refused_by(replace(state, last_applied=0))
+
+
+def test_the_fields_of_a_page_are_dropped_when_another_class_takes_over():
+    page = as_server(Raft)
+    cluster = led(1, server=page)
+    assert cluster.swap(page).world.servers["S1"].extra != {}
+    assert cluster.swap(Server).world.servers["S1"].extra == {}

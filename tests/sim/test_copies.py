@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from raft_lab import Cluster
+from raft_lab import AppendEntries, Cluster, Command, Entry
+from raft_lab.raft import Applied
 from raft_lab.sim import scenarios
+from raft_lab.sim.copies import Copy
 
 
 def prices(cluster: Cluster) -> dict[str, str]:
@@ -51,3 +53,12 @@ def test_a_leader_puts_the_changes_in_one_order_and_its_crash_loses_none() -> No
 
 def test_copies_promise_nothing_that_could_be_broken() -> None:
     assert not to_the_end(scenarios.three_copies()).violations
+
+
+def test_a_copy_has_no_terms_and_no_indexes_and_never_campaigns() -> None:
+    cluster = Cluster(2, server=Copy)
+    step = cluster.propose("set price 10", "S1").step
+    command = Command("set price 10")
+    assert step.transition.answers == (Applied(0, command, "10"),)
+    assert cluster.messages == [AppendEntries("S1", "S2", 0, 0, 0, (Entry(0, command),), 0)]
+    assert cluster.schedule.timers == {}

@@ -1,5 +1,7 @@
 """A director chooses which messages arrive, and skips what is impossible."""
 
+from dataclasses import replace
+
 import pytest
 
 from raft_lab import ActionRefused, Cluster, Server, Shop
@@ -80,3 +82,9 @@ def test_followers_learn_of_a_commit_only_from_the_next_heartbeat():
 )
 def test_an_order_becomes_a_command_that_the_servers_know(server, otherwise, command):
     assert order_for(Cluster(1, server=server), "Ben", 14, otherwise=otherwise) == command
+
+
+def test_a_crashed_server_finishes_no_write():
+    cluster = after_timeouts("S1", rules=["slow disk"]).cluster
+    crashed = Cluster.at(replace(cluster.world, crashed=frozenset({"S1"})))
+    assert (Director(crashed).write().cluster.now.id, Director(cluster).write().cluster.now.id) == (0, 2)

@@ -4,10 +4,25 @@ from dataclasses import replace
 
 import pytest
 
-from raft_lab import Cluster, Command, Entry, Noop, Paxos, Server, Shop, Timing, UnknownName, with_quorums, without
+from raft_lab import (
+    Cluster,
+    Command,
+    Entry,
+    Noop,
+    Paxos,
+    Server,
+    Shop,
+    Timing,
+    TraceError,
+    UnknownName,
+    with_quorums,
+    without,
+)
+from raft_lab.base.values import FrozenMap
 from raft_lab.raft.messages import VoteWithEntries
 from raft_lab.raft.quorums import Quorums
 from raft_lab.sim import scenarios
+from raft_lab.sim.actions import Swap
 from raft_lab.sim.fitting import why_no_swap, why_unfit
 from raft_lab.sim.shop.backup import PrimaryAndBackup
 from raft_lab.sim.start import check_one_leader_per_term, first_world, logs_argument
@@ -141,5 +156,47 @@ def test_a_swap_keeps_the_algorithm_and_the_quorums():
     assert why_no_swap(Paxos, raft) == why_no_swap(Server, paxos) != ""
     assert "the sizes stay" in why_no_swap(with_quorums(Server, elect=3, commit=1), raft)
     assert why_no_swap(Shop, raft) == ""
+    assert (Swap(Paxos).refusal(raft), Swap(Shop).refusal(raft)) == (why_no_swap(Paxos, raft), None)
     with pytest.raises(ValueError, match="needs at least 4 servers"):
         Cluster(3, server=with_quorums(Server, elect=4, commit=1))
+
+
+def test_a_file_whose_class_does_not_fit_its_world_is_refused(tmp_path):
+    Cluster.at(replace(scenarios.snapshot_of_the_talk().world, behaviour=Paxos)).save(tmp_path / "run.json")
+    with pytest.raises(TraceError, match="has a snapshot"):
+        Cluster.load(tmp_path / "run.json")
+
+
+def test_a_new_server_and_a_new_shop_begin_with_what_their_class_needs():
+    cluster = Cluster(1, server=type("Mine", (Server,), {"first_data": FrozenMap({"x": "1"})}))
+    cluster.timeout("S1")
+    cluster.compact("S1")
+    assert Cluster.at(cluster.world.without_old_ghosts()).boot("S2").world.servers["S2"].machine.data == {"x": "1"}
+
+    logs = {"S1": [(1, "buy 14 Ben")]}
+    diary = Cluster(1, server=Shop, logs=logs).world.customers
+    assert Cluster(1, logs=logs).swap(Shop).world.customers == diary != Cluster(1, server=Shop).world.customers
+
+
+def test_logs_say_how_many_servers_there_are_unless_that_is_given():
+    assert (len(Cluster(logs="1 / 1").servers), len(Cluster(logs={}).servers)) == (2, 5)
+
+
+def test_a_world_prints_without_its_ghosts():
+    text = "".join(str(Cluster(1).crash("S1").world).split())
+    assert text.startswith("World(servers={")
+    assert text.endswith("ghosts=Ghosts(…),network={},crashed={'S1'},)")
+
+
+def test_a_cluster_that_is_set_up_by_hand_has_the_given_seed_timing_and_clock():
+    timing = Timing(loss=0.5)
+    cluster = Cluster.at(Cluster(1).world, seed=3, timing=timing, now_us=2000)
+    assert (cluster.seed, cluster.schedule.timing, cluster.time_ms, cluster.was_live) == (3, timing, 2, False)
+    assert "set up by hand" in cluster.code()
+
+
+def test_a_class_that_promises_an_unknown_invariant_is_refused_at_once():
+    mine = type("Mine", (Server,), {"promises": frozenset({"World Peace"})})
+    for start in (lambda: Cluster(1, server=mine), lambda: Cluster(1).swap(mine)):
+        with pytest.raises(ValueError, match="World Peace"):
+            start()

@@ -29,6 +29,7 @@ def test_tab_offers_what_users_need_and_no_plumbing():
 
 
 def test_what_tab_does_not_offer_still_works():
+    assert set(dir(Cluster(3))) & {"lab", *PLUMBING} == {"lab"}
     assert all(hasattr(Cluster(3), name) for name in PLUMBING)
 
 

@@ -134,6 +134,31 @@ def test_after_lost_disks_two_commands_can_be_committed_at_one_index():
     assert (old.reply.index, new.reply.index, new.reply.term) == (2, 2, 2)
     cluster.run_until(committed="new")
     assert (cluster["S1"].commit_index, old.status, new.status) == (2, "committed", "committed")
+    for op in ("later", "even later"):
+        cluster.propose(op)
+        assert new.status == "committed"
+        cluster.run_until(committed=op)
+        assert new.status == "committed"
+
+
+def test_a_vote_tells_a_paxos_leader_whose_entry_it_proposes_again():
+    """S1 and S2 each append "a" at index 3, in terms 1 and 2. S3 hears of S2's, in a vote with a longer log."""
+    cluster = led(5, server=Paxos)
+    director = Director(cluster).heartbeat("S1")
+    cluster.propose("first")
+    of_s1 = cluster.propose("a")
+    director.lose_all().elect("S2", "S4", "S5").lose_all()
+    of_s2 = cluster.propose("a", "S2")
+    cluster.propose("last", "S2")
+    director.lose_all().elect("S3", "S1", "S2").heartbeat("S3")
+    assert (of_s1.reply.index, of_s2.reply.index, cluster.world.ghosts.committed.term(3)) == (3, 3, 3)
+    assert (of_s1.status, of_s2.status) == ("lost", "committed")
+
+
+def test_a_proposal_that_a_snapshot_has_replaced_at_once_is_still_committed():
+    cluster = led(1, server=type("Eager", (Server,), {"compact_above": 0}))
+    proposal = cluster.propose("set x 1")
+    assert (cluster["S1"].log.first_index, known(proposal)) == (3, ("committed", "1", True))
 
 
 # --- Transfers ------------------------------------------------------------------------------------------
@@ -214,3 +239,12 @@ def test_a_read_is_unknown_once_its_server_has_crashed_or_forgotten_it():
 
 def test_a_follower_rejects_a_read():
     assert led().read("S2").status == "rejected"
+
+
+def test_two_requests_have_two_handles_even_if_they_are_the_same_step():
+    cluster = led()
+    start = cluster.now
+    for request in (lambda: cluster.propose("a"), cluster.read, lambda: cluster.transfer_leadership("S2")):
+        handles = [cluster.goto(start) and request() for _ in range(2)]
+        assert handles[0].step is handles[1].step
+        assert len(set(handles)) == 2

@@ -103,6 +103,7 @@ def test_two_customers_get_one_seat_only_with_unsafe_quorums(server, elect, comm
     cluster = relatives.ben_loses_his_seat(with_quorums(server, elect=elect, commit=commit))
     assert (len(cluster.servers), tickets(cluster), set(proposed(cluster))) == (4, winners, {BEN, CLEO})
     assert cluster.messages == []
+    assert cluster[cluster.leader].commit_index == cluster[cluster.leader].log.last_index
 
 
 @pytest.mark.parametrize(("servers", "elect", "commit"), [(4, 2, 2), (5, 2, 3), (5, 3, 2)])
@@ -112,3 +113,14 @@ def test_the_quorums_of_ben_and_his_rival_are_no_larger_than_they_must_be(server
     victory = Cluster.at(next(step.world for step in cluster.history if step.world.servers[rival].is_leader))
     assert [name for name in victory if commands(victory, name) == [BEN]] == list(cluster.servers[:commit])
     assert [name for name in victory if victory[name].voted_for == rival] == list(cluster.servers[-elect:])
+
+
+def test_with_safe_quorums_the_rival_fails_once_and_s1_sells_to_both_in_turn():
+    cluster = relatives.ben_loses_his_seat(with_quorums(Shop, elect=3, commit=3))
+    assert (cluster.world.ghosts.leader_of, roles(cluster)) == ({1: "S1", 3: "S1"}, "L3 F3 F3 F3")
+    assert commands(cluster, "S4") == [BEN, CLEO]
+
+
+def test_a_raft_rival_that_followed_s1_in_their_common_term_leads_again_and_sells_the_seat():
+    cluster = relatives.ben_loses_his_seat(with_quorums(Shop, elect=2, commit=4))
+    assert (cluster.leader, proposed(cluster), tickets(cluster)) == ("S4", [CLEO, BEN, CLEO], ["Ben", "Cleo"])

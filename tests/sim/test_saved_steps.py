@@ -35,8 +35,8 @@ CHANGES = {
     "a snapshot": ({"log": Log(THREE, [B])}, {"log": [THREE, B]}),
     "a waiting message": ({"waiting": (REQUEST,)}, {"waiting": [REQUEST]}),
     "an unfinished write": (
-        {"log": Log(TWO, [A, C]), "disk": Disk(1, "S2", BEFORE.log)},
-        {"log": [{"kept": 3}, C], "disk": [1, "S2", [{"kept": 3}, B]]},
+        {"log": Log(TWO, [A, C]), "disk": Disk(7, "S2", BEFORE.log)},
+        {"log": [{"kept": 3}, C], "disk": [7, "S2", [{"kept": 3}, B]]},
     ),
 }
 
@@ -131,6 +131,13 @@ def test_a_small_file_cannot_describe_a_huge_message(ranges):
         reader_of(write)(number, Message)
 
 
+def test_a_message_may_have_as_many_entries_as_there_are_other_values():
+    write = Writer()
+    message = AppendEntries("S1", "S2", 1, 0, 0, (A, B, C, A), 0)
+    number = write(message)
+    assert reader_of(write)(number, Message) == message
+
+
 @pytest.mark.parametrize("number", [-1, True, "0", None])
 def test_a_value_is_named_by_its_position(number):
     write = Writer()
@@ -207,3 +214,32 @@ def test_a_step_is_played_back_without_the_handlers_of_today(monkeypatch):
     for method in ("step", "crashed", "initial"):
         monkeypatch.setattr(cluster.world.behaviour, method, None)
     packed_and_played_back(cluster)
+
+
+def test_if_todays_state_machine_fails_on_an_entry_the_data_stays_as_it_was(monkeypatch):
+    cluster = Cluster(1, server=type("Mine", (Server,), {}))
+    cluster.timeout("S1")
+    step, write = cluster.propose("set x 1").step, Writer()
+    data = pack(step, write)
+    before = step.parent.world
+    monkeypatch.setattr(before.behaviour, "apply_command", lambda *_: 1 / 0)
+    after = perform(step.parent, step.action, data, reader_of(write), 0).world.servers["S1"]
+    assert (after.last_applied, after.machine) == (2, before.servers["S1"].machine)
+
+
+def test_a_machine_follows_from_the_applied_entries_even_if_more_are_committed():
+    class AppliesLate(Server):
+        def on_heartbeat_timeout(self):
+            self.log = self.log.append(Entry(1, Command("add x a")))
+            self.commit_index = self.log.last_index
+
+        def on_quorum_timeout(self):
+            self.last_applied += 1
+            self.apply_command(self.log.entry(self.last_applied).value)
+
+    cluster = Cluster(1, server=AppliesLate)
+    cluster.checks_invariants = False
+    for call in (cluster.timeout, cluster.heartbeat, cluster.heartbeat, cluster.check_quorum, cluster.check_quorum):
+        call("S1")
+    assert cluster["S1"].machine.data == {"x": "aa"}
+    assert not any("machine" in changes for changes, *_ in packed_and_played_back(cluster))

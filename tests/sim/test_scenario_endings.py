@@ -322,6 +322,8 @@ def test_the_far_leader_has_the_timeouts_of_etcd_and_hands_over_to_frankfurt():
     assert (timing.election_timeout_us, timing.heartbeat_us) == ((1_000_000, 2_000_000), 100_000)
     assert list(timing.regions.values()) == ["Sydney", "Frankfurt", "Frankfurt", "London", "London"]
     assert (len(cluster.servers), cluster.world.ghosts.leader_of) == (5, {1: "S1", 2: "S2"})
+    [transfer] = [step for step in cluster.history if step.action and step.action.verb == "transfer_leadership"]
+    assert transfer.world.ghosts.committed.last_index == 2
 
 
 @pytest.mark.parametrize(

@@ -6,10 +6,12 @@ from dataclasses import replace
 import pytest
 
 from raft_lab import Cluster, RequestVote, Server, Timing
+from raft_lab.raft.state import ClientRequest
 from raft_lab.sim import flights
-from raft_lab.sim.actions import Deliver, Drop, Duplicate, Timeout
+from raft_lab.sim.actions import Deliver, Drop, Duplicate, Propose, Timeout
 from raft_lab.sim.choices import Choices
 from raft_lab.sim.flights import Backlog, Flight
+from raft_lab.sim.regions import REGIONS, one_way_us
 from raft_lab.sim.schedule import Draws, Schedule, draw
 
 
@@ -79,6 +81,17 @@ def test_a_server_without_a_region_has_the_usual_latency():
     assert [schedule.latency_us(*link) for link in (("S2", "S1"), ("S1", "S3"), ("S3", "S1"))] == [52_500, None, None]
 
 
+def test_the_round_trips_between_regions_stay_those_with_which_runs_were_saved():
+    """They are Azure's medians; see `sim/regions.py`."""
+    assert {a: [one_way_us(a, b) / 500 for b in REGIONS] for a in REGIONS} == {
+        "Frankfurt": [1, 17, 265, 235, 95],
+        "London": [17, 1, 260, 229, 79],
+        "Sydney": [265, 260, 1, 105, 203],
+        "Tokyo": [235, 229, 105, 1, 171],
+        "Virginia": [95, 79, 203, 171, 1],
+    }
+
+
 # --- What is due next -----------------------------------------------------------------------------------
 
 
@@ -145,6 +158,15 @@ def test_of_several_copies_the_one_that_is_due_first_is_meant():
     assert [flight.serial for flight in cluster.schedule.flights] == [1, 3]
 
 
+def test_a_release_is_for_the_held_copy_and_not_for_one_that_is_due_earlier():
+    cluster = exact()
+    cluster.timeout("S1")
+    cluster.hold("S1", "S2")
+    cluster.duplicate("S1", "S2")
+    cluster.release("S1", "S2")
+    assert [flight.held for flight in cluster.schedule.flights] == [False, False]
+
+
 def test_releasing_a_message_that_is_not_held_changes_nothing():
     cluster = exact()
     before = cluster.timeout("S1").schedule
@@ -160,6 +182,12 @@ def test_a_timer_that_runs_out_begins_again_only_on_its_own_server():
     cluster.wait(1)
     cluster.timeout("S2")
     assert [timer.from_us for timer in cluster.schedule.timers.values()] == [0, 1000, 0]
+
+
+def test_an_action_without_a_time_happens_at_time_zero():
+    world = Timeout("S1").perform(Cluster(1).world).world
+    for done in (Propose("S1", "a").perform(world), world.let("S1", ClientRequest("a"))):
+        assert done.world.servers["S1"].log.entry(2).value.time_us == 0
 
 
 def test_a_heartbeat_that_changes_no_state_still_resets_the_timer():

@@ -86,7 +86,7 @@ DIFFERENCES = {
     "a voting rule": (mine(may_vote_for=own_method), "is_changed_raft has_own_voting_rule"),
     "a commit rule": (mine(may_commit=own_method), "is_changed_raft has_standard_commit_rule"),
     "a configuration": (mine(configuration=property(own_method)), "is_changed_raft uses_latest_configuration"),
-    "a clock": (mine(on_election_timeout=with_a_clock), "is_changed_raft reads_its_clock"),
+    "a clock": (mine(on_election_timeout=with_a_clock, on_silence=own_method), "is_changed_raft reads_its_clock"),
     "a state machine": (mine(apply=own_method), "has_own_program changes_only_the_program"),
     "and a rule less": (without(mine(apply=own_method), "no-op"), "has_own_program is_changed_raft"),
 }
@@ -120,6 +120,10 @@ def test_declared_values_and_their_defaults():
         "Raft",
         False,
     )
+
+
+def test_the_first_data_of_your_own_program_is_frozen():
+    assert hash(ServerTraits(mine(apply=own_method, first_data={"x": [1]})).first_data)
 
 
 def test_example_commands_replace_the_usual_ones_in_turn():

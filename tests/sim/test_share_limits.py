@@ -59,7 +59,7 @@ def test_in_python_a_clock_may_be_as_slow_as_it_likes():
     assert Cluster.from_share("raft-lab:1;3;speeds=S1:0.0001").schedule.timing.speeds == {"S1": 0.0001}
 
 
-def test_the_limits_are_those_of_the_manual():
+def test_the_limits_stay_so_that_shared_runs_keep_opening():
     unlimited = float("inf")
     assert Limits(16_000, 4_000, 10_000, 200_000, 10_000, 700, 24, False) == OF_LINKS
     assert Limits(10**7, 10**7, 10**6, 5 * 10**7, unlimited, 10**6, unlimited, True) == OF_LINES
@@ -154,12 +154,26 @@ def test_a_first_situation_keeps_its_schedule_and_the_order_of_its_servers_and_m
         unpacked(cluster, replace(OF_LINKS, max_messages=3))
 
 
-def test_a_word_that_has_lost_its_end_is_damaged():
+def test_the_line_decides_the_seed_and_the_timing_of_a_first_situation():
+    step = Cluster(1).run(1)
+    _, schedule = situation.unpack(situation.pack(step.world, step.schedule), Server, 9, Timing(loss=0.5), OF_LINKS)
+    assert (schedule.seed, schedule.timing.loss, schedule.now_us) == (9, 0.5, 1000)
+
+
+def test_a_line_raises_the_limit_of_steps_to_its_own_length(monkeypatch):
+    monkeypatch.setattr(Cluster, "_step_limit", 2)  # the usual one is too high for a test
+    assert Cluster.from_share("raft-lab:1;1;timeout:S1;step:3").step_limit == 4
+    assert Cluster.from_share("raft-lab:1;1;step:1").step_limit == 2
+
+
+def test_a_word_that_has_lost_its_end_or_has_other_characters_is_damaged():
     cluster = Cluster(2)
     word = situation.pack(cluster.world, cluster.schedule)
     for lost in range(1, 6):
         with pytest.raises(Unreadable, match="damaged"):
             situation.unpack(word[:-lost], Server, 0, Timing(), OF_LINKS)
+    with pytest.raises(Unreadable, match="damaged"):
+        situation.unpack(f"{word[:5]}!!!!{word[5:]}", Server, 0, Timing(), OF_LINKS)
 
 
 TWO = Cluster(2).world

@@ -1,12 +1,17 @@
 """How share lines and links spell each action and setting."""
 
+import hashlib
+from dataclasses import replace
+
 import pytest
 
-from raft_lab import Cluster, Paxos, Server, Shop, TraceError, with_quorums, with_rules
+from raft_lab import ActionRefused, Cluster, Paxos, Server, Shop, TraceError, with_quorums, with_rules
 from raft_lab.base.files import Unreadable
+from raft_lab.search.memo import MemoizedServer
 from raft_lab.sim.actions import Arguments, Instruct, Propose
 from raft_lab.sim.saved import links, share
 from raft_lab.sim.saved.action_text import action_text, read_action
+from raft_lab.sim.saved.class_table import MODULES, SERVERS
 from raft_lab.sim.saved.limits import OF_LINKS
 from raft_lab.sim.saved.pasted import line_in
 from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name, server_named, servers_by_name
@@ -131,6 +136,7 @@ def test_rules_that_belong_to_a_class_are_not_settings():
         ("logs=S1:1", "a log looks like"),
         ("logs=S1:x.y", "a log looks like"),
         ("from=1AAAA;logs=S1:1.x", "no setting 'logs'"),
+        ("from=0AAAA", "has version '0'"),
         ("zoom=1;colour=2", "no setting 'colour'"),
         ("seed=1=2", "seed is '1=2'"),
         ("step:0", "no action 'step:0'"),
@@ -301,3 +307,30 @@ def test_a_class_of_yours_keeps_its_name_unless_we_have_one_like_it():
 def test_a_saved_violation_is_about_the_servers_that_it_names():
     saved = Violation("Election Safety", "S10 and S2's rival, a.b, both lead")
     assert with_servers(saved, ["S1", "S2", "S10", "0", "a.b", "a+b"]).servers == ("S2", "S10", "a.b")
+
+
+def test_a_cluster_whose_servers_are_not_a_class_cannot_be_shared_or_switched():
+    cluster = Cluster.at(replace(Cluster(1).world, behaviour=MemoizedServer(Server)))
+    with pytest.raises(TraceError, match="does not begin with a new cluster"):
+        cluster.share()
+    with pytest.raises(TraceError, match="subclass of Server can be shared"):
+        share.beginning(cluster.now)
+    with pytest.raises(ActionRefused, match="not a Server class"):
+        cluster.switch("no-op", on=False)
+
+
+def test_the_end_of_a_link_is_a_hash_of_the_clock_and_of_each_servers_term_last_entry_and_commit_index():
+    cluster = Cluster(1, logs={"S1": [(1, "a"), (2, "b"), (2, "c"), (2, "d")]})
+    state = replace(cluster["S1"], current_term=7, commit_index=3, last_applied=1)
+    step = Cluster.at(cluster.world.with_state(state), now_us=50).now
+    assert share.ending(step) == f"end={hashlib.sha256(b'[50, [7, 2, 4, 3]]').hexdigest()[:6]}"
+
+
+def test_the_names_that_saved_runs_can_contain_are_never_withdrawn():
+    names = """
+        Paxos OwnTerms Copy SwitchesAtOnce PrimaryAndBackup PaxosShop Shop OnePage OnePageShop KVServer RaftWithOrders
+        ForgetsSessions MosShop ShopOnCall ShopWithoutADisk HastyShop JonasShop AttackedShop AttackedPaxosShop
+    """
+    numbered = {"TheosShop": "012345", "Suspect": "123", "SuspectShop": "123", "MosShop": "12345"}
+    assert SERVERS.keys() >= {*names.split(), *(name + n for name, numbers in numbered.items() for n in numbers)}
+    assert MODULES.keys() >= {*SERVERS, "Clients", "Electors", "Program", "EXTENDED", "KINDS"}

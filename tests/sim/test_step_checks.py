@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from raft_lab import Cluster, Server, Shop
+from raft_lab import Cluster, Server, Shop, Timing
 from raft_lab.sim import scenarios
 from raft_lab.sim.invariants.registry import Invariant, Reason, Scope
 from raft_lab.sim.tape import Step, Violation
@@ -58,7 +58,7 @@ def test_after_a_lost_disk_every_violation_says_so_and_the_widest_comes_first():
     assert found[0].reason == "broken Raft keeps its promises only if no server loses its disk, but S2 and S3 did."
 
 
-def test_in_a_whole_world_each_server_and_each_pair_is_checked_once():
+def test_in_a_whole_world_each_server_is_checked_once():
     world = scenarios.before_the_move().world
     leader = world.servers["S1"]
     assert broken_in(world) == []
@@ -68,6 +68,15 @@ def test_in_a_whole_world_each_server_and_each_pair_is_checked_once():
     found = [(violation.invariant, *sorted(violation.servers)) for violation in broken_in(world)]
     assert [names for invariant, *names in found if invariant == "Index Order"] == [["S1"]]
     assert [names for invariant, *names in found if invariant == "Election Safety"] == [["S1", "S2"], ["S1", "S3"]]
+
+
+@pytest.mark.parametrize("odd_one", ["S1", "S2", "S3"])
+def test_in_a_whole_world_a_log_is_compared_with_each_other_log(odd_one):
+    world = Cluster(3, logs=dict.fromkeys(["S1", "S2", "S3"], ((1, "a"),))).world
+    other_log = Cluster(3, logs={odd_one: [(1, "b")]})[odd_one]
+    found = broken_in(world.with_state(other_log))
+    pairs = [set(violation.servers) for violation in found if violation.invariant == "Log Matching"]
+    assert pairs == [{odd_one, other} for other in world.servers if other != odd_one]
 
 
 @pytest.mark.parametrize("early", ["timeout", "silence"])
@@ -88,6 +97,21 @@ def test_a_lease_promises_nothing_after_a_user_has_let_a_timer_run_out_early(ser
     harms = [(found.invariant, found.reason.rpartition(". ")[2]) for found in read.step.violations]
     assert read.status == "done"
     assert harms == ([("Sold Means Sold", "A lease is not safe if a timer runs out early.")] if server is Shop else [])
+
+
+@pytest.mark.parametrize(("waited_us", "is_excused"), [(149_999, True), (150_000, False), (150_001, False)])
+def test_a_timer_is_early_only_within_the_shortest_election_timeout(waited_us, is_excused):
+    timing = Timing(speeds={"S1": 0.1})  # this clock makes S1 trust its lease for too long
+    cluster = Cluster(3, timing=timing, rules=["leader stickiness"], without=["read-index round"])
+    cluster.elect("S1")
+    cluster.deliver_all()
+    cluster.partition({"S1"})
+    cluster.stall(waited_us / 1000)
+    cluster.silence("S3")
+    cluster.elect("S2")
+    cluster.deliver_all()
+    assert bool(cluster.read("S1", how="lease").step.violations) != is_excused
+    assert cluster.read("S1").step.violations  # another kind of read has no such excuse
 
 
 def test_a_cluster_can_skip_the_checks():

@@ -5,10 +5,14 @@ import json
 import pickle
 
 import pytest
+from IPython.lib.pretty import pretty
 
 from raft_lab import Cluster, RaftLabError, Server, TraceError, UnknownName
+from raft_lab.kube import Electors
+from raft_lab.kv import KVServer
 from raft_lab.sim.actions import Instruct, Propose, Timeout
 from raft_lab.sim.cluster.history import step_code
+from raft_lab.sim.recording import Record
 from raft_lab.sim.saved import links, trace
 from raft_lab.sim.saved.values import encode
 from raft_lab.sim.schedule import Schedule
@@ -100,6 +104,21 @@ def test_code_names_a_message_by_its_position_only_if_its_kind_is_not_enough():
         "cluster.step()",
     ]
     assert (step_code(cluster.tape.start), step_code(cluster.now)) == ("", "cluster.step()")
+
+
+def test_code_names_the_kind_of_a_message_that_is_the_only_one_of_its_kind():
+    cluster = Cluster(2)
+    for name in ("S1", "S2", "S2"):
+        cluster.timeout(name)
+    cluster.deliver("S1", "S2")
+    assert step_code(cluster.drop(cluster.messages[-1])) == "cluster.drop('S2', 'S1', 'RequestVoteReply')"
+
+
+def test_a_cell_breaks_a_steps_sentence_between_words():
+    step = Cluster(3).timeout("S1")
+    lines = pretty(step).splitlines()
+    assert (" ".join(lines), len(lines)) == (repr(step), 2)
+    assert len(lines[0]) <= 88 < len(f"{lines[0]} {lines[1].split()[0]}")
 
 
 def test_without_clients_their_requests_count_as_a_users_and_instructions_are_left_out():
@@ -252,3 +271,27 @@ def test_a_file_that_ends_within_its_first_words_was_cut_short(tmp_path, text, w
     (tmp_path / "run.json").write_text(text, encoding="utf-8")
     with pytest.raises(TraceError, match=why):
         Cluster.load(tmp_path / "run.json", Server)
+
+
+def test_an_old_file_with_an_unknown_action_names_it(tmp_path):
+    with pytest.raises(TraceError, match="its step 1 is 'record', but there is no such action"):
+        of_version_1(tmp_path / "run.json", (0, Record(Cluster(1)["S1"], "", "")), cursor=0)
+
+
+@pytest.mark.parametrize("with_clients", [True, False])
+def test_a_file_has_the_instructions_to_clients_only_if_it_is_saved_with_them(tmp_path, with_clients):
+    pods = Electors(Cluster(1, server=KVServer))
+    cluster = pods.cluster
+    cluster.run_until(leader=True)
+    pods.start("a")
+    cluster.name("instructed")
+    pods.run(0.1)
+    cluster.save(tmp_path / "run.json", with_clients=with_clients)
+    loaded = Cluster.load(tmp_path / "run.json")
+
+    kept = [step for step in cluster.history if with_clients or not isinstance(step.action, Instruct)]
+    assert any(isinstance(step.action, Propose) and step.timed for step in kept)
+    assert [(step.action, step.timed) for step in loaded.history] == [
+        (step.action, step.timed if with_clients else step.is_by_servers) for step in kept
+    ]
+    assert (loaded.world, loaded.differs) == (cluster.world, "")

@@ -173,6 +173,8 @@ def test_messages_and_disks_take_the_time_that_they_take_whatever_the_clocks_sho
     one, other = (Cluster(3, seed=4, rules=["slow disk"], timing=Timing(speeds=s)) for s in ({}, speeds))
     for cluster in (one, other):
         cluster.timeout("S1")
+    assert one.schedule.timers["S1", "disk"] == other.schedule.timers["S1", "disk"]
+    for cluster in (one, other):
         cluster.write_disk("S1")
     assert [f.due_us for f in one.schedule.flights] == [f.due_us for f in other.schedule.flights]
 
