@@ -2,7 +2,7 @@
 
 import pytest
 
-from raft_lab import ActionRefused, Cluster, Paxos, Server, Timing, with_quorums
+from raft_lab import ActionRefused, Cluster, Paxos, Server, Timing, TraceError, with_quorums
 from raft_lab.sim.actions import Propose, Timeout, Wait
 from raft_lab.sim.cluster import long_runs
 from raft_lab.sim.cluster.long_runs import expected_steps, why_too_long, with_progress
@@ -111,7 +111,7 @@ def test_a_run_may_have_exactly_as_many_steps_as_its_limit():
         cluster.step(6)
     assert (cluster.now.id, cluster.step(5).id) == (0, 5)
     cluster.driver = object()  # a cluster that is served deletes its old steps instead
-    assert cluster.step().id == 6
+    assert cluster.step().id == cluster.goto(6).id == 6
 
 
 def test_a_step_by_hand_on_the_tape_makes_no_room_for_a_timed_one():
@@ -279,3 +279,24 @@ def test_a_command_is_awaited_if_only_a_vote_has_told_a_paxos_candidate_of_it():
     cluster.wipe("S1")
     assert "no server has" not in refusal(cluster, committed="a")
     assert "no server has" in refusal(cluster, committed="b")
+
+
+def test_handing_over_is_not_suggested_if_any_leader_will_do():
+    cluster = Cluster(5)
+    cluster.elect("S1")
+    assert "transfer_leadership" not in refusal(cluster, leader=True)
+    with pytest.raises(ActionRefused, match="a whole number above 0"):
+        cluster.run_until(leader=True, max_steps=0)
+
+
+def test_a_live_run_is_not_shared_with_its_clients_if_they_would_not_repeat_it():
+    cluster = led(1)
+    cluster.was_live = True
+    assert cluster.share(with_clients=True)
+    cluster.clients = OneRequest(5)
+    cluster.step()
+    assert cluster.share()
+    with pytest.raises(TraceError, match="clients would not do the same again"):
+        cluster.share(with_clients=True)
+    cluster.was_live = False
+    assert cluster.share(with_clients=True)

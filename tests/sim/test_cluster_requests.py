@@ -187,11 +187,14 @@ def test_only_a_strong_read_is_checked_for_freshness():
 @pytest.mark.parametrize("extra_us", [-1, 0, 1])
 def test_a_lease_must_be_shorter_than_the_shortest_election_timeout(extra_us):
     cluster = led(1, timing=Timing(election_timeout_us=(Server.lease_us + extra_us, 10**6)))
+    shortest_ms = (Server.lease_us + extra_us) / 1000
     assert cluster.read().status == "done"
     if extra_us > 0:
         assert cluster.read(how="lease").status == "done"
     else:
-        with pytest.raises(ActionRefused, match=f"a lease of {Server.lease_us // 1000} ms is not safe"):
+        with pytest.raises(
+            ActionRefused, match=f"a lease of {Server.lease_us // 1000} ms is not safe .* {shortest_ms:g} ms"
+        ):
             cluster.read(how="lease")
 
 

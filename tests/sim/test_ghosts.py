@@ -126,6 +126,12 @@ def test_a_crash_takes_back_the_votes_that_were_not_on_the_disk(disk, terms_left
     assert [[term for voter, term in votes if voter == name] for name in names] == [[1, 2, 3], terms_left, [1, 2, 3]]
 
 
+def test_a_cluster_tells_the_ghosts_of_a_crash():
+    cluster = Cluster(3, rules=["slow disk"])
+    assert cluster.timeout("S1").world.ghosts.votes == {("S1", 1): "S1"}
+    assert cluster.crash("S1").world.ghosts.votes == {}
+
+
 def test_a_read_must_see_what_is_committed_when_it_begins():
     assert after(state(2)).begin_read("early").observe(state(4), Server).begin_read("late").reads == {
         "early": 2,

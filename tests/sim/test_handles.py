@@ -37,6 +37,14 @@ def test_each_proposal_gets_its_own_result_as_soon_as_its_entry_is_committed():
     assert known(first) == ("unknown", None, False)
 
 
+def test_a_command_that_is_committed_together_with_a_later_one_is_answered():
+    cluster = led()
+    first, _ = cluster.propose("a"), cluster.propose("b")
+    Director(cluster).lose_all().heartbeat("S1")
+    assert {step.world.servers["S1"].commit_index for step in cluster.history} == {0, 1, 3}
+    assert first.is_answered
+
+
 def test_a_refusal_is_an_answer():
     proposal = led().propose("set x 1", "S2")
     assert (known(proposal), repr(proposal)) == (("rejected", None, True), "<'set x 1' at S2: rejected>")
@@ -95,6 +103,17 @@ def test_an_entry_is_followed_back_through_two_elections_to_its_proposal():
     assert comes_from(entry, 2, Entry(1, entry.value), path)
     assert not comes_from(entry, 2, Entry(1, Command("b")), path)
     assert not comes_from(entry, 2, Entry(4, entry.value), path)
+    assert comes_from(Entry(9, entry.value), 2, Entry(1, entry.value), path)  # nothing points to another proposal
+
+
+def test_an_entry_that_skips_a_term_does_not_come_from_a_proposal_of_that_term():
+    cluster = led(5, server=Paxos)
+    director = Director(cluster).heartbeat("S1")
+    cluster.propose("first")
+    cluster.propose("a")
+    director.lose_all().elect("S2", "S4", "S5").lose_all().elect("S3", "S1", "S4")
+    entry = cluster["S3"].log.entry(3)
+    assert [comes_from(entry, 3, Entry(term, entry.value), cluster.history) for term in (1, 2)] == [True, False]
 
 
 def test_a_server_without_raft_is_done_at_once():

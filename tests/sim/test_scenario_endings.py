@@ -271,9 +271,15 @@ def test_the_figures_of_the_talk_have_its_commands():
 
 @pytest.mark.parametrize(
     ("name", "first_logs"),
-    [("log_conflict", "1 122 1"), ("divergent_logs", "13 12 13"), ("snapshot_of_the_talk", "112 112 112")],
+    [
+        ("log_conflict", "1 122 1"),
+        ("divergent_logs", "13 12 13"),
+        ("snapshot_of_the_talk", "112 112 112"),
+        ("longer_but_older", "11111 12 12"),
+        ("two_datacentres", "- - -"),
+    ],
 )
-def test_the_logs_that_a_leader_repairs(name, first_logs):
+def test_the_logs_with_which_a_scenario_begins(name, first_logs):
     assert logs(Cluster.at(played(name).tape.start.world)) == first_logs
 
 

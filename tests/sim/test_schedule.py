@@ -70,6 +70,12 @@ def test_loss_and_duplication_each_work_without_the_other(setting):
         assert [cluster.step().action for _ in range(3)] == [Duplicate(request), Deliver(request), Deliver(request)]
 
 
+def test_a_copy_that_a_user_makes_is_not_lost():
+    cluster = exact(loss=0.999)
+    cluster.timeout("S1")
+    assert [flight.lost for flight in cluster.duplicate("S1", "S2").schedule.flights] == [True, False]
+
+
 def test_the_usual_timing():
     assert Timing() == Timing(
         election_timeout_ms=(150, 300), heartbeat_ms=50, latency_ms=(5, 15), disk_ms=(1, 5), loss=0, duplication=0

@@ -147,9 +147,11 @@ def test_a_first_situation_keeps_its_schedule_and_the_order_of_its_servers_and_m
     cluster.run(1)
     cluster.timeout("c")
     cluster.timeout("a")
+    cluster.drop("a", "b")
+    cluster.duplicate("a", "c")
     world, schedule = unpacked(cluster, replace(OF_LINKS, max_messages=4))
     assert (world, schedule) == (cluster.world, cluster.schedule)
-    assert (list(world.servers), [m.src for m in world.network]) == (["c", "b", "a"], ["c", "c", "a", "a"])
+    assert (list(world.servers), [m.src for m in world.network]) == (["c", "b", "a"], ["c", "c", "a"])
     with pytest.raises(Unreadable, match="more than 3 messages"):
         unpacked(cluster, replace(OF_LINKS, max_messages=3))
 

@@ -159,7 +159,9 @@ def test_a_line_still_opens_if_its_logs_would_need_two_leaders_in_a_term():
 
 def test_only_a_cluster_at_its_very_beginning_is_new():
     waited = Cluster(3).run(1)
-    for cluster in (Cluster.resume(waited.world, waited.schedule), Cluster.at(Cluster(3).cut("S1", "S2").world)):
+    falling_terms = replace(Cluster(1, server=Paxos, logs={"S1": [(2, "a"), (1, "b")]}).world, behaviour=Server)
+    by_hand = map(Cluster.at, (Cluster(3).cut("S1", "S2").world, falling_terms))
+    for cluster in (Cluster.resume(waited.world, waited.schedule), *by_hand):
         assert ";from=1" in share.part(cluster.now)
 
 
@@ -177,12 +179,24 @@ def test_a_line_with_clients_notices_a_change_that_ends_in_the_same_terms_and_in
     cluster.propose("set x 1", "S1")
     line = cluster.share(with_clients=True)
     assert Cluster.from_share(line).differs == ""
-    with pytest.raises(TraceError, match="lost or changed"):
-        Cluster.from_share(line.replace("x+1", "x+2"))
+    for other in "23456789":
+        with pytest.raises(TraceError, match="lost or changed"):
+            Cluster.from_share(line.replace("x+1", f"x+{other}"))
     with pytest.raises(TraceError, match="lost or changed"):
         Cluster.from_share(line[:-1])
     old = Cluster.from_share(line.replace("raft-lab:2", "raft-lab:1"))  # version 1 has no hash of the line
     assert (old.now.action, old.differs) == (Propose("S1", "set x 1"), "")
+
+
+def test_a_way_can_switch_rules():
+    cluster, follower = Cluster(1), Cluster(1)
+    cluster.switch("pre-vote", on=True)
+    follower.follow_way(cluster.share_way())
+    assert follower.world == cluster.world
+
+
+def test_a_cluster_that_starts_with_your_class_has_no_link():
+    assert "needs the class Mine" in links.why_no_link(Cluster(1, server=type("Mine", (Server,), {})).now)
 
 
 def test_a_way_must_lead_to_the_same_situation():

@@ -13,7 +13,7 @@ from raft_lab.kv import KVServer
 from raft_lab.sim.actions import Instruct, Propose, Timeout
 from raft_lab.sim.cluster.history import step_code
 from raft_lab.sim.recording import Record
-from raft_lab.sim.saved import links, trace
+from raft_lab.sim.saved import links, share, trace
 from raft_lab.sim.saved.values import encode
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.tape import Step, Violation
@@ -107,11 +107,12 @@ def test_code_names_a_message_by_its_position_only_if_its_kind_is_not_enough():
 
 
 def test_code_names_the_kind_of_a_message_that_is_the_only_one_of_its_kind():
-    cluster = Cluster(2)
+    cluster = Cluster(3)
     for name in ("S1", "S2", "S2"):
         cluster.timeout(name)
-    cluster.deliver("S1", "S2")
+    assert step_code(cluster.deliver("S1", "S2")) == "cluster.deliver('S1', 'S2')"
     assert step_code(cluster.drop(cluster.messages[-1])) == "cluster.drop('S2', 'S1', 'RequestVoteReply')"
+    assert step_code(cluster.drop("S1", "S3")) == "cluster.drop('S1', 'S3')"
 
 
 def test_a_cell_breaks_a_steps_sentence_between_words():
@@ -131,7 +132,7 @@ def test_without_clients_their_requests_count_as_a_users_and_instructions_are_le
         return [getattr(move, "action", move) for move in last.moves(**options)]
 
     assert (moves(), moves(with_clients=True)) == ([2, request], [1, instruction, 2])
-    assert step_code(last.parent.parent) == ""
+    assert (step_code(last.parent.parent), share.part(last.parent.parent)) == ("", None)
 
 
 def test_violations_with_the_same_name_and_reason_are_equal_and_print_only_these():
