@@ -4,7 +4,6 @@ A log is written as the terms of its entries, so "112" has two entries of term 1
 appends a no-op.
 """
 
-import functools
 import inspect
 
 import pytest
@@ -19,9 +18,8 @@ from sim.summaries import commands, in_flight, logs, proposed, roles
 NAMES = [name for name in scenarios.__all__ if inspect.isfunction(getattr(scenarios, name))]
 
 
-@functools.cache
 def played(name: str, server: type[Server] | None = None) -> Cluster:
-    """Return a scenario. All tests share it, so they must not change it."""
+    """Return a scenario, with its own default class unless one is given."""
     scenario = getattr(scenarios, name)
     return scenario() if server is None else scenario(server=server)
 
@@ -410,6 +408,8 @@ def test_the_customers_of_figure_8_want_the_same_seat():
     cluster = played("figure_8_with_orders")
     assert proposed(cluster) == ["buy 7 Mia", "buy 20 Ben", "buy 20 Cleo"]
     assert cluster.world.behaviour is Shop  # the rule that it needs for a while is off again
+    with_the_rule = with_rules(Shop, "one entry a message")
+    assert {step.world.behaviour for step in played("figure_8_with_orders", with_the_rule).history} == {with_the_rule}
 
 
 @pytest.mark.parametrize("name", ["two_leaders_one_ticket", "moving_house"])
