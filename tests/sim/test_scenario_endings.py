@@ -133,38 +133,6 @@ IN_FLIGHT = {
 }
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_a_scenario_ends_with_the_leaders_logs_links_and_messages_of_its_story(name):
-    cluster = played(name)
-    assert cluster.world.cuts == CUTS.get(name, set())
-    if name in ENDINGS:
-        assert (roles(cluster), logs(cluster), cluster.world.ghosts.committed.last_index) == ENDINGS[name]
-    if name in IN_FLIGHT:
-        assert in_flight(cluster) == IN_FLIGHT[name]
-
-
-# --- The class that a scenario gets ---------------------------------------------------------------------
-
-
-class Kiosk(Shop):
-    """A shop that no scenario has as its default."""
-
-
-class TakesOrders(Server):
-    takes_orders = True
-
-
-@pytest.mark.parametrize("name", NAMES)
-def test_a_scenario_uses_the_class_that_it_gets(name):
-    class_or_copy = type("Mine", (Copy,), {}) if name in ("only_copy", "three_copies") else Shop
-    if name.startswith(("copies_with", "snapshot_of_the_talk", "log_conflict")):  # their commands are not orders
-        class_or_copy = TakesOrders
-    cluster = played(name, class_or_copy)
-    assert base(cluster.world.behaviour) is class_or_copy
-    if name in ENDINGS and name not in ("cable_start", "half_switched"):  # their defaults are not Raft
-        assert (roles(cluster), logs(cluster)) == ENDINGS[name][:2]
-
-
 # A server, its commands in the standard state machine, and its commands in a shop
 COMMANDS = [
     ("committed_without_s3", "S2", "set x 1", "buy 14 Ben"),
@@ -199,10 +167,44 @@ COMMANDS = [
 ]
 
 
-@pytest.mark.parametrize(("name", "server", "plain", "orders"), COMMANDS, ids=[" ".join(row[:2]) for row in COMMANDS])
-def test_a_shop_gets_orders_in_place_of_the_plain_commands(name, server, plain, orders):
-    assert ", ".join(commands(played(name), server)) == plain
-    assert ", ".join(commands(played(name, Shop), server)) == orders
+def assert_commands(cluster: Cluster, name: str, is_shop: bool) -> None:
+    for scenario, server, plain, orders in COMMANDS:
+        if scenario == name:
+            assert ", ".join(commands(cluster, server)) == (orders if is_shop else plain)
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_a_scenario_ends_with_the_leaders_logs_links_and_messages_of_its_story(name):
+    cluster = played(name)
+    assert cluster.world.cuts == CUTS.get(name, set())
+    assert_commands(cluster, name, is_shop=False)
+    if name in ENDINGS:
+        assert (roles(cluster), logs(cluster), cluster.world.ghosts.committed.last_index) == ENDINGS[name]
+    if name in IN_FLIGHT:
+        assert in_flight(cluster) == IN_FLIGHT[name]
+
+
+# --- The class that a scenario gets ---------------------------------------------------------------------
+
+
+class Kiosk(Shop):
+    """A shop that no scenario has as its default."""
+
+
+class TakesOrders(Server):
+    takes_orders = True
+
+
+@pytest.mark.parametrize("name", NAMES)
+def test_a_scenario_uses_the_class_that_it_gets_and_gives_a_shop_orders(name):
+    server = type("Mine", (Copy,), {}) if name in ("only_copy", "three_copies") else Shop
+    if name.startswith(("copies_with", "snapshot_of_the_talk", "log_conflict")):  # their commands are not orders
+        server = TakesOrders
+    cluster = played(name, server)
+    assert base(cluster.world.behaviour) is server
+    assert_commands(cluster, name, is_shop=True)
+    if name in ENDINGS and name not in ("cable_start", "half_switched"):  # their defaults are not Raft
+        assert (roles(cluster), logs(cluster)) == ENDINGS[name][:2]
 
 
 def test_a_class_that_takes_orders_gets_them_as_commands_of_the_standard_state_machine():
