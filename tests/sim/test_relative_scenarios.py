@@ -16,7 +16,7 @@ def tickets(cluster: Cluster) -> list[str]:
 
 
 def named(cluster: Cluster) -> list[Cluster]:
-    """Return the situations at the steps that have names."""
+    """Return the states at the steps that have names."""
     steps = [cluster.tape[number] for number in sorted(cluster.tape.names)]
     assert not any(isinstance(step.action, Drop) for step in steps)
     return [Cluster.at(step.world) for step in steps]

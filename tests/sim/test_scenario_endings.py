@@ -1,4 +1,4 @@
-"""Each scenario ends in the situation that its docstring describes.
+"""Each scenario ends in the state that its docstring describes.
 
 A log is written as the terms of its entries, so "112" has two entries of term 1 and one of term 2. Every new leader
 appends a no-op.

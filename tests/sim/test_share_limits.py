@@ -11,7 +11,7 @@ from raft_lab.base.values import NEVER, FrozenMap, extend
 from raft_lab.raft import Machine
 from raft_lab.raft.machine import Session
 from raft_lab.sim import scenarios
-from raft_lab.sim.saved import final_state, links, share, situation
+from raft_lab.sim.saved import final_state, links, prepared_start, share
 from raft_lab.sim.saved.limits import OF_LINES, OF_LINKS, Limits
 from raft_lab.sim.saved.values import encode
 
@@ -80,9 +80,9 @@ def test_the_limits_stay_so_that_shared_runs_keep_opening():
     ],
     ids=str,
 )
-def test_in_a_first_situation_only_counts_and_times_have_a_limit(allowed, too_much):
+def test_in_a_first_state_only_counts_and_times_have_a_limit(allowed, too_much):
     SMALL.check_start(allowed)
-    with pytest.raises(Unreadable, match="its first situation has"):
+    with pytest.raises(Unreadable, match="its first state has"):
         SMALL.check_start(too_much)
 
 
@@ -121,28 +121,30 @@ def test_a_cluster_that_starts_too_large_has_no_link(settings, why):
     assert why in links.why_no_link(Cluster(1, **settings).now)
 
 
-# --- A prepared first situation -------------------------------------------------------------------------
+# --- A prepared first state -------------------------------------------------------------------------
 
 
-def unpacked(cluster: Cluster, limits: Limits = OF_LINKS, server: type[Server] = Server) -> situation.Situation:
-    word = situation.pack(cluster.world, cluster.schedule)
-    return situation.unpack(word, server, cluster.seed, cluster.schedule.timing, limits)
+def unpacked(
+    cluster: Cluster, limits: Limits = OF_LINKS, server: type[Server] = Server
+) -> prepared_start.PreparedStart:
+    word = prepared_start.pack(cluster.world, cluster.schedule)
+    return prepared_start.unpack(word, server, cluster.seed, cluster.schedule.timing, limits)
 
 
-def test_a_first_situation_may_have_exactly_the_allowed_bytes():
+def test_a_first_state_may_have_exactly_the_allowed_bytes():
     cluster = Cluster(1)
     size = len(json.dumps([encode(cluster.world)], separators=(",", ":")))  # the schedule follows from the seed
     enough, too_few = (replace(OF_LINKS, max_start_bytes=limit) for limit in (size, size - 1))
 
-    situation.check_size(cluster.world, cluster.schedule, enough)
+    prepared_start.check_size(cluster.world, cluster.schedule, enough)
     assert unpacked(cluster, enough) == (cluster.world, cluster.schedule)
     with pytest.raises(Unreadable, match=f"more than {size - 1} bytes"):
-        situation.check_size(cluster.world, cluster.schedule, too_few)
+        prepared_start.check_size(cluster.world, cluster.schedule, too_few)
     with pytest.raises(Unreadable, match=f"more than {size - 1} bytes"):
         unpacked(cluster, too_few)
 
 
-def test_a_first_situation_keeps_its_schedule_and_the_order_of_its_servers_and_messages():
+def test_a_first_state_keeps_its_schedule_and_the_order_of_its_servers_and_messages():
     cluster = Cluster(["c", "b", "a"], seed=5, timing=Timing(heartbeat_ms=7))
     cluster.run(1)
     cluster.timeout("c")
@@ -156,9 +158,11 @@ def test_a_first_situation_keeps_its_schedule_and_the_order_of_its_servers_and_m
         unpacked(cluster, replace(OF_LINKS, max_messages=3))
 
 
-def test_the_line_decides_the_seed_and_the_timing_of_a_first_situation():
+def test_the_line_decides_the_seed_and_the_timing_of_a_first_state():
     step = Cluster(1).run(1)
-    _, schedule = situation.unpack(situation.pack(step.world, step.schedule), Server, 9, Timing(loss=0.5), OF_LINKS)
+    _, schedule = prepared_start.unpack(
+        prepared_start.pack(step.world, step.schedule), Server, 9, Timing(loss=0.5), OF_LINKS
+    )
     assert (schedule.seed, schedule.timing.loss, schedule.now_us) == (9, 0.5, 1000)
 
 
@@ -170,12 +174,12 @@ def test_a_line_raises_the_limit_of_steps_to_its_own_length(monkeypatch):
 
 def test_a_word_that_has_lost_its_end_or_has_other_characters_is_damaged():
     cluster = Cluster(2)
-    word = situation.pack(cluster.world, cluster.schedule)
+    word = prepared_start.pack(cluster.world, cluster.schedule)
     for lost in range(1, 6):
         with pytest.raises(Unreadable, match="damaged"):
-            situation.unpack(word[:-lost], Server, 0, Timing(), OF_LINKS)
+            prepared_start.unpack(word[:-lost], Server, 0, Timing(), OF_LINKS)
     with pytest.raises(Unreadable, match="damaged"):
-        situation.unpack(f"{word[:5]}!!!!{word[5:]}", Server, 0, Timing(), OF_LINKS)
+        prepared_start.unpack(f"{word[:5]}!!!!{word[5:]}", Server, 0, Timing(), OF_LINKS)
 
 
 TWO = Cluster(2).world
@@ -201,7 +205,7 @@ def test_the_schedule_must_have_the_messages_of_the_world():
         unpacked(Cluster.resume(TWO, Cluster(2).timeout("S1").schedule))
 
 
-def test_the_class_must_fit_the_first_situation():
+def test_the_class_must_fit_the_first_state():
     with pytest.raises(Unreadable, match="has a snapshot"):
         unpacked(scenarios.snapshot_of_the_talk(), server=Paxos)
 

@@ -199,7 +199,7 @@ def test_a_cluster_that_starts_with_your_class_has_no_link():
     assert "needs the class Mine" in links.why_no_link(Cluster(1, server=type("Mine", (Server,), {})).now)
 
 
-def test_a_way_must_lead_to_the_same_situation():
+def test_a_way_must_lead_to_the_same_state():
     cluster = Cluster(3)
     cluster.timeout("S1")
     assert cluster.share_way().startswith("raft-lab-way:2;timeout:S1;end=")

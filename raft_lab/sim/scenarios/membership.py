@@ -77,7 +77,7 @@ def single_server_bug(server: type[Server] = Server) -> Cluster:
 
 
 def two_changes_meet(server: type[Server] = Server) -> Cluster:
-    """S1 has added S5, but only S5 knows. S2 has won the next term and removed S1. Now S1 has restarted.
+    """S1 has added S5, but only S5 knows. S2 has won the next term, and tried to remove S1. Now S1 has restarted.
 
     Args:
         server: the class with the servers' handlers.
