@@ -31,7 +31,7 @@ def test_a_primary_and_its_backup_sell_a_seat_twice_in_three_actions():
     assert len(found.actions) == len(shrink(found).actions) == 3
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_without_the_election_restriction_a_search_sells_a_seat_twice():
     cluster = scenarios.led(3, without(Shop, "election restriction"))
     assert explore(cluster).counterexample.violation.invariant in {known.name for known in INVARIANTS}
@@ -47,14 +47,14 @@ def test_a_customer_who_has_a_ticket_tries_the_door():
     assert found.actions[-1].op == "show 14 Ben"
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_search_finds_the_stale_answer():
     cluster = scenarios.led(3, without(Shop, "read-index round"))
     found = explore(cluster, commands=1, reads=1, invariants=[TOLD_FREE]).counterexample
     assert harms(found.cluster().world)[0].victims == ("Noor",)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_raft_harms_nobody_in_a_search():
     report = explore(scenarios.led(3, Shop), reads=1, crashes=1, states=5_000)
     assert (report.counterexample, report.failure) == (None, "")
@@ -98,13 +98,12 @@ def test_random_runs_are_for_raft():
         fuzz(PrimaryAndBackup)
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_raft_harms_nobody_in_random_runs():
     assert not fuzz(Shop, seeds=range(20), progress=False).is_wrong
 
 
-@pytest.mark.sample(2)
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("rule", "promise"),
     [
@@ -120,7 +119,7 @@ def test_random_runs_find_each_harm(rule, promise):
     assert promise in {harm.invariant for harm in harms(found.cluster().world)}
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 def test_a_finding_is_made_small_without_losing_its_harm():
     server = without(Shop, "session de-duplication")
     found = fuzz(server, actions=150, mix=BUSY, invariants=[PAID_TWICE], findings=1, progress=False).counterexample

@@ -14,7 +14,7 @@ from raft_lab.game.personal.kinds import KINDS, TOPICS
 from raft_lab.game.personal.making import BEST_ODDS, WORST_ODDS, PuzzleMaker, Solved
 from raft_lab.game.personal.puzzle import MOVES, PersonalPuzzle
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.nightly
 
 STUDENTS = 6
 OF_EACH_KIND = [
@@ -89,7 +89,6 @@ def test_each_kind_has_an_example():
     assert {PersonalPuzzle.read(text).kind.name for text, _ in OF_EACH_KIND} == set(KINDS)
 
 
-@pytest.mark.sample(2)
 @pytest.mark.parametrize(("text", "solution"), OF_EACH_KIND, ids=[text.partition("|")[0] for text, _ in OF_EACH_KIND])
 def test_the_odds_of_a_puzzle_are_exact(text, solution):
     puzzle = PersonalPuzzle.read(text)

@@ -33,7 +33,7 @@ from raft_lab.tools.grading.sandbox.fork_server import JUDGES
 from raft_lab.tools.grading.scores import ScoredResult, ScoredResults
 from raft_lab.tools.grading.submissions.submission import submission_of
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
 ONE_POT = """
 class Mine(HAS_QUORUM.base):
@@ -67,7 +67,6 @@ def graded(handed_in):
     return grade(handed_in, exercises=THESE, progress=False)
 
 
-@pytest.mark.slow
 def test_everybody_gets_their_marks(graded):
     points = {result.student: [mark.points for mark in result.marks] for result in graded.results}
     assert points == {"alice": [5, 5], "bob": [0, 0], "carol": [0, 0], "dave": [0, 5]}
@@ -127,7 +126,6 @@ def test_what_is_no_result_is_refused(tmp_path):
             Result.load(tmp_path / "x.json")
 
 
-@pytest.mark.slow
 def test_a_report_names_the_property_the_rule_and_the_run_and_plays_it(graded, tmp_path):
     write_reports(graded, tmp_path / "reports")
     page = (tmp_path / "reports" / "bob.html").read_text()
@@ -163,7 +161,6 @@ def test_what_a_student_wrote_is_text_in_a_report():
     assert "<script>alert" not in class_page(Results((result,)), {nasty: nasty})
 
 
-@pytest.mark.slow
 def test_a_reason_is_told_to_its_end_and_whatever_does_not_end_has_one_name(tmp_path):
     long = "this is a very long sentence: " * 8 + "its end"
     results = Results((Result("alice", "key", (Mark("has-quorum", 0, 5, False, long),)),))
@@ -174,7 +171,6 @@ def test_a_reason_is_told_to_its_end_and_whatever_does_not_end_has_one_name(tmp_
     assert [(reason, who) for (_, reason, _), who in mistakes.items()] == [("Comes to an End", ["alice", "bob"])]
 
 
-@pytest.mark.slow
 def test_a_function_is_asked_again_in_another_process(tmp_path):
     told = [sys.executable, "-c", "print(hash('a'))"]  # as it is in the process that judges
     mood = subprocess.run(told, capture_output=True, text=True, env={"PYTHONHASHSEED": str(JUDGES)}).stdout.strip()
@@ -196,7 +192,6 @@ def may_write(seen, token):
 
 
 @pytest.mark.sample(1)
-@pytest.mark.slow
 @pytest.mark.parametrize("draft", ["04-membership-changes.ipynb", "04-membership-changes (1).ipynb", "a/b.ipynb"])
 def test_of_two_notebooks_the_better_one_counts_whatever_they_are_called(tmp_path, draft):
     hand_in(tmp_path, "alice", {"has-quorum": ONE_POT})
@@ -228,7 +223,6 @@ def test_the_bytes_are_the_same_again_in_threads_and_in_processes(handed_in, gra
             assert texts(grade(handed_in, exercises=THESE, executor=executor, progress=False)) == texts(graded)
 
 
-@pytest.mark.slow
 def test_equal_answers_get_equal_marks(tmp_path):
     for student in ("erin", "frank"):
         hand_in(tmp_path, student, {"has-quorum": ONE_POT})
@@ -275,7 +269,6 @@ def written(folder: Path) -> dict[str, tuple[int, int]]:
     return {path.name: (path.stat().st_ino, path.stat().st_mtime_ns) for path in folder.glob("*.json")}
 
 
-@pytest.mark.slow
 def test_what_is_done_is_not_done_again_but_what_was_handed_in_anew_is(tmp_path):
     folder, kept = tmp_path / "submissions", tmp_path / "kept"
     for student in ("alice", "bob", "carol"):
@@ -328,7 +321,6 @@ def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):
 # --- In a terminal -----------------------------------------------------------------------------------
 
 
-@pytest.mark.slow
 def test_the_command_writes_what_it_is_asked_for_and_says_how_it_went(handed_in, tmp_path, capsys):
     out = tmp_path / "grades.csv"
     command = ["grade", str(handed_in), "--out", str(out), "--exercises", ",".join(THESE), "--workers", "1"]
@@ -343,7 +335,6 @@ def test_the_command_writes_what_it_is_asked_for_and_says_how_it_went(handed_in,
     assert (tmp_path / "failures.csv").is_file()
 
 
-@pytest.mark.slow
 def test_one_student_alone_as_gradescope_has_it(handed_in, tmp_path):
     command = ["grade", str(handed_in / "bob"), "--student", "bob", "--gradescope", str(tmp_path / "results")]
     assert main([*command, "--exercises", "has-quorum"]) == 0
@@ -448,7 +439,6 @@ def test_whoever_stops_it_does_not_wait_for_what_is_being_graded():
     assert set(active_children()) <= before
 
 
-@pytest.mark.slow
 def test_a_grader_that_is_killed_leaves_no_folder_behind(tmp_path):
     code = """
 from raft_lab.tools.grading.sandbox.fork_server import ForkServer
@@ -469,7 +459,6 @@ input()
     assert not folder.exists()
 
 
-@pytest.mark.slow
 def test_when_all_is_done_no_process_is_left(tmp_path):
     hand_in(tmp_path, "alice", {"increment": LOSES_COUNTS})
     grade(tmp_path, exercises=["increment"], progress=False)
@@ -479,7 +468,6 @@ def test_when_all_is_done_no_process_is_left(tmp_path):
     assert all(server.process.poll() is not None for server in servers)
 
 
-@pytest.mark.slow
 def test_grade_takes_the_arguments_of_earlier_versions(tmp_path):
     hand_in(tmp_path, "any folder", {"increment": RIGHT["increment"]})
     [result] = grade(folder=tmp_path, student="ada", exercises=["increment"], silence_s=90, progress=False).results

@@ -20,6 +20,8 @@ from raft_lab.tools.grading.reporting.reports import class_page, student_page
 from raft_lab.tools.grading.results import Result, Results
 from raft_lab.tools.grading.submissions.submission import Submission
 
+pytestmark = pytest.mark.slow
+
 OLD_RESULT = release("97d94f2") / "saved" / "grades" / "results" / "bob.json"
 SENTENCE = f"Graded with raft_lab {__version__}."
 on_posix = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
@@ -46,7 +48,6 @@ def check_that_all_outputs_name_the_version(capsys, *options: str) -> None:
         assert __version__ not in Path(table).read_text(encoding="utf-8")
 
 
-@pytest.mark.slow
 @on_posix
 def test_corrected_grades_of_notebooks_name_the_version(capsys):
     Path("fix.csv").write_text("student,task,points,reason\nada,has-quorum,1,a typo\n", encoding="utf-8")
@@ -94,7 +95,6 @@ def test_a_cluster_with_another_version_is_refused():
         workers._refuse_other_versions([__version__, "0.1.0"])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("module", [election, lesson_01, marking], ids=["engine", "lesson", "grader"])
 def test_a_change_of_the_code_changes_the_key_of_saved_results(module, monkeypatch):
     changed = Path(module.__file__).resolve()

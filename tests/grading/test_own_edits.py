@@ -26,7 +26,7 @@ def answered(folder, letter: str, without: str = "never") -> Submission:
     return Submission("alice", (Notebook("homework-1.ipynb", (Cell((), "\n".join(lines)),)),))
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("options", "letter", "points", "summary"),
     [
@@ -54,7 +54,7 @@ def test_an_answer_counts_without_the_line_about_its_options(tmp_path):
     assert grade_answer(submission, "four-servers", course=course_of(tmp_path / "my_tasks.py")).passed
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize(
     ("old", "new", "message"),

@@ -11,7 +11,7 @@ from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.own.loading import course_of, read_tasks
 from raft_lab.tools.grading.own.trial import try_out
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.nightly
 
 MAJORITY = 'HOMEWORK.exercise(\n    "majority"'
 FUNCTION_AND_PUZZLE = EXAMPLE[: EXAMPLE.index("def three_servers")] + EXAMPLE[EXAMPLE.index("def s1_leads") :]
@@ -89,7 +89,6 @@ MISTAKES = {
 }
 
 
-@pytest.mark.sample(13)
 @pytest.mark.parametrize(("old", "new", "blamed", "message"), MISTAKES.values(), ids=MISTAKES)
 def test_a_mistake_is_refused_with_its_line(tmp_path, old, new, blamed, message):
     code = FUNCTION_AND_PUZZLE.replace(old, new)

@@ -26,7 +26,7 @@ from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
 CHECK = "MAY_WRITE.check(may_write)"
 FENCE = """
@@ -165,7 +165,6 @@ class Box(Generic[TypeVar("T")]):
 
 
 @pytest.mark.sample(5)
-@pytest.mark.slow
 @pytest.mark.parametrize("way", ODD_FENCES)
 def test_a_function_is_graded_although_its_cells_are_gone(kernel, way):
     kernel.run(ODD_FENCES[way])
@@ -199,7 +198,6 @@ class Mine(Lengths):
     assert mark.points == 2
 
 
-@pytest.mark.slow
 def test_an_answer_may_come_from_a_file_that_is_not_handed_in(kernel):
     Path("my_fence.py").write_text(RIGHT, encoding="utf-8")
     cell = kernel.run(f"from my_fence import may_write\nprint({CHECK})")
@@ -207,7 +205,6 @@ def test_an_answer_may_come_from_a_file_that_is_not_handed_in(kernel):
     assert graded("may-write", cell).points == 3
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "last", ["LEFT_BEHIND_RUN.check(LEFT_BEHIND.check(cluster).way)", "LEFT_BEHIND.check(cluster).points"]
 )
@@ -217,7 +214,6 @@ def test_a_solved_puzzle_counts_although_its_line_was_never_pasted(kernel, last)
     assert graded("left-behind", kernel.run(last)).points == 3
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("without_code", [False, True])
 def test_the_record_survives_in_a_web_page(kernel, without_code):
     kernel.run(RIGHT)
@@ -226,7 +222,6 @@ def test_the_record_survives_in_a_web_page(kernel, without_code):
     assert graded("may-write", name="homework.html", saved=page).points == 3
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "hidden", [f"%%capture\nverdict = {CHECK}", f"{CHECK}\nraise ValueError"], ids=["captured", "before an error"]
 )
@@ -235,13 +230,11 @@ def test_the_answer_is_recorded_although_its_verdict_is_not_shown(kernel, hidden
     assert graded("may-write", kernel.run(hidden)).points == 3
 
 
-@pytest.mark.slow
 def test_a_verdict_that_another_cell_shows_contains_the_record(kernel):
     kernel.run(f"{RIGHT}verdict = {CHECK}")
     assert graded("may-write", kernel.run("verdict._ipython_display_()")).points == 3
 
 
-@pytest.mark.slow
 def test_an_answer_may_set_up_a_log_file_itself(kernel, monkeypatch):
     monkeypatch.setattr(logging.root, "handlers", [logging.NullHandler()])  # as after its first call
     answer = RIGHT.replace("    allowed =", "    logging.basicConfig(filename='debug.log')\n    allowed =")
@@ -277,7 +270,6 @@ def in_a_thread(*arguments):
 
 
 @pytest.mark.sample(3)
-@pytest.mark.slow
 @pytest.mark.parametrize("why", NOT_RECORDED)
 def test_the_student_is_warned_at_once_and_the_instructor_sees_the_code(kernel, why):
     kernel.run(NOT_RECORDED[why])
@@ -339,7 +331,6 @@ def test_records_of_the_first_version_still_open():
 
 
 @pytest.mark.sample(7)
-@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name in GRADED if called(name) in CAREFUL])
 def test_recording_a_recorded_answer_changes_nothing(name):
     for answer in CAREFUL[called(name)]:
@@ -354,7 +345,6 @@ def test_an_f_string_is_recorded_so_that_python_3_11_can_read_it(kernel):
     assert run_program(program)({"S1": "a"}, 4) == "{ 'a'}"
 
 
-@pytest.mark.slow
 def test_messages_may_leave_in_the_order_of_a_set(kernel):
     task = GRADED["leave-joint"]
     in_any_order = task.solution.replace("self.replicate()", "self.replicate_to(set(self.peers))")

@@ -20,7 +20,7 @@ from raft_lab.kv.server import KVServer
 from raft_lab.tools import serve
 from serve.clusters import FAST, LONG, OurCluster, wait_until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.nightly
 
 
 def three():

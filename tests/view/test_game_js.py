@@ -15,6 +15,8 @@ from raft_lab.game import LEVELS, Level
 from view.fit import fit_problems
 from view.game_page import GamePage
 
+pytestmark = pytest.mark.nightly  # CI plays the game in lesson 12
+
 WINDOW_HEIGHTS = {1000: 529, 390: 660}  # by width: a notebook on a laptop, and a phone
 BOXES_OF_HANDLES = """() => [...document.querySelectorAll(".rl-game-handle")].map((handle) => {
   const { left, top, right, bottom } = handle.getBoundingClientRect();
@@ -69,13 +71,11 @@ def win(game: GamePage, level: Level, width: int) -> None:
     assert level.words.remedy in game.caption
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize(("number", "width"), [(15, 390), (7, 1000), (10, 1000), (13, 1000)])
 def test_each_tool_wins_a_level(new_game: NewGame, number: int, width: int) -> None:
     win(new_game(width, has_touch=width < 500), LEVELS[number], width)
 
 
-@pytest.mark.nightly
 @pytest.mark.parametrize("width", [1000, 900, 700, 390])
 def test_every_level_can_be_won_in_the_picture(new_game: NewGame, width: int) -> None:
     game = new_game(width, has_touch=width < 500)
@@ -110,7 +110,6 @@ def test_in_full_screen_a_drag_sends_a_customer_and_the_remote_takes_it_back(new
     assert lines == ["tear S2", "", "tear S2", "tear S2, Ben to S1"]
 
 
-@pytest.mark.nightly
 def test_a_curved_drag_cuts_off_the_servers_that_it_goes_around(new_game: NewGame) -> None:
     game = new_game()
     game.open(7)
@@ -125,7 +124,6 @@ def test_a_curved_drag_cuts_off_the_servers_that_it_goes_around(new_game: NewGam
     assert game.session.play.line == "tear S2 S3"
 
 
-@pytest.mark.nightly
 def test_half_a_seam_tears_nothing_because_it_borders_on_two_servers(new_game: NewGame) -> None:
     game = new_game()
     game.open(3)
@@ -145,7 +143,6 @@ def test_level_2_warns_of_a_sale_that_comes_too_early(new_game: NewGame) -> None
     assert "No leader has missed" in game.page.locator(".rl-game").inner_text()
 
 
-@pytest.mark.nightly
 def test_join_keeps_away_from_a_message_that_is_stuck_on_its_cable(new_game: NewGame) -> None:
     game = new_game()
     game.open(16, "cut S1-S2, Dan to S1, restart S1, timer S3, S3 dismisses S1")
@@ -173,7 +170,6 @@ def test_a_finger_scrolls_the_page_from_the_floor_but_not_from_a_customer(new_ga
     assert game.session.play.line == ""
 
 
-@pytest.mark.nightly
 def test_a_finger_that_begins_on_a_seam_tears_the_floor_in_any_direction(new_game: NewGame) -> None:
     game = new_game(390, has_touch=True)
     game.open(3)
@@ -288,7 +284,6 @@ def test_without_python_a_tap_says_what_to_do(new_game: NewGame) -> None:
     assert "To send any customer" in game.page.locator(".rl-game-tip").inner_text()  # it has not been learned
 
 
-@pytest.mark.nightly
 def test_a_friend_watches_a_challenge_beats_it_and_answers_with_a_link(new_game: NewGame) -> None:
     game = new_game()
     game.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
@@ -305,7 +300,6 @@ def test_a_friend_watches_a_challenge_beats_it_and_answers_with_a_link(new_game:
     assert game.page.evaluate("navigator.clipboard.readText()") == "http://localhost/course/game.html#0;v1t1s11e2s22"
 
 
-@pytest.mark.nightly
 def test_a_link_is_copied_on_plain_http_and_shown_if_nothing_can_be_copied(new_game: NewGame) -> None:
     game = new_game()
     game.page.context.grant_permissions(["clipboard-read", "clipboard-write"])
@@ -335,7 +329,6 @@ def test_on_the_site_no_notice_speaks_of_a_cell(new_game: NewGame) -> None:
     assert "Python could not start." in game.page.locator(".rl-notice").inner_text()
 
 
-@pytest.mark.nightly
 def test_a_level_of_ones_own_shows_its_line_and_no_extras(new_game: NewGame) -> None:
     game = new_game()
     game.open(replace(LEVELS[3], number=None, solution="", par=6), LEVELS[3].solution)
