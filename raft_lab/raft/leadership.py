@@ -105,7 +105,7 @@ class Leadership(Snapshots):
 
     def may_stay_leader(self, servers: Collection[str]) -> bool:
         """Return whether a leader that reaches only `servers`, including itself, can still do its work (6.2)."""
-        return self.has_quorum(servers)  # counting them would include learners, which cannot commit anything
+        return self.has_quorum(servers)  # a plain count would include learners, which have no vote
 
     # Leadership transfer (dissertation 3.10)
 

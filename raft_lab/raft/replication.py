@@ -93,7 +93,7 @@ class Replication(Election):
             return
         self.store_entries(m)
         match_index = self.known_match(m)
-        # `min` keeps an old leader's entries from being committed, and `max` a delayed message from undoing a commit.
+        # Entries after `match_index` may be an old leader's. And a delayed message must not undo a commit.
         self.commit_index = max(self.commit_index, min(m.leader_commit, match_index))
         self.apply_committed()
         for read in m.reads:  # the leader has confirmed these reads of this server's clients (6.4)

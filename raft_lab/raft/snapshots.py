@@ -47,7 +47,7 @@ class Snapshots(Replication):
 
     def keeps_tail(self, snapshot: Snapshot) -> bool:
         """Return whether to keep the entries after the snapshot: if the log has its last entry (Figure 13, step 6)."""
-        # The leader may have counted those entries towards a commit, so deleting them could lose it.
+        # The leader may have counted these copies, so deleting them could lose a committed entry.
         return self.log.matches(snapshot.last_included_index, snapshot.last_included_term)
 
     def on_install_snapshot_reply(self, m: InstallSnapshotReply) -> None:
