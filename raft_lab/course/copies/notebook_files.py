@@ -12,6 +12,8 @@ Json = dict[str, Any]
 
 STILL = "raft_lab_still"
 """In the metadata of an output, this marks one of the pictures with which the tour is stored."""
+# In a merge, the first side is the reader's. After a rebase or a stash, it is the second, whose label has a space.
+_END_OF_A_MERGE = re.compile(r"^>{7} \S+\r?$", re.MULTILINE)
 _CONFLICT = re.compile(
     r"^<{7} [^\n]*\n(?P<ours>.*?)(?:^\|{7} .*?)?^={7}\n(?P<theirs>.*?)^>{7} [^\n]*\n", re.MULTILINE | re.DOTALL
 )
@@ -22,7 +24,7 @@ class DamagedNotebook(RaftLabError):
 
 
 def versions_in(file: Path) -> list[Json]:
-    """Return the notebook in a file. If Git has left a conflict in it, return both sides.
+    """Return the notebook in a file. If Git has left a conflict in it, return both sides, the reader's last.
 
     Raises:
         DamagedNotebook: the file is missing, or is no notebook.
@@ -34,6 +36,8 @@ def versions_in(file: Path) -> list[Json]:
     sides = [text]
     if _CONFLICT.search(text):
         sides = [_CONFLICT.sub(r"\g<ours>", text), _CONFLICT.sub(r"\g<theirs>", text)]
+        if _END_OF_A_MERGE.search(text):
+            sides.reverse()
     notebooks = [notebook for side in sides if (notebook := notebook_in(side))]
     if len(notebooks) < len(sides):
         raise DamagedNotebook(f"{file} is not a notebook")
