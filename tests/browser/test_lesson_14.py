@@ -73,3 +73,8 @@ def kill_the_kernel(lesson: Lesson) -> None:
     assert sorted(program.name() for program in programs) == ["kube-apiserver", "kube-scheduler"]
     kernel.kill()
     wait_until(lambda: not any(program.is_running() for program in programs), "the end of Kubernetes")
+
+    # JupyterLab reports an error if a notebook is closed while it connects to the new kernel.
+    dialog = lesson.page.get_by_role("dialog").filter(has_text="Kernel Restarting")
+    dialog.get_by_role("button").last.click()
+    assert lesson.value("1 + 1") == 2
