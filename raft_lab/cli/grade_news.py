@@ -50,10 +50,10 @@ def about_class(update: Update) -> list[str]:
     if not changes.is_first:
         others = [change for change in changes.students if not _is_only_a_first_mark(change)]
         for_looks = 1 + min(len(looks), _MIN_LINES_OF_A_LIST) if looks else 0
-        room = _MAX_LINES - len(result) - len(rest) - for_looks - 2
+        room = _MAX_LINES - len(result) - len(rest) - for_looks - 2  # the list's heading, and its last line
         if others or not update.new_marks:
             result += changed_grades(others, update.facts.home / CHANGES, max(room, _MIN_LINES_OF_A_LIST))
-    room = _MAX_LINES - len(result) - len(rest) - 1
+    room = _MAX_LINES - len(result) - len(rest) - 1  # the list's heading
     return [*result, *_needing_a_look(update, looks, max(room, _MIN_LINES_OF_A_LIST)), *rest]
 
 

@@ -14,6 +14,7 @@ from raft_lab.tools.grading.classroom.tables import as_quoted_csv, read_rows, un
 
 _COLUMNS = ("student", "question", "answer", "points", "out of", "comment", "note", "id")
 _NEEDED_COLUMNS = ("id", "points", "comment")
+_COLUMNS_OF_NUMBERS = ("points", "out of")
 _FOR_A_NEW_TABLE = "To get a new table with your earlier marks, rename this one."
 _WORKBOOKS = (".xlsx", ".xls", ".ods", ".numbers")
 _LIKE_A_FORMULA = re.compile(r"""(^|;)(?=[ "]*[=+@-])""", re.MULTILINE)
@@ -44,10 +45,13 @@ class Sheet(NamedTuple):
     def text_with(self, lines: Iterable[Line]) -> str:
         """Return other lines in this form. In some languages, a spreadsheet would take 1.5 for a day in May."""
         has_decimal_commas = self.delimiter == ";" or any("," in line["points"] for line in self.lines)
+        decimal_mark = "," if has_decimal_commas else "."
 
         def cell(line: Line, title: str) -> str:
             text = line.get(title, "")
-            return re.sub("[.,]", "," if has_decimal_commas else ".", text) if title in ("points", "out of") else text
+            if title in _COLUMNS_OF_NUMBERS:
+                return re.sub("[.,]", decimal_mark, text)
+            return text
 
         rows = ([cell(line, title) for title in self.titles] for line in lines)
         return as_quoted_csv([self.titles, *rows], self.delimiter)

@@ -122,11 +122,16 @@ class WrittenTable:
             raise self._mistake(line, f"gives {in_points(points)}, but the question is worth {max_points:g}")
         if _SPREADSHEETS_ERROR.fullmatch(line["comment"]):
             raise self._mistake(line, f"has the comment {line['comment']}. Begin a comment with a word, not a sign")
-        return Given(points, "" if line["comment"] == _NO_COMMENT else printable(" ".join(line["comment"].split())))
+        if line["comment"] == _NO_COMMENT:
+            return Given(points)
+        return Given(points, printable(" ".join(line["comment"].split())))
 
     def _mistake(self, line: Line, problem: str) -> RaftLabError:
-        where = printable(" and ".join(filter(None, [line["student"][:60], line["question"][:40]])) or line["id"][:40])
-        return RaftLabError(f"In {self._file}, {f'the line for {where}' if where else 'a line'} {problem}.")
+        """Return the error for a line. It names the line by its cells, since an answer can span many lines of text."""
+        known = [cell for cell in (line["student"][:60], line["question"][:40]) if cell]
+        name = " and ".join(known) or line["id"][:40]
+        which = f"the line for {printable(name)}" if name else "a line"
+        return RaftLabError(f"In {self._file}, {which} {problem}.")
 
     # Writing
 
@@ -194,7 +199,9 @@ def _uses_of_answers(results: ScoredResults) -> dict[AnswerId, list[tuple[Writte
     uses = defaultdict(list)
     for question in results.exercises:
         for mark in marks:
-            for written in mark.written_answers if mark.exercise == question else ():
+            if mark.exercise != question:
+                continue
+            for written in mark.written_answers:
                 uses[AnswerId.of(question, written.sender, written.text)].append((written, mark))
     return uses
 

@@ -16,6 +16,7 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, scored, sender_of, students_in_table
 from raft_lab.tools.grading.assignment.arithmetic.surprises import with_surprises
+from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS
 from raft_lab.tools.grading.assignment.received.hand_ins import HandIns
 from raft_lab.tools.grading.assignment.settings.settings import Settings
 from raft_lab.tools.grading.classroom.finding import find_student, similar_students, students_meant
@@ -40,7 +41,6 @@ from raft_lab.tools.grading.written.answers import AnswerId, Given, texts_in
 SAVED = ".saved"
 CHANGES = "changes.csv"
 SKIPPED = "skipped.csv"
-STUDENTS = "students"
 
 
 class Facts(NamedTuple):

@@ -11,19 +11,19 @@ from raft_lab.tools.grading.assignment.received.downloads import DOWNLOADS
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE
 from raft_lab.tools.grading.assignment.settings.settings_file import has_settings, read_text, unchecked_settings_in
 
-_STUDENTS = "students"
+STUDENTS = "students"
 
 
 def is_handed_out(folder: Path) -> bool:
     """Return whether a folder has both settings and the students' copies, as `assign` leaves it."""
-    return has_settings(folder) and (folder / _STUDENTS).is_dir()
+    return has_settings(folder) and (folder / STUDENTS).is_dir()
 
 
 def refuse_part_of_assignment(folder: Path) -> None:
     """Check that a folder is neither among the files that students get, nor among those that they have handed in."""
     path = folder.resolve()
     for part in (path, *path.parents):
-        if part.name in (_STUDENTS, DOWNLOADS) and has_settings(part.parent):
+        if part.name in (STUDENTS, DOWNLOADS) and has_settings(part.parent):
             raise RaftLabError(
                 f"{folder} has students' files of the assignment {part.parent}, so it cannot be an assignment itself."
             )
@@ -34,6 +34,6 @@ def refuse_students_code(folder: Path) -> None:
     file = folder / SETTINGS_FILE
     if not is_handed_out(folder) and unchecked_settings_in(read_text(folder), file).own_tasks:
         raise RaftLabError(
-            f"{folder} has no folder {_STUDENTS}, so it may be a student's work. Its {SETTINGS_FILE} names code that "
-            f"would run outside the sandbox. If you wrote that file yourself, create {folder / _STUDENTS}."
+            f"{folder} has no folder {STUDENTS}, so it may be a student's work. Its {SETTINGS_FILE} names code that "
+            f"would run outside the sandbox. If you wrote that file yourself, create {folder / STUDENTS}."
         )
