@@ -185,6 +185,7 @@ def test_a_changed_answer_needs_a_look_and_an_unchanged_one_keeps_its_mark(count
 
     assert points() == MARKS
     assert "1 written answer in" in said
+    assert "1 answer waits for your points" in Path("hw/reports/index.html").read_text(encoding="utf-8")
     assert "another version of it has no points yet" in Path("hw/reports/index.html").read_text(encoding="utf-8")
     assert lines_of(TABLE)[-1]["note"] == "Another version of this answer has 1.5 points."
 
