@@ -8,8 +8,8 @@ from raft_lab.cli.argument_types import DEFAULT_LEVELS, NO_SEED, Commands, add_t
 _DESCRIPTION = """\
 Grade an assignment. FOLDER is the folder that `raft-lab assign` has made, and DOWNLOAD is the zip file from your
 learning platform, or a folder with the students' work. The assignment keeps its settings, a copy of each download, and
-all results. Run the command again after a new download, or after you have edited assignment.toml. It lists each grade
-that changes, and why.
+all results. Run the command again after a new download, or after you have edited assignment.toml or written.csv. It
+says which grades change, and changes.csv lists them all.
 
 Each answer runs in its own process, one step at a time. The checks run outside that process, so nothing in a notebook
 can reach them. No other cell of a notebook is run. On Linux, the kernel blocks the process from files, the network and

@@ -10,5 +10,6 @@ The files:
     templating.py       fills the files in templates/
     outdated.py         the pages that earlier runs have left behind
     canvas_feedback.py  the students' pages in the form that Canvas takes back
+    moodle_feedback.py  the folders in which Moodle expects the pages of students and groups
     gradebook.py        the points that Canvas and Moodle import, in the column that gradebook_column.py finds
 """

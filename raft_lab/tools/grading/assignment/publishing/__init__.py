@@ -2,10 +2,10 @@
 
 The files:
 
-    last_table.py        what the last command published
-    changes.py           which points have changed since then
-    causes.py            why they have changed
-    changed_on_platform.py   which grades an import must leave alone
-    outputs.py           the tables and pages
-    transaction.py       change all files together, or none
+    last_table.py           what the last command published
+    changes.py              which points have changed since then
+    causes.py               why they have changed
+    changed_on_platform.py  which grades an import must leave alone
+    outputs.py              the tables and pages
+    transaction.py          change all files together, or none
 """
