@@ -49,11 +49,11 @@ def test_one_of_the_first_default_runs_shows_a_mistake_in_paxos(mistake):
 @pytest.mark.parametrize("mistake", MISTAKES)
 @pytest.mark.nightly
 def test_a_mistake_in_paxos_is_found_and_its_small_run_shows_it(mistake):
-    report = fuzz(mistake, findings=1, progress=False)
-    assert report.findings, report
+    report = fuzz(mistake, progress=False)
+    assert str(report).startswith("Not safe"), report
     assert report.difference is None
     run = report.counterexample
-    assert run.violation in run.cluster().now.violations
+    assert run.violation.invariant in {violation.invariant for violation in run.cluster().now.violations}
 
 
 @pytest.mark.slow
