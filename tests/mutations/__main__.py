@@ -123,6 +123,18 @@ class Checkout:
                 yield test, {file: set(numbers) for file, numbers in lines_by_file.items()}
 
 
+def shuffled_bugs(place: str, seed: int) -> list[Bug]:
+    """Return the bugs of a file or a folder, whose path may begin with `raft_lab/`. Stop if it has none."""
+    package = ROOT.resolve() / "raft_lab"
+    path = (package / place.removeprefix("raft_lab/")).resolve()
+    is_measured = any(path.is_relative_to(package / folder) for folder in FOLDERS)
+    bugs = bugs_in(path, package.parent) if is_measured and path.suffix in ("", ".py") else []
+    if not bugs:
+        sys.exit(f"No bug can be planted in {place!r}. Name one of {', '.join(FOLDERS)}, or Python code in it.")
+    random.Random(seed).shuffle(bugs)
+    return bugs
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("places", nargs="*", default=FOLDERS, help=f"any of {FOLDERS}, or files and folders in them")
@@ -131,11 +143,18 @@ def main() -> None:
     parser.add_argument("--only", type=int, nargs="+", help="plant only the bugs with these numbers")
     parser.add_argument("--hurry", action="store_true", help="run only the tests that reach a bug's line")
     options = parser.parse_args()
+    if not hasattr(sys, "monitoring"):
+        sys.exit("This needs Python 3.12 or newer, such as the one that `.ci/run` installs into .venv-rest.")
+    if options.count < 1:
+        parser.error("--count must be at least 1")
+    bugs_by_place = {place: shuffled_bugs(place, options.seed) for place in options.places}
+    last_number = min(map(len, bugs_by_place.values()))
+    if not all(1 <= number <= last_number for number in options.only or ()):
+        parser.error(f"--only takes numbers from 1 to {last_number}")
+
     with tempfile.TemporaryDirectory() as folder:
         checkout = Checkout(Path(folder).resolve() / "main")
-        for place in options.places:
-            bugs = bugs_in(ROOT / "raft_lab" / place, ROOT)
-            random.Random(options.seed).shuffle(bugs)
+        for place, bugs in bugs_by_place.items():
             catchers = []
             for number in options.only or range(1, min(options.count, len(bugs)) + 1):
                 catchers.append(checkout.catcher_of(bugs[number - 1], tries_whole_suite=not options.hurry))
