@@ -102,13 +102,7 @@ def test_kubectl_is_installed_and_reaches_the_lab(image: binder.Image) -> None:
     assert image.run(image.python, "-c", program) == "lease.coordination.k8s.io/demo\n"
 
 
-SAMPLE = ("07-kubernetes",)
-"""What runs on each push, besides lesson 00. It has labs, questions, tasks, pods and a served cluster."""
-
-
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=() if name in SAMPLE else pytest.mark.nightly) for name in NAMES]
-)
+@pytest.mark.parametrize("name", NAMES)
 def test_a_lesson_runs_and_the_kernel_still_answers(own_page: Page, page: Page, jupyter: Jupyter, name: str) -> None:
     lesson = Lesson(page, jupyter, name)
 

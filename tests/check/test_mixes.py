@@ -12,20 +12,17 @@ from raft_lab.check.fuzz.mixes import MIXES
 ACTIONS = 250
 RUNS = 100
 FEW_RUNS = 25
-WITH_RARE_EVENTS = ("leases and changes", "slow disk")
-"""In the other mixes, a few runs already contain every event that the mix is about."""
+IN_CI = ("members", "clients", "everything")
+"""Lessons 04 and 05 teach the first two. `test_random_runs.py` has the plain Raft of the earlier lessons."""
 
 
 def mixes_and_runs():
     for name in [name for name in MIXES if name not in ("plain", "swarm")]:
-        if name in WITH_RARE_EVENTS:
-            yield name, RUNS
-        else:
+        if name in IN_CI:
             yield name, FEW_RUNS
-            yield pytest.param(name, RUNS, marks=pytest.mark.nightly)
+        yield pytest.param(name, RUNS, marks=pytest.mark.nightly)
 
 
-@pytest.mark.sample(2)
 @pytest.mark.slow
 @pytest.mark.parametrize(("name", "runs"), list(mixes_and_runs()))
 def test_no_invariant_breaks_in_any_mix_and_once_healed_the_cluster_goes_on(name, runs):
