@@ -53,7 +53,8 @@ class Election:
         """Wait until this client is elected, and return the proof.
 
         Args:
-            value: what other clients see while this one leads, such as its name or address.
+            value: what other clients see while this one leads, such as its name or address. If the leader campaigns
+                again, any value but an empty one is written. etcd instead writes a value only if it differs.
 
         Raises:
             SessionExpired: if the lease ends before this client is elected.

@@ -24,6 +24,6 @@ def test_a_child_never_outlives_its_parent():
 def test_canceling_a_context_ends_its_children_but_not_its_parent():
     parent = Context(FakeClock())
     context = parent.with_timeout(10)
-    grandchild = context.with_timeout(10).with_timeout(0)
+    grandchild = context.with_timeout(10).with_timeout(5)
     context.cancel()
     assert (parent.done, context.canceled, str(grandchild.error)) == (False, True, "context canceled")

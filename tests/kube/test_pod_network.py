@@ -124,7 +124,7 @@ def test_a_request_that_has_timed_out_does_not_arrive_after_the_cut():
 
 
 @pytest.mark.parametrize(("timeout", "is_given_up"), [(0.02, False), (0.019999, True)])
-def test_an_answer_that_comes_exactly_at_the_timeout_counts(timeout, is_given_up):
+def test_after_a_pause_an_answer_that_came_exactly_at_the_timeout_counts(timeout, is_given_up):
     electors = steady(request_timeout=timeout)
     electors.start("a")
     electors.run(0.005)

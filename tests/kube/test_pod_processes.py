@@ -151,6 +151,16 @@ def test_a_new_process_keeps_the_identity_the_settings_and_the_cuts():
     assert electors.timeline.now("cut") == ()
 
 
+def test_a_jump_of_the_wall_clock_ends_with_the_process_but_its_offset_stays():
+    """Saved runs depend on this: their pods run again, and must write the same times into the lease."""
+    electors = steady()
+    electors.start("a", offset=3)
+    electors.set_clock("a", step=60)
+    assert electors["a"].clock.wall_us() == EPOCH_US + 63 * SECOND
+    electors.crash("a")
+    assert electors.restart("a").clock.wall_us() == EPOCH_US + 3 * SECOND
+
+
 def test_a_unique_identity_counts_the_starts():
     electors = steady(unique_identity=True)
     assert electors.start("a").identity == "a_1"

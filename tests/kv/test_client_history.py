@@ -54,7 +54,7 @@ def test_a_history_has_the_step_and_the_time_of_each_moment(path):
 
     assert history.steps == (0, 0, 2, 2, 3, 3)
     assert history.times_us == (0, 0, 1000, 1000, 3000, 3000)
-    assert history.source == "3 servers, 1 requests"
+    assert history.source == "3 servers, 1 request"
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,6 @@ def test_a_history_has_the_step_and_the_time_of_each_moment(path):
         pytest.param(PutResponse(2), 3, {"returned": 4, "result": PutResponse(2)}, id="answered"),
         pytest.param(LEASE_NOT_FOUND, 3, {"returned": 4, "result": LEASE_NOT_FOUND}, id="refused by the store"),
         pytest.param(NO_LEADER, 3, {"returned": 4, "failed": True}, id="no leader"),
-        pytest.param(TIMED_OUT, 3, {"returned": 4, "failed": True}, id="timed out"),
         pytest.param(None, None, {}, id="under way"),
         pytest.param(Unknown(PUT), 3, {}, id="unknown"),
         pytest.param(PutResponse(2), 1, {}, id="answered on another branch"),
@@ -73,6 +72,14 @@ def test_each_call_becomes_an_operation(path, outcome, returned_at_step, expecte
     timed = TimedCall("mia", Call(PUT, 0, outcome=outcome), called=2, returned=returned_at_step)
 
     assert history_of([timed], [], path).operations == (Operation("mia", REQUEST, argument=PUT, called=3, **expected),)
+
+
+def test_a_read_that_timed_out_has_failed(path):
+    timed = TimedCall("mia", Call(Range("x"), 0, outcome=TIMED_OUT), called=2, returned=3)
+
+    (read,) = history_of([timed], [], path).operations
+
+    assert read == Operation("mia", REQUEST, argument=Range("x"), called=3, returned=4, failed=True)
 
 
 def test_reads_that_may_be_stale_are_left_out_and_each_call_comes_after_the_previous_answer():

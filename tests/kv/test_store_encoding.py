@@ -3,7 +3,16 @@
 import pytest
 
 from raft_lab.kv.protocol import errors, wire
-from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, DeleteRange, Put, Range, Txn
+from raft_lab.kv.protocol.requests import (
+    Compaction,
+    Compare,
+    CompareResult,
+    CompareTarget,
+    DeleteRange,
+    Put,
+    Range,
+    Txn,
+)
 from raft_lab.kv.protocol.responses import Event, KeyValue
 from raft_lab.kv.server import apply
 from raft_lab.kv.store.encoding import crc32c, encode_kv, event_size, records, request_size
@@ -32,6 +41,16 @@ def test_numbers_are_encoded_as_protobuf_encodes_them(number):
 def test_crc32c_gives_the_standard_check_values(data, checksum):
     assert crc32c(data) == checksum
     assert crc32c(data[4:], crc32c(data[:4])) == checksum
+
+
+def test_a_compaction_drops_overwritten_records_and_repeats_none():
+    store = Store()
+    for request in (Put("a", "1"), Put("a", "2"), Put("b", "3")):
+        store, _ = apply(store, request)
+    compacted, _ = apply(store, Compaction(3))
+
+    _overwritten, *kept = records(store, 4)
+    assert list(records(compacted, 4)) == kept
 
 
 def test_the_database_has_one_record_for_each_write_in_the_order_of_writing():

@@ -291,7 +291,8 @@ class PodActions(PodState):
         Args:
             name: the pod's name.
             speed: the new speed; 1 is correct, and 0.5 is half as fast. None keeps the speed.
-            step: how many seconds the wall clock jumps; negative for backward. A jump does not affect any wait.
+            step: how many seconds the wall clock jumps; negative for backward. A jump does not affect any wait,
+                and lasts until the pod restarts. For an error that survives restarts, use the setting `offset`.
 
         Raises:
             UnknownName: there is no such pod.

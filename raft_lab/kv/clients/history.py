@@ -7,6 +7,7 @@ that a client makes after it has got an answer also comes after that answer in t
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 
+from raft_lab.base.words import counted
 from raft_lab.histories.history import History
 from raft_lab.histories.operation import Operation
 from raft_lab.kv.clients.call import Unknown
@@ -38,7 +39,7 @@ def history_of(calls: Sequence[TimedCall], other_requests: Sequence[Step], path:
         steps_by_moment += [step, step]  # each step has two moments
     return History(
         (*_calls_of_programs(calls, path), *_other_writes(other_requests, path), *_expiries_of_leases(path)),
-        source=f"{len(path[-1].world.servers)} servers, {len(calls)} requests",
+        source=f"{counted(len(path[-1].world.servers), 'server')}, {counted(len(calls), 'request')}",
         times_us=tuple(step.schedule.now_us for step in steps_by_moment),
         steps=tuple(step.id for step in steps_by_moment),
     )
@@ -66,7 +67,7 @@ def _calls_of_programs(calls: Sequence[TimedCall], path: Sequence[Step]) -> Iter
             yield Operation(timed.client, REQUEST, argument=request, called=called)
             continue
         returned = _moment_of(position_of[timed.returned])
-        if outcome is NO_LEADER or outcome is TIMED_OUT:  # no server has carried it out
+        if outcome is NO_LEADER or outcome is TIMED_OUT:  # it has had no effect: only reads time out
             yield Operation(timed.client, REQUEST, argument=request, called=called, returned=returned, failed=True)
         else:
             yield Operation(timed.client, REQUEST, argument=request, called=called, returned=returned, result=outcome)
