@@ -200,6 +200,12 @@ def test_two_logs_must_not_have_the_same_name():
 # Columns
 
 
+def test_wide_gaps_in_a_single_row_may_separate_logs():
+    assert "the wide gaps in" in doubt_about("5 6 7   5 8   5 8")
+    for aligned in ("5  6  7", "8  9 10\n8 10 10"):
+        assert names_in(aligned).startswith("S1")
+
+
 def test_a_cell_of_a_spreadsheet_is_doubted_if_it_may_not_be_one_term():
     assert all("the tabs in" in doubt_about(written) for written in ("1\t1 1", "1\t1 1  1"))
     assert doubt_about("1\t1\n2\t1").startswith(r"the first number in '2\t1'")

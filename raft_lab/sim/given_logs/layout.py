@@ -43,7 +43,7 @@ def logs_among(rows: Sequence[Row], *, has_lines: bool, has_rules: bool) -> tupl
     typed = [row for row in logs if row.mark != "key"]
     for row in typed:
         _check_name(row, needs_one=has_rules or row.is_in_table)
-    doubts = [*_missing_names(typed, has_lines=has_lines), *_unusual_names(typed), *_unclear_tabs(typed)]
+    doubts = [*_missing_names(typed, has_lines=has_lines), *_unusual_names(typed), *_unclear_gaps(typed)]
     if len(typed) == len(rows) > 1:
         doubts += _unnamed_indexes(rows[0], rows[1:], has_lines=has_lines)
     _check_columns([row for row in rows if row.mark != "key"])
@@ -210,12 +210,14 @@ def _pattern(row: Row) -> str:
 # Columns
 
 
-def _unclear_tabs(rows: Sequence[Row]) -> Iterator[str]:
-    """Doubt rows from a spreadsheet in which a cell may be something other than one entry."""
+def _unclear_gaps(rows: Sequence[Row]) -> Iterator[str]:
+    """Doubt rows in which tabs or wide gaps may separate something other than entries."""
     for row in rows:
         between = {row.text[one.stop : other.start] for one, other in pairwise(row.cells)}
         if {"\t", " "} <= between:
             yield f"the tabs in {row.quoted} may separate entries or logs. {HOW}"
+        elif len(rows) == 1 and " " in between and any(re.fullmatch(" {2,}", gap) for gap in between):
+            yield f"the wide gaps in {row.quoted} may separate entries or logs. {HOW}"
     is_sheet = len(rows) > 1 and all(not row.name and re.fullmatch(r"\d+\t[\d\t]*", row.text) for row in rows)
     if is_sheet and _first_column_counts(rows):
         yield f'the first number in {rows[1].quoted} may be a name or a term. Write names as in "S2: 1 1"'
