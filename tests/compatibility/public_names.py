@@ -174,7 +174,8 @@ def commands(parser: argparse.ArgumentParser | None = None) -> dict[str, str]:
             for name in action.option_strings or [action.dest]:
                 choices |= {f"{parser.prog} {name} {choice}": "" for choice in action.choices or ()}
                 kind = Parameter.KEYWORD_ONLY if action.option_strings else Parameter.POSITIONAL_OR_KEYWORD
-                default = Parameter.empty if action.required else action.default
+                is_required = action.required and action.nargs != "*"  # Python 3.11 calls even those required
+                default = Parameter.empty if is_required else action.default
                 name = name.lstrip("-").replace("-", "_")
                 parameters.append(Parameter(name + "_" * iskeyword(name), kind, default=default))
     return found or {parser.prog: written(sorted(parameters, key=lambda one: one.kind)), **choices}
