@@ -68,7 +68,7 @@ def test_the_question_gets_the_answer_that_the_text_gives() -> None:
 @pytest.mark.slow
 def test_the_changed_rule_gets_the_answer_that_the_text_gives() -> None:
     names = {}
-    exec(block_after("from older terms?").replace("\nfuzz(", "\nreport = fuzz("), names)
+    exec(block_after("from older terms?"), names)
 
     assert str(names["report"]).startswith("Not safe")
     assert "committed" in str(names["report"]).splitlines()[0]

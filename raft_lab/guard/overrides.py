@@ -5,14 +5,18 @@ always a mistake, so such a class is refused.
 
 A misspelled method overrides nothing, so Raft's own method runs, and every check passes. But a class may also have
 helpers with any name. So a name gets only a warning, and only if it resembles one of Raft's and nothing uses it.
+
+`fuzz` is asked whether a change is safe. It gives no all-clear if a slip may have kept that change from running.
 """
 
 import difflib
+import dis
 import functools
 import inspect
 import re
 import sys
 from collections.abc import Iterable, Iterator
+from itertools import pairwise
 from types import CodeType, FrameType, FunctionType
 from typing import Any, NamedTuple
 
@@ -20,6 +24,7 @@ from raft_lab.base.authorship import is_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.usage_warnings import warn
 from raft_lab.guard.student_code import nested_code, student_code
+from raft_lab.raft.clients import Clients
 
 SIMILAR = 0.8  # from this ratio of `difflib` on, two names resemble each other
 
@@ -72,6 +77,60 @@ def misspellings(server: type) -> list[str]:
         for cls, name, meant in suspects
         if name not in used and not _has_another_name(cls, name)
     ]
+
+
+def slips_in_overrides(server: type) -> list[str]:
+    """Return a sentence for each sign that a class does not make the change that its author had in mind."""
+    unused = misspellings(server) or _methods_beside_raft(server)
+    return [*unused, *_missing_returns(server)]
+
+
+def _methods_beside_raft(server: type) -> list[str]:
+    """If a class overrides nothing at all, return a sentence for each of its methods: Raft cannot call them."""
+    own_classes = _own_classes(server)
+    inherited = {name for cls in _our_classes(server) for name in vars(cls)}
+    declared = {name for cls in own_classes for name, value in vars(cls).items() if _is_declared(name, value)}
+    if declared & inherited:
+        return []
+    return [
+        f"{server.__name__}.{name} overrides nothing, so Raft never calls it. help(Server) lists the methods."
+        for name, value in _members(own_classes).items()
+        if _is_method(value)
+    ]
+
+
+def _is_declared(name: str, value: object) -> bool:
+    """Return whether this is a method or a setting, and not an attribute that every class of servers gets."""
+    return _is_method(value) or not (name.startswith("__") or name in ("durable", "volatile"))
+
+
+def _missing_returns(server: type) -> Iterator[str]:
+    """Yield a sentence for each method that must return a result, but cannot."""
+    for name in sorted(methods_with_results()):
+        method = getattr(server, name)
+        if isinstance(method, FunctionType) and not is_ours(method) and not can_return_a_value(method.__code__):
+            yield f'{server.__name__}.{name} never returns a result. Did you forget "return"?'
+
+
+def methods_with_results() -> set[str]:
+    """Return the names of Raft's methods that return a truth value or a number, and never None."""
+    names = set()
+    for cls in Clients.__mro__:
+        for name, method in vars(cls).items():
+            if getattr(method, "__annotations__", {}).get("return") in (bool, int, "bool", "int"):
+                names.add(name)
+    return names
+
+
+def can_return_a_value(code: CodeType) -> bool:
+    """Return whether a function has a way to return something other than None."""
+    for before, instruction in pairwise(dis.get_instructions(code)):
+        if instruction.opname == "RETURN_CONST" and instruction.argval is not None:
+            return True
+        follows_none = before.opname == "LOAD_CONST" and before.argval is None and not instruction.is_jump_target
+        if instruction.opname == "RETURN_VALUE" and not follows_none:
+            return True
+    return False
 
 
 class _Suspect(NamedTuple):

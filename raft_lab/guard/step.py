@@ -1,10 +1,8 @@
 """Run one step of a student's class: limit its work, check its results, and explain its errors."""
 
-import dis
 from contextlib import suppress
 from contextvars import ContextVar
 from functools import lru_cache, partial
-from itertools import pairwise
 from typing import NamedTuple
 
 from raft_lab.base.authorship import is_ours
@@ -12,6 +10,7 @@ from raft_lab.base.errors import HandlerError, failure_kind_of
 from raft_lab.guard.checks import check_results, mistake
 from raft_lab.guard.explaining import explain
 from raft_lab.guard.numpy_values import without_numpy
+from raft_lab.guard.overrides import can_return_a_value, methods_with_results
 from raft_lab.guard.student_code import student_code
 from raft_lab.guard.work_limit import limited
 from raft_lab.raft.clients import Clients
@@ -77,16 +76,6 @@ def _checked_outcome(server: Core, before: State, event_name: str) -> Outcome:
         ) from error
 
 
-def _methods_with_results() -> set[str]:
-    """Return the names of Raft's methods that return a truth value or a number, and never None."""
-    names = set()
-    for cls in Clients.__mro__:
-        for name, method in vars(cls).items():
-            if getattr(method, "__annotations__", {}).get("return") in (bool, int, "bool", "int"):
-                names.add(name)
-    return names
-
-
 def _method_without_return(cls: type[Core], state: State, event: Event, now: int) -> str:
     """Repeat a step that failed. Return the name of the first method that returned None instead of a result, or ''."""
     returned_none: list[str] = []
@@ -99,7 +88,7 @@ def _method_without_return(cls: type[Core], state: State, event: Event, now: int
 
     with suppress(*_FAILURES):
         server = cls(state, now)
-        for name in _methods_with_results():
+        for name in methods_with_results():
             if not is_ours(getattr(cls, name)):  # on this one object, wrap the student's method
                 vars(server)[name] = partial(call_and_watch, server, name)
         limited(cls, state.id, server._handle, event)
@@ -111,13 +100,7 @@ def _says_no_by_none(cls: type[Core], name: str) -> bool:
     code = getattr(getattr(cls, name), "__code__", None)
     if code is None or getattr(Clients, name).__annotations__["return"] not in (bool, "bool"):
         return False
-    for before, instruction in pairwise(dis.get_instructions(code)):
-        if instruction.opname == "RETURN_CONST" and instruction.argval is not None:
-            return True
-        follows_none = before.opname == "LOAD_CONST" and before.argval is None and not instruction.is_jump_target
-        if instruction.opname == "RETURN_VALUE" and not follows_none:
-            return True
-    return False
+    return can_return_a_value(code)
 
 
 @lru_cache(maxsize=16)

@@ -120,6 +120,43 @@ def test_a_class_that_promises_nothing_gets_no_all_clear():
     assert first_line(fuzz(Careless, [0], 20, progress=False)).startswith("Undecided: the class promises no invariant")
 
 
+@pytest.mark.filterwarnings("ignore:.*has no effect")
+@pytest.mark.parametrize(("name", "hint"), [("may_comit", "Did you mean may_commit?"), ("is_final", "never calls it")])
+def test_a_change_that_never_runs_gets_no_all_clear(name, hint):
+    hasty = type("Hasty", (Server,), {name: lambda self, index: True})
+
+    verdict, slip, *_ = str(fuzz(hasty, [0], 20, progress=False)).splitlines()
+
+    assert verdict == "Undecided: no run did harm, but the class may not do what you meant."
+    assert slip.startswith(f"Hasty.{name} ")
+    assert hint in slip
+
+
+def test_a_helper_beside_a_real_change_is_no_slip():
+    class Careful(Server):
+        def may_commit(self, index):
+            if self.is_final(index):
+                return True
+            return None
+
+        def is_final(self, index):
+            return self.log.term(index) == self.current_term
+
+    assert first_line(fuzz(Careful, [0, 1], 100, progress=False)) == "No harm found."
+
+
+@pytest.mark.slow
+def test_a_forgotten_return_is_named_below_the_verdict():
+    class Forgetful(Server):
+        def may_commit(self, index):
+            super().may_commit(index)
+
+    verdict, slip, *_ = str(fuzz(Forgetful, [0], 20, progress=False)).splitlines()
+
+    assert verdict.startswith("Gets stuck")
+    assert slip == 'Forgetful.may_commit never returns a result. Did you forget "return"?'
+
+
 def test_an_interrupted_search_gives_no_all_clear(monkeypatch):
     def interrupt(*_arguments):
         raise KeyboardInterrupt

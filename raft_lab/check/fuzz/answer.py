@@ -51,10 +51,10 @@ def answer_in_words(report: "FuzzReport") -> str:
     if is_all_clear(report):
         return "\n".join([*_all_clear(report), _tried(report, verdict)])
     if verdict == UNDECIDED and not _has_telling_run(report):
-        return f"{UNDECIDED}: {_why_undecided(report)}.\n{_tried(report, verdict)}"
+        return "\n".join([f"{UNDECIDED}: {_why_undecided(report)}.", *report._slips, _tried(report, verdict)])
     assert worst is not None
     what = _why_undecided(report) if verdict == UNDECIDED else _what_happens(worst)
-    lines = [f"{verdict}: {what}{_conditions(worst)}.", ""]
+    lines = [f"{verdict}: {what}{_conditions(worst)}.", *report._slips, ""]
     lines += _run_in_lines(worst.counterexample) if worst.counterexample else [str(worst)]
     return "\n".join([*lines, "", _tried(report, verdict)])
 
@@ -78,6 +78,8 @@ def _why_undecided(report: "FuzzReport") -> str:
         return "no run did harm, but one breaks an inner rule on which safety rests"
     if report.interrupted:
         return "the search was interrupted"
+    if report._slips:
+        return "no run did harm, but the class may not do what you meant"
     return report._gap
 
 
