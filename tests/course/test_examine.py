@@ -42,6 +42,13 @@ def check_runs(answer, logs):
 # Known questions
 
 
+@pytest.mark.parametrize("log", [(1, 2), (2,), (1, 3), (5, 6, 7)])
+def test_a_single_log_can_occur_even_if_it_skips_a_term(log):
+    answer = examine([log])
+    assert answer.can_occur
+    check_runs(answer, [log])
+
+
 def test_figure_7():
     answer = examine(FIGURE_7, down="leader")
     assert (answer.can_occur, answer.winners) == (True, ["a", "c", "d"])

@@ -69,6 +69,8 @@ def _play_reign(director: Director, reign: Reign) -> None:
     while cluster[leader].current_term < reign.term - 1:
         cluster.timeout(leader)
         director.lose_all()
+        if cluster[leader].is_leader:  # a cluster's only server needs no votes
+            restart(cluster, leader)
     _campaign(cluster, leader)
     while cluster[leader].log.last_index < len(reign.log):
         cluster.propose(f"set x {cluster[leader].log.last_index}", leader)

@@ -73,7 +73,7 @@ def past_of(logs: PartialLogs, *, no_ops: bool, leaders: Leaders = _NO_LEADERS) 
     """
     if why_impossible(known_logs(logs)):
         return Past(is_possible=False, history=[])
-    if is_too_large(logs):
+    if is_too_large(logs) or (no_ops and _needs_a_lone_loser(logs, leaders)):
         return Past(None, [])
     if _Search(logs, leaders, no_ops=no_ops, is_generous=True).run(MAX_WORK) is False:
         return Past(is_possible=False, history=[])
@@ -82,6 +82,12 @@ def past_of(logs: PartialLogs, *, no_ops: bool, leaders: Leaders = _NO_LEADERS) 
         if search.run(work):
             return Past(is_possible=True, history=search.history())
     return Past(None, [])
+
+
+def _needs_a_lone_loser(logs: PartialLogs, leaders: Leaders) -> bool:
+    """Return whether a cluster's only server has skipped a term. In the engine, it wins each election at once."""
+    terms = set(leaders).union(*known_logs(logs).values())
+    return len(logs) == 1 and len(terms) < max(terms, default=0)
 
 
 def _likely_leaders(logs: PartialLogs) -> dict[int, str]:
