@@ -292,7 +292,7 @@ class PodActions(PodState):
             name: the pod's name.
             speed: the new speed; 1 is correct, and 0.5 is half as fast. None keeps the speed.
             step: how many seconds the wall clock jumps; negative for backward. A jump does not affect any wait,
-                and lasts until the pod restarts. For an error that survives restarts, use the setting `offset`.
+                and lasts until the pod restarts. For a wrong time that survives restarts, use the setting `offset`.
 
         Raises:
             UnknownName: there is no such pod.
