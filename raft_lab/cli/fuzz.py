@@ -299,7 +299,7 @@ def _exit_code(report: "FuzzReport") -> int:
 
     if report.interrupted:
         return INTERRUPTED
-    if (report.findings or report.failure or report._slips) and not is_all_clear(report):
+    if (report.findings or report.failure) and not is_all_clear(report):
         return _RUN_WENT_WRONG
     return _ONLY_A_STEP_DIFFERS if report.is_wrong else _NOTHING_FOUND
 

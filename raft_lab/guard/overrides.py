@@ -6,7 +6,8 @@ always a mistake, so such a class is refused.
 A misspelled method overrides nothing, so Raft's own method runs, and every check passes. But a class may also have
 helpers with any name. So a name gets only a warning, and only if it resembles one of Raft's and nothing uses it.
 
-`fuzz` is asked whether a change is safe. It gives no all-clear if a slip may have kept that change from running.
+`fuzz` is asked whether a change is safe. A change that never runs would look safe, so its report also lists weaker
+signs of that, such as any unused method. They prove no mistake, and so they change no verdict.
 """
 
 import difflib
@@ -20,7 +21,7 @@ from itertools import pairwise
 from types import CodeType, FrameType, FunctionType
 from typing import Any, NamedTuple
 
-from raft_lab.base.authorship import is_ours
+from raft_lab.base.authorship import is_all_ours, is_ours
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.usage_warnings import warn
 from raft_lab.guard.student_code import nested_code, student_code
@@ -73,7 +74,7 @@ def misspellings(server: type) -> list[str]:
     if used & _LOOKUPS:
         return []  # the class can call any method by a computed name
     return [
-        f"{cls.__name__}.{name} has no effect: it overrides nothing, and nothing uses it. Did you mean {meant}?"
+        f"{_has_no_effect(cls, name)} Did you mean {meant}?"
         for cls, name, meant in suspects
         if name not in used and not _has_another_name(cls, name)
     ]
@@ -81,35 +82,48 @@ def misspellings(server: type) -> list[str]:
 
 def slips_in_overrides(server: type) -> list[str]:
     """Return a sentence for each sign that a class does not make the change that its author had in mind."""
-    unused = misspellings(server) or _methods_beside_raft(server)
-    return [*unused, *_missing_returns(server)]
-
-
-def _methods_beside_raft(server: type) -> list[str]:
-    """If a class overrides nothing at all, return a sentence for each of its methods: Raft cannot call them."""
-    own_classes = _own_classes(server)
-    inherited = {name for cls in _our_classes(server) for name in vars(cls)}
-    declared = {name for cls in own_classes for name, value in vars(cls).items() if _is_declared(name, value)}
-    if declared & inherited:
+    if is_all_ours(server) or _our_classes(server) == [object]:  # a page from scratch has nothing to override
         return []
+    slips = misspellings(server) or _unused_methods(server)
+    if not slips and not _overrides_anything(server):
+        slips = [f"{server.__name__} overrides no method or setting of {_our_classes(server)[0].__name__}."]
+    return [*slips, *_missing_returns(server)]
+
+
+def _unused_methods(server: type) -> list[str]:
+    """Return a sentence for each new method that nothing uses, whatever its name."""
+    used = _used_names(server)
+    if used & _LOOKUPS:
+        return []
+    known = used | _members(_our_classes(server)).keys()
     return [
-        f"{server.__name__}.{name} overrides nothing, so Raft never calls it. help(Server) lists the methods."
-        for name, value in _members(own_classes).items()
-        if _is_method(value)
+        _has_no_effect(cls, name)
+        for cls in _own_classes(server)
+        for name, value in _members([cls]).items()
+        if isinstance(value, FunctionType) and name not in known and not _has_another_name(cls, name)
     ]
 
 
-def _is_declared(name: str, value: object) -> bool:
-    """Return whether this is a method or a setting, and not an attribute that every class of servers gets."""
-    return _is_method(value) or not (name.startswith("__") or name in ("durable", "volatile"))
+def _has_no_effect(cls: type, name: str) -> str:
+    return f"{cls.__name__}.{name} has no effect: it overrides nothing, and nothing uses it."
+
+
+def _overrides_anything(server: type) -> bool:
+    """Return whether Python finds any of our names in the user's code first. A mixin after `Server` comes too late."""
+    names = {name for cls in _our_classes(server) for name in vars(cls) if not name.startswith("__")}
+    for name in names - {"durable", "volatile"}:  # every class of servers gets its own copy of these
+        owner = next(cls for cls in server.__mro__ if name in vars(cls))
+        if not is_ours(owner):
+            return True
+    return False
 
 
 def _missing_returns(server: type) -> Iterator[str]:
-    """Yield a sentence for each method that must return a result, but cannot."""
-    for name in sorted(methods_with_results()):
+    """Yield a sentence for each override that must return a result, but cannot."""
+    for name in sorted(methods_with_results() & _members(_our_classes(server)).keys()):
         method = getattr(server, name)
         if isinstance(method, FunctionType) and not is_ours(method) and not can_return_a_value(method.__code__):
-            yield f'{server.__name__}.{name} never returns a result. Did you forget "return"?'
+            yield f'{server.__name__}.{name} must return a result, but has no "return" with a value.'
 
 
 def methods_with_results() -> set[str]:

@@ -9,7 +9,20 @@ import pytest
 from bugs.catalogue import CATALOGUE
 from check.broken import VotesTwice
 from check.changes import CHANGES, RIGHT_ANSWERS, changed, edited_page
-from raft_lab import RULES, Cluster, Leader, RequestVote, Server, Shop, explore, fuzz, shrink, with_rules, without
+from raft_lab import (
+    RULES,
+    Cluster,
+    Leader,
+    RequestVote,
+    Server,
+    Shop,
+    as_server,
+    explore,
+    fuzz,
+    shrink,
+    with_rules,
+    without,
+)
 from raft_lab.base.values import FrozenMap
 from raft_lab.check.fuzz import story_runs, what_if
 from raft_lab.check.fuzz.arguments import make_plan
@@ -120,15 +133,46 @@ def test_a_class_that_promises_nothing_gets_no_all_clear():
     assert first_line(fuzz(Careless, [0], 20, progress=False)).startswith("Undecided: the class promises no invariant")
 
 
+class Misspelled(Server):
+    def may_comit(self, index):
+        return True
+
+
+class Misnamed(Server):
+    max_entries_per_message = 1
+
+    def should_count(self, index):
+        return True
+
+
+class Haste:
+    def may_commit(self, index):
+        return True
+
+
+class MixedInTooLate(Server, Haste):
+    pass
+
+
+class HastyPage(Haste, Raft):
+    """A page has no method `may_commit`."""
+
+
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:.*has no effect")
-@pytest.mark.parametrize(("name", "hint"), [("may_comit", "Did you mean may_commit?"), ("is_final", "never calls it")])
-def test_a_change_that_never_runs_gets_no_all_clear(name, hint):
-    hasty = type("Hasty", (Server,), {name: lambda self, index: True})
+@pytest.mark.parametrize(
+    ("server", "hint"),
+    [
+        (Misspelled, "Did you mean may_commit?"),
+        (Misnamed, "Misnamed.should_count has no effect"),
+        (MixedInTooLate, "MixedInTooLate overrides no method or setting of Server."),
+        (as_server(HastyPage), "HastyPage overrides no method or setting of Raft."),
+    ],
+)
+def test_the_all_clear_warns_of_a_change_that_never_ran(server, hint):
+    verdict, slip, *_ = str(fuzz(server, [0, 1], 100, progress=False)).splitlines()
 
-    verdict, slip, *_ = str(fuzz(hasty, [0], 20, progress=False)).splitlines()
-
-    assert verdict == "Undecided: no run did harm, but the class may not do what you meant."
-    assert slip.startswith(f"Hasty.{name} ")
+    assert verdict == "No harm found, but the class may not do what you meant."
     assert hint in slip
 
 
@@ -154,7 +198,7 @@ def test_a_forgotten_return_is_named_below_the_verdict():
     verdict, slip, *_ = str(fuzz(Forgetful, [0], 20, progress=False)).splitlines()
 
     assert verdict.startswith("Gets stuck")
-    assert slip == 'Forgetful.may_commit never returns a result. Did you forget "return"?'
+    assert slip == 'Forgetful.may_commit must return a result, but has no "return" with a value.'
 
 
 def test_an_interrupted_search_gives_no_all_clear(monkeypatch):

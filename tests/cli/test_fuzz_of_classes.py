@@ -23,13 +23,6 @@ def test_the_command_line_needs_both_quorums(capsys):
     assert "give both --elect and --commit" in capsys.readouterr().err
 
 
-def test_a_class_whose_method_never_runs_does_not_pass(tmp_path, capsys):
-    file = tmp_path / "renamed.py"
-    file.write_text("from raft_lab import Server\nclass Mine(Server):\n    def is_final(self, index): return True\n")
-    assert main(["fuzz", "--server", f"{file}:Mine", "--seed", "0", "--actions", "20"]) == 1
-    assert "Mine.is_final overrides nothing" in capsys.readouterr().out
-
-
 def test_a_file_that_ends_the_program_is_not_a_class(tmp_path):
     (tmp_path / "leaving.py").write_text("import sys\nsys.exit(5)\n")
     with pytest.raises(RaftLabError, match=r"cannot be imported \(SystemExit: 5\)"):

@@ -49,7 +49,7 @@ def answer_in_words(report: "FuzzReport") -> str:
     if report.failure:
         return f"{UNDECIDED}: {with_full_stop(report.failure)}"
     if is_all_clear(report):
-        return "\n".join([*_all_clear(report), _tried(report, verdict)])
+        return "\n".join([*_all_clear(report), *report._slips, _tried(report, verdict)])
     if verdict == UNDECIDED and not _has_telling_run(report):
         return "\n".join([f"{UNDECIDED}: {_why_undecided(report)}.", *report._slips, _tried(report, verdict)])
     assert worst is not None
@@ -78,8 +78,6 @@ def _why_undecided(report: "FuzzReport") -> str:
         return "no run did harm, but one breaks an inner rule on which safety rests"
     if report.interrupted:
         return "the search was interrupted"
-    if report._slips:
-        return "no run did harm, but the class may not do what you meant"
     return report._gap
 
 
@@ -117,7 +115,7 @@ def _without_repeats(lines: list[str]) -> Iterator[str]:
 
 def _all_clear(report: "FuzzReport") -> list[str]:
     """Return the answer if nothing worse than a delay was found, and name the inner rules that broke without harm."""
-    lines = [f"{NO_HARM}."]
+    lines = [f"{NO_HARM}, but the class may not do what you meant." if report._slips else f"{NO_HARM}."]
     if delay := report._delay:
         times = f"{delay.ms:,.0f} ms instead of {delay.usual_ms:,.0f} ms, on average over {delay.tries} runs"
         lines = [
