@@ -64,11 +64,11 @@ def folder(tmp_path: Path) -> Path:
 @pytest.mark.parametrize(
     ("command", "said", "code"),
     [
-        ("fuzz --seeds 4 --workers 2 --actions 50", "4 runs", 0),
+        ("fuzz --seeds 4 --workers 2 --actions 50", "4 random runs", 0),
         ("export run.json", "The page is run.html.", 0),
         ("replay S1.log -o run.html", "The page is run.html.", 0),
         ("check-history history.edn --picture history.html", "Linearizable", 0),
-        ("lessons mine -- --version", "The lessons are in", 0),
+        ("lessons mine -- --version", "Your lessons are in", 0),
         ("grade submissions --out grades.csv", "grading needs Linux or macOS; on Windows, use WSL", 1),
     ],
 )

@@ -26,7 +26,7 @@ from raft_lab.view.widget import Picture, Widget
 def widget_classes() -> set[type[Widget]]:
     """Return all classes of widgets that have a script."""
     found = set()
-    for folder in ("raft_lab.view", "raft_lab.course"):
+    for folder in ("raft_lab.view", "raft_lab.course", "raft_lab.earlier.scenes"):
         for module in pkgutil.walk_packages(import_module(folder).__path__, f"{folder}."):
             found |= {value for value in vars(import_module(module.name)).values() if isinstance(value, type)}
     return {kind for kind in found if issubclass(kind, Widget) and hasattr(kind, "_esm")}
