@@ -6,9 +6,10 @@ import nbformat
 import pytest
 
 from browser.driver import expect
-from browser.notebook import Notebook, write_notebook
+from browser.notebook import LAPTOP, Notebook, write_notebook
 from lessons.cells import LESSONS, TOUR
 from lessons.using import cell_in, editing
+from view.fit import await_output_at_lower_edge
 
 IMPORTS = "from raft_lab.course.scenes import kubernetes, start"
 
@@ -25,6 +26,23 @@ def test_guesses_outlive_a_reload(open_notebook):
 
     expect(notebook.cell("cell-1")).to_contain_text("Not quite.")
     expect(notebook.cell("cell-2").get_by_role("radio").first).to_be_checked()
+
+
+@pytest.mark.nightly
+def test_a_cell_that_ran_before_any_lab_was_drawn_comes_into_view(page, jupyter):
+    """In a reopened lesson, a quick reader runs a cell while the saved labs are still loading."""
+    place_for_a_lab = f"{IMPORTS}\nimport ipywidgets\nbox = ipywidgets.VBox(layout=dict(height='700px'))\nbox"
+    file = write_notebook(jupyter.root / "quick.ipynb", place_for_a_lab, "print(*range(15), sep='\\n')", "pass")
+    notebook = Notebook(page, jupyter, file)
+    page.set_viewport_size(LAPTOP)
+    notebook.run_cell("cell-0")
+    cell = notebook.cell("cell-1")
+    page.evaluate("jupyterapp.commands.execute('notebook:run-cell-and-select-next')")
+
+    notebook.kernel("box.children = [start.shop()]")
+
+    page.locator(".raft-lab[data-settled]").wait_for()
+    await_output_at_lower_edge(cell)
 
 
 @pytest.mark.nightly
@@ -89,7 +107,8 @@ def test_every_cell_can_be_the_first(page, jupyter, lesson):
     (jupyter.root / lesson.stem).mkdir()
     notebook = Notebook(page, jupyter, shutil.copy(lesson, jupyter.root / lesson.stem / lesson.name))
     for cell in reversed(nbformat.read(lesson, as_version=4).cells):
-        if cell.cell_type == "code":
+        is_only_a_comment = all(line.startswith("#") for line in cell.source.splitlines())
+        if cell.cell_type == "code" and not is_only_a_comment:
             notebook.kernel(
                 "%reset -f\n__import__('raft_lab.course.progress.answers').course.progress.answers.memory.clear()"
             )

@@ -49,6 +49,7 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
     NotebookActions.executionScheduled.connect(inLessons(importWhatIsMissing));
     NotebookActions.executionScheduled.connect(inLessons(noteBatch));
     NotebookActions.executionScheduled.connect(inLessons(notePlace));
+    NotebookActions.executionScheduled.connect(inLessons(markAsRunLast));
     NotebookActions.executed.connect(inLessons((panel, cell, error) => runWhatIsMissing(panel, cell, error, run)));
     commands.commandExecuted.connect(noteLink);
     notebooks.forEach((panel) => onOpened(panel, commands));
@@ -58,6 +59,11 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
   }
 
   return { id: "raft-lab-lessons:plugin", autoStart: true, requires: [INotebookTracker], activate };
+}
+
+/** Tell `view/static/frame/in_view.js` which cell has run last. That script only arrives with the first lab. */
+function markAsRunLast({ content: notebook }, cell) {
+  for (const other of notebook.widgets) other.node.toggleAttribute("data-raft-lab-ran-last", other === cell);
 }
 
 /** Let Shift+Enter inside a lab go on to the next cell. JupyterLab would run the lab again, and erase its result. */

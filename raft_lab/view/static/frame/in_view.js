@@ -33,7 +33,8 @@ export function keepOutputsInView(widget) {
   let following = new AbortController();
   const closing = new AbortController();
   // Until now, we have not heard what the reader did. If they are still at the first widget, they have just run its cell.
-  const firstCell = widget.closest(".jp-Cell");
+  // But in a reopened lesson, that widget may be a saved one. There, our extension marks the cell that they have run.
+  const firstCell = scroller.querySelector("[data-raft-lab-ran-last]") ?? widget.closest(".jp-Cell");
   const isTyping = document.activeElement?.closest(".cm-editor") && !firstCell?.contains(document.activeElement);
   if (firstCell && !isTyping && isWatched(firstCell, scroller)) {
     follow(firstCell, scroller, { hasRun: true }, following.signal);
