@@ -195,7 +195,7 @@ def test_the_real_labs_are_live_offline(browser, server):
 
         page.goto("07-kubernetes.html")
         page.locator("html[data-drawn]").wait_for()
-        outputs = page.locator(".outputs:has(.raft-lab)").first
+        outputs = page.locator("#l7-first-lab .outputs")
         outputs.dispatch_event("pointermove")
         expect(outputs).to_have_attribute("data-run", "ok", timeout=180_000)
 

@@ -12,6 +12,7 @@ from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.progress.answers import memory
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.website.content.cells import cell_on_page
+from raft_lab.tools.website.recording import CANNOT_RUN
 from website import live
 from website.reader import PATIENCE_MS, Bench, download, expect_to_see, points_graded, points_shown, solve
 
@@ -76,7 +77,8 @@ def test_drafts_and_solutions_get_the_same_verdicts_everywhere(open_page, live_s
     page.wait_for_selector("html[data-drawn]")
     page.keyboard.press("Shift")  # until the reader does something, the page returns to its last place
     cells = nbformat.read(live_site / "files" / f"{lesson}.ipynb", as_version=4).cells
-    for cell in (cell_on_page(cell, cells) for cell in cells if cell.cell_type == "code"):
+    runnable = [cell for cell in cells if cell.cell_type == "code" and CANNOT_RUN not in cell.metadata.get("tags", [])]
+    for cell in (cell_on_page(cell, cells) for cell in runnable):
         root = page.locator(f"#{cell.id}")
         if cell.kind == "experiment":
             Bench(page, cell.id).run()
