@@ -32,7 +32,10 @@ _SWITCH = "(path) => window.jupyterapp.commands.execute('docmanager:open', { pat
 _OPEN = f"async () => {{ {_PANEL} await idle(); }}"
 _RUN = f"async (code) => {{ {_PANEL} window.running = app.commands.execute(code); }}"
 _IDLE = f"async () => {{ {_PANEL} await window.running; await idle(); }}"
-_SAVE = f"async () => {{ {_PANEL} await panel.context.save(); }}"
+_SAVE = f"""async () => {{ {_PANEL}
+  const stuck = () => new Error(`still saving, with the dialog: ${{document.querySelector(".jp-Dialog")?.innerText}}`);
+  await Promise.race([panel.context.save(), new Promise((_, fail) => setTimeout(() => fail(stuck()), 120_000))]);
+}}"""
 _OUTPUTS_WITH_ERRORS = f"""async () => {{ {_PANEL}
   const outputs = panel.content.widgets.flatMap((cell) => cell.model.outputs?.toJSON() ?? []);
   return outputs.filter((output) => output.output_type === "error" || output.name === "stderr");

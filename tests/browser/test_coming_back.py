@@ -28,6 +28,50 @@ def test_guesses_outlive_a_reload(open_notebook):
     expect(notebook.cell("cell-2").get_by_role("radio").first).to_be_checked()
 
 
+SAVE_DURING_A_SAVE = """() => {
+  const { context } = jupyterapp.shell.currentWidget;
+  const { contents } = jupyterapp.serviceManager;
+  contents.save = async (...what) => {
+    delete contents.save;
+    const answer = await contents.save(...what);
+    context.model.setMetadata("seat", 15);
+    context.save();
+    await new Promise((arrive) => setTimeout(arrive, 500)); // the file is written, but the answer is slow
+    return answer;
+  };
+  context.fileChanged.connect(() => context.saves = (context.saves ?? 0) + 1);
+  context.model.setMetadata("seat", 14);
+  context.save();
+}"""
+
+
+@pytest.mark.nightly
+def test_a_save_during_another_one_is_no_conflict(page, jupyter):
+    file = write_notebook(jupyter.root / "twice.ipynb", IMPORTS)
+    Notebook(page, jupyter, file)
+
+    page.evaluate(SAVE_DURING_A_SAVE)
+
+    page.wait_for_function("jupyterapp.shell.currentWidget.context.saves >= 2 || document.querySelector('.jp-Dialog')")
+    assert page.locator(".jp-Dialog").all_inner_texts() == []
+    assert nbformat.read(file, as_version=4).metadata.seat == 15
+
+
+@pytest.mark.nightly
+def test_a_real_conflict_is_asked_about_again_after_cancel(page, jupyter):
+    file = write_notebook(jupyter.root / "conflict.ipynb", IMPORTS)
+    notebook = Notebook(page, jupyter, file)
+    notebook.save()
+    write_notebook(file, IMPORTS, "'from another window'")
+    save = "jupyterapp.shell.currentWidget.context.save()"
+
+    for button, cells_in_file in (("Cancel", 2), ("Overwrite", 1)):
+        page.evaluate(f"() => {{ window.saves = Promise.allSettled([{save}, {save}]); }}")
+        page.locator(".jp-Dialog").get_by_text(button, exact=True).click()
+        page.evaluate("saves.then(() => null)")
+        assert len(nbformat.read(file, as_version=4).cells) == cells_in_file
+
+
 @pytest.mark.nightly
 def test_a_cell_that_ran_before_any_lab_was_drawn_comes_into_view(page, jupyter):
     """In a reopened lesson, a quick reader runs a cell while the saved labs are still loading."""

@@ -4,7 +4,7 @@
  *     any_cell_first.js   gives a cell what it needs from the cells above
  *     stills.js           runs a cell when its still picture is clicked
  *     place.js            reopens a lesson where the reader stopped
- *     saving.js           saves when the reader leaves the window
+ *     saving.js           saves when the reader leaves the window, and keeps saves apart
  *     notice.js           says that a lesson has a new version, or is not trusted
  *     talk.js             lets a lecturer show the code that readers are asked to change
  *
@@ -15,7 +15,7 @@ import { importWhatIsMissing, noteBatch, runWhatIsMissing } from "./any_cell_fir
 import { cellAround, isLesson } from "./lesson.js";
 import { noticesOfServer, showNotices } from "./notice.js";
 import { keepPlace, noteLink, notePlace } from "./place.js";
-import { guardAgainstOverwriting, saveIfChanged } from "./saving.js";
+import { guardAgainstOverwriting, saveIfChanged, saveOneAtATime } from "./saving.js";
 import { describeStills, trustStills, wakeOnClick } from "./stills.js";
 import { noteCodeForTalk } from "./talk.js";
 
@@ -36,6 +36,7 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
     trustStills(panel);
     showNotices(panel, Widget, commands);
     guardAgainstOverwriting(panel);
+    saveOneAtATime(panel);
     keepPlace(panel);
     noteCodeForTalk(panel);
   }

@@ -8,6 +8,24 @@ export function saveIfChanged({ content: notebook, context }) {
 }
 
 /**
+ * Let a save wait for the one that is under way. JupyterLab would take what that one has just written for another
+ * window's work, and ask whether to overwrite it. Lessons are saved every few seconds, so Ctrl+S can easily meet one.
+ */
+export function saveOneAtATime({ context }) {
+  const saveNow = context.save.bind(context);
+  let running = null;
+  let waiting = null; // all saves that wait become one, which fails if the running one fails or is cancelled
+  context.save = () => {
+    if (running) {
+      waiting ??= running.finally(() => waiting = null).then(() => context.save());
+      return waiting;
+    }
+    running = saveNow().finally(() => running = null);
+    return running;
+  };
+}
+
+/**
  * If another window has saved the same file, JupyterLab asks what to do, with the focus on "Overwrite". A reader who is
  * typing would press that with their next space. So move the focus to "Cancel".
  */
