@@ -60,7 +60,7 @@ async def watched(url):
     return seen
 
 
-@pytest.mark.slow
+@pytest.mark.nightly
 @pytest.mark.skipif(sys.platform == "win32", reason="needs Unix's way to allow many open files")
 def test_a_thousand_watchers_see_every_change_once_and_in_order_and_nothing_is_left(many_files):
     with serve.kubernetes(Cluster(3, server=KVServer)) as k8s:
