@@ -9,7 +9,7 @@ import pytest
 from xdist.scheduler import LoadFileScheduling, LoadScheduling
 
 SITE = "tests/website/"
-LONGEST = ("tests/test_quality.py", SITE, "tests/journeys/")
+LONGEST = ("tests/test_quality.py", SITE, "tests/journeys/", "tests/view/test_lessons_fit.py")
 """Each of these keeps one worker busy for a minute or more. They start early, so that the workers finish together."""
 
 
