@@ -111,7 +111,10 @@ def _has_no_effect(cls: type, name: str) -> str:
 def _overrides_anything(server: type) -> bool:
     """Return whether Python finds any of our names in the user's code first. A mixin after `Server` comes too late."""
     names = {name for cls in _our_classes(server) for name in vars(cls) if not name.startswith("__")}
-    for name in names - {"durable", "volatile"}:  # every class of servers gets its own copy of these
+    original = _our_classes(server)[0]
+    for name in names:
+        if name in ("durable", "volatile") and getattr(server, name) == getattr(original, name, None):
+            continue  # every class of servers gets its own copy of these
         owner = next(cls for cls in server.__mro__ if name in vars(cls))
         if not is_ours(owner):
             return True

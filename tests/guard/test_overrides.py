@@ -6,7 +6,7 @@ import functools
 import pytest
 
 from raft_lab import Cluster, HandlerError, Server, explore, fuzz, without
-from raft_lab.guard.overrides import misspellings
+from raft_lab.guard.overrides import misspellings, slips_in_overrides
 
 
 def defined(source):
@@ -117,3 +117,10 @@ def test_one_that_is_added_later_is_refused_when_the_class_runs():
     server = defined("class Mine(Server): pass\nasync def never(self, c): return False\nMine.may_vote_for = never")
     with pytest.raises(HandlerError, match="may_vote_for is written with async"):
         Cluster(3, server=server)
+
+
+def test_a_class_that_only_declares_fields_has_changed_a_setting():
+    class Counting(Server):
+        durable = {"elections": 0}
+
+    assert slips_in_overrides(Counting) == []
