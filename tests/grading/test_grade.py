@@ -18,8 +18,9 @@ import pytest
 
 import needs
 from grading.handed_in import RIGHT, cell, hand_in, notebook
-from raft_lab import RaftLabError
+from raft_lab import Cluster, RaftLabError
 from raft_lab.cli.dispatch import main
+from raft_lab.course import TALLY
 from raft_lab.earlier.grade_options.summary import summary
 from raft_lab.tools.grading import workers
 from raft_lab.tools.grading.assignment.commands import updating
@@ -248,6 +249,7 @@ def test_the_command_grades_on_a_dask_cluster_and_says_what_is_unprotected_there
     assert (tmp_path / "grades.csv").read_text() == graded.csv()
     saved = sorted((tmp_path / "grades.results").glob("*.json"))
     assert [file.read_text(encoding="utf-8") for file in saved] == texts(graded)
+    Cluster(3, server=TALLY.base).timeout("S1")  # this raises if Dask has replaced the class's methods with copies
 
 
 def _no_network() -> list[str]:

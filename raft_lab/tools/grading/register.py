@@ -4,6 +4,7 @@ A `Course` is a value that is passed to everything that needs it. `OURS` has the
 courses with an instructor's tasks, too.
 """
 
+import pickle
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any, ClassVar
@@ -57,6 +58,10 @@ class Course:
 
     def __reduce__(self) -> str | tuple[Any, ...]:
         return (self.recipe, ()) if self.recipe else "OURS"
+
+    def __dask_tokenize__(self) -> bytes:
+        """Identify the course for Dask. Otherwise, it pickles and reloads every check, which breaks their classes."""
+        return pickle.dumps(self)
 
     def __repr__(self) -> str:
         return f"<a course with {len(self.tasks)} tasks>"
