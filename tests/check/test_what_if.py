@@ -201,6 +201,18 @@ def test_a_forgotten_return_is_named_below_the_verdict():
     assert slip == 'Forgetful.may_commit must return a result, but has no "return" with a value.'
 
 
+@pytest.mark.slow
+def test_a_lease_that_is_too_long_gets_a_run_that_shows_the_harm(only_stories):
+    class LongLease(Server):
+        lease_us = 900_000
+
+    only_stories(beyond.expired_lease)
+    report = fuzz(LongLease, progress=False)
+
+    assert first_line(report).startswith("Not safe")
+    assert report.counterexample.cluster().now.violations
+
+
 def test_an_interrupted_search_gives_no_all_clear(monkeypatch):
     def interrupt(*_arguments):
         raise KeyboardInterrupt

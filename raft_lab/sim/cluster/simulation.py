@@ -9,7 +9,7 @@ from raft_lab.base.cell_progress import note_work
 from raft_lab.base.errors import with_python
 from raft_lab.base.garbage import collect_seldom_in_a_notebook
 from raft_lab.base.showing import ShownList
-from raft_lab.raft import Message, State
+from raft_lab.raft import Message, Server, State
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.cluster.checking import is_lease_read, violations_now_or_later
@@ -320,9 +320,10 @@ class Simulation:
         return None
 
     def _why_leases_are_unsafe(self) -> str | None:
+        """Keep short timeouts from making Raft look wrong. A class that lengthens its lease may show the harm."""
         lease_us = ServerTraits(self.world.behaviour).lease_us
         shortest_timeout_us, _ = self.schedule.timing.election_timeout_us
-        if lease_us < shortest_timeout_us:
+        if lease_us < shortest_timeout_us or lease_us > Server.lease_us:
             return None
         return with_python(
             f"a lease of {lease_us / 1000:g} ms is not safe if an election can begin after "
