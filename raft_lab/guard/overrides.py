@@ -87,7 +87,7 @@ def slips_in_overrides(server: type) -> list[str]:
     slips = misspellings(server) or _unused_methods(server)
     if not slips and not _overrides_anything(server):
         slips = [f"{server.__name__} overrides no method or setting of {_our_classes(server)[0].__name__}."]
-    return [*slips, *_missing_returns(server)]
+    return [*slips, *_rules_listed_by_hand(server), *_missing_returns(server)]
 
 
 def _unused_methods(server: type) -> list[str]:
@@ -119,6 +119,14 @@ def _overrides_anything(server: type) -> bool:
         if not is_ours(owner):
             return True
     return False
+
+
+def _rules_listed_by_hand(server: type) -> Iterator[str]:
+    """Yield a sentence for each record of switched rules that a class takes for a setting."""
+    for cls in _own_classes(server):
+        for record, switch in (("rules_off", "without"), ("rules_on", "with_rules")):
+            if vars(cls).get(record):
+                yield f"{cls.__name__}.{record} is only a record. To switch a rule, delete it and call {switch}()."
 
 
 def _missing_returns(server: type) -> Iterator[str]:
@@ -262,10 +270,10 @@ def _used_names(server: type) -> set[str]:
 
 
 def _names_in(codes: Iterable[CodeType]) -> set[str]:
-    """Return the names that the code mentions, also those in strings."""
+    """Return the names that the code mentions, also those in strings. A method's mention of itself is no use of it."""
     names: set[str] = set()
     for code in codes:
-        names.update(code.co_names)
+        names.update(name for name in code.co_names if not code.co_qualname.endswith(f".{name}"))
         names.update(constant for constant in code.co_consts if isinstance(constant, str))
     return names
 

@@ -124,3 +124,24 @@ def test_a_class_that_only_declares_fields_has_changed_a_setting():
         durable = {"elections": 0}
 
     assert slips_in_overrides(Counting) == []
+
+
+def test_a_misspelled_method_is_not_excused_by_its_own_call_of_super():
+    server = defined("class Mine(Server):\n def may_comit(self, index): return index > 0 or super().may_comit(index)")
+
+    [warning] = misspellings(server)
+
+    assert warning.endswith("Did you mean may_commit?")
+
+
+def test_a_rule_is_not_switched_by_listing_it():
+    class Listed(Server):
+        rules_off = ("durable vote",)
+
+    class Switched(without(Server, "durable vote")):
+        max_entries_per_message = 1
+
+    assert slips_in_overrides(Listed) == [
+        "Listed.rules_off is only a record. To switch a rule, delete it and call without()."
+    ]
+    assert slips_in_overrides(Switched) == []
