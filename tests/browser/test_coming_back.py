@@ -43,6 +43,20 @@ SAVE_DURING_A_SAVE = """() => {
   context.model.setMetadata("seat", 14);
   context.save();
 }"""
+NEW_VIEW_DURING_A_SAVE = """() => {
+  const { context } = jupyterapp.shell.currentWidget;
+  const { contents } = jupyterapp.serviceManager;
+  contents.save = async (...what) => {
+    delete contents.save;
+    context.save();
+    await jupyterapp.commands.execute("docmanager:clone");
+    await new Promise((arrive) => setTimeout(arrive, 500)); // the server is slow
+    context.model.setMetadata("seat", 15);
+    context.save().then(() => window.isSaved = true);
+    return contents.save(...what);
+  };
+  context.save();
+}"""
 
 
 @pytest.mark.nightly
@@ -54,6 +68,17 @@ def test_a_save_during_another_one_is_no_conflict(page, jupyter):
 
     page.wait_for_function("jupyterapp.shell.currentWidget.context.saves >= 2 || document.querySelector('.jp-Dialog')")
     assert page.locator(".jp-Dialog").all_inner_texts() == []
+    assert nbformat.read(file, as_version=4).metadata.seat == 15
+
+
+@pytest.mark.nightly
+def test_saving_goes_on_if_a_second_view_opens_during_a_save(page, jupyter):
+    file = write_notebook(jupyter.root / "views.ipynb", IMPORTS)
+    Notebook(page, jupyter, file)
+
+    page.evaluate(NEW_VIEW_DURING_A_SAVE)
+
+    page.wait_for_function("window.isSaved")
     assert nbformat.read(file, as_version=4).metadata.seat == 15
 
 

@@ -15,9 +15,9 @@ export function saveOneAtATime({ context }) {
   const saveNow = context.save.bind(context);
   let running = null;
   let waiting = null; // all saves that wait become one, which fails if the running one fails or is cancelled
-  context.save = () => {
+  context.save = function saveInTurn() { // a second view of the notebook replaces `context.save` again
     if (running) {
-      waiting ??= running.finally(() => waiting = null).then(() => context.save());
+      waiting ??= running.finally(() => waiting = null).then(saveInTurn);
       return waiting;
     }
     running = saveNow().finally(() => running = null);
