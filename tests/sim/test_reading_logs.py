@@ -135,6 +135,7 @@ def test_a_key_is_a_name_whatever_it_says():
     assert names_in({"term": [1], "S1": [1], "S2": [1], "": [1]}) == "term,S1,S2,S4"
     assert names_in({7: [1], True: [1], "8": [1], "S1*": [1]}) == "S7,True,8,S1*"
     assert "not a server's log" in refusal_of("term: 1")
+    assert "name its server" in refusal_of("index 1 2 3\nterm 1 1 2")
     assert "remark in place of a name" in refusal_of("crashed: 1")
 
 

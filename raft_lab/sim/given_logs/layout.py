@@ -135,7 +135,10 @@ def _check_name(row: Row, *, needs_one: bool) -> None:
     if DOWN.search(row.name):
         raise ValueError(f'{row.quoted} has a remark in place of a name. Write it as in "S1 (down): 1 1 2"')
     if _NO_SERVER.search(row.name) and not row.remarks.terms_led:
-        raise ValueError(f"{row.quoted} is not a server's log. Delete it: the answers follow from the logs alone")
+        raise ValueError(
+            f"{row.quoted} is not a server's log. Delete it: the answers follow from the logs alone. "
+            'If you meant a log, name its server, as in "S1: 1 1 2"'
+        )
 
 
 def _missing_names(rows: Sequence[Row], *, has_lines: bool) -> Iterator[str]:
