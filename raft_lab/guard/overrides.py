@@ -126,7 +126,7 @@ def _rules_listed_by_hand(server: type) -> Iterator[str]:
     for cls in _own_classes(server):
         for record, switch in (("rules_off", "without"), ("rules_on", "with_rules")):
             if vars(cls).get(record):
-                yield f"{cls.__name__}.{record} is only a record. To switch a rule, delete it and call {switch}()."
+                yield f"{cls.__name__}.{record} is only a record. Delete that line, and call {switch}() instead."
 
 
 def _missing_returns(server: type) -> Iterator[str]:

@@ -142,6 +142,6 @@ def test_a_rule_is_not_switched_by_listing_it():
         max_entries_per_message = 1
 
     assert slips_in_overrides(Listed) == [
-        "Listed.rules_off is only a record. To switch a rule, delete it and call without()."
+        "Listed.rules_off is only a record. Delete that line, and call without() instead."
     ]
     assert slips_in_overrides(Switched) == []

@@ -320,7 +320,10 @@ class Simulation:
         return None
 
     def _why_leases_are_unsafe(self) -> str | None:
-        """Keep short timeouts from making Raft look wrong. A class that lengthens its lease may show the harm."""
+        """Return why the election timeouts are too short for lease reads, or None.
+
+        A class with a longer lease than Raft's is never refused, so that its author can watch what goes wrong.
+        """
         lease_us = ServerTraits(self.world.behaviour).lease_us
         shortest_timeout_us, _ = self.schedule.timing.election_timeout_us
         if lease_us < shortest_timeout_us or lease_us > Server.lease_us:
