@@ -20,6 +20,8 @@ TOOLS = {
     "lint": ["ruff", "check", "raft_lab", "tests", "lessons", "binder"],
     "format": ["ruff", "format", "--check", "raft_lab", "tests", "lessons", "binder"],
     "types": ["mypy"],
+    # In a shared cache, each platform would replace the other's results.
+    "types on Windows": ["mypy", "--platform", "win32", "--cache-dir", ".mypy_cache/win32"],
     "format of the browser's scripts": ["deno", "fmt", "--check"],
     "lint of the browser's scripts": ["deno", "lint"],
     "types of the browser's scripts": ["deno", "check", "raft_lab/view/static", "raft_lab/tools/website/static"],

@@ -96,7 +96,7 @@ def _read_file(file: Path) -> bytes:
 
 def _read_pipe(file: Path) -> bytes:
     """Read until the program at the other end has finished. Do not wait for a program that has not started."""
-    if os.name != "posix":
+    if sys.platform == "win32":
         return file.read_bytes()
     with os.fdopen(os.open(file, os.O_RDONLY | os.O_NONBLOCK), "rb") as pipe:
         os.set_blocking(pipe.fileno(), True)

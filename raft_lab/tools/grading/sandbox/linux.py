@@ -10,9 +10,9 @@ import struct
 import sys
 from typing import Any
 
-assert sys.platform != "win32"  # tells mypy that users and SIGKILL exist
-
 LIBC: Any = ctypes.CDLL(None, use_errno=True) if sys.platform == "linux" else None
+
+assert sys.platform != "win32"  # tells mypy that users and SIGKILL exist
 
 PR_SET_PDEATHSIG = 1
 PR_SET_SECUREBITS = 28

@@ -7,6 +7,7 @@ threads do the waiting there, which is slower.
 import contextlib
 import os
 import select
+import sys
 import threading
 import time
 from abc import ABC, abstractmethod
@@ -65,52 +66,56 @@ class Pipes(ABC):
 
 def pipes_of(stdin: IO[bytes], stdout: IO[bytes]) -> Pipes:
     """Return the quickest kind of pipes that this system has."""
-    return _PolledPipes(stdin, stdout) if hasattr(select, "poll") else _PipesWithThreads(stdin, stdout)
+    if sys.platform != "win32" and hasattr(select, "poll"):
+        return _PolledPipes(stdin, stdout)
+    return _PipesWithThreads(stdin, stdout)
 
 
-class _PolledPipes(Pipes):
-    """Pipes for which the system waits."""
+if sys.platform != "win32":
 
-    def __init__(self, stdin: IO[bytes], stdout: IO[bytes]) -> None:
-        super().__init__(stdin, stdout)
-        os.set_blocking(stdin.fileno(), False)
-        self._unwritten = b""  # what did not fit into the pipe
-        self._for_output = select.poll()
-        self._for_output.register(stdout, select.POLLIN)
-        self._for_either = select.poll()  # for output, or for room in stdin
-        self._for_either.register(stdout, select.POLLIN)
-        self._for_either.register(stdin, select.POLLOUT)
+    class _PolledPipes(Pipes):
+        """Pipes for which the system waits."""
 
-    def write(self, data: bytes) -> None:
-        self._unwritten += data
-        self._write_what_fits()
+        def __init__(self, stdin: IO[bytes], stdout: IO[bytes]) -> None:
+            super().__init__(stdin, stdout)
+            os.set_blocking(stdin.fileno(), False)
+            self._unwritten = b""  # what did not fit into the pipe
+            self._for_output = select.poll()
+            self._for_output.register(stdout, select.POLLIN)
+            self._for_either = select.poll()  # for output, or for room in stdin
+            self._for_either.register(stdout, select.POLLIN)
+            self._for_either.register(stdin, select.POLLOUT)
 
-    def _write_what_fits(self) -> None:
-        try:
-            count = os.write(self._stdin.fileno(), self._unwritten)
-        except BlockingIOError:
-            count = 0
-        except OSError:  # the process has ended
-            count = len(self._unwritten)
-        self._unwritten = self._unwritten[count:]
-
-    def close_stdin(self) -> None:
-        self._unwritten = b""
-        self._stdin.close()
-
-    def close(self) -> None:
-        self.close_stdin()
-        self._stdout.close()
-
-    def _read_chunk(self, deadline_s: float) -> bytes:
-        while True:
-            waiting = self._for_either if self._unwritten else self._for_output
-            ready = dict(waiting.poll(_seconds_until(deadline_s) * 1000))
-            if not ready:
-                raise TimeoutError
-            if self._stdout.fileno() in ready:
-                return os.read(self._stdout.fileno(), _CHUNK_BYTES)
+        def write(self, data: bytes) -> None:
+            self._unwritten += data
             self._write_what_fits()
+
+        def _write_what_fits(self) -> None:
+            try:
+                count = os.write(self._stdin.fileno(), self._unwritten)
+            except BlockingIOError:
+                count = 0
+            except OSError:  # the process has ended
+                count = len(self._unwritten)
+            self._unwritten = self._unwritten[count:]
+
+        def close_stdin(self) -> None:
+            self._unwritten = b""
+            self._stdin.close()
+
+        def close(self) -> None:
+            self.close_stdin()
+            self._stdout.close()
+
+        def _read_chunk(self, deadline_s: float) -> bytes:
+            while True:
+                waiting = self._for_either if self._unwritten else self._for_output
+                ready = dict(waiting.poll(_seconds_until(deadline_s) * 1000))
+                if not ready:
+                    raise TimeoutError
+                if self._stdout.fileno() in ready:
+                    return os.read(self._stdout.fileno(), _CHUNK_BYTES)
+                self._write_what_fits()
 
 
 class _PipesWithThreads(Pipes):
