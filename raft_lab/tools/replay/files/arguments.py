@@ -11,6 +11,7 @@ from pathlib import Path
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.tools.replay.observation import ReplayError
 
+_MAX_NAME_LENGTH = 255  # how many characters the name of a file or folder can have
 _WRITE_TEXT = 'Write the text to a file first: Path("run.log").write_text(text), and then replay("run.log").'
 _WRITE_JSON = (
     'Write one line of JSON for each dict first: Path("run.log").write_text("\\n".join(map(json.dumps, lines))), '
@@ -68,7 +69,9 @@ def _is_text_of_a_log(path: Path) -> bool:
     except OSError as error:
         has_several_lines = "\n" in name
         has_json_field = '":' in name
-        return error.errno == errno.ENAMETOOLONG or has_several_lines or has_json_field
+        # Windows reports a name that is too long as missing or invalid.
+        is_too_long = error.errno == errno.ENAMETOOLONG or any(len(part) > _MAX_NAME_LENGTH for part in path.parts)
+        return is_too_long or has_several_lines or has_json_field
     return False
 
 
