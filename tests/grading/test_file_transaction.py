@@ -12,6 +12,7 @@ from grading.file_faults import FULL_DISK, KILL, KINDS, Fault, Killed, injected,
 from raft_lab.base.errors import RaftLabError
 from raft_lab.tools.grading.assignment.publishing import transaction as module
 from raft_lab.tools.grading.assignment.publishing.transaction import Transaction
+from systems import needs_symbolic_links
 
 OLD = {"settings": b"old", "table": b"old", "pages": None, "pages/ada": b"old"}
 NEW = {"settings": b"new", "table": b"new", "downloads": None, "downloads/first": None, "downloads/first/copy": b"old"}
@@ -150,7 +151,7 @@ def test_equal_content_is_not_written_again(folder: Path) -> None:
     assert (folder / "table").stat().st_mtime == 1
 
 
-@pytest.mark.skipif(os.name != "posix", reason="needs links and permissions")
+@needs_symbolic_links
 def test_links_and_permissions_stay(folder: Path, tmp_path: Path) -> None:
     private = (folder / "table").rename(tmp_path / "private")
     private.chmod(0o600)

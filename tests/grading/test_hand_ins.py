@@ -1,7 +1,6 @@
 """An assignment keeps its downloads, and each student's hand-ins follow from them in any order."""
 
 import io
-import os
 import shutil
 import stat
 import zipfile
@@ -24,6 +23,7 @@ from raft_lab.tools.grading.submissions import cache, program_files
 from raft_lab.tools.grading.submissions.left_out import Reason
 from raft_lab.tools.grading.submissions.names import LATE, ON_TIME
 from raft_lab.tools.grading.submissions.submission import submission_of
+from systems import needs_symbolic_links
 
 pytestmark = pytest.mark.slow
 
@@ -98,7 +98,7 @@ def test_the_same_content_is_kept_once_and_deleting_it_undoes_it():
     assert add().by_student == {}
 
 
-@pytest.mark.skipif(os.name != "posix", reason="needs symbolic links")
+@needs_symbolic_links
 def test_a_kept_folder_reads_like_the_original_even_after_the_assignment_has_moved():
     write({"in/bo/hw.ipynb": FIRST, "in/bo/.ipynb_checkpoints/hw-checkpoint.ipynb": SECOND, "in/bo/.old/a.py": "1"})
     Path("in/cr").mkdir()

@@ -1,6 +1,5 @@
 """Grading again leaves no page with outdated points unnoticed, and never removes a user's file."""
 
-import os
 import shutil
 from pathlib import Path
 
@@ -11,11 +10,11 @@ from raft_lab.cli import main
 from raft_lab.tools.grading.assignment.publishing import outputs as staging
 from raft_lab.tools.grading.reporting import outdated
 from raft_lab.tools.grading.reporting.outdated import find_outdated, write_page
+from systems import needs_symbolic_links
 
 WORKSHEET = "Identifier,Full name,Email address,Status,Grade,Maximum Grade\n"
 WORKSHEET += "Participant 501,Ada,ada@uni.edu,,,9\nParticipant 502,Ben,ben@uni.edu,,,9\n"
 PAGES = Path("pages")
-on_posix = pytest.mark.skipif(os.name != "posix", reason="links need special rights on Windows")
 
 
 @pytest.fixture(autouse=True)
@@ -106,14 +105,13 @@ def test_grading_one_student_leaves_the_others_pages_alone_and_gives_them_no_poi
     assert "points may be outdated: Ada.html, benny.html.\n" in said
 
 
-@on_posix
 def test_a_current_page_stays_if_the_system_lists_it_under_another_name():
     page = write_page(PAGES, "ben.html", "new points")
     (PAGES / "other.html").hardlink_to(page)  # as on macOS, where Ben.html is the same file as ben.html
     assert find_outdated(PAGES, "*.html", ["other.html"], remove=True).removed == []
 
 
-@on_posix
+@needs_symbolic_links
 def test_nothing_is_removed_through_a_link():
     page = write_page(Path("archive"), "ben/report.html", "old points")
     PAGES.mkdir()

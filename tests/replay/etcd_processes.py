@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 import shutil
+import signal
 import subprocess
 import time
 from collections.abc import Callable
 from pathlib import Path
-from signal import SIGCONT, SIGSTOP, SIGTERM
 from threading import Thread
 from typing import Any
 
@@ -56,9 +56,9 @@ class Recorded:
         for line in process.stderr:
             self.lines.append(f"{name}  | {line}")
 
-    def stop(self, *names: str, signal: int = SIGTERM) -> None:
+    def stop(self, *names: str, kill: bool = False) -> None:
         for name in names:
-            self._running[name].send_signal(signal)
+            self._running[name].send_signal(signal.SIGKILL if kill else signal.SIGTERM)
         for name in names:
             self.stops_by_itself(name)
 
@@ -71,14 +71,14 @@ class Recorded:
 
     def pause(self, *names: str, seconds: float) -> None:
         for name in names:
-            self._running[name].send_signal(SIGSTOP)
+            self._running[name].send_signal(signal.SIGSTOP)
         time.sleep(seconds)
         for name in names:
-            self._running[name].send_signal(SIGCONT)
+            self._running[name].send_signal(signal.SIGCONT)
 
     def close(self) -> None:
         for process in self._running.values():
-            process.send_signal(SIGCONT)
+            process.send_signal(signal.SIGCONT)
             process.kill()
             process.wait(MAX_WAIT_S)
         for reader in self._readers:

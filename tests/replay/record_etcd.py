@@ -29,7 +29,6 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from signal import SIGKILL
 from tempfile import TemporaryDirectory
 
 from replay.etcd_processes import Recorded
@@ -48,7 +47,7 @@ def elections(cluster: Recorded) -> None:
     """Healthy: the leader is killed, then the next one paused, then leadership is handed over, then all restart."""
     cluster.write()
     leader = cluster.leader()
-    cluster.stop(leader, signal=SIGKILL)
+    cluster.stop(leader, kill=True)
     cluster.write()
     cluster.start(leader)
     cluster.pause(cluster.leader(), seconds=5)
@@ -74,7 +73,7 @@ def wiped(cluster: Recorded) -> None:
     """Harm: a follower restarts without its data. It stops when the leader counts on entries that it has lost."""
     cluster.write()
     victim = cluster.followers()[0]
-    cluster.stop(victim, signal=SIGKILL)
+    cluster.stop(victim, kill=True)
     cluster.wipe(victim)
     cluster.start(victim)
     cluster.stops_by_itself(victim)
@@ -84,7 +83,7 @@ def wiped_and_refused(cluster: Recorded) -> None:
     """Harm: a follower restarts without its data, as if the cluster were new. The others refuse it."""
     cluster.write()
     victim = cluster.followers()[0]
-    cluster.stop(victim, signal=SIGKILL)
+    cluster.stop(victim, kill=True)
     cluster.wipe(victim)
     cluster.start(victim, state="new")
     cluster.stops_by_itself(victim)
@@ -94,7 +93,7 @@ def wiped_unnoticed(cluster: Recorded) -> None:
     """Harm: a follower restarts without its data. A new leader does not know what it had confirmed."""
     cluster.write()
     victim, successor = cluster.followers()
-    cluster.stop(victim, signal=SIGKILL)
+    cluster.stop(victim, kill=True)
     cluster.wipe(victim)
     cluster.move_leader(successor)
     cluster.start(victim)
@@ -139,7 +138,7 @@ def majority_wiped(cluster: Recorded) -> None:
     """Harm: both followers lose their data while the leader is down. They begin again, and it comes back."""
     cluster.write()
     leader, victims = cluster.leader(), cluster.followers()
-    cluster.stop(leader, *victims, signal=SIGKILL)
+    cluster.stop(leader, *victims, kill=True)
     cluster.wipe(*victims)
     cluster.start(*victims, state="new")
     cluster.write()
@@ -167,14 +166,14 @@ def rolling_restart(cluster: Recorded) -> None:
         cluster.leader()
         cluster.write()
         time.sleep(6)
-    cluster.stop(*cluster.running, signal=SIGKILL)
+    cluster.stop(*cluster.running, kill=True)
 
 
 def majority_returns(cluster: Recorded) -> None:
     """Outage: the leader and a follower are killed, and start again after 9 s."""
     cluster.write()
     victims = cluster.leader(), cluster.followers()[0]
-    cluster.stop(*victims, signal=SIGKILL)
+    cluster.stop(*victims, kill=True)
     time.sleep(9)
     cluster.start(*victims)
     cluster.write()
@@ -211,9 +210,9 @@ def leader_killed(cluster: Recorded) -> None:
 def kill_and_watch(cluster: Recorded, *victims: str) -> None:
     """Kill members. The logs of the others end 12 s later, without a shutdown."""
     time.sleep(2)
-    cluster.stop(*victims, signal=SIGKILL)
+    cluster.stop(*victims, kill=True)
     time.sleep(12)
-    cluster.stop(*cluster.running, signal=SIGKILL)
+    cluster.stop(*cluster.running, kill=True)
 
 
 def disk_full(cluster: Recorded) -> None:

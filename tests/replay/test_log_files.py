@@ -12,8 +12,7 @@ from raft_lab import Cluster
 from raft_lab.tools.replay import ReplayError
 from raft_lab.tools.replay.files.finding import logs_in
 from replay.packing import S1, S2, S3, as_tar, as_zip, log_of, read, saved
-
-needs_unix = pytest.mark.skipif(os.name != "posix", reason="it needs the links and pipes of Unix")
+from systems import needs_fifos, no_such_file
 
 
 def harmless_in(*arguments):
@@ -37,7 +36,7 @@ def test_empty_and_missing_files_and_empty_folders_are_named(tmp_path):
     saved(tmp_path, {"s1.log": S1, "s2.log": b"", "s3.log": b"\r\n \n", "s4.log": bytes(5000), "n5/.DS_Store": b"1"})
     texts, reasons = read(tmp_path, tmp_path / "s6.log")
     assert texts == {"s1.log": S1}
-    assert "No such file" in reasons.pop((tmp_path / "s6.log").as_posix())
+    assert no_such_file() in reasons.pop((tmp_path / "s6.log").as_posix())
     assert reasons == {
         "s2.log": "it is empty",
         "s3.log": "it is empty",
@@ -46,7 +45,7 @@ def test_empty_and_missing_files_and_empty_folders_are_named(tmp_path):
     }
 
 
-@needs_unix
+@needs_fifos
 def test_links_are_followed_once_and_a_pipe_in_a_folder_is_not_waited_for(tmp_path):
     saved(tmp_path, {"logs/s1.log": S1, "elsewhere/s2.log": S2})
     logs = tmp_path / "logs"
@@ -60,7 +59,7 @@ def test_links_are_followed_once_and_a_pipe_in_a_folder_is_not_waited_for(tmp_pa
     assert harmless_in(logs).keys() == {"pipe"}
 
 
-@needs_unix
+@needs_fifos
 def test_a_pipe_that_is_named_is_read(tmp_path):
     pipe = tmp_path / "pipe"
     os.mkfifo(pipe)

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import io
 import json
+import re
 from pathlib import Path
 
 import pytest
 
 from raft_lab import ActionRefused, Cluster, TraceError, replay
 from raft_lab.tools.replay import ReplayError
+from systems import no_such_file
 
 
 def written(path: Path, *lines: object) -> Path:
@@ -285,7 +287,7 @@ def test_what_cannot_be_replayed_is_named(tmp_path):
         replay(written(tmp_path / "numbers.log", {**LEADS, "role": 2}))
     with pytest.raises(ReplayError, match="line 3: S1 starts again with an empty log"):
         replay(written(tmp_path / "two-runs.log", FOLLOWS, LEADS, {**LEADS, "log": [], "commit": 0}))
-    with pytest.raises(ReplayError, match="No such file"):
+    with pytest.raises(ReplayError, match=re.escape(no_such_file())):
         replay(tmp_path / "missing.log")
     with pytest.raises(TraceError, match="this run was read from logs"):
         replay(written(tmp_path / "run.log", PLAIN)).cluster.save(tmp_path / "run.json")
@@ -333,5 +335,5 @@ def test_what_is_not_the_name_of_a_file_is_refused_with_advice(given, named, adv
 
 
 def test_a_file_that_is_missing_is_not_taken_for_the_text_of_a_log(tmp_path):
-    with pytest.raises(ReplayError, match="No such file"):
+    with pytest.raises(ReplayError, match=re.escape(no_such_file())):
         replay(str(tmp_path / "s1 {old}.log"))

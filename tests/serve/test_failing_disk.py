@@ -83,6 +83,8 @@ def test_when_the_disk_is_full_the_command_ends_and_nobody_was_told_what_is_not_
 @pytest.fixture
 def lost(tmp_path):
     """A served cluster of one server, whose folder is removed."""
+    if sys.platform == "win32":
+        pytest.skip("Windows cannot delete a file that is open")
     folder = tmp_path / "data"
     cluster = Cluster(1, server=KVServer, seed=2, timing=FAST)
     with (

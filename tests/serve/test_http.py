@@ -343,7 +343,7 @@ def _is_open(connection):
 
 
 def test_many_clients_fit_under_a_low_limit_for_open_files(caplog):
-    resource = pytest.importorskip("resource")
+    resource = pytest.importorskip("resource", reason="Windows has no limit on open sockets")
     usual = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (256, usual[1]))
     try:

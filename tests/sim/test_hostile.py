@@ -6,6 +6,7 @@ import stat
 import pytest
 
 from raft_lab import ActionRefused, Cluster, History, HistoryError, TraceError
+from systems import needs_fifos
 
 ODD_NAMES = {
     "blank": " ",
@@ -92,7 +93,7 @@ def test_what_is_no_class_of_servers_cannot_do_a_run_again(tmp_path):
         Cluster.from_share("raft-lab:1;3", 3)
 
 
-@pytest.mark.skipif(os.name != "posix", reason="links and pipes")
+@needs_fifos
 def test_saving_keeps_links_and_touches_nothing_but_files(tmp_path):
     run, link, pipe = tmp_path / "run.json", tmp_path / "link.json", tmp_path / "pipe"
     run.touch(0o600)
@@ -103,24 +104,32 @@ def test_saving_keeps_links_and_touches_nothing_but_files(tmp_path):
     assert stat.S_IMODE(run.stat().st_mode) == 0o600
     with pytest.raises(TraceError, match="something is there that must not be replaced"):
         Cluster(3).save(pipe)
-    with pytest.raises(TraceError, match="it is a folder"):
-        Cluster(3).save(tmp_path)
     assert stat.S_ISFIFO(pipe.stat().st_mode)
     assert sorted(path.name for path in tmp_path.iterdir()) == ["link.json", "pipe", "run.json"]
 
 
-@pytest.mark.skipif(os.name != "posix", reason="links and pipes")
+@needs_fifos
 def test_reading_waits_for_no_pipe_and_follows_no_circle(tmp_path):
     os.mkfifo(tmp_path / "pipe")
     (tmp_path / "circle").symlink_to(tmp_path / "circle")
+    assert_unreadable(tmp_path / "pipe", "not an ordinary file")
+    assert_unreadable(tmp_path / "circle", "symbolic links")
+
+
+def test_a_binary_file_is_not_read(tmp_path):
     (tmp_path / "binary").write_bytes(bytes(range(128, 256)))
-    for name, why in {
-        "pipe": "not an ordinary file",
-        "circle": "symbolic links",
-        "binary": "not text in UTF-8",
-        ".": "folder",
-    }.items():
-        with pytest.raises(TraceError, match=why):
-            Cluster.load(tmp_path / name)
-        with pytest.raises(HistoryError, match=why):
-            History.load(tmp_path / name)
+    assert_unreadable(tmp_path / "binary", "not text in UTF-8")
+
+
+def test_a_folder_is_neither_read_nor_written(tmp_path):
+    assert_unreadable(tmp_path, "folder")
+    with pytest.raises(TraceError, match="it is a folder"):
+        Cluster(3).save(tmp_path)
+    assert list(tmp_path.iterdir()) == []
+
+
+def assert_unreadable(path, why):
+    with pytest.raises(TraceError, match=why):
+        Cluster.load(path)
+    with pytest.raises(HistoryError, match=why):
+        History.load(path)

@@ -10,6 +10,7 @@ import sys
 import pytest
 
 from raft_lab import Cluster, History, HistoryError, TraceError
+from systems import needs_fifos
 
 EVENTS = b"{:type :invoke, :f :write, :value 1, :process 0}\n{:type :ok, :f :write, :value 1, :process 0}\n"
 OTHERS = {
@@ -76,7 +77,7 @@ def test_check_history_reads_the_standard_input(monkeypatch, capsys):
     assert "1 operation of 1 client (standard input)" in capsys.readouterr().out
 
 
-@pytest.mark.skipif(os.name != "posix", reason="pipes with names")
+@needs_fifos
 def test_a_history_can_come_through_a_pipe():
     reading, writing = os.pipe()
     os.write(writing, EVENTS)
