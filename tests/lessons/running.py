@@ -5,21 +5,15 @@ from __future__ import annotations
 from pathlib import Path
 
 from nbformat import NotebookNode
-from nbformat.v4 import new_code_cell
 
 try:
     from raft_lab.tools.website.recording import NotebookRunner
 except ModuleNotFoundError:  # test_without_tools.py runs the lessons in a copy that has only the core
     from nbclient import NotebookClient as NotebookRunner
 
-TESTS = Path(__file__).parents[1]
-AS_ON_WINDOWS = f"import sys; sys.path.insert(0, {str(TESTS)!r}); import like_windows; del sys.path[0], sys"
 
-
-def run(book: NotebookNode, folder: Path, as_on_windows: bool = False, kernel: str = "python3") -> None:
+def run(book: NotebookNode, folder: Path, kernel: str = "python3") -> None:
     """Run all cells in `folder`. None may fail or write to stderr. The outputs are in `book` afterwards."""
-    if as_on_windows:
-        book.cells.insert(0, new_code_cell(AS_ON_WINDOWS))
     client = NotebookRunner(book, timeout=300, kernel_name=kernel, shutdown_kernel="immediate")
     client.execute(cwd=str(folder))
     outputs = [output for cell in book.cells for output in cell.get("outputs", [])]

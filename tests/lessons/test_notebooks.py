@@ -13,6 +13,7 @@ from lessons.running import run
 from raft_lab.course.copies import shipped
 from raft_lab.course.lessons.graded import GRADED as TASKS
 from raft_lab.course.lessons.nbgrader_cells import plays
+from systems import REQUIRE_PORTABLE_CODE, WARN_OF_DEFAULT_ENCODING
 
 FURTHER = [pytest.mark.nightly]  # CI runs the lessons from 08 on in a browser
 LESSONS_TO_RUN = [
@@ -57,9 +58,13 @@ def test_a_lessons_graded_cells_are_as_nbgrader_has_them(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", LESSONS_TO_RUN)
-def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path) -> None:
-    """Windows offers the least, so they run in its imitation. In the tests in browser/, they run on the real system."""
-    run(nbformat.read(path, as_version=4), tmp_path, as_on_windows=True)
+def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for name, value in WARN_OF_DEFAULT_ENCODING.items():
+        monkeypatch.setenv(name, value)
+    book = nbformat.read(path, as_version=4)
+    book.cells.insert(0, nbformat.v4.new_code_cell(REQUIRE_PORTABLE_CODE))
+
+    run(book, tmp_path)
 
 
 @pytest.mark.nightly

@@ -1,4 +1,4 @@
-"""The commands run in the imitated Windows. So do the lessons; see `lessons/test_notebooks.py`."""
+"""The commands work if their output is in cp1252, as in a pipe on Windows, and name the encoding of each file."""
 
 from __future__ import annotations
 
@@ -11,18 +11,19 @@ from pathlib import Path
 import pytest
 
 from raft_lab import Cluster
+from systems import REQUIRE_PORTABLE_CODE, WARN_OF_DEFAULT_ENCODING
 
 pytestmark = pytest.mark.slow
 
-ROOT = Path(__file__).parents[1]
-COMMAND = "import like_windows; from raft_lab.cli import main; raise SystemExit(main())"
+ROOT = Path(__file__).parents[2]
+COMMAND = "from raft_lab.cli import main; raise SystemExit(main())"
 
 
 def started(code: str, *arguments: str, folder: Path = ROOT) -> subprocess.Popen[str]:
-    paths = os.pathsep.join([str(ROOT / "tests"), str(ROOT)])
+    variables = {"PYTHONPATH": str(ROOT), "PYTHONIOENCODING": "cp1252", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"}
     return subprocess.Popen(
-        [sys.executable, "-X", "utf8=0", "-c", code, *arguments],  # the default before Python 3.15
-        env=os.environ | {"PYTHONPATH": paths, "PYTHONIOENCODING": "cp1252", "JUPYTERLAB_WORKSPACES_DIR": "workspaces"},
+        [sys.executable, "-X", "utf8=0", "-c", REQUIRE_PORTABLE_CODE + code, *arguments],  # as before Python 3.15
+        env=os.environ | WARN_OF_DEFAULT_ENCODING | variables,
         cwd=folder,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
@@ -30,24 +31,17 @@ def started(code: str, *arguments: str, folder: Path = ROOT) -> subprocess.Popen
     )
 
 
-@pytest.mark.parametrize(
-    ("code", "trouble"),
-    [
-        ("open('notes.txt', 'w')", "notes.txt is opened without an encoding"),
-        ("from pathlib import Path; Path('notes.txt').write_text('é')", "notes.txt is opened without an encoding"),
-        ("import signal; signal.SIGKILL", "Windows has no signal.SIGKILL"),
-        ("import os; os.fork()", "Windows has no os.fork"),
-        ("import resource", "Windows has no module resource"),
-    ],
-)
-def test_code_that_windows_cannot_run_fails(code: str, trouble: str, tmp_path: Path) -> None:
-    _, errors = started(f"import like_windows\n{code}", folder=tmp_path).communicate(timeout=60)
-    assert trouble in errors
+@pytest.mark.parametrize("code", ["open('notes.txt', 'w')", "import pathlib; pathlib.Path('notes.txt').write_text('')"])
+def test_these_tests_notice_a_file_without_an_encoding(code: str, tmp_path: Path) -> None:
+    process = started(code, folder=tmp_path)
+    _, errors = process.communicate(timeout=60)
+    assert "EncodingWarning" in errors
+    assert process.returncode == 1
 
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
-    """A saved run, the log of an own Raft, a history, and a folder for submissions."""
+    """A saved run, the log of an own Raft, and a history."""
     cluster = Cluster(3, seed=1)
     cluster.run_until(leader=True)
     cluster.save(tmp_path / "run.json")
@@ -56,27 +50,25 @@ def folder(tmp_path: Path) -> Path:
         "{:type :invoke, :f :write, :value 1, :process 0}\n{:type :ok, :f :write, :value 1, :process 0}\n",
         encoding="utf-8",
     )
-    (tmp_path / "submissions").mkdir()
     return tmp_path
 
 
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(
-    ("command", "said", "code"),
+    ("command", "said"),
     [
-        ("fuzz --seeds 4 --workers 2 --actions 50", "4 random runs", 0),
-        ("export run.json", "The page is run.html.", 0),
-        ("replay S1.log -o run.html", "The page is run.html.", 0),
-        ("check-history history.edn --picture history.html", "Linearizable", 0),
-        ("lessons mine -- --version", "Your lessons are in", 0),
-        ("grade submissions --out grades.csv", "grading needs Linux or macOS; on Windows, use WSL", 1),
+        ("fuzz --seeds 4 --workers 2 --actions 50", "4 random runs"),
+        ("export run.json", "The page is run.html."),
+        ("replay S1.log -o run.html", "The page is run.html."),
+        ("check-history history.edn --picture history.html", "Linearizable"),
+        ("lessons mine -- --version", "Your lessons are in"),
     ],
 )
-def test_a_command_runs(command: str, said: str, code: int, folder: Path) -> None:
+def test_a_command_runs(command: str, said: str, folder: Path) -> None:
     process = started(COMMAND, *command.split(), folder=folder)
     output, errors = process.communicate(timeout=120)
     assert said in output + errors
-    assert process.returncode == code
+    assert process.returncode == 0
 
 
 def test_a_quiz_is_made_and_graded(folder: Path) -> None:
@@ -89,7 +81,6 @@ def test_a_quiz_is_made_and_graded(folder: Path) -> None:
         process = started(COMMAND, *command.split(), folder=folder)
         output, errors = process.communicate(timeout=120)
         assert said in output, errors
-    assert [file for file in folder.rglob("*") if "?" in file.name] == []
 
 
 @pytest.mark.skipif(os.name == "nt", reason="Windows cannot send Ctrl-C to one process")
