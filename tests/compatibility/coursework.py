@@ -33,6 +33,19 @@ def rows_in(table: Path) -> list[dict[str, str]]:
     return list(csv.DictReader(table.read_text(encoding="utf-8-sig").splitlines()))
 
 
+def mark_written(assignment: Path, student: str, points: str, comment: str = "") -> None:
+    """Type a mark into `written.csv`, and save it as a spreadsheet does."""
+    table = assignment / "written.csv"
+    with table.open(encoding="utf-8-sig", newline="") as file:
+        rows = list(csv.DictReader(file))
+    (row,) = (row for row in rows if row["student"] == student)
+    row.update(points=points, comment=comment)
+    with table.open("w", encoding="utf-8-sig", newline="") as file:
+        writer = csv.DictWriter(file, list(row))
+        writer.writeheader()
+        writer.writerows(rows)
+
+
 def progress_in(folder: Path, exercises: list[str]) -> dict:
     """Return what a new kernel finds in `folder/my_raft`: the ticks, and the answers to these exercises."""
     cell = new_code_cell(f"""

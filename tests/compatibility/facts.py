@@ -7,6 +7,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from raft_lab import Cluster, History, Server
+from raft_lab.kube import Electors
+from raft_lab.kv import Clients
 
 
 class Counting(Server):
@@ -45,6 +47,54 @@ def history_facts(history: History) -> Iterator[str]:
     yield from map(plain, (*history.operations, *history.marks))
     for name in ("source", "times_us", "steps", "start", "nil_is_unknown"):
         yield f"{name}: {plain(getattr(history, name))}"
+
+
+def store_facts(cluster: Cluster) -> Iterator[str]:
+    """Yield when etcd's keys and leases have changed, and then each server. Numbers of steps do not count."""
+    applied, shown = 0, ""
+    for step in cluster.history:
+        ahead = max(step.world.servers.values(), key=lambda state: state.last_applied)
+        if ahead.last_applied <= applied:
+            continue
+        applied, store = ahead.last_applied, ahead.machine.data
+        keys = ", ".join(map(key_value, store.keys))
+        leases = sorted((number, lease.ttl) for number, lease in store.leases.items())
+        content = f"revision {store.revision}, compacted {store.compacted}, leases {leases}, keys [{keys}]"
+        if content != shown:
+            yield f"at {step.schedule.now_us} us: {content}"
+        shown = content
+    yield f"now {cluster.schedule.now_us} us; crashed: {sorted(cluster.world.crashed)}"
+    yield from map(server, cluster.world.servers.values())
+
+
+def client_facts(cluster: Cluster) -> Iterator[str]:
+    """Yield the facts of the store, each client's requests and responses, and what each watch has reported."""
+    yield from store_facts(cluster)
+    clients = Clients(cluster)
+    for call in clients.history().operations:
+        yield f"{call.client} asked {plain(call.argument)}: {plain(call.result)}, failed {call.failed}"
+    for watch in clients.watches:
+        yield f"watch of {watch.request.key!r} from {watch.request.start_revision}, ended {watch.ended}"
+        for event in watch.events:
+            yield f"    {event.type} {key_value(event.kv)}, before {event.prev_kv and event.prev_kv.value!r}"
+
+
+def pod_facts(pods: Electors) -> Iterator[str]:
+    """Yield who led and worked when, each version of the lease, and the guarded writes. Sentences do not count."""
+    yield f"now {pods.now_us} us; leader {pods.leader}, workers {list(pods.workers)}"
+    yield from (f"{name} is {pods[name].state} after {pods[name].starts} starts" for name in sorted(pods.pods))
+    for kind in ("believes", "may", "works", "paused", "cut", "down"):
+        yield from (f"{one.who} {kind} from {one.begin_us} to {one.end_us}" for one in pods.timeline.intervals(kind))
+    yield from (f"two work from {both.begin_us} to {both.end_us}" for both in pods.overlaps())
+    yield from (f"lease: {plain(version.record)}" for version in pods.leases)
+    for outcome, writes in {"accepted": pods.guarded.writes, "rejected": pods.guarded.rejected}.items():
+        yield from (f"{outcome} at revision {one.revision}: {one.who} with token {one.token}" for one in writes)
+    yield from map(server, pods.cluster.world.servers.values())
+
+
+def key_value(kv: Any) -> str:
+    """Return a key of etcd with its value, its revisions and its lease."""
+    return f"{kv.key!r}={kv.value!r} (created {kv.create_revision}, written {kv.mod_revision}, lease {kv.lease})"
 
 
 def server(state: Any) -> str:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from compatibility.coursework import command, rows_in
+from compatibility.coursework import command, mark_written, rows_in
 from compatibility.releases import release
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
@@ -17,6 +17,10 @@ SAVED = release("c3f801fa") / "saved" / "assignment"
 def edit(file: Path, old: str, new: str) -> None:
     before, after = file.read_text(encoding="utf-8").split(old)
     file.write_text(before + new + after, encoding="utf-8")
+
+
+def column(table: Path, name: str) -> dict[str, str]:
+    return {row["student"]: row[name] for row in rows_in(table)}
 
 
 def test_an_assignment_keeps_its_grades_and_its_history(tmp_path):
@@ -46,3 +50,26 @@ def test_written_answers_keep_their_marks_and_the_rest_can_still_be_marked(tmp_p
     command(tmp_path, "correct", "hw", "Cleo", "why-07", "3", "Well put")
     points = {row["student"]: row["points"] for row in rows_in(folder / "grades.csv")}
     assert points == {"Ada": "5", "Ben": "3", "Cleo": "6", "Dan": "0"}
+
+
+def test_a_marked_table_keeps_its_points_and_comments_and_takes_more(tmp_path):
+    """Ada's and Ben's marks were graded, Cleo's was only typed, and Dan has none. Their code is worth 3 points."""
+    saved = release("1a327280") / "saved" / "assignment"
+    folder = shutil.copytree(saved, tmp_path / "hw")
+
+    command(tmp_path, "grade", "hw", "--workers", "1")
+
+    assert column(folder / "grades.csv", "points") == {"Ada": "6", "Ben": "4.5", "Cleo": "5", "Dan": "3"}
+    for name in ("points", "comment"):
+        assert column(folder / "written.csv", name) == column(saved / "written.csv", name)
+    for student in ("Ben", "Cleo"):
+        page = (folder / "reports" / f"{student}.html").read_text(encoding="utf-8")
+        assert column(saved / "written.csv", "comment")[student] in page
+    *earlier, change = rows_in(folder / "changes.csv")
+    assert earlier == rows_in(saved / "changes.csv")
+    assert (change["student"], change["task"], change["new"]) == ("Cleo", "why-07", "2")
+
+    mark_written(folder, "Ben", "2.5")
+    mark_written(folder, "Dan", "1")
+    command(tmp_path, "grade", "hw", "--workers", "1")
+    assert column(folder / "grades.csv", "points") == {"Ada": "6", "Ben": "5.5", "Cleo": "5", "Dan": "4"}
