@@ -4,6 +4,7 @@ The kernel enforces it, not Python, because Python code can get around audit hoo
 hook here only makes the refusals readable.
 """
 
+import bisect
 import contextlib
 import os
 import resource
@@ -22,6 +23,7 @@ assert sys.platform != "win32"  # tells mypy that limits and users exist
 NOBODY = 65534  # the user that root changes to, because the kernel does not limit the number of root's processes
 _MIB = 1 << 20
 _MAX_DESCRIPTORS = 65536
+_MAX_ADDRESS_SPACE_BYTES = 1 << 48
 
 
 def confine(keep: int) -> list[Protection]:
@@ -43,7 +45,7 @@ def confine(keep: int) -> list[Protection]:
 def _limit_answer(last_descriptor: int) -> list[Protection]:
     """Limit memory and time, and allow no output to files, no new processes and hardly any new descriptors."""
     protections = []
-    if _set_limit(resource.RLIMIT_AS, _address_space_bytes() + MEMORY_BYTES):
+    if _limit_memory():
         protections.append(Protection.MEMORY)
     _set_limit(resource.RLIMIT_FSIZE, 0)
     _set_limit(resource.RLIMIT_NPROC, 0)
@@ -132,6 +134,15 @@ def _highest_descriptor() -> int:
         return _MAX_DESCRIPTORS
 
 
+def _limit_memory() -> bool:
+    """Let this process grow by `MEMORY_BYTES`. Return whether the system enforces that."""
+    is_macos = sys.platform == "darwin"
+    present_bytes = _lowest_accepted_limit_bytes() if is_macos else _address_space_bytes()
+    if is_macos and present_bytes == 0:  # before macOS 12, any limit is accepted, and none has an effect
+        return False
+    return _set_limit(resource.RLIMIT_AS, present_bytes + MEMORY_BYTES)
+
+
 def _address_space_bytes() -> int:
     """Return how much address space this process uses now, or 0 if the system does not say."""
     try:
@@ -139,6 +150,26 @@ def _address_space_bytes() -> int:
     except OSError:
         return 0
     return pages * resource.getpagesize()
+
+
+def _lowest_accepted_limit_bytes() -> int:
+    """Return how much address space this process uses on macOS, rounded up to whole MiB.
+
+    That is hundreds of GiB on Apple silicon, and the kernel refuses any lower limit (XNU's `vm_map_set_size_limit`).
+    So try limits. The size that `ps` and psutil report can leave out regions that count (`vm_map_adjusted_size`).
+    """
+    _, hard_limit = inherited = resource.getrlimit(resource.RLIMIT_AS)
+
+    def is_accepted(limit: int) -> bool:
+        try:
+            resource.setrlimit(resource.RLIMIT_AS, (limit, hard_limit))  # a hard limit could not be raised again
+        except (OSError, ValueError):
+            return False
+        resource.setrlimit(resource.RLIMIT_AS, inherited)
+        return True
+
+    highest = _MAX_ADDRESS_SPACE_BYTES if hard_limit == resource.RLIM_INFINITY else hard_limit
+    return bisect.bisect_left(range(0, highest, _MIB), True, key=is_accepted) * _MIB
 
 
 def _limit_processor_time() -> bool:
