@@ -1,6 +1,7 @@
 """Find the programs of Kubernetes, and run them apart from the user's own settings."""
 
 import os
+import platform
 import shutil
 import subprocess
 import sys
@@ -44,10 +45,15 @@ def find_programs() -> dict[str, str]:
     missing = [name for name in PROGRAMS if name not in found]
     if not missing:
         return {name: str(Path(path).absolute()) for name, path in found.items()}
-    advice = f"Run `{INSTALL}`, and start again from that environment. Or use Binder, which has them."
-    if sys.platform != "linux":
-        advice = "They are made for Linux. Use Binder, which has them, or a Linux of your own, such as WSL."
-    raise CannotStart(f"Real Kubernetes needs {names(missing)}, which this machine lacks.\n{advice}")
+    raise CannotStart(f"Real Kubernetes needs {names(missing)}, which this machine lacks.\n{_how_to_get_them()}")
+
+
+def _how_to_get_them() -> str:
+    system = platform.system()
+    if system == "Linux" or (system, platform.machine()) == ("Darwin", "arm64"):
+        return f"Run `{INSTALL}`, and start again from that environment. Or use Binder, which has them."
+    own_linux = "WSL" if system == "Windows" else "a virtual machine with Linux"
+    return f"conda-forge has them only for Linux and Apple silicon. Use Binder, which has them, or {own_linux}."
 
 
 def _places() -> str:
