@@ -3,6 +3,8 @@
 import re
 from typing import NamedTuple
 
+from raft_lab.base.terminal import own_name
+
 GZIP = "compressed with gzip"
 BZIP2 = "compressed with bzip2"
 XZ = "compressed with xz"
@@ -43,7 +45,8 @@ _TEXTS = {  # by how they begin
         RUN, "Open it with Cluster.load(path); check_linearizable(cluster) then checks its history"
     ),
     r'\{\s*"format":\s*"raft_lab history"': FileKind(
-        "a history of clients' operations", "Check it with raft-lab check-history, or open it with History.load(path)"
+        "a history of clients' operations",
+        f"Check it with {own_name()} check-history, or open it with History.load(path)",
     ),
     r"[\s>`'\"]*raft-lab:\d": FileKind(SHARE_LINE, "Open it with Cluster.from_share(line)"),
     r"[\s>`'\"]*raft-lab-way:\d": FileKind("the answer to a puzzle", "Paste it into the puzzle's answer cell"),

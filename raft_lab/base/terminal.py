@@ -1,5 +1,6 @@
 """Commands to paste into a terminal. They work in bash, zsh and fish, and on Windows in PowerShell and cmd.exe."""
 
+import json
 import os
 import re
 import shlex
@@ -7,6 +8,8 @@ import shutil
 import sys
 from importlib.util import find_spec
 from pathlib import Path
+
+TYPED_COMMAND = "_RAFT_LAB_TYPED"  # `first_command/start.py` sets this environment variable
 
 _PLAIN = re.compile(r"[\w:./+-][\w=:./+-]*", re.ASCII)  # a word that needs no quotes in any shell
 _SPECIAL = re.compile(r'[$`"\\!%]')  # some Unix shells replace these even in double quotes
@@ -58,9 +61,21 @@ def _quoted(word: str) -> str:
 
 
 def own_command(*words: object) -> str:
-    """Return a `raft-lab` command. Where the shell would not find that name, use `python -m raft_lab`."""
-    name = ["raft-lab"] if shutil.which("raft-lab") else [sys.executable, "-m", "raft_lab"]
-    return shell_command(*name, *words)
+    """Return a `raft-lab` command to paste, which begins as the user has begun the running one.
+
+    Without such a command, and where the shell would not find `raft-lab`, it begins with `python -m raft_lab`.
+    """
+    usual = ["raft-lab"] if shutil.which("raft-lab") else [sys.executable, "-m", "raft_lab"]
+    return shell_command(*(_typed_words() or usual), *words)
+
+
+def own_name() -> str:
+    """Return what to call `raft-lab` within a sentence, such as "py raft_lab" if the user has typed that."""
+    return " ".join(map(_quoted, _typed_words())) or "raft-lab"
+
+
+def _typed_words() -> list[str]:
+    return list(json.loads(os.environ.get(TYPED_COMMAND, "[]")))
 
 
 def pip_install(what: str) -> str:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.terminal import own_name
 from raft_lab.cli import (
     assign,
     check_history,
@@ -28,15 +29,19 @@ _USE_UTF_8 = "Set the environment variable PYTHONUTF8=1, and run the command aga
 
 def build_parser() -> argparse.ArgumentParser:
     """Return the parser for `raft-lab` with all of its subcommands."""
+    in_a_checkout = "python3 raft_lab" if own_name() == "raft-lab" else own_name()
     parser = argparse.ArgumentParser(
-        prog="raft-lab",
+        prog=own_name(),
         description="Learn distributed consensus by running it.",
-        epilog="To run the tests, type `python3 raft_lab test` in a checkout.",
+        epilog=f"To run the tests, type `{in_a_checkout} test` in a checkout.",
     )
     parser.add_argument("--version", action="version", version=f"raft-lab {__version__}")
     commands = parser.add_subparsers(dest="command", required=True)
     for module in (lessons, fuzz, check_history, export, replay, lease, site, assign, grade_arguments, correct, serve):
         module.add_command(commands)
+    for command in commands.choices.values():
+        if command.epilog:  # its examples
+            command.epilog = command.epilog.replace("raft-lab ", f"{own_name()} ")
     return parser
 
 
@@ -54,7 +59,7 @@ def _parse(words: list[str]) -> argparse.Namespace:
         parser.error(f"unrecognized arguments: {' '.join(unknown)}")
     options.for_jupyterlab = words[end_of_ours + 1 :]
     if options.for_jupyterlab and options.command != "lessons":
-        parser.error(f"raft-lab {options.command} accepts no arguments after --")
+        parser.error(f"{own_name()} {options.command} accepts no arguments after --")
     return argparse.Namespace(**{name: _with_home_folder(value) for name, value in vars(options).items()})
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
-from raft_lab.base.terminal import own_command
+from raft_lab.base.terminal import own_command, own_name
 from raft_lab.base.values import FrozenMap
 from raft_lab.cli.argument_types import NO_SEED, comma_separated
 from raft_lab.cli.grade_news import about_class, about_student
@@ -162,7 +162,7 @@ def _refuse_wrong_paths(options: argparse.Namespace) -> None:
     command = _command(options, nearby[0] if len(nearby) == 1 else "FOLDER", first)
     raise RaftLabError(
         f"{first} is not an assignment. Either choose what to write, such as --out grades.csv, "
-        f"or begin with the folder that `raft-lab assign` has made: {command}"
+        f"or begin with the folder that `{own_name()} assign` has made: {command}"
     )
 
 

@@ -4,6 +4,7 @@ import argparse
 import contextlib
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -13,11 +14,14 @@ from pathlib import Path
 from urllib.parse import quote
 
 from raft_lab.base.lessons_folder import PACKAGE
+from raft_lab.base.terminal import TYPED_COMMAND
+from raft_lab.cli import greeting
 from raft_lab.cli.notices import VARIABLE
 from raft_lab.cli.output import say
 
 _WORKSPACE = "raft-lab"
 _LAYOUT = "layout-restorer:data"
+_ABOUT_THE_LOG = re.compile(r"--(debug|(\w+\.)?log[-_]level)")
 
 
 def start(folder: Path, notebook: str, notices: Mapping[str, str], options: argparse.Namespace) -> int:
@@ -31,7 +35,11 @@ def start(folder: Path, notebook: str, notices: Mapping[str, str], options: argp
     """
     _prepare_workspace()
     environment = jupyterlab_environment() | {VARIABLE: json.dumps(notices)}
-    return _hand_over(_command(folder, notebook, options), environment)
+    command = _command(folder, notebook, options)
+    if not any(_ABOUT_THE_LOG.match(word) for word in options.for_jupyterlab):
+        command.append("--ServerApp.log_level=WARN")
+        environment[greeting.VARIABLE] = "1"
+    return _hand_over(command, environment)
 
 
 def notebook_in_front() -> str:
@@ -89,6 +97,7 @@ def jupyterlab_environment() -> dict[str, str]:
     _put_first(environment, "JUPYTER_PATH", str(PACKAGE))
     # Terminals and cells must find `raft-lab`, even if nobody has activated its virtual environment.
     _put_first(environment, "PATH", sysconfig.get_path("scripts"))
+    environment.pop(TYPED_COMMAND, None)  # they are in another folder, where `python3 raft_lab` would fail
     return environment
 
 

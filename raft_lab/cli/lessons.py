@@ -2,7 +2,6 @@
 
 import argparse
 import fnmatch
-import os
 import re
 from importlib.util import find_spec
 from pathlib import Path
@@ -17,7 +16,7 @@ from raft_lab.base.lessons_folder import (
     has_the_originals,
     original_lessons,
 )
-from raft_lab.base.terminal import own_command, pip_install, shell_command
+from raft_lab.base.terminal import own_command, pip_install
 from raft_lab.cli import jupyterlab
 from raft_lab.cli.argument_types import Commands, lesson_numbers
 from raft_lab.cli.output import say
@@ -32,7 +31,9 @@ _TOUR = "00-start-here.ipynb"
 def add_command(commands: Commands) -> None:
     """Declare the command and its arguments."""
     parser = commands.add_parser(
-        "lessons", help="open the lessons in JupyterLab", epilog="All arguments after -- are passed to JupyterLab."
+        "lessons",
+        help="open the lessons in JupyterLab",
+        epilog="All arguments after -- are passed to JupyterLab. To see its log, add `-- --log-level=INFO`.",
     )
     parser.set_defaults(run=run)
     parser.add_argument(
@@ -160,10 +161,7 @@ def _notices(news: "News", kept_as: dict[str, str], options: argparse.Namespace)
 
 def _command_for_fresh(name: str, options: argparse.Namespace) -> str:
     folder = [options.dest] if options.dest else []
-    words = ["lessons", *folder, "--fresh", name[:2]]
-    if Path(".venv", "raft_lab.txt").is_file():  # the README's command has made this environment
-        return shell_command("py" if os.name == "nt" else "python3", "raft_lab", *words)
-    return own_command(*words)
+    return own_command("lessons", *folder, "--fresh", name[:2])
 
 
 def _where_to_go_on(copy: "WorkingCopy", is_first_visit: bool) -> str:

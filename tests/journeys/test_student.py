@@ -74,7 +74,12 @@ def test_the_second_day_is_as_good_as_the_first(browser, tmp_path):
     with checkout.sitting(first_command) as jupyter, visiting(browser, jupyter) as visit:
         play_five_minutes_of_the_tour(visit)
         do_half_of_lesson_01(visit)
-    assert "Trying" not in checkout.terminal  # the first attempt has installed the tested versions
+        printed = checkout.terminal
+    assert "tested versions" not in printed  # they were available
+    assert len(printed.splitlines()) <= 12, printed
+    assert str(jupyter.root) in printed
+    assert jupyter.url in printed
+    assert "Ctrl-C" in printed
 
     for lesson in (ELECTION, REPLICATION):
         reword(checkout.upstream / "lessons" / lesson, NEW)

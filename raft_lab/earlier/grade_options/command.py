@@ -8,6 +8,7 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
+from raft_lab.base.terminal import own_name
 from raft_lab.cli.argument_types import comma_separated
 from raft_lab.cli.grade_news import changed_grades
 from raft_lab.cli.output import say
@@ -95,7 +96,9 @@ def _check_options(options: argparse.Namespace) -> None:
     if os.name != "posix" and not (options.dask or options.quiz):
         raise RaftLabError(NOT_HERE)
     if options.handed_in is not None:
-        raise RaftLabError("--handed-in needs an assignment's folder, which remembers the time; see `raft-lab assign`")
+        raise RaftLabError(
+            f"--handed-in needs an assignment's folder, which remembers the time; see `{own_name()} assign`"
+        )
     if options.partial_credit and not options.program:
         raise RaftLabError("--partial-credit is for programs: name the file to run, as in --program raft.py")
     if not options.quiz:

@@ -2,6 +2,7 @@
 
 from typing import Any, NamedTuple
 
+from raft_lab.base.terminal import own_name
 from raft_lab.base.values import Value
 from raft_lab.histories.errors import WrongFile
 from raft_lab.histories.models.catalog import MODELS
@@ -61,7 +62,7 @@ def fields_of(value: Any, line: int) -> Fields:
 def _not_an_operation(description: str, line: int) -> WrongFile:
     return WrongFile(
         f"an operation must be a map such as {{:type :invoke, :f :read, …}}, not {description}. "
-        "If this is the log of a server, use raft-lab replay",
+        f"If this is the log of a server, use {own_name()} replay",
         line,
     )
 

@@ -17,6 +17,7 @@ from typing import Any
 from raft_lab.base.errors import RaftLabError, TraceError
 from raft_lab.base.file_kinds import RUN, kind_of
 from raft_lab.base.files import Unreadable, write_whole
+from raft_lab.base.terminal import own_name
 from raft_lab.base.values import Value
 from raft_lab.raft import Server, switched
 from raft_lab.sim.actions import Instruct, Swap
@@ -145,7 +146,7 @@ def content_of(text: str) -> dict[str, Any]:
     """
     content = _parse(text)
     if not isinstance(content, dict) or content.get("format") != FORMAT:
-        raise Unreadable(f"it is not {RUN}. If it is a log, use raft-lab replay, or replay(path) in Python")
+        raise Unreadable(f"it is not {RUN}. If it is a log, use {own_name()} replay, or replay(path) in Python")
     version = content.get("version")
     if not isinstance(version, int) or version > WITH_CLIENTS:
         raise Unreadable(f"it has version {version!r}, and this raft_lab reads up to {WITH_CLIENTS}: upgrade raft_lab")

@@ -3,6 +3,8 @@
 import re
 from collections.abc import Iterable
 
+from raft_lab.base.terminal import own_name
+
 _MAX_NOTES = 4
 _NAMES = re.compile(r'https?://[^\s"]*|[\w.-]+/[\w.-]+')  # a URL or the name of a lease may contain any word
 _THROTTLING = r"client-side throttling|Throttling request"
@@ -17,7 +19,7 @@ _NOTES = {
     ),
     r"dial tcp: lookup|no such host": "means that a name could not be looked up in DNS.",
     r"proxyconnect": "refers to the connection to a proxy, such as the one in HTTPS_PROXY.",
-    r"etcdserver(?=: )": "marks an error of etcd, the API server's store. `raft-lab replay` reads etcd's logs.",
+    r"etcdserver(?=: )": f"marks an error of etcd, the API server's store. `{own_name()} replay` reads etcd's logs.",
     r"rpc error": "marks the error of a gRPC call, such as one from the API server to its store.",
     r"context canceled(?! \(Client\.Timeout)": (
         "usually means that the program itself called off the work, for example because it was shutting down."

@@ -7,6 +7,7 @@ A line belongs to a lease only if it names that lease.
 from collections import defaultdict
 from typing import NamedTuple
 
+from raft_lab.base.terminal import own_name
 from raft_lab.base.words import counted
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.tools.lease.pod_logs import MAX_DISTANCE_S, ElectorLog, Numbered, Similar
@@ -190,5 +191,5 @@ def _coverage(log: ElectorLog) -> str:
     if log.lines[0].number > log.lines[-1].number:
         sentence += " Their times fall, so they were read from the bottom up."
     if log.has_lines_of_etcd:
-        sentence += " `raft-lab replay` reads the lines of etcd."
+        sentence += f" `{own_name()} replay` reads the lines of etcd."
     return sentence

@@ -5,6 +5,7 @@ from dataclasses import replace
 from itertools import chain
 from os import PathLike
 
+from raft_lab.base.terminal import own_name
 from raft_lab.tools.layout.sections import Section
 from raft_lab.tools.layout.text import as_text
 from raft_lab.tools.replay.account.coverage import Coverage
@@ -112,7 +113,7 @@ def _refusal(coverage: Coverage, ledger: Ledger) -> ReplayError:
     listed = ", ".join(files) if len(files) <= _MAX_ITEMS_LISTED else f"these {len(files):,} files"
     problem = f"no Raft server's role or term was recognized in {listed}; see lessons/manual/logs.md"
     if ledger.mentions_lease:
-        problem += ". For lines about a Kubernetes lease, use `raft-lab lease FILE`."
+        problem += f". For lines about a Kubernetes lease, use `{own_name()} lease FILE`."
     entries = entries_in(ledger, lines=[], unsettled=(), cited=())
     quoted = quotations_of(entries, ledger.transcript, Citer({}, only_file=files[0] if len(files) == 1 else ""))
     account = [problem, *coverage._account(lists_unused=False)]

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.terminal import own_name
 from raft_lab.base.words import counted, in_points, printable
 from raft_lab.tools.grading.classroom.tables import number
 from raft_lab.tools.grading.long_lists import listed
@@ -26,7 +27,7 @@ _ID = re.compile(r"w([0-9a-f]{8})x([0-9a-f]{8})")  # the letters keep a spreadsh
 _SPREADSHEETS_ERROR = re.compile(r"#(NAME\?|VALUE!|WERT!|REF!|DIV/0!|N/A)|Err:\d{3}")
 _MAX_NAMES = 5
 _NO_COMMENT = "-"
-_WITHOUT_ID = "Delete that line. If an answer has no line, give its points with `raft-lab correct`"
+_WITHOUT_ID = f"Delete that line. If an answer has no line, give its points with `{own_name()} correct`"
 _NOT_COUNTED = "This answer does not count now."
 
 

@@ -117,6 +117,7 @@ UNUSED_FOLDERS = (
     "tools/programs/",
     "tools/serve/",
     "cli/",
+    "first_command/",
     "view/bundler/",
     "__main__.py",
     "tools/website/kernel/packing.py",

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.terminal import own_command
+from raft_lab.base.terminal import own_command, own_name
 from raft_lab.tools.grading.assignment.arithmetic.correcting import corrections_by_mark
 from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
 from raft_lab.tools.grading.assignment.commands.updating import (
@@ -288,7 +288,7 @@ class Assignment:
         if earlier not in ("", title) and any(row.cells for row in before.rows.values()):
             yield (
                 f'The downloads and corrections of "{earlier}" now count for "{title}". '
-                "If this is another assignment, make a new folder with `raft-lab assign` instead."
+                f"If this is another assignment, make a new folder with `{own_name()} assign` instead."
             )
 
     def _outputs(self, gradescope: Path | None) -> tuple[Outputs, list[str]]:

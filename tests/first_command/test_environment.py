@@ -1,79 +1,98 @@
-"""`python3 raft_lab lessons` and `python3 raft_lab test` install a checkout and start it."""
+"""`python3 raft_lab lessons` and `python3 raft_lab test` install a checkout and start it.
+
+Here, the installers are imitated. `test_real_installers.py` runs the real ones.
+"""
 
 from __future__ import annotations
 
+import contextlib
 import os
 import shutil
 import subprocess
 import sys
 import venv
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
-import raft_lab.__main__ as first_command
+from raft_lab.first_command import commands, environment, start
+from raft_lab.first_command.installers import TESTED_VERSIONS, Installers
+from raft_lab.first_command.steps import StepFailed, Steps
+
+PACKAGE = Path(start.__file__).parents[1]
 
 
 class Checkout:
     """A folder in which the commands for installing do what venv, pip and uv would do."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder):
         self.folder = folder
-        self.done: list[str] = []
+        self.done = []
+        self.installations = []
         self.requirement = ""
         self.has_uv = False
-        self.failing: set[str] = set()
+        self.failing = set()
+        self.failure = StepFailed("Something has gone wrong.")
+        self.platform = "linux-x86_64"
         self.python_is_usable = True
         self.has_tested_versions = True
         (folder / "pyproject.toml").write_text("dependencies = []", encoding="utf-8")
 
-    def which(self, program: str) -> str | None:
+    def which(self, program, path=None):
         return program if self.has_uv else None
 
-    def call(self, *command: str, **options: object) -> int:
-        if "-c" in command:
-            return int(not self.python_is_usable)
-        if command[2] == "ensurepip":
-            return 0
-        tool = f"uv {command[1]}" if command[0] == "uv" else command[2]
-        self.done.append(tool)
-        if tool in self.failing or ("--constraint" in command and not self.has_tested_versions):
-            return 1
-        if tool.endswith("venv"):
-            self.python_is_usable = True
-            for python in ("Scripts/python.exe", "bin/python"):
-                (self.folder / ".venv" / python).parent.mkdir(parents=True, exist_ok=True)
-                (self.folder / ".venv" / python).touch(mode=0o755)
-        else:
-            self.requirement = command[command.index("-e") + 1]
-            assert options["cwd"] == self.folder
-        return 0
+    def run(self, title, command, variables=None):
+        if "venv" in command:
+            self.create_environment()
+        elif "-e" in command:
+            self.install_packages(command)
+        elif not self.python_is_usable or not Path(start.python_in(self.folder / ".venv")).exists():
+            raise self.failure
+        return self.platform
 
-    def install(self, extra: str = "serve") -> list[str]:
+    def create_environment(self):
+        self.done.append("venv")
+        self.python_is_usable = True
+        python = Path(start.python_in(self.folder / ".venv"))
+        python.parent.mkdir(parents=True, exist_ok=True)
+        python.touch(mode=0o755)
+
+    def install_packages(self, command):
+        tool = "uv" if command[0] == "uv" else "pip"
+        self.done.append(tool)
+        self.installations.append(command)
+        if tool in self.failing or ("--constraint" in command and not self.has_tested_versions):
+            raise self.failure
+        self.requirement = command[command.index("-e") + 1]
+
+    def install(self, extra="serve"):
         """Return what was done."""
         self.done = []
-        first_command.installed(self.folder, extra)
+        environment.installed(self.folder, extra)
         return self.done
 
 
 @pytest.fixture
 def checkout(tmp_path, monkeypatch):
     checkout = Checkout(tmp_path)
-    monkeypatch.setattr(first_command, "_call", checkout.call)
-    monkeypatch.setattr(first_command.shutil, "which", checkout.which)
+    monkeypatch.setattr(Steps, "run", checkout.run)
+    monkeypatch.setattr(shutil, "which", checkout.which)
+    monkeypatch.setenv(start.TYPED_COMMAND, '["python3", "raft_lab"]')
     return checkout
 
 
 @pytest.fixture
 def installed_checkout(tmp_path, monkeypatch):
     """A real environment as pip leaves it, in a checkout whose command only says where it is."""
-    monkeypatch.setattr(first_command, "_install", lambda *_: None)
-    monkeypatch.setattr(first_command, "WARM_UP", "")
+    monkeypatch.setattr(Installers, "install", lambda *_, **__: None)
+    monkeypatch.setattr(environment, "WARM_UP", "")
     checkout = tmp_path / "Ángel Müller"  # the UTF-8 of "Á" has a byte that the code page 1252 lacks
     (checkout / "raft_lab" / "cli").mkdir(parents=True)
     (checkout / "pyproject.toml").touch()
     (checkout / "raft_lab" / "cli" / "dispatch.py").write_text("def main(): print('started')", encoding="utf-8")
-    shutil.copy(first_command.__file__, checkout / "raft_lab")
+    shutil.copy(PACKAGE / "__main__.py", checkout / "raft_lab")
+    shutil.copytree(PACKAGE / "first_command", checkout / "raft_lab" / "first_command")
     venv.create(checkout / ".venv", symlinks=os.name == "posix")
     (packages,) = checkout.glob(".venv/[lL]ib/**/site-packages")
     (packages / "_raft_lab.pth").write_text(str(checkout), encoding="utf-8")
@@ -83,7 +102,7 @@ def installed_checkout(tmp_path, monkeypatch):
 def test_it_starts_where_python_skips_the_path_file(installed_checkout, monkeypatch):
     """iCloud Drive hides that file."""
     monkeypatch.delenv("PYTHONPATH", raising=False)
-    first_command.installed(installed_checkout)
+    environment.installed(installed_checkout)
     next(installed_checkout.rglob("*.pth")).unlink()
 
     output = subprocess.check_output([sys.executable, "raft_lab", "lessons"], cwd=installed_checkout, text=True)
@@ -93,31 +112,25 @@ def test_it_starts_where_python_skips_the_path_file(installed_checkout, monkeypa
 
 def test_the_path_file_works_in_every_code_page(installed_checkout):
     """Editors start their kernels without our variables, so they depend on it."""
-    python = first_command.installed(installed_checkout)
+    python = environment.installed(installed_checkout)
 
     assert next(installed_checkout.rglob("*.pth")).read_bytes().isascii()
     assert subprocess.check_output([python, "-I", "-m", "raft_lab"], text=True) == "started\n"
 
 
 def test_the_warm_up_works():
-    exec(first_command.WARM_UP, {})
+    exec(environment.WARM_UP, {})
 
 
 def test_it_uses_uv_if_that_is_there(checkout):
     checkout.has_uv = True
-    assert checkout.install() == ["uv venv", "uv pip"]
+    assert checkout.install() == ["venv", "uv"]
     assert checkout.requirement == ".[serve]"
 
 
 def test_if_uv_fails_python_itself_installs(checkout):
-    checkout.has_uv, checkout.failing = True, {"uv venv", "uv pip"}
-    assert checkout.install() == ["uv venv", "venv", "uv pip", "pip"]
-
-
-def test_with_uv_an_old_python_is_enough(checkout, monkeypatch):
-    checkout.has_uv = True
-    monkeypatch.setattr(sys, "version_info", (3, 9, 18, "final", 0))
-    assert checkout.install() == ["uv venv", "uv pip"]
+    checkout.has_uv, checkout.failing = True, {"uv"}
+    assert checkout.install() == ["venv", "uv", "pip"]
 
 
 def test_it_installs_once_and_again_if_the_requirements_change(checkout):
@@ -146,7 +159,7 @@ def test_a_later_failure_leaves_the_environment_that_worked(checkout):
 
 def test_half_an_environment_of_an_earlier_version_is_replaced(checkout):
     """Without Debian's python3-venv, it has a Python, but nothing to activate it with."""
-    checkout.call("python3", "-m", "venv")
+    checkout.create_environment()
     (checkout.folder / ".venv" / "pyvenv.cfg").touch()
     assert checkout.install() == ["venv", "pip"]
 
@@ -154,14 +167,14 @@ def test_half_an_environment_of_an_earlier_version_is_replaced(checkout):
 def test_without_the_tested_versions_it_says_so_and_installs_others(checkout, capsys):
     checkout.has_tested_versions = False
     assert checkout.install() == ["venv", "pip", "pip"]
-    assert "other versions than the tested ones" in capsys.readouterr().err
+    assert "tested versions" in capsys.readouterr().err
     assert checkout.install() == []
 
 
 def test_a_new_list_of_tested_versions_is_installed(checkout):
     checkout.install()
     (checkout.folder / "binder").mkdir()
-    (checkout.folder / first_command.TESTED_VERSIONS).write_text("pandas==4.0", encoding="utf-8")
+    (checkout.folder / TESTED_VERSIONS).write_text("pandas==4.0", encoding="utf-8")
     assert checkout.install() == ["pip"]
 
 
@@ -169,7 +182,7 @@ def test_a_new_list_of_tested_versions_is_installed(checkout):
 def test_plain_pytest_names_the_command_that_installs_its_plugins():
     program = "import sys, pytest; sys.modules['xdist'] = None; pytest.main([])"
     variables = os.environ | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
-    root = Path(__file__).parents[1]
+    root = PACKAGE.parent
     done = subprocess.run([sys.executable, "-c", program], cwd=root, env=variables, capture_output=True, text=True)
     assert done.returncode == 1
     [line] = done.stderr.splitlines()
@@ -190,11 +203,56 @@ def test_an_environment_that_has_lost_its_python_is_replaced(checkout):
     assert checkout.install() == ["venv", "pip"]
 
 
-def test_an_old_python_creates_nothing_and_says_which_one_is_needed(checkout, monkeypatch):
-    monkeypatch.setattr(sys, "version_info", (3, 9, 18, "final", 0))
-    with pytest.raises(SystemExit, match=r"needs Python 3\.11 or newer, and this is Python 3\.9\.18"):
+def test_other_versions_are_wheels_too(checkout):
+    checkout.has_uv, checkout.has_tested_versions = True, False
+    checkout.install()
+    assert ["--only-binary=:all:" in command for command in checkout.installations] == [True, True, True]
+
+
+def test_a_full_disk_is_no_reason_for_other_versions(checkout):
+    checkout.has_tested_versions, checkout.failure = False, StepFailed("[Errno 28] No space left on device")
+    with pytest.raises(SystemExit, match="disk is full"):
         checkout.install()
-    assert checkout.done == []
+
+
+def test_after_an_interruption_no_package_is_taken_for_whole(checkout):
+    checkout.install()
+    checkout.failing, checkout.failure = {"pip"}, KeyboardInterrupt()
+    with pytest.raises(KeyboardInterrupt):
+        checkout.install("quick-test")
+    checkout.failing = set()
+    checkout.install("quick-test")
+    checkout.install("test")
+    assert ["--force-reinstall" in command for command in checkout.installations] == [False, False, True, False]
+
+
+def test_if_an_update_fails_the_lessons_start_and_it_is_tried_again_later(checkout, capsys):
+    checkout.install()
+    (checkout.folder / "pyproject.toml").write_text("dependencies = ['pandas']", encoding="utf-8")
+    checkout.failing = {"pip"}
+    checkout.install()
+    assert "could not be updated" in capsys.readouterr().err
+    checkout.failing = set()
+    assert checkout.install() == ["pip"]
+
+
+def test_windows_on_arm_gets_the_lessons_without_grpc(checkout):
+    checkout.platform = "win-arm64"
+    checkout.install()
+    assert checkout.requirement == "."
+    with pytest.raises(SystemExit, match="x64"):
+        checkout.install("quick-test")
+
+
+def test_a_second_terminal_waits_for_the_first(checkout, monkeypatch):
+    def let_the_first_finish(seconds):
+        environment._install(checkout.folder, "serve")
+        first_terminal.close()
+
+    monkeypatch.setattr(environment, "time", SimpleNamespace(sleep=let_the_first_finish))
+    with contextlib.ExitStack() as first_terminal:
+        first_terminal.enter_context(environment._one_at_a_time(checkout.folder))
+        assert checkout.install("quick-test") == ["venv", "pip", "pip"]
 
 
 def test_after_a_move_the_environment_is_created_again(checkout):
@@ -229,6 +287,6 @@ def test_a_larger_extra_is_installed_once_and_also_serves_the_other_commands(che
     ],
 )
 def test_the_tests_install_what_their_suite_needs_and_pytest_gets_the_arguments(checkout, typed, extra, for_pytest):
-    command = first_command._test_command(checkout.folder, typed.split())
+    command = commands._test_command(checkout.folder, typed.split())
     assert checkout.requirement == f".[{extra}]"
     assert command[1:] == ["-m", "pytest", *for_pytest.split()]

@@ -1,0 +1,37 @@
+"""An extension of Jupyter's server that replaces its log with two lines: the address, and how to stop.
+
+Only the server knows its port and its token, so `raft-lab lessons` cannot print them itself.
+"""
+
+import logging
+import os
+from typing import Any
+
+from raft_lab.cli.output import say
+
+VARIABLE = "_RAFT_LAB_GREETING"
+"""The extension acts only if this is set. A server that a user starts in one of our terminals keeps its usual log."""
+
+
+def _jupyter_server_extension_points() -> list[dict[str, str]]:
+    return [{"module": __name__}]
+
+
+def _load_jupyter_server_extension(server: Any) -> None:
+    if not os.environ.pop(VARIABLE, ""):
+        return
+
+    def is_news(record: logging.LogRecord) -> bool:
+        """Jupyter's own paragraph of addresses counts as critical, so no level hides it."""
+        return record.levelno < logging.CRITICAL or server.local_url not in record.getMessage()
+
+    server.log.addFilter(is_news)
+    server.io_loop.add_callback(_greet, server)
+
+
+def _greet(server: Any) -> None:
+    say(f"JupyterLab is at {server.public_url}")
+    keys = "Ctrl-C" if os.name == "nt" else "Ctrl-C twice"
+    say(f"Leave this terminal open. To stop, press {keys}.")
+    # Warnings at the start are about settings, such as a missing password. Later ones are about ordinary requests.
+    server.log_level = logging.ERROR

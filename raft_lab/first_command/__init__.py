@@ -1,0 +1,12 @@
+"""`python3 raft_lab lessons` and `python3 raft_lab test`: install a checkout into `.venv`, and run a command there.
+
+    start.py          the entrance. If this Python is too old, it hands over to a newer one
+    commands.py       which packages a command needs, and what then runs
+    environment.py    the folder `.venv`: when it is created, updated or left alone
+    installers.py     uv and pip, and the order in which they are tried
+    pip_settings.py   mirrors, proxies and folders of wheels, translated for uv
+    steps.py          running a program quietly, behind one line of progress
+    failures.py       why an installation has failed
+
+Nothing is installed yet when this code runs. So it uses only the standard library, and its imports are relative.
+"""

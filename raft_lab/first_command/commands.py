@@ -1,0 +1,54 @@
+"""Turn the words after `python3 raft_lab` into a command for the Python of `.venv`."""
+
+import argparse
+import json
+import os
+from pathlib import Path
+
+from .environment import installed
+from .start import TYPED_COMMAND
+
+
+def prepared_command(checkout: Path, words: list[str]) -> list[str]:
+    """Install what these words need, and return the command that carries them out."""
+    name, *arguments = words or ["lessons"]
+    _prepare_variables(checkout)
+    if name not in ("test", "tests"):
+        return [installed(checkout), "-P", "-m", "raft_lab", name, *arguments]
+    command = _test_command(checkout, arguments)
+    if checkout / "tests" not in (Path.cwd(), *Path.cwd().parents):  # from there, pytest finds them by itself
+        os.chdir(checkout)
+    return command
+
+
+def _prepare_variables(checkout: Path) -> None:
+    """Set the environment variables for the command, and for the kernels that it starts."""
+    # iCloud Drive hides the files in `.venv`, and Python skips a hidden `.pth` file.
+    other_folders = os.environ.get("PYTHONPATH")
+    os.environ["PYTHONPATH"] = f"{checkout}{os.pathsep}{other_folders}" if other_folders else str(checkout)
+    # Containers often forbid bytecode files. Each kernel would then compile pandas and plotly again.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+
+
+def _test_command(checkout: Path, arguments: list[str]) -> list[str]:
+    """Install what the chosen suite needs, and return the command that runs it. pytest gets all other arguments."""
+    typed = json.loads(os.environ.pop(TYPED_COMMAND))  # the tests type their own commands
+    parser = argparse.ArgumentParser(
+        prog=" ".join([*typed, "test"]),
+        usage="%(prog)s [--suite {quick,rest,all}] [arguments for pytest]",
+        description="Install what the tests need into the folder .venv, and run them.",
+        epilog="Other arguments go to pytest, such as `tests/raft -k vote`. Paths begin in the checkout, "
+        "unless you are inside its folder tests. `--nightly` runs all tests, also those that CI runs only at night.",
+        allow_abbrev=False,
+    )
+    parser.add_argument(
+        "--suite",
+        choices=("quick", "rest", "all"),
+        default="quick",
+        help="quick (the default) needs no browser and no other program; rest is what it leaves out; all is both",
+    )
+    if {"--nightly", "--repetitions"} & set(arguments):
+        parser.set_defaults(suite="all")
+    options, for_pytest = parser.parse_known_args(arguments)
+    python = installed(checkout, "quick-test" if options.suite == "quick" else "test")
+    return [python, "-m", "pytest", f"--suite={options.suite}", *for_pytest]

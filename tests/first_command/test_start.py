@@ -1,0 +1,94 @@
+"""The first command finds a newer Python, reads pip's settings, and gives advice that fits."""
+
+import json
+import os
+import shutil
+import sys
+from pathlib import Path
+
+import pytest
+
+from raft_lab.base.terminal import own_command
+from raft_lab.cli import main
+from raft_lab.cli.jupyterlab import jupyterlab_environment
+from raft_lab.first_command import start
+from raft_lab.first_command.failures import Cause, cause_of, explanation
+from raft_lab.first_command.pip_settings import read_settings, variables_for_uv
+
+NOT_FOUND = "\nERROR: No matching distribution found for hatchling"
+
+
+@pytest.fixture
+def no_other_python(tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr(start, "CHECKOUT", tmp_path)
+    monkeypatch.setattr(start, "_USUAL_FOLDERS", ())
+    monkeypatch.setattr(start, "_USUAL_FOLDERS_AT_HOME", ())
+
+
+def test_a_newer_python_is_found_behind_a_broken_one(no_other_python, tmp_path, monkeypatch):
+    (tmp_path / "python3.12").touch(mode=0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}{os.pathsep}{Path(sys.executable).parent}")
+    assert Path(start.newer_python()).samefile(sys._base_executable)
+
+
+def test_without_one_it_says_which_python_is_needed(no_other_python, monkeypatch):
+    monkeypatch.setattr(sys, "version_info", (3, 9, 6, "final", 0))
+    with pytest.raises(SystemExit, match=r"3\.11 or newer, and this is Python 3\.9\.6"):
+        start.newer_python()
+
+
+def test_a_python_that_no_name_finds_is_called_by_its_path(monkeypatch):
+    monkeypatch.setattr(shutil, "which", lambda name: None)
+    monkeypatch.setattr(sys, "orig_argv", ["python3.12", "raft_lab"])
+    assert start.typed_python() == "python3.12"
+    monkeypatch.setattr(sys, "orig_argv", [sys.executable, "raft_lab"])
+    assert start.typed_python() == sys.executable
+
+
+def test_advice_and_help_name_the_command_as_it_was_typed(monkeypatch, capsys):
+    monkeypatch.setenv(start.TYPED_COMMAND, json.dumps(["py", "raft_lab"]))
+    assert own_command("grade", "hw 1") == 'py raft_lab grade "hw 1"'
+    with pytest.raises(SystemExit):
+        main(["grade", "--help"])
+    assert "py raft_lab grade hw1/" in capsys.readouterr().out
+    assert start.TYPED_COMMAND not in jupyterlab_environment()
+
+
+def test_the_settings_have_the_same_ranks_as_in_pip():
+    listing = [
+        ":env:.proxy='http://near:3128'",
+        "download.no-index='yes'",
+        r"global.find-links='\nC:\\Übung\nD:\\wheels'",
+        "global.index-url='https://one/simple'",
+        "install.index-url='https://two/simple'",
+        "install.proxy='http://far:3128'",
+    ]
+    assert read_settings("\r\n".join(listing)) == {
+        "proxy": "http://near:3128",
+        "find-links": "C:\\Übung\nD:\\wheels",
+        "index-url": "https://two/simple",
+    }
+
+
+def test_a_mirror_for_uv_is_not_replaced(monkeypatch):
+    monkeypatch.setenv("UV_INDEX_URL", "https://one/simple")
+    assert "UV_INDEX_URL" not in variables_for_uv({"index-url": "https://two/simple"})
+
+
+@pytest.mark.parametrize(
+    ("printed", "cause"),
+    [
+        (NOT_FOUND, Cause.NO_WHEEL),
+        (f"Retrying (Retry(total=4)) after connection broken by 'ReadTimeoutError'{NOT_FOUND}", Cause.NO_WHEEL),
+        (f"Retrying (Retry(total=0)) after connection broken by 'NewConnectionError'{NOT_FOUND}", Cause.NETWORK),
+        (f"Retrying (Retry(total=0)) after connection broken by 'ProxyError'{NOT_FOUND}", Cause.PROXY),
+        (f"Retrying (Retry(total=0)) [SSL: CERTIFICATE_VERIFY_FAILED]{NOT_FOUND}", Cause.CERTIFICATE),
+        ("/a/.venv/bin/python: No module named ensurepip", Cause.NO_PIP),
+        ("[Errno 13] Permission denied: '/a/.venv.lock'", Cause.ACCESS),
+        ("Segmentation fault {core}", Cause.UNKNOWN),
+    ],
+)
+def test_a_failure_gets_its_first_cause_and_keeps_its_details(printed, cause):
+    assert cause_of(printed) is cause
+    assert printed.splitlines()[-1] in explanation(printed, "It has failed.")
