@@ -11,12 +11,10 @@ PYTEST_DONT_REWRITE: `conftest.py` imports this plugin before pytest does.
 
 from __future__ import annotations
 
-import functools
 import hashlib
-import tomllib
+import re
 from collections import Counter, defaultdict
 from pathlib import Path
-from typing import NamedTuple
 
 import pytest
 
@@ -29,26 +27,14 @@ CORE_FOLDERS = (
 )
 
 _TESTS = Path(__file__).parent
-COSTS_FILE = _TESTS / "costs.toml"
-SHARED = "shared"
+_MARK_OF_THE_WHOLE_FILE = re.compile(
+    rb"^pytestmark = \[?\s*pytest\.mark\.(browser|external|slow|nightly)\b", re.MULTILINE
+)
 
 
-class Cost(NamedTuple):
-    tests: int
-    seconds: float
-
-
-def read_costs() -> dict[str, dict[str, Cost]]:
-    """Return what `costs.py` has recorded, by suite and file."""
-    tables = tomllib.loads(COSTS_FILE.read_text(encoding="utf-8"))
-    return {suite: {name: Cost(*pair) for name, pair in table.items()} for suite, table in tables.items()}
-
-
-@functools.cache
-def _files_without_quick_tests() -> set[Path]:
-    """Importing these would take a tenth of the quick suite's time. `test_budget.py` checks that the list is true."""
-    costs = read_costs()
-    return {_TESTS.parent / name for name in costs["rest"].keys() - costs["quick"].keys()}
+def may_have_quick_tests(file: Path) -> bool:
+    """Tell this without importing the file. To import all the others would take a tenth of the quick suite's time."""
+    return not _MARK_OF_THE_WHOLE_FILE.search(file.read_bytes())
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -66,8 +52,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
     if config.getoption("--core") and collection_path.parent == _TESTS and collection_path.name not in CORE_FOLDERS:
         return True
-    wants_only_quick = config.getoption("--suite") == "quick" and not config.getoption("--record-costs", False)
-    if wants_only_quick and collection_path in _files_without_quick_tests():
+    wants_only_quick = config.getoption("--suite") == "quick"
+    if wants_only_quick and collection_path.match("test_*.py") and not may_have_quick_tests(collection_path):
         return True
     return None  # other plugins may still ignore it
 

@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[1]
 NOT_CORE = [
     ROOT / "raft_lab" / path for path in ("tools", "cli", "__main__.py", "earlier/grade_options", "kube/lease_tool.py")
@@ -43,7 +45,6 @@ def run_python(folder: Path, *arguments: str) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-@pytest.mark.slow
 def test_every_module_of_the_core_can_be_imported(copy: Path) -> None:
     run_python(copy, "-c", IMPORT_ALL)
 

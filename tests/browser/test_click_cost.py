@@ -7,6 +7,8 @@ import pytest
 from browser.driver import Page, expect
 from browser.notebook import Notebook
 
+pytestmark = pytest.mark.browser
+
 CLICKS = 3
 # The still picture for the saved notebook is requested by a timer, and not by a click.
 RECORD_MESSAGES = """() => {

@@ -11,6 +11,8 @@ from lessons.cells import LESSONS, TOUR
 from lessons.using import cell_in, editing
 from view.fit import await_output_at_lower_edge
 
+pytestmark = pytest.mark.browser
+
 IMPORTS = "from raft_lab.course.scenes import kubernetes, start"
 
 

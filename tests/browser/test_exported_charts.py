@@ -9,6 +9,8 @@ from nbformat.v4 import new_code_cell, new_notebook
 from browser.driver import expect
 from lessons.running import run
 
+pytestmark = pytest.mark.browser
+
 PLOTLY = (files("plotly") / "package_data" / "plotly.min.js").read_bytes()
 CELL = """\
 from raft_lab import Cluster

@@ -10,6 +10,8 @@ from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import Notebook
 
+pytestmark = pytest.mark.browser
+
 
 @pytest.mark.nightly
 def test_a_level_is_played_with_mouse_and_keyboard_and_stays_in_the_saved_notebook(

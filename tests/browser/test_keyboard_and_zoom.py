@@ -12,6 +12,8 @@ from raft_lab import Cluster
 from view.fit import await_zoomed_fit
 from view.gallery import ZOOMED_SCREEN, ZOOMED_WINDOW
 
+pytestmark = pytest.mark.browser
+
 IMPORTS = "from raft_lab import Cluster\nfrom raft_lab.course.scenes import start, tour\n"
 MAIN_CONTROLS = {
     "start.shop()": ".rl-tour-button",

@@ -13,6 +13,8 @@ import pytest
 from browser.driver import Page, expect
 from browser.notebook import Notebook, waiting_cell
 
+pytestmark = pytest.mark.browser
+
 CLUSTER = "from raft_lab import Cluster\ncluster = Cluster(5, seed=7)"
 LAB = "cluster.lab()"
 SLOW_SCRIPTS = """

@@ -6,6 +6,8 @@ from browser.driver import expect
 from browser.notebook import LAPTOP, Notebook, waiting_cell, write_notebook
 from view.fit import await_fit
 
+pytestmark = pytest.mark.browser
+
 LAB = "from raft_lab import Cluster\nCluster(3).lab(show=[])"
 LONG_CELL = "pass\n" * 60
 SCROLL_TOP = "document.querySelector('.jp-WindowedPanel-outer').scrollTop"

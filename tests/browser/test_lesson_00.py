@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import pytest
+
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
 from browser.talk import Talk
 from browser.walking import Lesson
+
+pytestmark = pytest.mark.browser
 
 
 def customer(lab: LabOnScreen, name: str) -> Locator:

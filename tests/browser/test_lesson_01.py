@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import pytest
+
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LAPTOP
 from browser.walking import Lesson
+
+pytestmark = pytest.mark.browser
 
 DRAFT = "        granted = True\n"
 SOLUTION = """\

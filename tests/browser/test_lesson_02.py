@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
 from raft_lab.course.lessons.graded import GRADED
+
+pytestmark = pytest.mark.browser
 
 DRAFT = """\
         if m.prev_log_index > self.log.last_index:

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import pytest
+
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
+
+pytestmark = pytest.mark.browser
 
 DRAFT = "            fresh = True\n"
 SOLUTION = """\

@@ -12,6 +12,8 @@ from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
 
+pytestmark = pytest.mark.browser
+
 DRAFT = """\
         yield Put(key, str(count + 1))
         return

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import pytest
+
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
 from view.fit import await_fit
+
+pytestmark = pytest.mark.browser
 
 LAPTOP_WINDOW = {"width": 1366, "height": 650}
 DRAFT = "    return now > record.renew_time_us + record.lease_duration_seconds * 1_000_000\n"

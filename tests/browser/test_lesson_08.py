@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
+
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
+
+pytestmark = pytest.mark.browser
 
 PAGE_CELL = "l8-page-load"
 VOTE_ON_DISK = '("current_term", "voted_for", "log")'

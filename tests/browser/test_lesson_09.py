@@ -4,9 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+import pytest
+
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
+
+pytestmark = pytest.mark.browser
 
 if TYPE_CHECKING:
     from browser.notebook import LabOnScreen

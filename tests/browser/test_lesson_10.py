@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
+
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
+
+pytestmark = pytest.mark.browser
 
 
 def test_a_student_takes_four_calls_and_restores_the_cluster(page: Page, jupyter: Jupyter) -> None:

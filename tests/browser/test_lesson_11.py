@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
+
+pytestmark = pytest.mark.browser
 
 
 def skip_to_the_end(pair: Locator) -> Locator:

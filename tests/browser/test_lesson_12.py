@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
+
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
+
+pytestmark = pytest.mark.browser
 
 
 def play(game: Locator, line: str) -> None:

@@ -2,10 +2,14 @@
 
 import re
 
+import pytest
+
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
 from raft_lab.course import practice
+
+pytestmark = pytest.mark.browser
 
 
 def press(cell: Locator, *names: str) -> None:

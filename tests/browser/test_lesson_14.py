@@ -1,6 +1,7 @@
 """Lesson 14 in a real JupyterLab, as a student works through it."""
 
 import psutil
+import pytest
 
 import needs
 from browser.driver import Page, expect
@@ -10,6 +11,8 @@ from course.pages import PLAIN
 from raft_lab.course.lessons.answer_cells import between
 from serve.clusters import wait_until
 from view.fit import await_fit
+
+pytestmark = pytest.mark.browser
 
 ANSWER = "l14-raft-answer"
 REAL = "l14-real-panel"

@@ -10,6 +10,8 @@ from browser.driver import expect
 from browser.jupyter import LESSONS, own_env, serving
 from raft_lab.cli.jupyterlab import jupyterlab_environment
 
+pytestmark = pytest.mark.browser
+
 FILLER = "Some words.\n\n" * 80
 
 

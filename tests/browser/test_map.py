@@ -1,12 +1,15 @@
 """The map of the course in a real JupyterLab, on the day after it was saved."""
 
 import nbformat
+import pytest
 
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import Notebook, write_notebook
 from course.student import copy_lessons
 from lessons.running import run
+
+pytestmark = pytest.mark.browser
 
 YESTERDAY = """\
 from raft_lab.course import course_map

@@ -1,10 +1,13 @@
 """In a real JupyterLab, students see an instructor's titles and options as they were written."""
 
 import nbformat
+import pytest
 
 from browser.driver import expect
 from browser.notebook import Notebook
 from grading.odd_texts import CODE, OPTIONS, TITLE, odd_notebook
+
+pytestmark = pytest.mark.browser
 
 ANSWERED_AND_ASKED = f"""
 from raft_lab.course import Option, Question, ask

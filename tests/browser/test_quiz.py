@@ -1,10 +1,14 @@
 """A student plays a puzzle of a quiz in a real JupyterLab, and saves with the keyboard."""
 
+import pytest
+
 from browser.driver import expect
 from raft_lab.game.personal.puzzle import PersonalPuzzle
 from raft_lab.tools.grading.quiz.answers import answer_in
 from raft_lab.tools.grading.quiz.secret import Secret
 from raft_lab.tools.grading.submissions.notebooks import read_notebook
+
+pytestmark = pytest.mark.browser
 
 CODE = Secret(b"key").sealed(PersonalPuzzle.read("old-leader||ticket:Ben:S2"), "ada", 1)
 

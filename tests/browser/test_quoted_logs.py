@@ -1,7 +1,11 @@
 """In a real JupyterLab, a report quotes a log as it was written."""
 
+import pytest
+
 from browser.driver import expect
 from browser.notebook import Notebook, write_notebook
+
+pytestmark = pytest.mark.browser
 
 WORDS = "Failed to heartbeat to 10.0.0.2:8300: lookup $HOST_A.$ZONE_B: no such host"
 REPORT_AND_FORMULA = """

@@ -1,9 +1,13 @@
 """A short run of the clicker, on a story of each kind and a question. `python -m browser.clicker` makes a long one."""
 
+import pytest
+
 from browser.clicker import Findings, click_at_random
 from browser.driver import Page
 from browser.jupyter import Jupyter
 from browser.notebook import LAPTOP, Notebook
+
+pytestmark = pytest.mark.browser
 
 
 def test_random_presses_cause_no_error_and_no_text_that_contradicts_the_picture(page: Page, jupyter: Jupyter) -> None:

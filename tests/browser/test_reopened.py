@@ -13,6 +13,8 @@ from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import Notebook
 
+pytestmark = pytest.mark.browser
+
 VIEW = "application/vnd.jupyter.widget-view+json"
 GIVE_UP_TOO_EARLY = """
 const sleep = window.setTimeout;

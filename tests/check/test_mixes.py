@@ -9,6 +9,8 @@ import pytest
 from raft_lab import Server, fuzz
 from raft_lab.check.fuzz.mixes import MIXES
 
+pytestmark = pytest.mark.slow
+
 ACTIONS = 250
 RUNS = 100
 FEW_RUNS = 25
@@ -23,7 +25,6 @@ def mixes_and_runs():
         yield pytest.param(name, RUNS, marks=pytest.mark.nightly)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("name", "runs"), list(mixes_and_runs()))
 def test_no_invariant_breaks_in_any_mix_and_once_healed_the_cluster_goes_on(name, runs):
     report = fuzz(Server, range(runs), ACTIONS, mix=name, progress=False)

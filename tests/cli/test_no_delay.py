@@ -11,6 +11,8 @@ import websocket
 from browser.jupyter import own_env, serving
 from raft_lab.cli.jupyterlab import jupyterlab_environment
 
+pytestmark = pytest.mark.slow
+
 REPORT_SOCKET_OPTION = """
 import socket
 from jupyter_server.services.kernels.connection.channels import ZMQChannelsWebsocketConnection
@@ -26,7 +28,6 @@ c.ServerApp.kernel_websocket_connection_class = UsersOwnConnection
 """
 
 
-@pytest.mark.slow
 def test_the_socket_to_the_browser_has_no_delay_and_the_users_own_settings_stay(tmp_path: Path) -> None:
     environment = own_env(tmp_path) | {"JUPYTER_CONFIG_PATH": jupyterlab_environment()["JUPYTER_CONFIG_PATH"]}
     settings = Path(environment["JUPYTER_CONFIG_DIR"], "jupyter_server_config.py")

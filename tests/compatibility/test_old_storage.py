@@ -8,6 +8,8 @@ from compatibility.releases import release, releases_with
 from compatibility.scripts import page_with_scripts
 from lessons.cells import LESSONS
 
+pytestmark = pytest.mark.browser
+
 READ_GAME = """async (storage) => {
   Object.assign(localStorage, storage);
   const { Memory } = await import("./view/static/game/memory.js");

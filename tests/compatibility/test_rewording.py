@@ -12,6 +12,8 @@ import pytest
 import raft_lab
 from compatibility.rewording import copy_reworded
 
+pytestmark = pytest.mark.slow
+
 PACKAGE = Path(raft_lab.__file__).parent
 TESTS = Path(__file__).parents[1]
 

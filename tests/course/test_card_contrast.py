@@ -1,8 +1,12 @@
 """The card of a verdict is readable in a browser."""
 
+import pytest
+
 from browser.driver import Axe
 from raft_lab.course import LOG_IS_UP_TO_DATE
 from raft_lab.course.exercises.feedback.card import card_of
+
+pytestmark = pytest.mark.browser
 
 
 class UpToDate(LOG_IS_UP_TO_DATE.base):

@@ -14,6 +14,8 @@ from raft_lab.tools.grading.reporting.reports import class_page
 from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.view.lab.page import recording
 
+pytestmark = pytest.mark.browser
+
 OLD_TERM = "A server refuses requests from an older term."
 RULES = [ONCE, ONCE, ONCE, ONCE, OLD_LOG, OLD_LOG, OLD_LOG, OLD_TERM, OLD_TERM, "A rarer mistake."]
 

@@ -10,6 +10,8 @@ from kube.random_elections import FAULTS, find_overlap, random_question
 from raft_lab.kube import Electors, can_two_work
 from raft_lab.kube.pods.timeline import CUT, PAUSED
 
+pytestmark = pytest.mark.slow
+
 DURATIONS = ("lease_duration", "renew_deadline", "retry_period")
 
 
@@ -36,7 +38,6 @@ def expect_a_fair_overlap(electors: Electors, question: dict) -> None:
     assert sum(version.record is None for version in electors.leases) <= question["deleted_leases"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(6))
 def test_a_few_random_settings(seed: int) -> None:
     check(seed, runs=4)
@@ -53,7 +54,6 @@ def test_500_random_settings() -> None:
 
 
 @pytest.mark.sample(1)
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("durations", "options"),
     [

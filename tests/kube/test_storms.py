@@ -8,8 +8,9 @@ import pytest
 from kube.storms import Pair, Storm
 from repetitions import batches
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 @pytest.mark.parametrize("seeds", batches(30, size=5, always=2))
 def test_with_fencing_no_writes_interleave_and_two_lead_only_where_nothing_promises_otherwise(seeds):
     pairs = {seed: Pair.of(seed) for seed in seeds}
@@ -17,7 +18,6 @@ def test_with_fencing_no_writes_interleave_and_two_lead_only_where_nothing_promi
     assert {seed: pair.problems for seed, pair in pairs.items() if pair.problems} == {}
 
 
-@pytest.mark.slow
 def test_on_the_same_seeds_writes_interleave_without_fencing_and_are_refused_with_it():
     pairs = [Pair.of(seed) for seed in (2, 16, 17, 23)]
 
@@ -27,6 +27,5 @@ def test_on_the_same_seeds_writes_interleave_without_fencing_and_are_refused_wit
     assert [bool(pair.free.worked) for pair in pairs] == [True, True, False, True]
 
 
-@pytest.mark.slow
 def test_a_storm_is_its_seed():
     assert Storm(13).go() == Storm(13).go()

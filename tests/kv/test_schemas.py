@@ -10,6 +10,8 @@ import pytest
 import needs
 import raft_lab
 
+pytestmark = pytest.mark.external
+
 PACKAGE = Path(raft_lab.__file__).parent
 SCHEMAS = {
     PACKAGE / "kv/protocol/etcd.json": sorted((PACKAGE / "kv/protocol/etcd").glob("*.proto")),
@@ -41,7 +43,6 @@ def compiled(sources):
     return {"file": files}
 
 
-@pytest.mark.external
 @pytest.mark.parametrize("stored", SCHEMAS, ids=lambda path: path.stem)
 def test_the_compiled_schema_is_up_to_date(stored):
     needs.package("grpc_tools")

@@ -10,6 +10,8 @@ from raft_lab.sim.saved.limits import OF_LINKS
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.lab.widget import Lab
 
+pytestmark = pytest.mark.slow
+
 MAX_CHAT_MESSAGE_CHARS = 2000  # Discord allows no longer message
 
 

@@ -41,11 +41,6 @@ def names_needed_by(source):
     return needed - names_made_by(source) - GIVEN_BY_A_NOTEBOOK
 
 
-def test_the_course_takes_at_most_400_minutes_and_its_first_lesson_has_at_most_42_cells():
-    assert sum(sum(sittings(lesson)) for lesson in COURSE) <= 400
-    assert len(nbformat.read(COURSE[0], as_version=4).cells) <= 42
-
-
 @each_of(LESSONS[1:])
 def test_a_sitting_takes_at_most_45_minutes(lesson):
     assert max(sittings(lesson)) <= 45

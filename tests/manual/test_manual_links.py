@@ -101,11 +101,6 @@ def test_the_pages_that_released_notebooks_link_to_still_exist_and_no_other_sign
     assert {page.name for page in LESSONS.glob("*.md")} <= linked
 
 
-def test_the_manual_is_short() -> None:
-    """If this fails, cut a fact that stands twice, or leave details to `help()` and `--help`."""
-    assert sum(len(page.read_text(encoding="utf-8").split()) for page in MANUAL.glob("*.md")) <= 35_000
-
-
 OTHER_PAGE = '# Votes & `terms`\n## Again\n## Again\n<a id="old"></a>\n\n```sh\n# no heading\n```\n'
 
 

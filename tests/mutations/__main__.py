@@ -17,18 +17,20 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
 from mutations.bugs import Bug, bugs_in
-from suites import read_costs
+from suites import may_have_quick_tests
 
 ROOT = Path(__file__).parents[2]
 FOLDERS = ("raft", "sim", "kv", "kube")
-CACHE = ROOT / ".pytest_cache" / "lines"
+CACHE = ROOT / ".pytest_cache" / "times-and-lines"
 PYTEST = (sys.executable, "-m", "pytest", "--suite=quick", "-n0", "-q", "--tb=no", "-o", "pythonpath=. tests")
 WITH_PLUGIN = (*PYTEST, "-p", "mutations.plugin")
+SECONDS_TO_COLLECT = 0.1
 MAX_MEMORY = 8 << 30
 MIN_SECONDS, SLOWDOWN = 15, 4  # a run with a bug that takes longer than this has met an endless loop
 
@@ -40,8 +42,11 @@ class Checkout:
         self.folder = folder
         shutil.copytree(ROOT, folder, ignore=shutil.ignore_patterns(".venv*", ".*_cache", "my-lessons"), symlinks=True)
         os.environ["PYTHONPATH"] = str(folder)  # for the processes that tests start
-        self._costs = {file: cost.seconds for file, cost in read_costs()["quick"].items()}
-        self._lines = dict(self._lines_of_tests())
+        self._costs = Counter()  # the seconds of each file, so that cheap files run first
+        self._lines = {}
+        for test, seconds, lines in self._lines_of_tests():
+            self._costs[test.partition("::")[0]] += seconds
+            self._lines[test] = lines
 
     def catcher_of(self, bug: Bug, tries_whole_suite: bool) -> str:
         """Return the first test that fails with this bug, or '' if none does."""
@@ -74,10 +79,10 @@ class Checkout:
     def _first_failure(self, tests: list[str]) -> str:
         if not tests:
             return ""
-        files = sorted({test.partition("::")[0] for test in tests}, key=lambda file: (self._costs.get(file, 0), file))
+        files = sorted({test.partition("::")[0] for test in tests}, key=lambda file: (self._costs[file], file))
         chosen = self.folder.with_name("chosen.json")
         chosen.write_text(json.dumps(tests), encoding="utf-8")
-        seconds = sum(self._costs.get(file, 1) for file in files)
+        seconds = sum(self._costs[file] + SECONDS_TO_COLLECT for file in files)
         return self._run((*WITH_PLUGIN, f"--only-from={chosen}", *files), seconds)
 
     def _run(self, command: tuple[str, ...], usual_seconds: float) -> str:
@@ -103,24 +108,27 @@ class Checkout:
         failure = re.search(r"^(?:FAILED|ERROR) (.{1,150})", done.stdout, re.MULTILINE)
         return failure[1] if failure else f"pytest, which ends with {done.returncode}"
 
-    def _lines_of_tests(self) -> Iterator[tuple[str, dict[str, set[int]]]]:
-        """Yield the lines that each quick test runs. They are recorded again only for the files that have changed."""
+    def _lines_of_tests(self) -> Iterator[tuple[str, float, dict[str, set[int]]]]:
+        """Yield each quick test with its time and its lines. Only files that have changed are recorded again."""
         sources = [file for folder in FOLDERS for file in sorted((ROOT / "raft_lab" / folder).rglob("*.py"))]
         code = hashlib.sha256(b"".join(map(Path.read_bytes, sources))).digest()
+        files = filter(may_have_quick_tests, sorted(ROOT.glob("tests/**/test_*.py")))
         records = {
             file: CACHE / hashlib.sha256(code + file.encode() + (ROOT / file).read_bytes()).hexdigest()
-            for file in self._costs
+            for file in (path.relative_to(ROOT).as_posix() for path in files)
         }
         if missing := [file for file, record in records.items() if not record.exists()]:
             output = self.folder.with_name("lines.jsonl")
-            subprocess.run([*WITH_PLUGIN, f"--lines-into={output}", *missing], cwd=self.folder, check=True)
+            output.touch()
+            if subprocess.call([*WITH_PLUGIN, f"--lines-into={output}", *missing], cwd=self.folder) not in (0, 5):
+                sys.exit("The quick tests fail even without a planted bug.")
             lines = output.read_text(encoding="utf-8").splitlines(keepends=True)
             CACHE.mkdir(parents=True, exist_ok=True)
             for file in missing:
                 records[file].write_text("".join(line for line in lines if line.startswith(f'["{file}::')), "utf-8")
         for record in records.values():
-            for test, lines_by_file in map(json.loads, record.read_text(encoding="utf-8").splitlines()):
-                yield test, {file: set(numbers) for file, numbers in lines_by_file.items()}
+            for test, seconds, lines_by_file in map(json.loads, record.read_text(encoding="utf-8").splitlines()):
+                yield test, seconds, {file: set(numbers) for file, numbers in lines_by_file.items()}
 
 
 def shuffled_bugs(place: str, seed: int) -> list[Bug]:

@@ -2,6 +2,7 @@
 
 import json
 import sys
+import time
 from collections import defaultdict
 from pathlib import Path
 
@@ -12,7 +13,9 @@ _lines: defaultdict[str, set[int]] = defaultdict(set)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--lines-into", type=Path, help="append each test's lines to this file, as a line of JSON")
+    parser.addoption(
+        "--lines-into", type=Path, help="append each test's time and lines to this file, as a line of JSON"
+    )
     parser.addoption("--only-from", type=Path, help="run only the tests that this JSON file lists")
 
 
@@ -44,8 +47,10 @@ def pytest_runtest_protocol(item: pytest.Item):
         return (yield)
     _lines.clear()
     sys.monitoring.restart_events()
+    begun = time.monotonic()
     result = yield
+    seconds = time.monotonic() - begun
     lines = {name: list(numbers) for name, numbers in list(_lines.items())}
     with file.open("a", encoding="utf-8") as record:
-        record.write(json.dumps([item.nodeid, lines]) + "\n")
+        record.write(json.dumps([item.nodeid, seconds, lines]) + "\n")
     return result

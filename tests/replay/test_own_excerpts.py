@@ -13,6 +13,8 @@ from raft_lab import replay
 from repetitions import batches
 from replay.excerpting import Line, Recording, excerpt_of
 
+pytestmark = pytest.mark.external
+
 RUNS = 12
 EXCERPTS = 240
 ONCE_FALSE = (68, 50724, 50988)

@@ -15,6 +15,8 @@ from raft_lab.kv import KVServer
 from raft_lab.tools import serve
 from serve.clusters import wait_until
 
+pytestmark = pytest.mark.slow
+
 WATCHES, CHANGES = 1000, 5
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 MERGE = {"Content-Type": "application/merge-patch+json"}

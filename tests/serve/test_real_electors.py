@@ -15,6 +15,8 @@ from raft_lab.tools.serve.kubernetes_api.apiserver import Kubernetes
 from serve.kubectl import Kubectl
 from serve.real_time import RealElector
 
+pytestmark = pytest.mark.slow
+
 PATIENCE = 60
 """Seconds until a test gives up; nothing here takes as long on a machine that has time."""
 
@@ -31,7 +33,6 @@ def spec(k8s: Kubernetes, election: str) -> kubernetes.client.V1LeaseSpec:
         return kubernetes.client.CoordinationV1Api(client).read_namespaced_lease(election, "default").spec
 
 
-@pytest.mark.slow
 def test_two_electors_follow_each_other_over_http() -> None:
     with serve.kubernetes(Cluster(3, server=KVServer)) as k8s:
         first = RealElector(k8s, "relay", "first")
@@ -50,7 +51,6 @@ def test_two_electors_follow_each_other_over_http() -> None:
         second.cancel(PATIENCE)
 
 
-@pytest.mark.slow
 def test_pods_live_on_a_cluster_that_lives_and_whoever_asks_its_api_sees_them() -> None:
     cluster = Cluster(3, server=KVServer)
     with serve.kubernetes(cluster) as k8s:

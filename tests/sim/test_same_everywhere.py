@@ -11,6 +11,8 @@ from pathlib import Path
 import lazy_loader
 import pytest
 
+pytestmark = pytest.mark.slow
+
 REPO = Path(__file__).parents[2]
 SCRIPT = Path(__file__).with_name("a_run.py")
 
@@ -40,7 +42,6 @@ def run(python: str, hash_seed: str, seed: int, *libraries: Path) -> bytes:
 
 
 @pytest.mark.sample(1)
-@pytest.mark.slow
 @pytest.mark.parametrize("hash_seed", ["1", "12345"])
 @pytest.mark.parametrize("seed", [1, 2])
 def test_the_order_of_sets_in_memory_leaves_no_trace_in_a_run(seed, hash_seed):
@@ -48,13 +49,11 @@ def test_the_order_of_sets_in_memory_leaves_no_trace_in_a_run(seed, hash_seed):
 
 
 @pytest.mark.sample(1)
-@pytest.mark.slow
 @pytest.mark.parametrize("python", pythons())
 def test_another_python_takes_the_same_run(python, tmp_path):
     shutil.copytree(lazy_loader.__path__[0], tmp_path / "lazy_loader")  # the only library that a cluster needs
     assert run(python, "7", 1, tmp_path) == run(sys.executable, "0", 1)
 
 
-@pytest.mark.slow
 def test_another_seed_takes_another_run():
     assert run(sys.executable, "0", 1) != run(sys.executable, "0", 2)

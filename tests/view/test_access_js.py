@@ -10,6 +10,8 @@ from repetitions import pairs
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded
 
+pytestmark = pytest.mark.browser
+
 
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(("name", "theme"), pairs(moments.MOMENTS, moments.THEMES))

@@ -14,6 +14,8 @@ from raft_lab.course.lessons.graded import GRADED
 from raft_lab.course.questions import questions
 from view.lab_page import DARK, LIGHT, LabPage, Recorded, load_script
 
+pytestmark = pytest.mark.browser
+
 SMALL_ASIDE = """() => {
   const HEIGHT = 435;
   window.aside = document.querySelector(".rl-tasks");

@@ -15,6 +15,8 @@ from raft_lab.view.lab.encoding import frames
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded
 
+pytestmark = pytest.mark.browser
+
 STAGE_ONLY: dict[str, Any] = {"show": []}
 EDGES = "(all) => all.map((one) => one.getBoundingClientRect()).map(({ left, right }) => [left, right])"
 

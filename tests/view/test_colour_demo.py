@@ -4,6 +4,8 @@ import pytest
 
 from raft_lab.course.scenes import etcd
 
+pytestmark = pytest.mark.slow
+
 KILL, RESTART = {"do": "kill"}, {"do": "restart"}
 
 
@@ -11,7 +13,6 @@ def put(colour):
     return {"do": "put", "colour": colour}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("requests", "colour", "roles", "news"),
     [

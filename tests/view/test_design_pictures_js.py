@@ -10,6 +10,8 @@ from browser.driver import Axe, expect
 from raft_lab.course.scenes import design
 from view.picture_page import show
 
+pytestmark = pytest.mark.browser
+
 CITIES = ("Frankfurt", "London", "Dublin")
 
 

@@ -16,6 +16,8 @@ from raft_lab.view.lab import Lab, requests
 from raft_lab.view.lab.encoding import frames
 from view.lab_page import LabPage
 
+pytestmark = pytest.mark.browser
+
 
 @dataclass
 class Run:

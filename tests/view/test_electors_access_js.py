@@ -12,6 +12,8 @@ from view.test_demo import shown
 from view.test_electors_lab_js import Picture, paused
 from view.test_electors_layout_js import much_at_once
 
+pytestmark = pytest.mark.browser
+
 
 def problems(lab: LabPage, context: str) -> list[tuple[str, str, str]]:
     results = Axe().run(lab.page, context=context, options={"resultTypes": ["violations"]}).response

@@ -16,6 +16,8 @@ from raft_lab.view.elections.requests import perform
 from view.lab_page import LIGHT, LabPage
 from view.test_electors_lab import elected
 
+pytestmark = pytest.mark.browser
+
 SECOND = 1_000_000
 
 

@@ -15,6 +15,8 @@ from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 from view.lab_page import LabPage
 from view.test_electors_lab_js import SECOND, Picture, paused
 
+pytestmark = pytest.mark.browser
+
 TEXTS = """root => { // every visible piece of text with its box, and whether it is cut off
   const found = [];
   const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);

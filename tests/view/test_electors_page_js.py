@@ -5,8 +5,12 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from view.lab_page import LIGHT, LabPage
 from view.test_electors_lab_js import Picture, paused
+
+pytestmark = pytest.mark.browser
 
 
 def test_a_saved_election_plays_offline(browser: Any, tmp_path: Path) -> None:

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from browser.driver import expect
 from raft_lab.kube.pods.electors import Electors
 from view.lab_page import LabPage
 from view.test_electors_lab import SECOND, Shown, elected
 from view.test_electors_lab_js import Picture
+
+pytestmark = pytest.mark.browser
 
 
 class Connected(Picture):

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from raft_lab.kube.api.requests import Patch
 from raft_lab.view.elections.requests import perform
 from view.lab_page import LabPage
 from view.test_electors_lab import elected
 from view.test_electors_lab_js import Picture
+
+pytestmark = pytest.mark.browser
 
 WATCH = """() => { // let the picture move at once, 50 ms a frame, and note what is on screen
   let now = 0;

@@ -13,6 +13,8 @@ from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 from view.game_page import GamePage
 
+pytestmark = pytest.mark.browser
+
 SITE_ON_A_PHONE = {"width": 382, "height": 660}
 """What the margins of the game's page leave of a window of 390 x 660."""
 WORDIEST_PUZZLE = PersonalPuzzle.read("paid-twice|tear S1, Ben to S1|paid-twice:Cleo:S2|replaced::S1")

@@ -12,6 +12,8 @@ from view import sample_tapes
 from view.every_widget import every_widget
 from view.lab_page import PAGE
 
+pytestmark = pytest.mark.browser
+
 READERS = Path(__file__).with_name("host_pages.js")
 DARK_HOST = """
 :root { color-scheme: dark; --jp-layout-color1: white; --jp-ui-font-color1: #d5d5d5; }

@@ -12,6 +12,8 @@ from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 from view.lab_page import LabPage
 
+pytestmark = pytest.mark.browser
+
 NOTEBOOK_ON_A_SMALL_LAPTOP = {"width": 897, "height": 529}
 """What JupyterLab leaves of a window of 1280 x 650, with the file browser open."""
 

@@ -14,6 +14,8 @@ from raft_lab.view import assets
 from view import sample_tapes
 from view.lab_page import DARK, LIGHT, LabPage, Recorded
 
+pytestmark = pytest.mark.browser
+
 # what is seen
 
 

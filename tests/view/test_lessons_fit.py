@@ -10,6 +10,8 @@ from repetitions import repetitions
 from view.fit import fit_problems, phone_problems
 from view.gallery import LESSONS, NOTEBOOK_ON_A_LAPTOP, PHONE, Shown, widgets_of
 
+pytestmark = pytest.mark.browser
+
 NUMBERS = sorted(path.name[:2] for path in LESSONS.glob("[0-9][0-9]-*.ipynb"))
 COURSE, LATER_LESSONS = NUMBERS[:8], NUMBERS[8:]
 SITE_MARGINS = 24

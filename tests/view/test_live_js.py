@@ -7,6 +7,8 @@ from raft_lab.view.lab.encoding import frames
 from view.lab_page import LabPage
 from view.test_driving_js import Run
 
+pytestmark = pytest.mark.browser
+
 FLOWS = {"paused": False, "speed": 1}
 
 

@@ -18,6 +18,8 @@ from view.lab_page import LabPage, Recorded
 from view.logs_page import LogsPage
 from view.random_runs import CUSTOMERS, random_run, random_runs
 
+pytestmark = pytest.mark.browser
+
 PHONE = 366
 BESIDE_THE_CLIENTS = 740
 BENS_ENTRY = 4  # in `figure_8_with_orders`

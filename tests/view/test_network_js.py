@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import pytest
+
 from raft_lab.course.claims import CLAIMS
 from raft_lab.course.scenes import incident
 from view.lab_page import LabPage, Recorded
+
+pytestmark = pytest.mark.browser
 
 
 def test_each_city_is_an_island(lab: LabPage) -> None:

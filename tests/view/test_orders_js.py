@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import pytest
+
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import requests
 from raft_lab.view.lab.encoding import frames
 from raft_lab.view.lab.parts import USUAL
 from view.lab_page import LabPage, Recorded
+
+pytestmark = pytest.mark.browser
 
 
 def show(lab: LabPage, cluster: Cluster) -> Cluster:

@@ -9,6 +9,8 @@ from raft_lab.course.problems.kinds import KINDS
 from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
+pytestmark = pytest.mark.browser
+
 
 @pytest.fixture
 def page(lab):

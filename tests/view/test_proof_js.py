@@ -14,6 +14,8 @@ from raft_lab.view.assets import STATIC
 from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
 
+pytestmark = pytest.mark.browser
+
 _, TRICKS, LINES = contents()
 NAMES = {rule.number: rule.name for rule in card().rules}
 

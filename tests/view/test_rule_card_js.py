@@ -11,6 +11,8 @@ from view.fit import fit_problems
 from view.gallery import NOTEBOOK_ON_A_LAPTOP
 from view.picture_page import show
 
+pytestmark = pytest.mark.browser
+
 RULE_4 = contents().rules[3]
 
 

@@ -2,9 +2,13 @@
 
 from xml.etree import ElementTree
 
+import pytest
+
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
 from view.lab_page import LabPage, Recorded
+
+pytestmark = pytest.mark.browser
 
 SVG = "{http://www.w3.org/2000/svg}"
 

@@ -21,6 +21,8 @@ from view.random_runs import random_runs
 from view.stage_page import StagePage
 from view.test_frame_facts import shown_as_committed
 
+pytestmark = pytest.mark.browser
+
 WIDTHS = (1100, 390, 758, 850, 700, 980, 560, 358)
 NOTHING = Entry(0, Noop())
 

@@ -14,6 +14,8 @@ from raft_lab.sim.scenarios import Director
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded
 
+pytestmark = pytest.mark.browser
+
 RING = {"show": ["ring"]}
 
 

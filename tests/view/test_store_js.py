@@ -11,6 +11,8 @@ from raft_lab.kv import KV, KVServer, Put, Range, version
 from raft_lab.view.lab.encoding.frames import Recording
 from view.lab_page import LabPage
 
+pytestmark = pytest.mark.browser
+
 
 class Shown:
     """Return a run as the widget sends it."""

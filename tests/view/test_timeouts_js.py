@@ -8,6 +8,8 @@ from browser.driver import expect
 from raft_lab.earlier.timeouts import MAX_TIMEOUTS_MS, stored_runs, timeout_slider
 from view.picture_page import show
 
+pytestmark = pytest.mark.browser
+
 
 @pytest.fixture
 def picture(blank_page: Any) -> Any:

@@ -5,11 +5,15 @@ from __future__ import annotations
 from collections import Counter
 from typing import Any
 
+import pytest
+
 from raft_lab import Cluster
 from raft_lab.view.lab.encoding.marks import marks
 from raft_lab.view.lab.requests import run_until
 from view import sample_tapes
 from view.lab_page import LabPage, Recorded
+
+pytestmark = pytest.mark.browser
 
 WATCHED = """([message, server]) => new Promise((done) => {
   const root = document.querySelector(".raft-lab"), seen = {}, began = performance.now();

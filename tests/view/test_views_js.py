@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from browser.moments import tape_of
 from raft_lab import INVARIANTS, Cluster
 from raft_lab.sim import scenarios
 from view import sample_tapes
 from view.lab_page import PAGE, LabPage, Recorded
+
+pytestmark = pytest.mark.browser
 
 
 def election() -> Cluster:

@@ -9,6 +9,8 @@ from repetitions import repetitions
 from view.fit import zoomed_problems
 from view.gallery import ZOOMED_SCREEN, Shown, widgets_of
 
+pytestmark = pytest.mark.browser
+
 
 @pytest.fixture
 def zoomed_page(browser):

@@ -5,6 +5,8 @@ import pytest
 from raft_lab.tools.website.static_files import SITE_STATIC
 from raft_lab.view.assets import bundle
 
+pytestmark = pytest.mark.browser
+
 OPEN = """
 const options = { label: "Code", verb: "checks", onInput() {}, onSubmit: () => window.submitted = true };
 window.editor = new Editor("", options);

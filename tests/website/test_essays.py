@@ -15,6 +15,8 @@ from raft_lab.base.instructors_pages import NOT_FOR_STUDENTS
 from raft_lab.tools.grading.assign import assign
 from website import live
 
+pytestmark = pytest.mark.slow
+
 HEADER = ["index.html#lessons", "game.html", "play.html", "manual.html", "teach.html"]
 READ_THEIR_ADDRESS = ("game.html", "play.html", "embed.html", "notebook.html")  # to them, a # begins no anchor
 

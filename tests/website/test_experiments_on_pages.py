@@ -5,6 +5,8 @@ import pytest
 from browser.driver import Axe, expect
 from website.reader import PATIENCE_MS, Bench, expect_to_see
 
+pytestmark = pytest.mark.browser
+
 LESSON = "01-leader-election.html"
 COVER = "(outputs) => getComputedStyle(outputs, '::after').content"
 

@@ -10,6 +10,8 @@ from raft_lab.course.lessons.graded import GRADED
 from website import live
 from website.reader import Bench, expect_to_see, solve
 
+pytestmark = pytest.mark.browser
+
 SLOWLY = {"timeout": 90_000}
 
 

@@ -13,6 +13,8 @@ from raft_lab.view.assets import bundle
 from website.live import serving
 from website.try_out import find_out
 
+pytestmark = pytest.mark.browser
+
 PAGE = """<!doctype html><title>Page</title><link rel="icon" href="data:,">
 <h1>{name} {version}</h1><script type="module" src="assets/page-{version}.js"></script>"""
 LOAD_PYTHON = """

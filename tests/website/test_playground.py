@@ -13,6 +13,8 @@ from raft_lab.sim.saved import links
 from sim.hostile_links import HOSTILE
 from view.random_runs import run_for_a_link
 
+pytestmark = pytest.mark.browser
+
 SLOW = "raft-lab:1;25;step:10000"
 
 

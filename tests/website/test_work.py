@@ -9,6 +9,8 @@ from raft_lab.course.lessons.graded import GRADED
 from website import live
 from website.reader import Bench, download, expect_to_see, points_graded, points_shown, solve
 
+pytestmark = pytest.mark.browser
+
 LESSON = "07-kubernetes.html"
 FENCE = "l7-fence-answer"
 KEY = "raft-lab-work-1 /raft/ {} 07-kubernetes {}"
