@@ -37,7 +37,7 @@ def start(folder: Path, notebook: str, notices: Mapping[str, str], options: argp
     environment = jupyterlab_environment() | {VARIABLE: json.dumps(notices)}
     command = _command(folder, notebook, options)
     if not any(_ABOUT_THE_LOG.match(word) for word in options.for_jupyterlab):
-        command.append("--ServerApp.log_level=WARN")
+        command += ["--ServerApp.log_level=WARN", "--LabApp.log_level=ERROR"]
         environment[greeting.VARIABLE] = "1"
     return _hand_over(command, environment)
 

@@ -17,6 +17,7 @@ UV = "uv==0.14.0"
 TESTED_VERSIONS = "binder/requirements.txt"
 """Binder installs this list, and we keep to its versions. So new releases of other packages cannot break a course."""
 
+_LEFT_OUT = "raft_lab/first_command/left-out.txt"
 _ONLY_WHEELS = ("--only-binary=:all:", "--no-binary=raft_lab")
 _PIP_INSTALL = ("-m", "pip", "install", "--disable-pip-version-check", "--no-user", "--no-compile")
 """Python compiles the few modules that are used. Compiling all of them would double the wait."""
@@ -115,7 +116,7 @@ class Installers:
     def _with_uv(self, arguments: list[str]) -> None:
         command = [str(self._uv), "pip", "install", "--python", self._python, *options_for_uv(self._settings)]
         variables = variables_for_uv(self._settings)
-        self._steps.run("Installing packages", [*command, *arguments], variables)
+        self._steps.run("Installing packages", [*command, "--override", _LEFT_OUT, *arguments], variables)
         # `%pip` needs pip. A folder of wheels may lack it, and the lessons work without it.
         if not self._has_pip(self._python):
             sources = [argument for argument in arguments if argument == "--no-index"]

@@ -21,7 +21,7 @@ from raft_lab.cli import dispatch as cli, jupyterlab, lessons
 
 ROOT = Path(__file__).parents[2]
 FIRST_LESSON = "--LabApp.default_url=/lab/workspaces/raft-lab/tree/00-start-here.ipynb"
-QUIET = "--ServerApp.log_level=WARN"
+QUIET = ("--ServerApp.log_level=WARN", "--LabApp.log_level=ERROR")
 
 
 @pytest.fixture
@@ -65,7 +65,7 @@ def checkout(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
 
 def test_a_checkout_opens_its_copy_from_anywhere(opened, checkout):
     assert cli.main(["lessons"]) == 0
-    assert opened == [[sys.executable, "-m", "jupyterlab", str(checkout / "my-lessons"), FIRST_LESSON, QUIET]]
+    assert opened == [[sys.executable, "-m", "jupyterlab", str(checkout / "my-lessons"), FIRST_LESSON, *QUIET]]
 
 
 def test_after_pip_install_the_originals_are_not_taken_for_the_copy(opened, checkout, installed, monkeypatch):
@@ -160,7 +160,7 @@ def test_a_folder_of_an_earlier_version_gets_the_manual_without_dead_links(opene
 
 def test_an_installed_package_copies_the_lessons_here_and_opens_them(opened: list[list[str]], installed: Path) -> None:
     assert cli.main(["lessons"]) == 0
-    assert opened == [[sys.executable, "-m", "jupyterlab", "lessons", FIRST_LESSON, QUIET]]
+    assert opened == [[sys.executable, "-m", "jupyterlab", "lessons", FIRST_LESSON, *QUIET]]
     assert Path("lessons/00-start.ipynb").read_text(encoding="utf-8") == "start"
     assert Path("lessons/images/lab.png").read_bytes() == b"lab"
 
@@ -214,7 +214,7 @@ def test_root_is_allowed_and_told_so(
 ) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0, raising=False)
     assert cli.main(["lessons"]) == 0
-    assert opened[0][5:] == ["--allow-root", QUIET]
+    assert opened[0][5:] == ["--allow-root", *QUIET]
     assert "--allow-root" in capsys.readouterr().out
 
 
