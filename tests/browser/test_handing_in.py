@@ -9,7 +9,10 @@ import pytest
 from browser.driver import expect
 from raft_lab.tools.grading.grader import grade
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+pytestmark = [
+    pytest.mark.browser,
+    pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS"),
+]
 
 HELPER = "def is_new(seen, token):\n    return token >= (seen or 0)"
 ANSWER = """\

@@ -18,7 +18,8 @@ from browser.notebook import LabOnScreen, Notebook
 from raft_lab.view.lab import Lab
 
 pytestmark = [
-    pytest.mark.usefixtures("own_page")  # the old style sheet stays on the page
+    pytest.mark.browser,
+    pytest.mark.usefixtures("own_page"),  # the old style sheet stays on the page
 ]
 
 SAVED = Path(__file__).parent / "saved" / "4ae26ec0.ipynb"

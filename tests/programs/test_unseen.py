@@ -10,7 +10,7 @@ from raft_lab.sim.actions import Duplicate
 from raft_lab.tools.programs.levels import LEVELS, attempt
 from raft_lab.tools.programs.scenarios.catalog import play, scenarios_of
 
-pytestmark = pytest.mark.usefixtures("go_compiler")
+pytestmark = [pytest.mark.external, pytest.mark.usefixtures("go_compiler")]
 
 MISSED_AT_FIRST = {  # with the scenario that finds each now
     "reads-survive-step-down": "A read outlives its leader",

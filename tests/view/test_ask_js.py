@@ -22,7 +22,7 @@ from raft_lab.view.quiz import Quiz
 from view.gallery import Shown
 from view.lab_page import DARK, LIGHT, LabPage, Recorded
 
-pytestmark = pytest.mark.usefixtures("fast_animations")
+pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
 
 WRONG, RIGHT = "It wins, because Ben ordered first", "It is erased"

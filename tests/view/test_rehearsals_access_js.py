@@ -11,7 +11,7 @@ from raft_lab.view.widget import Picture
 from view.lab_page import DARK, LIGHT, LabPage
 from view.test_electors_access_js import problems
 
-pytestmark = pytest.mark.usefixtures("fast_animations")
+pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
 
 MAX_TABS = 30

@@ -13,7 +13,7 @@ from raft_lab.view.lab.session import LabSession
 from raft_lab.view.tours import SCISSORS, Detour, Move, Tour
 from view.lab_page import DARK, LIGHT, Recorded
 
-pytestmark = pytest.mark.usefixtures("fast_animations")
+pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("fast_animations")]
 
 
 MOVES = (
