@@ -16,6 +16,7 @@ pytestmark = pytest.mark.external
 
 ROOT = Path(__file__).parents[1]
 LESSONS = sorted(str(path.relative_to(ROOT)) for path in (ROOT / "lessons").glob("*.ipynb"))
+SCRIPTS = ("raft_lab/view/static", "raft_lab/earlier/static", "raft_lab/tools/website/static")
 TOOLS = {
     "lint": ["ruff", "check", "raft_lab", "tests", "lessons", "binder"],
     "format": ["ruff", "format", "--check", "raft_lab", "tests", "lessons", "binder"],
@@ -24,7 +25,7 @@ TOOLS = {
     "types on Windows": ["mypy", "--platform", "win32", "--cache-dir", ".mypy_cache/win32"],
     "format of the browser's scripts": ["deno", "fmt", "--check"],
     "lint of the browser's scripts": ["deno", "lint"],
-    "types of the browser's scripts": ["deno", "check", "raft_lab/view/static", "raft_lab/tools/website/static"],
+    "types of the browser's scripts": ["deno", "check", *SCRIPTS],
     "unit tests of the browser's scripts": ["deno", "test", "--no-check", "--allow-read"],
     "notebooks without outputs, after the tour": ["nbstripout", "--verify", "--keep-id", *LESSONS[1:]],
 }

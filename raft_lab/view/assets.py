@@ -14,6 +14,7 @@ from pathlib import Path
 from raft_lab.view.script_cache import cached_script
 
 STATIC = Path(__file__).parent / "static"
+RETIRED_STATIC = Path(__file__).parents[1] / "earlier" / "static"
 
 _PLACE_OF_STYLES = '{ scope: "rl-unstyled", rules: "" }'  # in frame/styles.js
 _HEADING = "// raft_lab: "
@@ -42,6 +43,12 @@ start, as on a busy machine, anywidget never passes on the messages of its kerne
 empty in all but one widget of a kind, and the others wait for that one (`notebook_file.js`)."""
 
 
+def file_of(entry: str | Path) -> Path:
+    """Return where a script is. A retired picture keeps its entry, because saved widgets name it."""
+    is_retired = not (STATIC / entry).exists() and (RETIRED_STATIC / entry).exists()
+    return (RETIRED_STATIC if is_retired else STATIC) / entry
+
+
 def bundle(entry: str | Path) -> str:
     """Return a script as one ES module, together with its styles and every script that it imports.
 
@@ -55,10 +62,11 @@ def bundle(entry: str | Path) -> str:
     from raft_lab.view.bundler.scripts import joined_scripts
     from raft_lab.view.bundler.styles import scoped_styles
 
-    module = joined_scripts(STATIC / entry)
+    script = file_of(entry)
+    module = joined_scripts(script)
     if _PLACE_OF_STYLES not in module:
         return module
-    own_sheet = (STATIC / entry).with_suffix(".css")
+    own_sheet = script.with_suffix(".css")
     scoped = scoped_styles(own_sheet if own_sheet.exists() else STATIC / "frame/frame.css")
     return module.replace(_PLACE_OF_STYLES, json.dumps(scoped._asdict()))
 

@@ -18,7 +18,7 @@ from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from raft_lab.course.scenes.breaking.search_chart import chart
 from raft_lab.earlier.timeouts import timeout_slider
 from raft_lab.game.personal.puzzle import PersonalPuzzle
-from raft_lab.view.assets import STATIC
+from raft_lab.view.assets import RETIRED_STATIC, STATIC
 from raft_lab.view.pair import side_by_side
 from raft_lab.view.widget import Picture, Widget
 
@@ -34,9 +34,13 @@ def widget_classes() -> set[type[Widget]]:
 
 def picture_scripts() -> set[str]:
     """Return the scripts that a `Picture` can have."""
-    scripts = (path for path in STATIC.glob("pictures/**/*.js") if b"\nexport default" in path.read_bytes())
-    with_own_class = {kind._esm.entry for kind in widget_classes()}
-    return {path.relative_to(STATIC).as_posix() for path in scripts} - with_own_class
+    scripts = {
+        path.relative_to(folder).as_posix()
+        for folder in (STATIC, RETIRED_STATIC)
+        for path in folder.glob("pictures/**/*.js")
+        if b"\nexport default" in path.read_bytes()
+    }
+    return scripts - {kind._esm.entry for kind in widget_classes()}
 
 
 def every_widget() -> list[Widget]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
 
-from raft_lab.view.assets import STATIC, Script, bundle
+from raft_lab.view.assets import RETIRED_STATIC, STATIC, Script, bundle
 from raft_lab.view.bundler.scripts import has_default_export
 from raft_lab.view.bundler.styles import joined_styles
 from raft_lab.view.widget import Widget
@@ -42,7 +42,12 @@ def _without_parts_for_notebooks(module: str) -> str:
 
 def widget_entries() -> list[str]:
     """Return the entry of each widget that a reader's code may show, such as "lab/lab.js"."""
-    return sorted(path.relative_to(STATIC).as_posix() for path in STATIC.rglob("*.js") if has_default_export(path))
+    return sorted(
+        path.relative_to(folder).as_posix()
+        for folder in (STATIC, RETIRED_STATIC)
+        for path in folder.rglob("*.js")
+        if has_default_export(path)
+    )
 
 
 def entries_that_talk() -> Iterator[str]:

@@ -7,19 +7,6 @@ from raft_lab.view.questions import Question
 from raft_lab.view.widget import Picture
 
 
-def put_route_picture(frames: Sequence[Json], *, question: Question) -> Picture:
-    """Show Ben's put on its way through three members, step by step.
-
-    The simulator has no message in which a member forwards a request, so a `Lab` cannot show this.
-
-    Args:
-        frames: the steps of the storyboard.
-        question: what to ask before the first step. The last step answers it.
-    """
-    data = {"frames": list(frames), "question": _encode_question(question)}
-    return Picture("pictures/put_route/put_route.js", data, _captions_of(frames))
-
-
 def log_reading_picture(case: Json, *, question: Question | None = None) -> Picture:
     """Show the lines of a log. Each explains itself when the reader clicks it, and the right one reveals the fault.
 
@@ -27,7 +14,7 @@ def log_reading_picture(case: Json, *, question: Question | None = None) -> Pict
         case: the task, the lines and the faults.
         question: what to ask once the reader has found the clue, or None.
     """
-    data = {"case": case, "question": _encode_question(question) if question else None}
+    data = {"case": case, "question": encode_question(question) if question else None}
     text = "\n".join(f"{line['writer']} | {line['time']} {line['text']}" for line in case["lines"])
     return Picture("pictures/log_reading/log_reading.js", data, text)
 
@@ -39,13 +26,15 @@ def mailer_picture(storyboard: Json, *, question: Question) -> Picture:
         storyboard: the sales of the old cluster, a plain restore, and one that bumps the revision.
         question: what to ask before the plain restore plays.
     """
-    data = {"storyboard": storyboard, "question": _encode_question(question)}
-    return Picture("pictures/mailer/mailer.js", data, _captions_of(storyboard["plain"]["frames"]))
+    data = {"storyboard": storyboard, "question": encode_question(question)}
+    return Picture("pictures/mailer/mailer.js", data, captions_of(storyboard["plain"]["frames"]))
 
 
-def _encode_question(question: Question) -> Json:
+def encode_question(question: Question) -> Json:
+    """Return a question as the script of a storyboard reads it."""
     return {"text": question.text, "answers": question.encode_options(can_run=False)}
 
 
-def _captions_of(frames: Sequence[Json]) -> str:
+def captions_of(frames: Sequence[Json]) -> str:
+    """Return the text that replaces a storyboard where no script can run."""
     return "\n".join(f"{frame['headline']} {frame['reason']}" for frame in frames)

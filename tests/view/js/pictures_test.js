@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { timingOf } from "../../../raft_lab/view/static/pictures/lease/timing.js";
-import { panelSizeIn } from "../../../raft_lab/view/static/pictures/put_route/panel.js";
+import { panelSizeIn } from "../../../raft_lab/earlier/static/pictures/put_route/panel.js";
 import { groupsOf } from "../../../raft_lab/view/static/pictures/quorums/quorum_scene.js";
-import { chartRoomsIn } from "../../../raft_lab/view/static/pictures/timeouts/layout.js";
-import { summaryOf } from "../../../raft_lab/view/static/pictures/timeouts/timeout_runs.js";
+import { chartRoomsIn } from "../../../raft_lab/earlier/static/pictures/timeouts/layout.js";
+import { summaryOf } from "../../../raft_lab/earlier/static/pictures/timeouts/timeout_runs.js";
 
 const DURATIONS = { lease_ms: 135, promise_ms: 150 };
 

@@ -57,7 +57,8 @@ def _is_needed(path: Path) -> bool:
         return False
     if path.is_relative_to("raft_lab/tools/website"):  # the rest of that folder builds the site
         return path.parent.name == "kernel" or path.stem == "__init__"
-    return not (path.is_relative_to("raft_lab/view/static") and path.suffix == ".css")  # they are in the scripts
+    is_our_style_sheet = path.is_relative_to("raft_lab") and "static" in path.parts and path.suffix == ".css"
+    return not is_our_style_sheet  # they are in the scripts
 
 
 def _packs_of(files: dict[str, bytes], core: Path) -> dict[str, bytes]:

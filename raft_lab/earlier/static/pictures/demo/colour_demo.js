@@ -1,16 +1,16 @@
 /** The page that follows a key, beside the members of its etcd. The reader puts colours, and kills the leader. */
 
-import { fill } from "../../common/dom.js";
-import { isDisconnected } from "../../common/model.js";
-import { initialize } from "../../common/saved_widget.js";
-import { etcdPart } from "../../elections/cards.js";
-import { buttonPart } from "../../frame/buttons.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { KernelLink } from "../../frame/kernel_link.js";
-import { pageCard, watchingSentence } from "./key_page.js";
+import { fill } from "../../../../view/static/common/dom.js";
+import { isDisconnected } from "../../../../view/static/common/model.js";
+import { initialize } from "../../../../view/static/common/saved_widget.js";
+import { etcdPart } from "../../../../view/static/elections/cards.js";
+import { buttonPart } from "../../../../view/static/frame/buttons.js";
+import { WidgetFrame } from "../../../../view/static/frame/frame.js";
+import { KernelLink } from "../../../../view/static/frame/kernel_link.js";
+import { pageCard, watchingSentence } from "../../../../view/static/pictures/demo/key_page.js";
 
 /**
- * @typedef {import("./key_page.js").SiteState & {members: EtcdServer[], colours: string[], news: string}} DemoState
+ * @typedef {import("../../../../view/static/pictures/demo/key_page.js").SiteState & {members: EtcdServer[], colours: string[], news: string}} DemoState
  */
 
 /**

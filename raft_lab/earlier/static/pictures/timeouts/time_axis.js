@@ -1,9 +1,9 @@
 /** The horizontal axis of a chart, in milliseconds. */
 
-import { LINE, SOFT, strokePart } from "../../art/pen.js";
-import { textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { integersBetween, interpolate } from "../../common/numbers.js";
+import { LINE, SOFT, strokePart } from "../../../../view/static/art/pen.js";
+import { textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { integersBetween, interpolate } from "../../../../view/static/common/numbers.js";
 
 const TICK_STEPS_MS = [5, 10, 25, 50, 100, 250, 500, 1000];
 const LEAST_TICK_DISTANCE = 62;

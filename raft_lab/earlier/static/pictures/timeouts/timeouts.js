@@ -1,10 +1,10 @@
 /** A slider for the range of election timeouts. It shows runs that were recorded for each of its positions. */
 
-import { fill, markup } from "../../common/dom.js";
-import { hasCells } from "../../common/notices.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { rendererOf, taskPart } from "../picture.js";
+import { fill, markup } from "../../../../view/static/common/dom.js";
+import { hasCells } from "../../../../view/static/common/notices.js";
+import { initialize } from "../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../view/static/frame/frame.js";
+import { rendererOf, taskPart } from "../../../../view/static/pictures/picture.js";
 import { firstElectionPart, LEGEND_PART } from "./first_election.js";
 import { chartRoomsIn } from "./layout.js";
 import { endingOf, runsPart, summaryOf } from "./timeout_runs.js";

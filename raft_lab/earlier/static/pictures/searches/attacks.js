@@ -1,10 +1,10 @@
 /** Two searches of an earlier lesson 09, on one scale. Beside each is Ben, whom it has harmed or not. */
 
-import { personPart } from "../../art/people.js";
-import { fill, markup } from "../../common/dom.js";
-import { initialize } from "../../common/saved_widget.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { chartPart, keyOf, pileParts, scaleFor } from "./piles.js";
+import { personPart } from "../../../../view/static/art/people.js";
+import { fill, markup } from "../../../../view/static/common/dom.js";
+import { initialize } from "../../../../view/static/common/saved_widget.js";
+import { WidgetFrame } from "../../../../view/static/frame/frame.js";
+import { chartPart, keyOf, pileParts, scaleFor } from "../../../../view/static/pictures/searches/piles.js";
 
 /**
  * @typedef {object} Attack
@@ -19,7 +19,7 @@ const PILE = { width: 30, height: 120 };
 
 /**
  * @param {Attack} attack
- * @param {import("./piles.js").Scale} scale
+ * @param {import("../../../../view/static/pictures/searches/piles.js").Scale} scale
  */
 function attackPart({ claim, levels, is_refuted: isRefuted, headline, reason }, scale) {
   return markup`

@@ -1,10 +1,10 @@
 /** Term 1 of one run, close up: when each stopwatch runs out, and whether a request for its vote arrives earlier. */
 
-import { STOPWATCH_PART } from "../../art/hats.js";
-import { discPart, HUE, INK, PEN, placedPart, shapePart, SOFT, strokePart } from "../../art/pen.js";
-import { CROWN, ORIGIN } from "../../art/signs.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
+import { STOPWATCH_PART } from "../../../../view/static/art/hats.js";
+import { discPart, HUE, INK, PEN, placedPart, shapePart, SOFT, strokePart } from "../../../../view/static/art/pen.js";
+import { CROWN, ORIGIN } from "../../../../view/static/art/signs.js";
+import { BOLD, textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
 import { AXIS_HEIGHT } from "./layout.js";
 import { TimeAxis } from "./time_axis.js";
 

@@ -1,15 +1,15 @@
 /** One panel of the way of a put: Ben, three members, and the arrows between them. */
 
-import { leaderHatPart } from "../../art/hats.js";
-import { ACCENT, INK, placedPart, SOFT, strokePart } from "../../art/pen.js";
-import { personPart } from "../../art/people.js";
-import { ARROW_TIP, CROSS_PART, HOURGLASS_PART, TICK_PART } from "../../art/signs.js";
-import { smallServerPart } from "../../art/small_server.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { clamp } from "../../common/numbers.js";
+import { leaderHatPart } from "../../../../view/static/art/hats.js";
+import { ACCENT, INK, placedPart, SOFT, strokePart } from "../../../../view/static/art/pen.js";
+import { personPart } from "../../../../view/static/art/people.js";
+import { ARROW_TIP, CROSS_PART, HOURGLASS_PART, TICK_PART } from "../../../../view/static/art/signs.js";
+import { smallServerPart } from "../../../../view/static/art/small_server.js";
+import { BOLD, textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { clamp } from "../../../../view/static/common/numbers.js";
 
-/** @typedef {import("../../art/people.js").Mood} Mood */
+/** @typedef {import("../../../../view/static/art/people.js").Mood} Mood */
 
 /**
  * @typedef {object} RoutePanel

@@ -1,13 +1,13 @@
 /** The way of Ben's put through three members of etcd, in one panel or in several side by side. */
 
-import { fill } from "../../common/dom.js";
-import { clamp } from "../../common/numbers.js";
-import { initialize } from "../../common/saved_widget.js";
-import { buttonPart } from "../../frame/buttons.js";
-import { WidgetFrame } from "../../frame/frame.js";
-import { SimpleQuestion } from "../../frame/simple_question.js";
-import { Autoplay } from "../autoplay.js";
-import { rendererOf } from "../picture.js";
+import { fill } from "../../../../view/static/common/dom.js";
+import { clamp } from "../../../../view/static/common/numbers.js";
+import { initialize } from "../../../../view/static/common/saved_widget.js";
+import { buttonPart } from "../../../../view/static/frame/buttons.js";
+import { WidgetFrame } from "../../../../view/static/frame/frame.js";
+import { SimpleQuestion } from "../../../../view/static/frame/simple_question.js";
+import { Autoplay } from "../../../../view/static/pictures/autoplay.js";
+import { rendererOf } from "../../../../view/static/pictures/picture.js";
 import { panelPart, panelSizeIn } from "./panel.js";
 
 /** @typedef {{headline: string, reason: string, panels: import("./panel.js").RoutePanel[]}} RouteFrame */

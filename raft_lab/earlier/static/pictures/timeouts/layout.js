@@ -1,7 +1,7 @@
 /** How the two charts of the timeouts share their room. */
 
-import { clamp } from "../../common/numbers.js";
-import { WIDE } from "../picture.js";
+import { clamp } from "../../../../view/static/common/numbers.js";
+import { WIDE } from "../../../../view/static/pictures/picture.js";
 
 /**
  * @typedef {object} ChartRoom

@@ -1,12 +1,12 @@
 /** All runs with one range of timeouts. Each is a row of terms that ends with a leader, or with none. */
 
-import { discPart, HUE, INK, PEN, placedPart, SOFT, strokePart } from "../../art/pen.js";
-import { CROSS } from "../../art/signs.js";
-import { BOLD, textPart } from "../../art/text.js";
-import { markup } from "../../common/dom.js";
-import { horizontalDirection, verticalDirection } from "../../common/keyboard.js";
-import { wrappingAt } from "../../common/numbers.js";
-import { hueOf } from "../../common/theme.js";
+import { discPart, HUE, INK, PEN, placedPart, SOFT, strokePart } from "../../../../view/static/art/pen.js";
+import { CROSS } from "../../../../view/static/art/signs.js";
+import { BOLD, textPart } from "../../../../view/static/art/text.js";
+import { markup } from "../../../../view/static/common/dom.js";
+import { horizontalDirection, verticalDirection } from "../../../../view/static/common/keyboard.js";
+import { wrappingAt } from "../../../../view/static/common/numbers.js";
+import { hueOf } from "../../../../view/static/common/theme.js";
 import { AXIS_HEIGHT } from "./layout.js";
 import { TimeAxis } from "./time_axis.js";
 
