@@ -4,6 +4,7 @@ import copy
 import html
 import os
 import re
+import warnings
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
@@ -41,6 +42,11 @@ class NotebookRunner(NotebookClient):
     nbclient answers such a widget on the socket on which it awaits the cell's reply. If the reply has just arrived,
     sending uses up ZeroMQ's only signal for it, and nbclient would wait for its whole timeout.
     """
+
+    def create_kernel_manager(self) -> Any:
+        """Prepare the kernel's start. On Windows, pyzmq would then warn that it needs a thread, which is harmless."""
+        warnings.filterwarnings("ignore", "Proactor event loop does not implement add_reader", RuntimeWarning)
+        return super().create_kernel_manager()
 
     def process_message(self, msg: Json, cell: Any, cell_index: int) -> Any:
         """Process a message of the kernel, and then look for a reply."""
