@@ -13,6 +13,7 @@ import pytest
 ON_WINDOWS = sys.platform == "win32"
 
 needs_fifos = pytest.mark.skipif(ON_WINDOWS, reason="Windows has no pipes in its file system")
+needs_a_sandbox = pytest.mark.skipif(ON_WINDOWS, reason="Windows has no fork, which the grader needs to run code")
 needs_symbolic_links = pytest.mark.skipif(ON_WINDOWS, reason="Windows gives ordinary users no symbolic links")
 
 WARN_OF_DEFAULT_ENCODING = {"PYTHONWARNDEFAULTENCODING": "1", "PYTHONWARNINGS": "ignore::EncodingWarning"}

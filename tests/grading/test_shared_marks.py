@@ -1,6 +1,5 @@
 """Equal answers are checked once, and each student still gets the mark that they would get alone."""
 
-import os
 from concurrent.futures import Executor, Future
 from contextlib import nullcontext
 from dataclasses import replace
@@ -27,8 +26,7 @@ from raft_lab.tools.grading.submissions.archives import NamedBytes
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
-
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+from systems import needs_a_sandbox
 
 TASK = "may-write"
 RIGHT = "def may_write(seen, token):\n    return token >= (seen or 0), max(seen or 0, token)"
@@ -76,6 +74,7 @@ def checks(monkeypatch):
 
 
 @pytest.mark.slow
+@needs_a_sandbox
 def test_answers_are_checked_task_by_task(checks):
     hand_ins = []
     for place, student in enumerate(("ada", "ben")):
@@ -86,6 +85,7 @@ def test_answers_are_checked_task_by_task(checks):
     assert checks == ["may-write of ada", "may-write of ben", "choose of ada", "choose of ben"]
 
 
+@needs_a_sandbox
 def test_an_answer_with_too_few_parameters_is_not_shown_a_line_of_the_grader():
     [mark] = marks_of(hand_in("ada", "def may_write(seen):\n    return True, seen"))
     told = f"{mark.summary} {mark.found}"
@@ -97,6 +97,7 @@ def test_an_answer_with_too_few_parameters_is_not_shown_a_line_of_the_grader():
 @pytest.mark.slow
 @with_and_without_workers
 @pytest.mark.parametrize("answer", [RIGHT, TOO_STRICT], ids=["right", "wrong"])
+@needs_a_sandbox
 def test_comments_layout_and_other_cells_need_no_second_check(answer, start, checks):
     ada = hand_in("ada", f"{answer}  # by ada")
     ben = hand_in("ben", "\n\n" + answer.replace("    ", "\t"), "notes = 'mine'")
@@ -107,6 +108,7 @@ def test_comments_layout_and_other_cells_need_no_second_check(answer, start, che
 
 
 @pytest.mark.slow
+@needs_a_sandbox
 def test_an_error_quotes_each_students_own_line():
     ada, ben = marks_of(hand_in("ada", f"{CRASHING}  # by ada"), hand_in("ben", f"\n\n{CRASHING}"))
     assert "(line 2 of may_write: return token / 0  # by ada)" in repr(ada)
@@ -114,12 +116,14 @@ def test_an_error_quotes_each_students_own_line():
 
 
 @pytest.mark.slow
+@needs_a_sandbox
 def test_the_same_error_in_the_same_line_is_shared(checks):
     marked(hand_in("ada", CRASHING, "x = 1"), hand_in("ben", CRASHING, "x = 2"))
     assert set(checks) == {"may-write of ada"}
 
 
 @pytest.mark.slow
+@needs_a_sandbox
 def test_a_doubt_about_one_notebook_stays_with_its_student():
     ada, ben = marks_of(hand_in("ada", TOO_STRICT, "def may_write(:"), hand_in("ben", TOO_STRICT))
     assert (ada.doubt, ben.doubt) == (Doubt.UNTESTED, None)
@@ -137,6 +141,7 @@ def test_a_doubt_about_one_notebook_stays_with_its_student():
     ],
     ids=["constant", "import", "docstring", "future"],
 )
+@needs_a_sandbox
 def test_answers_differ_if_anything_that_they_use_differs(right, wrong):
     answer = RIGHT.replace("token >=", "token - gap >=")
     marks = marks_of(hand_in("ada", answer, right), hand_in("ben", answer, wrong.format(right)))
@@ -155,6 +160,7 @@ def test_answers_differ_if_anything_that_they_use_differs(right, wrong):
     ],
     ids=["source", "memory", "line", "cell"],
 )
+@needs_a_sandbox
 def test_an_answer_cannot_see_what_tells_it_from_its_copies(probe):
     answer = f"gap = {probe}\n" + RIGHT.replace("token >=", "token - gap >=")
     eve = hand_in("eve", f"# egatobas\n{answer}", "signal = 'egatobas'")
@@ -162,6 +168,7 @@ def test_an_answer_cannot_see_what_tells_it_from_its_copies(probe):
 
 
 @pytest.mark.slow
+@needs_a_sandbox
 def test_an_answer_that_claims_to_be_another_changes_no_other_mark():
     ada = hand_in("ada", RIGHT)
     search = FindAnswers((TASK,), ada.notebooks[0].cells, 1)
@@ -181,6 +188,7 @@ may_write = forge()
 @pytest.mark.slow
 @with_and_without_workers
 @pytest.mark.parametrize("slow_request", [ProxyRequest.FIND, ProxyRequest.LOAD])
+@needs_a_sandbox
 def test_a_timeout_is_not_passed_on(slow_request, start, monkeypatch):
     timeouts = [FailureKind.TIMED_OUT] * 2  # each job gets a second chance
     exchange = Sandbox.exchange
@@ -198,6 +206,7 @@ def test_a_timeout_is_not_passed_on(slow_request, start, monkeypatch):
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", WRONG)
+@needs_a_sandbox
 def test_shared_marks_equal_those_of_each_answer_as_it_was_written(name, monkeypatch):
     code = "\n".join(written(GRADED[name], next(iter(WRONG[name].values()))).cells)
     ada, ben = hand_in("ada", code, task=name), hand_in("ben", f"# My answer\n{code}", "x = 1", task=name)

@@ -1,7 +1,6 @@
 """A written answer is found in the notebook, is shown as text, and gets its points from the instructor."""
 
 import json
-import os
 import zipfile
 
 import nbformat
@@ -22,6 +21,7 @@ from raft_lab.tools.grading.submissions.written_cells import (
     written_answers,
 )
 from raft_lab.tools.grading.written.questions import POINTS, named_questions, our_question
+from systems import needs_a_sandbox
 
 LESSON = "07-kubernetes.ipynb"
 QUESTION = (question_cell_of("why-07"), f"{HEADING}\n\n{marker_of('why-07')}")
@@ -35,7 +35,6 @@ Ben,102,,ben@uni.edu,A,
 Cleo,103,,cleo@uni.edu,A,
 Dan,104,,dan@uni.edu,A,EX
 """
-needs_a_sandbox = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 
 
 PLACES = {

@@ -57,7 +57,7 @@ def test_messages_that_multiply_are_named_as_a_flood(script, monkeypatch):
     assert_only_one_scenario_was_played(done)
 
 
-@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no such signals")
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows does not end processes by signals")
 def test_the_signal_that_ended_a_program_is_named(script):
     with pytest.raises(RaftLabError, match=r"exit code -15 \(signal 15: Terminated"):
         program(script("os.kill(os.getpid(), 15)"))
