@@ -1,9 +1,11 @@
 """Renew every copy of the package's words and numbers: `python -m renew` in the folder `tests`.
 
-It corrects the output that the examples in docstrings and in the manual show, and writes the generated pages again.
+It writes the narration's transcripts and the generated pages again, and corrects the output that the examples in
+docstrings and in the manual show.
 An example that prints something wrong gets that output, too, so read the changes with `git diff`.
 """
 
+import argparse
 import ast
 import doctest
 import os
@@ -22,6 +24,7 @@ from manual.examples import ExampleError
 from manual.links import pages_of_the_manual
 from manual.outputs import renewed
 from manual.running import ROOT, TESTS, check_page
+from sim.transcribing import renew_transcripts
 
 GENERATORS = ("lessons.shipping", "manual.reference", "course.test_instructors", "lessons.figure_2")
 MAX_LINE_CHARS = 120
@@ -125,6 +128,13 @@ def renew_page(page: Path) -> bool:
 
 
 def main() -> None:
+    parser = argparse.ArgumentParser(prog="python -m renew", description=__doc__)
+    parser.add_argument("--transcripts", action="store_true", help="renew only sim/transcripts, which takes a second")
+    options = parser.parse_args()
+    if not renew_transcripts():
+        sys.exit("Nothing was renewed; see above.")
+    if options.transcripts:
+        return
     print("Running all examples. This takes a minute or two.", flush=True)
     are_right = [renew_docstrings(Path(import_module(module).__file__)) for module in modules_with_examples()]
     for generator in GENERATORS:  # in new processes, which see the new docstrings

@@ -1,12 +1,14 @@
-"""When a headline or a reason is true: patterns for what captions claim, each with a check against the states.
+"""When a headline or a reason is true: what each kind of caption claims, with a check against the states.
 
-The checks read the finished words, and share no code with the narrator.
+The checks get their values from the finished words, and share no code with the narrator.
 """
 
 import re
+from functools import cache
 
 from raft_lab.raft import Applied, Candidate, Command
 from raft_lab.sim.actions import Deliver
+from sim.caption_reading import readings
 from sim.explanation_facts import Step, votes_of
 from sim.relative_facts import copies_needed, is_paxos
 
@@ -18,15 +20,46 @@ PARTS = {
     "COMMAND": r"[A-Z][a-z]+’s (?:order|ticket check)|“[^”]*”",
     "N": r"\d+",
 }
+NEW_LEADER = """leads leads_alone leads_joint leads_by_quorum leads_by_own_vote leads_by_second_votes takes_from_votes
+    proposes_again leads_without_majority leads_without_quorum leads_without_joint_majority leads_without_votes"""
+COMMIT = """commits commits_alone commits_joint commits_by_quorum commits_old_term learns_commit learns_one_commit
+    commits_without_majority commits_without_quorum commits_without_joint_majority"""
+TWO_LEADERS = "two_leaders_one_ticket two_leaders_one_majority two_leaders_one_ticket_by_quorum two_leaders_one_quorum"
+PARTITIONS = ("partition", "partition_both", "partition_none", "partition_with_quorums")
 CLAIMS = []
 
 
-def claim(pattern, claims=CLAIMS):
-    """Register a check. It gets the step of the server that acts, and what the pattern's <PARTS> have matched."""
-    regex = re.compile(re.sub(r"<([A-Z]+)>", lambda part: f"({PARTS[part[1]]})", pattern))
+@cache
+def compiled(pattern):
+    return re.compile(re.sub(r"<([A-Z]+)>", lambda part: f"({PARTS[part[1]]})", pattern))
+
+
+def claim(words_of_shop="", *, headline="", reason="", claims=CLAIMS, **gaps):
+    """Register a check. It gets the step of the server that acts, and what the patterns' <PARTS> have matched.
+
+    Args:
+        words_of_shop: a pattern for words that come from the shop's vocabulary, anywhere in the caption.
+        headline: the keys of the headlines that make this claim; see `readings`.
+        reason: the same for reasons.
+        claims: the list that gets the check.
+        gaps: for each gap that the check needs, a pattern for the start of its value.
+    """
+
+    def find(sentence):
+        if words_of_shop:
+            words = f"{sentence.headline} | {sentence.reason}"
+            return {match.groups() for match in compiled(words_of_shop).finditer(words)}
+        in_headline = readings(sentence, "headline", headline) if headline else [{}]
+        in_reason = readings(sentence, "reason", reason) if reason else [{}]
+        found = set()
+        for values in (below | above for above in in_headline for below in in_reason):
+            matches = [gap in values and compiled(pattern).match(values[gap]) for gap, pattern in gaps.items()]
+            if all(matches):
+                found.add(tuple(part for match in matches for part in match.groups()))
+        return found
 
     def register(check):
-        claims.append((regex, check))
+        claims.append((find, check))
         return check
 
     return register
@@ -35,9 +68,9 @@ def claim(pattern, claims=CLAIMS):
 def false_claims(sentence, before, action, done, checked, claims=CLAIMS):
     """Return the claims of a caption that are false. Add the names of the checks that apply to `checked`."""
     step, words = Step(before, action, done, action.actor), f"{sentence.headline} | {sentence.reason}"
-    found = [(check, match) for regex, check in claims for match in regex.finditer(words)]
+    found = [(check, parts) for find, check in claims for parts in find(sentence)]
     checked.update(check.__name__ for check, _ in found)
-    return [f"{check.__name__}: {words}" for check, match in found if not check(step, *match.groups())]
+    return [f"{check.__name__}: {words}" for check, parts in found if not check(step, *parts)]
 
 
 def is_called(value, command):
@@ -100,45 +133,47 @@ def reaches_majority(world, name):
 # Elections
 
 
-@claim(r"^<SERVER> becomes the leader")
+@claim(headline=NEW_LEADER, server="<SERVER>")
 def becomes_leader(s, name):
     return name == s.name and s.new.is_leader and not s.old.is_leader
 
 
-@claim(r"It has <N> of <N> votes: (.*)")
+@claim(reason="leads", vote_count="<N> of <N>", vote_list="(.*)")
 def has_these_votes(s, count, size, listed):
     named = servers_in(listed) | ({s.name} if "its own" in listed else set())
     voters = s.old.configuration.voters
     return named == votes_of(s) & voters and (int(count), int(size)) == (len(named), len(voters))
 
 
-@claim(r"^<SERVER> starts an election")
+@claim(headline="campaigns", server="<SERVER>")
 def campaigns(s, name):
     return name == s.name and isinstance(s.new.role, Candidate) and s.new.current_term > s.old.current_term
 
 
-@claim(r"^<SERVER> votes for <SERVER>\. \| It had not voted in term <N>")
+@claim(headline="votes", reason="votes: votes:has_empty_log", server="<SERVER>", candidate="<SERVER>", term="<N>")
 def votes(s, name, candidate, term):
     had_voted = s.old.current_term == int(term) and s.old.voted_for is not None
     return (name, candidate, int(term)) == (s.name, s.new.voted_for, s.new.current_term) and not had_voted
 
 
-@claim(r"log is not behind its own")
+@claim(reason="votes:")
 def is_up_to_date(s):
     return (s.m.last_log_term, s.m.last_log_index) >= (s.old.log.last_term, s.old.log.last_index)
 
 
-@claim(r"log ends in term <N>, and its own only in term <N>")
+@claim(reason="votes", later_log_term="<N>", own_log_term="<N>")
 def ends_later(s, theirs, mine):
     return s.m.last_log_term == int(theirs) > int(mine) == s.old.log.last_term
 
 
-@claim(r"^<SERVER> steps down|hears of term <N> and steps down")
-def steps_down(s, *_):
+@claim(headline="steps_down")
+@claim(reason="deletes:steps_down")
+def steps_down(s):
     return s.old.is_leader and not s.new.is_leader
 
 
-@claim(r"hears of term <N>")
+@claim(reason="deletes:steps_down steps_down:votes steps_down:new_term", term_now="<N>")
+@claim(reason="gives_up:new_term", term="<N>")
 def hears_of_term(s, term):
     return s.old.current_term < s.m.term == int(term) == s.new.current_term
 
@@ -146,56 +181,58 @@ def hears_of_term(s, term):
 # Entries
 
 
-@claim(r"^<SERVER> stores <COMMAND>")
+@claim(headline="stores_from", server="<SERVER>", stored="<COMMAND>")
+@claim(headline="stores", server="<SERVER>", thing="<COMMAND>")
 def stores(s, name, command):
     return name == s.name and places(s.new.log, command) - places(s.old.log, command)
 
 
-@claim(r"(?:stores|which has) <COMMAND> instead")
+@claim(reason="deletes", stored="<COMMAND>")
 def stores_instead(s, command):
     return places(s.new.log, command) - places(s.old.log, command)
 
 
-@claim(r"^<SERVER> erases <COMMAND>")
+@claim(headline="deletes deletes_needlessly deletes_rest", server="<SERVER>", erased="<COMMAND>")
 def erases(s, name, command):
     return name == s.name and places(s.old.log, command) - places(s.new.log, command)
 
 
-@claim(r"^<SERVER> stores <COMMAND>\. \|.* It is now on <N> of <N> servers\.")
+@claim(headline="stores_from", reason="stores_from", server="<SERVER>", stored="<COMMAND>$", copies="<N> of <N>")
 def is_on(s, name, command, count, size):
     voters = s.new.configuration.voters
     have = s.have_command if is_paxos(s) else s.stores  # in Paxos, the entries before it may differ
     return any((len(have(i) & voters), len(voters)) == (int(count), int(size)) for i in indexes(s, name, command))
 
 
-@claim(r"^<SERVER> (?:commits|learns that) <COMMAND>")
+@claim(headline=COMMIT, server="<SERVER>", thing="<COMMAND>")
 def commits(s, name, command):
     return any(s.old.commit_index < i <= s.new.commit_index for i in indexes(s, name, command))
 
 
-@claim(r"confirms that it has <COMMAND>\. \| \w+ has already committed it")
+@claim(headline="peer_stores", reason="peer_stores:knows_thing_committed", thing="<COMMAND>")
 def has_committed(s, command):
     return any(i <= s.old.commit_index for i in indexes(s, s.name, command))
 
 
-@claim(r"<SERVERS> have stored <COMMAND>\. That is a majority")
+@claim(reason="client_hears:commits", majority_list="<SERVERS>", command="<COMMAND>")
 def majority_has(s, listed, command):
     named = servers_in(listed)
     is_majority = any(state.configuration.has_quorum(named) for state in (s.old, s.new))
     return is_majority and any(named <= s.stores(i) for i in indexes(s, s.name, command))
 
 
-@claim(r"knows of <N> cop\w+, and needs <N>")
+@claim(reason="peer_stores", known_copies="<N>", copies_needed="<N>")
 def knows_of_copies(s, count, needed):
     return int(count) < int(needed) == copies_needed(s, s.new.configuration.voters)
 
 
-@claim(r"^A copy of <COMMAND> is lost")
+@claim(headline="drop drop_cut drop_crashed", cargo="<COMMAND>")
 def copy_is_lost(s, command):
     return s.action.verb == "drop" and any(is_called(entry.value, command) for entry in s.m.entries)
 
 
-@claim(r"^<NAME> of (\w+) have <COMMAND>\. It is not enough")
+@claim(headline="not_in_both_groups", share=r"<NAME> of (\w+)", pending="<COMMAND>")
+@claim(headline="majority_of_old_term quorum_of_old_term", share=r"<NAME> of (\w+)", thing="<COMMAND>")
 def is_not_enough(s, count, size, command):
     for leader in leaders(s.done.world):
         voters = leader.configuration.voters | leader.configuration.old
@@ -206,13 +243,28 @@ def is_not_enough(s, count, size, command):
     return False
 
 
-@claim(r"^<SERVER> sends <COMMAND> to <SERVER>\. \| At the same place in its log, <SERVER> has <COMMAND>")
-def sends_rival(s, name, sent, peer, _, kept):
+@claim(
+    headline="rival_on_its_way",
+    reason="rival_on_its_way",
+    server="<SERVER>",
+    sent="<COMMAND>",
+    peer="<SERVER>",
+    kept="<COMMAND>",
+)
+def sends_rival(s, name, sent, peer, kept):
     same_place = indexes(s, name, sent) & indexes(s, peer, kept)
     return same_place and any(m.dst == peer and any(is_called(e.value, sent) for e in m.entries) for m in s.done.sent)
 
 
-@claim(r"If <SERVER>’s message arrives, <SERVER> erases <COMMAND> from term <N>, and stores <COMMAND> from term <N>")
+@claim(
+    reason="overwrite_on_its_way",
+    server="<SERVER>",
+    peer="<SERVER>",
+    kept="<COMMAND>",
+    kept_term="<N>",
+    sent="<COMMAND>",
+    sent_term="<N>",
+)
 def would_overwrite(s, name, peer, kept, kept_term, sent, sent_term):
     [message] = [m for m in s.done.sent if (m.src, m.dst) == (name, peer)]
     old, new = s.done.world.servers[peer].log, Deliver(message).perform(s.done.world).world.servers[peer].log
@@ -223,7 +275,7 @@ def would_overwrite(s, name, peer, kept, kept_term, sent, sent_term):
 # Customers
 
 
-@claim(r"<NAME> orders seat <N> at <SERVER>")
+@claim(headline="client_asks", words="<NAME> orders seat <N>", server="<SERVER>")
 def orders(s, customer, seat, server):
     return s.action.server == server and s.action.op in (f"buy {seat} {customer}", f"set seat{seat} {customer}")
 
@@ -242,34 +294,42 @@ def hears(s, customer, answer):
     return (customer, answer) in answered(s)
 
 
-@claim(r"The seat had already gone to <NAME>")
+@claim(reason="client_hears:seat_owner", seat_owner="<NAME>")
 def seat_is_taken(s, customer):
     return customer in s.new.machine.data.values()
 
 
-@claim(r"It does not answer yet|has not answered yet")
+@claim(reason="client_asks:sends_entries client_asks:appends_command client_asks: customer_asks:")
 def has_no_answer(s):
     return not answered(s)
 
 
-@claim(r"^<NAME> and <NAME> both want seat <N>\. \| \w+ orders it at <SERVER>, while \w+ is still waiting at <SERVER>")
+@claim(
+    headline="same_seat",
+    reason="same_seat",
+    waiter="<NAME>",
+    buyer="<NAME>",
+    seat="<N>",
+    server="<SERVER>",
+    other="<SERVER>",
+)
 def both_want(s, waiter, buyer, seat, server, other):
     return orders(s, buyer, seat, server) and waiter != buyer and waits(s.done.world, waiter, other)
 
 
-@claim(r"^Two leaders, but .* \| <SERVER> .*\. <SERVER> cannot")
+@claim(reason=TWO_LEADERS, server="<SERVER>", other="<SERVER>")
 def two_leaders(s, winner, loser):
     world = s.done.world
     are_two = {state.id for state in leaders(world)} == {winner, loser}
     return are_two and reaches_majority(world, winner) and not reaches_majority(world, loser)
 
 
-@claim(r"^Two leaders, but ")
+@claim(headline=TWO_LEADERS)
 def only_one_leader_has_a_majority(s):
     return sorted(reaches_majority(s.done.world, state.id) for state in leaders(s.done.world)) == [False, True]
 
 
-@claim(r"only one ticket\. \| \w+ reached a majority and sold seat <N> to <NAME>\. <SERVER> cannot, so <NAME> keeps")
+@claim(reason="two_leaders_one_ticket", seat="<N>", buyer="<NAME>", other="<SERVER>", waiter="<NAME>")
 def only_one_ticket(s, seat, buyer, server, waiter):
     world = s.done.world
     if world.is_shop:
@@ -283,16 +343,17 @@ def only_one_ticket(s, seat, buyer, server, waiter):
 # The network
 
 
-@claim(r"^The network is whole again|^The cable works again")
+@claim(headline="heal mend:is_whole")
 def is_whole(s):
     return s.before.cuts and not s.done.world.cuts
 
 
-@claim(r"\| <SERVERS> cannot reach <SERVERS>\.")
+@claim(reason=" ".join(PARTITIONS), one_side="<SERVERS>$", other_side="<SERVERS>$")
 def cannot_reach(s, one, other):
     return all((a, b) in s.done.world.cuts for a in servers_in(one) for b in servers_in(other))
 
 
-@claim(r"[Tt]he cable is cut")
+@claim(headline=" ".join(f"{kind}:has_one_cable" for kind in ("cut", *PARTITIONS)))
+@claim(reason="drop_cut:is_cable_cut")
 def cable_is_cut(s):
     return len(s.done.world.servers) == len(s.done.world.cuts) == 2

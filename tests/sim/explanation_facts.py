@@ -725,40 +725,42 @@ def untold(facts: tuple[Fact, ...], before: World, action: Action, done: Transit
 
 
 def shown_rule(before: World, action: Action, done: Transition) -> str:
-    """Part of the rule that belongs to the most important change of a step. '' if no change is important."""
+    """A kind of fact whose rule belongs to the most important change of a step. '' if no change is important."""
     s = Step(before, action, done, action.actor)
     old, new = s.old, s.new
     if old is None or new is None or action.verb in ("crash", "restart", "wipe", "boot"):
         return ""
     if s.commits:
         if old.is_leader and not new.is_leader and s.name not in new.configuration.voters:
-            return "does not count itself"
+            return "is_removed"
         due = {
-            "only if the entry is"
+            "commits_old_term"
             if new.log.term(last) < old.current_term and c.has_quorum(s.stores(last))
-            else ("joint consensus" if c.old else "majority has stored")
+            else ("commits_joint" if c.old else "commits")
             for _, last, c in s.commits
         }
-        return next(rule for rule in ("joint consensus", "only if the entry is", "majority has stored") if rule in due)
+        return next(rule for rule in ("commits_joint", "commits_old_term", "commits") if rule in due)
     if new.is_leader and not old.is_leader:
         if old.configuration.has_quorum(votes_of(s)) > old.configuration.has_quorum(first_votes(s)):
-            return "at most one candidate"
-        return "joint consensus" if old.configuration.old else "votes from a majority"
+            return "votes_twice"
+        if old.configuration.old:
+            return "leads_joint"
+        return "leads" if old.configuration.has_quorum(votes_of(s)) else "leads_without_majority"
     votes = type(s.m).__name__ == "RequestVote" and answer(s, True)
     if votes and s.first_vote(s.name) not in (None, s.m.src):
-        return "at most one candidate"
+        return "votes_twice"
     if old.is_leader and new.is_leader and old.current_term != new.current_term:
-        return "A leader that sees a higher term"
+        return "keeps_leading"
     if old.is_leader and not new.is_leader:
-        return "has not heard from a majority" if action.verb == "check_quorum" else "higher term"
+        return "lost_majority" if action.verb == "check_quorum" else "steps_down"
     if votes:
-        return "one vote per term"
+        return "votes"
     if type(s.m).__name__ == "AppendEntries" and new.log != old.log:
         if s.m.term < old.current_term and "refuse older terms" in before.behaviour.rules_off:
-            return "the leader of an older term"
+            return "obeys_old_leader"
         if any(old.log.entry(i) != new.log.entry(i) for i, _ in old.log if i <= new.log.last_index):
-            return "If an entry conflicts"
-        return "deletes only entries" if len(new.log) < len(old.log) else "appends the leader's entries"
+            return "deletes"
+        return "deletes_needlessly" if len(new.log) < len(old.log) else "stores"
     return ""
 
 

@@ -15,17 +15,17 @@ def places_in(entries, command):
     return {index for index, value in values(entries).items() if is_called(value, command)}
 
 
-@claim(r"term <N>, which it owns|term <N> is the next one that it owns")
-def owns(s, *terms):
-    return str(s.new.current_term) in terms and owner(s, s.new.current_term) == s.name
+@claim(reason="campaigns:owns_term campaigns:skips_to_own_term", term="<N>")
+def owns(s, term):
+    return s.new.current_term == int(term) and owner(s, s.new.current_term) == s.name
 
 
-@claim(r"Raft would refuse")
+@claim(reason="votes:candidate_is_behind votes:is_behind_and_gets_log")
 def raft_would_refuse(s):
     return s.new.voted_for == s.m.src and (s.m.last_log_term, s.m.last_log_index) < s.last(s.old.log)
 
 
-@claim(r"the vote carries <COMMAND>(?: and .*)? to <SERVER>")
+@claim(reason="votes", news_for_candidate="<COMMAND>", candidate="<SERVER>")
 def carries(s, command, candidate):
     [vote] = [m for m in s.said if getattr(m, "vote_granted", False)]
     has = values(s.done.world.servers[candidate].log)
@@ -34,18 +34,18 @@ def carries(s, command, candidate):
     )
 
 
-@claim(r"^<SERVER>’s vote brings <COMMAND>")
+@claim(headline="vote_brings", sender="<SERVER>", news_in_vote="<COMMAND>")
 def brings(s, voter, command):
     own = values(s.old.log)
     return s.m.src == voter and any(own.get(i) != s.m.entries[i - 1].value for i in places_in(s.m.entries, command))
 
 
-@claim(r"^<SERVER> leads, ")
+@claim(headline="leaves_out chooses_older keeps_old_term chooses_in_tie chooses_latest", server="<SERVER>")
 def leads(s, name):
     return name == s.name and is_elected(s)
 
 
-@claim(r"For entry <N>, <COMMAND> is from term <N>, and .* only from term <N>")
+@claim(reason="chooses_latest", index="<N>", winner="<COMMAND>", chosen_term="<N>", rival_term="<N>")
 def wins(s, index, command, term, other_term):
     known = known_at(s, int(index))
     latest = max(known, key=lambda entry: entry.term)
@@ -55,36 +55,43 @@ def wins(s, index, command, term, other_term):
     )
 
 
-@claim(r"It takes <COMMAND>(?: and .*)? from the votes, and proposes \w+ again in its own term, <N>")
+@claim(reason="takes_from_votes", commands="<COMMAND>", term_now="<N>")
 def takes(s, command, term):
     reported = set().union(*(places_in(log, command) for log in voters_logs(s)))
     return any(is_new(s, i) and s.new.log.term(i) == int(term) for i in reported & indexes(s, s.name, command))
 
 
-@claim(r"It proposes <COMMAND>(?: and .*)? again, now in its own term, <N>")
+@claim(reason="proposes_again", commands="<COMMAND>", term="<N>")
 def proposes_again(s, command, term):
     had = places_in(s.old.log, command) & places_in(s.new.log, command)
     return any(s.old.log.term(i) < s.new.log.term(i) == int(term) == s.new.current_term for i in had)
 
 
-@claim(r"^<SERVER> gives <COMMAND>(?: and .*)? the term <N>")
+@claim(headline="gives_new_term", server="<SERVER>", renewed="<COMMAND>", term="<N>")
 def gives_term(s, name, command, term):
     had = places_in(s.old.log, command) & places_in(s.new.log, command)
     return name == s.name and any(s.old.log.term(i) != s.new.log.term(i) == int(term) for i in had)
 
 
-@claim(r"^<SERVER> overwrites <COMMAND>")
+@claim(headline="overwrites", server="<SERVER>", erased="<COMMAND>")
 def overwrites(s, name, command):
     return name == s.name and any(i <= s.new.log.last_index and is_new(s, i) for i in places_in(s.old.log, command))
 
 
-@claim(r"keeps <COMMAND>(?: and .*)?, which the message does not cover")
+@claim(reason="overwrites:keeps_rest gives_new_term:keeps_rest", kept="<COMMAND>")
 def keeps(s, command):
     beyond = [i for i in places_in(s.old.log, command) if i > s.m.prev_log_index + len(s.m.entries)]
     return beyond and all(s.old.log.entry(i) == s.new.log.entry(i) for i in beyond)
 
 
-@claim(r"^<SERVER> stores (an empty entry|[^|]*)\. \|.* With term <N>, it is now on <N> of <N> servers")
+@claim(
+    headline="stores_from",
+    reason="stores_from",
+    server="<SERVER>",
+    stored="(.*)",
+    entry_term="<N>",
+    copies_with_term="<N> of <N>",
+)
 def is_on_with_term(s, name, thing, term, count, size):
     def is_thing(entry):
         return isinstance(entry.value, Noop) if thing == "an empty entry" else is_called(entry.value, thing)
@@ -94,23 +101,23 @@ def is_on_with_term(s, name, thing, term, count, size):
     return int(size) == len(s.before.servers) and (int(count) in counts or thing.startswith("entr"))
 
 
-@claim(r"It needs <N> votes?, and has <N> of <N>")
+@claim(reason="leads_by_quorum", needed="<N>", vote_count="<N> of <N>")
 def has_enough_votes(s, needed, count, size):
     return votes_needed(s, s.before.servers) == int(needed) <= int(count) == len(s.votes)
 
 
-@claim(r"has <N> of the <N> votes that it needs\.")
+@claim(reason="vote_brings:has_votes vote_arrives:has_votes refusal_arrives:has_votes", votes="<N>", needed="<N>")
 def has_votes(s, count, needed):
     return (int(count), int(needed)) == (len(s.new.role.votes), votes_needed(s, s.before.servers))
 
 
-@claim(r"<SERVERS> stored .*, and a commit needs <N> cop")
+@claim(reason="commits_by_quorum client_hears:commits_by_quorum", holders="<SERVERS>", needed="<N>")
 def has_enough_copies(s, listed, needed):
     holders = servers_in(listed)
     return copies_needed(s, s.before.servers) == int(needed) <= len(holders) and holders <= s.stores(s.new.commit_index)
 
 
-@claim(r"But <SERVER> has <COMMAND> there, with the same term")
+@claim(reason="peer_stores", peer="<SERVER>", instead_at_sender="<COMMAND>")
 def has_other_command(s, peer, command):
     theirs = s.done.world.servers[peer].log
     confirmed = [i for i in places_in(theirs, command) if i <= s.m.match_index]

@@ -23,6 +23,7 @@ from raft_lab.sim.actions import (
     every,
 )
 from sim.core_names import core_names
+from sim.told import CLUSTER, S1
 
 
 def campaigning(servers: int = 3) -> Cluster:
@@ -406,7 +407,7 @@ def test_a_delayed_message_arrives_later_and_others_overtake_it():
 def test_a_delay_is_told_saved_and_written_as_code(tmp_path):
     cluster = campaigning()
     step = cluster.delay("S1", "S2", ms=12.5)
-    assert "12.5 ms later" in str(step)
+    assert CLUSTER.delay(what=S1.message("RequestVoteOfEmptyLog"), dst="S2", ms=12.5).text in str(step)
     assert cluster.code().splitlines()[-1] == "cluster.delay('S1', 'S2', ms=12.5)"
     cluster.save(tmp_path / "run.json")
     assert Cluster.load(tmp_path / "run.json").schedule == cluster.schedule

@@ -24,9 +24,11 @@ from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.sim.narration.wording import WORDS
 from raft_lab.sim.scenarios import relatives
-from sim.caption_claims import CLAIMS, answered, false_claims
+from sim.caption_claims import CLAIMS, TWO_LEADERS, answered, false_claims
+from sim.caption_reading import misnamed, readings
 from sim.explanation_facts import Step, is_true, untold
 from sim.test_narration import elect, steps_of, well_said
+from sim.told import CLUSTER, S1, S2, S3, S5, About
 
 RUNS = int(os.environ.get("RAFT_LAB_RUNS", "3"))
 ORDERS = ("buy 14 Ben", "buy 14 Cleo", "buy any Dan", "show 14 Ben", "buy 2{digit} Mia")
@@ -51,6 +53,7 @@ def check_steps(steps, checked, claims=CLAIMS):
         assert len(sentence.reason) <= 120, sentence.reason
         assert not re.search(r"\bwill\b|about to|stale", f"{sentence.headline} {sentence.reason}")
         assert false_claims(sentence, before, action, done, checked, claims) == []
+        assert misnamed(sentence, action) == []
         assert [fact for fact in sentence.facts if not is_true(fact, before, action, done)] == []
         for customer, _ in answered(Step(before, action, done, action.actor)):
             assert re.search(rf"{customer} (gets|hears|may come in|is turned away)", sentence.text)
@@ -113,13 +116,17 @@ def test_the_shops_texts_leave_out_no_important_change(mix):
     "lie",
     [
         {"headline": "Ben gets his ticket for seat 14."},
-        {"headline": "S2 erases Ben’s order."},
-        {"headline": "S2 stores Cleo’s order."},
-        {"reason": "S1 has sent a copy. It is now on 3 of 5 servers."},
+        {"headline": S2.deletes(erased="Ben's order").headline},
+        {"headline": S2.stores_from(stored="Cleo's order").headline},
+        {"reason": S2.stores_from(src="S1", copies="3 of 5").reason},
     ],
 )
 def test_a_false_caption_is_noticed(lie):
-    [step] = [s for s in scenarios.healed_partition().history if s.sentence.headline == "S2 stores Ben’s order."]
+    [step] = [
+        s
+        for s in scenarios.healed_partition().history
+        if s.sentence.headline == S2.stores_from(stored="Ben's order").headline
+    ]
     assert false_claims(replace(step.sentence, **lie), step.parent.world, step.action, step.transition, set())
 
 
@@ -146,53 +153,61 @@ def test_every_condition_is_a_fact_or_a_detail_and_the_last_text_has_none():
 @pytest.mark.parametrize(
     ("scene", "headline"),
     [
-        ("cable_start", "Ben and Cleo both want seat 14."),
+        ("cable_start", S1.opens_with_backup(customers="Ben and Cleo", seat="14").headline),
         ("sold_twice", "Cleo gets her ticket for seat 14."),
-        ("two_leaders_one_ticket", "Two leaders, but only one ticket."),
-        ("figure_8_with_orders", "Cleo’s order is on its way to overwrite Ben’s."),
-        ("healed_partition", "The network is whole again."),
-        ("moving_house", "Three of five have Ben’s order. It is not enough."),
+        ("two_leaders_one_ticket", S3.two_leaders_one_ticket().headline),
+        ("figure_8_with_orders", S5.overwrite_on_its_way(sent="Cleo's order", kept_briefly="Ben's").headline),
+        ("healed_partition", CLUSTER.heal().headline),
+        ("moving_house", S3.not_in_both_groups(share="Three of five", pending="Ben's order").headline),
     ],
 )
 def test_a_scene_ends_with_its_headline(scene, headline):
     assert getattr(scenarios, scene)().now.sentence.headline == headline
 
 
-@pytest.mark.parametrize("scene", ["two_leaders_one_ticket", "moving_house"])
-def test_routine_steps_in_a_lasting_condition_tell_what_they_did(scene):
+@pytest.mark.parametrize(
+    ("scene", "condition"),
+    [("two_leaders_one_ticket", "two_leaders_one_ticket"), ("moving_house", "not_in_both_groups")],
+)
+def test_routine_steps_in_a_lasting_condition_tell_what_they_did(scene, condition):
     cluster = getattr(scenarios, scene)()
-    headline, reason = caption(cluster.now)
+    first = cluster.now.sentence
     step = cluster.heartbeat("S3")
-    assert step.sentence.headline == headline
-    assert step.sentence.reason.startswith("S3 sends heartbeats.")
-    assert "majority" in reason
+    assert step.sentence.headline == first.headline
+    assert step.sentence.reason.startswith(S3.sends_heartbeats().headline)
+    assert readings(first, "reason", condition)
 
 
 def test_two_leaders_are_explained_when_their_headline_first_appears():
-    captions = map(caption, scenarios.healed_partition().history)
-    reasons = [reason for headline, reason in captions if headline.startswith("Two leaders")]
-    assert [reason.startswith("S3 reached a majority") for reason in reasons] == [True] + [False] * (len(reasons) - 1)
+    sentences = [step.sentence for step in scenarios.healed_partition().history]
+    first, *later = [sentence.reason for sentence in sentences if readings(sentence, "headline", TWO_LEADERS)]
+    assert first == S3.two_leaders_one_ticket(seat=14, buyer="Cleo", other="S1", waiter="Ben").reason
+    assert first not in later
 
 
 def test_captions_neither_call_two_entries_the_same_nor_report_an_empty_answer():
     for step in (*scenarios.figure_8().history, *scenarios.log_conflict().history):
-        assert not step.sentence.reason.endswith("client: nothing.")
-        assert not (step.sentence.headline.endswith("erases an empty entry.") and "empty" in step.sentence.reason)
+        assert "nothing" not in [gaps.get("answer") for gaps in readings(step.sentence, "reason", "commits")]
+        if step.action and step.sentence.headline == About(step.action.actor).deletes(erased="an empty entry").headline:
+            assert "an empty entry" not in step.sentence.reason
 
 
 def test_a_message_that_cannot_arrive_is_not_said_to_overwrite():
-    assert figure_8_with_a_paused_follower().now.sentence.headline == "S5 sends Cleo’s order to S3."
+    assert (
+        figure_8_with_a_paused_follower().now.sentence.headline
+        == S5.rival_on_its_way(sent="Cleo's order", peer="S3").headline
+    )
 
 
 def step_that_erases(server):
     cluster = scenarios.healed_partition(server)
     cluster.run(100)
-    return next(step for step in cluster.history if step.sentence.headline == "S1 erases Ben’s order.")
+    return next(step for step in cluster.history if step.sentence.headline == S1.deletes(erased="Ben's order").headline)
 
 
 def test_the_shop_has_its_words_in_the_full_text_but_the_standard_machine_only_in_the_caption():
-    assert "erases Ben's order (entry 2)" in step_that_erases(Shop).sentence.text
-    assert "deletes its old entry 2" in step_that_erases(Server).sentence.text
+    assert S1.erases(entries="Ben's order (entry 2)").phrase in step_that_erases(Shop).sentence.text
+    assert S1.deletes(entries="entry 2").phrase in step_that_erases(Server).sentence.text
 
 
 @pytest.mark.parametrize(("server", "order"), [(Shop, "buy 14 Ben"), (Server, "set seat14 Ben")])
@@ -205,7 +220,7 @@ def test_a_customer_gets_no_ticket_from_a_leader_at_which_he_does_not_wait(serve
     cluster.timeout("S2")
     cluster.deliver_all()
     headlines = [step.sentence.headline for step in cluster.history]
-    assert "S2 commits Ben’s order." in headlines
+    assert S2.commits(thing="Ben's order").headline in headlines
     assert not any("ticket" in headline for headline in headlines)
 
 
@@ -250,8 +265,8 @@ def test_a_backup_says_for_how_long_it_has_heard_nothing():
     cluster.run_until(lambda c: c["S2"].is_leader)
     step = cluster.now
     sentence = narrate(step.parent.world, step.action, step.transition, step)
-    assert sentence.headline == "S2 takes over."
-    assert sentence.reason == f"It has heard nothing from S1 for {step.time_ms - last_heard.time_ms:.0f} ms."
+    assert sentence.headline == S2.takes_over_after().headline
+    assert sentence.reason == S2.takes_over_after(other="S1", ms=f"{step.time_ms - last_heard.time_ms:.0f}").reason
 
 
 @pytest.mark.parametrize("seed", range(RUNS))
@@ -270,10 +285,10 @@ def test_a_recorded_step_names_its_line_and_claims_no_cause(tmp_path):
         "".join(json.dumps({"time": time, "server": "S1", **line}) + "\n" for time, line in enumerate(lines))
     )
     assert [caption(step) for step in replay(log).cluster.history] == [
-        ("The recording begins.", "It shows one server. Each step comes from a line of the logs."),
-        ("S1 starts an election.", "It is a candidate in term 1. Source: s1.log, line 1."),
-        ("S1 becomes the leader.", "It leads term 1. Source: s1.log, line 2."),
-        ("S1 is no longer the leader.", "It is now in term 2. Source: s1.log, line 3."),
+        (CLUSTER.opens_recorded().headline, CLUSTER.opens_recorded(servers="one server").reason),
+        (S1.recorded_election().headline, S1.recorded_election(term=1, source="s1.log, line 1").reason),
+        (S1.recorded_leader().headline, S1.recorded_leader(term=1, source="s1.log, line 2").reason),
+        (S1.recorded_step_down().headline, S1.recorded_step_down(term=2, source="s1.log, line 3").reason),
     ]
 
 
@@ -300,8 +315,12 @@ def test_a_slip_shows_what_a_command_means_to_this_machine(server, op, slip):
 def test_etcd_answers_as_etcdctl_does():
     cluster = Cluster(3, server=KVServer)
     KV(cluster).put("/lock", "pod-a")
-    [step] = [step for step in cluster.history if step.sentence.headline.endswith("commits “put /lock pod-a”.")]
-    assert step.sentence.reason.endswith("answers the client: OK.")
+    [step] = [
+        step
+        for step in cluster.history
+        if step.sentence.headline.endswith(S3.commits(thing="“put /lock pod-a”").headline)
+    ]
+    assert step.sentence.reason == S3.commits(majority_list="S1 and S3", it="it", answer="OK").reason
 
 
 def endless(*_):
@@ -359,13 +378,16 @@ def test_own_words_do_not_modify_raft_but_they_do_not_hide_other_changes():
 def test_an_opening_does_not_count_the_first_no_op_as_progress():
     opening = scenarios.led(3, Shop).history[0]
 
-    assert caption(opening) == ("S1 is the leader.", "It leads term 1, in a cluster of three servers.")
+    assert caption(opening) == (
+        S1.opens_with_leader().headline,
+        S1.opens_with_leader(term=1, servers="three servers").reason,
+    )
 
 
 def test_an_entry_of_an_earlier_term_is_not_said_to_be_committed_by_its_own_copies():
     cluster = scenarios.just_elected(Shop)
     cluster.run_until(lambda c: c["S2"].commit_index == 3)
-    assert caption(cluster.history[-1])[1].startswith("A majority has stored an entry of S2’s own term.")
+    assert caption(cluster.history[-1])[1].startswith(S2.commits(when="is_committed_by_newer_entry").reason)
 
 
 def test_a_commit_without_a_majority_names_the_order_that_lacks_it():
@@ -381,7 +403,10 @@ def test_a_commit_without_a_majority_names_the_order_that_lacks_it():
     cluster.deliver("S1", "S2")
     cluster.order("Cleo", seat=15)
 
-    assert caption(cluster.deliver("S2", "S1"))[1] == "S1 commits Cleo’s order, although no majority has stored it."
+    assert (
+        caption(cluster.deliver("S2", "S1"))[1]
+        == S1.client_hears(when="commits_without_majority", last_committed="Cleo's order").reason
+    )
 
 
 @pytest.mark.parametrize(("rules_off", "kind"), [([], "voted_already"), (["one vote per term"], "log_is_newer")])
@@ -401,4 +426,4 @@ def test_a_refused_vote_is_explained_by_a_rule_that_is_on(rules_off, kind):
 def test_a_ticket_for_an_order_from_an_earlier_term_is_not_explained_by_counting_its_copies():
     reasons = dict(caption(step) for step in relatives.figure_8_of_three(Shop).history)
     reason = reasons["Cleo gets her ticket for seat 14."]
-    assert reason == "An entry of S3’s own term has enough copies. That commits all earlier entries, too."
+    assert reason == S3.client_hears(when="is_committed_by_newer_entry").reason

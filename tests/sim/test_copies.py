@@ -6,6 +6,7 @@ from raft_lab import AppendEntries, Cluster, Command, Entry
 from raft_lab.raft import Applied
 from raft_lab.sim import scenarios
 from raft_lab.sim.copies import Copy
+from sim.told import CLUSTER, S1
 
 
 def prices(cluster: Cluster) -> dict[str, str]:
@@ -22,10 +23,7 @@ def test_a_crash_takes_the_only_copy() -> None:
     cluster = scenarios.only_copy()
     assert prices(cluster) == {"S1": "10"}
     assert prices(to_the_end(cluster)) == {"S1": ""}
-    assert [str(step.sentence) for step in cluster.history[2:]] == [
-        "S1 crashes, and its data is lost.",
-        "S1 restarts with an empty disk.",
-    ]
+    assert [str(step.sentence) for step in cluster.history[2:]] == [S1.loses_data().text, S1.restarts_empty().text]
 
 
 def test_two_changes_at_the_same_time_leave_copies_that_differ() -> None:
@@ -33,7 +31,7 @@ def test_two_changes_at_the_same_time_leave_copies_that_differ() -> None:
     assert prices(cluster) == {"S1": "12", "S2": "15", "S3": "10"}
     assert prices(to_the_end(cluster)) == {"S1": "15", "S2": "12", "S3": "15"}
     assert not cluster.messages
-    assert str(cluster.now.sentence).endswith("No message is on its way any more, but the copies still differ.")
+    assert str(cluster.now.sentence).endswith(CLUSTER.copies_differ().text)
 
 
 def test_a_leader_puts_the_changes_in_one_order_and_its_crash_loses_none() -> None:

@@ -20,6 +20,7 @@ from raft_lab.sim.invariants.alarms import ALARMS, risks
 from raft_lab.sim.invariants.of_consensus import CONSENSUS_INVARIANTS
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.violations import broken_by, broken_in
+from sim.told import S1
 
 NAMES = [i.name for i in INVARIANTS]
 
@@ -303,7 +304,7 @@ def test_nobody_is_to_blame_for_a_lease_if_a_timer_ran_out_early():
     cluster.deliver("S3", "S2")
     cluster.read("S1", how="lease")
     assert cluster.violations == []
-    assert "S2 already leads term 2" in cluster.now.sentence.text
+    assert S1.lease_outlived(leader="S2", term=2).text in cluster.now.sentence.text
 
 
 @pytest.mark.parametrize("length", [1, 1000])

@@ -6,6 +6,7 @@ import pytest
 
 from raft_lab import Cluster, Timing
 from raft_lab.sim import scenarios
+from sim.told import opens
 
 WORLD = {"S1": "Frankfurt", "S2": "Frankfurt", "S3": "Tokyo"}
 
@@ -67,7 +68,8 @@ def test_between_regions_a_message_takes_half_of_the_round_trip():
     cluster.timeout("S1")
     assert takes_ms(cluster, "S1", "S2") == 0.5
     assert takes_ms(cluster, "S1", "S3") == 117.5
-    assert str(cluster.tape.start.sentence).endswith("S1 and S2 run in Frankfurt. S3 runs in Tokyo.")
+    frankfurt = opens("in_region_together", names="S1 and S2", region="Frankfurt")
+    assert str(cluster.tape.start.sentence).endswith(f"{frankfurt} {opens('in_region', names='S3', region='Tokyo')}")
 
 
 def test_the_usual_latency_of_a_far_server_is_that_of_its_region():

@@ -16,6 +16,7 @@ from raft_lab.sim.actions import Hold, Pause, Release, Swap, Wake, Wipe, enabled
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.sim.narration.wording import WORDS, Entries, Fact, Grammar, message_text
 from sim.explanation_facts import CHECKS, is_true, shown_rule, untold
+from sim.told import S2, opens, rule_behind
 
 PLACE = r"(§[\d.]+|Figure \d+|dissertation [\d.]+)"
 
@@ -82,8 +83,8 @@ def false_or_untold(walk, steps):
         sentence = narrate(before, action, done)
         found += [(sentence.text, fact) for fact in sentence.facts if not is_true(fact, before, action, done)]
         found += [(sentence.text, f"untold: {what}") for what in untold(sentence.facts, before, action, done)]
-        if (rule := shown_rule(before, action, done)) not in sentence.rule:
-            found.append((sentence.text, f"the rule should be: {rule}"))
+        if (kind := shown_rule(before, action, done)) and sentence.rule != rule_behind(kind):
+            found.append((sentence.text, f"the rule should be: {rule_behind(kind)}"))
     return found
 
 
@@ -166,7 +167,8 @@ def test_only_the_texts_that_stand_alone_end_with_a_period():
 
 def test_the_spelling_of_a_text_does_not_decide_its_grammar(monkeypatch):
     monkeypatch.setitem(WORDS, "votes", WORDS["votes"]._replace(template="OKs {candidate}"))
-    assert tell(*STORIES["votes"]) == "S2 moves to term 1 and OKs S1."
+    monkeypatch.setitem(WORDS, "new_term", WORDS["new_term"]._replace(template="enters term {term}"))
+    assert tell(*STORIES["votes"]) == "S2 enters term 1 and OKs S1."
 
 
 # --- Single steps --------------------------------------------------------------------------------------
@@ -314,21 +316,21 @@ def test_a_refusal_by_the_leader_is_not_explained_as_if_the_client_had_asked_ano
 
     by_leader = explain(elect, lambda c: ask(c, "S1"), server=Busy)
     by_follower = explain(elect, lambda c: ask(c, "S2"), server=Busy)
-    assert by_leader.text.endswith(": busy.")
+    assert [fact.data["reason"] for fact in by_leader.facts] == ["busy"]
     assert by_leader.rule == ""
-    assert by_follower.rule.startswith("Clients talk to the leader")
+    assert by_follower.rule == rule_behind("refuses_propose")
 
 
 def test_the_rule_that_is_shown_holds_in_this_step():
     hands_over = [elect, lambda c: c.crash("S2"), lambda c: c.transfer_leadership("S2")]
     for then in (lambda c: c.propose("set x 1"), lambda c: c.check_quorum("S1")):
-        assert explain(*hands_over, then).rule.startswith("To hand over leadership")
+        assert explain(*hands_over, then).rule == rule_behind("hands_over")
     twice = [lambda c: c.propose("set x 1"), lambda c: c.propose("set x 2")]
-    assert explain(elect, *twice, rules=["batching"]).rule.startswith("With batching")
+    assert explain(elect, *twice, rules=["batching"]).rule == rule_behind("appends_for_later")
 
 
 def test_the_beginning_is_told_too():
-    assert str(Cluster(3).now) == "step 0: The cluster has 3 servers and is ready to start."
+    assert str(Cluster(3).now) == "step 0: " + opens("fresh", servers="3 servers")
 
 
 def test_a_snapshot_that_a_server_makes_after_a_commit_is_its_own():
@@ -355,7 +357,7 @@ def test_a_leader_commits_the_joint_configuration_before_it_appends_the_new_one(
 def test_a_leader_that_leaves_is_not_counted_in_the_majority_that_removes_it():
     left = explain(elect, lambda c: c.reconfigure({"S2", "S3"}), lambda c: c.run_until(lambda c: not c["S1"].is_leader))
     assert fact_of(left, "commits")["holders"] == {"S2", "S3"}
-    assert "does not count itself" in left.rule
+    assert left.rule == rule_behind("is_removed")
 
 
 def test_a_second_vote_in_a_term_is_called_what_it_is_and_so_is_the_election_that_it_decides():
@@ -365,7 +367,7 @@ def test_a_second_vote_in_a_term_is_called_what_it_is_and_so_is_the_election_tha
     won = explain(*ask_both, lambda c: c.deliver("S2", "S3"), without=["one vote per term"])
     assert (fact_of(second, "votes_twice")["first"], fact_of(second, "votes_twice")["candidate"]) == ("S1", "S3")
     assert fact_of(won, "leads_by_second_votes")["twice"] == {"S2"}
-    assert second.rule == won.rule == "A server votes for at most one candidate per term."
+    assert second.rule == won.rule == rule_behind("votes_twice")
 
 
 # --- Servers that do not do what Raft does ------------------------------------------------------------
@@ -444,4 +446,4 @@ def test_a_pre_vote_that_gets_no_answer_is_not_told_as_refused():
 
     cluster = Cluster(3, server=Silent, rules=["pre-vote"])
     cluster.timeout("S1")
-    assert str(cluster.deliver("S1", "S2")).endswith("S2 does not answer S1's pre-vote request for term 1.")
+    assert str(cluster.deliver("S1", "S2")).endswith(S2.leaves_pre_vote_unanswered(candidate="S1", term=1).text)

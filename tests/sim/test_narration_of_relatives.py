@@ -20,15 +20,18 @@ from raft_lab.sim.narration.narrator import narrate
 from raft_lab.sim.narration.wording import WORDS, Entries, Fact
 from raft_lab.sim.scenarios import relatives
 from sim.caption_claims import CLAIMS
+from sim.caption_reading import readings
 from sim.explanation_facts import Step, is_true, untold
 from sim.relative_claims import RELATIVE_CLAIMS
 from sim.relative_facts import is_paxos, untold_in_paxos
 from sim.test_captions import ORDERS, SEATS, check_steps, moves
 from sim.test_narration import steps_of, well_said
+from sim.told import S1, S2, S3, rule_behind
 
 RUNS = int(os.environ.get("RAFT_LAB_RUNS", "3"))
 ALL_CLAIMS = [*CLAIMS, *RELATIVE_CLAIMS]
-WORDS_OF_RAFT = r"§|Figure|dissertation|up-to-date|conflict|Raft (?!would refuse)"
+WORDS_OF_RAFT = r"§|Figure|dissertation|up-to-date|conflict"
+COMPARES_WITH_RAFT = "votes:candidate_is_behind votes:is_behind_and_gets_log"
 
 
 class PrefersItsOwn(PaxosShop):
@@ -109,6 +112,8 @@ def check(steps, checked):
         if is_paxos(step):
             assert untold_in_paxos(step, sentence.facts) == [], words
             assert not re.search(WORDS_OF_RAFT, words), words
+            comparison = sentence.reason if readings(sentence, "reason", COMPARES_WITH_RAFT) else ""
+            assert "Raft " not in words.replace(comparison, ""), words
         if not before.behaviour.quorums.are_majorities:
             assert "majorit" not in words, words
 
@@ -206,10 +211,12 @@ def test_a_reader_sees_bens_order_arrive_with_a_vote_and_get_its_new_term():
     cluster = relatives.stale_candidate(PaxosShop)
     cluster.run(100)
     reasons = [step.sentence.reason for step in cluster.history]
-    assert "It skips term 2, because term 3 is the next one that it owns." in reasons
-    assert "Raft would refuse, because S3’s log is behind. In Paxos, the vote carries Ben’s order to S3." in reasons
-    assert "It takes Ben’s order from the votes, and proposes it again in its own term, 3." in reasons
-    assert "S2 gives Ben’s order the term 3." in [step.sentence.headline for step in cluster.history]
+    assert S3.campaigns(when="skips_to_own_term", skipped="term 2", term=3).reason in reasons
+    assert S2.votes(when="candidate_is_behind", candidate="S3", news_for_candidate="Ben's order").reason in reasons
+    assert S3.takes_from_votes(commands="Ben's order", those="it", term_now=3).reason in reasons
+    assert S2.gives_new_term(renewed="Ben's order", term=3).headline in [
+        step.sentence.headline for step in cluster.history
+    ]
 
 
 def test_a_candidate_counts_the_votes_that_its_class_needs():
@@ -218,8 +225,8 @@ def test_a_candidate_counts_the_votes_that_its_class_needs():
     for voter in ("S2", "S3"):
         cluster.deliver("S1", voter)
         cluster.deliver(voter, "S1")
-    assert cluster.now.sentence.reason == "It has 3 of the 4 votes that it needs."
-    assert cluster.now.sentence.rule.startswith("A candidate becomes leader when it has votes from 4 servers.")
+    assert cluster.now.sentence.reason == S1.vote_arrives(when="has_votes", votes=3, needed=4).reason
+    assert cluster.now.sentence.rule == rule_behind("leads", "with_quorums", electors="4 servers")
 
 
 def test_a_leader_gives_no_ticket_for_an_order_that_it_has_only_proposed_again():
@@ -227,7 +234,7 @@ def test_a_leader_gives_no_ticket_for_an_order_that_it_has_only_proposed_again()
     cluster.timeout("S2")
     cluster.deliver_all()
     headlines = [step.sentence.headline for step in cluster.history]
-    assert "S2 commits Ben’s order." in headlines
+    assert S2.commits(thing="Ben's order").headline in headlines
     assert not any("ticket" in headline for headline in headlines)
 
 

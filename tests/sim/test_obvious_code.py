@@ -11,6 +11,7 @@ from raft_lab import RULES, ActionRefused, Bounds, Cluster, Server, explore, fuz
 from raft_lab.compare.differences import single_step_difference
 from raft_lab.kv import KV, KVServer
 from raft_lab.sim.scenarios import Director
+from sim.told import S1, kinds
 
 
 def with_a_leader(servers=3, **options):
@@ -74,13 +75,13 @@ def test_a_crash_says_that_messages_are_on_their_way_and_one_call_loses_them():
     cluster = with_a_leader(5)
     cluster.propose("set x 1")
     sentence = cluster.crash("S1").sentence
-    assert sentence.text.endswith("4 of its messages are still on their way.")
-    assert sentence.reason.endswith("4 of its messages are still on their way.")
+    assert sentence.text.endswith(S1.still_in_flight(count=4).text)
+    assert sentence.reason == S1.crashes(when="still_in_flight", count=4).reason
 
     cluster.drop("S1")
     assert cluster.messages == []
     assert cluster.drop("S1") is cluster.now
-    assert "on their way" not in cluster.crash("S2").sentence.text
+    assert "still_in_flight" not in kinds(cluster.crash("S2").sentence)
 
 
 def test_dropping_the_messages_of_one_server_keeps_the_others():

@@ -23,6 +23,7 @@ from raft_lab.sim.actions import Crash, Deliver
 from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.sim.world import Transition, World
+from sim.caption_reading import misnamed
 
 # Logs
 
@@ -192,6 +193,7 @@ def _applying_late(before, after):
 def _told(before, action, done):
     """Explain a step. Our servers apply entries as soon as they commit them, but no word may rely on that."""
     sentence = narrate(before, action, done)
+    assert not (wrong := misnamed(sentence, action)), f"The caption names a wrong server: {wrong}"
     if not isinstance(action, Crash) and any(state.last_applied for state in done.world.servers.values()):
         late_before, late_after = _applying_late(before, done.world)
         assert narrate(late_before, action, replace(done, world=late_after)) == sentence
@@ -208,7 +210,3 @@ def as_if(before, event, **outcome):
 
 def caption(sentence):
     return f"{sentence.headline} | {sentence.reason}"
-
-
-def kinds(sentence):
-    return [fact.kind for fact in sentence.facts]

@@ -7,6 +7,7 @@ from raft_lab.raft.messages import ReadIndex
 from raft_lab.raft.state import Follower, PendingRead
 from raft_lab.sim.actions import Crash, Heartbeat, Propose, Read, Reconfigure, TransferLeadership
 from raft_lab.sim.copies import Copy
+from sim.caption_reading import readings
 from sim.narration.prepared import (
     after,
     append,
@@ -15,11 +16,11 @@ from sim.narration.prepared import (
     confirmation,
     explain,
     follower,
-    kinds,
     leader,
     servers,
     world,
 )
+from sim.told import S1, S2, in_words, kinds
 
 BATCHING = with_rules(Server, "batching")
 
@@ -38,12 +39,10 @@ def confirms(up_to, **fields):
 
 def test_a_leader_says_where_it_appends_a_command_and_whether_it_sends_it():
     told = explain(led(), Propose("S2", "a"))
-    assert told.text == 'S2 appends the command "a" to its log as entry 2 of term 3.'
-    assert caption(told) == (
-        "A client sends “a” to S2. | S2 writes it into its log as entry 2, and sends copies to the others."
-    )
+    assert told.text == S2.appends_command(op="a", index=2, term=3).text
+    assert caption(told) == S2.appends_command(when="sends_entries", op="a", index=2).caption
     silent = as_if(led(), Propose("S2", "a"), log="3:- 3:a", answers=[Accepted(2, 3)])
-    assert (silent.text, silent.reason) == (told.text, "S2 writes it into its log as entry 2.")
+    assert (silent.text, silent.reason) == (told.text, S2.appends_command(index=2).reason)
     assert kinds(as_if(led(), Propose("S2", "a"), log="3:- 3:a")) == ["stores"]
     assert kinds(as_if(led(), Propose("S2", "a"))) == ["does_nothing"]
 
@@ -59,35 +58,38 @@ def test_the_start_of_a_session_is_not_told_as_an_order():
     def headline(**session):
         return explain(led(), Propose("S2", "set seat14 Ben", **session)).headline
 
-    assert headline(client="ben", seq=0) == "A client asks S2 to open a session."
-    assert headline(client="ben", seq=1) == headline() == "Ben orders seat 14 at S2."
-    assert explain(led(), Propose("S2", "a", "ben", 1)).headline == "A client sends “a” to S2."
+    assert headline(client="ben", seq=0) == S2.appends_command(when="opens_session").headline
+    assert headline(client="ben", seq=1) == headline() == S2.client_asks(words="Ben orders seat 14").headline
+    assert explain(led(), Propose("S2", "a", "ben", 1)).headline == S2.appends_command(op="a").headline
 
 
 def test_a_refused_command_points_to_the_leader_only_if_that_is_another_server():
-    refuses = 'S2 refuses a client\'s command "a": '
     told = explain(world(follower("S2", 3, of="S1")), Propose("S2", "a"))
-    assert told.text == f"{refuses}S2 is not the leader. S2 refers the client to S1."
+    assert told.text == in_words(
+        S2.refuses_propose(op="a", reason="S2 is not the leader"), S2.names_leader(leader="S1")
+    )
     for named in (None, "S2"):
-        assert as_if(world(), Propose("S2", "a"), answers=[Rejected(named)]).text == f"{refuses}it gives no reason."
+        told = as_if(world(), Propose("S2", "a"), answers=[Rejected(named)])
+        assert told.text == S2.refuses_propose(op="a", reason="it gives no reason").text
     assert kinds(explain(led(transferee="S3"), Propose("S2", "a"))) == ["refuses_meanwhile"]
     quits = as_if(led(), Propose("S2", "a"), answers=[Rejected("S1", "tired")], role=Follower())
     assert kinds(quits) == ["leader_refuses_command", "steps_down"]
 
 
 def test_refused_requests_of_administrators_give_the_servers_reason():
-    assert explain(led(), TransferLeadership("S2", "S2")).text == (
-        "S2 refuses to hand over leadership to S2: S2 already leads."
+    assert (
+        explain(led(), TransferLeadership("S2", "S2")).text
+        == S2.refuses_transfer_leadership(to="S2", reason="S2 already leads").text
     )
     told = explain(world(), Reconfigure("S2", servers("12")))
-    assert told.text == "S2 refuses the membership change: only the leader can change the configuration."
+    assert told.text == S2.refuses_reconfigure(reason="only the leader can change the configuration").text
 
 
 def test_a_leader_hands_over_once_its_successor_has_the_whole_log():
-    before, at_once = led(match={"S3": 1}), "S2 tells {} to start an election at once."
-    assert explain(before, TransferLeadership("S2", "S3")).text == at_once.format("S3")
+    before = led(match={"S3": 1})
+    assert explain(before, TransferLeadership("S2", "S3")).text == S2.hands_over(to="S3").text
     assert kinds(explain(before, TransferLeadership("S2", "S1"))) == ["prepares_transfer"]
-    assert explain(led(transferee="S1"), confirms(1)).text.endswith(at_once.format("S1"))
+    assert explain(led(transferee="S1"), confirms(1)).text.endswith(S2.hands_over(to="S1").text)
 
 
 # --- Answers to commands ---
@@ -98,21 +100,29 @@ def commit_of(log, up_to, **options):
 
 
 def test_a_caption_gives_the_answer_to_the_command_that_it_names():
-    assert commit_of("3:- 3:set_x_1", 2).reason.endswith("so S2 answers the client: OK.")
-    for log in ("3:get_x", "2:set_x_1 3:-", "3:set_x_1 3:set_x_2"):  # no answer, no client here, no single command
-        assert "client" not in commit_of(log, len(log.split())).reason
+    assert commit_of("3:- 3:set_x_1", 2).reason == S2.commits(majority_list="S1 and S2", it="it", answer="OK").reason
+    without_answer, no_client_here = commit_of("3:get_x", 1), commit_of("2:set_x_1 3:-", 2)
+    assert without_answer.reason == S2.commits(majority_list="S1 and S2", it="it").reason
+    assert no_client_here.reason == S2.commits(when="is_committed_by_newer_entry").reason
+    assert commit_of("3:set_x_1 3:set_x_2", 2).reason == S2.commits(majority_list="S1 and S2", it="them").reason
     before = led("3:a 3:b 3:c", others=[follower("S1", 3, "3:a 3:b")])
     replies = [Applied(1, Command("a"), "first"), Applied(3, Command("c"), "third"), Applied(2, Command("b"), "second")]
-    assert as_if(before, confirms(2), commit_index=2, answers=replies).reason.endswith("answers the client: second.")
+    assert (
+        as_if(before, confirms(2), commit_index=2, answers=replies).reason
+        == S2.commits(majority_list="S1 and S2", it="it", answer="second").reason
+    )
 
 
 def test_only_the_leader_that_took_an_order_gives_its_ticket():
-    ticket = "Ben gets his ticket for seat 14."
-    assert caption(commit_of("3:Ben", 1)) == (
-        f"{ticket} | S1 and S2 have stored Ben’s order. That is a majority, so it is committed."
-    )
+    ticket = S2.client_hears(words="Ben gets his ticket for seat 14").headline
+    stored = S2.client_hears(when="commits", majority_list="S1 and S2", command="Ben's order").reason
+    assert caption(commit_of("3:Ben", 1)) == f"{ticket} | {stored}"
     assert commit_of("3:Ben 3:a", 2).headline == commit_of("2:a 3:Ben", 2).headline == ticket
-    assert commit_of("2:Ben 3:-", 2).headline == commit_of("3:- 2:Ben 3:-", 3).headline == "S2 commits Ben’s order."
+    assert (
+        commit_of("2:Ben 3:-", 2).headline
+        == commit_of("3:- 2:Ben 3:-", 3).headline
+        == S2.commits(thing="Ben's order").headline
+    )
     assert commit_of("3:Ben 3:Cleo", 2).reason == "Cleo gets her ticket for seat 14."
     assert explain(led("3:{2}"), Propose("S2", "set seat14 Ben")).headline == ticket
 
@@ -133,19 +143,22 @@ def test_an_answer_is_not_told_if_its_client_cannot_be_waiting_at_this_server():
 
 def test_a_ticket_is_explained_by_the_commit_of_its_own_entry():
     joint = commit_of("3:Ben 3:{123}{2}", 2)
-    assert joint.reason.startswith("A majority of the old group and of the new one has stored Ben’s order")
+    assert joint.reason == S2.client_hears(when="commits_joint", command="Ben's order").reason
     alone = commit_of("3:{123}{2} 3:Ben", 1)
-    assert alone.reason == "S2 alone is a majority, so S2 has committed Ben’s order."
+    assert alone.reason == S2.client_hears(when="commits_alone", holders="S2", command="Ben's order").reason
 
 
 def test_a_ticket_that_comes_too_early_names_the_last_committed_entry():
-    def last_named(log, commit_index):
-        answers = [Applied(1, Command("set seat14 Ben"), "Ben")]
+    answers = [Applied(1, Command("set seat14 Ben"), "Ben")]
+    for log, commit_index, last in [
+        ("3:Ben 3:a 3:b", 1, "Ben's order"),
+        ("3:Ben 3:a 3:b", 2, "“a”"),
+        ("3:Ben 3:a 3:b", 3, "“b”"),
+        ("3:Ben 3:a 3:b", 4, "entry 4"),
+        ("3:Ben 3:session", 2, "entry 2"),
+    ]:
         told = as_if(led(log, 0), Heartbeat("S2"), commit_index=commit_index, answers=answers)
-        return told.reason.removeprefix("S2 commits ").removesuffix(", although no majority has stored it.")
-
-    assert [last_named("3:Ben 3:a 3:b", index) for index in (1, 2, 3, 4)] == ["Ben’s order", "“a”", "“b”", "entry 4"]
-    assert last_named("3:Ben 3:session", 2) == "entry 2"
+        assert told.reason == S2.client_hears(when="commits_without_majority", last_committed=last).reason
 
 
 # --- The shop ---
@@ -162,7 +175,9 @@ def shop(*events, sold=None):
 
 
 def test_the_shop_tells_who_orders_and_who_gets_a_ticket():
-    assert explain(shop(), Propose("S2", "buy 14 Ben")).text.startswith("Ben orders seat 14 at S2. S2 appends")
+    assert explain(shop(), Propose("S2", "buy 14 Ben")).text.startswith(
+        in_words(S2.client_asks(words="Ben orders seat 14"), S2.appends_command(op="buy 14 Ben", index=2, term=3))
+    )
     assert kinds(explain(shop(), Propose("S2", "hello"))) == ["appends_command"]
     three = shop(Propose("S2", "buy 15 Dan"), Propose("S2", "buy 14 Ben"), Propose("S2", "buy 16 Dan"))
     told = explain(three, confirms(4))
@@ -171,13 +186,14 @@ def test_the_shop_tells_who_orders_and_who_gets_a_ticket():
     )
     assert told.reason == "Ben gets his ticket for seat 14. Dan gets his ticket for seat 16."
     refused = explain(shop(), Propose("S1", "buy 14 Ben"))
-    assert caption(refused) == "Ben orders seat 14 at S1. | S1 is not the leader, so it refuses."
+    assert caption(refused) == S1.client_asks(when="refuses_propose", words="Ben orders seat 14").caption
 
 
 def test_a_customer_who_has_left_gets_no_answer():
     left = shop(Propose("S2", "buy 14 Ben"), Propose("S1", "buy 14 Ben"))
-    assert caption(explain(left, confirms(2))) == (
-        "S2 commits Ben’s order. | S1 and S2 have stored it. That is a majority."
+    assert (
+        caption(explain(left, confirms(2)))
+        == S2.commits(thing="Ben's order", majority_list="S1 and S2", it="it").caption
     )
 
 
@@ -185,35 +201,38 @@ def test_only_a_customer_who_is_too_late_for_a_seat_hears_who_has_it():
     def answered(order):
         return explain(shop(Propose("S2", order), sold={"seat14": "Ben"}), confirms(2))
 
-    assert caption(answered("buy 14 Cleo")) == (
-        "Cleo hears that seat 14 is sold out. | The seat had already gone to Ben."
+    assert (
+        caption(answered("buy 14 Cleo"))
+        == S2.client_hears(when="seat_owner", words="Cleo hears that seat 14 is sold out", seat_owner="Ben").caption
     )
     for order in ("buy 14 Ben", "show 14 Ben", "show 14 Cleo"):
-        assert "gone" not in answered(order).reason
+        assert not readings(answered(order), "reason", "client_hears:seat_owner")
 
 
 def test_a_question_about_a_seat_is_told_only_in_a_shop():
     question = Read("S2", "ask 14 Noor")
-    assert explain(shop(), question).text.startswith("Noor asks about seat 14 at S2. S2 receives a read")
+    assert explain(shop(), question).text.startswith(
+        in_words(S2.customer_asks(words="Noor asks about seat 14"), S2.takes_read())
+    )
     answered = explain(shop(question), confirms(1, after=1, round=1))
-    assert caption(answered) == (
-        "Noor hears that seat 14 is free. | S2 was waiting for the others, and S1 has now replied."
-    )
     assert (
-        explain(led(), question).headline
-        == explain(shop(), Read("S2", "r1")).headline
-        == ("A client asks S2 for a read.")
+        caption(answered)
+        == S2.customer_hears(when="answers_reads", words="Noor hears that seat 14 is free", sender="S1").caption
     )
+    assert explain(led(), question).headline == explain(shop(), Read("S2", "r1")).headline == S2.takes_read().headline
 
 
 def test_in_etcd_a_request_without_a_session_may_come_from_another_member():
     etcd = led(server=KVServer, machine=Machine(KVServer.first_data))
-    assert explain(etcd, Read("S2", "r1")).headline == "A read reaches S2."
+    assert explain(etcd, Read("S2", "r1")).headline == S2.takes_read(when="may_be_forwarded").headline
     for client, seq, is_direct in [("", 0, False), ("ada", 1, True)]:
         request = Propose("S2", "put x 1", client, seq)
-        assert ("A client sends" in explain(etcd, request).headline) == is_direct
+        assert (S2.appends_command(op="put x 1").headline in explain(etcd, request).headline) == is_direct
         stored = copied_to_s1(after(etcd, request))
-        assert ("answers the client" in explain(stored, confirms(2)).reason) == is_direct
+        assert (
+            S2.commits(majority_list="S1 and S2", it="it", answer="session expired").reason
+            in explain(stored, confirms(2)).reason
+        ) == is_direct
 
 
 # --- Reads ---
@@ -225,12 +244,11 @@ def read(before, how="read-index"):
 
 def test_a_local_read_shows_the_data_only_if_it_is_short():
     def shown(data):
-        text = as_if(world(), Read("S2", "r1", "local"), answers=[Accepted(0, 0), ReadDone("r1", 0, data)]).text
-        return text.removeprefix("S2 answers a read from its own copy").removesuffix(". This answer may be stale.")
+        return as_if(world(), Read("S2", "r1", "local"), answers=[Accepted(0, 0), ReadDone("r1", 0, data)]).text
 
-    assert shown({"x": 1, "y": 2}) == ": x = 1, y = 2"
-    assert shown({"x": "a" * 36}) == f": x = {'a' * 36}"
-    assert shown({"x": "a" * 37}) == shown({}) == shown([1]) == ""
+    assert shown({"x": 1, "y": 2}) == S2.reads_locally(data=": x = 1, y = 2").text
+    assert shown({"x": "a" * 36}) == S2.reads_locally(data=f": x = {'a' * 36}").text
+    assert shown({"x": "a" * 37}) == shown({}) == shown([1]) == S2.reads_locally(data="").text
 
 
 def test_a_read_waits_for_the_others_and_at_first_for_a_commit_in_the_leaders_term():
@@ -247,7 +265,7 @@ def test_a_read_waits_for_the_others_and_at_first_for_a_commit_in_the_leaders_te
 
 def test_a_read_that_is_ignored_gets_no_reason():
     for before in (led("2:a 3:- 3:b", 2), world(follower("S2", 3, "3:-", commit=1))):
-        assert caption(as_if(before, Read("S2", "r1"))) == "S2 handles a request. | It has no answer yet."
+        assert caption(as_if(before, Read("S2", "r1"))) == S2.untold().caption
 
 
 def test_a_read_that_is_answered_at_once_says_why_that_was_possible():
@@ -260,7 +278,9 @@ def test_a_read_by_lease_names_a_leader_of_a_later_term():
     def by_lease(*others):
         return as_if(led("1:a", others=others), Read("S2", "r1", "lease"), answers=[ReadDone("r1", 1, {})])
 
-    assert by_lease(leader("S3", 4, "1:a")).text.endswith("But S3 already leads term 4, so the answer may be stale.")
+    outlived = by_lease(leader("S3", 4, "1:a"))
+    assert outlived.text.endswith(S2.lease_outlived(leader="S3", term=4).text)
+    assert outlived.reason == S2.reads_by_lease(when="lease_outlived", leader="S3", term=4).reason
     assert kinds(by_lease(leader("S1", 2), follower("S3", 4))) == kinds(by_lease(leader("S1", 3))) == ["reads_by_lease"]
 
 
@@ -269,11 +289,9 @@ def test_reads_that_had_to_wait_are_counted():
         reads = tuple(PendingRead(f"r{number}", 1, index=1) for number in range(count))
         return explain(led(reads=reads), confirms(1, round=1))
 
-    assert confirmed(1).text.endswith("S2 now answers a read that had to wait.")
-    assert caption(confirmed(2)) == "S2 answers 2 reads. | It was waiting for the others, and S1 has now replied."
-    assert as_if(led(), Heartbeat("S2"), answers=[ReadDone("r1", 1, {})]).reason == (
-        "The client has had to wait until now."
-    )
+    assert confirmed(1).text.endswith(S2.answers_reads(reads="a read").text)
+    assert caption(confirmed(2)) == S2.answers_reads(when="is_reply", reads="2 reads", sender="S1").caption
+    assert as_if(led(), Heartbeat("S2"), answers=[ReadDone("r1", 1, {})]).reason == S2.answers_reads().reason
     refused = as_if(led(), Read("S2", "r1"), answers=[Rejected(None, "busy"), ReadDone("r1", 1, {})])
     assert kinds(refused) == ["leader_refuses_read"]
 
@@ -281,13 +299,11 @@ def test_reads_that_had_to_wait_are_counted():
 def test_a_followers_read_goes_to_the_leader_and_back():
     server, asks = with_rules(Server, "follower reads"), ReadIndex("S1", "S2", 3, "r1")
     before = led(server=server, match={"S1": 1}, others=[follower("S1", 3, "3:-", of="S2", commit=1)])
-    assert "so it asks S2 before it answers" in explain(before, Read("S1", "r1")).text
+    assert S1.passes_read_on(leader="S2").text in explain(before, Read("S1", "r1")).text
     assert kinds(explain(before, asks)) == ["takes_read_for"]
-    assert explain(after(before, asks), confirms(1, after=1, round=1)).text.endswith(
-        "S2 tells S1 that it can answer the read now."
-    )
+    assert explain(after(before, asks), confirms(1, after=1, round=1)).text.endswith(S2.allows_read(to="S1").text)
     allowed = explain(before, append("S2", "S1", 3, after=(1, 3), commit=1, reads=("r1",)))
-    assert allowed.text.endswith("S1 answers a read from its own copy of the data.")
+    assert allowed.text.endswith(S1.answers_reads_itself(reads="a read").text)
 
 
 def test_a_leader_takes_a_followers_read_only_if_it_remembers_or_allows_that_read():
@@ -305,9 +321,9 @@ def test_a_leader_takes_a_followers_read_only_if_it_remembers_or_allows_that_rea
 
 
 def test_a_copy_carries_out_a_command_and_tells_the_others_if_there_are_any():
-    carries_out = 'S1 carries out a client\'s command "set x 1"'
-    assert explain(world(server=Copy), Propose("S1", "set x 1")).text == f"{carries_out} and tells the others."
-    assert explain(world(server=Copy, size=1), Propose("S1", "set x 1")).text == f"{carries_out}."
+    carries_out = S1.carries_out(op="set x 1")
+    assert explain(world(server=Copy), Propose("S1", "set x 1")).text == in_words(carries_out, S1.passes_on())
+    assert explain(world(server=Copy, size=1), Propose("S1", "set x 1")).text == carries_out.text
     assert kinds(explain(after(world(server=Copy), Propose("S1", "set x 1")), Crash("S1")))[0] == "loses_data"
 
 
@@ -316,7 +332,7 @@ def test_copies_differ_only_when_no_message_is_left():
         before = world(follower("S1", 0, machine=Machine(data_of_sender)), size=2, server=Copy, network=network)
         return explain(before, append("S1", "S2", 0, "0:set_x_1"))
 
-    assert arrives({"x": "1"}).text == 'S2 receives "set x 1" from S1 and carries it out.'
+    assert arrives({"x": "1"}).text == S2.carries_out_from(op="set x 1", src="S1").text
     assert kinds(arrives({"x": "2"})) == ["carries_out_from", "copies_differ"]
     assert kinds(arrives({"x": "2"}, [append("S1", "S2", 0, "0:set_x_2")])) == ["carries_out_from"]
 

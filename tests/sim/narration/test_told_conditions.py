@@ -18,14 +18,14 @@ from sim.narration.prepared import (
     confirmation,
     explain,
     follower,
-    kinds,
     leader,
     refusal,
     world,
 )
+from sim.told import CLUSTER, S1, S2, About, kinds, opens
 
-ONE_MAJORITY, ONE_TICKET = "Two leaders, but only one has a majority.", "Two leaders, but only one ticket."
-NO_CONDITION = "Time passes."
+ONE_MAJORITY, ONE_TICKET = S1.two_leaders_one_majority().headline, S1.two_leaders_one_ticket().headline
+NO_CONDITION = CLUSTER.wait(ms=1).headline
 
 
 def waiting(before):
@@ -44,7 +44,7 @@ def two_leaders(old="1:a", new="2:b", *, old_commit=0, commit=None, copy=None, s
 
 
 def test_two_leaders_are_told_with_the_oldest_waiting_command_and_the_latest_committed_one():
-    reason = "S1 has committed “b”. S3 cannot reach a majority, so “a” has to wait."
+    reason = S1.two_leaders_one_majority(committed="“b”", other="S3", pending="“a”").reason
     for before in (
         two_leaders(),
         two_leaders(cuts="13 23"),
@@ -55,7 +55,7 @@ def test_two_leaders_are_told_with_the_oldest_waiting_command_and_the_latest_com
     ):
         assert caption(waiting(before)) == f"{ONE_MAJORITY} | {reason}"
     flexible = two_leaders(server=with_quorums(Server, elect=2, commit=2))
-    assert waiting(flexible).headline == "Two leaders, but only one reaches enough servers."
+    assert waiting(flexible).headline == S1.two_leaders_one_quorum().headline
 
 
 def test_two_leaders_are_no_condition_unless_exactly_one_can_commit_and_has():
@@ -81,11 +81,14 @@ def test_two_leaders_are_no_condition_unless_exactly_one_can_commit_and_has():
 
 
 def test_two_leaders_have_one_ticket_if_only_the_later_one_has_sold_the_seat_to_another_customer():
-    reason = "S1 reached a majority and sold seat 14 to Cleo. S3 cannot, so Ben keeps waiting."
+    reason = S1.two_leaders_one_ticket(seat="14", buyer="Cleo", other="S3", waiter="Ben").reason
     for new in ("2:Cleo", "2:set_seat13_Dan 2:set_seat15_Dan 2:Cleo 2:a", "2:- " * 19 + "2:Cleo"):
         assert caption(waiting(two_leaders("1:Ben 1:a", new))) == f"{ONE_TICKET} | {reason}"
     flexible = two_leaders("1:Ben", "2:Cleo", server=with_quorums(Server, elect=2, commit=2))
-    assert waiting(flexible).reason.startswith("S1 reached enough servers and sold seat 14 to Cleo.")
+    assert (
+        waiting(flexible).reason
+        == S1.two_leaders_one_ticket_by_quorum(seat="14", buyer="Cleo", other="S3", waiter="Ben").reason
+    )
     for new in ("2:a", "2:Ben", "2:Dan 2:Cleo", "1:Cleo 2:a", "3:Cleo 2:a", "2:- " * 20 + "2:Cleo"):
         assert waiting(two_leaders("1:Ben", new)).headline == ONE_MAJORITY
     assert waiting(two_leaders("1:buy_14_Ben", "2:Cleo")).headline == ONE_MAJORITY  # only a shop sells with "buy"
@@ -132,20 +135,27 @@ def test_in_a_shop_the_customers_diary_says_who_waits_and_who_has_the_ticket():
 
 def test_a_routine_step_tells_a_condition_that_it_starts_and_otherwise_itself():
     lasting = explain(two_leaders(), Heartbeat("S1"))
-    assert caption(lasting) == (
-        f"{ONE_MAJORITY} | S1 sends heartbeats. They also carry entries that a follower has not confirmed yet."
-    )
+    routine = S1.sends_heartbeats(when="sends_entries")
+    assert caption(lasting) == f"{ONE_MAJORITY} | {routine.headline} {routine.reason}"
     starts = as_if(two_leaders(commit=0), Heartbeat("S1"), commit_index=1)
-    assert starts.headline == "S1 commits “b”."
+    assert starts.headline == S1.commits(thing="“b”").headline
     unwritten = two_leaders().with_state(follower("S2", 2, "2:b", commit=1, written=""))
-    assert as_if(unwritten, append("S1", "S2", 2), disk=None).reason.startswith("S1 has committed “b”.")
-    assert explain(two_leaders(), Read("S1", "r1")).headline == "A client asks S1 for a read."
-    assert explain(two_leaders(), confirmation("S2", "S1", 2, 1)).headline == "S2 confirms that it has “b”."
+    assert (
+        as_if(unwritten, append("S1", "S2", 2), disk=None).reason
+        == S1.two_leaders_one_majority(committed="“b”", other="S3", pending="“a”").reason
+    )
+    assert explain(two_leaders(), Read("S1", "r1")).headline == S1.takes_read().headline
+    assert (
+        explain(two_leaders(), confirmation("S2", "S1", 2, 1)).headline
+        == S1.peer_stores(peer="S2", thing="“b”").headline
+    )
 
 
 def test_a_condition_is_explained_once_at_the_first_step_that_has_room_for_it():
     def explains(step):
-        return step.sentence.reason.startswith("S1 has committed “b”.")
+        return step.sentence.reason.startswith(
+            S1.two_leaders_one_majority(committed="“b”", other="S3", pending="“a”").reason
+        )
 
     cluster = Cluster.at(two_leaders(commit=0, network=[confirmation("S2", "S1", 2, 1)]))
     assert not explains(cluster.deliver("S2", "S1"))
@@ -166,19 +176,32 @@ def test_two_customers_want_the_same_seat_only_if_both_wait_for_it():
 
     ben = "set seat14 Ben"
     told = ordered(["a", "set seat13 Dan", ben, "set seat15 Dan"])
-    assert caption(told) == "Ben and Cleo both want seat 14. | Cleo orders it at S2, while Ben is still waiting at S1."
-    assert ordered(["set seat14 Dan"]).headline == "Dan and Cleo both want seat 14."
+    assert caption(told) == S2.same_seat(waiter="Ben", buyer="Cleo", seat="14", other="S1").caption
+    assert ordered(["set seat14 Dan"]).headline == S2.same_seat(waiter="Dan", buyer="Cleo", seat="14").headline
     for others in ([], ["set seat14 Cleo"], [ben, "set seat14 Dan"]):
-        assert ordered(others).headline == "Cleo orders seat 14 at S2."
-    assert explain(world(leader("S1", 1, "1:Ben")), Propose("S2", "set seat14 Cleo")).headline == (
-        "Cleo orders seat 14 at S2."
+        assert ordered(others).headline == S2.client_asks(words="Cleo orders seat 14").headline
+    assert (
+        explain(world(leader("S1", 1, "1:Ben")), Propose("S2", "set seat14 Cleo")).headline
+        == S2.client_asks(words="Cleo orders seat 14").headline
     )
-    assert ordered(["buy 14 Ben"], "buy 14 Cleo", server=Shop).reason.endswith("while Ben is still waiting at S1.")
-    assert ordered([], "buy 14 Cleo", "S1", Shop, ["buy 14 Ben"]).reason.endswith("while Ben is still waiting at S2.")
-    assert ordered(["buy any Ben"], "buy any Cleo", server=Shop).headline == "Cleo orders a seat at S2."
-    assert ordered(["show 14 Ben"], "buy 14 Cleo", server=Shop).headline == "Cleo orders seat 14 at S2."
+    assert (
+        ordered(["buy 14 Ben"], "buy 14 Cleo", server=Shop).reason
+        == S2.same_seat(buyer="Cleo", waiter="Ben", other="S1").reason
+    )
+    assert (
+        ordered([], "buy 14 Cleo", "S1", Shop, ["buy 14 Ben"]).reason
+        == S1.same_seat(buyer="Cleo", waiter="Ben", other="S2").reason
+    )
+    assert (
+        ordered(["buy any Ben"], "buy any Cleo", server=Shop).headline
+        == S2.client_asks(words="Cleo orders a seat").headline
+    )
+    assert (
+        ordered(["show 14 Ben"], "buy 14 Cleo", server=Shop).headline
+        == S2.client_asks(words="Cleo orders seat 14").headline
+    )
     sold = after(world(leader("S1", 1), size=1, server=Shop), Propose("S1", "buy 14 Ben"))
-    assert as_if(sold, Propose("S1", "buy 14 Cleo")).headline == "Cleo orders seat 14 at S1."
+    assert as_if(sold, Propose("S1", "buy 14 Cleo")).headline == S1.client_asks(words="Cleo orders seat 14").headline
 
 
 # --- An entry that is about to be overwritten ---
@@ -195,11 +218,13 @@ def retried(own, theirs, *, lacks=1, snapshot=0, **options):
 
 def test_a_retry_says_which_command_it_would_overwrite():
     told = retried("3:Cleo", "2:Ben")
-    assert caption(told) == (
-        "Cleo’s order is on its way to overwrite Ben’s. | "
-        "If S2’s message arrives, S1 erases Ben’s order from term 2, and stores Cleo’s order from term 3."
+    assert (
+        caption(told)
+        == S2.overwrite_on_its_way(
+            sent="Cleo's order", kept_briefly="Ben's", peer="S1", kept="Ben's order", kept_term=2, sent_term=3
+        ).caption
     )
-    assert retried("3:a", "2:Ben").headline == "“a” is on its way to overwrite Ben’s order."
+    assert retried("3:a", "2:Ben").headline == S2.overwrite_on_its_way(sent="“a”", kept_briefly="Ben's order").headline
     for told in (
         retried("1:x 2:a 3:y", "1:x 1:b 1:z", lacks=2),
         retried("1:x 1:- 1:a 3:-", "1:x 2:y 2:b"),
@@ -207,7 +232,7 @@ def test_a_retry_says_which_command_it_would_overwrite():
         retried("1:- " * 19 + "3:a", "1:- " * 19 + "2:b"),
         retried("3:x 3:a", "1:x 3:b", server=Paxos),
     ):
-        assert told.headline == "“a” is on its way to overwrite “b”."
+        assert told.headline == S2.overwrite_on_its_way(sent="“a”", kept_briefly="“b”").headline
 
 
 def test_a_retry_without_a_rival_command_is_only_a_retry():
@@ -217,7 +242,7 @@ def test_a_retry_without_a_rival_command_is_only_a_retry():
         retried("3:a", "1:a", server=Paxos),
         retried("1:- " * 20 + "3:a", "1:- " * 20 + "2:b"),  # too far to search
     ):
-        assert told.headline == "S2 tries again with S1."
+        assert told.headline == S2.retries(peer="S1").headline
 
 
 def test_only_the_message_of_this_retry_is_searched_for_a_rival():
@@ -227,8 +252,11 @@ def test_only_the_message_of_this_retry_is_searched_for_a_rival():
         append("S2", "S3", 3, "3:x"),
         append("S3", "S1", 3, "3:x"),
     ]
-    assert retried("3:a", "1:b", network=others).headline == "“a” is on its way to overwrite “b”."
-    assert retried("2:a", "1:b").headline == "“a” is on its way to overwrite “b”."
+    assert (
+        retried("3:a", "1:b", network=others).headline
+        == S2.overwrite_on_its_way(sent="“a”", kept_briefly="“b”").headline
+    )
+    assert retried("2:a", "1:b").headline == S2.overwrite_on_its_way(sent="“a”", kept_briefly="“b”").headline
 
 
 def test_a_rival_command_is_not_said_to_overwrite_unless_the_message_would_be_stored():
@@ -240,9 +268,7 @@ def test_a_rival_command_is_not_said_to_overwrite_unless_the_message_would_be_st
         retried("3:a", "2:b", server=Mine),  # a user's handlers are not tried out
         retried("3:- 3:a", "2:- 2:b", lacks=2),  # the logs differ before it
     ):
-        assert caption(told) == (
-            "S2 sends “a” to S1. | At the same place in its log, S1 has “b”. That is from term 2, and “a” from term 3."
-        )
+        assert caption(told) == S2.rival_on_its_way(sent="“a”", peer="S1", kept="“b”", kept_term=2, sent_term=3).caption
 
 
 # --- A joint configuration ---
@@ -257,13 +283,13 @@ def test_most_voters_are_not_enough_without_a_majority_of_both_groups():
     assert (
         waiting(moving("23")).headline
         == waiting(moving("45")).headline
-        == ("Three of five have “a”. It is not enough.")
+        == S1.not_in_both_groups(share="Three of five", pending="“a”").headline
     )
-    assert waiting(moving("236", size=6)).headline.startswith("Three of five")
+    assert waiting(moving("236", size=6)).headline == waiting(moving("23")).headline
     long = "1:{123}{145} 1:" + "a" * 30
-    assert waiting(moving("23", long)).headline == "Three of five have entry 2. It is not enough."
+    assert waiting(moving("23", long)).headline == S1.not_in_both_groups(share="Three of five", index=2).headline
     behind = moving("23", "1:{123}{145} 1:a").with_state(leader("S1", 1, "1:{123}{145} 1:a 1:b", commit=1))
-    assert waiting(behind).headline == "Three of five have “a”. It is not enough."
+    assert waiting(behind).headline == S1.not_in_both_groups(share="Three of five", pending="“a”").headline
     for before in (
         moving("2"),
         moving("26", size=6),
@@ -280,16 +306,13 @@ def test_most_voters_are_not_enough_without_a_majority_of_both_groups():
 def test_the_copy_that_makes_most_voters_tells_the_condition_with_its_reason():
     before = moving("2", "1:{123}{145} 1:a", 5, follower("S3", 1, "1:{123}{145}", commit=1))
     copy = append("S1", "S3", 1, "1:a", after=(1, 1))
-    full = (
-        "Three of five have “a”. It is not enough. | "
-        "While the members change, it needs a majority of the old group and of the new one."
-    )
+    full = S1.not_in_both_groups(share="Three of five", pending="“a”").caption
     assert (
         caption(explain(before, copy)) == caption(explain(after(before, copy), confirmation("S3", "S1", 1, 2))) == full
     )
     cluster = Cluster.at(before.plus([copy]))
     assert caption(cluster.deliver(copy).sentence) == full
-    assert cluster.heartbeat("S1").sentence.reason.startswith("S1 sends heartbeats.")
+    assert cluster.heartbeat("S1").sentence.reason.startswith(S1.sends_heartbeats().headline)
 
 
 # --- The beginning of a run ---
@@ -301,35 +324,46 @@ def begins(*states, regions=None, **options):
 
 def test_a_fresh_cluster_is_told_by_its_size_and_kind():
     for options, headline in [
-        ({"size": 1}, "One server, and no leader yet."),
-        ({"size": 2}, "Two servers, and no leader yet."),
-        ({"size": 10}, "Ten servers, and no leader yet."),
-        ({"size": 11}, "11 servers, and no leader yet."),
-        ({"size": 12}, "12 servers, and no leader yet."),
-        ({"size": 1, "server": Copy}, "One server keeps all the data."),
-        ({"server": recorded(False)}, "The recording begins."),
-        ({"size": 2, "server": Copy}, "Two servers each keep a copy of the data."),
+        ({"size": 1}, CLUSTER.opens_alone().headline),
+        ({"size": 2}, CLUSTER.opens_fresh(servers="Two servers").headline),
+        ({"size": 10}, CLUSTER.opens_fresh(servers="Ten servers").headline),
+        ({"size": 11}, CLUSTER.opens_fresh(servers="11 servers").headline),
+        ({"size": 12}, CLUSTER.opens_fresh(servers="12 servers").headline),
+        ({"size": 1, "server": Copy}, CLUSTER.opens_with_one_copy().headline),
+        ({"server": recorded(False)}, CLUSTER.opens_recorded().headline),
+        ({"size": 2, "server": Copy}, CLUSTER.opens_with_copies(servers="Two servers").headline),
     ]:
         assert begins(**options).headline == headline
 
 
 def test_a_fresh_cluster_says_where_its_servers_run():
     told = begins(size=4, regions={"S1": "Paris", "S2": "Tokyo", "S4": "Paris"})
-    assert told.text == "The cluster has 4 servers and is ready to start. S1 and S4 run in Paris. S2 runs in Tokyo."
+    paris, tokyo = (
+        opens("in_region_together", names="S1 and S4", region="Paris"),
+        opens("in_region", names="S2", region="Tokyo"),
+    )
+    assert told.text == f"{opens('fresh', servers='4 servers')} {paris} {tokyo}"
 
 
 def test_a_later_beginning_names_the_running_leaders_and_what_is_committed():
     nobody = begins(leader("S1", 1), down="1")
-    assert nobody.text == "The cluster has 3 servers. There is no leader, and the latest term is 1."
-    assert begins(follower("S2", 4, "1:a")).reason == "The cluster has three servers, and has reached term 4."
+    three = opens("later", servers="3 servers")
+    assert nobody.text == f"{three} {opens('no_leader', term=1)}"
+    assert (
+        begins(follower("S2", 4, "1:a")).reason == CLUSTER.opens_without_leader(servers="three servers", term=4).reason
+    )
     one = begins(leader("S2", 3, "1:- 1:a 1:b", commit=2))
-    assert one.text == "The cluster has 3 servers. S2 leads term 3. So far, the cluster has committed 2 entries."
-    assert caption(one) == "S2 is the leader. | It leads term 3. So far, the cluster has committed 2 entries."
-    assert begins(leader("S2", 3, "1:-", snapshot=1)).reason.endswith("has committed 1 entry.")
-    assert begins(leader("S2", 3, "1:- 1:a", commit=1)).reason == "It leads term 3, in a cluster of three servers."
+    assert one.text == f"{three} {opens('leader', name='S2', term=3)}. {opens('committed', entries='2 entries')}"
+    assert caption(one) == S2.opens_with_leader(term=3, committed="2 entries").caption
+    assert begins(leader("S2", 3, "1:-", snapshot=1)).reason == S2.opens_with_leader(term=3, committed="1 entry").reason
+    assert (
+        begins(leader("S2", 3, "1:- 1:a", commit=1)).reason
+        == S2.opens_with_leader(term=3, servers="three servers").reason
+    )
     two = begins(leader("S1", 3), leader("S2", 2))
-    assert two.text == "The cluster has 3 servers. S1 leads term 3 and S2 leads term 2."
-    assert caption(two) == "Two servers act as the leader. | S2 leads term 2 and S1 leads term 3."
+    later, earlier = opens("leader", name="S1", term=3), opens("leader", name="S2", term=2)
+    assert two.text == f"{three} {later} and {earlier}."
+    assert caption(two) == CLUSTER.opens_with_leaders(count="Two", leaders=f"{earlier} and {later}").caption
     assert opening(two_leaders(), {}).headline == ONE_MAJORITY
 
 
@@ -341,29 +375,29 @@ def line(old, new, words="It says so.", **fields):
 
 
 def test_a_recorded_step_is_told_by_its_most_important_change():
-    idle, source = follower("S2", 3), "Source: a.log, line 7."
+    idle, source = follower("S2", 3), "a.log, line 7"
     for told, expected in [
-        (line(idle, leader("S2", 4), is_down=True), "S2 stops. | It says so."),
-        (line(idle, idle, is_down=True, tells_changes=False), f"S2 stops. | {source}"),
-        (line(leader("S2", 3), leader("S2", 4), restarts=True), f"S2 becomes the leader. | It leads term 4. {source}"),
-        (line(leader("S2", 3), idle, restarts=True), "S2 restarts. | It says so."),
-        (line(idle, idle, restarts=True, tells_changes=False), f"S2 restarts. | {source}"),
-        (line(leader("S2", 3), candidate("S2", 4)), f"S2 is no longer the leader. | It is now in term 4. {source}"),
-        (line(idle, candidate("S2", 4)), f"S2 starts an election. | It is a candidate in term 4. {source}"),
-        (line(idle, follower("S2", 3, voted_for="S1")), f"S2 votes for S1. | This is its vote for term 3. {source}"),
-        (line(idle, idle, tells_changes=False), f"It says so. | {source}"),
-        (line(idle, follower("S9", 3)), f"It says so. | {source}"),
+        (line(idle, leader("S2", 4), is_down=True), S2.recorded_stop(words="It says so.")),
+        (line(idle, idle, is_down=True, tells_changes=False), S2.recorded_stop(source=source)),
+        (line(leader("S2", 3), leader("S2", 4), restarts=True), S2.recorded_leader(term=4, source=source)),
+        (line(leader("S2", 3), idle, restarts=True), S2.recorded_restart(words="It says so.")),
+        (line(idle, idle, restarts=True, tells_changes=False), S2.recorded_restart(source=source)),
+        (line(leader("S2", 3), candidate("S2", 4)), S2.recorded_step_down(term=4, source=source)),
+        (line(idle, candidate("S2", 4)), S2.recorded_election(term=4, source=source)),
+        (line(idle, follower("S2", 3, voted_for="S1")), S2.recorded_vote(candidate="S1", term=3, source=source)),
+        (line(idle, idle, tells_changes=False), S2.recorded_line(words="It says so.", source=source)),
+        (line(idle, follower("S9", 3)), About("S9").recorded_line(words="It says so.", source=source)),
     ]:
-        assert caption(told) == expected
+        assert caption(told) == expected.caption
     assert (told.text, told.section) == ("It says so.", "a.log, line 7")
 
 
 def test_a_recorded_line_that_is_too_long_for_the_headline_becomes_the_reason():
     idle, fits, long = follower("S2", 3), "x" * 54, "x" * 55
     message = RecordedMessage("S1", "S2", 3, "ping")
-    assert caption(line(idle, idle, fits)) == f"{fits} | Source: a.log, line 7."
-    assert caption(line(idle, idle, long)) == f"S2 reports a change. | {long}"
-    assert line(idle, idle, long, sent=(message,)).headline == "S2 sends a message."
+    assert caption(line(idle, idle, fits)) == S2.recorded_line(words=fits, source="a.log, line 7").caption
+    assert caption(line(idle, idle, long)) == S2.recorded_line(when="is_long", words=long).caption
+    assert line(idle, idle, long, sent=(message,)).headline == S2.recorded_line(when="sends").headline
     arrives = explain(world(network=[message]), Arrive(message, "a.log, line 8"))
-    assert caption(arrives) == "S2 receives “ping” from S1. | Source: a.log, line 8."
+    assert caption(arrives) == S2.recorded_message(words="S2 receives “ping” from S1.", source="a.log, line 8").caption
     assert kinds(as_if(world(), message, current_term=3)) == ["receives", "new_term"]

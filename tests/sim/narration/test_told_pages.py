@@ -6,7 +6,8 @@ from raft_lab.raft import Machine, ReadDone
 from raft_lab.raft.messages import RequestVote, RequestVoteReply
 from raft_lab.raft.state import Candidate, Follower, Leader, Progress
 from raft_lab.sim.actions import Crash, Heartbeat, Read, Timeout
-from sim.narration.prepared import append, as_if, candidate, confirmation, follower, kinds, leader, refusal, world
+from sim.narration.prepared import append, as_if, candidate, confirmation, follower, leader, refusal, world
+from sim.told import S1, S2, kinds
 
 PAGE = as_server(Raft)
 NOTES = {"own_fields": {"seen": 1}}  # the page has changed a field that the lab does not show
@@ -29,8 +30,8 @@ def test_heartbeats_are_told_only_if_all_peers_get_one():
         return page(leader("S2", 3), Heartbeat("S2"), sends=sends).text
 
     to_s1, to_s3 = append("S2", "S1", 3), append("S2", "S3", 3)
-    assert heartbeats(to_s1, to_s3) == "S2 sends heartbeats as leader of term 3."
-    assert heartbeats(to_s3, answer(False)) == "S2's heartbeat timer runs out, but it sends no heartbeat to S1."
+    assert heartbeats(to_s1, to_s3) == S2.sends_heartbeats(term=3).text
+    assert heartbeats(to_s3, answer(False)) == S2.skips_heartbeats(skipped="S1").text
     assert kinds(page(leader("S2", 3), confirmation("S1", "S2", 3, 0))) == ["answers_heartbeat"]
 
 
@@ -38,14 +39,14 @@ def test_an_election_is_told_only_if_all_peers_are_asked():
     def timeout(asked, **outcome):
         sends = [RequestVote("S2", name, 4, 0, 0) for name in asked]
         told = page(follower("S2", 3, "1:a"), Timeout("S2"), sends=sends, **outcome)
-        return told.text.removeprefix("S2's election timer runs out. ")
+        return told.text.removeprefix(S2.timer_ran_out().text + " ")
 
     campaign = {"current_term": 4, "voted_for": "S2", "role": Candidate()}
-    assert timeout(["S1", "S3"], **campaign).startswith("S2 starts an election for term 4")
-    assert timeout(["S3"], **campaign) == "S2 is now a candidate in term 4, and asks S3 for a vote."
-    assert timeout(["S1", "S2", "S3"], **campaign).endswith("and asks S1, S2 and S3 for a vote.")
-    assert timeout([], role=Candidate()) == "S2 is now a candidate in term 3, and asks nobody for a vote."
-    assert timeout([], current_term=4) == "S2 moves to term 4."
+    assert timeout(["S1", "S3"], **campaign) == S2.campaigns(term=4).text
+    assert timeout(["S3"], **campaign) == S2.is_candidate(term=4, asked="S3").text
+    assert timeout(["S1", "S2", "S3"], **campaign).endswith(S2.is_candidate(term=4, asked="S1, S2 and S3").text)
+    assert timeout([], role=Candidate()) == S2.is_candidate(term=3, asked="nobody").text
+    assert timeout([], current_term=4) == S2.new_term(term=4).text
     assert kinds(page(candidate("S2", 3), RequestVoteReply("S1", "S2", 4, False), current_term=4, voted_for=None)) == [
         "new_term"
     ]
@@ -53,7 +54,7 @@ def test_an_election_is_told_only_if_all_peers_are_asked():
 
 def test_a_request_without_a_reply_is_not_told_as_refused():
     for state in (follower("S2", 3), leader("S2", 3)):
-        assert page(state, asks(3)).text == "S2 sends no reply to S1's vote request."
+        assert page(state, asks(3)).text == S2.sends_no_reply(what=S1.message("RequestVoteOfEmptyLog")).text
     assert kinds(page(follower("S2", 3), append("S1", "S2", 2))) == ["sends_no_reply"]
     assert kinds(page(follower("S2", 3), append("S1", "S2", 3), sends=[asks(3)])) == ["hears", "sends_no_reply"]
 
@@ -62,9 +63,9 @@ def test_a_vote_is_told_with_what_voted_for_says():
     def asked(granted, had=None, **outcome):
         return page(follower("S2", 3, voted_for=had), asks(3), sends=[answer(granted)], **outcome).text
 
-    assert asked(True, voted_for="S1") == "S2 votes for S1."
-    assert asked(True) == "S2 grants S1 its vote, but does not record that in voted_for."
-    assert asked(False, had="S3") == "S2 refuses to vote for S1. Its voted_for is S3."
+    assert asked(True, voted_for="S1") == S2.votes(candidate="S1").text
+    assert asked(True) == S2.votes_unrecorded(candidate="S1").text
+    assert asked(False, had="S3") == S2.vote_is_taken(candidate="S1", other="S3").text
 
 
 def test_a_page_that_goes_along_with_an_old_message_has_acted_on_it():
@@ -78,7 +79,7 @@ def test_a_page_that_goes_along_with_an_old_message_has_acted_on_it():
     late = RequestVoteReply("S1", "S2", 2, True)
     assert old(late) == ["too_late"]
     assert old(late, sends=[append("S2", "S1", 3)]) == ["acts_on_old"]
-    assert page(follower("S2", 3), late, extra=NOTES).text == "S2 receives S1's vote."
+    assert page(follower("S2", 3), late, extra=NOTES).text == S2.receives(what=S1.message("RequestVoteReply")).text
 
 
 def test_a_leader_is_said_to_go_back_only_if_it_does():
@@ -86,9 +87,9 @@ def test_a_leader_is_said_to_go_back_only_if_it_does():
         state = leader("S2", 3, "1:a 1:b 1:c", next_index={"S1": 3})
         return page(state, refusal("S1", "S2", 3, after=2), role=role).text
 
-    assert refused(Leader({"S1": Progress(2)})) == "S1 refused, so S2 goes back to entry 2."
+    assert refused(Leader({"S1": Progress(2)})) == S2.retries(peer="S1", next=2).text
     for role in (Leader({"S1": Progress(3)}), Leader({"S1": Progress(4)}), Follower()):
-        assert refused(role).startswith("S1 refused, but S2 does not go back in its log.")
+        assert refused(role).startswith(S2.does_not_go_back(peer="S1").text)
     assert kinds(page(follower("S2", 3), refusal("S1", "S2", 3), role=Leader()))[0] == "does_not_go_back"
 
 
@@ -139,5 +140,5 @@ def test_a_crash_says_so_if_a_page_keeps_more_than_term_vote_and_log():
 
 def test_a_read_waits_for_the_next_entry_and_has_no_lease():
     state = leader("S2", 3, "3:a 3:b", commit=1)
-    assert page(state, Read("S2", "r1")).text == "S2 receives a read, and will answer it once it has applied entry 3."
+    assert page(state, Read("S2", "r1")).text == S2.read_waits_for_entry(index=3).text
     assert kinds(page(state, Read("S2", "r1", "lease"), answers=[ReadDone("r1", 1, {})])) == ["reads_unasked"]

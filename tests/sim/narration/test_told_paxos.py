@@ -14,10 +14,10 @@ from sim.narration.prepared import (
     entries,
     explain,
     follower,
-    kinds,
     leader,
     world,
 )
+from sim.told import S2, in_words, kinds
 
 
 def vote(src, dst, term, log):
@@ -29,35 +29,32 @@ def ranges(sentence):
     return [f"{fact.kind} {fact.data['entries']}" for fact in sentence.facts if "entries" in fact.data]
 
 
+def after_the_campaign(sentence):
+    return " ".join(fact.text for fact in sentence.facts[kinds(sentence).index("campaigns") + 1 :])
+
+
 # --- Terms and votes ---
 
 
 def test_a_candidate_says_which_terms_it_skips():
     def skips(term, server=Paxos):
-        return explain(world(follower("S2", term), size=5, server=server), Timeout("S2")).text.partition(
-            "their votes."
-        )[2]
+        return after_the_campaign(explain(world(follower("S2", term), size=5, server=server), Timeout("S2")))
 
-    own = "because term 7 is the next one that it owns."
-    assert skips(6) == skips(6, OwnTerms) == " Term 7 belongs to S2."
-    assert skips(5) == f" It skips term 6, {own}"
-    assert skips(4) == f" It skips terms 5 and 6, {own}"
-    assert skips(3) == f" It skips terms 4 to 6, {own}"
-    assert skips(2) == f" It skips terms 3 to 6, {own}"
+    assert skips(6) == skips(6, OwnTerms) == S2.owns_term(term=7).text
+    for term, skipped in [(5, "term 6"), (4, "terms 5 and 6"), (3, "terms 4 to 6"), (2, "terms 3 to 6")]:
+        assert skips(term) == S2.skips_to_own_term(skipped=skipped, term=7).text
     assert skips(2, Server) == ""
 
 
 def test_a_candidate_that_takes_another_term_is_told_whose_that_is():
     def takes(term, name="S2"):
         before = world(follower(name, 1), outsiders="4", server=Paxos)
-        return as_if(before, Timeout(name), current_term=term, voted_for=name, role=Candidate()).text.partition(
-            "their votes."
-        )[2]
+        return after_the_campaign(as_if(before, Timeout(name), current_term=term, voted_for=name, role=Candidate()))
 
-    assert takes(3) == " But if the servers own the terms in turn, term 3 belongs to S3."
-    assert takes(4).endswith("term 4 belongs to S1.")
-    assert takes(5) == " Term 5 belongs to S2."  # it has skipped a term of its own, so this is not the next one
-    assert takes(8) == " Term 8 belongs to S2."
+    assert takes(3) == S2.takes_foreign_term(term=3, owner="S3").text
+    assert takes(4) == S2.takes_foreign_term(term=4, owner="S1").text
+    assert takes(5) == S2.owns_term(term=5).text  # it has skipped a term of its own, so this is not the next one
+    assert takes(8) == S2.owns_term(term=8).text
     assert takes(2, "S4") == ""
 
 
@@ -67,26 +64,30 @@ def asked(log, last_index, last_term, candidate_has="", does=explain, src="S1", 
 
 
 def test_a_vote_says_why_raft_would_have_refused_it():
-    carries = "The vote carries S2's log, which has 2 entries."
-    assert asked("", 0, 0).text == "S2 votes for S1."
-    assert asked("2:a 2:b", 1, 2).text == f"S2 votes for S1, although S1's log is shorter than its own. {carries}"
+    votes, carries = S2.votes(candidate="S1"), S2.vote_carries_log(count="2 entries")
+    assert asked("", 0, 0).text == votes.text
+    assert asked("2:a 2:b", 1, 2).text == in_words(votes, S2.although_shorter(candidate="S1"), carries)
     for last_index in (2, 3):
         assert kinds(asked("2:a 2:b", last_index, 1)) == ["votes", "although_older", "vote_carries_log"]
     for last_index, last_term in [(2, 2), (3, 2), (1, 3)]:
         told = asked("2:a 2:b", last_index, last_term)
-        assert (told.text, told.reason) == (
-            f"S2 votes for S1. {carries}",
-            "It gives its vote for term 4, and sends its log with it.",
-        )
+        assert (told.text, told.reason) == (in_words(votes, carries), S2.votes(when="vote_carries_log", term=4).reason)
 
 
 def test_a_vote_names_one_or_two_commands_that_the_candidate_lacks():
     def carried(log, candidate_has="", **options):
-        return asked(log, 0, 0, candidate_has, **options).reason.partition("In Paxos, the vote carries ")[2]
+        return asked(log, 0, 0, candidate_has, **options).reason
 
-    assert carried("2:a 2:-") == carried("2:b 2:a", "1:b") == carried("2:a 2:b", "1:x 1:b") == "“a” to S1."
-    assert carried("2:a 2:b") == "“a” and “b” to S1."
-    assert {carried("2:a 2:b 2:c"), carried("2:a 2:a"), carried("2:-"), carried("2:a", src="S9")} == {"S2’s log."}
+    def news(commands):
+        return S2.votes(when="candidate_is_behind", candidate="S1", news_for_candidate=commands).reason
+
+    def whole_log(candidate):
+        return S2.votes(when="is_behind_and_gets_log", candidate=candidate).reason
+
+    assert carried("2:a 2:-") == carried("2:b 2:a", "1:b") == carried("2:a 2:b", "1:x 1:b") == news("“a”")
+    assert carried("2:a 2:b") == news("“a” and “b”")
+    assert carried("2:a 2:b 2:c") == carried("2:a 2:a") == carried("2:-") == whole_log("S1")
+    assert carried("2:a", src="S9") == whole_log("S9")
 
 
 def test_a_vote_that_leaves_out_entries_is_not_said_to_carry_the_log():
@@ -94,11 +95,11 @@ def test_a_vote_that_leaves_out_entries_is_not_said_to_carry_the_log():
         return asked(log, 0, 0, does=as_if, src=src, sends=messages)
 
     part = sends(append("S2", "S1", 4), vote("S2", "S1", 4, "2:-"))
-    assert part.text.endswith("The vote carries 1 entry, which is not the same as S2's log.")
-    assert part.reason == "It gives its vote for term 4, although S1’s log is behind its own."
+    assert part.text.endswith(S2.vote_carries_part(count="1 entry").text)
+    assert part.reason == S2.votes(when="candidate_is_behind", term=4, candidate="S1").reason
     assert kinds(sends(RequestVoteReply("S2", "S1", 4, True), log="2:a"))[-1] == "vote_carries_nothing"
     twice = sends(vote("S2", "S1", 4, "2:a 2:b"), vote("S2", "S3", 4, "2:c"), RequestVoteReply("S2", "S1", 4, False))
-    assert twice.reason.endswith("the vote carries “a” and “b” to S1.")
+    assert twice.reason == S2.votes(when="candidate_is_behind", candidate="S1", news_for_candidate="“a” and “b”").reason
     for refused in (
         sends(RequestVoteReply("S2", "S1", 4, False)),
         sends(vote("S2", "S3", 4, "2:a")),
@@ -121,7 +122,10 @@ def test_a_vote_that_arrives_lists_up_to_three_entries_that_are_news():
     ]
     assert news("", "1:a 1:b 1:c 1:d") == ["4 entries"]
     assert news("", "1:buy_14_Ben 1:a", PaxosShop) == ['Ben\'s order as entry 1 and "a" as entry 2']
-    assert caption(arrives("1:a", "2:a 2:b")) == "S1’s vote brings “b”. | S2 has 2 of the 3 votes that it needs."
+    assert (
+        caption(arrives("1:a", "2:a 2:b"))
+        == S2.vote_brings(when="has_votes", sender="S1", news_in_vote="“b”", votes=2, needed=3).caption
+    )
 
 
 # --- A new leader ---
@@ -139,20 +143,21 @@ def test_a_new_leader_takes_what_it_lacks_and_proposes_all_open_entries_again():
     assert ranges(elected("1:a", "1:a", commit=1)) == ["appends_noop entry 2"]
     own = elected("1:a 1:b 1:-", "", commit=1)
     assert ranges(own) == ["proposes_again entries 2 and 3", "appends_noop entry 4"]
-    assert own.reason == "It proposes “b” again, now in its own term, 5."
+    assert own.reason == S2.proposes_again(commands="“b”", term=5).reason
     both = elected("1:a", "1:a 1:b")
     assert ranges(both) == ["takes_from_votes entry 2", "proposes_again entries 1 and 2", "appends_noop entry 3"]
-    assert both.reason == "It takes “b” from the votes, and proposes it again in its own term, 5."
+    assert both.reason == S2.takes_from_votes(commands="“b”", those="it", term_now=5).reason
     assert ranges(elected("", "", reported=["1:a"]))[0] == "takes_from_votes entry 1"
 
 
 def test_entries_that_are_taken_and_proposed_again_are_named_once():
-    assert "takes entry 1 from the votes, proposes it again in term 5 and appends" in elected("", "1:a").text
-    two = elected("", "1:a 1:b")
-    assert "takes entries 1 and 2 from the votes, proposes them again in term 5 and appends" in two.text
-    assert two.reason == "It takes “a” and “b” from the votes, and proposes them again in its own term, 5."
-    assert elected("", "1:a 1:-").reason == "It takes “a” from the votes, and proposes it again in its own term, 5."
-    assert elected("", "1:-").reason == "It takes entry 1 from the votes, and proposes it again in its own term, 5."
+    one, two = elected("", "1:a"), elected("", "1:a 1:b")
+    for told, taken, them in [(one, "entry 1", "it"), (two, "entries 1 and 2", "them")]:
+        expected = [S2.takes_from_votes(entries=taken), S2.proposes_them_again(them=them, term=5), S2.appends_noop()]
+        assert [fact.text for fact in told.facts[-3:]] == [fact.phrase for fact in expected]
+    assert two.reason == S2.takes_from_votes(commands="“a” and “b”", those="them", term_now=5).reason
+    assert elected("", "1:a 1:-").reason == S2.takes_from_votes(commands="“a”", those="it", term_now=5).reason
+    assert elected("", "1:-").reason == S2.takes_from_votes(entries="entry 1", it="it", term_now=5).reason
     gap = elected("1:x 1:b 1:y", "2:a 2:b 2:c", writes="5:a 1:b 5:c")
     assert ranges(gap)[2:6] == [
         f"{kind} entry {index}" for kind in ("takes_from_votes", "proposes_again") for index in (1, 3)
@@ -164,22 +169,17 @@ def test_a_new_leader_says_which_entry_it_has_chosen_over_which():
         [fact] = [fact for fact in elected(*logs, **options).facts if "rival" in fact.data]
         return fact.text
 
-    higher = 'For entry 2, S2 chooses "b" from term 3 over "a" from term 2, because the higher term wins.'
+    higher = S2.chooses_latest(index=2, chosen='"b"', chosen_term=3, rival='"a"', rival_term=2).text
     assert choice("1:x 2:a", "1:x 3:b") == choice("1:x 3:b", "1:x 2:a") == higher
     assert choice("1:x 1:c", "1:x 3:b", reported=["1:x 2:a", "1:x 1:b", "1:x"]) == higher
     assert choice("1:y 2:a", "1:x 3:b", commit=1) == higher
-    assert choice("2:a", "2:b") == (
-        'For entry 1, S2 chooses "a" over "b". Both are from term 2, so the terms cannot decide.'
-    )
-    assert choice("2:a", "3:b", writes="5:a") == (
-        'For entry 1, S2 chooses "a" from term 2, although it knows of "b" from the higher term 3.'
-    )
+    assert choice("2:a", "2:b") == S2.chooses_in_tie(index=1, chosen='"a"', rival='"b"', chosen_term=2).text
+    older = S2.chooses_older(index=1, chosen='"a"', chosen_term=2, rival='"b"', rival_term=3).text
+    assert choice("2:a", "3:b", writes="5:a") == older
     for writes in ("", "5:-"):
-        assert choice("", "3:b", writes=writes) == 'For entry 1, S2 knows of "b" from term 3, but does not choose it.'
+        assert choice("", "3:b", writes=writes) == S2.leaves_out(index=1, rival='"b"', rival_term=3).text
     told = elected("1:x 2:a 1:y", "1:x 3:b")
-    assert caption(told) == (
-        "S2 leads, and chooses “b”. | For entry 2, “b” is from term 3, and “a” only from term 2. The higher term wins."
-    )
+    assert caption(told) == S2.chooses_latest(winner="“b”", index=2, chosen_term=3, loser="“a”", rival_term=2).caption
     assert ranges(told)[:2] == ["overwrites entry 2", "takes_from_votes entry 2"]
 
 
@@ -223,7 +223,7 @@ def test_a_wrong_new_leader_is_told_index_by_index():
     assert ranges(elected("", "1:a", writes="5:b 5:c")) == ["stores entries 1 and 2"]
     assert ranges(elected("", "1:-", writes="1:-")) == ["takes_from_votes entry 1", "keeps_old_term entry 1"]
     assert ranges(elected("1:a 1:b 1:c", "", writes="5:a")) == ["deletes entries 2 and 3", "proposes_again entry 1"]
-    assert elected("1:a", "", writes="1:a 5:-").reason == "It does not give “a” its own term, 5."
+    assert elected("1:a", "", writes="1:a 5:-").reason == S2.keeps_old_term(commands="“a”", term=5).reason
 
 
 def test_a_no_op_at_the_end_is_the_leaders_own_unless_it_was_there_or_came_with_a_vote():
@@ -256,8 +256,10 @@ def receives(log, text, after=(0, 0), writes=None, others=()):
 
 
 def test_a_follower_renews_overwrites_stores_and_keeps_entries():
-    assert receives("1:a 1:b", "4:a 4:c 4:d").text == (
-        "S2 gives entry 1 the term 4, overwrites entry 2 and stores entries 2 and 3 from S1."
+    assert receives("1:a 1:b", "4:a 4:c 4:d").text == in_words(
+        S2.gives_new_term(entries="entry 1", term=4),
+        S2.overwrites(entries="entry 2"),
+        S2.stores_from(entries="entries 2 and 3", src="S1"),
     )
     assert ranges(receives("1:a 1:b 1:c 1:d", "4:b", (1, 1))) == [
         "gives_new_term entry 2",
@@ -265,20 +267,24 @@ def test_a_follower_renews_overwrites_stores_and_keeps_entries():
     ]
     assert ranges(receives("1:a 1:b", "4:a")) == ["gives_new_term entry 1", "keeps_rest entry 2"]
     assert ranges(receives("1:a 1:b 1:c", "4:a 4:b 4:c")) == ["gives_new_term entries 1 to 3"]
-    assert receives("1:a 1:b 4:c", "3:a 4:b 4:c").text == "S2 gives entry 1 the term 3 and gives entry 2 the term 4."
+    assert receives("1:a 1:b 4:c", "3:a 4:b 4:c").text == in_words(
+        S2.gives_new_term(entries="entry 1", term=3), S2.gives_new_term(entries="entry 2", term=4)
+    )
     assert kinds(receives("4:a 1:b", "4:a")) == ["has_already"]
 
 
 def test_a_new_term_for_an_entry_is_explained_by_who_gave_it():
-    assert caption(receives("1:a 1:b 1:c", "4:b 4:c", (1, 1))) == (
-        "S2 gives “b” and “c” the term 4. | S1 has proposed them again in its own term. The content stays the same."
+    assert (
+        caption(receives("1:a 1:b 1:c", "4:b 4:c", (1, 1)))
+        == S2.gives_new_term(when="is_proposed_again", renewed="“b” and “c”", term=4, sender="S1", it="them").caption
     )
     for term in (3, 5):
-        assert receives("1:a", f"{term}:a").reason == "The content stays the same."
-    assert "S2 keeps “b”, which the message does not cover" in receives("1:a 1:b", "4:a").reason
-    assert "S2 keeps entry 2, which the message does not cover" in receives("1:a 1:-", "4:a").reason
-    assert caption(receives("1:a", "4:b")) == (
-        "S2 overwrites “a”. | S1, the leader, has sent “b” for that place in the log."
+        assert receives("1:a", f"{term}:a").reason == S2.gives_new_term().reason
+    assert S2.gives_new_term(when="keeps_rest", kept="“b”").reason in receives("1:a 1:b", "4:a").reason
+    assert S2.gives_new_term(when="keeps_rest", kept="entry 2").reason in receives("1:a 1:-", "4:a").reason
+    assert (
+        caption(receives("1:a", "4:b"))
+        == S2.overwrites(when="stores_from", erased="“a”", src="S1", stored="“b”").caption
     )
 
 
@@ -293,10 +299,10 @@ def test_a_wrong_follower_is_told_whether_the_message_covered_what_it_deletes():
 
     assert ranges(by_itself("1:a")) == ["deletes entry 2"]
     assert ranges(by_itself("1:a 1:b 4:c")) == ["stores entry 3"]
-    assert by_itself("1:a 1:b 4:-").headline == "S2 stores an empty entry."
+    assert by_itself("1:a 1:b 4:-").headline == S2.stores(thing="an empty entry").headline
     assert (ranges(by_itself("1:a 4:b")), by_itself("1:a 4:b").reason) == (
         ["gives_new_term entry 2"],
-        "The content stays the same.",
+        S2.gives_new_term().reason,
     )
 
 
@@ -314,12 +320,16 @@ def test_copies_with_another_term_are_not_counted_as_the_same():
             "1:a", text, (1, 1), others=[leader("S1", 4, "1:a 4:b"), follower("S3", 4, third, **fields)]
         ).reason
 
-    assert reason("2:x 4:b") == "S1 has sent a copy. It is now on 3 of 3 servers."
+    assert reason("2:x 4:b") == S2.stores_from(src="S1", copies="3 of 3").reason
     two = {reason("1:a"), reason("1:a 2:c"), reason("1:a 4:c"), reason("1:a 4:b", written="1:a")}
-    assert two == {"S1 has sent a copy. It is now on 2 of 3 servers."}
-    assert reason("1:a 2:b") == reason("1:a 5:b") == "S1 has sent a copy. With term 4, it is now on 2 of 3 servers."
-    assert reason("1:a", "4:b 4:c") == "S1 has sent them. S2’s log now ends with entry 3."
-    assert reason("1:a", "3:b 4:-").startswith("S1 has sent a copy. With term 3, it is now on 1 of 3")
+    assert two == {S2.stores_from(src="S1", copies="2 of 3").reason}
+    assert (
+        reason("1:a 2:b")
+        == reason("1:a 5:b")
+        == S2.stores_from(src="S1", entry_term=4, copies_with_term="2 of 3").reason
+    )
+    assert reason("1:a", "4:b 4:c") == S2.stores_from(src="S1", it="them", last_index=3).reason
+    assert reason("1:a", "3:b 4:-") == S2.stores_from(src="S1", entry_term=3, copies_with_term="1 of 3").reason
 
 
 # --- A leader ---
@@ -351,9 +361,9 @@ def test_a_leader_has_created_only_its_no_op_and_what_follows():
             world(state, follower("S1", 5, log), server=Paxos), confirmation("S1", "S2", 5, commit + 1)
         ).headline
 
-    assert headline("5:- 5:-", 2, commit=0) == "S2 commits the empty entry."
-    assert headline("5:- 5:-", 2, commit=1) == "S2 commits its empty entry."
-    assert headline("5:Ben 5:- 5:Cleo", 2, commit=0) == "S2 commits Ben’s order."
+    assert headline("5:- 5:-", 2, commit=0) == S2.commits(thing="the empty entry").headline
+    assert headline("5:- 5:-", 2, commit=1) == S2.commits(thing="its empty entry").headline
+    assert headline("5:Ben 5:- 5:Cleo", 2, commit=0) == S2.commits(thing="Ben's order").headline
     assert headline("5:Ben 5:- 5:Cleo", 2, commit=2) == "Cleo gets her ticket for seat 14."
 
 
@@ -362,6 +372,6 @@ def test_a_read_waits_for_the_no_op_only_until_that_is_committed():
         state = leader("S2", 5, "5:a 5:- 5:b", commit=commit, extra={"noop_index": 2})
         return does(world(state, server=server), Read("S2", "r1"))
 
-    assert read(1).text.endswith("Before S2 can answer the read, it must commit its no-op (entry 2).")
+    assert read(1).text.endswith(S2.read_waits_for_noop(index=2).text)
     assert kinds(read(2)) == ["takes_read"]
     assert kinds(read(2, as_if)) == kinds(read(3, as_if)) == kinds(read(1, as_if, Server)) == []

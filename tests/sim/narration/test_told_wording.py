@@ -2,6 +2,8 @@
 
 import sys
 
+import pytest
+
 from raft_lab import Server
 from raft_lab.raft import Configuration, messages as rpc
 from raft_lab.raft.vocabulary import Vocabulary
@@ -10,31 +12,43 @@ from raft_lab.sim.narration.captions.details import share_of
 from raft_lab.sim.narration.facts.commands import operations
 from raft_lab.sim.narration.facts.server_step import entry_at, holders_of
 from raft_lab.sim.narration.machine_words import MachineWords, has_own_words, words_of
-from raft_lab.sim.narration.wording import Entries, Fact, message_name, message_text, shortened, tell
+from raft_lab.sim.narration.wording import WORDS, Entries, Fact, message_name, message_text, shortened, tell
 from sim.narration.prepared import append, confirmation, entries, follower, log_of, refusal, servers, world
+from sim.told import CLUSTER, S1, S2, S3, About, in_words, wording_tables
 
 # --- Sentences ---
 
 
-def test_neighboring_phrases_about_one_server_share_a_sentence():
-    def moves(name):
-        return Fact("new_term", name, {"term": 2})
+@pytest.fixture
+def own_words(monkeypatch):
+    """Give some facts short words, so that a test can show how they are joined."""
+    for kind, template in {
+        "new_term": "enters term {term}",
+        "gives_up": "yields",
+        "timer_ran_out": "Time is up.",
+        "because_leads": "because it leads",
+        "although_shorter": "although it knows more",
+        "campaigns": "stands and asks",
+    }.items():
+        monkeypatch.setitem(WORDS, kind, WORDS[kind]._replace(template=template))
 
-    gives_up, timer, leads = Fact("gives_up", "S2"), Fact("timer_ran_out", "S2"), Fact("because_leads", "S2")
-    assert tell([moves("S2"), gives_up]).text == "S2 moves to term 2 and gives up its own election."
-    assert tell([moves("S2"), moves("S1"), moves("S3")]).text == (
-        "S2 moves to term 2. S1 moves to term 2. S3 moves to term 2."
+
+def test_neighboring_phrases_about_one_server_share_a_sentence(own_words):
+    moves, gives_up = S2.new_term(term=2), S2.gives_up()
+    assert in_words(moves, gives_up) == "S2 enters term 2 and yields."
+    assert in_words(gives_up, S1.gives_up(), S3.gives_up()) == "S2 yields. S1 yields. S3 yields."
+    assert (
+        in_words(gives_up, S2.timer_ran_out(), gives_up, moves) == "S2 yields. Time is up. S2 yields and enters term 2."
     )
-    assert tell([gives_up, timer, gives_up, moves("S2")]).text == (
-        "S2 gives up its own election. S2's election timer runs out. S2 gives up its own election and moves to term 2."
-    )
-    assert tell([moves("S2"), gives_up, leads, moves("S2")]).text == (
-        "S2 moves to term 2, gives up its own election because S2 is the leader, and moves to term 2."
-    )
-    assert tell([gives_up, leads, moves("S2"), gives_up]).text.endswith(
-        "leader, moves to term 2 and gives up its own election."
-    )
-    assert tell([gives_up, leads]).text == "S2 gives up its own election because S2 is the leader."
+
+
+def test_a_comma_ends_a_long_phrase_before_the_last_one(own_words):
+    moves, gives_up, leads = S2.new_term(term=2), S2.gives_up(), S2.because_leads()
+    assert in_words(gives_up, leads) == "S2 yields because it leads."
+    assert in_words(moves, gives_up, leads, moves) == "S2 enters term 2, yields because it leads, and enters term 2."
+    assert in_words(gives_up, leads, moves, gives_up) == "S2 yields because it leads, enters term 2 and yields."
+    assert in_words(gives_up, S2.although_shorter(), moves) == "S2 yields, although it knows more, and enters term 2."
+    assert in_words(S2.campaigns(), gives_up) == "S2 stands and asks, and yields."
 
 
 def test_the_most_important_rule_is_shown_wherever_its_fact_stands():
@@ -64,21 +78,21 @@ def test_long_values_are_shortened_so_that_the_command_stays_readable():
 
 
 def test_a_message_is_named_and_described_by_what_it_says():
-    for message, name, says in [
-        (rpc.RequestVote("S1", "S2", 3, 0, 0), "vote request", "for its vote (empty log)"),
-        (rpc.RequestVote("S1", "S2", 3, 1, 2), "vote request", "for its vote (last entry: 1 of term 2)"),
-        (rpc.RequestVoteReply("S1", "S2", 3, True), "vote", "S1 votes for S2"),
-        (rpc.RequestVoteReply("S1", "S2", 3, False), "refusal to vote", "S1 refuses to vote for S2"),
-        (rpc.VoteWithEntries("S1", "S2", 3, True, entries("1:a")), "vote", "sends 1 entry with its vote"),
-        (rpc.PreVoteReply("S1", "S2", 3, True), "pre-vote", "S1 would vote for S2"),
-        (rpc.PreVoteReply("S1", "S2", 3, False), "pre-vote refusal", "S1 would not vote for S2"),
-        (append("S1", "S2", 3), "heartbeat", "heartbeat from S1 to S2 after entry 0"),
-        (append("S1", "S2", 3, "3:a 3:b", after=(1, 1)), "append request", ": 2 entries from S1 to S2 after entry 1"),
-        (confirmation("S1", "S2", 3, 4), "reply", "S1 has stored the log up to entry 4"),
-        (refusal("S1", "S2", 3), "refusal", "S1 refuses"),
+    for message, key, carried in [
+        (rpc.RequestVote("S1", "S2", 3, 0, 0), "RequestVoteOfEmptyLog", ""),
+        (rpc.RequestVote("S1", "S2", 3, 1, 2), "RequestVote", ""),
+        (rpc.RequestVoteReply("S1", "S2", 3, True), "RequestVoteReply", ""),
+        (rpc.RequestVoteReply("S1", "S2", 3, False), "RequestVoteRefusal", ""),
+        (rpc.VoteWithEntries("S1", "S2", 3, True, entries("1:a")), "VoteWithEntries", "1 entry"),
+        (rpc.PreVoteReply("S1", "S2", 3, True), "PreVoteReply", ""),
+        (rpc.PreVoteReply("S1", "S2", 3, False), "PreVoteRefusal", ""),
+        (append("S1", "S2", 3), "Heartbeat", ""),
+        (append("S1", "S2", 3, "3:a 3:b", after=(1, 1)), "AppendEntries", "2 entries"),
+        (confirmation("S1", "S2", 3, 4), "AppendEntriesReply", ""),
+        (refusal("S1", "S2", 3), "AppendEntriesRefusal", ""),
     ]:
-        assert message_name(message) == f"S1's {name}"
-        assert message_text(message).endswith(says)
+        assert message_name(message) == S1.message(key)
+        assert message_text(message) == wording_tables()["lines"][key].format(m=message, entries=carried)
 
 
 def test_a_programs_message_is_shown_as_the_program_wrote_it():
@@ -92,19 +106,21 @@ def test_a_programs_message_is_shown_as_the_program_wrote_it():
 
 
 def test_a_caption_takes_the_first_text_that_is_short_enough():
-    def asks(length):
-        return caption_of(Fact("asks_to_run", data={"client": "c" * (length - 22), "request": "r" * (length + 51)}))
+    empty = CLUSTER.asks_to_run(client="", request="")
 
-    assert [len(text) for text in asks(54)] == [54, 120]
-    assert asks(55) == ("A client has a request.", "It asks the store for something.")
+    def asks(headline_chars, reason_chars):
+        client, request = "c" * (headline_chars - len(empty.headline)), "r" * (reason_chars - len(empty.reason))
+        return caption_of(Fact("asks_to_run", data={"client": client, "request": request}))
+
+    assert [len(text) for text in asks(54, 120)] == [54, 120]
+    assert asks(55, 121) == (CLUSTER.asks_to_run().headline, CLUSTER.asks_to_run().reason)
 
 
 def test_a_last_text_is_cut_only_if_it_is_far_too_long():
-    def headline(length):
-        return caption_of(Fact("is_killed", "S" * (length - len(" crashes.")))).headline
-
-    assert headline(160) == "S" * 151 + " crashes."
-    assert headline(161) == "S" * 152 + " crashes…"
+    fits = "S" * (160 - len(About("").is_killed().headline))
+    too_long = fits + "S"
+    assert caption_of(Fact("is_killed", fits)).headline == About(fits).is_killed().headline
+    assert caption_of(Fact("is_killed", too_long)).headline == About(too_long).is_killed().headline[:160] + "…"
 
 
 def test_a_lasting_condition_keeps_the_steps_reason_only_if_it_fits():
