@@ -24,9 +24,11 @@ def _with_words(shown: str, printed: str, gap: str) -> str:
     words, real_words = list(re.finditer(r"\S+", shown)), printed.split()
     changes = SequenceMatcher(a=[word[0] for word in words], b=real_words, autojunk=False).get_opcodes()
     for kind, start, end, real_start, real_end in reversed(changes):
-        if kind == "equal" or any(gap in word[0] for word in words[start:end]):
+        old_words, new_words = [word[0] for word in words[start:end]], " ".join(real_words[real_start:real_end])
+        if kind == "equal" or any(gap in word and word != gap for word in old_words):
             continue
-        new_words = " ".join(real_words[real_start:real_end])
+        if gap in old_words:
+            new_words = _around_gap(old_words, real_words[real_start:real_end], gap)
         if kind == "replace":
             shown = shown[: words[start].start()] + new_words + shown[words[end - 1].end() :]
         elif start == 0:
@@ -35,6 +37,14 @@ def _with_words(shown: str, printed: str, gap: str) -> str:
         else:
             shown = shown[: words[start - 1].end()] + f" {new_words}".rstrip() + shown[words[end - 1].end() :]
     return shown
+
+
+def _around_gap(shown: list[str], printed: list[str], gap: str) -> str:
+    """Return as many of the printed words as are shown before and after the gap."""
+    before, after = shown.index(gap), shown[::-1].index(gap)
+    if len(printed) <= before + after:
+        return " ".join(printed)
+    return " ".join([*printed[:before], gap, *printed[len(printed) - after :]])
 
 
 def renewed_line(shown: str, printed: str) -> str:
