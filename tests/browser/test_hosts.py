@@ -12,6 +12,7 @@ import needs
 from browser.driver import Browser, expect
 from browser.jupyter import Jupyter, running_jupyter
 from browser.notebook import Notebook, waiting_cell, write_notebook
+from sim.told import opens
 
 pytestmark = pytest.mark.nightly
 
@@ -39,7 +40,7 @@ def test_without_anywidget_each_widget_says_what_to_install(browser: Browser, ju
     notebook = Notebook(page, jupyter, write_notebook(jupyter.root / "hosts.ipynb", *CELLS))
     notebook.run_all()
 
-    expect(page.get_by_alt_text("The cluster has 3 servers")).to_be_visible()
+    expect(page.get_by_alt_text(opens("fresh", servers="3 servers"))).to_be_visible()
     expect(page.get_by_text("( ) Yes")).to_be_visible()
     expect(page.get_by_text("install anywidget in the environment of Jupyter itself")).to_have_count(2)
     page.close()

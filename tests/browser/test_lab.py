@@ -12,6 +12,7 @@ import pytest
 
 from browser.driver import Page, expect
 from browser.notebook import Notebook, waiting_cell
+from sim.told import About
 
 pytestmark = pytest.mark.browser
 
@@ -252,7 +253,7 @@ def test_a_handler_written_in_a_cell_takes_over_in_the_running_cluster(open_note
     lab.expect_step(before + 1)
     expect(lab.root.locator(".rl-modified")).to_have_text("running your code")
     lab.press("More")
-    expect(lab.root.locator(".rl-sentence")).to_have_text("From now on, every server runs Mine.")
+    expect(lab.root.locator(".rl-sentence")).to_have_text(About("").new_handlers(handlers="Mine").text)
     assert lab.press_step() == before + 2
 
 

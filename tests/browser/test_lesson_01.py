@@ -8,6 +8,7 @@ from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LAPTOP
 from browser.walking import Lesson
+from sim.told import S2
 
 pytestmark = pytest.mark.browser
 
@@ -57,7 +58,7 @@ def test_a_student_follows_noors_attacks_and_writes_the_voting_rule(page: Page, 
     lesson.cell("l1-drive-lab").locator(".cm-content").click()
     page.keyboard.press("Shift+Enter")
     driven = page.locator(".jp-Cell:has(+ .jp-mod-active) .raft-lab[data-step]")
-    expect(driven.locator(".rl-caption")).to_contain_text("S2 crashes", timeout=60_000)
+    expect(driven.locator(".rl-caption")).to_contain_text(S2.crashes().headline, timeout=60_000)
     page.keyboard.press("Control+Enter")
     expect(driven.locator(".rl-caption")).to_contain_text("S3", timeout=60_000)
     expect(page.locator(".jp-mod-active .cm-line", has_text="cluster.step()")).to_be_in_viewport(ratio=1)

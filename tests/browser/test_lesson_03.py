@@ -8,6 +8,7 @@ from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
+from sim.told import S1, S3
 
 pytestmark = pytest.mark.browser
 
@@ -48,16 +49,16 @@ def test_a_student_finds_out_what_a_server_may_forget(page: Page, jupyter: Jupyt
 
     lab = lesson.lab_in("l3-behind-puzzle")
     choose_in_menu(lab, "S3", "Crash")
-    expect(lab.root).to_contain_text("S3 crashes.")
+    expect(lab.root).to_contain_text(S3.crashes().headline)
     lab.root.get_by_role("button", name="Ben wants seat 14").press("Enter")
     lab.root.get_by_role("menuitem", name="Order seat 14 at S1").click()
     expect(lab.root).to_contain_text("after 2 of 10 actions")
     lab.press("Next event")
     expect(lab.root).to_contain_text("Ben gets his ticket")
     choose_in_menu(lab, "S1", "Compact")
-    expect(lab.root).to_contain_text("S1 takes a snapshot.")
+    expect(lab.root).to_contain_text(S1.compacts().headline)
     choose_in_menu(lab, "S3", "Restart")
-    expect(lab.root).to_contain_text("S3 restarts.")
+    expect(lab.root).to_contain_text(S3.restarts().headline)
     lab.press("Next event")
     expect(lab.root).to_contain_text("Solved, with 4 of 10 actions")
     expect(lab.server("S3").locator(".rl-card-snapshot")).to_contain_text("seat 14: Ben")

@@ -8,6 +8,7 @@ from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
+from sim.told import S2
 
 pytestmark = pytest.mark.browser
 
@@ -59,7 +60,7 @@ def reproduce_the_stale_read(lab: LabOnScreen) -> None:
     lab.root.get_by_role("button", name="Leader alone").click()
     lab.root.get_by_role("button", name="Apply").click()
     expect(lab.root).to_contain_text("1 of 12 actions")
-    for headline in ("S2 starts an election.", "S2 becomes the leader."):
+    for headline in (S2.campaigns().headline, S2.leads().headline):
         lab.press("Next event")
         expect(lab.root).to_contain_text(headline)
     lab.choose("S2", "Order seat 14 for Ben")

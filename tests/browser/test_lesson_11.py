@@ -9,6 +9,7 @@ import pytest
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
 from browser.walking import Lesson
+from sim.told import S3
 
 pytestmark = pytest.mark.browser
 
@@ -29,7 +30,7 @@ def test_a_student_compares_paxos_with_raft_and_marks_quorums_with_the_keyboard(
 
     figure_8 = skip_to_the_end(lesson.cell("l11-figure-8-pair"))
     expect(figure_8).to_contain_text("Cleo gets her ticket for seat 14.")
-    expect(figure_8).to_contain_text("The seat had already gone to Ben.")
+    expect(figure_8).to_contain_text(S3.client_hears(when="seat_owner", seat_owner="Ben").reason)
 
     lesson.expect_wrong_guess("l11-split-lab", "Neither", "S3, whose next term is higher")
 

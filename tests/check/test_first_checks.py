@@ -7,6 +7,7 @@ from raft_lab.check.stories import directed
 from raft_lab.compare.differences import differences
 from raft_lab.raft.state import PreCandidate
 from raft_lab.sim.scenarios import led
+from sim.told import opens
 
 pytestmark = pytest.mark.slow
 
@@ -85,5 +86,5 @@ def test_a_run_that_begins_late_says_where():
 
     cluster = led(3, LeaderTidiesUp)
     small = explore(cluster, heartbeats=1, single_steps=False).counterexample
-    assert "\n  Start: The cluster has 3 servers. S1 leads term 1." in str(small)
+    assert f"\n  Start: {opens('later', servers='3 servers')} {opens('leader', name='S1', term=1)}." in str(small)
     assert "Start:" not in str(explore(Cluster(1), term=1, until=lambda world: world.servers["S1"].is_leader).found)

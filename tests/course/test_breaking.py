@@ -11,6 +11,7 @@ from raft_lab.course.lessons.lesson_08 import FIND_THE_STEP, HIDE_A_BUG, SUSPECT
 from raft_lab.course.lessons.lesson_08.ravis_tests import RAVIS_TESTS
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
+from sim.told import S3
 
 SCENES = [
     (SUSPECTS[0], scenarios.longer_but_older, {"term": 4}),
@@ -155,5 +156,5 @@ def test_no_caption_says_that_a_follower_has_an_order_that_it_only_mistakes_for_
         Director(cluster).ask(leader, "S3").order(customer, 14, leader).ask(leader, "S3")
 
     headlines = [step.sentence.headline for step in cluster.history]
-    assert "S3 mistakes its entry 2 for S2’s." in headlines
-    assert "S3 already has Cleo’s order." not in headlines
+    assert S3.has_already(when="mistaken_index", mistaken_index=2, src="S2").headline in headlines
+    assert S3.has_already(cargo="Cleo's order").headline not in headlines

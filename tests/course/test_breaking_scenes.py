@@ -9,6 +9,7 @@ from raft_lab import Cluster, Shop, explore, without
 from raft_lab.course import FIND_THE_STEP
 from raft_lab.course.exercises.feedback.card import card_of
 from raft_lab.course.scenes import breaking
+from sim.told import S1, S2
 
 
 @pytest.mark.slow
@@ -72,5 +73,6 @@ def test_the_film_of_the_first_patch_explains_nothing_by_the_rule_that_is_missin
     patched = Cluster(3, server=without(Shop, "one vote per term"))
     chart = breaking.chart(explore(patched, term=1, commands=0, invariants=["Election Safety"]))
     reasons = {frame["headline"]: frame["reason"] for frame in chart.film}
-    assert reasons["S2 refuses to vote for S1."].startswith("Its own log is more up-to-date")
-    assert "confirms them and stores nothing" in reasons["S1 steps down."]
+    refusal = S2.log_is_newer(candidate="S1", mine="ends with entry 1 of term 1", theirs="is empty")
+    assert reasons[refusal.headline] == refusal.reason
+    assert "confirms them and stores nothing" in reasons[S1.steps_down().headline]

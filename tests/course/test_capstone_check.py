@@ -113,7 +113,7 @@ def test_a_constant_is_not_called_stale():
 
 def test_a_run_does_not_move_an_old_vote_into_the_new_term():
     verdict = YOUR_RAFT.check(page_of(edited([", self.voted_for = m.term, None =>  = m.term"]), stages=1))
-    assert "Its voted_for is" in verdict.counterexample.sentences()[-1]
+    assert "vote_is_taken" in [fact.kind for fact in verdict.counterexample.cluster().now.sentence.facts]
 
 
 def test_a_run_names_only_the_entries_that_were_overwritten():

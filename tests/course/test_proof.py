@@ -1,7 +1,7 @@
 """The tricks of lesson 13 do what their captions say."""
 
 import functools
-import re
+from collections.abc import Sequence
 from typing import NamedTuple
 
 import pytest
@@ -10,6 +10,7 @@ from raft_lab.course.card.contents import contents as card_contents
 from raft_lab.course.proof.contents import contents
 from raft_lab.course.proof.moments import held_message, moment_at
 from raft_lab.course.proof.scripts import play
+from sim.told import S1, S2, S3, S4, S5, Told
 
 TRICKS = {trick.name: trick for trick in contents().tricks}
 each_trick = pytest.mark.parametrize("name", TRICKS)
@@ -20,26 +21,28 @@ class Claim(NamedTuple):
 
     caption: str
     servers: str
-    steps: str = ""
+    steps: Sequence[Told] = ()
 
 
+TICKET, COPY = S1.client_hears(words="Ben gets his ticket for seat 14"), S3.stores_from(stored="Ben's order")
+VOTE, REFUSAL = S3.votes(candidate="S5"), S3.log_is_newer(candidate="S5")
 CLAIMS = {
     "avoid": (
         Claim(
             "Ben has his ticket. S1, S2 and S3 have his order. S4 and S5 never received it.",
             "l1: n1 B1 | f1: n1 B1 | f1: n1 B1 | f1: n1 | f1: n1",
-            "Ben gets his ticket for seat 14.",
+            [TICKET],
         ),
         Claim(
             "S5 gets only 2 of 5 votes. "
             "A third vote would have to come from S1, S2 or S3, which all confirmed Ben’s order.",
             "l1: n1 B1 | f1: n1 B1 | f1: n1 B1 | f2: n1 yes | c2: n1 yes",
-            "S4 votes for S5.",
+            [S4.votes(candidate="S5")],
         ),
         Claim(
             "Two votes are now enough, so S5 wins without a witness.",
             "l1: n1 B1 | f1: n1 B1 | f2: n1 n2 C2 | f2: n1 n2 C2 yes | l2: n1 n2 C2 yes",
-            "S4 votes for S5. S5 becomes the leader.",
+            [S4.votes(candidate="S5"), S5.leads_by_quorum()],
         ),
     ),
     "vote-first": (
@@ -51,12 +54,12 @@ CLAIMS = {
             "S5 wins, but Ben gets no ticket. S3 voted in term 2, so it refused the order from term 1. "
             "Only Cleo gets seat 14.",
             "f2: n1 B1 | f1: n1 B1 | f2: n1 n2 C2 yes | f2: n1 n2 C2 yes | l2: n1 n2 C2 yes",
-            "S3 votes for S5. S3 refuses S1’s message.",
+            [VOTE, S3.refuses_old_term(message="S1's message")],
         ),
         Claim(
             "S3 votes for S5 in term 2, and then still confirms Ben’s order from term 1.",
             "l1: n1 B1 | f1: n1 B1 | f2: n1 n2 C2 yes | f2: n1 n2 C2 yes | l2: n1 n2 C2 yes",
-            "S3 votes for S5. Ben gets his ticket for seat 14.",
+            [VOTE, TICKET],
         ),
     ),
     "crash": (
@@ -68,12 +71,12 @@ CLAIMS = {
             "S5 wins, but Ben gets no ticket. "
             "S3 crashed before it had saved the order, so it never confirmed it. Only Cleo gets seat 14.",
             "l1: n1 B1 | f1: n1 B1 | f2: n1 n2 C2 yes | f2: n1 n2 C2 yes | l2: n1 n2 C2 yes",
-            "S3 stores Ben’s order. S3 crashes. S3 votes for S5.",
+            [COPY, S3.crashes_and_loses(), VOTE],
         ),
         Claim(
             "S3 confirms Ben’s order, forgets it in the crash, and votes for S5.",
             "l1: n1 B1 | f1: n1 B1 | f2: n1 n2 C2 yes | f2: n1 n2 C2 yes | l2: n1 n2 C2 yes",
-            "S3 crashes. Ben gets his ticket for seat 14. S3 votes for S5.",
+            [S3.crashes_and_loses(), TICKET, VOTE],
         ),
     ),
     "old-message": (
@@ -81,35 +84,35 @@ CLAIMS = {
             "Ben has his ticket, and one message is late. S1 sent it to S3 earlier in term 1. "
             "It carries only the no-op.",
             "l1: n1 B1 | f1: n1 B1 | f1: n1 B1 | f1: n1 | f1: n1",
-            "Ben gets his ticket for seat 14.",
+            [TICKET],
         ),
         Claim(
             "The witness keeps the order, and refuses S5. S3 already has that no-op. "
             "Nothing conflicts, so it deletes nothing.",
             "l1: n1 B1 | f1: n1 B1 | f2: n1 B1 no | f2: n1 yes | c2: n1 yes",
-            "S3 already has these entries. S3 refuses to vote for S5.",
+            [S3.has_already(src="S1"), REFUSAL],
         ),
         Claim(
             "S3 deletes everything after the no-op, and then votes for S5.",
             "l1: n1 B1 | f1: n1 B1 | f2: n1 n2 C2 yes | f2: n1 n2 C2 yes | l2: n1 n2 C2 yes",
-            "S3 erases Ben’s order. S3 votes for S5.",
+            [S3.deletes_needlessly(erased="Ben's order"), VOTE],
         ),
     ),
     "just-ask": (
         Claim(
             "Ben has his ticket, and S3 has his order. S5 is about to start an election for term 2.",
             "l1: n1 B1 | f1: n1 B1 | f1: n1 B1 | f1: n1 | f1: n1",
-            "Ben gets his ticket for seat 14.",
+            [TICKET],
         ),
         Claim(
             "S5 gets only 2 of 5 votes. The witness refuses. Both logs end in term 1, and S5’s is shorter.",
             "l1: n1 B1 | f1: n1 B1 | f2: n1 B1 no | f2: n1 yes | c2: n1 yes",
-            "S3 refuses to vote for S5.",
+            [REFUSAL],
         ),
         Claim(
             "S3 votes for a shorter log, and S5 then overwrites Ben’s order there.",
             "l1: n1 B1 | f1: n1 B1 | f2: n1 n2 C2 yes | f2: n1 n2 C2 yes | l2: n1 n2 C2 yes",
-            "S3 votes for S5. S3 erases Ben’s order.",
+            [VOTE, S3.deletes(erased="Ben's order")],
         ),
     ),
     "longer-log": (
@@ -117,19 +120,19 @@ CLAIMS = {
             "Ben has his ticket, but S5 has the longest log. S5 took three orders when it led term 1. "
             "It is about to start an election for term 3.",
             "l2: n1 n2 B2 | f2: n1 n2 B2 | f2: n1 n2 B2 | f1: n1 | f2: n1 N1 N1 N1",
-            "S5 becomes the leader. Ben gets his ticket for seat 14.",
+            [S5.leads(), TICKET],
         ),
         Claim(
             "S5 gets only 2 of 5 votes. The witness refuses. S3’s log ends in term 2, and S5’s in term 1. "
             "The last term counts first.",
             "l2: n1 n2 B2 | f2: n1 n2 B2 | f3: n1 n2 B2 no | f3: n1 yes | c3: n1 N1 N1 N1 yes",
-            "S3 refuses to vote for S5.",
+            [REFUSAL],
         ),
         Claim(
             "S3 compares only the lengths, and votes for S5.",
             "l2: n1 n2 B2 | f2: n1 n2 B2 | f3: n1 N1 N1 N1 n3 C3 yes | f3: n1 N1 N1 N1 n3 C3 yes | "
             "l3: n1 N1 N1 N1 n3 C3 yes",
-            "S3 votes for S5.",
+            [VOTE],
         ),
     ),
     "same-term": (
@@ -137,19 +140,18 @@ CLAIMS = {
             "S1 has won term 1 with the votes of S2 and S3. S5 is a candidate in term 1, too. "
             "Its request will reach S3 before any entry does.",
             "l1: n1 B1 | f1: n1 B1 | f1: | f1: yes | c1: yes",
-            "S2 votes for S1. S3 votes for S1.",
+            [S2.votes(candidate="S1"), S3.votes(candidate="S1")],
         ),
         Claim(
             "S5 cannot write entries of term 1. S3 had already voted for S1. "
             "S5 tries again in term 2 with an empty log, and loses.",
             "l1: n1 B1 | f1: n1 B1 | f2: n1 B1 no | f2: yes | c2: yes",
-            "S3 refuses to vote for S5. Ben gets his ticket for seat 14. S3 refuses to vote for S5.",
+            [S3.voted_already(candidate="S5"), TICKET, REFUSAL],
         ),
         Claim(
             "S3 votes twice, so S5 also writes two entries in term 1. With those, it wins term 2.",
             "l1: n1 B1 | f1: n1 B1 | f2: n1 B1 n2 C2 yes | f2: n1 N1 n2 C2 yes | l2: n1 N1 n2 C2 yes",
-            "S3 votes a second time in term 1. S5 becomes the leader. Ben gets his ticket for seat 14. "
-            "S5 becomes the leader.",
+            [S3.votes_twice(term=1), S5.leads_by_second_votes(), TICKET, S5.leads()],
         ),
     ),
     "later-term": (
@@ -157,19 +159,19 @@ CLAIMS = {
             "Ben has his ticket, and S1 now leads term 3. "
             "A message with only its new no-op, entry 4, is on its way to S5.",
             "l3: n1 n2 B2 n3 | f3: n1 n2 B2 | f2: n1 n2 B2 | f3: n1 | f3: n1 N1 N1",
-            "Ben gets his ticket for seat 14.",
+            [TICKET],
         ),
         Claim(
             "S5 refuses the no-op, and then loses the election. "
             "Its entry 3 is from term 1, but the leader’s is from term 2: Ben’s order.",
             "l3: n1 n2 B2 n3 | f3: n1 n2 B2 | f4: n1 n2 B2 no | f4: n1 yes | c4: n1 N1 N1 yes",
-            "S5 refuses S1’s message. S3 refuses to vote for S5.",
+            [S5.other_term(message="S1's message"), REFUSAL],
         ),
         Claim(
             "S5 takes the no-op of term 3 without Ben’s order, and S3 votes for that log.",
             "l3: n1 n2 B2 n3 | f3: n1 n2 B2 | f4: n1 n2 B2 n3 n4 C4 yes | f4: n1 N1 N1 n3 n4 C4 yes | "
             "l4: n1 N1 N1 n3 n4 C4 yes",
-            "S5 stores an empty entry. S3 votes for S5.",
+            [S5.stores_from(stored="an empty entry"), VOTE],
         ),
     ),
     "old-order": (
@@ -177,18 +179,18 @@ CLAIMS = {
             "Ben has been waiting since term 1. S5 led term 2 without his order. "
             "Now S1 leads term 3, and is sending the order to S3.",
             "l3: n1 B1 n3 | f3: n1 B1 | f3: n1 | f2: n1 | f3: n1 n2 C2",
-            "Ben orders seat 14 at S1. S5 becomes the leader. S1 becomes the leader.",
+            [S1.client_asks(words="Ben orders seat 14"), S5.leads(), S1.leads()],
         ),
         Claim(
             "S5 wins, but Ben gets no ticket. Three copies from term 1 did not commit the order. "
             "S1 needed a majority for its no-op of term 3.",
             "l3: n1 B1 n3 | f3: n1 B1 | f4: n1 n2 C2 n4 yes | f4: n1 n2 C2 n4 yes | l4: n1 n2 C2 n4 yes",
-            "S3 stores Ben’s order. S3 votes for S5.",
+            [COPY, VOTE],
         ),
         Claim(
             "S1 commits the order from term 1 by counting its copies. S5 still wins with its log from term 2.",
             "l3: n1 B1 n3 | f3: n1 B1 | f4: n1 n2 C2 n4 yes | f4: n1 n2 C2 n4 yes | l4: n1 n2 C2 n4 yes",
-            "S3 stores Ben’s order. Ben gets his ticket for seat 14. S3 votes for S5.",
+            [COPY, TICKET, VOTE],
         ),
     ),
 }
@@ -220,7 +222,7 @@ def test_each_caption_describes_its_run(name):
     for claim, caption, steps in zip(CLAIMS[name], [*captions, trick.harm], parts, strict=True):
         assert (caption, spelled(steps[-1])) == (claim.caption, claim.servers)
         remaining = (step.sentence.headline for step in steps)
-        assert [headline for headline in re.findall(r"\S[^.]*\.", claim.steps) if headline not in remaining] == []
+        assert [told for told in claim.steps if told.headline not in remaining] == []
 
 
 @each_trick

@@ -5,6 +5,7 @@ import pytest
 from course import answer_cells
 from course.wrong import WRONG
 from raft_lab.course.lessons.graded import GRADED
+from sim.told import S1
 
 
 def verdict(name: str, written: str):
@@ -63,7 +64,7 @@ def test_a_command_that_was_sent_again_is_called_so():
 @pytest.mark.slow
 def test_of_a_read_that_nobody_was_asked_for_it_is_not_said_that_the_leader_is_its_own_quorum():
     [sentence] = verdict("answer-reads", WRONG["answer-reads"]["at once (53)"]).counterexample.sentences()
-    assert "S1 answers a read at once, without asking the others whether it is still the leader." in sentence
+    assert S1.reads_unasked().text in sentence
 
 
 @pytest.mark.slow

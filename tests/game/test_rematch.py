@@ -6,6 +6,7 @@ import pytest
 
 from raft_lab import Shop, without
 from raft_lab.game import LEVELS, MoveRefused, Play, Rematch
+from sim.told import S1, S2, S3, kinds
 
 pytestmark = pytest.mark.slow
 
@@ -15,27 +16,31 @@ def rematch_of(number):
 
 
 @pytest.mark.parametrize(
-    ("number", "move", "words"),
+    ("number", "move", "told"),
     [
-        (2, "Noor to S1", "first asks the others"),
-        (3, "timer S2", "S1 refuses to vote for S2"),
-        (4, "restart S2", "vote and log are safe on disk"),
-        (5, "timer S1", "steps down"),
-        (6, "S1 dismisses S3", "the previous change is not committed"),
-        (8, "timer S1", "S2 refuses to vote for S1"),
-        (9, "timer S3", "S1 refuses S3's append request"),
-        (10, "timer S3", "has already voted for S2"),
-        (11, "restart S1", "vote and log are safe on disk"),
-        (12, "Noor to S3", "it must commit an entry of its own term"),
-        (13, "late S2", "already has all entries"),
-        (14, "timer S1 pause 6", "cannot commit entry 2 yet"),
-        (15, "S2 dismisses S1", "has not committed an entry of its own term"),
+        (2, "Noor to S1", S1.takes_read()),
+        (3, "timer S2", S1.log_is_newer(candidate="S2")),
+        (4, "restart S2", S2.crashes()),
+        (5, "timer S1", S1.steps_down()),
+        (6, "S1 dismisses S3", S1.refuses_reconfigure(reason="the previous change is not committed yet")),
+        (8, "timer S1", S2.log_is_newer(candidate="S1")),
+        (9, "timer S3", S1.other_term(what=S3.message("AppendEntries"))),
+        (10, "timer S3", S1.voted_already(other="S2")),
+        (11, "restart S1", S1.crashes()),
+        (12, "Noor to S3", S3.takes_read_early()),
+        (13, "late S2", S2.has_already()),
+        (14, "timer S1 pause 6", S1.majority_of_old_term(index=2)),
+        (
+            15,
+            "S2 dismisses S1",
+            S2.refuses_reconfigure(reason="the leader has not committed an entry of its own term yet"),
+        ),
     ],
 )
-def test_the_turning_point_is_the_step_at_which_the_rule_acts(number, move, words):
+def test_the_turning_point_is_the_step_at_which_the_rule_acts(number, move, told):
     rematch = rematch_of(number)
     assert str(rematch.moves[rematch.turning_point.move].choice) == move
-    assert words in str(rematch.turning_point.step.sentence)
+    assert told.is_in(rematch.turning_point.step.sentence)
 
 
 def test_raft_differs_from_a_primary_when_it_keeps_ben_waiting():
@@ -71,9 +76,8 @@ def test_a_pause_is_left_out_if_the_rule_ends_the_messages_before_it():
 
 def test_a_leader_without_the_rule_is_not_said_to_wait_for_its_first_commit():
     attempt = Play(LEVELS[12], LEVELS[12].solution)
-    waits = "it must commit an entry of its own term"
-    assert waits not in str(attempt.made[-1].steps[0].sentence)
-    assert waits in str(Rematch(attempt).play.made[-1].steps[0].sentence)
+    assert "takes_read_early" not in kinds(attempt.made[-1].steps[0].sentence)
+    assert "takes_read_early" in kinds(Rematch(attempt).play.made[-1].steps[0].sentence)
 
 
 def test_a_level_whose_prepared_moves_need_the_flaw_says_why_it_has_no_rematch():

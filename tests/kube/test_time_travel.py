@@ -15,6 +15,7 @@ from raft_lab.kv import KVServer
 from raft_lab.sim.actions import Instruct
 from raft_lab.sim.narration.narrator import narrate
 from sim.explanation_facts import is_true
+from sim.told import CLUSTER
 
 LEASE = ("leases", "default", "demo")
 
@@ -121,9 +122,10 @@ def test_each_election_of_a_cluster_has_its_own_code() -> None:
     second = Electors(first.cluster, election="other")
     first.start("a")
     second.start("b")
-    assert [line[:19] for line in second.code().splitlines()] == ["# A user acts on th", "electors.start('b')"]
+    starts_a, starts_b = (CLUSTER.acts_on_pods(call=f"start({pod!r})").text for pod in "ab")
+    assert second.code().splitlines() == [f"# {starts_a}", "electors.start('b')"]
     assert first.code().splitlines()[1] == "electors.start('a')"
-    assert repr(first.branches[0]).startswith("<Branch until 0.00 s, after A user acts on the pods")
+    assert repr(first.branches[0]) == f"<Branch until 0.00 s, after {starts_b} at 0.00 s>"
 
 
 def test_a_command_by_hand_does_not_disturb_pods() -> None:
@@ -144,15 +146,15 @@ def test_the_lab_of_the_servers_says_what_users_asked_of_clients_and_pods() -> N
     asked = [step for step in electors.cluster.history if isinstance(step.action, Instruct)]
 
     assert [str(step.sentence) for step in asked[2:]] == [
-        "A user acts on the pods: pause('a', 3).",
-        "Client kubectl asks for “put x 1”.",
-        "Client kubectl asks for “lease grant 5”.",
-        "Client kubectl2 starts a program.",
-        "Client kubectl2 stops its program.",
-        "A client starts “watch x”.",
-        "A user acts on the pods: stop('a').",
+        CLUSTER.acts_on_pods(call="pause('a', 3)").text,
+        CLUSTER.asks_to_run(client="kubectl", request="put x 1").text,
+        CLUSTER.asks_to_run(client="kubectl", request="lease grant 5").text,
+        CLUSTER.starts_program(client="kubectl2").text,
+        CLUSTER.asks_to_stop(client="kubectl2").text,
+        CLUSTER.asks_to_watch(request="watch x").text,
+        CLUSTER.acts_on_pods(call="stop('a')").text,
     ]
-    assert "# Client kubectl asks for “put x 1”." in electors.code().splitlines()
+    assert f"# {asked[3].sentence}" in electors.code().splitlines()
     for step in asked:
         assert step.parent is not None
         facts = narrate(step.parent.world, step.action, step.transition).facts

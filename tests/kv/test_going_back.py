@@ -12,6 +12,7 @@ from raft_lab.kv import KV, KVServer, etcd
 from raft_lab.kv.clients.clients import Clients, clients_of
 from raft_lab.kv.clients.process import Pause, Program, one_request
 from raft_lab.kv.protocol.requests import Compare, CompareResult, CompareTarget, Put, Range, Txn, WatchCreate
+from sim.told import About
 
 
 def counting(key: str, times: int, *pauses: int, unit: int = 1) -> Program:
@@ -67,7 +68,8 @@ def test_a_client_whose_request_is_under_way_asks_another_server_when_the_leader
     cluster.run_until(leader=True)
     store = KV(cluster)
     store.put("x", "1")
-    sent = next(step for step in cluster.history if 'appends the command "put x 1"' in str(step))
+    appends = About(cluster.leader).appends_command(op="put x 1")
+    sent = next(step for step in cluster.history if appends.is_in(step.sentence))
 
     cluster.goto(sent)
     cluster.crash(cluster.leader)

@@ -8,6 +8,7 @@ import pytest
 from lessons.cells import LESSONS, TOUR, code_cells, with_its_scenes
 from lessons.stills import KEY, fingerprints
 from raft_lab.course.scenes import tour
+from sim.told import S3
 
 pytestmark = pytest.mark.slow
 
@@ -62,7 +63,7 @@ def test_the_caption_says_that_a_refusing_follower_lacks_the_order():
     lab = tour.try_rule(lambda leader, own: leader > own)
     for number in range(2):
         lab._session.receive({"do": "move", "number": number})
-    assert "S3 does not store entry 4" in str(lab.cluster.now)
+    assert S3.does_not_store(index=4).is_in(lab.cluster.now.sentence)
 
 
 def test_a_line_without_return_gets_a_message():

@@ -17,6 +17,7 @@ from raft_lab import Cluster, check_linearizable, fuzz, program
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.programs.level_mixes import LEVELS
 from raft_lab.tools.programs.levels import RUNS, attempt
+from sim.told import S1, S2, S3, S4, S5
 
 SKELETONS = Path(__file__).parents[2] / "lessons" / "skeletons"
 QUICK = ("votes-twice", "no-timer-reset", "candidate-gives-up", "always-truncates", "commits-old-terms", "forgets-vote")
@@ -142,7 +143,7 @@ def test_commands_may_have_any_form(without_scenarios, changed, command):
 def test_a_restart_is_described_by_what_the_program_has_kept(python):
     told = str(attempt(program(*python, "forgets-term"), LEVELS[2]))
     assert "restarts as a follower in term 0" in told
-    assert "safe on disk" not in told
+    assert not any(server.crashes().text in told for server in (S1, S2, S3, S4, S5))
 
 
 @pytest.mark.nightly

@@ -10,6 +10,7 @@ from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.sim.narration.captions.choice import MAX_HEADLINE_CHARS, MAX_REASON_CHARS
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.tools.programs.levels import LEVELS
+from sim.told import S2
 
 pytestmark = pytest.mark.slow
 
@@ -36,8 +37,9 @@ def split_vote(server):
 
 def test_a_program_that_sends_no_answer_gets_no_reason(changed):
     sentence = split_vote(changed(VOTES, "pass")).now.sentence
-    assert sentence.text == "S3 receives S2's vote request for term 1. S3 sends no answer."
-    assert (sentence.headline, sentence.reason) == ("S3 sends no answer.", "S3 receives S2’s vote request for term 1.")
+    receives = f"S3 receives {S2.message('RequestVoteOfEmptyLog')} for term 1."
+    assert sentence.text == f"{receives} S3 sends no answer."
+    assert (sentence.headline, sentence.reason) == ("S3 sends no answer.", receives.replace("'", "’"))
 
 
 def test_a_refusal_stands_beside_the_vote_that_was_given(python):

@@ -15,6 +15,7 @@ from unseen_mistakes import (
 )
 
 from raft_lab import Cluster, Paxos, fuzz
+from sim.told import S1, S2
 
 BEN = "set seat14 Ben"
 CLEO = "set seat15 Cleo"
@@ -157,16 +158,16 @@ def test_a_leader_that_forgets_its_log_is_said_to_delete_it_and_to_append_a_noop
     cluster.deliver("S3", "S1")
     elect(cluster, "S1", voter="S2")
 
-    [election] = (str(step.sentence) for step in cluster.history if "becomes leader of term 4" in str(step.sentence))
-    assert "deletes its old entry 2" in election
-    assert "appends an empty entry" in election
+    [election] = (step.sentence for step in cluster.history if S1.leads(term=4).is_in(step.sentence))
+    assert S1.deletes(entries="entry 2").is_in(election)
+    assert S1.appends_noop().is_in(election)
 
 
 def test_a_restart_that_forgets_the_term_names_only_the_term_in_which_the_server_comes_back():
     cluster = Cluster(3, server=ForgetsItsPromise)
     cluster.timeout("S2")
     cluster.crash("S2")
-    assert str(cluster.restart("S2").sentence) == "S2 restarts as a follower in term 0, with no entries in its log."
+    assert str(cluster.restart("S2").sentence) == S2.restarts(role="follower", term=0, log="no entries").text
 
 
 # For each mistake: one of the default seeds that finds it, and the promise that this run breaks.

@@ -14,6 +14,7 @@ from raft_lab import Cluster
 from raft_lab.sim import scenarios
 from raft_lab.view.lab import Lab, requests
 from raft_lab.view.lab.encoding import frames
+from sim.told import S2
 from view.lab_page import LabPage
 
 pytestmark = pytest.mark.browser
@@ -413,7 +414,7 @@ def test_an_act_on_a_foretold_step_that_did_not_happen_is_done_at_the_present_st
     [act] = lab.sent("act")
     assert act["at"] == 1
     kernel._receive(None, act, [])
-    assert str(cluster.now).startswith("step 1: S2 crashes.")
+    assert str(cluster.now).startswith(f"step 1: {S2.crashes().text}")
     assert cluster.now.parent is cluster.tape[0]
 
 

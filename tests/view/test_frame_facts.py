@@ -17,6 +17,7 @@ from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding import frames
+from sim.told import S1
 from view.random_runs import random_runs
 from view.test_lab import merged
 
@@ -423,7 +424,7 @@ def test_a_rule_that_is_off_is_not_the_reason_for_waiting(server, why, blames_th
     cluster = figure_8.with_five_servers(server)
     cluster.step(4)  # S3 confirms Ben's order. S2 has it, too, but has not told S1 so in this term
     assert frames.frame(cluster.now)["clients"]["Ben"]["copies"]["why"] == why
-    assert ("Raft does not let" in cluster.now.sentence.reason) == blames_the_rule
+    assert (cluster.now.sentence.reason == S1.majority_of_old_term(index=2).reason) == blames_the_rule
 
 
 def test_a_crashed_server_shows_what_it_knew_to_be_committed():

@@ -17,6 +17,7 @@ from raft_lab.sim.invariants.alarms import ALARMS
 from raft_lab.sim.tape import Violation
 from raft_lab.view.lab.encoding import frames
 from raft_lab.view.lab.story.disasters import _TEXTS, _of_violation
+from sim.caption_reading import readings
 from view.test_frame_clients import RAFT_PROGRAM, led, shown
 from view.test_lab import merged
 
@@ -137,8 +138,9 @@ def test_a_client_of_one_member_keeps_its_name_and_stays_at_that_member():
         if frame["clients"]["kv"]["answer"] == "OK":
             assert frame["servers"]["S2"]["last_applied"] == 2
     assert shown(cluster)["clients"]["kv"]["state"] == "served"
-    captions = [f"{step.sentence.headline} {step.sentence.reason}" for step in cluster.history[first:]]
-    assert not any("A client" in words or "answers the client" in words for words in captions)
+    for step in cluster.history[first:]:  # no caption says that the leader itself talks to the client
+        assert not readings(step.sentence, "headline", "appends_command: appends_command:opens_session takes_read:")
+        assert not any("answer" in gaps for gaps in readings(step.sentence, "reason", "commits"))
 
 
 def test_a_client_of_etcd_does_not_wait_after_its_deadline():

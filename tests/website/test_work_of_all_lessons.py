@@ -13,6 +13,7 @@ from raft_lab.course.progress.answers import memory
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.website.content.cells import cell_on_page
 from raft_lab.tools.website.recording import CANNOT_RUN
+from sim.told import S1, S3
 from website import live
 from website.reader import PATIENCE_MS, Bench, download, expect_to_see, points_graded, points_shown, solve
 
@@ -102,13 +103,13 @@ def test_a_puzzle_that_is_solved_by_clicks_counts_after_a_reload(open_page, tmp_
         lab.get_by_role("button", name="Next event", exact=True).click()
         expect_to_see(page, "l3-behind-puzzle", result)
 
-    choose("S3", "Crash", "S3 crashes.")
+    choose("S3", "Crash", S3.crashes().headline)
     lab.get_by_role("button", name="Ben wants seat 14").press("Enter")
     lab.get_by_role("menuitem", name="Order seat 14 at S1").click()
     expect_to_see(page, "l3-behind-puzzle", "after 2 of 10 actions")
     wait_until("Ben gets his ticket")
-    choose("S1", "Compact", "S1 takes a snapshot.")
-    choose("S3", "Restart", "S3 restarts.")
+    choose("S1", "Compact", S1.compacts().headline)
+    choose("S3", "Restart", S3.restarts().headline)
     wait_until("“Download my work” includes your solution.")
     page.reload()
 
