@@ -35,3 +35,20 @@ jobs:
         run: >-
           .venv/bin/python -m pytest --nightly tests/raft tests/lessons/test_notebooks.py
           tests/grading/test_sandbox.py
+
+  wine:
+    runs-on: ubuntu-24.04
+    container: debian:12 # .ci/wine fills the gaps of its Wine 8
+    timeout-minutes: 120
+    env:
+      RAFT_LAB_WINE: /tmp/wine
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates git wine wine64
+      - uses: actions/checkout@v7
+      - run: git config --global --add safe.directory '*' # the checkout belongs to a user outside the container
+      - uses: mamba-org/setup-micromamba@v3
+      - run: bash .ci/wine
+      - name: The lessons and commands that the quick suite leaves out
+        run: >-
+          $RAFT_LAB_WINE/run .venv/Scripts/python.exe -m pytest --suite rest --nightly
+          tests/lessons/test_notebooks.py::test_a_lesson_runs_without_errors tests/cli/test_code_page.py

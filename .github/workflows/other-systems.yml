@@ -28,16 +28,12 @@ jobs:
           python-version: ${{ matrix.python }}
       - name: The README's first command
         run: python raft_lab lessons --help
-      - run: python -m pip install -e ".[test]"
-      - run: python -m mypy
-      - name: Commands, runs, lessons, labs and served clusters
-        run: >-
-          python -m pytest -n 2 -m "not external"
-          tests/cli/test_cli.py tests/base tests/test_packaging.py tests/sim tests/lessons tests/view/test_lab.py
-          tests/browser/test_lab.py tests/cli/test_command.py
+      - name: The README's test command
+        run: python raft_lab test
+      # The quick suite leaves out these two, and no run on Linux can replace them.
       - name: Commands that users paste into the shells of Windows
         if: runner.os == 'Windows'
-        run: python -m pytest -m external tests/base/test_terminal.py
-      - name: Grading
+        run: python raft_lab test --suite rest tests/base/test_terminal.py
+      - name: The grader's sandbox on macOS
         if: runner.os == 'macOS'
-        run: python -m pytest -n 2 tests/grading/test_sandbox.py tests/grading/test_grade.py
+        run: python raft_lab test --suite rest tests/grading/test_sandbox.py tests/grading/test_grade.py
