@@ -22,7 +22,7 @@ PACKAGE = ROOT / "raft_lab"
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 EXTRAS = PROJECT["optional-dependencies"]
 
-PACKAGE_OF_MODULE = {"google": "protobuf", "grpc": "grpcio", "rpds": "rpds-py", "yaml": "pyyaml"}
+PACKAGE_OF_MODULE = {"google": "protobuf", "grpc": "grpcio", "rpds": "rpds-py", "yaml": "pyyaml", "zmq": "pyzmq"}
 USERS_OF_EXTRA = {
     "cluster": ("tools/grading/workers.py",),
     "serve": ("tools/serve/", "kv/protocol/", "kv/remote/", "kube/api/patches.py"),

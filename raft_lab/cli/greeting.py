@@ -22,16 +22,28 @@ def _load_jupyter_server_extension(server: Any) -> None:
         return
 
     def is_news(record: logging.LogRecord) -> bool:
-        """Jupyter's own paragraph of addresses counts as critical, so no level hides it."""
+        """Jupyter's paragraph of addresses and an ordinary stop count as critical, so no level hides them."""
+        if record.funcName in ("launch_browser", "_signal_stop"):
+            return False
         return record.levelno < logging.CRITICAL or server.local_url not in record.getMessage()
 
     server.log.addFilter(is_news)
-    server.io_loop.add_callback(_greet, server)
+    _encrypt_connections(server.kernel_manager)
+    server.io_loop.call_later(0, _greet, server)  # after the callback that opens the port, which can fail
+
+
+def _encrypt_connections(kernels: Any) -> None:
+    """Use encryption if Jupyter offers it, and the user has not decided. Otherwise, each kernel prints a warning."""
+    import zmq
+
+    is_decided = "transport_encryption" in str(kernels.config)
+    if kernels.has_trait("transport_encryption") and zmq.has("curve") and not is_decided:
+        kernels.transport_encryption = "auto"
 
 
 def _greet(server: Any) -> None:
-    say(f"JupyterLab is at {server.public_url}")
-    keys = "Ctrl-C" if os.name == "nt" else "Ctrl-C twice"
+    say(f"If no browser opens, go to {server.public_url}")
+    keys = "Ctrl-C" if os.name == "nt" else "Ctrl-C twice in a row"
     say(f"Leave this terminal open. To stop, press {keys}.")
     # Warnings at the start are about settings, such as a missing password. Later ones are about ordinary requests.
     server.log_level = logging.ERROR

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from .failures import explanation
-from .installers import TESTED_VERSIONS, Installers
+from .installers import TESTED_VERSIONS, UNFINISHED, Installers
 from .start import OLDEST_PYTHON, python_in
 from .steps import StepFailed, Steps, say
 
@@ -28,7 +28,6 @@ WARM_UP = "import plotly.express, raft_lab; raft_lab.styled(plotly.express.strip
 """Python compiles a module when it is first imported. For pandas and plotly, that takes seconds."""
 
 _RECORD = ".venv/raft_lab.txt"
-_UNFINISHED = ".venv/raft_lab.unfinished"
 _LOCK = ".venv.lock"
 
 
@@ -40,17 +39,26 @@ def installed(checkout: Path, extra: str = "serve") -> str:
     try:
         with _one_at_a_time(checkout):
             if not _is_up_to_date(checkout, extra):  # another terminal may have done it
-                _install(checkout, extra)
+                _install(checkout, _with_unfinished(checkout, extra))
     except (StepFailed, OSError) as failure:
         if not _has_worked_before(checkout, extra):
             sys.exit(explanation(str(failure), "raft_lab could not be installed."))
         say(explanation(str(failure), "The packages could not be updated."))
-        say("For now, raft_lab starts with the packages that you have.\n")
+        say("That can wait: for now, raft_lab tries the packages that you have.\n")
     return python
 
 
 def _is_up_to_date(checkout: Path, extra: str) -> bool:
+    if (checkout / ".venv" / UNFINISHED).exists():
+        return False
     return _recorded(checkout) in [_record_of(checkout, sufficient) for sufficient in _extras_including(extra)]
+
+
+def _with_unfinished(checkout: Path, extra: str) -> str:
+    """Return the extra to install. If the installation of a larger one was interrupted, that one needs the repair."""
+    mark = checkout / ".venv" / UNFINISHED
+    interrupted = mark.read_text(encoding="utf-8") if mark.exists() else ""
+    return interrupted if interrupted in _extras_including(extra) else extra
 
 
 def _has_worked_before(checkout: Path, extra: str) -> bool:
@@ -80,12 +88,18 @@ def _record_of(checkout: Path, extra: str) -> str:
 
 
 def _install(checkout: Path, extra: str) -> None:
-    folder = checkout / ".venv"
     say(f"Installing {EXTRAS[extra]} into the folder .venv.")
     steps = Steps(checkout)
     if _is_usable(checkout, steps):
         _fill(checkout, extra, steps)
-        return
+    else:
+        _create_and_fill(checkout, extra, steps)
+    if extra == "serve":
+        steps.succeeds("Preparing tables and charts", [python_in(checkout / ".venv"), "-P", "-c", WARM_UP])
+
+
+def _create_and_fill(checkout: Path, extra: str, steps: Steps) -> None:
+    folder = checkout / ".venv"
     try:
         steps.run("Creating the folder", [sys.executable, "-m", "venv", "--clear", "--without-pip", str(folder)])
         _fill(checkout, extra, steps)
@@ -109,14 +123,8 @@ def _is_usable(checkout: Path, steps: Steps) -> bool:
 
 def _fill(checkout: Path, extra: str, steps: Steps) -> None:
     """Install the packages into an environment that exists, and record that."""
-    unfinished = checkout / _UNFINISHED
-    was_interrupted = unfinished.exists()  # then a package may count as installed, but lack some of its files
-    unfinished.touch()
-    Installers(checkout / ".venv", steps).install(extra, reinstall=was_interrupted)
+    Installers(checkout / ".venv", extra, steps).install()
     _make_path_file_relative(checkout)
-    unfinished.unlink()
-    if extra == "serve":
-        steps.succeeds("Preparing tables and charts", [python_in(checkout / ".venv"), "-P", "-c", WARM_UP])
     (checkout / _RECORD).write_text(_record_of(checkout, extra), encoding="utf-8")
 
 

@@ -8,17 +8,20 @@ import shutil
 import sys
 from pathlib import Path
 
-from .failures import Cause, cause_of
-from .pip_settings import options_for_uv, read_settings, uses_an_index, variables_for_uv
+from .failures import ABOUT_THE_INDEX, Cause, cause_of
+from .pip_settings import has_several_servers, options_for_uv, read_settings, uses_an_index, variables_for_uv
 from .start import python_in
 from .steps import StepFailed, Steps, say
 
 UV = "uv==0.14.0"
 TESTED_VERSIONS = "binder/requirements.txt"
 """Binder installs this list, and we keep to its versions. So new releases of other packages cannot break a course."""
+UNFINISHED = "raft_lab.unfinished"
+"""While this file is in the environment, the packages of the extra that it names may be damaged."""
 
 _LEFT_OUT = "raft_lab/first_command/left-out.txt"
-_ONLY_WHEELS = ("--only-binary=:all:", "--no-binary=raft_lab")
+_ONLY_WHEELS = ("--only-binary=:all:", "--no-binary=raft_lab", "--no-binary=etcd3", "--no-binary=pysyncobj")
+"""The slower tests use the last two. They have no wheels, but are pure Python."""
 _PIP_INSTALL = ("-m", "pip", "install", "--disable-pip-version-check", "--no-user", "--no-compile")
 """Python compiles the few modules that are used. Compiling all of them would double the wait."""
 _LISTING = {"PIP_QUIET": "0"}  # a quiet pip would list no settings
@@ -29,22 +32,20 @@ _TESTS_NEED_X64 = (
 
 
 class Installers:
-    """uv and pip, for one virtual environment."""
+    """uv and pip, for one virtual environment and one of our extras."""
 
-    def __init__(self, environment: Path, steps: Steps) -> None:
+    def __init__(self, environment: Path, extra: str, steps: Steps) -> None:
+        self._extra = extra
         self._environment = environment
         self._python = python_in(environment)
         self._steps = steps
         self._settings: dict[str, str] = {}
-        self._uv = shutil.which("uv")
+        self._own_uv = shutil.which("uv")
+        self._uv: str | None = None
 
-    def install(self, extra: str, reinstall: bool) -> None:
-        """Install the checkout with an extra, in the tested versions if possible. Raise `StepFailed` if that fails."""
-        arguments = ["-e", self._requirement(extra)]
-        if extra != "test":  # some tools of that extra come only as source
-            arguments += _ONLY_WHEELS
-        if reinstall:
-            arguments.append("--force-reinstall")
+    def install(self) -> None:
+        """Install the checkout and its extra, in the tested versions if possible. Raise `StepFailed` if that fails."""
+        arguments = ["-e", self._requirement(), *_ONLY_WHEELS]
         self._prepare()
         try:
             self._try_each_way([*arguments, "--constraint", TESTED_VERSIONS])
@@ -54,30 +55,30 @@ class Installers:
             self._try_each_way(arguments)
             say("The tested versions of some packages were not available, so you have others. They usually work, too.")
 
-    def _requirement(self, extra: str) -> str:
+    def _requirement(self) -> str:
         """Return what to install. The path is relative, because uv would misread a "#" in it."""
         say_platform = "import sysconfig; print(sysconfig.get_platform())"
         if "win-arm64" not in self._steps.run("Checking Python", [self._python, "-c", say_platform]):
-            return f".[{extra}]"
-        if extra != "serve":
+            return f".[{self._extra}]"
+        if self._extra != "serve":
             sys.exit(_TESTS_NEED_X64)
         return "."
 
     def _prepare(self) -> None:
         """Read pip's settings, and get uv. If that fails, either of the two installers is enough."""
         with contextlib.suppress(StepFailed):
-            python = self._python_with_pip()
-            listing = self._steps.run("Reading pip's settings", [python, "-m", "pip", "config", "list"], _LISTING)
-            self._settings = read_settings(listing)
-            self._uv = self._uv or self._fetch_uv(python)
+            for python in self._pythons_with_pip():  # each can have a file of settings in its own folder
+                listing = self._steps.run("Reading pip's settings", [python, "-m", "pip", "config", "list"], _LISTING)
+                self._settings |= read_settings(listing)
+            if not has_several_servers(self._settings):  # if one of them is down, pip goes on, but uv waits and fails
+                self._uv = self._own_uv or self._fetch_uv(python)
 
-    def _python_with_pip(self) -> str:
-        """Return any Python that has pip. To give the environment its own takes several seconds."""
-        for python in (self._python, sys.executable):
-            if self._has_pip(python):
-                return python
+    def _pythons_with_pip(self) -> list[str]:
+        """Return at least one Python that has pip. To give the environment its own takes several seconds."""
+        if pythons := list(filter(self._has_pip, [sys.executable, self._python])):
+            return pythons
         self._add_pip()
-        return self._python
+        return [self._python]
 
     def _has_pip(self, python: str) -> bool:
         return self._steps.succeeds("Looking for pip", [python, "-c", "import pip.__main__"])
@@ -98,42 +99,49 @@ class Installers:
         if "find-links" in self._settings and uses_an_index(self._settings):
             # If a folder has all wheels, do not ask an index. Without a network, that takes seconds for each package.
             with contextlib.suppress(StepFailed):
-                install = self._with_uv if self._uv else self._with_pip
-                return install([*arguments, "--no-index"])
+                if self._uv:
+                    return self._with_uv(self._uv, arguments, self._settings | {"no-index": "yes"})
+                return self._with_pip([*arguments, "--no-index"])
         if self._uv:
-            try:
-                return self._with_uv(arguments)
-            except StepFailed:
-                if not self._can_have_pip():
-                    raise
-        return self._with_pip(arguments)
+            with contextlib.suppress(StepFailed):
+                return self._with_uv(self._uv, arguments, self._settings)
+        try:
+            return self._with_pip(arguments)
+        except StepFailed as failure:
+            if self._own_uv and cause_of(str(failure)) is Cause.NO_PIP:
+                return self._with_uv(self._own_uv, arguments, self._settings)
+            if self._own_uv and self._settings and cause_of(str(failure)) in ABOUT_THE_INDEX:
+                with contextlib.suppress(StepFailed):  # pip's settings may be outdated, and those of uv right
+                    return self._with_uv(self._own_uv, arguments, {})
+            raise
 
-    def _can_have_pip(self) -> bool:
-        """Debian and Ubuntu have `ensurepip` only in the package python3-venv."""
-        has_ensurepip = self._steps.succeeds("Looking for pip", [self._python, "-c", "import ensurepip"])
-        return has_ensurepip or self._has_pip(self._python)
-
-    def _with_uv(self, arguments: list[str]) -> None:
-        command = [str(self._uv), "pip", "install", "--python", self._python, *options_for_uv(self._settings)]
-        variables = variables_for_uv(self._settings)
-        self._steps.run("Installing packages", [*command, "--override", _LEFT_OUT, *arguments], variables)
-        # `%pip` needs pip. A folder of wheels may lack it, and the lessons work without it.
-        if not self._has_pip(self._python):
-            sources = [argument for argument in arguments if argument == "--no-index"]
-            if not self._steps.succeeds("Setting up pip", [*command, *sources, "pip"], variables):
-                with contextlib.suppress(StepFailed):
-                    self._add_pip()
+    def _with_uv(self, uv: str, arguments: list[str], settings: dict[str, str]) -> None:
+        command = [uv, "pip", "install", "--python", self._python, *options_for_uv(settings)]
+        variables = variables_for_uv(settings)
+        self._change_packages("Installing packages", [*command, "--override", _LEFT_OUT, *arguments], variables)
+        if self._has_pip(self._python) or self._steps.succeeds("Setting up pip", [*command, "pip"], variables):
+            return
+        with contextlib.suppress(StepFailed):  # `%pip` needs it, but the lessons do not
+            self._add_pip()
 
     def _with_pip(self, arguments: list[str]) -> None:
         if not self._has_pip(self._python):
             self._add_pip()
         command = [self._python, *_PIP_INSTALL, *arguments]
+        self._change_packages("Installing packages with pip, which can take a few minutes", command, {})
+
+    def _change_packages(self, title: str, command: list[str], variables: dict[str, str]) -> None:
+        """Run an installer. If one stops halfway, a package can count as installed, and lack files. So leave a mark."""
+        unfinished = self._environment / UNFINISHED
+        was_whole = not unfinished.exists()
+        unfinished.write_text(self._extra, encoding="utf-8")
         try:
-            self._steps.run("Installing packages with pip, which can take a few minutes", command)
+            self._steps.run(title, command if was_whole else [*command, "--force-reinstall"], variables)
         except StepFailed as failure:
-            if cause_of(str(failure)) is not Cause.PASSWORD or not sys.stdin.isatty():
-                raise
-            self._steps.run_aloud(command)
+            if was_whole and cause_of(str(failure)) in (*ABOUT_THE_INDEX, Cause.NO_WHEEL, Cause.CONFLICT):
+                unfinished.unlink()  # it has not come as far as writing
+            raise
+        unfinished.unlink()
 
     def _may_other_versions_help(self, cause: Cause) -> bool:
         if cause is Cause.NETWORK:  # only if there is another source of packages

@@ -33,7 +33,7 @@ def main() -> int:
 
             command = prepared_command(CHECKOUT, sys.argv[1:])
     except KeyboardInterrupt:
-        sys.exit("The installation was interrupted. To go on, run the same command again.")
+        sys.exit("The installation was interrupted. To finish it, run the same command again.")
     if os.name == "posix":
         os.execv(command[0], command)  # noqa: S606  a Python that we have chosen
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the command

@@ -53,11 +53,6 @@ class Steps:
             return False
         return True
 
-    def run_aloud(self, command: Sequence[str]) -> None:
-        """Run a command that needs the terminal for its questions."""
-        if subprocess.call(command, cwd=self._folder, stdout=sys.stderr) != 0:  # noqa: S603  our own commands
-            raise StepFailed("")
-
     def _wait(self, title: str, process: subprocess.Popen[bytes]) -> None:
         shown = ""
         try:

@@ -35,6 +35,7 @@ class Checkout:
         self.failing = set()
         self.failure = StepFailed("Something has gone wrong.")
         self.platform = "linux-x86_64"
+        self.settings_of_pip = ""
         self.python_is_usable = True
         self.has_tested_versions = True
         (folder / "pyproject.toml").write_text("dependencies = []", encoding="utf-8")
@@ -49,7 +50,7 @@ class Checkout:
             self.install_packages(command)
         elif not self.python_is_usable or not Path(start.python_in(self.folder / ".venv")).exists():
             raise self.failure
-        return self.platform
+        return self.settings_of_pip if "config" in command else self.platform
 
     def create_environment(self):
         self.done.append("venv")
@@ -209,6 +210,24 @@ def test_other_versions_are_wheels_too(checkout):
     assert ["--only-binary=:all:" in command for command in checkout.installations] == [True, True, True]
 
 
+def test_with_two_indexes_pip_installs_because_one_of_them_may_be_silent(checkout):
+    checkout.has_uv, checkout.settings_of_pip = True, "global.extra-index-url='https://mirror/simple'"
+    assert checkout.install() == ["venv", "pip"]
+
+
+def test_if_pip_reaches_no_index_the_users_uv_may_know_one(checkout):
+    checkout.has_uv, checkout.settings_of_pip = True, "global.extra-index-url='https://mirror/simple'"
+    checkout.failing, checkout.failure = {"pip"}, StepFailed("Max retries exceeded")
+    assert checkout.install() == ["venv", "pip", "uv"]
+    assert "--force-reinstall" not in checkout.installations[-1]
+
+
+def test_pip_does_not_trust_what_uv_has_written_before_it_failed(checkout):
+    checkout.has_uv, checkout.failing = True, {"uv"}
+    checkout.install()
+    assert "--force-reinstall" in checkout.installations[-1]
+
+
 def test_a_full_disk_is_no_reason_for_other_versions(checkout):
     checkout.has_tested_versions, checkout.failure = False, StepFailed("[Errno 28] No space left on device")
     with pytest.raises(SystemExit, match="disk is full"):
@@ -221,7 +240,8 @@ def test_after_an_interruption_no_package_is_taken_for_whole(checkout):
     with pytest.raises(KeyboardInterrupt):
         checkout.install("quick-test")
     checkout.failing = set()
-    checkout.install("quick-test")
+    checkout.install()
+    assert checkout.requirement == ".[quick-test]"
     checkout.install("test")
     assert ["--force-reinstall" in command for command in checkout.installations] == [False, False, True, False]
 

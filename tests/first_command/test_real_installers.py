@@ -21,7 +21,7 @@ from raft_lab.first_command.installers import TESTED_VERSIONS, UV
 pytestmark = pytest.mark.external
 
 PACKAGE = Path(start.__file__).parents[1]
-PROJECT = '[build-system]\nrequires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n'
+PROJECT = '[build-system]\nrequires = ["hatchling"]\nbuild-backend = "backend"\nbackend-path = ["."]\n'
 BACKEND = """
 import shutil
 def build_editable(folder, *arguments, **options):
@@ -81,6 +81,7 @@ def wheels(tmp_path):
 
     folder = tmp_path / "wheels"
     write_wheel(folder / "uv", *UV.split("=="), program=find_uv_bin())
+    write_wheel(folder / "hatchling", "hatchling", "1")
     write_wheel(folder / "pip", "pip", "1")
     write_wheel(folder / "ticket", "ticket", "1")
     write_wheel(folder / "ticket", "ticket", "2")

@@ -15,7 +15,7 @@ from raft_lab.first_command import start
 from raft_lab.first_command.failures import Cause, cause_of, explanation
 from raft_lab.first_command.pip_settings import read_settings, variables_for_uv
 
-NOT_FOUND = "\nERROR: No matching distribution found for hatchling"
+NOT_FOUND = "\nERROR: No matching distribution found for pandas"
 
 
 @pytest.fixture
@@ -84,6 +84,8 @@ def test_a_mirror_for_uv_is_not_replaced(monkeypatch):
         (f"Retrying (Retry(total=0)) after connection broken by 'NewConnectionError'{NOT_FOUND}", Cause.NETWORK),
         (f"Retrying (Retry(total=0)) after connection broken by 'ProxyError'{NOT_FOUND}", Cause.PROXY),
         (f"Retrying (Retry(total=0)) [SSL: CERTIFICATE_VERIFY_FAILED]{NOT_FOUND}", Cause.CERTIFICATE),
+        ("ERROR: No matching distribution found for hatchling", Cause.NO_PACKAGES),
+        ("Retrying (Retry(total=0)) after OSError('Tunnel connection failed: 407')", Cause.PROXY),
         ("/a/.venv/bin/python: No module named ensurepip", Cause.NO_PIP),
         ("[Errno 13] Permission denied: '/a/.venv.lock'", Cause.ACCESS),
         ("Segmentation fault {core}", Cause.UNKNOWN),
