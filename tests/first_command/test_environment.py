@@ -150,9 +150,9 @@ def test_a_failed_first_installation_leaves_no_environment(checkout):
     assert checkout.install() == ["venv", "pip"]
 
 
-def test_a_later_failure_leaves_the_environment_that_worked(checkout):
+def test_a_later_failure_of_the_network_leaves_the_environment_that_worked(checkout):
     checkout.install()
-    checkout.failing = {"pip"}
+    checkout.failing, checkout.failure = {"pip"}, StepFailed("Max retries exceeded")
     with pytest.raises(SystemExit):
         checkout.install("quick-test")
     assert checkout.install() == []
