@@ -8,6 +8,7 @@ from browser.driver import Page, expect
 from browser.jupyter import Jupyter
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
+from sim.told import S1, S4, About
 
 pytestmark = pytest.mark.browser
 
@@ -45,7 +46,7 @@ def move_the_shop(lab: LabOnScreen) -> None:
         expect(lab.server(name)).to_be_visible()
     lab.press("Apply")
     expect(lab.root).to_contain_text("after 4 of 15 actions")
-    skip_to(lab, 1, "S1 commits the new configuration.")
+    skip_to(lab, 1, S1.commits(thing="the new configuration").headline)
 
     lab.press("Members…")
     for number in range(1, 7):
@@ -55,12 +56,12 @@ def move_the_shop(lab: LabOnScreen) -> None:
     skip_to(lab, 1, "Apply sends this change to S1")
     lab.press("Apply")
     expect(lab.root).to_contain_text("Old group")
-    skip_to(lab, 4, "S4 commits its empty entry.")
+    skip_to(lab, 4, S4.commits(thing="its empty entry").headline)
 
     for name in ("S1", "S2", "S3"):
         lab.server(name).click()
         lab.root.get_by_role("menuitem", name="Crash").click()
-        expect(lab.root).to_contain_text(f"{name} crashes.")
+        expect(lab.root).to_contain_text(About(name).crashes().headline)
     lab.root.get_by_role("button", name="Order", exact=True).click()
     expect(lab.root).to_contain_text("after 9 of 15 actions")
     skip_to(lab, 1, "Solved, with 9 of 15 actions")

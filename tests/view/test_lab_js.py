@@ -105,11 +105,12 @@ def test_next_is_what_step_does_also_where_someone_chose_it(lab: LabPage) -> Non
     start, due = cluster.now, cluster.schedule.next(cluster.world)
     assert due is not None
     cluster.read("S1", how="local", name="r1")
+    read = cluster.now
     lab.show(Recorded(cluster), cursor=start.id)
 
     assert lab.text(".rl-next-due") == "next: cluster.read('S1', how='local', name='r1')"
     lab.button("Step").click()
-    assert lab.text(".rl-sentence").startswith("S1 answers")
+    assert lab.text(".rl-sentence") == read.sentence.text
     assert lab.text(".rl-next-due").endswith(f" is lost, at {due[0] / 1000:.1f} ms")
 
 

@@ -11,6 +11,7 @@ from raft_lab.course.figure_8 import with_five_servers
 from raft_lab.kube import Electors
 from raft_lab.sim.saved import links
 from sim.hostile_links import HOSTILE
+from sim.told import S1
 from view.random_runs import run_for_a_link
 
 pytestmark = pytest.mark.browser
@@ -47,7 +48,7 @@ def problems(page):
 def test_the_address_is_the_run(open_page, server):
     server.gate.clear()
     page = open_page("play.html", permissions=["clipboard-read", "clipboard-write"])
-    page.get_by_text("Ben orders seat 14 at S1.").first.wait_for()  # without Python
+    page.get_by_text(S1.client_asks(words="Ben orders seat 14").headline).first.wait_for()  # without Python
     assert sum(size for _, size in server.sent) < 200_000
     first_link = copied_link(page)
 
@@ -110,7 +111,7 @@ def test_a_bad_link_gets_a_message_and_a_way_on(open_page):
     page.clock.run_for(31_000)
     page.get_by_text("This run takes too long to open").wait_for()
     page.get_by_role("link", name="Start with a new cluster").click()
-    page.get_by_text("Ben orders seat 14 at S1.").first.wait_for()
+    page.get_by_text(S1.client_asks(words="Ben orders seat 14").headline).first.wait_for()
     assert page.evaluate("document.documentElement.scrollWidth") == 390
 
 
