@@ -50,7 +50,7 @@ def claim(words_of_shop="", *, headline="", reason="", claims=CLAIMS, **gaps):
             words = f"{sentence.headline} | {sentence.reason}"
             return {match.groups() for match in compiled(words_of_shop).finditer(words)}
         in_headline = readings(sentence, "headline", headline) if headline else [{}]
-        in_reason = readings(sentence, "reason", reason) if reason else [{}]
+        in_reason = readings(sentence, "reason", reason) if reason and in_headline else [{}]
         found = set()
         for values in (below | above for above in in_headline for below in in_reason):
             matches = [gap in values and compiled(pattern).match(values[gap]) for gap, pattern in gaps.items()]

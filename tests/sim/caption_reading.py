@@ -1,7 +1,7 @@
 """Read a finished caption back into the values of its gaps, whatever its words are."""
 
 import re
-from functools import cache
+from functools import cache, lru_cache
 
 from raft_lab.sim.narration.captions.choice import leading_fact
 from sim.told import GAP, alternatives, with_curly_apostrophes
@@ -11,14 +11,14 @@ NAME = r"\w+(?:’s [\w -]+?)??"  # or, by mistake, the name of a message
 WITHIN_A_SENTENCE = r"(?:(?!\. ).)*?"
 
 
-def _pattern(template: str) -> re.Pattern[str]:
+def _pattern(template: str) -> str:
     first, *pieces = GAP.split(with_curly_apostrophes(template))
     pattern = re.escape(first)
     for gap, words in zip(pieces[::2], pieces[1::2], strict=True):
         value = NAME if gap in ("server", "dst", *SENDERS) else WITHIN_A_SENTENCE
         pattern += f"(?P={gap})" if f"(?P<{gap}>" in pattern else f"(?P<{gap}>{value})"
         pattern += re.escape(words)
-    return re.compile(rf"(?:.*[.!?] )??{pattern}")  # in a lasting condition, a reason begins with the step's headline
+    return pattern
 
 
 @cache
@@ -29,7 +29,8 @@ def _patterns(part: str, keys: str) -> list[re.Pattern[str]]:
         found = [template for condition, template in alternatives(kind, part) if not colon or condition == wanted]
         assert found, f"There is no {part} for {key}."
         templates += found
-    return [_pattern(template) for template in dict.fromkeys(templates)]
+    start = r"(?:.*[.!?] )??" if part == "reason" else ""  # in a lasting condition, the step's headline comes first
+    return [re.compile(start + _pattern(template)) for template in dict.fromkeys(templates)]
 
 
 def readings(sentence, part: str, keys: str) -> list[dict[str, str]]:
@@ -38,7 +39,11 @@ def readings(sentence, part: str, keys: str) -> list[dict[str, str]]:
     `keys` lists kinds of facts. "votes" means all of that kind's alternatives, "votes:has_empty_log" only those with
     this condition, and "votes:" only those without one.
     """
-    words = getattr(sentence, part)
+    return _readings(getattr(sentence, part), part, keys)
+
+
+@lru_cache(20_000)  # random runs repeat few captions many times
+def _readings(words: str, part: str, keys: str) -> list[dict[str, str]]:
     return [match.groupdict() for pattern in _patterns(part, keys) if (match := pattern.fullmatch(words))]
 
 

@@ -25,6 +25,7 @@ from sim.narration.prepared import (
 from sim.told import CLUSTER, S1, S2, About, kinds, opens
 
 ONE_MAJORITY, ONE_TICKET = S1.two_leaders_one_majority().headline, S1.two_leaders_one_ticket().headline
+WHO_WAITS = S1.two_leaders_one_majority(committed="“b”", other="S3", pending="“a”").reason
 NO_CONDITION = CLUSTER.wait(ms=1).headline
 
 
@@ -44,7 +45,6 @@ def two_leaders(old="1:a", new="2:b", *, old_commit=0, commit=None, copy=None, s
 
 
 def test_two_leaders_are_told_with_the_oldest_waiting_command_and_the_latest_committed_one():
-    reason = S1.two_leaders_one_majority(committed="“b”", other="S3", pending="“a”").reason
     for before in (
         two_leaders(),
         two_leaders(cuts="13 23"),
@@ -53,7 +53,7 @@ def test_two_leaders_are_told_with_the_oldest_waiting_command_and_the_latest_com
         two_leaders("1:- " * 19 + "1:a"),
         two_leaders("1:x 1:a", "1:x 2:b 2:-", old_commit=1, snapshot=1),
     ):
-        assert caption(waiting(before)) == f"{ONE_MAJORITY} | {reason}"
+        assert caption(waiting(before)) == f"{ONE_MAJORITY} | {WHO_WAITS}"
     flexible = two_leaders(server=with_quorums(Server, elect=2, commit=2))
     assert waiting(flexible).headline == S1.two_leaders_one_quorum().headline
 
@@ -140,10 +140,7 @@ def test_a_routine_step_tells_a_condition_that_it_starts_and_otherwise_itself():
     starts = as_if(two_leaders(commit=0), Heartbeat("S1"), commit_index=1)
     assert starts.headline == S1.commits(thing="“b”").headline
     unwritten = two_leaders().with_state(follower("S2", 2, "2:b", commit=1, written=""))
-    assert (
-        as_if(unwritten, append("S1", "S2", 2), disk=None).reason
-        == S1.two_leaders_one_majority(committed="“b”", other="S3", pending="“a”").reason
-    )
+    assert as_if(unwritten, append("S1", "S2", 2), disk=None).reason == WHO_WAITS
     assert explain(two_leaders(), Read("S1", "r1")).headline == S1.takes_read().headline
     assert (
         explain(two_leaders(), confirmation("S2", "S1", 2, 1)).headline
@@ -153,9 +150,7 @@ def test_a_routine_step_tells_a_condition_that_it_starts_and_otherwise_itself():
 
 def test_a_condition_is_explained_once_at_the_first_step_that_has_room_for_it():
     def explains(step):
-        return step.sentence.reason.startswith(
-            S1.two_leaders_one_majority(committed="“b”", other="S3", pending="“a”").reason
-        )
+        return step.sentence.reason == WHO_WAITS
 
     cluster = Cluster.at(two_leaders(commit=0, network=[confirmation("S2", "S1", 2, 1)]))
     assert not explains(cluster.deliver("S2", "S1"))
