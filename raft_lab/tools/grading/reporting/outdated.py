@@ -17,6 +17,7 @@ from raft_lab.tools.grading.long_lists import listed
 _SEAL = "<!-- raft-lab grade may replace or remove this page: {} -->\n"
 _SEAL_LENGTH = len(_SEAL.format(hashlib.sha256().hexdigest()))
 _SIGNS_OF_A_PAGE = (b": Raft</title>", b'<div class="report">')  # pages from before the seal have them, too
+_SIGNS_OF_A_TITLED_PAGE = (b'<p class="assignment">', b'<div class="report">')  # in an assignment's folder
 _SIGNS_OF_A_RESULT = (b'"graded_with"', b'"max_score"')  # in a file for Gradescope
 _MAX_FILES_NAMED = 9
 
@@ -108,7 +109,8 @@ def _is_sealed(name: str, data: bytes) -> bool:
 
 
 def _shows_points(data: bytes) -> bool:
-    return any(all(sign in data for sign in signs) for signs in (_SIGNS_OF_A_PAGE, _SIGNS_OF_A_RESULT))
+    kinds = (_SIGNS_OF_A_PAGE, _SIGNS_OF_A_TITLED_PAGE, _SIGNS_OF_A_RESULT)
+    return any(all(sign in data for sign in signs) for signs in kinds)
 
 
 def _is_behind_a_link(page: Path, folder: Path) -> bool:
