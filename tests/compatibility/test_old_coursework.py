@@ -72,15 +72,18 @@ def test_the_secret_of_a_quiz_gives_the_same_puzzles(saved, tmp_path):
 
 
 @runs_answers
-@pytest.mark.parametrize(
-    "tasks", ["majority,rivals,four-servers,on-disk", pytest.param("campaign", marks=pytest.mark.slow)]
-)
-def test_own_tasks_get_the_same_grades_even_if_options_have_moved(tasks, saved):
+def test_own_tasks_get_the_same_grades_even_if_options_have_moved(saved):
     folder = saved / "own-tasks"
     file = folder / "my_tasks.py"
     before, after = file.read_text(encoding="utf-8").split('["None", "One", "Two"]')
     file.write_text(f'{before}["None", "Two", "One"]{after}', encoding="utf-8")  # Ben's letter would now be right
-    assert_same_grades(folder, tasks)
+    assert_same_grades(folder, "majority,rivals,four-servers,on-disk")
+
+
+@runs_answers
+@pytest.mark.sample(1)  # each release has this task, and its search takes seconds
+def test_an_own_task_about_a_method_gets_the_same_grades(saved):
+    assert_same_grades(saved / "own-tasks", "campaign")
 
 
 def test_a_module_of_checks_still_accepts_and_records_a_right_answer(saved):

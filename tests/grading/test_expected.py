@@ -17,10 +17,7 @@ from raft_lab.tools.grading.marks.checking import mark_of
 from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.sandbox.sandbox import Sandbox
 
-pytestmark = [
-    pytest.mark.nightly,
-    pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS"),
-]
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
 SAME_CANDIDATE_TWICE = RIGHT["request-vote"].replace("in (None, m.src)", "is None")
 """Differs from Raft in one thing: who has its vote does not get it again."""
@@ -101,6 +98,7 @@ def test_a_property_that_stands_before_a_field_is_not_overlooked():
     assert found.property == "State Is the Fold"
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "harmless",
     [

@@ -1,6 +1,7 @@
 """An instructor names the wrong folder or file, or changes an assignment's files by hand."""
 
 import json
+import os
 import shutil
 import zipfile
 import zlib
@@ -8,9 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from grading.test_grade_command import CLASS, SETTINGS, pytestmark, refusal, run, write  # noqa: F401
+from grading.test_grade_command import CLASS, SETTINGS, refusal, run, write
 from raft_lab.tools.grading.assignment.publishing import transaction
 from raft_lab.tools.grading.submissions.inventory import cache_key, fingerprint, have_same_files
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
 
 
 @pytest.fixture(autouse=True)

@@ -11,7 +11,7 @@ from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.own.loading import course_of, read_tasks
 from raft_lab.tools.grading.own.trial import try_out
 
-pytestmark = pytest.mark.nightly
+pytestmark = pytest.mark.slow
 
 MAJORITY = 'HOMEWORK.exercise(\n    "majority"'
 FUNCTION_AND_PUZZLE = EXAMPLE[: EXAMPLE.index("def three_servers")] + EXAMPLE[EXAMPLE.index("def s1_leads") :]
@@ -89,6 +89,7 @@ MISTAKES = {
 }
 
 
+@pytest.mark.sample(8)
 @pytest.mark.parametrize(("old", "new", "blamed", "message"), MISTAKES.values(), ids=MISTAKES)
 def test_a_mistake_is_refused_with_its_line(tmp_path, old, new, blamed, message):
     code = FUNCTION_AND_PUZZLE.replace(old, new)
@@ -165,6 +166,7 @@ def test_the_page_about_own_tasks_is_never_handed_out(tmp_path):
     assert tmp_path / "students/manual/teaching.md" in files
 
 
+@pytest.mark.nightly
 @pytest.mark.skipif(os.name != "posix", reason="mutants run in the sandbox")
 def test_assign_names_the_changes_to_a_solution_that_the_check_does_not_notice(tmp_path):
     said = []

@@ -82,7 +82,6 @@ ENDLESS = {
         "while True:\n            try: x = 1\n            except Exception: pass",
         "takes too long",
     ),
-    "a loop inside C": ("sum(iter(int, 1))", "It takes too long: it did not reply for 4 s."),
     "recursion": ("self.on_request_vote(m)", "it calls itself again and again"),
     "a list of 10 GB": ("x = [0] * 1_250_000_000", "MemoryError"),
     "a string of 10 GB": ("x = 'x' * 10_000_000_000", "MemoryError"),
@@ -100,6 +99,12 @@ def test_what_would_stop_a_grader_stops_only_itself(what, said):
     earned = doing(what)
     assert earned.points == 0
     assert said in earned.summary + earned.found, earned
+
+
+def test_a_loop_inside_c_is_stopped_by_the_clock():
+    earned = mark(VOTE.format("sum(iter(int, 1))"), silence_s=1.0)
+    assert earned.points == 0
+    assert "It takes too long: it did not reply for 1 s." in earned.summary + earned.found, earned
 
 
 def test_whoever_comes_after_such_an_answer_has_their_grade():
@@ -492,7 +497,7 @@ def test_a_starter_that_nobody_touched_earns_nothing():
 
 def test_a_process_that_was_ended_from_outside_costs_nobody_their_points(monkeypatch):
     assert mark(RIGHT["has-quorum"], "has-quorum").passed
-    for server in itertools.chain(*fork_server._idle.values()):
+    for server in fork_server._idle[os.getpid(), fork_server.REPEATS]:  # one of the other kind is killed below
         server.process.kill()
         server.process.wait()
     assert mark(RIGHT["has-quorum"], "has-quorum").passed
@@ -524,7 +529,7 @@ def test_an_answer_is_not_blamed_for_what_the_system_ended(how):
 
 
 def test_no_process_is_left_behind():
-    server = ForkServer()
+    server = ForkServer(fork_server.REPEATS)  # this kind starts sooner
     line = server.begin()
     server.close()
     assert server.process.poll() is not None
