@@ -160,11 +160,11 @@ def _add_notebooks(plan: Plan, options: argparse.Namespace, graded: list[str]) -
         f"{plan.folder / SETTINGS_FILE} was not changed, and differs from this command in: {', '.join(plan.unsaved)}. "
         "To change that assignment, edit the file. For another assignment, name a new folder."
     )
-    words = ["--out", "grades.csv", "--reports", "reports/"]
+    words = []
     for flag, value in (("--tasks", plan.tasks), ("--lessons", ",".join(graded)), ("--seed", seed)):
         if value:
             words += [flag, str(value)]
-    say(f"To grade these notebooks without that file: {own_command('grade', 'SUBMISSIONS', *words)}")
+    say(f"To grade these notebooks without nbgrader, first run: {own_command('assign', 'NEW_FOLDER', *words)}")
 
 
 def _seed_for_nbgrader(plan: Plan, options: argparse.Namespace, lessons: list[str]) -> int:

@@ -10,11 +10,10 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import refuse_unwritable
 from raft_lab.base.terminal import own_command, own_name
-from raft_lab.base.values import FrozenMap
 from raft_lab.cli.argument_types import NO_SEED, comma_separated
-from raft_lab.cli.grade_news import about_class, about_student
+from raft_lab.cli.grade_news import about_class, about_student, about_upload
 from raft_lab.cli.output import say
-from raft_lab.earlier.grade_options import command as grade_with_options
+from raft_lab.tools.grading.assignment.commands.autograder import facts_of_upload, grade_upload
 from raft_lab.tools.grading.assignment.commands.folder import FEEDBACK, GRADEBOOK, GRADES, MISTAKES, REPORTS, Assignment
 from raft_lab.tools.grading.assignment.commands.updating import SAVED, Machines
 from raft_lab.tools.grading.assignment.commands.wrong_folder import (
@@ -31,6 +30,7 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.submissions.one_student import ME
 
 _NOTHING_CHANGED = "Nothing was changed."
+_OPTIONS_FOR_OUTPUTS = ("out", "reports", "failures", "gradescope", "gradebook", "feedback")
 _PLACES_IN_THE_FOLDER = {
     "out": GRADES,
     "reports": REPORTS,
@@ -48,12 +48,14 @@ def run(options: argparse.Namespace) -> int:
         raise RaftLabError("--workers must be at least 1")
     if options.seed < 0:
         raise RaftLabError("--seed must not be negative")
-    if grade_with_options.outputs_in(options).main and not options.downloads:
+    if any(getattr(options, output) for output in _OPTIONS_FOR_OUTPUTS) and not options.downloads:
         # This path has students' files. Its assignment.toml could name code to run, so we never read that.
         if is_handed_out(options.folder) and not _is_autograder(options):
             _refuse_other_places(options)
             command = own_command("grade", options.folder, "submissions.zip", "--gradescope", options.gradescope)
             raise RaftLabError(f"--gradescope needs a download, which may be an earlier one: {command}")
+        from raft_lab.earlier.grade_options import command as grade_with_options
+
         grade_with_options.run(options)
         return 0
 
@@ -105,7 +107,7 @@ def _is_autograder(options: argparse.Namespace) -> bool:
 
 
 def _grade_for_gradescope(options: argparse.Namespace) -> None:
-    """Grade one upload, and leave the folder as it is. Only Gradescope knows whose work it is, and when it came."""
+    """Grade one upload, and leave the folder as it is."""
     settings = read_settings(options.folder)
     if settings.quiz:
         raise RaftLabError("each student has their own quiz, so --student needs a name or email address, not me")
@@ -113,10 +115,9 @@ def _grade_for_gradescope(options: argparse.Namespace) -> None:
         raise RaftLabError("--student me grades one submission, without --roster and --handed-in")
     course = settings.course(options.folder)
     _refuse_other_settings(options, settings, course)
-    anonymous = replace(
-        settings, class_list="", group_work=False, deadline=None, late=None, extensions=FrozenMap(), corrections=()
-    )
-    grade_with_options.grade(options.downloads[0], anonymous, course, options.folder, options)
+    facts = facts_of_upload(options.downloads[0], settings, course, options.folder)
+    results, remarks = grade_upload(facts, options.gradescope, options.dask)
+    say("\n".join([*about_upload(results), *remarks, f"Gradescope's results are in {options.gradescope}."]))
 
 
 def _handed_in(options: argparse.Namespace) -> str:
@@ -161,8 +162,7 @@ def _refuse_wrong_paths(options: argparse.Namespace) -> None:
     nearby = _assignments_nearby(first)
     command = _command(options, nearby[0] if len(nearby) == 1 else "FOLDER", first)
     raise RaftLabError(
-        f"{first} is not an assignment. Either choose what to write, such as --out grades.csv, "
-        f"or begin with the folder that `{own_name()} assign` has made: {command}"
+        f"{first} is not an assignment. Begin with the folder that `{own_name()} assign` has made: {command}"
     )
 
 

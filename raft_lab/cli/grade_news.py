@@ -24,7 +24,7 @@ from raft_lab.tools.grading.reporting.canvas_feedback import uploads_to_answer
 from raft_lab.tools.grading.reporting.moodle_feedback import without_page_in_moodle
 from raft_lab.tools.grading.reporting.reports import page_name
 from raft_lab.tools.grading.results import Doubt, Mark, Result
-from raft_lab.tools.grading.scores import ScoredResult, reasons_to_look
+from raft_lab.tools.grading.scores import ScoredResult, ScoredResults, reasons_to_look
 from raft_lab.tools.grading.written.table import WRITTEN
 
 _MAX_LINES = 14  # besides the progress bar
@@ -74,6 +74,13 @@ def about_student(update: Update, student: str) -> list[str]:
     lines += _needing_a_look(update, list(_looks([result])), _MAX_LINES)
     lines += _side_effects(update, [other for other in update.changes.students if other is not change])
     return lines
+
+
+def about_upload(results: ScoredResults) -> list[str]:
+    """Return the grade for the log of Gradescope's autograder, and why it may be wrong."""
+    (result,) = results.results
+    grade = f"The upload has {result.points:g} of {in_points(result.max_points)}."
+    return [results.graded_with, grade, *(reason for _, _, reason in _looks([result]))]
 
 
 def about_correction(update: Update, student: str, task: str) -> list[str]:

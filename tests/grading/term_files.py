@@ -15,6 +15,7 @@ from grading.handed_in import cell, notebook
 from grading.term_model import STUDENTS, TASKS, Download, Facts, Points, Work
 from raft_lab.cli.dispatch import main
 from raft_lab.course.lessons.graded import GRADED
+from raft_lab.tools.grading.assignment.settings.settings import THIS_VERSION
 
 DEADLINE = datetime.fromisoformat("2026-10-05T23:59-05:00")
 NOTEBOOK = "07-kubernetes.ipynb"
@@ -51,6 +52,14 @@ def succeed(*words: object) -> str:
     outcome = raft_lab(*words)
     assert outcome.exit_code == 0, outcome.text
     return outcome.text
+
+
+def write_assignment(folder: Path | str = "hw1", **settings: object) -> Path:
+    """Make an assignment's folder, or replace its settings. This is faster than `assign`, which copies the lessons."""
+    Path(folder, "students").mkdir(parents=True, exist_ok=True)
+    text = tomlkit.dumps({"title": "Homework 1", "version": THIS_VERSION, "seed": 0, **settings})
+    Path(folder, "assignment.toml").write_text(text, encoding="utf-8")
+    return Path(folder)
 
 
 def login_of(student: str) -> str:

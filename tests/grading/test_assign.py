@@ -1,6 +1,5 @@
 """`--lessons`: what is given out and what is graded is what was named, and nothing else."""
 
-import csv
 import json
 import os
 import re
@@ -9,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from dead_links import dead_links
+from grading.term_files import lines_of, raft_lab, succeed, write_assignment
 from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.terminal import own_command
 from raft_lab.cli.dispatch import main
@@ -177,9 +177,8 @@ def empty_handed(tmp_path):
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("named", ["06,07", "06-etcd,07-kubernetes"])
 def test_grade_takes_the_exercises_of_the_lessons_that_were_named(empty_handed, tmp_path, named):
-    out = tmp_path / "grades.csv"
-    assert main(["grade", str(empty_handed), "--out", str(out), "--lessons", named, "--workers", "1"]) == 0
-    row = next(csv.DictReader(out.open()))
+    succeed("grade", write_assignment(tmp_path / "hw1", lessons=named.split(",")), empty_handed)
+    [row] = lines_of(tmp_path / "hw1/grades.csv")
     of_these = [graded.name for graded in GRADED.values() if graded.lesson[:2] in ("06", "07")]
     assert list(row)[1:5] == of_these == ["revisions", "increment", "may-write", "may-take-over"]
     assert row["max_points"] == "15"
@@ -187,17 +186,15 @@ def test_grade_takes_the_exercises_of_the_lessons_that_were_named(empty_handed, 
 
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 def test_grade_adds_single_exercises_to_those_of_a_lesson(empty_handed, tmp_path):
-    out = tmp_path / "grades.csv"
-    command = ["grade", str(empty_handed), "--out", str(out), "--lessons", "07", "--exercises", "has-quorum"]
-    assert main([*command, "--workers", "1"]) == 0
-    assert list(next(csv.DictReader(out.open())))[1:4] == ["has-quorum", "may-write", "may-take-over"]
+    succeed("grade", write_assignment(tmp_path / "hw1", lessons=["07"], exercises=["has-quorum"]), empty_handed)
+    assert list(lines_of(tmp_path / "hw1/grades.csv")[0])[1:4] == ["has-quorum", "may-write", "may-take-over"]
 
 
-def test_grade_knows_its_lessons(empty_handed, tmp_path, capsys):
-    out = tmp_path / "grades.csv"
-    assert main(["grade", str(empty_handed), "--out", str(out), "--lessons", "09"]) == 1
-    assert "there is no lesson '09' with exercises" in capsys.readouterr().err
-    assert not out.exists()
+def test_grade_knows_its_lessons(empty_handed, tmp_path):
+    exit_code, said = raft_lab("grade", write_assignment(tmp_path / "hw1", lessons=["09"]), empty_handed)
+    assert exit_code == 1
+    assert "there is no lesson '09' with tasks" in said
+    assert not (tmp_path / "hw1/grades.csv").exists()
 
 
 @pytest.mark.parametrize("flags", [[], ["--no-instructors-page"]], ids=["by default", "with the flag"])

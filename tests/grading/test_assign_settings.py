@@ -101,7 +101,9 @@ def test_further_commands_leave_the_settings_alone_and_say_so(assigning, without
     assert assigning(FIRST) == said
     assert "write deadline = 2026-10-06T23:59:00-05:00 there" in assigning("--deadline 2026-10-06", exit_code=1)
     assert "has another class list" in assigning("--roster other.csv", exit_code=1)
-    assert "was not changed, and differs from this command in: lessons, seed" in assigning("--lessons 02 --seed 5")
+    said = assigning("--lessons 02 --seed 5")
+    assert "was not changed, and differs from this command in: lessons, seed" in said
+    assert " assign NEW_FOLDER --lessons 02 --seed 5" in said
     assert (HW1 / "students/02-log-replication.ipynb").is_file()
     assert read_text(HW1) == text
 

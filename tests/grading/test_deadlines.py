@@ -9,13 +9,12 @@ import pytest
 
 from grading.handed_in import cell, notebook
 from grading.scored_files import due_at, scored_folder
+from grading.term_files import DEADLINE, succeed, write_assignment
 from raft_lab import RaftLabError
-from raft_lab.cli.dispatch import main
-from raft_lab.earlier.grade_options.summary import summary
 from raft_lab.tools.grading.assignment.arithmetic.choosing import THE_LATEST
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.classroom.dates import read_deadline
-from raft_lab.tools.grading.classroom.deadlines import as_text, missing_from_download, read_time
+from raft_lab.tools.grading.classroom.deadlines import as_text, read_time
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.marks.marking import IN_FILES
 from raft_lab.tools.grading.register import OURS
@@ -168,7 +167,7 @@ def test_an_extension_that_can_mean_two_days_stops_the_command(tmp_path: Path) -
 
 
 def test_the_command_names_the_students_whose_time_is_not_known(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
     Path("class.csv").write_text(
@@ -183,13 +182,11 @@ def test_the_command_names_the_students_whose_time_is_not_known(
         Path("work", f"{name}_assignsubmission_file_a.ipynb").write_text(
             notebook([cell("a", "x = 1")]), encoding="utf-8"
         )
-    command = ["grade", "work", "--roster", "class.csv", "--exercises", "tally", "--workers", "1", "--out", "g.csv"]
-    assert main(command) == 0
-    assert "not known" not in capsys.readouterr().out
-    assert main([*command, "--deadline", DUE]) == 0
-    for said in capsys.readouterr():  # before grading, and at the end
-        assert "is not known, so it counts even if it was late: Bo Li, Cy Wu.\n" in said
-        assert "A time such as '10/6/2026 9:30' cannot be read, or can mean two days." in said
+    write_assignment(exercises=["tally"])
+    assert "not known" not in succeed("grade", "hw1", "work", "--roster", "class.csv")
+    said = succeed("grade", write_assignment(exercises=["tally"], class_list="class.csv", deadline=DEADLINE))
+    assert "is not known, so it counts even if it was late: Bo Li, Cy Wu.\n" in said
+    assert "A time such as '10/6/2026 9:30' cannot be read, or can mean two days." in said
 
 
 def test_the_instructor_is_told_that_canvas_decides_what_is_late(tmp_path: Path) -> None:
@@ -261,10 +258,8 @@ def test_the_instructor_is_told_which_dates_on_the_list_have_an_effect(tmp_path:
 def test_the_summary_names_late_versions_and_files_that_are_missing_from_the_download(tmp_path: Path) -> None:
     file = class_list(tmp_path, "Name,Last modified (submission)\nAda,-\nBo,5 October 2026 09:30\nCy,-\n")
     handed_in(tmp_path / "work", BLACKBOARD.format("04-09-30-00"), BLACKBOARD.format("07-09-30-00"))
-    results = scored_folder(tmp_path / "work", due_at(DUE), file)
-    assert summary(results, lost=missing_from_download(results, Roster(file))).splitlines()[1:4] == [
-        "These students have late files that were not graded, and may be better: Ada.",
-        "Moodle's worksheet has a time for these students, but no file matches them: Bo. "
-        "Look at their submissions in Moodle.",
-        "These students handed in nothing: Cy.",
-    ]
+    hw1 = write_assignment(tmp_path / "hw1", exercises=["tally"], deadline=DEADLINE)
+    said = succeed("grade", hw1, tmp_path / "work", "--roster", file)
+    assert "1 of 3 students handed in" in said
+    assert "too late to count from Ada." in said
+    assert "no file matches them: Bo." in said

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import stat
 import zipfile
 from pathlib import Path
@@ -10,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from grading.handed_in import cell, notebook
+from grading.term_files import succeed, write_assignment
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading import grader as grading
@@ -36,23 +38,18 @@ def handed_in(path: Path) -> dict[str, list[str]]:
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 def test_results_of_the_zip_file_are_reused_for_its_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    options = ["--exercises", "revisions", "--workers", "1", "--out", "grades.csv"]
+    write_assignment(exercises=["revisions"])
     path = download(tmp_path, {ALAN: WORK, ADA: WORK})
-    assert main(["grade", "submissions.zip", *options]) == 0
-    table = Path("grades.csv").read_text(encoding="utf-8")
+    succeed("grade", "hw1", "submissions.zip")
+    table = Path("hw1/grades.csv").read_text(encoding="utf-8-sig")
     assert [line.partition(",")[0] for line in table.splitlines()] == ["student", "leeada_1236", "turingalan_1235"]
 
+    shutil.rmtree("hw1/downloads")
     with zipfile.ZipFile(path) as archive:
         archive.extractall("unpacked")
     monkeypatch.setattr(grading, "work_for_mark", lambda *_: pytest.fail("an answer was graded again"))
-    assert main(["grade", "unpacked", *options]) == 0
-    assert Path("grades.csv").read_text(encoding="utf-8") == table
-
-
-def test_the_zip_file_is_never_overwritten(tmp_path: Path) -> None:
-    path = download(tmp_path, {ALAN: WORK})
-    assert main(["grade", str(path), "--out", str(path)]) == 1
-    assert zipfile.is_zipfile(path)
+    succeed("grade", "hw1", "unpacked")
+    assert Path("hw1/grades.csv").read_text(encoding="utf-8-sig") == table
 
 
 def test_a_students_own_zip_file_in_the_download_is_read(tmp_path: Path) -> None:
@@ -132,5 +129,5 @@ def test_dated_files_in_a_students_own_zip_file_are_not_a_class(tmp_path: Path) 
 def test_a_class_inside_another_zip_file_stops_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     inner = download(tmp_path, {ALAN: WORK, ADA: WORK})
     outer = download(tmp_path, {inner.name: inner.read_bytes()}, "outer.zip")
-    assert main(["grade", str(outer), "--out", str(tmp_path / "grades.csv")]) == 1
+    assert main(["grade", str(write_assignment(tmp_path / "hw1")), str(outer)]) == 1
     assert "contains the work of several students. Unpack it" in capsys.readouterr().err

@@ -18,20 +18,18 @@ import pytest
 
 import needs
 from grading.handed_in import RIGHT, cell, hand_in, notebook
+from grading.term_files import lines_of, succeed, write_assignment
 from raft_lab import Cluster, RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.course import TALLY
-from raft_lab.earlier.grade_options.summary import summary
 from raft_lab.tools.grading import workers
 from raft_lab.tools.grading.assignment.commands import updating
 from raft_lab.tools.grading.grader import grade
 from raft_lab.tools.grading.marks.checking import NOT_THE_SAME_VALUE
-from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.reporting.reports import class_page, student_page, write_gradescope, write_reports
 from raft_lab.tools.grading.results import Mark, Result, Results
 from raft_lab.tools.grading.sandbox import fork_server
 from raft_lab.tools.grading.sandbox.fork_server import JUDGES
-from raft_lab.tools.grading.scores import ScoredResult, ScoredResults
 from raft_lab.tools.grading.submissions.submission import submission_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")]
@@ -241,14 +239,15 @@ def test_the_command_grades_on_a_dask_cluster_and_says_what_is_unprotected_there
     needs.package("distributed")
     import distributed
 
-    command = ["grade", str(handed_in), "--out", str(tmp_path / "grades.csv"), "--exercises", ",".join(THESE)]
+    hw1 = write_assignment(tmp_path / "hw1", exercises=THESE)
+    command = ["grade", str(hw1), str(handed_in), "--gradescope", str(tmp_path / "scope")]
     with distributed.LocalCluster(n_workers=1, threads_per_worker=1, dashboard_address=None) as cluster:
         monkeypatch.setattr(workers, "unprotected", _no_network)  # what a worker says, which is another process
         assert main([*command, "--dask", cluster.scheduler_address]) == 0
     assert "On the cluster's workers, students' code runs without limits on: network." in capsys.readouterr().out
-    assert (tmp_path / "grades.csv").read_text() == graded.csv()
-    saved = sorted((tmp_path / "grades.results").glob("*.json"))
-    assert [file.read_text(encoding="utf-8") for file in saved] == texts(graded)
+    assert (hw1 / "grades.csv").read_text(encoding="utf-8-sig") == graded.csv()
+    for result in graded.results:
+        assert (tmp_path / "scope" / result.student / "results.json").read_text(encoding="utf-8") == result.gradescope()
     Cluster(3, server=TALLY.base).timeout("S1")  # this raises if Dask has replaced the class's methods with copies
 
 
@@ -288,13 +287,13 @@ def test_what_is_done_is_not_done_again_but_what_was_handed_in_anew_is(tmp_path)
 
 @pytest.mark.nightly
 def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):
-    folder, out = tmp_path / "submissions", tmp_path / "grades.csv"
+    hw1 = write_assignment(tmp_path / "hw1", exercises=["increment"])
+    folder, out = tmp_path / "submissions", hw1 / "grades.csv"
     for number in range(8):
         hand_in(folder, f"s{number}", {"increment": LOSES_COUNTS.replace("(key):", f"(key, unused={number}):")})
     code = "import sys; from raft_lab.cli import main; sys.exit(main(sys.argv[1:]))"
-    command = [sys.executable, "-c", code, "grade", str(folder), "--out", str(out), "--workers", "2"]
-    command += ["--exercises", "increment"]
-    kept = tmp_path / "grades.results" / "marks.jsonl"
+    command = [sys.executable, "-c", code, "grade", str(hw1), str(folder), "--workers", "2"]
+    kept = hw1 / ".saved" / "marks.jsonl"
 
     def complete_lines() -> list[bytes]:
         return kept.read_bytes().splitlines()[1:-1] if kept.exists() else []
@@ -316,30 +315,23 @@ def test_killed_half_way_nothing_is_lost_and_nothing_is_graded_twice(tmp_path):
     assert len(half) < len(whole), "it was killed only after it had graded everything"
     assert whole[: len(half)] == half
     assert set(half).isdisjoint(whole[len(half) :])
-    assert len(written(kept.parent)) == 8
-    assert [row["student"] for row in csv.DictReader(out.open())] == [f"s{number}" for number in range(8)]
+    assert [row["student"] for row in lines_of(out)] == [f"s{number}" for number in range(8)]
 
 
 # --- In a terminal -----------------------------------------------------------------------------------
 
 
-def test_the_command_writes_what_it_is_asked_for_and_says_how_it_went(handed_in, tmp_path, capsys):
-    out = tmp_path / "grades.csv"
-    command = ["grade", str(handed_in), "--out", str(out), "--exercises", ",".join(THESE), "--workers", "1"]
-    command += ["--reports", str(tmp_path / "reports"), "--failures", str(tmp_path / "failures.csv")]
-    assert main(command) == 0
-    said, progress = capsys.readouterr()
-    assert progress.startswith("Students found: 4 (alice to dave).\n")
-    assert "4 submissions." in said
-    assert "increment: 2 of 4 passed" in said
-    assert out.read_text().startswith("student,has-quorum,increment,")
-    assert (tmp_path / "reports" / "index.html").is_file()
-    assert (tmp_path / "failures.csv").is_file()
+def test_the_command_writes_its_tables_and_pages_and_says_how_it_went(handed_in, graded, tmp_path):
+    hw1 = write_assignment(tmp_path / "hw1", exercises=THESE)
+    assert "4 students handed in." in succeed("grade", hw1, handed_in)
+    assert (hw1 / "grades.csv").read_text(encoding="utf-8-sig") == graded.csv()
+    assert (hw1 / "reports" / "index.html").is_file()
+    assert (hw1 / "mistakes.csv").is_file()
 
 
 def test_one_student_alone_as_gradescope_has_it(handed_in, tmp_path):
-    command = ["grade", str(handed_in / "bob"), "--student", "bob", "--gradescope", str(tmp_path / "results")]
-    assert main([*command, "--exercises", "has-quorum"]) == 0
+    hw1 = write_assignment(tmp_path / "hw1", exercises=["has-quorum"])
+    succeed("grade", hw1, handed_in / "bob", "--student", "me", "--gradescope", tmp_path / "results")
     assert (
         json.loads((tmp_path / "results" / "results.json").read_text())["tests"][0]["name"]
         == "What a quorum is (has-quorum)"
@@ -347,76 +339,44 @@ def test_one_student_alone_as_gradescope_has_it(handed_in, tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("arguments", "said"),
+    ("arguments", "settings", "said"),
     [
-        (["nowhere", "--out", "x.csv"], "nowhere is not a folder"),
-        ([".", "--exercises", "cooking", "--out", "x.csv"], "there is no exercise 'cooking'; the exercises are"),
-        (["."], "choose what to write"),
-        ([".", "--out", "x.csv", "--workers", "0"], "--workers must be at least 1"),
-        ([".", "--out", "x.csv", "--seed", "-1"], "--seed must not be negative"),
-        ([".", "--out", "x.csv", "--lessons", "09"], "there is no lesson '09' with exercises; choose from 01, 02,"),
-        ([".", "--out", "."], ". cannot be written: it is a folder; name a file in it"),
-        ([".", "--failures", "file/x.csv"], "file is a file; name another place"),
-        ([".", "--reports", "file"], "file is a file; name another place"),
-        ([".", "--out", "x.csv"], "01-leader-election (1).ipynb does not name a student"),
-        ([".", "--out", "x.csv", "--group-work"], "--group-work needs --roster CLASS.csv with a column Group"),
-        (
-            [".", "--out", "x.csv", "--deadline", "10/5/2026"],
-            "the deadline '10/5/2026' is not clear: write it like 2026-",
-        ),
-    ],
-    ids=[
-        "folder",
-        "exercise",
-        "nothing to write",
-        "workers",
-        "seed",
-        "lesson",
-        "a folder as file",
-        "a file on the way",
-        "a file as folder",
-        "one student's folder",
-        "no groups",
-        "an unclear day",
+        ("hw1 nowhere", {}, "no file or folder nowhere"),
+        ("hw1 in", {"exercises": ["cooking"]}, "'cooking'"),
+        ("in", {}, "in is not an assignment"),
+        ("hw1 in --workers 0", {}, "--workers must be at least 1"),
+        ("hw1 in --seed -1", {}, "--seed must not be negative"),
+        ("hw1 in --gradescope file", {}, "file is a file; name another place"),
+        ("hw1 in --gradescope file --student me", {}, "file is a file; name another place"),
+        ("hw1 in", {}, "01-leader-election (1).ipynb does not name a student"),
+        ("hw1 in", {"group_work": True, "class_list": "../file"}, "needs a column Group"),
     ],
 )
-def test_what_makes_no_sense_is_told_in_one_line(tmp_path, monkeypatch, capsys, arguments, said):
+def test_what_makes_no_sense_is_told_in_one_line(tmp_path, monkeypatch, capsys, arguments, settings, said):
     monkeypatch.chdir(tmp_path)
-    (tmp_path / "file").touch()
-    (tmp_path / "01-leader-election (1).ipynb").touch()
-    assert main(["grade", *arguments]) == 1
-    error = capsys.readouterr().err
+    write_assignment(**settings)
+    Path("file").write_text("Name\nAda\n", encoding="utf-8")
+    Path("in").mkdir()
+    Path("in/01-leader-election (1).ipynb").touch()
+    assert main(["grade", *arguments.split()]) == 1
+    [error] = capsys.readouterr().err.removesuffix("Nothing was changed.\n").splitlines()
     assert error.startswith("raft-lab: ")
     assert said in error
-    assert error.count("\n") == 1
-    assert sorted(path.name for path in tmp_path.iterdir()) == ["01-leader-election (1).ipynb", "file"]
+    assert sorted(path.name for path in Path("hw1").glob("[!.]*")) == ["assignment.toml", "students"]
 
 
-def test_what_needs_a_persons_eye_is_told_at_the_end(tmp_path, capsys):
+def test_what_needs_a_persons_eye_is_told_at_the_end(tmp_path):
     (tmp_path / "class").mkdir()
     (tmp_path / "class" / "alice.ipynb").write_text("half a noteb")
     (tmp_path / "class" / "bob.zip").touch()
     (tmp_path / "class" / "07-kubernetes (1).ipynb").touch()
     (tmp_path / "class" / "list.csv").touch()
-    command = ["grade", str(tmp_path / "class"), "--out", str(tmp_path / "made" / "grades.csv")]
-    assert main([*command, "--exercises", "increment", "--workers", "1"]) == 0
-    said = capsys.readouterr().out
-    assert "07-kubernetes (1).ipynb, list.csv" in said
-    assert "2 submissions.\n" in said
-    assert "because a notebook could not be read: alice, bob." in said
-    assert (tmp_path / "made" / "grades.csv").is_file()
-
-
-def test_the_summary_leaves_out_lessons_that_nobody_handed_in():
-    marks = tuple(
-        Mark(name, 0, 5, False, "", notebook="x.ipynb" * (name == "increment")) for name in OURS.default_tasks
-    )
-    said = summary(ScoredResults((ScoredResult("ada", "key", marks),)))
-    assert said.splitlines()[1:] == [
-        "  revisions: 0 of 1 passed",
-        "  increment: 0 of 1 passed",
-        "Nobody handed in the other lessons. To remove them from the table, add --lessons 06.",
-    ]
+    said = succeed("grade", write_assignment(tmp_path / "hw1", exercises=["increment"]), tmp_path / "class")
+    assert "07-kubernetes (1).ipynb" in said
+    assert "list.csv" in said
+    assert "2 grades need a look" in said
+    assert "alice.ipynb could not be read" in said
+    assert "bob.zip could not be read" in said
 
 
 def test_whoever_stops_it_is_told_how_to_go_on(tmp_path, monkeypatch, capsys):
@@ -425,8 +385,9 @@ def test_whoever_stops_it_is_told_how_to_go_on(tmp_path, monkeypatch, capsys):
 
     monkeypatch.setattr(updating, "mark_all", stopped)
     (tmp_path / "class" / "alice").mkdir(parents=True)
-    assert main(["grade", str(tmp_path / "class"), "--reports", str(tmp_path / "reports"), "--workers", "1"]) == 130
-    kept = tmp_path / "reports.results"
+    hw1 = write_assignment(tmp_path / "hw1")
+    assert main(["grade", str(hw1), str(tmp_path / "class"), "--workers", "1"]) == 130
+    kept = hw1 / ".saved"
     said = f"raft-lab: interrupted; finished results are in {kept}, and the same command continues from there\n"
     assert capsys.readouterr().err.endswith(said)
 

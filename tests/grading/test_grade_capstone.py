@@ -1,7 +1,6 @@
 """The capstone earns the same points in the grader as in the notebook, and counts only if an instructor names it."""
 
 import ast
-import csv
 import json
 import os
 import re
@@ -15,7 +14,7 @@ from course.kernel import Kernel
 from course.student import new_kernel
 from grading.handed_in import cell, notebook
 from grading.own_tasks import write_example
-from raft_lab.cli.dispatch import main
+from grading.term_files import lines_of, succeed, write_assignment
 from raft_lab.course import YOUR_RAFT, my_answer
 from raft_lab.course.capstone.stages import STAGES
 from raft_lab.course.exercises.check_modes import briefly
@@ -263,15 +262,17 @@ def test_unless_it_is_named_the_total_stays_and_the_instructor_is_told(handed_in
 
 
 @pytest.mark.parametrize(
-    ("options", "points", "most"),
-    [([], None, "96"), (["--lessons", "01,14"], "4", "32"), (["--exercises", "your-raft"], "4", "20")],
+    ("settings", "points", "most"),
+    [({}, None, "96"), ({"lessons": ["01", "14"]}, "4", "32"), ({"exercises": ["your-raft"]}, "4", "20")],
 )
 @pytest.mark.usefixtures("_few_runs")
-def test_the_command_counts_it_or_says_how(handed_in, tmp_path, capsys, options, points, most):
-    assert main(["grade", str(handed_in), "--out", "grades.csv", "--workers", "1", *options]) == 0
-    ada, _ = csv.DictReader((tmp_path / "grades.csv").read_text(encoding="utf-8").splitlines())
+def test_the_command_counts_it_or_says_how(handed_in, tmp_path, settings, points, most):
+    for student in ("cleo", "dan"):  # a download with mostly capstones would be taken for another assignment's
+        (handed_in / student).mkdir()
+    said = succeed("grade", write_assignment(tmp_path / "hw1", **settings), handed_in)
+    ada, *_ = lines_of(tmp_path / "hw1/grades.csv")
     assert (ada.get(TASK.name), ada["max_points"]) == (points, most)
-    assert ("name 14 in --lessons" in capsys.readouterr().out) == (points is None)
+    assert ("name 14 among" in said) == (points is None)
 
 
 def test_an_instructors_task_of_the_same_name_still_counts(tmp_path):

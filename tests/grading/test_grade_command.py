@@ -1,4 +1,4 @@
-"""An instructor grades, corrects a grade, takes late files, and makes slips: with a folder, and with options."""
+"""An instructor grades, corrects a grade, takes late files, and makes slips."""
 
 import contextlib
 import csv
@@ -58,10 +58,6 @@ def all_files() -> dict[Path, bytes]:
     return {file: file.read_bytes() for file in Path().rglob("*") if file.is_file() and ".saved" not in file.parts}
 
 
-OPTIONS = "--exercises may-write --workers 1 --out grades.csv --reports reports"
-ALL_OPTIONS = f"{OPTIONS} --seed 7 --deadline 2026-10-05 --corrections fix.csv"
-
-
 def run(command: str, exit_code: int = 0) -> str:
     """Return what a command prints: its summary, or its complaint if it should fail."""
     with contextlib.redirect_stdout(io.StringIO()) as out, contextlib.redirect_stderr(io.StringIO()) as err:
@@ -79,7 +75,7 @@ def refusal(command: str) -> str:
 
 @pytest.fixture(scope="module")
 def graded(tmp_path_factory):
-    """Ada is right, Ben is wrong, and Noor hands in a PDF. They are graded in hw1/, and also with options."""
+    """Ada is right, Ben is wrong, and Noor hands in a PDF. They are graded in hw1/."""
     folder = tmp_path_factory.mktemp("graded")
     with contextlib.chdir(folder):
         write("hw1/assignment.toml", SETTINGS)
@@ -90,16 +86,12 @@ def graded(tmp_path_factory):
         write("class/noor/07.pdf", "%PDF-1.4")
         write("fix.csv", "student,task,points,reason\nben,may-write,2,Explained it\n")
         write("first.txt", run("grade hw1 class --handed-in 2026-10-05T12:00 --workers 1"))
-        run(f"grade class {ALL_OPTIONS}")
     return folder
 
 
 @pytest.fixture(autouse=True)
 def _own_copy(graded, tmp_path, monkeypatch):
     monkeypatch.chdir(shutil.copytree(graded, tmp_path / "moved"))
-
-
-# --- With a folder ---
 
 
 def test_a_time_without_a_zone_is_read_on_the_clock_of_the_extension():
@@ -192,13 +184,26 @@ def test_a_slip_changes_nothing_and_gets_advice(command, advice):
     assert advice in refusal(command)
 
 
-@pytest.mark.parametrize("paths", ["hw1 class/ada", "class/ada --exercises may-write"])
-def test_gradescope_ignores_settings_in_a_students_upload(paths):
+def test_gradescope_ignores_settings_in_a_students_upload():
     write("class/ada/assignment.toml", f"{SETTINGS}[points]\nmay-write = 100\n")
     write("class/ada/students/notes.txt", "")
-    run(f"grade {paths} --student me --gradescope results")
+    run("grade hw1 class/ada --student me --gradescope results")
     assert json.loads(Path("results/results.json").read_bytes())["score"] == 3
     assert "me" not in points()
+
+
+def test_gradescope_uses_the_weights_but_no_deadline_and_writes_only_its_result():
+    run("correct hw1 ada may-write 1")
+    with Path("hw1/assignment.toml").open("a", encoding="utf-8") as settings:
+        settings.write("[points]\nmay-write = 6\n")
+    write("upload/ada_LATE_12_56_07.ipynb", answer(RIGHT))
+    before = all_files()
+
+    assert "6 of 6 points" in run("grade hw1 upload --student me --gradescope results")
+
+    after = all_files()
+    assert json.loads(after.pop(Path("results/results.json")))["score"] == 6
+    assert after == before
 
 
 def test_a_long_list_of_changes_begins_with_the_greatest_loss():
@@ -207,77 +212,6 @@ def test_a_long_list_of_changes_begins_with_the_greatest_loss():
     assert heading == "300 grades have changed:"
     assert "400 -> 100" in first
     assert last == "  and 280 more, which are in changes.csv"
-
-
-# --- With options ---
-
-
-@pytest.mark.parametrize("forgotten", ["--seed 7", "--deadline 2026-10-05", "--corrections fix.csv"])
-@pytest.mark.parametrize("whom", ["class", "class/ben --student ben"])
-def test_a_forgotten_option_stops_the_command(whom, forgotten):
-    assert f"Add {forgotten.split()[0]}" in refusal(f"grade {whom} {ALL_OPTIONS.replace(forgotten, '')}")
-
-
-def test_without_the_old_table_options_can_be_dropped_and_the_changes_are_listed():
-    Path("grades.csv").unlink()
-    said = run(f"grade class {OPTIONS}")
-    assert "The seed is the public one" in said
-    assert "ben      2 -> 0" in said
-
-
-def test_a_correction_is_taken_back_in_its_own_file_but_not_by_another_file():
-    write("more.csv", "student,task,points\nada,may-write,1\n")
-    assert "the corrections for ben (may-write)" in refusal(f"grade class {ALL_OPTIONS} --corrections more.csv")
-    Path("more.csv").replace("fix.csv")
-    assert "2 grades have changed" in run(f"grade class {ALL_OPTIONS}")
-
-
-def test_a_table_from_version_1_0_keeps_its_rows_and_corrections():
-    shutil.rmtree("grades.results")
-    write("grades.csv", "student,points,remarks\nben,2,may-write: Corrected from 0 to 2 points: ok\ndan,3,\n")
-    said = refusal(f"grade class {OPTIONS}")
-    assert "the corrections for ben (may-write)" in said
-    assert "the grades of dan" in said
-    assert "One row cannot be updated" in refusal(f"grade class/ben --student ben {ALL_OPTIONS}")
-
-
-def test_a_class_list_may_rename_rows_but_does_not_hide_a_missing_submission():
-    run(f"grade class {ALL_OPTIONS} --roster hw1/class.csv")
-    shutil.rmtree("class/ada")
-    assert "the grades of Ada" in refusal(f"grade class {ALL_OPTIONS} --roster hw1/class.csv")
-
-
-def test_one_student_updates_one_row_and_one_page():
-    write("email.ipynb", answer(RIGHT))
-    write("reports/ada.html", "Well done!")
-    assert "Did you mean noor?" in refusal(f"grade email.ipynb --student nor {ALL_OPTIONS}")
-    assert "differs from theirs in --seed" in refusal(f"grade email.ipynb --student noor {ALL_OPTIONS} --seed 8")
-
-    assert "noor      0 -> 3" in run(f"grade email.ipynb --student Noor {ALL_OPTIONS}")
-
-    assert points("grades.csv") == {"ada": "3", "ben": "2", "noor": "3"}
-    assert "ben.html" in Path("reports/index.html").read_text(encoding="utf-8")
-    assert Path("reports/ada.html").read_text(encoding="utf-8") == "Well done!"
-    assert "Add --corrections fix.csv" in refusal(f"grade class {OPTIONS}")
-
-
-def test_a_folder_for_one_student_gets_no_classmate():
-    run(f"grade class/ben --student ben {ALL_OPTIONS} --reports appeal")
-    assert sorted(file.name for file in Path("appeal").iterdir()) == ["ben.html", "index.html"]
-    assert "noor" not in Path("appeal/index.html").read_text(encoding="utf-8")
-
-
-def test_the_seed_is_saved_but_never_among_the_students_pages():
-    assert "seed = 7" in Path("grades.results/last-settings.toml").read_text(encoding="utf-8")
-    run(f"grade class {OPTIONS} --seed 738104562 --keep hw1/.saved --out pages/grades.csv --reports pages")
-    assert not [file for file in Path("pages").rglob("*") if file.is_file() and b"738104562" in file.read_bytes()]
-
-
-def test_a_missing_student_with_a_new_students_code_is_named():
-    Path("class/ada").rename("class/dan")
-    said = run(f"grade class {ALL_OPTIONS}")
-    assert said.count("ada has no files now, and counts as renamed: the same code is new under dan.") == 1
-    assert "renamed" not in run(f"grade class {ALL_OPTIONS}")
 
 
 def test_a_newer_class_list_replaces_only_the_assignments_own_copy():

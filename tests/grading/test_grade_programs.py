@@ -1,9 +1,9 @@
-"""`raft-lab grade --program`: find students' programs, judge them, and keep them from everything else."""
+"""Find students' programs, judge them, and keep them from everything else."""
 
-import csv
 import io
 import json
 import os
+import shutil
 import socket
 import subprocess
 import sys
@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 
 import needs
+from grading.term_files import DEADLINE, lines_of, succeed, write_assignment
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading import workers as grading_workers
 from raft_lab.tools.grading.assignment.commands import updating
@@ -54,15 +55,13 @@ def zipped(files: dict[str, str]) -> bytes:
     return data.getvalue()
 
 
-def grade(*more: str) -> int:
-    names = ["--program", "raft.py", "--program", "my-raft"]
-    return main(["grade", "in", *names, "--levels", "1", "--workers", "1", "--out", "grades.csv", *more])
+def grade(*options: str, **settings: object) -> int:
+    write_assignment(program=["raft.py", "my-raft"], levels=[1], **settings)
+    return main(["grade", "hw1", "in", "--workers", "1", *options])
 
 
 def points() -> dict[str, str]:
-    return {
-        row["student"]: row["points"] for row in csv.DictReader(Path("grades.csv").read_text("utf-8-sig").split("\n"))
-    }
+    return {row["student"]: row["points"] for row in lines_of(Path("hw1/grades.csv"))}
 
 
 def test_a_class_gets_points_and_reasons(monkeypatch):
@@ -76,9 +75,8 @@ def test_a_class_gets_points_and_reasons(monkeypatch):
         "fay_6_17_raft.py": "def (",
         "gus_7_18_my-raft": b"\xcf\xfa\xed\xfe built for macOS",
     })  # fmt: skip
-    Path("fix.csv").write_text("student,task,points,reason\nfay_6,level-1,2,a typo\n", "utf-8")
-    options = "--deadline", "2026-10-05", "--reports", "pages", "--gradescope", "scope", "--corrections", "fix.csv"
-    assert grade(*options) == 0
+    assert grade("--gradescope", "scope", deadline=DEADLINE) == 0
+    succeed("correct", "hw1", "fay_6", "level-1", 2, "a typo")
     assert {student: own for student, own in points().items() if own != "0"} == {"ada_1": "5", "fay_6": "2"}
     reasons = {
         "bob_2": "could not start",
@@ -92,12 +90,13 @@ def test_a_class_gets_points_and_reasons(monkeypatch):
         (test,) = json.loads(Path("scope", student, "results.json").read_text("utf-8"))["tests"]
         assert test["name"] == "Level 1, elections (level-1)"
         assert reason in test["output"]
-    assert "Play this run" in Path("pages/cy_3.html").read_text("utf-8")
+    assert "Play this run" in Path("hw1/reports/cy_3.html").read_text("utf-8")
 
     judged = []
     monkeypatch.setattr(marking, "judge", lambda files, *more: judged.append(files[0][0]) or graded.judge(files, *more))
     hand_in({"ada_1_12_helper-1.py": ""})
-    assert grade(*options) == 0
+    shutil.rmtree("hw1/downloads")  # or Ada's first program would still count
+    succeed("grade", "hw1", "in")
     assert (judged, points()["ada_1"]) == (["raft-1.py"], "0")
 
 
@@ -158,7 +157,7 @@ def test_a_fault_of_the_machine_stops_the_command(python, monkeypatch, capsys):
     hand_in({"ada/raft.py": RIGHT})
     assert grade() == 1
     assert "this machine cannot run raft.py" in capsys.readouterr().err
-    assert not Path("grades.csv").exists()
+    assert not Path("hw1/grades.csv").exists()
 
 
 @pytest.mark.nightly
@@ -259,5 +258,5 @@ def test_the_kernel_allows_only_what_a_raft_needs(tmp_path, monkeypatch):
     "options", [["--levels", "99"], ["--levels", "one"], ["--lessons", "01"], ["--program", "src/raft.py"]]
 )
 def test_options_that_do_not_fit_are_refused(options, capsys):
-    assert grade(*options) == 1
+    assert main(["assign", "hw1", "--program", "raft.py", *options]) == 1
     assert "--levels" in capsys.readouterr().err

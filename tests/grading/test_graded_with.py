@@ -10,8 +10,8 @@ import pytest
 from compatibility.releases import release
 from grading.handed_in import hand_in
 from grading.quizzes import SECRET
+from grading.term_files import succeed, write_assignment
 from raft_lab import RaftLabError, __version__
-from raft_lab.cli import main
 from raft_lab.course.lessons import lesson_01
 from raft_lab.raft import election
 from raft_lab.tools.grading import grade, grader, result_keys, workers
@@ -35,35 +35,32 @@ def _small_class(tmp_path, monkeypatch):
     hand_in(Path("in"), "ada", {"has-quorum": ""})
 
 
-def check_that_all_outputs_name_the_version(capsys, *options: str) -> None:
-    outputs = ["--out", "grades.csv", "--reports", "pages", "--gradescope", "scope", "--gradebook", "book.csv"]
+def check_that_all_outputs_name_the_version(**settings: object) -> None:
+    succeed("grade", write_assignment(class_list="../class.csv", **settings), "in", "--gradescope", "scope")
 
-    assert main(["grade", "in", "--roster", "class.csv", "--workers", "1", *outputs, *options]) == 0
-
-    assert SENTENCE in capsys.readouterr().out
     for page in ("index", "ada", "bob"):
-        assert SENTENCE in Path(f"pages/{page}.html").read_text(encoding="utf-8")
+        assert SENTENCE in Path(f"hw1/reports/{page}.html").read_text(encoding="utf-8")
     assert json.loads(Path("scope/ada/results.json").read_bytes())["extra_data"] == {"graded_with": __version__}
-    for table in ("grades.csv", "book.csv"):  # scripts and gradebooks expect the columns that they know
+    for table in ("hw1/grades.csv", "hw1/gradebook.csv"):  # scripts and gradebooks expect the columns that they know
         assert __version__ not in Path(table).read_text(encoding="utf-8")
 
 
 @on_posix
-def test_corrected_grades_of_notebooks_name_the_version(capsys):
-    Path("fix.csv").write_text("student,task,points,reason\nada,has-quorum,1,a typo\n", encoding="utf-8")
-    check_that_all_outputs_name_the_version(capsys, "--exercises", "has-quorum", "--corrections", "fix.csv")
-    assert Result.load("grades.results/ada.json").graded_with == __version__
+def test_corrected_grades_of_notebooks_name_the_version():
+    correction = {"student": "ada", "task": "has-quorum", "points": 1, "reason": "a typo"}
+    check_that_all_outputs_name_the_version(exercises=["has-quorum"], corrections=[correction])
 
 
 @on_posix
-def test_grades_of_programs_name_the_version(capsys):
-    check_that_all_outputs_name_the_version(capsys, "--program", "raft.py", "--levels", "1", "--partial-credit")
-    assert Result.load("grades.results/ada.json").graded_with == __version__
+def test_grades_of_programs_name_the_version():
+    check_that_all_outputs_name_the_version(program=["raft.py"], levels=[1], partial_credit=True)
 
 
-def test_grades_of_a_quiz_name_the_version(capsys):
-    Path("secret.txt").write_text(SECRET, encoding="utf-8")
-    check_that_all_outputs_name_the_version(capsys, "--quiz", "secret.txt")
+def test_grades_of_a_quiz_name_the_version():
+    next(Path("in/ada").iterdir()).write_text('{"cells": []}', encoding="utf-8")
+    Path("hw1").mkdir()
+    Path("hw1/secret.txt").write_text(SECRET, encoding="utf-8")
+    check_that_all_outputs_name_the_version(quiz=True)
 
 
 def test_an_old_result_opens_and_does_not_claim_this_version():

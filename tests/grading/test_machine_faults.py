@@ -9,13 +9,15 @@ from types import SimpleNamespace
 import pytest
 
 from grading.handed_in import RIGHT, hand_in
+from grading.term_files import write_assignment
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading.grader import grade
 from raft_lab.tools.grading.sandbox.sandbox import Sandbox
 from raft_lab.tools.programs.processes import input_history, process
 from raft_lab.tools.programs.processes.machine import MachineFault
+from systems import needs_a_sandbox
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
+pytestmark = needs_a_sandbox
 
 RAFT = Path(__file__).parents[1] / "programs" / "raft.py"
 
@@ -25,8 +27,8 @@ def grade_program(tmp_path):
     """A function that grades a right program, and returns the command's exit code."""
     (tmp_path / "in" / "ada").mkdir(parents=True)
     shutil.copy(RAFT, tmp_path / "in" / "ada")
-    options = ["--program", "raft.py", "--levels", "1", "--workers", "1", "--out", str(tmp_path / "grades.csv")]
-    return lambda: main(["grade", str(tmp_path / "in"), *options])
+    hw1 = write_assignment(tmp_path / "hw1", program=["raft.py"], levels=[1])
+    return lambda: main(["grade", str(hw1), str(tmp_path / "in"), "--workers", "1"])
 
 
 def written(folder: Path) -> list[Path]:

@@ -1,11 +1,13 @@
 """Grading again leaves no page with outdated points unnoticed, and never removes a user's file."""
 
 import shutil
+import zipfile
 from pathlib import Path
 
 import pytest
 
 from grading.quizzes import SECRET
+from grading.term_files import write_assignment
 from raft_lab.cli import main
 from raft_lab.tools.grading.assignment.publishing import outputs as staging
 from raft_lab.tools.grading.reporting import outdated
@@ -14,22 +16,25 @@ from systems import needs_symbolic_links
 
 WORKSHEET = "Identifier,Full name,Email address,Status,Grade,Maximum Grade\n"
 WORKSHEET += "Participant 501,Ada,ada@uni.edu,,,9\nParticipant 502,Ben,ben@uni.edu,,,9\n"
-PAGES = Path("pages")
+PAGES = Path("hw1/reports")
 
 
 @pytest.fixture(autouse=True)
 def _small_class(tmp_path, monkeypatch):
     """Ada and Ben hand in a quiz without moves, which is quick to grade. Ben's folder is not named as on the list."""
     monkeypatch.chdir(tmp_path)
-    Path("secret.txt").write_text(SECRET, encoding="utf-8")
+    write_assignment(quiz=True, class_list="../class.csv")
+    Path("hw1/secret.txt").write_text(SECRET, encoding="utf-8")
     Path("class.csv").write_text(WORKSHEET, encoding="utf-8")
     for student in ("ada", "benny"):
         Path("in", student).mkdir(parents=True)
         Path("in", student, "quiz.ipynb").write_text('{"cells": []}', encoding="utf-8")
 
 
-def grade(*options: str, folder: str = "in") -> int:
-    return main(["grade", folder, "--quiz", "secret.txt", "--roster", "class.csv", "--reports", "pages", *options])
+def grade(*options: str) -> int:
+    """Grade the folder in place of its earlier copy."""
+    shutil.rmtree("hw1/downloads", ignore_errors=True)
+    return main(["grade", "hw1", "in", *options])
 
 
 def grade_and_rename_bens_folder(*options: str) -> None:
@@ -46,7 +51,7 @@ def test_the_page_under_a_students_former_name_is_removed(capsys):
     assert "earlier run" not in capsys.readouterr().out
     assert grade() == 0
     assert names_in(PAGES) == {"index.html", "Ada.html", "Ben.html"}
-    assert "Removed from pages, because they were left from an earlier run: benny.html." in capsys.readouterr().out
+    assert f"Removed from {PAGES}, because they were left from an earlier run: benny.html." in capsys.readouterr().out
 
 
 def test_files_that_a_user_wrote_edited_or_copied_stay(capsys):
@@ -82,27 +87,13 @@ def test_an_interrupted_run_changes_nothing_and_the_next_one_tidies_up(monkeypat
 
 
 def test_moodles_feedback_loses_outdated_pages_and_gradescopes_results_are_named(capsys):
-    outputs = ("--feedback", "feedback", "--gradescope", "scope")
+    outputs = ("--gradescope", "scope")
     grade_and_rename_bens_folder(*outputs)
     shutil.rmtree("in/ada")
-    shutil.rmtree(PAGES)  # otherwise, the command refuses to drop her grade
     assert grade(*outputs) == 0
-    assert names_in(Path("feedback")) == {"Ben_502_assignsubmission_file_"}
+    with zipfile.ZipFile("hw1/feedback.zip") as feedback:
+        assert feedback.namelist() == ["Ben_502_assignsubmission_file_/report.html"]
     assert "points may be outdated: benny/results.json.\n" in capsys.readouterr().out
-
-
-def test_grading_one_student_leaves_the_others_pages_alone_and_gives_them_no_points(capsys):
-    grade_and_rename_bens_folder()
-    others = {file: file.read_bytes() for file in (PAGES / "Ada.html", PAGES / "benny.html", PAGES / "index.html")}
-    capsys.readouterr()
-
-    assert grade("--student", "ben", "--out", "ben.csv", folder="in/ben") == 0
-
-    assert {file: file.read_bytes() for file in others} == others
-    assert "Ada" not in Path("ben.csv").read_text(encoding="utf-8")
-    said = capsys.readouterr().out
-    assert "handed in nothing" not in said
-    assert "points may be outdated: Ada.html, benny.html.\n" in said
 
 
 def test_a_current_page_stays_if_the_system_lists_it_under_another_name():

@@ -4,7 +4,8 @@ import os
 
 import pytest
 
-from grading.own_tasks import EXAMPLE, LESSONS, write_example
+from grading.own_tasks import EXAMPLE, LESSONS, hand_in, write_example
+from grading.term_files import write_assignment
 from raft_lab import Cluster, RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.course import ever
@@ -64,10 +65,11 @@ def test_a_check_that_an_edit_has_broken_gives_no_grades(tmp_path, capsys, old, 
     tasks = write_example(tmp_path, EXAMPLE.replace(old, new))
     with pytest.raises(RaftLabError, match=message):
         grade([], exercises=["majority"], tasks=tasks)
-    out = tmp_path / "grades.csv"
-    assert main(["grade", str(tmp_path), "--tasks", str(tasks), "--exercises", "majority", "--out", str(out)]) == 1
+    hw1 = write_assignment(tmp_path / "hw1", own_tasks=f"../{tasks.name}", exercises=["majority"])
+    hand_in(tmp_path / "in/ada/homework-1.ipynb", {"cells": []})
+    assert main(["grade", str(hw1), str(tmp_path / "in")]) == 1
     assert message in capsys.readouterr().err
-    assert not out.exists()
+    assert not (hw1 / "grades.csv").exists()
 
 
 def test_a_wrong_answer_must_also_fail_with_the_secret_seed(tmp_path):

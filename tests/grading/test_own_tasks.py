@@ -18,6 +18,7 @@ import pytest
 import needs
 from course.answer_cells import solved
 from grading.own_tasks import EXAMPLE, LESSONS, filled_in, hand_in, kernel_in, write_example
+from grading.term_files import succeed, write_assignment
 from grading.test_nbgrader import GENERATE, nbgrader, run
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
@@ -31,7 +32,6 @@ from raft_lab.tools.grading.marks.marking import FROM_THE_LAB, FROM_THE_RECORD, 
 from raft_lab.tools.grading.marks.shown import shows_a_result
 from raft_lab.tools.grading.own.loading import course_of
 from raft_lab.tools.grading.register import OURS, POINTS
-from raft_lab.tools.grading.results import Result
 from raft_lab.tools.grading.submissions.forms import Cell
 from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -85,7 +85,6 @@ def term(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("term")
     write_example(folder)
     options = "--tasks my_tasks.py --lessons homework-1 --seed 20260901"
-    grading = f"raft-lab grade submissions/ {options} --out grades.csv --reports reports/"
     command(folder, f"raft-lab assign course/ {options}")
     students, submissions = folder / "course" / "students", folder / "submissions"
     saved = work_through(students)
@@ -96,7 +95,8 @@ def term(tmp_path_factory: pytest.TempPathFactory) -> Path:
         if cell["id"] in ("own-majority-answer", "own-campaign-answer"):
             cell["source"] = "# deleted after the check"
     hand_in(submissions / "dan_homework-1.ipynb", saved)
-    (folder / "printed.txt").write_text(command(folder, f"{grading} --workers 1"), encoding="utf-8")
+    printed = command(folder, "raft-lab grade course/ submissions/ --gradescope scope --workers 1")
+    (folder / "printed.txt").write_text(printed, encoding="utf-8")
     return folder
 
 
@@ -104,13 +104,14 @@ def rows(file: Path) -> dict[str, dict[str, str]]:
     return {row["student"]: row for row in csv.DictReader(file.read_text(encoding="utf-8-sig").splitlines())}
 
 
-def marks(term: Path, student: str) -> dict:
-    return {mark.exercise: mark for mark in Result.load(term / "grades.results" / f"{student}.json").marks}
+def feedback(term: Path, student: str) -> dict[str, str]:
+    """Return what a student reads about each task."""
+    tests = json.loads((term / "scope" / student / "results.json").read_bytes())["tests"]
+    return {test["name"].split()[-1].strip("()"): test["output"] for test in tests}
 
 
-@pytest.mark.nightly
 def test_right_answers_earn_all_points_and_others_none(term):
-    table = rows(term / "grades.csv")
+    table = rows(term / "course/grades.csv")
     assert {student: row["points"] for student, row in table.items()} == {
         "ada": "13",
         "ben": "0",
@@ -122,20 +123,20 @@ def test_right_answers_earn_all_points_and_others_none(term):
 
 
 def test_an_untouched_folder_is_not_started(term):
-    assert [mark.started for mark in marks(term, "cleo").values()] == [False] * 5
+    assert ["Not started" in text for text in feedback(term, "cleo").values()] == [True] * 5
 
 
 def test_what_the_notebook_has_recorded_counts(term):
-    assert marks(term, "ada")["rivals"].note == FROM_THE_LAB
-    assert [marks(term, "dan")[task].note for task in ("majority", "campaign")] == [FROM_THE_RECORD] * 2
+    assert FROM_THE_LAB in feedback(term, "ada")["rivals"]
+    assert all(FROM_THE_RECORD in feedback(term, "dan")[task] for task in ("majority", "campaign"))
 
 
 def test_the_reports_explain_own_tasks(term):
-    page = (term / "reports" / "ben.html").read_text(encoding="utf-8")
+    page = (term / "course/reports" / "ben.html").read_text(encoding="utf-8")
     for text in ("The last entry on a majority", "but no majority has that entry", "A majority of four is three."):
         assert text in page
-    assert "Start an election" in (term / "reports" / "index.html").read_text(encoding="utf-8")
-    assert "A majority of four is three." not in (term / "reports" / "cleo.html").read_text(encoding="utf-8")
+    assert "Start an election" in (term / "course/reports" / "index.html").read_text(encoding="utf-8")
+    assert "A majority of four is three." not in (term / "course/reports" / "cleo.html").read_text(encoding="utf-8")
 
 
 def test_students_get_no_solution_and_nothing_of_later_lessons(term):
@@ -180,9 +181,13 @@ def stored_on_majority(lengths):
 
 
 def test_the_instructors_copy_earns_all_points_and_is_counted(term, tmp_path):
-    options = f"--tasks my_tasks.py --exercises majority,rivals,on-disk --gradescope {tmp_path}"
-    printed = command(term, f"raft-lab grade course/source/homework-1 --student me {options}")
-    assert "majority: 1 of 1 passed, 1 answer equals your model solution (2 lines)" in printed
+    trial = write_assignment(
+        tmp_path / "trial", own_tasks=str(term / "my_tasks.py"), exercises=["majority", "rivals", "on-disk"]
+    )
+    succeed("grade", trial, term / "course/source/homework-1", "--student", "Noor", "--gradescope", tmp_path)
+    page = (trial / "reports/index.html").read_text(encoding="utf-8")
+    assert "your model solution" in page
+    assert ">1 of 1</td>" in page.partition("Answers that equal")[2].partition("</table>")[0]
     tests = json.loads((tmp_path / "results.json").read_text(encoding="utf-8"))["tests"]
     assert [(test["name"], test["score"], test["visibility"]) for test in tests] == [
         ("The last entry on a majority (majority)", 3, "visible"),
@@ -193,17 +198,18 @@ def test_the_instructors_copy_earns_all_points_and_is_counted(term, tmp_path):
 
 def test_corrections_and_the_gradebook_know_own_tasks(term, tmp_path):
     (tmp_path / "class.csv").write_text("Name\nada\nben\ncleo\ndan\n", encoding="utf-8")
-    (tmp_path / "fix.csv").write_text("student,task,points,reason\nben,on-disk,1,half right\n", encoding="utf-8")
-    options = f"--roster {tmp_path}/class.csv --corrections {tmp_path}/fix.csv --gradebook {tmp_path}/book.csv"
-    command(term, f"raft-lab grade submissions --tasks my_tasks.py --exercises on-disk --workers 2 {options}")
-    assert (tmp_path / "book.csv").read_text(encoding="utf-8").split()[1:] == ["ada,2", "ben,1", "cleo,0", "dan,2"]
+    hw1 = write_assignment(tmp_path / "hw1", own_tasks=str(term / "my_tasks.py"), exercises=["on-disk"])
+    command(term, f"raft-lab grade {hw1} submissions --roster {tmp_path}/class.csv --workers 2")
+    succeed("correct", hw1, "ben", "on-disk", 1, "half right")
+    assert (hw1 / "gradebook.csv").read_text(encoding="utf-8").splitlines()[1:] == ["ada,2", "ben,1", "cleo,0", "dan,2"]
 
 
 def test_tasks_that_the_grader_does_not_know_are_named(term, tmp_path):
-    printed = command(term, f"raft-lab grade submissions --lessons 01 --workers 1 --out {tmp_path}/g.csv")
+    shutil.copytree(term / "submissions", tmp_path / "downloads/class")  # as a new download, it would be refused
+    printed = succeed("grade", write_assignment(tmp_path, lessons=["01"]))
     assert "does not grade: majority (in 4 of 4), campaign (in 4 of 4), rivals (in 4 of 4)" in printed
-    assert "add --tasks" in printed
-    assert "does not know these tasks: majority, campaign, rivals" in rows(tmp_path / "g.csv")["ada"]["remarks"]
+    assert "--tasks FILE" in printed
+    assert "does not know these tasks: majority, campaign, rivals" in rows(tmp_path / "grades.csv")["ada"]["remarks"]
     assert "does not know" not in (term / "printed.txt").read_text(encoding="utf-8")
     with pytest.raises(RaftLabError, match=r"no exercise 'majority'.*add --tasks"):
         known_names(["majority"])

@@ -1,12 +1,11 @@
 """A program that fails a level can earn some of its points, for the named scenarios that it passes."""
 
-import csv
 import json
-import os
 from pathlib import Path
 
 import pytest
 
+from grading.term_files import lines_of, succeed, write_assignment
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading.levels import programs
 from raft_lab.tools.grading.levels.partial_credit import with_partial_credit
@@ -16,8 +15,8 @@ from raft_lab.tools.grading.results import FAILED, NOT_REACHED, PASSED, Mark, Re
 from raft_lab.tools.programs.attempts import Attempt
 from raft_lab.tools.programs.level_mixes import LEVELS
 from raft_lab.tools.programs.scenarios.results import ScenarioResult
+from systems import needs_a_sandbox
 
-pytestmark = pytest.mark.skipif(os.name != "posix", reason="grading needs Linux or macOS")
 NAMES = ("Figure 8", "Second <reign>", "Late reply")
 
 
@@ -53,20 +52,20 @@ def hand_in(files):
         Path("in", name).write_text(text, encoding="utf-8")
 
 
-def grade(*more, level=2):
+def grade(*options, level=2, **settings):
     """Grade the class, and return each student's points."""
-    options = ["--program", "raft.py", "--levels", str(level), "--workers", "1", "--out", "grades.csv"]
-    assert main(["grade", "in", *options, *more]) == 0
-    return {row["student"]: row["points"] for row in csv.DictReader(read("grades.csv").splitlines())}
+    succeed("grade", write_assignment(program=["raft.py"], levels=[level], **settings), "in", *options)
+    return {row["student"]: row["points"] for row in lines_of(Path("hw1/grades.csv"))}
 
 
 def read(name):
     return Path(name).read_text(encoding="utf-8")
 
 
+@needs_a_sandbox
 def test_partial_credit_is_an_option_that_needs_no_new_runs(judged):
     assert grade() == {"ada": "5", "bob": "0", "cy": "0"}
-    assert grade("--partial-credit") == {"ada": "5", "bob": "1.66", "cy": "0"}
+    assert grade(partial_credit=True) == {"ada": "5", "bob": "1.66", "cy": "0"}
     assert grade() == {"ada": "5", "bob": "0", "cy": "0"}
     assert len(judged) == 3
 
@@ -92,48 +91,52 @@ def test_a_program_that_cannot_be_judged_earns_nothing_for_its_scenarios():
     assert programs._verdict_on(attempt, "level-2").scenarios == ()
 
 
+@needs_a_sandbox
 def test_the_program_with_the_most_scenarios_counts():
     hand_in({"bob/raft-1.py": "idle", "cy/raft-1.py": "nearly"})
-    assert grade("--partial-credit") == {"ada": "5", "bob": "1.66", "cy": "1.66"}
+    assert grade(partial_credit=True) == {"ada": "5", "bob": "1.66", "cy": "1.66"}
 
 
-def test_all_results_show_which_scenarios_passed(capsys):
-    grade("--partial-credit", "--reports", "pages", "--gradescope", "scope")
+@needs_a_sandbox
+def test_all_results_show_which_scenarios_passed():
+    grade("--gradescope", "scope", partial_credit=True)
 
-    assert "Figure 8: 2 of 3 passed" in capsys.readouterr().out
-    assert "level-2: partial credit for 2 of 3 scenarios" in read("grades.csv")
-    assert "Second &lt;reign&gt;: passed." in read("pages/bob.html")
-    assert "Late reply: failed." in read("pages/bob.html")
-    assert "passed 2 of 3 scenarios" in read("pages/bob.html")
-    assert "Scenarios of Level 2" in read("pages/index.html")
+    assert "level-2: partial credit for 2 of 3 scenarios" in read("hw1/grades.csv")
+    assert "Second &lt;reign&gt;: passed." in read("hw1/reports/bob.html")
+    assert "Late reply: failed." in read("hw1/reports/bob.html")
+    assert "passed 2 of 3 scenarios" in read("hw1/reports/bob.html")
+    assert "Scenarios of Level 2" in read("hw1/reports/index.html")
     assert "Scenario “Late reply”: failed." in json.loads(read("scope/bob/results.json"))["tests"][0]["output"]
-    assert Result.load("grades.results/bob.json").marks[0].scenarios == VERDICTS["nearly"].scenarios
 
 
+@needs_a_sandbox
 def test_a_traceback_is_shown_once_and_keeps_its_lines(monkeypatch):
     summary = "It printed:\n    Traceback\n    KeyError"
     crashed = LevelVerdict(False, summary, scenarios=(ScenarioMark("Figure 8", FAILED, summary),))
     monkeypatch.setitem(VERDICTS, "idle", crashed)
-    grade("--reports", "pages")
-    assert '<pre tabindex="0">    Traceback\n    KeyError</pre>' in read("pages/cy.html")
-    assert read("pages/cy.html").count("KeyError") == 1
+    grade()
+    assert '<pre tabindex="0">    Traceback\n    KeyError</pre>' in read("hw1/reports/cy.html")
+    assert read("hw1/reports/cy.html").count("KeyError") == 1
 
 
+@needs_a_sandbox
 def test_the_last_level_can_be_graded():
     assert grade(level=len(LEVELS))["ada"] == "5"
 
 
+@needs_a_sandbox
 def test_a_missing_program_is_not_called_a_notebook(capsys):
     hand_in({"dee/raft.go": "package main"})
-    grade("--reports", "pages", "--failures", "failures.csv")
+    grade()
 
     said = capsys.readouterr().out
-    assert "Perhaps it did not compile: dee." in said
-    assert "These programs are missing" in read("pages/index.html")
-    for text in (said, read("grades.csv"), read("failures.csv")):
+    assert "has no raft.py, only raft.go" in said
+    assert "These programs are missing" in read("hw1/reports/index.html")
+    for text in (said, read("hw1/grades.csv"), read("hw1/mistakes.csv")):
         assert "notebook" not in text
 
 
+@needs_a_sandbox
 def test_partial_credit_is_only_for_programs(capsys):
-    assert main(["grade", "in", "--out", "grades.csv", "--partial-credit"]) == 1
+    assert main(["assign", "hw1", "--partial-credit"]) == 1
     assert "--partial-credit is for programs" in capsys.readouterr().err

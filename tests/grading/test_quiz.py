@@ -15,6 +15,7 @@ import nbformat
 import pytest
 
 from grading.quizzes import SECRET, filled_in
+from grading.term_files import DEADLINE, succeed, write_assignment
 from raft_lab import RaftLabError
 from raft_lab.cli import main
 from raft_lab.course.quiz.codes import codes_in
@@ -66,11 +67,14 @@ def edit(file: Path, pattern: str, replacement: str) -> None:
     file.write_text(text, encoding="utf-8")
 
 
-def grade(quiz: Quiz, folder: Path, *options: object) -> int:
-    words = ["grade", folder / "in", "--quiz", quiz.folder, "--out", folder / "grades.csv", *options]
-    if "--roster" not in options:
-        words += ["--roster", quiz.folder / "class.csv"]
-    return main(list(map(str, words)))
+def grade(quiz: Quiz, folder: Path, *options: object, **settings: object) -> int:
+    """Grade `folder/in`. The folder becomes an assignment, and gets those files of the quiz that it lacks."""
+    for name in ("class.csv", "secret.txt", "handout.csv"):
+        if not (folder / name).exists():
+            shutil.copy(quiz.folder / name, folder)
+    shutil.copytree(quiz.folder / "students", folder / "students", dirs_exist_ok=True)
+    write_assignment(folder, title="Quiz", quiz=True, class_list="class.csv", **settings)
+    return main(list(map(str, ["grade", folder, folder / "in", *options])))
 
 
 def table(file: Path) -> list[dict[str, str]]:
@@ -205,18 +209,12 @@ def test_a_sheet_that_the_instructor_has_played_is_not_handed_out(quiz, tmp_path
     [
         ("assign out --quiz", "needs both --quiz and --roster"),
         ("assign out --quiz --roster class.csv --seed 7", "leave out --seed"),
-        ("grade in --out g.csv --quiz out", "--quiz needs --roster"),
-        ("grade in --out g.csv --quiz out --roster class.csv --group-work", "--group-work does not apply"),
-        ("grade in --out g.csv --quiz out --roster class.csv", "there is no file out"),
-        (f"grade in --out g.csv --quiz {SECRET} --roster class.csv", "never the secret itself"),
     ],
 )
 def test_a_wrong_command_is_explained(command, said, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     assert main(command.split()) == 1
-    errors = capsys.readouterr().err
-    assert said in errors
-    assert SECRET not in errors
+    assert said in capsys.readouterr().err
 
 
 # --- Moves ---
@@ -262,8 +260,8 @@ def test_mistyped_moves_and_sheets_without_moves_are_named(quiz, tmp_path, capsy
     filled_in(quiz.kim.file, tmp_path / "in", ["", "", ""])
     assert grade(quiz, tmp_path) == 0
     said = capsys.readouterr().out
-    assert "say why: Ada Lovelace." in said
-    assert "chose the wrong file: Kim Lee (kim@uni.edu)." in said
+    assert re.search(r"Ada Lovelace +0 of 9 +quiz-puzzle-1", said)
+    assert re.search(r"Kim Lee \(kim@uni.edu\) +0 of 9 ", said)
     assert "what the student meant: “timr S1”; quiz-puzzle-2" in table(tmp_path / "grades.csv")[0]["remarks"]
 
 
@@ -345,9 +343,9 @@ def test_the_sheet_of_another_student_earns_nothing_and_is_named(quiz, tmp_path)
 
 def test_only_the_instructor_learns_whose_sheet_it_is(quiz, tmp_path):
     filled_in(quiz.kim.file, tmp_path / "in", solutions(quiz.kim), name=quiz.ada.file.name)
-    assert grade(quiz, tmp_path, "--reports", tmp_path, "--gradescope", tmp_path) == 0
-    assert "made for Kim Lee" in (tmp_path / "index.html").read_text(encoding="utf-8")
-    for name in ("Ada Lovelace.html", "Ada Lovelace/results.json"):
+    assert grade(quiz, tmp_path, "--gradescope", tmp_path) == 0
+    assert "made for Kim Lee" in (tmp_path / "reports/index.html").read_text(encoding="utf-8")
+    for name in ("reports/Ada Lovelace.html", "Ada Lovelace/results.json"):
         text = (tmp_path / name).read_text(encoding="utf-8")
         assert "from another sheet" in text
         assert "kim@uni.edu" not in text
@@ -391,11 +389,13 @@ def test_a_submission_that_matches_nobody_says_whose_sheet_it_is(quiz, tmp_path)
 def test_a_wrong_secret_or_class_list_stops_the_command(quiz, tmp_path, capsys):
     filled_in(quiz.ada.file, tmp_path / "in", solutions(quiz.ada))
     create_secret(tmp_path / "secret.txt")
-    assert grade(quiz, tmp_path, "--quiz", tmp_path) == 1
+    assert grade(quiz, tmp_path) == 1
     assert "made with another secret" in capsys.readouterr().err
 
-    (tmp_path / "names.csv").write_text("Name\nBo Li", encoding="utf-8")
-    assert grade(quiz, tmp_path, "--roster", tmp_path / "names.csv") == 1
+    shutil.copy(quiz.folder / "secret.txt", tmp_path)
+    (tmp_path / "class.csv").write_text("Name\nBo Li", encoding="utf-8")
+    (tmp_path / "in" / quiz.ada.file.name).rename(tmp_path / "in/Bo Li.ipynb")
+    assert grade(quiz, tmp_path) == 1
     assert "the same email addresses or IDs" in capsys.readouterr().err
     assert not (tmp_path / "grades.csv").exists()
 
@@ -419,8 +419,10 @@ def test_a_student_with_a_new_address_keeps_the_sheet_and_its_points(quiz, tmp_p
     assert not any(own.is_new for own in assign_quiz(ClassList(out / "class.csv"), out))
     edit(filled_in(quiz.ada.file, tmp_path / "in", solutions(quiz.ada)), r"quiz1-1-[\w=-]+", "")
 
+    shutil.copy(out / "class.csv", tmp_path)
     for folder in (quiz.folder, out):  # with the old handout, and with the new one
-        assert grade(quiz, tmp_path, "--quiz", folder, "--roster", out / "class.csv") == 0
+        shutil.copy(folder / "handout.csv", tmp_path)
+        assert grade(quiz, tmp_path) == 0
         assert table(tmp_path / "grades.csv")[0]["points"] == "9"
         assert "in handout.csv identify them: Ada Lovelace." in capsys.readouterr().out
 
@@ -452,42 +454,40 @@ def test_the_results_reach_the_table_the_reports_and_the_gradebook(quiz, tmp_pat
     filled_in(quiz.ada.file, tmp_path / "in", [*solutions(quiz.ada)[:2], "<script>"])
     edit(filled_in(quiz.kim.file, tmp_path / "in", solutions(quiz.kim)), r"quiz1-1-[\w=-]+", "")
     (tmp_path / "in" / quiz.other_kim.file.name).write_text("{", encoding="utf-8")
-    (tmp_path / "fix.csv").write_text("student,task,points\nada@uni.edu,quiz-puzzle-3,1", encoding="utf-8")
-    outputs = ["--reports", tmp_path / "reports", "--gradebook", tmp_path / "Quiz.csv"]
+    correction = {"student": "ada@uni.edu", "task": "quiz-puzzle-3", "points": 1}
 
-    assert grade(quiz, tmp_path, *outputs, "--corrections", tmp_path / "fix.csv") == 0
+    assert grade(quiz, tmp_path, corrections=[correction]) == 0
 
     said = capsys.readouterr().out
-    assert "say why: Kim Lee (kim@uni.edu)." in said
-    assert "could not be read: Kim Lee (lee@uni.edu)." in said
+    assert re.search(r"Kim Lee \(kim@uni.edu\) +9 of 9 +quiz-puzzle-1", said)
+    assert re.search(r"Kim Lee \(lee@uni.edu\) +0 of 9 .*could not be read", said)
     assert "does not know" not in said
     assert [row["points"] for row in table(tmp_path / "grades.csv")] == ["7", "9", "0"]
-    assert [row["Quiz"] for row in table(tmp_path / "Quiz.csv")] == ["7", "9"]
+    assert [row["Quiz"] for row in table(tmp_path / "gradebook.csv")] == ["7", "9"]
     report = (tmp_path / "reports" / "Ada Lovelace.html").read_text(encoding="utf-8")
     assert all(text in report for text in ["Puzzle 2. Cheat one customer", "Your moves:", "“&lt;script&gt;”"])
     assert SECRET.split("-")[4] not in report
 
 
 def test_a_download_is_graded_with_the_list_of_its_platform_and_a_deadline(quiz, tmp_path):
-    (tmp_path / "canvas.csv").write_text(
+    (tmp_path / "class.csv").write_text(
         'Student,ID,SIS Login ID,Section\n"Lovelace, Ada",11,ADA@uni.edu,A\n"Lee, Kim",12,kim@uni.edu,A\n',
         encoding="utf-8",
     )
     for own, name in [(quiz.ada, "lovelaceada_11_501"), (quiz.kim, "leekim_LATE_12_502")]:
         filled_in(own.file, tmp_path / "in", solutions(own), name=f"{name}_{own.file.name}")
-    options = ["--roster", tmp_path / "canvas.csv", "--deadline", "2026-10-05T23:59", "--failures", tmp_path / "f.csv"]
 
-    assert grade(quiz, tmp_path, *options) == 0
+    assert grade(quiz, tmp_path, deadline=DEADLINE) == 0
 
     assert [row["points"] for row in table(tmp_path / "grades.csv")] == ["9", "0"]
-    assert table(tmp_path / "f.csv")[0]["property or rule"] == TOO_LATE
+    assert TOO_LATE in (tmp_path / "reports/Kim Lee.html").read_text(encoding="utf-8")
 
 
 @pytest.mark.skipif(os.name != "posix", reason="lessons are graded on Linux or macOS")
-def test_a_sheet_among_the_homework_is_named(quiz, tmp_path, capsys):
+def test_a_sheet_among_the_homework_is_named(quiz, tmp_path):
     filled_in(quiz.ada.file, tmp_path / "in", ["", "", ""])
-    main(["grade", str(tmp_path / "in"), "--out", str(tmp_path / "g.csv"), "--exercises", "tally", "--workers", "1"])
-    assert "To grade a quiz, add --quiz" in capsys.readouterr().out
+    (tmp_path / "in/bob").mkdir()  # a download with nothing but sheets would be refused
+    assert "To grade a quiz" in succeed("grade", write_assignment(tmp_path, exercises=["tally"]), tmp_path / "in")
 
 
 def test_gradescope_gets_the_result_of_the_student_and_not_of_the_last_one_on_the_list(quiz, tmp_path):
@@ -496,18 +496,12 @@ def test_gradescope_gets_the_result_of_the_student_and_not_of_the_last_one_on_th
     assert json.loads((tmp_path / "results" / "results.json").read_text(encoding="utf-8"))["score"] == 9
 
 
-@pytest.mark.parametrize("name", ["secret.txt", "key.csv", "handout.csv"])
-def test_grading_does_not_overwrite_the_files_of_the_quiz(quiz, tmp_path, capsys, name):
-    assert grade(quiz, tmp_path, "--failures", quiz.folder / name) == 1
-    assert "would be overwritten" in capsys.readouterr().err
-
-
 @pytest.mark.skipif(sys.platform != "linux", reason="other systems always allow accents in file names")
 def test_a_report_that_the_locale_cannot_name_is_explained(quiz, tmp_path):
     filled_in(quiz.ada.file, tmp_path / "in", solutions(quiz.ada))
     (tmp_path / "class.csv").write_text(f"{CLASS}Zoë Ng,zoe@uni.edu\n", encoding="utf-8")
-    words = ["grade", "in", "--quiz", quiz.folder, "--roster", "class.csv", "--reports", "reports"]
+    shutil.copy(quiz.folder / "secret.txt", write_assignment(tmp_path / "quiz", quiz=True, class_list="../class.csv"))
     only_ascii = os.environ | {"LC_ALL": "C", "PYTHONCOERCECLOCALE": "0", "PYTHONUTF8": "0"}
-    command = [sys.executable, "-m", "raft_lab", *words]
+    command = [sys.executable, "-m", "raft_lab", "grade", "quiz", "in"]
     ended = subprocess.run(command, cwd=tmp_path, env=only_ascii, capture_output=True, text=True, check=False)
     assert ended.stderr.endswith("PYTHONUTF8=1, and run the command again\n")

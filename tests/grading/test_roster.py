@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import csv
+import zipfile
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from grading.scored_files import on_the_list
+from grading.term_files import succeed, write_assignment
 from raft_lab import RaftLabError
 from raft_lab.cli.dispatch import main
 from raft_lab.tools.grading.classroom.roster import Roster
@@ -379,8 +381,9 @@ def test_students_without_a_group_are_no_group(tmp_path: Path) -> None:
 
 @pytest.fixture
 def homework(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Two submissions without an answer, a class list, and a correction."""
+    """Two submissions without an answer, a class list, and an assignment."""
     monkeypatch.chdir(tmp_path)
+    write_assignment(title="HW 1", exercises=["revisions"])
     notebook = '{"cells": [], "metadata": {}, "nbformat": 4, "nbformat_minor": 5}'
     for name in ("turingalan_1235_5679_06-etcd.ipynb", "Ada Núñez_502_assignsubmission_file_06-etcd.ipynb"):
         Path("handed-in").mkdir(exist_ok=True)
@@ -390,38 +393,24 @@ def homework(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def grade(*more: str) -> int:
-    return main(["grade", "handed-in", "--exercises", "revisions", "--workers", "1", "--out", "grades.csv", *more])
-
-
-def corrections(line: str) -> None:
-    Path("corrections.csv").write_text(f"Student;Task;Points;Reason\n{line}\n", encoding="utf-8")
+    return main(["grade", "hw1", "handed-in", "--workers", "1", *more])
 
 
 def test_a_correction_applies_again_and_shows_everywhere(homework: Path) -> None:
-    corrections(
-        "at@uni.edu;revisions;2,5;On paper\nKim, Lee;revisions;4;<Ill>\nTuring, Alan;request-vote;5;Other homework"
-    )
-    asked = (
-        "--roster",
-        "class.csv",
-        "--corrections",
-        "corrections.csv",
-        "--gradebook",
-        "HW 1.csv",
-        "--reports",
-        "pages",
-    )
+    assert grade("--roster", "class.csv") == 0
+    succeed("correct", "hw1", "at@uni.edu", "revisions", "2,5", "On paper")
+    succeed("correct", "hw1", "Kim, Lee", "revisions", "4", "<Ill>")
     for _ in range(2):
-        assert grade(*asked) == 0
-        rows = list(csv.DictReader(Path("grades.csv").read_text(encoding="utf-8-sig").splitlines()))
+        assert grade() == 0
+        rows = list(csv.DictReader(Path("hw1/grades.csv").read_text(encoding="utf-8-sig").splitlines()))
         assert [(row["student"], row["points"]) for row in rows] == [
             ("Alan Turing", "2.5"),
             ("Ada Núñez", "0"),
             ("Lee Kim", "4"),
         ]
         assert "from 0 to 2.5 points: On paper" in rows[0]["remarks"]
-    assert "from 0 to 4 points: &lt;Ill&gt;" in Path("pages", "Lee Kim.html").read_text(encoding="utf-8")
-    assert [row[-1] for row in csv.reader(Path("HW 1.csv").read_text(encoding="utf-8").splitlines())] == [
+    assert "from 0 to 4 points: &lt;Ill&gt;" in Path("hw1/reports", "Lee Kim.html").read_text(encoding="utf-8")
+    assert [row[-1] for row in csv.reader(Path("hw1/gradebook.csv").read_text(encoding="utf-8").splitlines())] == [
         "HW 1",
         "4",
         "2.5",
@@ -431,47 +420,40 @@ def test_a_correction_applies_again_and_shows_everywhere(homework: Path) -> None
 
 
 @pytest.mark.parametrize(
-    ("line", "wrong"),
+    ("student", "task", "points", "wrong"),
     [
-        ("bob;revisions;1;x", 'Check the student in the correction for revisions. No student is called "bob".'),
-        ("Núñez, Ada;cooking;1;x", "'Núñez, Ada, cooking, 1, x' matches no result; check the task 'cooking'"),
-        ("Núñez, Ada;revisions;7;x", "The correction for Ada Núñez gives 7 points, but revisions is worth 4."),
-        ("Núñez, Ada;revisions;-1;x", "'Núñez, Ada, revisions, -1, x' matches no result; check the points '-1'"),
+        ("bob", "revisions", 1, 'Check the student in the correction for revisions. No student is called "bob".'),
+        ("Núñez, Ada", "cooking", 1, "'cooking'"),
+        ("Núñez, Ada", "revisions", 7, "The correction for Ada Núñez gives 7 points, but revisions is worth 4."),
+        ("Núñez, Ada", "revisions", -1, "points must be"),
     ],
 )
 def test_a_correction_that_fits_nothing_is_named(
-    homework: Path, capsys: pytest.CaptureFixture[str], line: str, wrong: str
+    homework: Path, capsys: pytest.CaptureFixture[str], student: str, task: str, points: int, wrong: str
 ) -> None:
-    corrections(line)
-    assert grade("--roster", "class.csv", "--corrections", "corrections.csv") == 1
-    error = capsys.readouterr().err
-    assert wrong in error
-    assert not Path("grades.csv").exists()
-
-
-def test_corrections_need_a_first_line(homework: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    Path("corrections.csv").write_text("turingalan_1235,revisions,2,x\n", encoding="utf-8")
-    assert grade("--corrections", "corrections.csv") == 1
-    assert "has no column points; the first line must be: student,task,points,reason" in capsys.readouterr().err
+    write_assignment(exercises=["revisions"], corrections=[{"student": student, "task": task, "points": points}])
+    assert grade("--roster", "class.csv") == 1
+    assert wrong in capsys.readouterr().err
+    assert not Path("hw1/grades.csv").exists()
 
 
 def test_corrections_need_no_class_list(homework: Path) -> None:
-    corrections("turingalan_1235;revisions;2;x")
-    assert grade("--corrections", "corrections.csv") == 0
-    assert "turingalan_1235,2," in Path("grades.csv").read_text(encoding="utf-8")
+    assert grade() == 0
+    succeed("correct", "hw1", "turingalan_1235", "revisions", 2)
+    assert "turingalan_1235,2," in Path("hw1/grades.csv").read_text(encoding="utf-8-sig")
 
 
 def test_a_name_in_another_encoding_stops_nobody(homework: Path) -> None:
     Path("handed-in", "N\udcfa\udcf1ez_06-etcd.ipynb").write_text("{}", encoding="utf-8")
     assert grade() == 0
-    assert len(Path("grades.csv").read_text(encoding="utf-8").splitlines()) == 4
+    assert len(Path("hw1/grades.csv").read_text(encoding="utf-8-sig").splitlines()) == 4
 
 
 def test_no_name_stops_the_class(homework: Path) -> None:
     for name in ("index", "a" * 252):
         Path("handed-in", name).mkdir()
-    assert grade("--reports", "pages", "--gradescope", "results") == 0
-    assert len([*Path("pages").iterdir()]) == 5
+    assert grade("--gradescope", "results") == 0
+    assert len([*Path("hw1/reports").iterdir()]) == 5
     assert len([*Path("results").iterdir()]) == 4
 
 
@@ -488,14 +470,9 @@ def test_what_is_no_class_list_is_told_in_one_line(
 
 
 def test_of_a_lesson_only_the_named_exercise_is_graded(homework: Path) -> None:
-    assert grade("--lessons", "06,06-etcd") == 0
-    assert Path("grades.csv").read_text(encoding="utf-8").startswith("student,revisions,points,")
-
-
-def test_no_list_is_overwritten(tmp_path):
-    (tmp_path / "class.csv").write_text("Name\nAda\n")
-    assert main(["grade", str(tmp_path), "--roster", f"{tmp_path}/class.csv", "--out", f"{tmp_path}/class.csv"])
-    assert (tmp_path / "class.csv").read_text() == "Name\nAda\n"
+    write_assignment(lessons=["06", "06-etcd"], exercises=["revisions"])
+    assert grade() == 0
+    assert Path("hw1/grades.csv").read_text(encoding="utf-8-sig").startswith("student,revisions,points,")
 
 
 def test_nobody_is_counted_twice_or_wrongly_called_absent(homework: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -503,30 +480,25 @@ def test_nobody_is_counted_twice_or_wrongly_called_absent(homework: Path, capsys
     assert grade("--roster", "class.csv") == 0
     said = capsys.readouterr().out
     assert "although their names differ from it: turingalan_1235 is Al Turing.\n" in said
-    assert "These students handed in nothing: Lee Kim.\n" in said
-    assert "revisions: 0 of 2 passed" in said
+    assert "2 of 3 students handed in." in said
+    assert "no grade, not even 0: Lee Kim.\n" in said
 
     Path("handed-in", "lk2026").mkdir()
     assert grade("--roster", "class.csv") == 0
     said = capsys.readouterr().out
     assert "handed in nothing" not in said
-    assert "but one of those named above may be theirs: Lee Kim.\n" in said
-    assert "revisions: 0 of 3 passed" in said
+    assert "match no student on the class list, or several: lk2026." in said
+    assert "1 submission is new, and 2 are unchanged." in said
 
 
-def test_feedback_for_moodle_is_in_folders_with_the_participants_numbers(
-    homework: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
-    assert grade("--roster", "class.csv", "--feedback", "feedback") == 1
-    assert "--feedback needs --roster with the grading worksheet" in capsys.readouterr().err
+def test_feedback_for_moodle_is_in_folders_with_the_participants_numbers(homework: Path) -> None:
     Path("class.csv").write_text(WORKSHEET + "Participant 503,Lee Kim,,,,,\n", encoding="utf-8")
-    assert grade("--roster", "class.csv", "--feedback", "feedback") == 0
-    pages = sorted(Path("feedback").glob("*/report.html"))
-    assert [page.parent.name for page in pages] == [
-        "Ada Núñez_502_assignsubmission_file_",
-        "Alan Turing_501_assignsubmission_file_",
-    ]
-    assert "<h1>Ada Núñez: 0 of 4 points</h1>" in pages[0].read_text(encoding="utf-8")
+    assert grade("--roster", "class.csv") == 0
+    with zipfile.ZipFile("hw1/feedback.zip") as feedback:
+        ada, alan = sorted(feedback.namelist())
+        assert ada == "Ada Núñez_502_assignsubmission_file_/report.html"
+        assert alan == "Alan Turing_501_assignsubmission_file_/report.html"
+        assert "Ada Núñez: 0 of 4 points</h1>" in feedback.read(ada).decode()
 
 
 def test_a_folder_in_place_of_a_table_is_named_as_such(tmp_path: Path) -> None:

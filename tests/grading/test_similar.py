@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from grading.handed_in import RIGHT, hand_in
+from grading.term_files import succeed, write_assignment
 from lessons.originals import LESSONS
-from raft_lab.cli.dispatch import main
 from raft_lab.course.lessons.graded import GRADED
 from raft_lab.tools.grading.assign import for_instructors
 from raft_lab.tools.grading.reporting.similar import PUBLISHED, Equal, equal_to_published, published, same_answers
@@ -123,19 +123,16 @@ def test_answers_that_equal_the_published_one_are_counted_however_many_there_are
 
 
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
-def test_the_command_and_the_class_page_show_the_count(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_class_page_shows_the_count(tmp_path: Path) -> None:
     lesson = GRADED["increment"].lesson
     solved = for_instructors(json.loads((LESSONS / f"{lesson}.ipynb").read_text(encoding="utf-8")), lesson)
     own = RIGHT["increment"].replace("count + 1", "1 + count")
     hand_in(tmp_path / "class", "cy", {"increment": own})
     for student in ("ada", "bob"):
         (tmp_path / "class" / f"{student}.ipynb").write_text(json.dumps(solved))
-    command = ["grade", str(tmp_path / "class"), "--reports", str(tmp_path / "reports"), "--workers", "1"]
-    assert main([*command, "--exercises", "increment"]) == 0
-    said = capsys.readouterr().out
-    assert "increment: 3 of 3 passed, 2 answers equal the published one (" in said
-    assert "Equal answers do not prove copying" in said
-    page = (tmp_path / "reports" / "index.html").read_text(encoding="utf-8")
+    succeed("grade", write_assignment(tmp_path / "hw1", exercises=["increment"]), tmp_path / "class")
+    page = (tmp_path / "hw1/reports/index.html").read_text(encoding="utf-8")
+    assert "Equal answers do not prove copying" in page
     assert ">2 of 3</td>" in page.partition("Answers that equal the published one")[2].partition("</table>")[0]
 
 

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from grading.handed_in import RIGHT, cell, hand_in, notebook
+from grading.term_files import succeed, write_assignment
 from raft_lab import RaftLabError
-from raft_lab.cli import main
 from raft_lab.tools.grading.levels.programs import LevelVerdict
 from raft_lab.tools.grading.marks import marking
 from raft_lab.tools.grading.reporting.reports import class_page
@@ -37,19 +37,18 @@ def troubles(**options) -> list[str]:
 
 @pytest.mark.slow
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
-def test_every_output_says_that_an_answer_after_the_last_file_was_skipped(capsys):
+def test_every_output_says_that_an_answer_after_the_last_file_was_skipped():
     write_files("00-{}.ipynb", MAX_NOTEBOOKS)
     hand_in(Path("in"), "ada", {"has-quorum": RIGHT["has-quorum"]})
     Path("class.csv").write_text("Name\nada\n", encoding="utf-8")
-    outputs = ["--out", "grades.csv", "--reports", "pages", "--gradebook", "book.csv", "--roster", "class.csv"]
 
-    assert main(["grade", "in", "--exercises", "has-quorum", "--workers", "1", *outputs]) == 0
+    said = succeed("grade", write_assignment(exercises=["has-quorum"]), "in", "--roster", "class.csv")
 
-    assert "because a notebook could not be read: ada." in capsys.readouterr().out
-    for file in ("grades.csv", "pages/index.html", "pages/ada.html"):
-        text = Path(file).read_text(encoding="utf-8")
+    assert "04-membership-changes.ipynb could not be read" in said
+    for file in ("grades.csv", "reports/index.html", "reports/ada.html"):
+        text = Path("hw1", file).read_text(encoding="utf-8")
         assert f"04-membership-changes.ipynb could not be read: {TOO_MANY_FILES}." in text
-    assert "ada" not in Path("book.csv").read_text(encoding="utf-8")  # a 0 would look final
+    assert "ada" not in Path("hw1/gradebook.csv").read_text(encoding="utf-8")  # a 0 would look final
 
 
 @pytest.mark.slow

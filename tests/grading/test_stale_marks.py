@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from grading.test_grade_command import CLASS, OPTIONS, RIGHT, SETTINGS, answer, points, run, write
+from grading.test_grade_command import CLASS, RIGHT, SETTINGS, answer, points, run, write
 from raft_lab.base.errors import FailureKind
 from raft_lab.course.proxies.protocol import ProxyRequest
 from raft_lab.tools.grading.assignment.commands import updating
@@ -54,12 +54,8 @@ def test_marks_depend_on_the_minor_version_of_python(monkeypatch):
 @pytest.mark.sample(1)
 @pytest.mark.skipif(os.name != "posix", reason="answers are graded on Linux or macOS")
 @pytest.mark.parametrize("slow_request", [ProxyRequest.FIND, ProxyRequest.LOAD])
-@pytest.mark.parametrize(
-    ("command", "table"),
-    [("grade hw1 --workers 1", "hw1/grades.csv"), (f"grade in {OPTIONS}", "grades.csv")],
-    ids=["folder", "options"],
-)
-def test_asking_about_a_student_checks_a_timeout_again(command, table, slow_request, monkeypatch):
+def test_asking_about_a_student_checks_a_timeout_again(slow_request, monkeypatch):
+    command = "grade hw1 --workers 1"
     exchange = Sandbox.exchange
 
     def on_a_busy_machine(sandbox, request):
@@ -80,4 +76,4 @@ def test_asking_about_a_student_checks_a_timeout_again(command, table, slow_requ
     monkeypatch.setattr(updating, "start_workers", lambda *_, **__: pytest.fail("the marks were not saved"))
     run(f"{command} --student Ben")
     run(command)
-    assert float(points(table)["Ada"]) == 0 < float(points(table)["Ben"])
+    assert float(points()["Ada"]) == 0 < float(points()["Ben"])

@@ -59,13 +59,13 @@ def run(options: argparse.Namespace) -> None:
     course = settings.course(Path())
     if options.corrections:
         settings = replace(settings, corrections=read_corrections(options.corrections, course))
-    grade(options.folder, settings, course, options.quiz or Path(), options)
+    _grade(options.folder, settings, course, options.quiz or Path(), options)
 
 
-def grade(submissions: Path, settings: Settings, course: Course, home: Path, options: argparse.Namespace) -> None:
+def _grade(submissions: Path, settings: Settings, course: Course, home: Path, options: argparse.Namespace) -> None:
     """Grade the submissions, write the files that the options ask for, and print a summary. `Facts` explains `home`."""
     tasks = settings.assigned(course)
-    request = GradeRequest(submissions, outputs_in(options), options.student or "", options.keep, options.corrections)
+    request = GradeRequest(submissions, _outputs_in(options), options.student or "", options.keep, options.corrections)
     _check_outputs(options, request)
     roster = _read_roster(options)
     download = Download(submissions, request.student, worksheets=tuple(_given(options.roster)))
@@ -75,7 +75,7 @@ def grade(submissions: Path, settings: Settings, course: Course, home: Path, opt
         say("\n".join(_report(outcome, facts, request)))
 
 
-def outputs_in(options: argparse.Namespace) -> Outputs:
+def _outputs_in(options: argparse.Namespace) -> Outputs:
     """Return the files and folders that the options ask for."""
     return Outputs(
         table=options.out,

@@ -21,7 +21,7 @@ def remarks_on_capstone(handed_in: Sequence[Submission], graded: Collection[str]
             lesson = course.short_name(task.lesson)
             yield (
                 f"The capstone was started in {count} of {len(handed_in)} submissions, but it is not counted. "
-                f"To grade it, name {lesson} in --lessons, or {task.name} among the exercises."
+                f"To grade it, name {lesson} among the assignment's lessons, or {task.name} among its exercises."
             )
 
 

@@ -52,7 +52,10 @@ def unknown_tasks_of_class(handed_in: Sequence[Submission], course: Course) -> l
     names = listed(
         [f"{name} (in {count} of {len(handed_in)})" for name, count in counts.most_common()], _MAX_TASKS_NAMED
     )
-    advice = "Check their names in your file of tasks." if course.version else "To grade your own, add --tasks FILE."
     if any(task_name(place) in counts for place in PLACES):
-        advice = "To grade a quiz, add --quiz FOLDER and --roster CLASS.csv."
+        advice = "To grade a quiz, begin with the folder that `assign --quiz` has made."
+    elif course.version:
+        advice = "Check their names in your file of tasks."
+    else:
+        advice = "To grade your own, make the assignment with --tasks FILE."
     return [f"The submissions contain tasks that the grader does not know, and does not grade: {names}. {advice}"]

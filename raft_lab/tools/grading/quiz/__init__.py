@@ -6,7 +6,7 @@
     handing_out.py   `raft-lab assign --quiz`: the sheets, the list to hand them out, and the key
     answers.py       the codes and the moves in a notebook that was handed in
     replay.py        whether moves solve a puzzle, and why
-    marking.py       `raft-lab grade --quiz`: which moves count, and on which puzzle
+    marking.py       `raft-lab grade`: which moves count, and on which puzzle
 
 `game/personal/` makes the puzzles, and `course/quiz/` lets a student play one. Finding a puzzle takes a search. So each
 sheet carries its puzzles, sealed with the secret, and the grader searches again only if a seal is missing or broken.

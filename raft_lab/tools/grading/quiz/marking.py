@@ -109,8 +109,8 @@ def _refuse_another_quiz(students_hand_ins: Iterable[list[Submission]], owners: 
     strangers = sum(all(code.quiz != secret.quiz_tag for code in codes) for codes in sheets)
     if strangers > len(sheets) / 2:  # a few students may have mixed up their files
         raise RaftLabError(
-            f"{strangers} of {len(sheets)} submissions have only sheets that were made with another secret. Give "
-            "--quiz the folder of their own quiz. If the submissions are from several quizzes, grade each separately"
+            f"{strangers} of {len(sheets)} submissions have only sheets that were made with another secret. Name "
+            "the folder of their own quiz. If the submissions are from several quizzes, grade each separately"
         )
     sealed = [code for codes in sheets for code in codes if secret.has_sealed(code)]
     if sealed and not any(owners.student_with(code.owner) for code in sealed):

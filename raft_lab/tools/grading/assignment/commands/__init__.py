@@ -5,6 +5,7 @@ The files:
     creating.py          `assign`: which settings and copies it writes
     own_copy.py          the copy of an instructor's own tasks
     folder.py            `grade` and `correct` in an assignment's folder
+    autograder.py        `grade` for one upload in Gradescope
     wrong_folder.py      which folders are not taken for an assignment
     updating.py          the steps from facts to grades
 """

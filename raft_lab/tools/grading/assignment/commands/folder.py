@@ -23,6 +23,7 @@ from raft_lab.tools.grading.assignment.commands.updating import (
     marks_for,
     name_in_table,
     remarks_on,
+    remarks_on_seed,
     remarks_on_uncertain_marks,
 )
 from raft_lab.tools.grading.assignment.publishing.changed_on_platform import changed_on_platform
@@ -229,8 +230,7 @@ class Assignment:
         if self._written:
             has_new_input |= self._stage_written_answers(self._written, results)
             remarks += self._written.overruled(results)
-        if not self.settings.seed and not self.settings.quiz:
-            remarks = [*remarks, f"The seed in {SETTINGS_FILE} is 0, so students could try the very same cases."]
+        remarks += remarks_on_seed(self.settings)
 
         saved, log = folder / SAVED, folder / CHANGES
         before = last_table(saved, log, outputs.table)

@@ -1,4 +1,4 @@
-"""Turn the facts of an assignment into grades. `folder.py` and `earlier/grade_options/` both take these steps.
+"""Turn the facts of an assignment into grades. `folder.py`, `autograder.py` and the earlier options take these steps.
 
 Grading can take hours. So `remarks_on` first checks all that can be checked, and only then does `marks_for` run the
 answers that have no saved mark. The rest is arithmetic.
@@ -18,7 +18,7 @@ from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, scor
 from raft_lab.tools.grading.assignment.arithmetic.surprises import with_surprises
 from raft_lab.tools.grading.assignment.commands.wrong_folder import STUDENTS
 from raft_lab.tools.grading.assignment.received.hand_ins import HandIns
-from raft_lab.tools.grading.assignment.settings.settings import Settings
+from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, Settings
 from raft_lab.tools.grading.classroom.finding import find_student, similar_students, students_meant
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.grader import Marked, mark_all
@@ -149,6 +149,12 @@ def remarks_on(facts: Facts) -> list[str]:
         *unknown_tasks_of_class(hand_ins, course),
         *remarks_on_capstone(hand_ins, settings.assigned(course), course),
     ]
+
+
+def remarks_on_seed(settings: Settings) -> Iterator[str]:
+    """Warn if the assignment has the public seed."""
+    if not settings.seed and not settings.quiz:
+        yield f"The seed in {SETTINGS_FILE} is 0, so students could try the very same cases."
 
 
 def marks_for(
