@@ -113,7 +113,7 @@ def _in_one_line(text: str) -> str:
 
 
 def question(name: str) -> Question:
-    """Return a question of the lessons, to ask it inside a lab: `cluster.lab(ask=question("01-first"))`.
+    """Return a question of the lessons, to ask it inside a lab: `cluster.lab(ask=question("01-stopwatches"))`.
 
     Args:
         name: the question's name, which begins with the number of its lesson.
@@ -123,8 +123,8 @@ def question(name: str) -> Question:
 
     Example:
         >>> from raft_lab.course import question
-        >>> [option.text for option in question("01-first").options]
-        ['1: itself', 'At least 2', 'At least 3', 'All 4']
+        >>> [option.text for option in question("01-stopwatches").options]
+        ['S1', 'S2', 'S3']
     """
     return _read_question(name, _table_of(name))
 
@@ -143,9 +143,9 @@ def ask(name: str | Question, cluster: Cluster | None = None) -> Quiz:
 
     Example:
         >>> from raft_lab.course import ask
-        >>> quiz = ask("01-first")  # a notebook shows it at the end of a cell
+        >>> quiz = ask("01-stopwatches")  # a notebook shows it at the end of a cell
         >>> [answer["text"] for answer in quiz.answers]
-        ['1: itself', 'At least 2', 'At least 3', 'All 4']
+        ['S1', 'S2', 'S3']
     """
     from raft_lab.view.quiz import Quiz
 
