@@ -8,12 +8,12 @@ import sys
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING or __package__:
-    from raft_lab.first_command import start
+    from raft_lab.first_command import pythons, start
 else:  # `raft_lab` cannot be imported before its installation, but Python has put this folder on its path
-    from first_command import start
+    from first_command import pythons, start
 
 if __package__:
-    start.check_python()
+    pythons.check_python()
     from raft_lab.cli.dispatch import main
 
 if __name__ == "__main__":

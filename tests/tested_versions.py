@@ -14,7 +14,7 @@ from pathlib import Path
 import needs
 from environments import uv
 from raft_lab.first_command.installers import TESTED_VERSIONS, UV
-from raft_lab.first_command.start import TESTED_PYTHONS
+from raft_lab.first_command.pythons import TESTED_PYTHONS
 
 ROOT = Path(__file__).parents[1]
 HEADING = """\

@@ -6,7 +6,7 @@ import os
 from pathlib import Path
 
 from .environment import installed
-from .start import TYPED_COMMAND
+from .pythons import TYPED_COMMAND
 
 
 def prepared_command(checkout: Path, words: list[str]) -> list[str]:

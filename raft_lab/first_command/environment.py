@@ -15,7 +15,7 @@ from pathlib import Path
 
 from .failures import explanation
 from .installers import TESTED_VERSIONS, UNFINISHED, Installers
-from .start import OLDEST_PYTHON, python_in
+from .pythons import OLDEST_PYTHON, python_in
 from .steps import StepFailed, Steps, say
 
 EXTRAS = {

@@ -4,7 +4,7 @@ import enum
 import re
 import sys
 
-from .start import typed_python
+from .pythons import typed_python
 
 _LINES_OF_DETAIL = 15
 _LINE_LENGTH = 400  # pip lists all versions of a package in one line

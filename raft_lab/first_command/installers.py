@@ -10,7 +10,7 @@ from pathlib import Path
 
 from .failures import ABOUT_THE_INDEX, Cause, cause_of
 from .pip_settings import has_several_servers, options_for_uv, read_settings, uses_an_index, variables_for_uv
-from .start import python_in
+from .pythons import python_in
 from .steps import StepFailed, Steps, say
 
 UV = "uv==0.14.0"

@@ -16,11 +16,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from raft_lab.first_command import commands, environment, start
+from raft_lab.first_command import commands, environment, pythons
 from raft_lab.first_command.installers import TESTED_VERSIONS, Installers
 from raft_lab.first_command.steps import StepFailed, Steps
 
-PACKAGE = Path(start.__file__).parents[1]
+PACKAGE = Path(pythons.__file__).parents[1]
 
 
 class Checkout:
@@ -48,14 +48,14 @@ class Checkout:
             self.create_environment()
         elif "-e" in command:
             self.install_packages(command)
-        elif not self.python_is_usable or not Path(start.python_in(self.folder / ".venv")).exists():
+        elif not self.python_is_usable or not Path(pythons.python_in(self.folder / ".venv")).exists():
             raise self.failure
         return self.settings_of_pip if "config" in command else self.platform
 
     def create_environment(self):
         self.done.append("venv")
         self.python_is_usable = True
-        python = Path(start.python_in(self.folder / ".venv"))
+        python = Path(pythons.python_in(self.folder / ".venv"))
         python.parent.mkdir(parents=True, exist_ok=True)
         python.touch(mode=0o755)
 
@@ -79,7 +79,7 @@ def checkout(tmp_path, monkeypatch):
     checkout = Checkout(tmp_path)
     monkeypatch.setattr(Steps, "run", checkout.run)
     monkeypatch.setattr(shutil, "which", checkout.which)
-    monkeypatch.setenv(start.TYPED_COMMAND, '["python3", "raft_lab"]')
+    monkeypatch.setenv(pythons.TYPED_COMMAND, '["python3", "raft_lab"]')
     return checkout
 
 

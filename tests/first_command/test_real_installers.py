@@ -15,12 +15,12 @@ import pytest
 
 import needs
 from browser.jupyter import free_port
-from raft_lab.first_command import start
+from raft_lab.first_command import pythons
 from raft_lab.first_command.installers import TESTED_VERSIONS, UV
 
 pytestmark = pytest.mark.external
 
-PACKAGE = Path(start.__file__).parents[1]
+PACKAGE = Path(pythons.__file__).parents[1]
 PROJECT = '[build-system]\nrequires = ["hatchling"]\nbuild-backend = "backend"\nbackend-path = ["."]\n'
 BACKEND = """
 import shutil

@@ -11,7 +11,7 @@ import pytest
 from raft_lab.base.terminal import own_command
 from raft_lab.cli import main
 from raft_lab.cli.jupyterlab import jupyterlab_environment
-from raft_lab.first_command import start
+from raft_lab.first_command import pythons
 from raft_lab.first_command.failures import Cause, cause_of, explanation
 from raft_lab.first_command.pip_settings import read_settings, variables_for_uv
 
@@ -21,38 +21,38 @@ NOT_FOUND = "\nERROR: No matching distribution found for pandas"
 @pytest.fixture
 def no_other_python(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
-    monkeypatch.setattr(start, "CHECKOUT", tmp_path)
-    monkeypatch.setattr(start, "_USUAL_FOLDERS", ())
-    monkeypatch.setattr(start, "_USUAL_FOLDERS_AT_HOME", ())
+    monkeypatch.setattr(pythons, "CHECKOUT", tmp_path)
+    monkeypatch.setattr(pythons, "_USUAL_FOLDERS", ())
+    monkeypatch.setattr(pythons, "_USUAL_FOLDERS_AT_HOME", ())
 
 
 def test_a_newer_python_is_found_behind_a_broken_one(no_other_python, tmp_path, monkeypatch):
     (tmp_path / "python3.12").touch(mode=0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}{os.pathsep}{Path(sys.executable).parent}")
-    assert Path(start.newer_python()).samefile(sys._base_executable)
+    assert Path(pythons.newer_python()).samefile(sys._base_executable)
 
 
 def test_without_one_it_says_which_python_is_needed(no_other_python, monkeypatch):
     monkeypatch.setattr(sys, "version_info", (3, 9, 6, "final", 0))
     with pytest.raises(SystemExit, match=r"3\.11 or newer, and this is Python 3\.9\.6"):
-        start.newer_python()
+        pythons.newer_python()
 
 
 def test_a_python_that_no_name_finds_is_called_by_its_path(monkeypatch):
     monkeypatch.setattr(shutil, "which", lambda name: None)
     monkeypatch.setattr(sys, "orig_argv", ["python3.12", "raft_lab"])
-    assert start.typed_python() == "python3.12"
+    assert pythons.typed_python() == "python3.12"
     monkeypatch.setattr(sys, "orig_argv", [sys.executable, "raft_lab"])
-    assert start.typed_python() == sys.executable
+    assert pythons.typed_python() == sys.executable
 
 
 def test_advice_and_help_name_the_command_as_it_was_typed(monkeypatch, capsys):
-    monkeypatch.setenv(start.TYPED_COMMAND, json.dumps(["py", "raft_lab"]))
+    monkeypatch.setenv(pythons.TYPED_COMMAND, json.dumps(["py", "raft_lab"]))
     assert own_command("grade", "hw 1") == 'py raft_lab grade "hw 1"'
     with pytest.raises(SystemExit):
         main(["grade", "--help"])
     assert "py raft_lab grade hw1/" in capsys.readouterr().out
-    assert start.TYPED_COMMAND not in jupyterlab_environment()
+    assert pythons.TYPED_COMMAND not in jupyterlab_environment()
 
 
 def test_the_settings_have_the_same_ranks_as_in_pip():
