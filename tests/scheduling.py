@@ -19,6 +19,12 @@ class WholeFiles(LoadFileScheduling):
     def _split_scope(self, nodeid: str) -> str:
         return SITE if nodeid.startswith(SITE) else super()._split_scope(nodeid)
 
+    def _assign_work_unit(self, node: object) -> None:
+        """Forget the worker's finished files. After each test, xdist counts the open tests in all of its files."""
+        files = self.assigned_work.get(node, {})
+        self.assigned_work[node] = {file: is_done for file, is_done in files.items() if not all(is_done.values())}
+        super()._assign_work_unit(node)
+
 
 def pytest_xdist_make_scheduler(config: pytest.Config, log: object) -> LoadScheduling | WholeFiles:
     return LoadScheduling(config, log) if _is_single_file(config) else WholeFiles(config, log)
@@ -33,12 +39,27 @@ def _is_single_file(config: pytest.Config) -> bool:
     return len(config.args) == 1 and Path(config.args[0].partition("::")[0]).suffix == ".py"
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, pytest.CollectReport, object]:
+    """Let the second worker collect backwards. In a fresh clone, it then compiles other files than the first does."""
+    report = yield
+    if isinstance(collector, pytest.Directory) and _worker_of(collector.config) == "gw1":
+        report.result.reverse()
+    return report
+
+
+def _worker_of(config: pytest.Config) -> str:
+    return getattr(config, "workerinput", {}).get("workerid", "")
+
+
 @pytest.hookimpl(wrapper=True, tryfirst=True)
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> Generator[None]:
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Generator[None]:
     """Move the files that use the browser to the end: while it is open, Playwright prevents `asyncio.run`.
 
     Among those files, and among the others, the ones in `LONGEST` come first.
     """
+    if _worker_of(config):
+        items.sort(key=lambda item: item.path.parts)  # all workers must end up with the same order
     yield
     with_browser = {item.path for item in items if item.get_closest_marker("browser")}
 

@@ -62,6 +62,8 @@ def test_a_lesson_runs_without_errors(path: Path, tmp_path: Path, monkeypatch: p
     for name, value in WARN_OF_DEFAULT_ENCODING.items():
         monkeypatch.setenv(name, value)
     book = nbformat.read(path, as_version=4)
+    if path.name >= "02":  # each takes seconds, and CI runs it twice anyway: in `experiments/`, and in a browser
+        book.cells = [cell for cell in book.cells if not cell.id.endswith("-experiment-chart")]
     book.cells.insert(0, nbformat.v4.new_code_cell(REQUIRE_PORTABLE_CODE))
 
     run(book, tmp_path)

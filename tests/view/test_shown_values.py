@@ -68,7 +68,9 @@ def reached_by_tab(variables: Mapping[str, object]) -> Iterator[tuple[str, objec
                 waiting.append((code + name, part))
 
 
-@pytest.mark.parametrize("server", [Shop, KVServer, PaxosShop])
+@pytest.mark.parametrize(
+    "server", [Shop, *(pytest.param(other, marks=pytest.mark.slow) for other in (KVServer, PaxosShop))]
+)
 def test_everything_that_tab_reaches_is_readable(server, capsys):
     formatter = DisplayFormatter()
     flaws, kinds = [], set()
