@@ -13,7 +13,7 @@ from raft_lab import replay
 from raft_lab.tools.replay import Replay
 from replay.hashicorp_samples import Sample, marked, samples, words
 
-pytestmark = pytest.mark.nightly
+pytestmark = pytest.mark.slow
 
 SAMPLES = samples()
 VERDICTS = {"healthy": "clear", "shutdown": "clear", "leader-restarted": "clear"}  # all other runs show trouble
@@ -55,6 +55,7 @@ def true_leaders(sample: Sample) -> list[tuple[str, str]]:
     return [(str(term), leader) for term, leader in sample.leaders.items()]
 
 
+@pytest.mark.sample(19)
 @sampled()
 def test_the_report_agrees_with_the_servers(sample: Sample, tmp_path: Path):
     run = replay(sample.write(tmp_path))
@@ -66,6 +67,7 @@ def test_the_report_agrees_with_the_servers(sample: Sample, tmp_path: Path):
         assert all(server in with_names(marked(run)) for server in sample.down_at_end)
 
 
+@pytest.mark.sample(7)
 @sampled(*WITHOUT_MAJORITY, "majority-regained")
 def test_without_a_majority_the_report_begins_with_the_candidacies(sample: Sample, tmp_path: Path):
     candidates = re.findall(r"(srv\d) logged attempts to get elected from", summary(replay(sample.write(tmp_path))))
@@ -81,6 +83,7 @@ def test_a_server_that_has_moved_is_not_named_by_its_later_address():
     assert str(replay(SAMPLES["addresses-changed.nomad-json"].path)).startswith("Term 2: srv2 led")
 
 
+@pytest.mark.sample(8)
 @sampled(usually="json")
 def test_more_logs_never_give_a_worse_answer(sample: Sample, tmp_path: Path):
     """Fewer logs may end too early to show the truth. But what they do show is neither false nor lost among more."""
@@ -153,6 +156,7 @@ def test_text_and_json_of_one_run_give_the_same_facts(name: str, tmp_path: Path)
         assert summary(from_json) == summary(from_text)
 
 
+@pytest.mark.sample(4)
 @sampled("healthy", "leader-killed", "majority-lost", usually="json")
 def test_joined_logs_give_the_same_facts(sample: Sample, tmp_path: Path):
     separate = replay(sample.write(tmp_path))

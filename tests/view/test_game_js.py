@@ -15,7 +15,7 @@ from raft_lab.game import LEVELS, Level
 from view.fit import fit_problems
 from view.game_page import GamePage
 
-pytestmark = pytest.mark.nightly  # CI plays the game in lesson 12
+pytestmark = pytest.mark.browser
 
 WINDOW_HEIGHTS = {1000: 529, 390: 660}  # by width: a notebook on a laptop, and a phone
 BOXES_OF_HANDLES = """() => [...document.querySelectorAll(".rl-game-handle")].map((handle) => {
@@ -76,6 +76,7 @@ def test_each_tool_wins_a_level(new_game: NewGame, number: int, width: int) -> N
     win(new_game(width, has_touch=width < 500), LEVELS[number], width)
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("width", [1000, 900, 700, 390])
 def test_every_level_can_be_won_in_the_picture(new_game: NewGame, width: int) -> None:
     game = new_game(width, has_touch=width < 500)
