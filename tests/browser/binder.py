@@ -40,6 +40,10 @@ _EMPTY_MAMBA = """#!/bin/sh
 while [ "$1" != --prefix ]; do shift; done
 mkdir -p "$2/bin" && cd "$2/bin" && touch kubectl kube-apiserver kube-scheduler
 """
+_MAMBA_WITH_CACHE = f"""#!/bin/sh
+unset CONDA_PKGS_DIRS
+exec "{MAMBA}" "$@"
+"""
 
 
 @dataclass(frozen=True)
@@ -64,13 +68,25 @@ class Image:
         return self.prefix / "bin" / "python"
 
     @property
+    def mamba(self) -> Path:
+        """The mamba for `postBuild`: our script if there is one, or else this machine's own."""
+        script = self.folder / "mamba"
+        return Path(MAMBA) if MAMBA and not script.exists() else script
+
+    def replace_mamba(self, script: str) -> None:
+        """Let `postBuild` run this script instead of mamba."""
+        file = self.folder / "mamba"
+        file.write_text(script, encoding="utf-8")
+        file.chmod(0o755)
+
+    @property
     def variables(self) -> dict[str, str]:
         """The environment variables that repo2docker sets, and this machine's settings for downloads."""
         foreign = ("JUPYTER", "IPYTHON", "PYTHON", "VIRTUAL_ENV", "XDG_", "KUBECONFIG")
         return {name: value for name, value in os.environ.items() if not name.startswith(foreign)} | {
             "PATH": f"{self.prefix / 'bin'}{os.pathsep}{os.environ['PATH']}",
             "NB_PYTHON_PREFIX": str(self.prefix),
-            "MAMBA_EXE": MAMBA or str(self.folder / "mamba"),
+            "MAMBA_EXE": str(self.mamba),
         }
 
     def run(self, *command: str | Path) -> str:
@@ -85,15 +101,16 @@ class Image:
         """Start JupyterLab behind a prefix, as Binder does."""
         variables = self.variables | {"HOME": str(self.home)}
         log = self.folder / "jupyterlab.log"
-        read_only = "--LabApp.extension_manager=readonly"  # otherwise, it asks PyPI for a list of extensions
-        with serving(self.python, self.home, variables, log, read_only, prefix="/user/abc") as jupyter:
+        no_search = "--LanguageServerManager.autodetect=False"  # it starts Node, and Binder has no language server
+        with serving(self.python, self.home, variables, log, no_search, prefix="/user/abc") as jupyter:
             yield jupyter
 
 
 def build(folder: Path, *, with_uv: bool = False) -> Image:
     """Build the image. Without downloads, the test is skipped on people's machines, and fails in CI.
 
-    `with_uv` installs the same versions in a fraction of the time, but Binder itself uses pip.
+    `with_uv` installs the same versions in a fraction of the time, but Binder itself uses pip. It also takes
+    Kubernetes from this machine's cache, instead of downloading and unpacking it again.
     """
     image = Image(folder)
     needs.package("repo2docker")
@@ -103,6 +120,8 @@ def build(folder: Path, *, with_uv: bool = False) -> Image:
     except RuntimeError as error:
         needs.missing(f"the packages of Binder's environment cannot be downloaded: {error}")
     if with_uv:
+        if MAMBA:
+            image.replace_mamba(_MAMBA_WITH_CACHE)
         image.run(
             sys.executable, "-m", "uv", "pip", "install", "--python", image.python, "-r", "binder/requirements.txt"
         )
@@ -117,13 +136,12 @@ def _install_base(image: Image) -> None:
     if MAMBA:
         version = (ROOT / "binder" / "runtime.txt").read_text(encoding="utf-8").strip().removeprefix("python-")
         channel = ("--override-channels", "--channel", "conda-forge")
-        image.run(MAMBA, "create", "--yes", "--quiet", "--prefix", image.prefix, *channel, f"python={version}")
+        options = ("--yes", "--quiet", *(["--no-pyc"] if Path(MAMBA).name == "micromamba" else []))
+        image.run(MAMBA, "create", *options, "--prefix", image.prefix, *channel, f"python={version}")
     else:
         version = f"{sys.version_info.major}.{sys.version_info.minor}"
         image.run(sys.executable, "-m", "venv", "--without-pip", image.prefix)
-        stand_in = Path(image.variables["MAMBA_EXE"])
-        stand_in.write_text(_EMPTY_MAMBA, encoding="utf-8")
-        stand_in.chmod(0o755)
+        image.replace_mamba(_EMPTY_MAMBA)
     locked = locked_packages(version)
     image.run(sys.executable, "-m", "uv", "pip", "install", "--no-deps", "--python", image.python, *locked)
 

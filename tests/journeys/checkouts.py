@@ -7,10 +7,12 @@ import shlex
 import shutil
 import subprocess
 import sys
+import sysconfig
 from pathlib import Path
 
 import needs
 from browser.jupyter import await_answer, free_port, stop
+from journeys.bytecode import share_bytecode
 from lessons.originals import LESSONS
 
 ROOT = Path(__file__).parents[2]
@@ -50,8 +52,10 @@ class Checkout:
         self.home, self.upstream, self.folder = home, home / "upstream", home / "raft lab"
         copy_repository(self.upstream)
         git(self.upstream, "init")
+        git(self.upstream, "config", "core.compression", "0")  # compressing every file would take seconds
         commit(self.upstream, "Publish the course")
         git(home, "clone", self.upstream, self.folder)
+        share_bytecode(ROOT / "raft_lab", self.folder / "raft_lab")
 
     @property
     def variables(self):
@@ -83,9 +87,15 @@ class Checkout:
                 words, cwd=self.folder, env=self.variables, stdout=said, stderr=said, start_new_session=True
             )
         try:
-            yield await_answer(f"http://127.0.0.1:{port}", self.folder / "my-lessons", server, log)
+            jupyter = await_answer(f"http://127.0.0.1:{port}", self.folder / "my-lessons", server, log)
+            self._share_bytecode_of_packages()
+            yield jupyter
         finally:
             stop(server)
+
+    def _share_bytecode_of_packages(self):
+        for packages in self.folder.glob(".venv/lib/*/site-packages"):
+            share_bytecode(Path(sysconfig.get_path("purelib")), packages)
 
     def _let_the_test_in(self, port):
         """Put what the test needs into the user's settings, so that the command is typed as the docs give it."""

@@ -7,6 +7,7 @@ import pytest
 
 from browser import binder
 from browser.driver import expect
+from journeys.bytecode import share_bytecode
 from journeys.visits import STORY_OF_THE_SHOP, visiting
 
 pytestmark = [
@@ -44,6 +45,7 @@ def test_ticks_come_back_with_an_upload(browser, tmp_path):
         visit.solve("up-to-date")
         lesson = download(visit, tmp_path / "01-leader-election (1).ipynb")
 
+    share_bytecode(image.home / "raft_lab", as_built / "raft_lab")
     shutil.rmtree(image.home)  # Binder forgets everything
     as_built.rename(image.home)
 
