@@ -32,6 +32,8 @@ _SETTINGS = {
         "checkForUpdates": False,
         "doNotDisturbMode": True,
     },
+    # Whenever another cell becomes active, even the hidden cursors of all editors would blink for a second.
+    "settings/@jupyterlab/codemirror-extension/plugin.jupyterlab-settings": {"defaultConfig": {"cursorBlinkRate": 0}},
     # Each start would lose seconds to nbgrader, which students do not have, and to two searches with Node.
     "config/labconfig/page_config.json": {"disabledExtensions": {"@jupyter/nbgrader": True}, "buildCheck": False},
     "config/jupyter_server_config.json": {
@@ -93,6 +95,7 @@ def serving(
         *(f"--ServerApp.root_dir={root}", f"--ServerApp.base_url={prefix}/"),
         *("--expose-app-in-browser", "--JupyterNotebookApp.expose_app_in_browser=True"),
         *("--LabApp.news_url=None", "--LabApp.check_for_updates_class=jupyterlab.NeverCheckForUpdate"),
+        "--LabApp.extension_manager=readonly",  # otherwise, it asks PyPI for a list of extensions
         *options,
     ]
     with log.open("wb") as said:
