@@ -198,7 +198,7 @@ def test_a_page_gets_no_journal(tmp_path):
 
 @pytest.mark.external
 @pytest.mark.nightly
-@pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGKILL])
+@pytest.mark.parametrize("how", ["SIGINT", "SIGKILL"])
 def test_the_command_serves_kubectl_until_it_is_killed(how, tmp_path):
     needs.program("kube-apiserver")
     command = [sys.executable, "-c", MAIN, "serve", "real-kubernetes"]
@@ -220,6 +220,6 @@ def test_the_command_serves_kubectl_until_it_is_killed(how, tmp_path):
             without_token.open(f"https://127.0.0.1:{port}/api/v1/secrets")
         refusal.value.close()
 
-        process.send_signal(how)
+        process.send_signal(signal.Signals[how])
         wait_until(lambda: all(map(is_gone, family)))
     assert not kubeconfig.parent.exists()
