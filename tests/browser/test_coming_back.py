@@ -116,7 +116,6 @@ def test_a_cell_that_ran_before_any_lab_was_drawn_comes_into_view(page, jupyter)
     await_output_at_lower_edge(cell)
 
 
-@pytest.mark.nightly
 def test_running_all_below_goes_on_after_it_has_fetched_a_variable(page, jupyter):
     file = write_notebook(jupyter.root / "below.ipynb", IMPORTS, "seat = 14", "seat + 1", "seat + 2")
     with editing(file) as lesson:
@@ -127,7 +126,6 @@ def test_running_all_below_goes_on_after_it_has_fetched_a_variable(page, jupyter
     expect(page.locator(".jp-OutputArea-output")).to_have_text(["15", "16"])
 
 
-@pytest.mark.nightly
 def test_a_link_to_a_heading_wins_over_the_place_where_the_reader_stopped(page, jupyter):
     with editing(shutil.copy(LESSONS[1], jupyter.root / "half-done.ipynb")) as lesson:
         lesson["metadata"]["raft_lab_place"] = "l1-first-lab"

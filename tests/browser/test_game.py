@@ -13,7 +13,6 @@ from browser.notebook import Notebook
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.nightly
 def test_a_level_is_played_with_mouse_and_keyboard_and_stays_in_the_saved_notebook(
     open_notebook: Callable[..., Notebook], page: Page, jupyter: Jupyter
 ) -> None:

@@ -197,7 +197,6 @@ def test_a_reloaded_page_gets_the_whole_lab_back_from_the_living_kernel(open_not
     assert notebook.value("cluster.now.id") == last + 1
 
 
-@pytest.mark.nightly
 def test_a_saved_notebook_holds_every_step(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, LAB)
     lab = notebook.lab()
