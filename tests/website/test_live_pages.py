@@ -95,7 +95,6 @@ def test_the_page_s_python_makes_the_widgets_that_were_recorded(browser, tmp_pat
     assert redrawn == []
 
 
-@pytest.mark.nightly
 def test_a_picture_that_does_not_arrive_says_so_and_the_others_are_drawn(open_page, server, live_site):
     html = (live_site / "01-leader-election.html").read_text(encoding="utf-8")
     server.refused.append(re.search(r'id="l1-first-lab".*?data-recorded="(.*?)"', html)[1])
@@ -122,7 +121,6 @@ def test_a_reader_who_returns_finds_the_same_picture_at_the_top(open_page, serve
         assert picture.bounding_box()["y"] == pytest.approx(-150, abs=3)
 
 
-@pytest.mark.nightly
 def test_a_check_needs_no_third_pack_and_a_missing_pack_gives_no_verdict(open_page, server):
     server.refused.append("python/rest")
     page = open_page("01-leader-election.html")

@@ -135,7 +135,6 @@ def test_typed_logs_get_answers_and_each_run_opens_in_the_lab(open_page):
     page.get_by_text("b has lost entries. Press Back to see how.").wait_for()
 
 
-@pytest.mark.nightly
 def test_on_a_phone_the_servers_and_the_main_button_are_on_the_first_screen(open_page):
     page = open_page("play.html#five", viewport={"width": 390, "height": 660})
     main_button = page.get_by_role("button", name="Next event")
@@ -145,7 +144,6 @@ def test_on_a_phone_the_servers_and_the_main_button_are_on_the_first_screen(open
     assert [0 < card["y"] < band_top - card["height"] for card in cards] == [True] * 5
 
 
-@pytest.mark.nightly
 def test_without_python_a_link_says_so_and_a_starting_point_is_shown(open_page, server):
     server.refused.append("python/")
     page = open_page("play.html#raft-lab:1;3")

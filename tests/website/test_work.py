@@ -161,7 +161,6 @@ def test_work_from_an_earlier_edition_is_kept_but_its_verdict_is_not(open_page):
     expect(fence.outputs).to_contain_text("✗")  # the recorded verdict on the draft
 
 
-@pytest.mark.nightly
 @pytest.mark.usefixtures("without_python")
 @pytest.mark.parametrize("trouble", [FORBID_STORAGE, FILL_STORAGE], ids=["forbidden", "full"])
 def test_without_storage_the_page_says_so_and_the_download_has_the_work(open_page, tmp_path, trouble):
@@ -191,7 +190,6 @@ def test_a_result_that_the_reader_should_guess_comes_only_after_run(open_page, s
     expect(patch.outputs).not_to_contain_text("run/s")
 
 
-@pytest.mark.nightly
 @pytest.mark.usefixtures("without_python")
 def test_code_from_a_removed_cell_is_shown_and_downloaded(open_page, tmp_path):
     page = open_page("glossary.html")
