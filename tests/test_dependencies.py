@@ -22,6 +22,7 @@ PACKAGE = ROOT / "raft_lab"
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 EXTRAS = PROJECT["optional-dependencies"]
 
+OUR_OWN = {"raft_lab", "first_command"}  # before the installation, `__main__.py` imports that folder directly
 PACKAGE_OF_MODULE = {"google": "protobuf", "grpc": "grpcio", "rpds": "rpds-py", "yaml": "pyyaml", "zmq": "pyzmq"}
 USERS_OF_EXTRA = {
     "cluster": ("tools/grading/workers.py",),
@@ -51,7 +52,7 @@ def imported_modules(file: Path) -> Iterator[str]:
 
 
 def imported_packages(file: Path) -> set[str]:
-    modules = {module.partition(".")[0] for module in imported_modules(file)} - sys.stdlib_module_names - {"raft_lab"}
+    modules = {module.partition(".")[0] for module in imported_modules(file)} - sys.stdlib_module_names - OUR_OWN
     return {canonicalize_name(PACKAGE_OF_MODULE.get(module, module)) for module in modules}
 
 
