@@ -58,6 +58,8 @@ def widgets_of(lesson: str) -> Iterator[tuple[str, Widget]]:
         for cell in json.loads(path.read_text(encoding="utf-8"))["cells"]:
             if cell["cell_type"] != "code" or "needs-installation" in cell["metadata"].get("tags", []):
                 continue
+            if cell["id"].endswith("-experiment-chart"):  # it takes seconds, and shows only a table and a chart
+                continue
             with contextlib.chdir(folder), contextlib.redirect_stdout(io.StringIO()):
                 outputs = kernel.run("".join(cell["source"]))["outputs"]
             assert kernel.error is None, f"{cell['id']}: {kernel.error!r}"

@@ -4,6 +4,7 @@
 // than most tests. So this script runs many times in a window, and deletes what earlier tests have left in it.
 
 window.modules ??= {}; // by the names of their scripts
+window.raftLabModules ??= new Map(); // where packed scripts keep their modules; see raft_lab/view/assets.py
 window.originals ??= Object.getOwnPropertyDescriptors(window);
 for (const name of Object.keys(window)) {
   if (name in originals) Object.defineProperty(window, name, originals[name]);
