@@ -11,6 +11,7 @@ PYTEST_DONT_REWRITE: `conftest.py` imports this plugin before pytest does.
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import re
 from collections import Counter, defaultdict
@@ -32,6 +33,7 @@ _MARK_OF_THE_WHOLE_FILE = re.compile(
 )
 
 
+@functools.cache
 def may_have_quick_tests(file: Path) -> bool:
     """Tell this without importing the file. To import all the others would take a tenth of the quick suite's time."""
     return not _MARK_OF_THE_WHOLE_FILE.search(file.read_bytes())
@@ -69,6 +71,8 @@ def pytest_itemcollected(item: pytest.Item) -> None:
     for fixture, mark in MARKS_OF_FIXTURES.items():
         if fixture in getattr(item, "fixturenames", ()):
             item.add_marker(mark)
+    if suite_of(item) == "quick" and not may_have_quick_tests(item.path):
+        raise pytest.UsageError(f"{item.nodeid} would run in no suite: its file's `pytestmark` does not apply to it.")
 
 
 @pytest.hookimpl(tryfirst=True, specname="pytest_collection_modifyitems")  # before `-k` and `-m`

@@ -89,6 +89,11 @@ def test_the_quick_suite_says_what_it_left_out_even_if_workers_ran_it(run):
     printed.fnmatch_lines(["*leaves out slower tests*", "*`--suite all`*"])
 
 
+def test_no_test_falls_between_the_suites(run):
+    test = "import pytest\npytestmark = pytest.mark.slow\npytestmark = []\ndef test_it(): ..."
+    run(test, "--suite=rest").stderr.fnmatch_lines(["*test_it would run in no suite*"])
+
+
 def test_a_missing_program_skips_a_test_but_fails_it_in_ci(run, monkeypatch):
     test = "import needs, pytest\n@pytest.mark.external\ndef test_it(): needs.program('no-such-program')"
     run(test).assert_outcomes(skipped=1)

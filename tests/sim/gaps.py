@@ -4,8 +4,11 @@ Tests fill the same templates as the narrator, so they cannot see this mistake. 
 each template. `renew` accepts new words for it, but not the old words with other gaps.
 """
 
+import re
 from collections import defaultdict
+from pathlib import Path
 
+from raft_lab.sim import narration
 from raft_lab.sim.narration.wording import WORDS
 from sim.told import GAP, ROOM, alternatives, caption_tables, wording_tables
 
@@ -28,6 +31,14 @@ def changes(recorded: str, current: str) -> list[tuple[str, str]]:
     for old in old_lines - new_lines:
         gone[old.partition(":")[0]].append(old)
     return sorted((old, new) for new in new_lines - old_lines for old in gone[new.partition(":")[0]])
+
+
+def misspelled(recorded: str, current: str) -> list[str]:
+    """Return the lines with a new gap that the narrator's code never names. It would skip such a text in silence."""
+    new_gaps = set(GAP.findall(current)) - set(GAP.findall(recorded))
+    code = "".join(file.read_text(encoding="utf-8") for file in Path(narration.__file__).parent.rglob("*.py"))
+    unknown = {gap for gap in new_gaps if not re.search(rf"\b{gap.partition('.')[0]}\b", code)}
+    return [line for line in current.splitlines() if unknown.intersection(GAP.findall(line))]
 
 
 def _neighbors(template: str) -> set[tuple[str, str, str]]:

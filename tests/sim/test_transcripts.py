@@ -59,6 +59,16 @@ def test_new_words_are_renewed_and_a_new_order_is_pointed_out(renew_with, reword
     assert (reworded in capsys.readouterr().out) == needs_a_look
 
 
+def test_a_misspelled_gap_is_not_renewed_but_a_new_one_is(renew_with):
+    assert renew_with("{server} is grateful to {pere}.") == (False, THANKS)
+    assert renew_with("{server} is grateful in term {term}.")[0]
+
+
+def test_deleting_the_record_does_not_let_a_swap_through(renew_with, tmp_path):
+    (tmp_path / "gaps.txt").unlink()
+    assert renew_with("{peer} thanks {server}.") == (False, "")
+
+
 def test_other_line_ends_are_no_change(renew_with, capsys):
     assert renew_with("{server} thanks {peer}.") == (True, THANKS)
     assert capsys.readouterr().out == ""

@@ -54,12 +54,18 @@ def recorded(name: str, folder: Path = FOLDER) -> str:
 
 
 def renew_transcripts(folder: Path = FOLDER) -> bool:
-    """Write the transcripts that have changed, unless gaps have been swapped.
+    """Write the transcripts that have changed, unless gaps have been swapped or misspelled.
 
     Returns:
         Whether all transcripts are up to date now.
     """
     templates = gaps.templates()
+    if not recorded("gaps", folder):
+        print(f"Restore {folder / 'gaps.txt'} with Git. Without it, swapped names would go unnoticed.")
+        return False
+    if lines := gaps.misspelled(recorded("gaps", folder), templates):
+        print("Repair this by hand: no code fills one of these gaps.", *lines, sep="\n  ")
+        return False
     changes = gaps.changes(recorded("gaps", folder), templates)
     for old, new in changes:
         if gaps.is_swap(old, new):
