@@ -3,6 +3,7 @@
 Only the server knows its port and its token, so `raft-lab lessons` cannot print them itself.
 """
 
+import atexit
 import logging
 import os
 from typing import Any
@@ -45,5 +46,6 @@ def _greet(server: Any) -> None:
     say(f"If no browser opens, go to {server.public_url}")
     keys = "Ctrl-C" if os.name == "nt" else "Ctrl-C twice in a row"
     say(f"Leave this terminal open. To stop, press {keys}.")
+    atexit.register(say, "\nJupyterLab has stopped.")  # its question has left a line open
     # Warnings at the start are about settings, such as a missing password. Later ones are about ordinary requests.
     server.log_level = logging.ERROR

@@ -81,6 +81,7 @@ def test_the_second_day_is_as_good_as_the_first(browser, tmp_path):
     assert jupyter.url in printed
     assert "Ctrl-C" in printed
     assert "WARNING" not in printed
+    assert "stopped" in checkout.terminal.removeprefix(printed)
 
     for lesson in (ELECTION, REPLICATION):
         reword(checkout.upstream / "lessons" / lesson, NEW)
