@@ -38,7 +38,8 @@ def asked_in_labs() -> dict[str, Callable[[], Lab]]:
 def all_scenes() -> Iterator[Callable[[], Lab]]:
     for package in (scenes, earlier_scenes):
         for module in pkgutil.walk_packages(package.__path__, f"{package.__name__}."):
-            yield from filter(inspect.isfunction, vars(import_module(module.name)).values())
+            functions = filter(inspect.isfunction, vars(import_module(module.name)).values())
+            yield from (function for function in functions if function is not question)  # its docstring asks one
 
 
 def cluster_of(name: str) -> Cluster:
