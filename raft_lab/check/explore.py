@@ -9,12 +9,14 @@ from dataclasses import field, replace
 from typing import Literal
 
 from raft_lab.base.errors import FailureKind, HandlerError, ImpureHandler, RaftLabError
+from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample, Run, as_wrapping_html
 from raft_lab.check.own_commands import check_commands
 from raft_lab.compare.differences import Difference, single_step_difference
 from raft_lab.compare.purity import impurity, names_servers
 from raft_lab.raft import Command, Server, base
+from raft_lab.raft.state import REBUILDS_UP_TO
 from raft_lab.search.moves import Bounds, refused_bounds
 from raft_lab.search.raft_system import RaftSystem
 from raft_lab.search.renaming import symmetries
@@ -105,6 +107,11 @@ class Report(Value):
     def states_per_second(self) -> int:
         """The speed of the search."""
         return round(self.states / self.seconds) if self.seconds else 0
+
+    def __bool__(self) -> bool:
+        return true_with_warning(
+            "A report of explore", "Test report.counterexample and report.failure, or report.found if you gave until."
+        )
 
     def __str__(self) -> str:
         if self.difference:
@@ -338,7 +345,7 @@ def _check_symmetry(symmetry: object, world: World) -> None:
             f"symmetry renames servers, but {behaviour_name(world.behaviour)} chooses its own terms, "
             "which may depend on a server's name: leave symmetry out"
         )
-    if own_fields := [name for state in world.servers.values() for name in state.extra]:
+    if own_fields := [name for state in world.servers.values() for name in state.extra if name != REBUILDS_UP_TO]:
         raise ValueError(
             f"symmetry renames servers, but {min(own_fields)}, a field that {behaviour_name(world.behaviour)} "
             "declares, may contain their names: leave symmetry out"

@@ -1,15 +1,16 @@
 """What etcd needs beyond a log, if its Raft is a page: `as_server(Raft, KVServer)`.
 
-A page knows only commands. So for a strong read and for the end of a lease, etcd becomes one of the page's clients: it
-calls `on_client_request`, and waits until the page applies the entry. The page alone decides when that happens.
+A page knows only commands. So for a strong read, and to extend or end leases, etcd becomes one of the page's clients:
+it calls `on_client_request`, and waits until the page applies the entry. The page alone decides when that happens.
 """
 
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, ClassVar
 
-from raft_lab.kv.protocol.requests import Barrier, LeaseExpire
-from raft_lab.raft import Leader, Server
+from raft_lab.kv.protocol.requests import Barrier, LeaseExpire, LeaseExtend
+from raft_lab.kv.rebuilding import begin_rebuilding, continue_rebuilding
+from raft_lab.raft import Leader, Outcome, Server, State
 from raft_lab.raft.omissions import STRONG_READS
 from raft_lab.raft.state import Applied, ClientRequest, HeartbeatTimeout, PendingRead, ReadDone, ReadRequest
 
@@ -21,10 +22,19 @@ class EtcdOnAPage(Server):
 
     leaves_out: ClassVar = {STRONG_READS: ""}  # a page alone has none
     _notes_the_leader: ClassVar = True  # members forward requests, and a page need not remember its leader
-    has_leases_due: Callable[[], bool]  # server.py
+
+    # server.py defines these
+    _follows_earlier_rules: ClassVar[bool]
+    has_leases_due: Callable[[], bool]
+    _must_extend_leases: Callable[[], bool]
 
     def _handle(self, event: Any) -> None:
+        was_leader, committed_before = isinstance(self.role, Leader), self.commit_index
         super()._handle(event)
+        # A new leader may refuse commands at first. Then ask it again after each commit and each heartbeat.
+        is_time_to_ask = not was_leader or self.commit_index > committed_before or isinstance(event, HeartbeatTimeout)
+        if is_time_to_ask and self._must_extend_leases():
+            self._propose(LeaseExtend())
         if isinstance(event, HeartbeatTimeout) and isinstance(self.role, Leader):
             if self.has_leases_due():
                 self._propose(LeaseExpire())
@@ -37,11 +47,21 @@ class EtcdOnAPage(Server):
         """Return whether a leader without a no-op cannot apply its log. Watches and leases would wait for a client."""
         return self.last_applied < self.log.last_index and self.log.last_term < self.current_term
 
-    def _propose(self, op: LeaseExpire | Barrier) -> None:
+    def _propose(self, op: LeaseExpire | LeaseExtend | Barrier) -> None:
         """Give the page a command. No client waits to hear whether it was accepted."""
         earlier_answers, self._answers = self._answers, []
         super()._handle(ClientRequest(op))
         self._answers = earlier_answers + [answer for answer in self._answers if isinstance(answer, Applied)]
+
+    # Restarts. The page's host replaces these two methods of `KVServer`.
+
+    @classmethod
+    def crashed(cls, state: State) -> State:
+        after = super().crashed(state)
+        return after if cls._follows_earlier_rules else begin_rebuilding(state, after)
+
+    def _outcome(self, before: State) -> Outcome:
+        return continue_rebuilding(before, super()._outcome(before))
 
     # Strong reads
 

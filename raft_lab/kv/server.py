@@ -8,13 +8,16 @@ from raft_lab.kv.on_a_page import EtcdOnAPage
 from raft_lab.kv.protocol import errors, requests as etcd
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.etcdctl import parse_request
+from raft_lab.kv.rebuilding import as_rebuilt, begin_rebuilding, continue_rebuilding, is_rebuilt as is_rebuilt
 from raft_lab.kv.store import leases
 from raft_lab.kv.store.encoding import request_size
 from raft_lab.kv.store.store import Contents, Store, compact, store_of
 from raft_lab.kv.store.transactions import carry_out, check
 from raft_lab.kv.vocabulary import EtcdVocabulary
-from raft_lab.raft import Command, Entry, Leader, Server
+from raft_lab.raft import Command, Entry, Leader, Log, Outcome, Rejected, Server, State
+from raft_lab.raft.state import ReadRequest
 from raft_lab.raft.vocabulary import Vocabulary
+from raft_lab.sim.earlier_rules import follows_earlier_rules as follows_earlier_rules
 from raft_lab.sim.saved import values
 
 MAX_REQUEST_BYTES = 3 * 2**19
@@ -82,6 +85,9 @@ class KVServer(Server):
     Its commands are requests, such as `Put("k", "v")`, or lines of etcdctl, such as "put k v". Its data is a `Store`.
     The client `KV` sends the requests for you and waits for the answers.
 
+    As in etcd, every lease starts again after an election, and a restarted member answers no read until it has rebuilt
+    its store.
+
     Example:
         >>> from raft_lab import Cluster
         >>> from raft_lab.kv import KV, KVServer
@@ -96,6 +102,7 @@ class KVServer(Server):
     first_data: ClassVar[Any] = Store()
     vocabulary: ClassVar[Vocabulary] = EtcdVocabulary()
     _around_a_page: ClassVar[type[Server]] = EtcdOnAPage  # for `as_server`
+    _follows_earlier_rules: ClassVar[bool] = False  # see sim/earlier_rules.py
 
     def apply(self, data: Any, op: Any) -> tuple[Any, Any]:
         """Return the store after a request, and the response. For a refused request, the response is an `EtcdError`.
@@ -111,6 +118,34 @@ class KVServer(Server):
                 return data, EtcdError("INVALID_ARGUMENT", str(error))
         return _cached_apply(data, op, self.machine.clock_us)
 
+    # Leases
+
+    def become_leader(self) -> None:
+        """Become leader, and start every lease again: while there was no leader, nobody could renew it."""
+        sent_before = len(self._outbox)
+        super().become_leader()
+        if self._must_extend_leases():
+            self.log = self.log.append(Entry(self.current_term, Command(etcd.LeaseExtend(), time_us=self.now)))
+            # Send it in the same messages as the no-op. Then both commit together, and no read sees the old times.
+            del self._outbox[sent_before:]
+            self.replicate()
+
+    def _must_extend_leases(self) -> bool:
+        """Return whether a leader inherits leases, and has not appended a command yet.
+
+        The extension is the first command of its term, so no renewal or expiry in that term meets an old deadline.
+        """
+        if self._follows_earlier_rules or not isinstance(self.role, Leader) or self._has_command_of_its_term():
+            return False
+        return bool(self.machine.data.leases) or any(map(_is_grant, self._unapplied_requests()))
+
+    def _has_command_of_its_term(self) -> bool:
+        for index in reversed(range(self.log.first_index, self.log.last_index + 1)):
+            entry = self.log.entry(index)
+            if isinstance(entry.value, Command):
+                return entry.term == self.current_term
+        return False
+
     def on_heartbeat_timeout(self) -> None:
         """As a leader, also propose to end expired leases. No server ends a lease by its own clock."""
         may_append = isinstance(self.role, Leader) and self.role.transferee is None  # not during a leadership transfer
@@ -119,11 +154,63 @@ class KVServer(Server):
         super().on_heartbeat_timeout()
 
     def has_leases_due(self) -> bool:
-        """Return whether a lease has expired and no unapplied entry would end it."""
+        """Return whether a lease has expired and no unapplied entry would end or extend it."""
         if not leases.due(self.machine.data, self.now):
             return False
-        unapplied = [entry.value for entry in self.log.after(self.last_applied)]
-        return not any(isinstance(value, Command) and value.op == etcd.LeaseExpire() for value in unapplied)
+        unapplied = self._unapplied_requests()
+        if etcd.LeaseExtend() in unapplied and not self._follows_earlier_rules:
+            return False
+        return etcd.LeaseExpire() not in unapplied
+
+    def _unapplied_requests(self) -> list[Any]:
+        return [entry.value.op for entry in self.log.after(self.last_applied) if isinstance(entry.value, Command)]
+
+    # Restarts; see rebuilding.py
+
+    @classmethod
+    def initial(cls, id: str, log: Log, current_term: int = 0, voted_for: str | None = None) -> State:
+        """Return the state of a new member, which has nothing to rebuild.
+
+        Args:
+            id: the member's name.
+            log: its log.
+            current_term: its term.
+            voted_for: its vote in that term, or None.
+        """
+        return as_rebuilt(super().initial(id, log, current_term, voted_for))
+
+    @classmethod
+    def crashed(cls, state: State) -> State:
+        """Return what a crash leaves, with a note of how far the member must rebuild its store.
+
+        Args:
+            state: the member's state right before the crash.
+        """
+        after = super().crashed(state)
+        return after if cls._follows_earlier_rules else begin_rebuilding(state, after)
+
+    def __init__(self, state: State, now: int = 0) -> None:
+        super().__init__(state, now)
+        self._is_rebuilt = is_rebuilt(state)
+
+    def _outcome(self, before: State) -> Outcome:
+        return continue_rebuilding(before, super()._outcome(before))
+
+    def on_read_request(self, read: ReadRequest) -> None:
+        """Refuse a local `read` until the store is rebuilt. Other reads wait for the latest commit anyway."""
+        if read.how == "local" and not self._is_rebuilt:
+            self.answer(Rejected(self.leader_id, f"{self.id} has not rebuilt its store since it restarted"))
+        else:
+            super().on_read_request(read)
+
+
+def _is_grant(op: object) -> bool:
+    """Return whether a request or a line of etcdctl asks for a new lease."""
+    try:
+        request = parse_request(op) if isinstance(op, str) else op
+    except ValueError:
+        return False
+    return isinstance(request, etcd.LeaseGrant)
 
 
 # Saved runs contain requests, responses and stores.

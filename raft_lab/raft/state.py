@@ -3,6 +3,7 @@
 from dataclasses import field, replace
 from typing import Any, Self, TypeAlias
 
+from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.shared_map import shares_maps
 from raft_lab.base.usage_warnings import warn_if_compared
 from raft_lab.base.values import NEVER, FrozenMap, ShownValue, Value
@@ -13,6 +14,7 @@ from raft_lab.raft.messages import Message
 
 MEMBERS_IN_USE = "members in use"  # the key in `State.extra` of a program that does not use its latest configuration
 OWN_FIELDS = "own_fields"  # the key in `State.extra` of the fields that only a plain class knows; see `as_server`
+REBUILDS_UP_TO = "rebuilds_up_to"  # the key in `State.extra` of a restarted member of etcd; see kv/rebuilding.py
 
 
 class Follower(ShownValue):
@@ -192,6 +194,7 @@ class Disk(ShownValue):
     log: Log
 
 
+@guides_guesses(is_in_every_step=True)
 class State(ShownValue):
     """The state of one server at one moment (Figure 2). `cluster["S1"]` returns it.
 

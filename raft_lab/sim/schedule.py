@@ -18,7 +18,7 @@ from raft_lab.sim import actions as act
 from raft_lab.sim.flights import Flight, on_link, on_open_links, with_replaced, with_sent
 from raft_lab.sim.regions import one_way_us
 from raft_lab.sim.saved.values import LATER
-from raft_lab.sim.timing import Timing
+from raft_lab.sim.timing import Timing, disk_range_us
 from raft_lab.sim.world import Transition, World
 
 DRAWS = 1 << 64  # how many numbers can be drawn
@@ -295,7 +295,7 @@ class _Draft(Draws):
         shortest, longest = timing.election_timeout_us
         match kind:
             case "disk":
-                return self.between(f"disk {server}", *timing.disk_us)
+                return self.between(f"disk {server}", *disk_range_us(timing, server))
             case "heartbeat":
                 local_us = timing.heartbeat_us
             case "silence":

@@ -5,6 +5,7 @@ from dataclasses import field, fields
 from numbers import Real
 from typing import Any
 
+from raft_lab.base.guesses import guides_arguments
 from raft_lab.base.showing import Parts
 from raft_lab.base.values import FrozenMap, ShownValue
 from raft_lab.sim.regions import REGIONS
@@ -29,14 +30,15 @@ class Timing(ShownValue):
         heartbeat_ms: how often a leader sends heartbeats; usually 50. Keep it well below the shortest election timeout.
         latency_ms: shortest and longest time from sending a message to its arrival; usually (5, 15).
         answer_ms: the same for replies, if it differs. It includes the recipient's disk and processor (section 5.6).
-        disk_ms: shortest and longest time of a write to a disk; usually (1, 5). It counts with the rule "slow disk".
+        disk_ms: shortest and longest time of a write to a disk; usually (1, 5). To give some servers other disks,
+            name them: `{"S2": (200, 300)}`. Both forms need `Cluster(…, rules=["slow disk"])`.
 
     Attributes:
         election_timeout_us: the election timeouts, in microseconds.
         heartbeat_us: the time between heartbeats, in microseconds.
         latency_us: the travel times of messages, in microseconds.
         answer_us: those of replies, in microseconds, or None if they are the same.
-        disk_us: the times of a write, in microseconds.
+        disk_us: the times of a write, in microseconds: for all servers, or for some by name.
         loss: probability that the network loses a message.
         duplication: probability that the network delivers a message twice.
         speeds: how fast the clocks of some servers run, by name. 1 is correct, 0.5 is half as fast.
@@ -60,11 +62,12 @@ class Timing(ShownValue):
     latency_us: tuple[int, int] = _LATENCY_US
     loss: float = 0.0
     duplication: float = 0.0
-    disk_us: tuple[int, int] = _DISK_US
+    disk_us: FrozenMap[str, tuple[int, int]] | tuple[int, int] = _DISK_US
     speeds: FrozenMap[str, float] = field(default_factory=FrozenMap)
     answer_us: tuple[int, int] | None = None
     regions: FrozenMap[str, str] = field(default_factory=FrozenMap, metadata=LATER)
 
+    @guides_arguments("Timing")
     def __init__(
         self,
         election_timeout_us: tuple[int, int] = _ELECTION_TIMEOUT_US,
@@ -72,7 +75,7 @@ class Timing(ShownValue):
         latency_us: tuple[int, int] = _LATENCY_US,
         loss: float = 0.0,
         duplication: float = 0.0,
-        disk_us: tuple[int, int] = _DISK_US,
+        disk_us: tuple[int, int] | Mapping[str, tuple[int, int]] = _DISK_US,
         speeds: Mapping[str, float] = _NO_SERVERS,
         answer_us: tuple[int, int] | None = None,
         regions: Mapping[str, str] = _NO_SERVERS,
@@ -81,7 +84,7 @@ class Timing(ShownValue):
         heartbeat_ms: float | None = None,
         latency_ms: tuple[float, float] | None = None,
         answer_ms: tuple[float, float] | None = None,
-        disk_ms: tuple[float, float] | None = None,
+        disk_ms: tuple[float, float] | Mapping[str, tuple[float, float]] | None = None,
     ) -> None:
         settings = {
             "election_timeout_us": _range("election_timeout", election_timeout_us, election_timeout_ms),
@@ -89,7 +92,7 @@ class Timing(ShownValue):
             "latency_us": _range("latency", latency_us, latency_ms),
             "loss": _probability("loss", loss),
             "duplication": _probability("duplication", duplication),
-            "disk_us": _range("disk", disk_us, disk_ms),
+            "disk_us": _disks(disk_us, disk_ms),
             "speeds": _by_server("speeds", speeds, _is_speed, "numbers above 0, such as {'S1': 0.5}"),
             "answer_us": None if answer_us is None and answer_ms is None else _range("answer", answer_us, answer_ms),
             "regions": _by_server("regions", regions, _is_region, f"{', '.join(REGIONS)}, such as {{'S1': 'Tokyo'}}"),
@@ -130,6 +133,13 @@ class Timing(ShownValue):
         return max(1, int(local_us / self.speeds[server]))
 
 
+def disk_range_us(timing: Timing, server: str) -> tuple[int, int]:
+    """Return the shortest and the longest time of a write to the disk of `server`."""
+    if isinstance(timing.disk_us, tuple):
+        return timing.disk_us
+    return timing.disk_us.get(server, _DISK_US)
+
+
 _MAX_DURATION_MS = 1e12  # more than thirty years; this also refuses infinity
 
 
@@ -148,6 +158,22 @@ def _range(name: str, in_us: Any, in_ms: Any) -> tuple[int, int]:
     return _to_microseconds(shortest), _to_microseconds(longest)
 
 
+def _disks(in_us: Any, in_ms: Any) -> FrozenMap[str, tuple[int, int]] | tuple[int, int]:
+    """Return the times of all disks, or of some by name, in microseconds. Milliseconds count if they were given."""
+    chosen = in_us if in_ms is None else in_ms
+    if not isinstance(chosen, Mapping):
+        return _range("disk", in_us, in_ms)
+    if in_ms is None:
+        wanted = "two whole numbers of microseconds, such as {'S2': (200_000, 300_000)}"
+        pairs = _by_server("disk_us", chosen, lambda pair: _is_pair(pair, _is_microseconds), wanted)
+        ranges = {server: _range("disk", pair, None) for server, pair in pairs.items()}
+    else:
+        wanted = "two numbers of milliseconds, such as {'S2': (200, 300)}"
+        pairs = _by_server("disk_ms", chosen, lambda pair: _is_pair(pair, _is_milliseconds), wanted)
+        ranges = {server: _range("disk", None, pair) for server, pair in pairs.items()}
+    return FrozenMap(ranges) if ranges else _DISK_US
+
+
 def _heartbeat(in_us: int, in_ms: float | None) -> int:
     """Return the time between heartbeats in microseconds. Milliseconds count if they were given."""
     if in_ms is None:
@@ -163,7 +189,9 @@ def _to_microseconds(ms: float) -> int:
     return round(float(ms) * 1000)
 
 
-def _to_milliseconds(us: int | tuple[int, int]) -> object:
+def _to_milliseconds(us: int | tuple[int, int] | Mapping[str, tuple[int, int]]) -> object:
+    if isinstance(us, Mapping):
+        return {server: _to_milliseconds(pair) for server, pair in us.items()}
     if isinstance(us, tuple):
         return tuple(map(_to_milliseconds, us))
     return us / 1000 if us % 1000 else us // 1000

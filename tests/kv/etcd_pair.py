@@ -114,7 +114,8 @@ class Pair:
     def ask_stream(self, verb, name="0"):
         self.wait()
         if verb == "progress":
-            self.note(watch_stream.progress(self.store))
+            # etcd 3.4.23 answers without a look at the watchers. serve/test_etcd_restarts.py shows that departure.
+            self.note(*watch_stream.progress(watch_stream.WatchStream(), self.store))
             self.theirs.send(progress_request={})
         else:
             self.stream, told = watch_stream.cancel(self.stream, self.store, int(name))

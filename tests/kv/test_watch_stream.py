@@ -137,3 +137,9 @@ def test_a_response_of_2_mib_is_split_if_the_watcher_allows_it(size, allowed, le
     store = after(Put("a", bytes(size)), Put("a", bytes(size)))
     _, responses = poll(watching(store, WatchCreate("a", start_revision=1, fragment=allowed)), store)
     assert [len(response.events) for response in responses] == lengths
+
+
+@pytest.mark.parametrize(("start", "revisions"), [(0, [3]), (4, [3]), (5, [])])
+def test_progress_never_moves_a_watch_back(start, revisions):
+    stream = watching(AT_3, WatchCreate("a"), WatchCreate("a", start_revision=start))
+    assert [response.revision for response in watch_stream.progress(stream, AT_3)] == revisions

@@ -23,8 +23,8 @@ PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "file-formats.md").re
 
 def test_the_table_has_the_versions_of_the_code() -> None:
     assert dict(re.findall(r"(?m)^\| \[(.*?)\].*? \| (.*?) \|", PAGE)) == {
-        "run file": f"{trace.WITHOUT_CLIENTS}, or {trace.WITH_CLIENTS} with clients",
-        "share line": str(share.VERSION),
+        "run file": f"{trace.WITHOUT_CLIENTS} to {trace.LATEST_VERSION}",
+        "share line": f"{share.VERSION} or {share.LATEST_VERSION}",
         "link to the game": str(links.VERSION),
         "history": str(own_json.VERSION),
         "data folder": str(journal.VERSION),

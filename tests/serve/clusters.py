@@ -69,8 +69,9 @@ class Shell:
 class RealCluster(Shell):
     """Three processes of etcd."""
 
-    def __init__(self, directory: Path):
+    def __init__(self, directory: Path, *options: str):
         self.directory = directory
+        self.options = options
         self.processes = {}
         self.peers = {f"S{n}": local_url() for n in (1, 2, 3)}
         self.endpoints = []
@@ -86,10 +87,20 @@ class RealCluster(Shell):
     def start_member(self, name, state="existing", peer=None):
         if peer is not None:
             self.peers[name] = peer
-        client, initial = local_url(), ",".join(f"{one}={url}" for one, url in self.peers.items())
+        client = local_url()
         self.endpoints.append(client.removeprefix("http://"))
+        self._launch(name, client, state)
+
+    def crash(self, name):
+        self.processes[name].kill()
+
+    def restart(self, name):
+        self._launch(name, f"http://{self.processes[name].endpoint}", "existing")
+
+    def _launch(self, name, client, state):
+        initial = ",".join(f"{one}={url}" for one, url in self.peers.items())
         self.processes[name] = Member(
-            self.directory, name, client, self.peers[name], initial, "--initial-cluster-state", state
+            self.directory, name, client, self.peers[name], initial, "--initial-cluster-state", state, *self.options
         )
 
     def joined(self, name, peer):
@@ -133,6 +144,13 @@ class OurCluster(Shell):
     def __exit__(self, *stopped):
         self._serving.__exit__(*stopped)
         assert self.cluster.violations == []
+
+    def crash(self, name):
+        self.cluster.crash(name)
+        wait_until(lambda: name in self.served.live.world.crashed)
+
+    def restart(self, name):
+        self.cluster.restart(name)
 
     def joined(self, name, _):
         deadline = time.monotonic() + LONG

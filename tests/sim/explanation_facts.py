@@ -480,6 +480,7 @@ CHECKS = {
     "names_leader": lambda s, f: s.rejected.leader_id == f["leader"],
     "refuses_read": lambda s, f: reason(s, f) and not s.old.is_leader,
     "leader_refuses_read": lambda s, f: reason(s, f) and s.old.is_leader,
+    "refuses_to_read_yet": lambda s, f: s.rejected is not None and "rebuilds_up_to" in s.old.extra,
     "reads_locally": lambda s, f: s.action.how == "local" and any(isinstance(a, ReadDone) for a in s.done.answers),
     "reads_by_lease": lambda s, f: s.action.how == "lease" and any(isinstance(a, ReadDone) for a in s.done.answers),
     "lease_outlived": lambda s, f: (
@@ -611,6 +612,7 @@ CHECKS = {
     "asks_to_advance": lambda s, f: (s.action.client, s.action.what) == (f["client"], "advance"),
     "asks_to_stop": lambda s, f: (s.action.client, s.action.what) == (f["client"], "stop"),
     "asks_to_watch": lambda s, f: s.action.what == "watch" and str(s.action.how.by_place[0]) == f["request"],
+    "cancels_watch": lambda s, f: s.action.what == "cancel",
     "asks_to_elect": lambda s, f: s.action.what == "elect",
     "acts_on_pods": lambda s, f: s.action.client == "electors" and str(s.action).endswith(f["call"]),
     "wait": lambda s, f: s.before == s.done.world,

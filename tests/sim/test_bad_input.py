@@ -22,7 +22,7 @@ from raft_lab import (
 from raft_lab.base.files import MAX_FILE_BYTES
 from raft_lab.sim.actions import Crash, Deliver, Drop, Partition, SetLatency, Timeout
 from raft_lab.sim.saved.limits import OF_LINES
-from raft_lab.sim.saved.trace import WITH_CLIENTS
+from raft_lab.sim.saved.trace import LATEST_VERSION
 
 # --- Calls ------------------------------------------------------------------------------------------
 
@@ -356,8 +356,8 @@ DAMAGE = {
     "another format": (lambda text, c: json.dumps({"format": "notebook"}), "not a run saved by raft_lab"),
     "brackets without end": (lambda text, c: "[" * 200_000, "cannot be loaded"),
     "newer": (
-        lambda text, c: resealed(forged(c, ["version"], WITH_CLIENTS + 1)),
-        f"version {WITH_CLIENTS + 1}.*upgrade raft_lab",
+        lambda text, c: resealed(forged(c, ["version"], LATEST_VERSION + 1)),
+        f"version {LATEST_VERSION + 1}.*upgrade raft_lab",
     ),
     "no version": (lambda text, c: resealed({k: v for k, v in c.items() if k != "version"}), "version None"),
     "seed edited": (lambda text, c: json.dumps(forged(c, ["schedule", "seed"], 6)), "changed after it was saved"),

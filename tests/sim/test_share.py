@@ -84,7 +84,7 @@ def test_a_state_set_up_by_hand_is_for_a_file():
 DAMAGED = {
     "nothing": ("", "does not begin with raft-lab:"),
     "another text": ("hello;5;seed=7", "does not begin with raft-lab:"),
-    "a later version": ("raft-lab:3;5", "reads up to 2: upgrade raft_lab"),
+    "a later version": ("raft-lab:4;5", "reads up to 3: upgrade raft_lab"),
     "cut off at once": ("raft-lab:1", "was it cut short?"),
     "a seed in letters": ("raft-lab:1;5;seed=x", "seed is 'x', which is not a number"),
     "an odd that is none": ("raft-lab:1;5;loss=2", "loss is a probability"),
@@ -198,10 +198,10 @@ def test_every_setting_of_the_timing_survives_in_a_line():
         disk_us=(2_000, 3_000),
         speeds={"S1": 0.5},
         answer_us=(3_000, 4_000),
-        regions={"S1": "Tokyo", "S2": "London", "S3": "London"},
+        regions={"S1": "Tokyo", "S2": "London"},
     )
     assert timing.changes().keys() == {field.name for field in dataclasses.fields(Timing)}
-    assert Cluster.from_share(Cluster(3, timing=timing).share()).schedule.timing == timing
+    assert Cluster.from_share(Cluster(3, timing=timing, rules=["slow disk"]).share()).schedule.timing == timing
 
 
 @pytest.mark.parametrize("setting", [field.name for field in dataclasses.fields(Timing)])

@@ -96,9 +96,14 @@ def cancel(stream: WatchStream, store: Store, watch_id: int) -> tuple[WatchStrea
     return replace(stream, watchers=watchers, ended=ended), (WatchResponse(store.revision, watch_id, canceled=True),)
 
 
-def progress(store: Store) -> WatchResponse:
-    """Answer a request for progress. etcd 3.5 and later first wait until all watchers have caught up."""
-    return WatchResponse(store.revision, _NO_WATCHER)
+def progress(stream: WatchStream, store: Store) -> tuple[WatchResponse, ...]:
+    """Answer a request for progress, after `poll`. If a watcher is ahead of the store, there is no response.
+
+    A client resumes all its watchers after the revision in the response, so that watcher would get events twice.
+    """
+    if any(watcher.next_revision > store.revision + 1 for watcher in stream.watchers):
+        return ()
+    return (WatchResponse(store.revision, _NO_WATCHER),)
 
 
 def notices(stream: WatchStream, store: Store) -> tuple[WatchResponse, ...]:

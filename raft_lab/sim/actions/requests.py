@@ -9,6 +9,7 @@ from raft_lab.raft import Configuration, Event, Log, Machine, Server, Snapshot, 
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS
 from raft_lab.sim.actions.action import Action, Braces, OnServer
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
+from raft_lab.sim.earlier_rules import with_rules_of
 from raft_lab.sim.fitting import why_no_swap
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.shop.customers import NO_CUSTOMERS, new_diary
@@ -222,9 +223,14 @@ class Swap(Action):
             ghosts = ghosts.with_customers(NO_CUSTOMERS if world.is_shop else new_diary(world.servers.values()))
         if ServerTraits(world.behaviour).is_page and not ServerTraits(self.behaviour).is_page:
             # The page's own fields would be out of date if it ever took over again.
-            servers = {name: replace(state, extra=FrozenMap()) for name, state in world.servers.items()}
+            servers = {name: _without_own_fields(state) for name, state in world.servers.items()}
             world = replace(world, servers=FrozenMap(servers))
-        return Transition(replace(world, ghosts=ghosts, behaviour=self.behaviour))
+        return Transition(replace(world, ghosts=ghosts, behaviour=with_rules_of(world.behaviour, self.behaviour)))
+
+
+def _without_own_fields(state: State) -> State:
+    kept = {name: value for name, value in state.extra.items() if name == events.REBUILDS_UP_TO}
+    return replace(state, extra=FrozenMap(kept))
 
 
 def _is_valid_session(client: object, seq: object) -> bool:

@@ -9,16 +9,18 @@ from raft_lab.base.file_kinds import SHARE_LINE, kind_of
 from raft_lab.base.files import Unreadable, file_named, read_whole
 from raft_lab.base.usage_warnings import warn, warns_on_instances
 from raft_lab.raft import Server, base
+from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.cluster.clock import Clock
 from raft_lab.sim.cluster.history import TimeTravel
 from raft_lab.sim.cluster.long_runs import with_progress
+from raft_lab.sim.earlier_rules import follows_earlier_rules
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.saved import links, share, trace
-from raft_lab.sim.saved.class_table import load_class
+from raft_lab.sim.saved.class_table import SERVERS, load_class
 from raft_lab.sim.saved.limits import OF_LINES, Limits
 from raft_lab.sim.saved.prepared_start import PreparedStart
 from raft_lab.sim.saved.recorded import Reader, perform
-from raft_lab.sim.saved.server_classes import servers_by_name
+from raft_lab.sim.saved.server_classes import name_without_quorums, saved_name, servers_by_name
 from raft_lab.sim.saved.share import Part
 from raft_lab.sim.saved.values import decode
 from raft_lab.sim.saved.violations import with_servers
@@ -81,6 +83,7 @@ class Saving(Clock, TimeTravel):
         with trace.explained(path):
             content = trace.content_of(text)
             cluster = cls.resume(*trace.start_of(content, known))
+            cluster._keep_earlier_rules_in_code()
             cluster._restore(content, known)
         return cluster
 
@@ -104,7 +107,7 @@ class Saving(Clock, TimeTravel):
             self.goto(decode(content["cursor"], int))
             self.differs = trace.difference(self.world, decode(content["outcome"], str))
 
-        if content["version"] == trace.WITH_CLIENTS:
+        if trace.has_clients(content):
             self.was_live = True  # the file does not say whether it was, so assume it
             load_class("Clients")(self)  # they attach themselves to the cluster
 
@@ -208,6 +211,7 @@ class Saving(Clock, TimeTravel):
             line = links.read(text, limits).line if is_link else text
             start, parts, end = share.read(line, known, limits)
             cluster = cls._prepared(start) if isinstance(start, PreparedStart) else cls(**start)
+            cluster._keep_earlier_rules_in_code()
             length = sum(move if isinstance(move, int) else 1 for _, move in parts)
             cluster.step_limit = max(cluster.step_limit, length)  # `limits` has allowed this length
             cluster._do_again(parts, limits)
@@ -218,8 +222,13 @@ class Saving(Clock, TimeTravel):
     def _prepared(cls, start: PreparedStart) -> Self:
         """Return a cluster that begins in the state of a share line, with code that does the same."""
         cluster = cls.resume(*start)
-        cluster.origin = f'cluster = Cluster.from_share("{share.beginning(cluster.now)};{share.ending(cluster.now)}")'
+        cluster.origin = _code_from_line(cluster.now)
         return cluster
+
+    def _keep_earlier_rules_in_code(self) -> None:
+        """Let the code of an old run of etcd's store begin with a line. `Cluster(…)` would follow today's rules."""
+        if follows_earlier_rules(self.world.behaviour) and self.origin.startswith("cluster = Cluster("):
+            self.origin = _code_from_line(self.now)
 
     def share_way(self) -> str:
         """Return the steps up to the present one as a line of text for `follow_way`. The start is not in it."""
@@ -254,6 +263,15 @@ class Saving(Clock, TimeTravel):
             except (RaftLabError, Unreadable) as error:
                 shown = text if text.startswith("step:") else repr(text[:60])
                 raise Unreadable(f"its action {number}, {shown}: {error}") from None
+
+
+def _code_from_line(start: Step) -> str:
+    """Return the code that creates a cluster at this first step from a share line."""
+    arguments = [f'"{share.beginning(start)};{share.ending(start)}"']
+    behaviour = start.world.behaviour
+    if name_without_quorums(saved_name(behaviour)) not in ("Server", *SERVERS):
+        arguments.append(behaviour_name(behaviour))
+    return f"cluster = Cluster.from_share({', '.join(arguments)})"
 
 
 def _check(step: Step, limits: Limits) -> None:

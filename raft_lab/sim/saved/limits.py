@@ -55,7 +55,8 @@ class Limits(Value):
 
     def check_timing(self, timing: Timing) -> None:
         """Raise `Unreadable` if a timer or a message would take too long."""
-        ranges = (timing.election_timeout_us, timing.latency_us, timing.disk_us, timing.answer_us or ())
+        disks = [timing.disk_us] if isinstance(timing.disk_us, tuple) else timing.disk_us.values()
+        ranges = (timing.election_timeout_us, timing.latency_us, *disks, timing.answer_us or ())
         longest_us = max(timing.heartbeat_us, *(us for durations in ranges for us in durations))
         if longest_us > self.latest_us:
             raise Unreadable(f"one of its durations is longer than {self.max_hours} hours")

@@ -7,7 +7,8 @@ end. `step:23` stands for 23 steps that the clock chooses. `end` is a hash of th
 handlers have changed. In lines with clients, a hash of the line follows it.
 
 A line of version 2 must end with `end`, so it is refused if it was cut short. In version 1, `end` is optional: use that
-version to write a line by hand.
+version to write a line by hand. Version 3 has the same form as version 2, and only the runs of versions.py use it.
+In versions 1 and 2, etcd's store follows its earlier rules (sim/earlier_rules.py).
 
 A "way" is a line without the settings. Students hand in ways as answers to puzzles.
 """
@@ -30,10 +31,13 @@ from raft_lab.sim.saved.prepared_start import PreparedStart
 from raft_lab.sim.saved.server_classes import ServerClasses
 from raft_lab.sim.saved.share_settings import is_new_cluster, read_start, write_start
 from raft_lab.sim.saved.values import fingerprint
+from raft_lab.sim.saved.versions import needs_latest_version
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 
-VERSION = 2  # the latest version
+BY_HAND = 1  # the versions
+VERSION = 2  # that of most lines, and of all ways
+LATEST_VERSION = 3
 OF_WAYS = replace(OF_LINES, max_steps=100_000)  # fewer, because the grader repeats every way that students hand in
 
 _RUN = "raft-lab"  # how the line of a whole run begins
@@ -116,7 +120,8 @@ def part(step: Step) -> str | None:
 
 def beginning(start: Step) -> str:
     """Return the version and the settings of a line that begins at this step, or raise a `TraceError`."""
-    return ";".join([f"{_RUN}:{VERSION}", *write_start(start)])
+    version = LATEST_VERSION if needs_latest_version(start) else VERSION
+    return ";".join([f"{_RUN}:{version}", *write_start(start)])
 
 
 def ending(step: Step) -> str:
@@ -165,24 +170,25 @@ def read(text: str, known: ServerClasses, limits: Limits) -> tuple[dict[str, Any
         Unreadable: the line is damaged, is too large, has a newer version, or needs another class. Damage can also
             raise other errors, so call this within `explained`.
     """
-    parts, end = _split(text, _RUN)
+    version, parts, end = _split(text, _RUN, LATEST_VERSION)
     if not parts:
         raise Unreadable("it does not say how many servers there are; was it cut short?")
     servers_part, *rest = parts
     settings = dict(setting.split("=", 1) for setting in rest if "=" in setting)
     moves = [move for move in rest if "=" not in move]
-    return read_start(servers_part, settings, known, limits), _read_moves(moves, known, limits), end
+    start = read_start(servers_part, settings, known, limits, has_earlier_rules=version < LATEST_VERSION)
+    return start, _read_moves(moves, known, limits), end
 
 
 def read_way(text: str) -> tuple[list[Part], str]:
     """Return the moves and the hash of the final state from a line of `write_way`, or raise a `TraceError`."""
     with explained(text):
-        parts, end = _split(text, _WAY)
+        _, parts, end = _split(text, _WAY, VERSION)
         return _read_moves(parts, {"Server": Server}, OF_WAYS), end
 
 
-def _split(text: str, kind: str) -> tuple[list[str], str]:
-    """Check a line's version and its end. Return the parts between them, and the hash of the final state."""
+def _split(text: str, kind: str, latest: int) -> tuple[int, list[str], str]:
+    """Check a line's version and its end. Return the version, the parts between them, and the final state's hash."""
     if len(text) > OF_LINES.max_chars:  # links.py has checked the lower limit of a link, which it spells differently
         raise Unreadable(f"it is longer than {OF_LINES.max_chars} characters")
     parts = [part for part in line_in(text, f"{kind}:").split(";") if part]
@@ -190,21 +196,21 @@ def _split(text: str, kind: str) -> tuple[list[str], str]:
     name, _, version = first_part.partition(":")
     if name != kind or not version.isdecimal():
         raise Unreadable(_why_not_a_line(text, kind))
-    if int(version) > VERSION:
-        raise Unreadable(f"it has version {version}, and this raft_lab reads up to {VERSION}: upgrade raft_lab")
+    if int(version) > latest:
+        raise Unreadable(f"it has version {version}, and this raft_lab reads up to {latest}: upgrade raft_lab")
     end = parts.pop().removeprefix("end=") if parts[-1].startswith("end=") else ""
     _check_end(parts, end, int(version))
-    return parts[1:], end[:_HASH_LENGTH]
+    return int(version), parts[1:], end[:_HASH_LENGTH]
 
 
 def _check_end(parts: list[str], end: str, version: int) -> None:
     """Check that a line is complete. `end` is the hash of the state, and perhaps that of the line after it."""
-    if version < VERSION and not end:
+    if version <= BY_HAND and not end:
         return  # a line of version 1 needs no end
     if len(end) < _HASH_LENGTH:
         raise Unreadable("it was cut short. Copy the whole line again, up to end= and the characters after that")
     state_hash, line_hash = end[:_HASH_LENGTH], end[_HASH_LENGTH:]
-    if version < VERSION:
+    if version <= BY_HAND:
         return  # version 1 has no hash of the line
     if not line_hash:
         return  # only lines with clients have one

@@ -15,8 +15,10 @@ from raft_lab.base.errors import RaftLabError, TraceError
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server, base, switched
-from raft_lab.sim.arguments import check_timing, server_names
+from raft_lab.sim.arguments import server_names
+from raft_lab.sim.earlier_rules import with_earlier_rules
 from raft_lab.sim.given_logs.contradictions import why_impossible
+from raft_lab.sim.ignored_timing import warn_about_ignored_timing
 from raft_lab.sim.saved import prepared_start
 from raft_lab.sim.saved.class_table import SERVERS
 from raft_lab.sim.saved.limits import Limits
@@ -108,7 +110,7 @@ def _write_value(value: object) -> str:
     if isinstance(value, tuple):
         return "-".join(map(str, value))
     if isinstance(value, FrozenMap):
-        return ",".join(f"{escape(server)}:{item}" for server, item in value.items())
+        return ",".join(f"{escape(server)}:{_write_value(item)}" for server, item in value.items())
     return str(value)
 
 
@@ -120,7 +122,7 @@ def _write_log(server: str, entries: list[tuple[int, str]]) -> str:
 
 
 def read_start(
-    servers: str, settings: Settings, known: ServerClasses, limits: Limits
+    servers: str, settings: Settings, known: ServerClasses, limits: Limits, has_earlier_rules: bool
 ) -> dict[str, Any] | PreparedStart:
     """Return the arguments of `Cluster`, or the prepared state, that `write_start` described.
 
@@ -129,6 +131,7 @@ def read_start(
         settings: the other parts.
         known: the classes that the line may use.
         limits: how large the start may be.
+        has_earlier_rules: whether the line's version gives etcd's store its earlier rules.
 
     Raises:
         Unreadable: a setting is unknown, or its value is malformed or too large.
@@ -139,6 +142,8 @@ def read_start(
         "timing": _read_timing(settings),
         "server": read_handlers(settings, known, limits),
     }
+    if has_earlier_rules:
+        arguments["server"] = with_earlier_rules(arguments["server"])
     limits.check_timing(arguments["timing"])
     word = settings.pop("from", "")
     if not word and (logs := settings.pop("logs", "")):
@@ -151,8 +156,8 @@ def read_start(
     logs_terms = {name: [term for term, _ in log] for name, log in arguments.get("logs", {}).items()}
     if why_impossible(logs_terms):  # earlier versions accepted some logs that `Cluster` refuses
         names = server_names(arguments["servers"])
-        check_timing(arguments["timing"], names)
         world = first_world(names, arguments["server"], arguments["logs"])
+        warn_about_ignored_timing(arguments["timing"], world)
         return PreparedStart(world, Schedule.begin(world, arguments["seed"], arguments["timing"]))
     return arguments
 
@@ -174,12 +179,16 @@ def _read_range(text: str) -> tuple[int, ...]:
     return tuple(map(int, text.split("-")))
 
 
-def _read_map(text: str, item_type: type) -> FrozenMap[str, Any]:
+def _read_map(text: str, item_type: Callable[[str], object]) -> FrozenMap[str, Any]:
     items = {}
     for pair in text.split(","):
         server, _, item = pair.partition(":")
         items[unquote_plus(server)] = item_type(item)
     return FrozenMap(items)
+
+
+def _read_disks(text: str) -> object:
+    return _read_map(text, _read_range) if ":" in text else _read_range(text)
 
 
 class _Format(NamedTuple):
@@ -196,10 +205,10 @@ TIMING_FORMATS = {  # for each field of `Timing`
     "latency_us": _Format(_read_range, "5000-15000"),
     "loss": _Format(float, "0.0"),
     "duplication": _Format(float, "0.0"),
-    "disk_us": _Format(_read_range, "1000-5000"),
+    "disk_us": _Format(_read_disks, "1000-5000"),
     "speeds": _Format(partial(_read_map, item_type=float), "S1:0.5"),
     "answer_us": _Format(_read_range, "5000-15000"),
-    "regions": _Format(partial(_read_map, item_type=str), "S1:Tokyo"),
+    "regions": _Format(partial(_read_map, item_type=str), "S1:Tokyo,S2:London"),
 }
 
 

@@ -4,6 +4,9 @@ Format version 2 keeps what every action did, next to the action. So a run is sh
 handler has changed. Version 3 adds what users asked of pods and other clients. Version 1 kept only the actions, which
 are repeated with today's handlers. If these act differently from the ones of that time, the run opens as far as it can
 be repeated, and `Cluster.differs` says so.
+
+Only the runs of versions.py use version 4, which says in `with_clients` whether it has clients. In the versions before
+it, etcd's store follows its earlier rules (sim/earlier_rules.py).
 """
 
 import contextlib
@@ -22,12 +25,14 @@ from raft_lab.base.values import Value
 from raft_lab.raft import Server, switched
 from raft_lab.sim.actions import Instruct, Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
+from raft_lab.sim.earlier_rules import with_earlier_rules
 from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.saved.action_text import BY_VERB, FindAction, action_text, read_action
 from raft_lab.sim.saved.final_state import hashed_forms, to_hash
 from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_named
 from raft_lab.sim.saved.values import decode, encode, fingerprint
+from raft_lab.sim.saved.versions import needs_latest_version
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
@@ -35,8 +40,9 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 FORMAT = "raft_lab trace"
-WITHOUT_CLIENTS = 2  # the two versions that are written
+WITHOUT_CLIENTS = 2  # the three versions that are written
 WITH_CLIENTS = 3
+LATEST_VERSION = 4
 _BEGINNING = f'{{"format":"{FORMAT}"'  # of every file
 
 
@@ -84,7 +90,7 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
     write = Writer()
     content = {
         "format": FORMAT,
-        "version": WITH_CLIENTS if with_clients else WITHOUT_CLIENTS,
+        **_version_fields(tape.start, with_clients),
         "origin": origin,
         "schedule": encode(tape.start.schedule),
         "behaviour": _encode_behaviour(tape.start.world.behaviour),
@@ -98,6 +104,12 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
     }
     text = json.dumps({**content, "checksum": _checksum(content)}, separators=(",", ":"), ensure_ascii=False)
     write_whole(path, text + "\n")
+
+
+def _version_fields(start: Step, with_clients: bool) -> dict[str, Any]:
+    if needs_latest_version(start):
+        return {"version": LATEST_VERSION, "with_clients": with_clients}
+    return {"version": WITH_CLIENTS if with_clients else WITHOUT_CLIENTS}
 
 
 def _was_read_from_logs(tape: Tape) -> bool:
@@ -148,8 +160,10 @@ def content_of(text: str) -> dict[str, Any]:
     if not isinstance(content, dict) or content.get("format") != FORMAT:
         raise Unreadable(f"it is not {RUN}. If it is a log, use {own_name()} replay, or replay(path) in Python")
     version = content.get("version")
-    if not isinstance(version, int) or version > WITH_CLIENTS:
-        raise Unreadable(f"it has version {version!r}, and this raft_lab reads up to {WITH_CLIENTS}: upgrade raft_lab")
+    if not isinstance(version, int) or version > LATEST_VERSION:
+        raise Unreadable(
+            f"it has version {version!r}, and this raft_lab reads up to {LATEST_VERSION}: upgrade raft_lab"
+        )
     checksum = content.pop("checksum", None)
     if checksum != _checksum(content):
         raise Unreadable("it was changed after it was saved (the checksum does not match)")
@@ -171,10 +185,19 @@ def _parse(text: str) -> object:
         return None
 
 
+def has_clients(content: dict[str, Any]) -> bool:
+    """Return whether a file has what users asked of clients."""
+    if content["version"] < LATEST_VERSION:
+        return bool(content["version"] == WITH_CLIENTS)
+    return bool(decode(content["with_clients"], bool))
+
+
 def start_of(content: dict[str, Any], known: ServerClasses) -> tuple[World, Schedule, str]:
     """Return the state in which a saved run starts, and the Python code that created it."""
     # The class comes first: importing it registers the types of its commands and data, which the world contains.
     behaviour = _decode_behaviour(content["behaviour"], known)
+    if content["version"] < LATEST_VERSION:
+        behaviour = with_earlier_rules(behaviour)
     world = replace(decode(content["world"], World), behaviour=behaviour)
     if why := why_unfit(behaviour, world):
         raise Unreadable(why)

@@ -256,6 +256,8 @@ def _choose(data: Any, hints: Sequence[Any]) -> Any:
 def _looks_like(data: object, hint: Any) -> bool:
     """Return whether `data` has the form in which `encode` writes a value of the type `hint`."""
     if isinstance(data, list):
+        if typing.get_origin(hint) is FrozenMap:
+            return all(isinstance(pair, list) for pair in data)
         return typing.get_origin(hint) in (Chain, tuple)
     if not isinstance(data, dict):
         return hint in (type(None), int, str, bool) and type(data) is hint

@@ -108,7 +108,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
                 world = self._load(fresh)
             except (KeyError, TypeError, ValueError) as error:
                 raise JournalError(f"{self.path} is damaged: {error}") from None
-        origin = f"cluster = …  # as saved in {self.path.parent}"
+        origin = f"cluster = ...  # as saved in {self.path.parent}"
         schedule = fresh.schedule
         return Cluster.at(world, seed=schedule.seed, timing=schedule.timing, origin=origin, now_us=about["now_us"])
 
@@ -220,7 +220,7 @@ class Journal(contextlib.AbstractContextManager["Journal"]):
                 log = Log(snapshots[row.snapshot_index], (entries[key] for key in self._read_log_keys(row.name)))
                 state = behaviour.initial(row.name, log, row.term, row.vote)
                 saved[row.name] = state.on_disk
-            states[row.name] = state
+            states[row.name] = behaviour.crashed(state)  # it is not new, so it must rebuild its store
 
         not_members = _not_members(states)  # they stay down
         ghosts = _saved_ghosts(states, latest_snapshot)

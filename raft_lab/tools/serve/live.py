@@ -32,7 +32,7 @@ from raft_lab.tools.serve.clock import RealTimeClock
 from raft_lab.tools.serve.event_loop import LoopThread
 from raft_lab.tools.serve.inspector import Inspector
 from raft_lab.tools.serve.running_programs import Callback, RunningPrograms
-from raft_lab.tools.serve.upkeep import LeaseExtender, compact_long_logs, delete_old_steps
+from raft_lab.tools.serve.upkeep import compact_long_logs, delete_old_steps
 
 T = TypeVar("T")
 Tell = Callable[[tuple[WatchResponse, ...]], None]
@@ -124,7 +124,6 @@ class Live:
         self._is_running = False
         self._next_tick: asyncio.Handle | None = None
         self._inspector: Inspector | None = None
-        self._leases = LeaseExtender(cluster)
         self._programs = RunningPrograms(cluster, self.clients)
         self._programs_so_far = 0
         self._observers: dict[Observer, None] = {}  # an ordered set
@@ -419,7 +418,6 @@ class Live:
         with cluster.lock, cluster.as_one_change(told=False):  # `_refresh_labs` notifies the labs, and less often
             start_new_programs = self._programs.start_new if self._programs.has_new else None
             sleep_s = self.clock.advance(start_new_programs)
-            self._leases.extend_if_leader_changed()
             compact_long_logs(cluster, self.compact_above)
             delete_old_steps(cluster, self.clients, self.keep)
             world = cluster.world

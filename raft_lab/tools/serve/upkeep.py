@@ -1,32 +1,8 @@
-"""What a live cluster must do by itself to keep running for days: look after leases, and limit its memory."""
+"""What a live cluster must do by itself to keep running for days: limit its memory."""
 
 from raft_lab import Cluster, Leader, State
 from raft_lab.kv.clients.clients import Clients
-from raft_lab.kv.protocol.requests import LeaseExtend
-from raft_lab.sim.actions import Compact, Propose
-
-
-class LeaseExtender:
-    """Gives leases their full duration when another leader takes over, as etcd does.
-
-    Clients cannot renew their leases while there is no leader, and must not lose them because of that.
-    """
-
-    def __init__(self, cluster: Cluster) -> None:
-        self._cluster = cluster
-        self._term_of_last_leader = cluster[cluster.leader].current_term if cluster.leader else 0
-
-    def extend_if_leader_changed(self) -> None:
-        """Let a new leader propose the extension."""
-        name = self._cluster.leader
-        if name is None:
-            return
-        leader = self._cluster[name]
-        if leader.current_term == self._term_of_last_leader:
-            return
-        self._term_of_last_leader = leader.current_term
-        if leader.machine.data.leases:
-            self._cluster.perform(Propose(name, LeaseExtend()))
+from raft_lab.sim.actions import Compact
 
 
 def compact_long_logs(cluster: Cluster, longest: int) -> None:

@@ -222,6 +222,12 @@ def test_a_question_about_a_seat_is_told_only_in_a_shop():
     assert explain(led(), question).headline == explain(shop(), Read("S2", "r1")).headline == S2.takes_read().headline
 
 
+def test_a_restarted_member_of_etcd_refuses_a_local_read_for_its_own_reason():
+    etcd = led(server=KVServer, machine=Machine(KVServer.first_data))
+    restarted = etcd.with_state(KVServer.crashed(etcd.servers["S2"]))
+    assert caption(explain(restarted, Read("S2", "r1", "local"))) == S2.refuses_to_read_yet().caption
+
+
 def test_in_etcd_a_request_without_a_session_may_come_from_another_member():
     etcd = led(server=KVServer, machine=Machine(KVServer.first_data))
     assert explain(etcd, Read("S2", "r1")).headline == S2.takes_read(when="may_be_forwarded").headline

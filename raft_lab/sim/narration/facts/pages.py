@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from raft_lab.raft import Server, messages as rpc
-from raft_lab.raft.state import Candidate, Leader
+from raft_lab.raft.state import REBUILDS_UP_TO, Candidate, Leader
 from raft_lab.sim import actions
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.wording import Entries, Fact, message_name
@@ -55,9 +55,16 @@ def _corrected(step: ServerStep, fact: Fact) -> Fact:
             return step.fact("vote_is_taken", candidate=fact.data["candidate"], other=step.new.voted_for)
         case "votes" if step.new.voted_for != fact.data["candidate"]:
             return step.fact("votes_unrecorded", **fact.data)
-        case "crashes" | "loses_data" if step.new != Server.crashed(step.old) and step.new.on_disk == step.old.on_disk:
+        case "crashes" | "loses_data" if _keeps_more_than_its_disk(step):
             return step.fact("crashes_with_more")
     return fact
+
+
+def _keeps_more_than_its_disk(step: ServerStep) -> bool:
+    kept = step.new
+    if REBUILDS_UP_TO in kept.extra:  # etcd has noted that, and not the page
+        kept = replace(kept, extra=kept.extra.without(REBUILDS_UP_TO))
+    return kept != Server.crashed(step.old) and kept.on_disk == step.old.on_disk
 
 
 def _without_kept_entries(step: ServerStep, fact: Fact) -> Fact:

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 
 from raft_lab.raft import messages as rpc
-from raft_lab.raft.state import Accepted, Leader, ReadDone, Rejected
+from raft_lab.raft.state import REBUILDS_UP_TO, Accepted, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Propose, Read, Reconfigure, TransferLeadership
 from raft_lab.sim.narration.facts.commits import commits
 from raft_lab.sim.narration.facts.paxos_state import noop_index
@@ -42,6 +42,8 @@ def _refusal(step: ServerStep, request: Request, reply: Rejected) -> list[Fact]:
     match request:
         case Propose():
             return _refused_command(step, shortened(str(request.op)), reason, reply.leader_id)
+        case Read(how="local") if REBUILDS_UP_TO in step.old.extra:
+            return [step.fact("refuses_to_read_yet")]
         case Read():
             return [step.fact("leader_refuses_read" if step.old.is_leader else "refuses_read", reason=reason)]
         case TransferLeadership():

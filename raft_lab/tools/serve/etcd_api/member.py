@@ -14,6 +14,7 @@ from raft_lab.kv.clients.process import Program, one_request
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import TIMED_OUT, EtcdError, server_error
 from raft_lab.kv.protocol.requests import Range, Request
+from raft_lab.kv.rebuilding import is_rebuilt
 from raft_lab.kv.store.store import Store
 from raft_lab.raft import Leader, Rejected
 from raft_lab.raft.reconfiguration import CHANGE_IN_PROGRESS
@@ -129,6 +130,10 @@ class Member:
         """Refuse a request that needs a feature which these servers lack. `raft/omissions.py` names the features."""
         if reason := ServerTraits(self.live.world.behaviour).why_without(feature):
             raise EtcdError("UNIMPLEMENTED", f"raft_lab: {reason}")
+
+    async def wait_until_rebuilt(self) -> None:
+        """After a restart, wait until the store is at least as new as before. Until then, etcd answers no call."""
+        await self.wait_until(lambda: is_rebuilt(self.state))
 
     async def ask(self, request: Request) -> Any:
         """Carry out a client's request, and return the response."""

@@ -7,6 +7,7 @@ from prometheus_client import CollectorRegistry, ProcessCollector, generate_late
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
 
 from raft_lab.kv.protocol import wire
+from raft_lab.kv.rebuilding import is_rebuilt
 from raft_lab.tools.serve.etcd_api.maintenance import size_in_bytes
 from raft_lab.tools.serve.etcd_api.member import CLUSTER_VERSION, VERSION, Member
 
@@ -47,7 +48,8 @@ class Metrics:
     def collect(self) -> Iterator[Metric]:
         """Yield the current metrics. Prometheus' library calls this."""
         yield from self._about_raft()
-        yield from self._about_store()
+        if is_rebuilt(self.member.state):
+            yield from self._about_store()
         yield from self._about_identity()
         yield from self._counters()
         yield from self._about_calls()

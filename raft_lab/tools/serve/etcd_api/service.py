@@ -35,12 +35,14 @@ class Service:
     async def call(self, method: wire.Method, request: Any, context: Any) -> Any:
         """Answer a request with one message."""
         with self._serving(method, context):
+            await self.member.wait_until_rebuilt()
             handler = getattr(self, method.name)
             return self._as_message(await handler(request))
 
     async def stream(self, method: wire.Method, request_or_stream: Any, context: Any) -> AsyncIterator[Any]:
         """Answer a request, or a stream of requests, with a stream of messages."""
         with self._serving(method, context):
+            await self.member.wait_until_rebuilt()
             handler = getattr(self, method.name)
             async for response in handler(request_or_stream, context):
                 yield self._as_message(response)

@@ -11,6 +11,7 @@ from typing import Any
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import NO_LEADER, EtcdError
 from raft_lab.kv.protocol.responses import WatchResponse
+from raft_lab.kv.rebuilding import is_rebuilt
 from raft_lab.kv.store.store import Store
 from raft_lab.kv.store.watch_stream import WatchStream, cancel, create, notices, poll, progress, skip
 from raft_lab.sim import World
@@ -59,7 +60,7 @@ class WatchService(Service):
 
     def _observe(self, _: World) -> None:
         """Tell the streams what is new at the member."""
-        if self.member.store is not self.store:
+        if self.member.store is not self.store and is_rebuilt(self.member.state):
             self._move_to(self.member.store)
         self._track_time_without_leader()
         if self.live.lost or self.has_lost_leader:  # streams may have to end with an error
@@ -170,7 +171,7 @@ class ClientStream:
                 self._state, canceled = cancel(self._state, store, message.cancel_request.watch_id)
                 self._unsent += canceled
             case "progress_request":
-                self._unsent.append(progress(store))
+                self._unsent += progress(self._state, store)
         self.wake()
 
     # --- Responses ---
