@@ -12,6 +12,9 @@ from .histories.linearizability import Linearizability as Linearizability, check
 from .histories.models import MODELS as MODELS, Model as Model
 from .histories.operation import Operation as Operation
 from .histories.recorder import history_of as history_of
+from .kube.pods.electors import Electors as Electors
+from .kv.client import KV as KV
+from .kv.server import KVServer as KVServer
 from .one_page.host import as_server as as_server
 from .raft.log import Command as Command, Entry as Entry, Log as Log, Noop as Noop, Snapshot as Snapshot
 from .raft.machine import Machine as Machine, Session as Session

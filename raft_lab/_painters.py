@@ -5,5 +5,6 @@ PAINTERS = {
     "History": "raft_lab.view.histories.picture:mimebundle",
     "BaseWatch": "raft_lab.view.values.etcd:watch_card",
     "RangeResponse": "raft_lab.view.values.etcd:range_card",
+    "Timeline": "raft_lab.view.elections.chart:timeline_chart",
     "LeaderElectionRecord": "raft_lab.view.elections.record_card:record_card",
 }

@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 import needs
+from manual.examples import examples_of
 
 pytestmark = pytest.mark.external
 
@@ -71,14 +72,54 @@ from raft_lab.tools.serve.etcd_api.port import PortTaken
 serve.etcd(cluster)
 serve.etcd(cluster, prot=0)
 lease_report("15 10 2").shwo()
+
+from raft_lab import KV, Electors, Server
+from raft_lab.kv import DeleteRange, Put, Range, Txn, value
+
+store, electors = KV(3), Electors(3, lease_duration=20)
+store.txn(value("a") == "1", Put("a", "2"), Txn([], [Range("a"), DeleteRange("a")]))
+print(store.cluster[store.cluster.leader].commit_index, Put("a", "2").value.decode())
+electors.crash(electors.leader)
+electors.timeline().show()
+cluster.submit("set x 1")
+cluster["S1"].term
+store.get("a").value
+electors.kill("pod-a")
+Put("a", 2)
+
+class Bank(Server):
+    first_data = {"ada": 100}
+    example_commands = ["deposit ada 5"]
+    def apply(self, data: dict[str, int], op: str) -> tuple[dict[str, int], int]:
+        return data, 1
+"""
+LINES_WITH_ERRORS = (9, 10, 11, 12, 13, 23, 24, 34, 35, 36, 37, 38)
+
+LIKE_A_NOTEBOOK = """\
+# mypy: allow-untyped-defs, allow-untyped-calls, no-check-untyped-defs
+from IPython.display import display
 """
 
 
-def test_the_type_checker_finds_the_typing_errors_in_a_users_script_and_nothing_else(tmp_path: Path) -> None:
+def write_examples(folder: Path) -> None:
+    """Write a script for the README, and for each guide of the manual, with the Python examples that the tests run."""
+    for page in (ROOT / "README.md", *(ROOT / "lessons" / "manual").glob("*.md")):
+        examples = examples_of(page.read_text(encoding="utf-8"))
+        blocks = [example.code for example in examples if example.language == "python" and example.runs]
+        name = f"{page.parent.name}_{page.stem}"
+        script = folder / (re.sub(r"\W", "_", name) + ".py")
+        # An exercise makes its base class at run time, which no annotation can express.
+        code = "\n".join(blocks).replace(".base):", ".base):  # type: ignore[name-defined, misc]")
+        script.write_text(LIKE_A_NOTEBOOK + code, encoding="utf-8")
+
+
+def test_the_type_checker_finds_a_users_typing_errors_and_accepts_our_examples(tmp_path: Path) -> None:
     needs.package("mypy")
-    script = tmp_path / "script.py"
-    script.write_text(USERS_SCRIPT, encoding="utf-8")
+    (tmp_path / "script.py").write_text(USERS_SCRIPT, encoding="utf-8")
+    write_examples(tmp_path)
 
-    done = subprocess.run([sys.executable, "-m", "mypy", script], cwd=ROOT, capture_output=True, text=True, check=False)
+    command = [sys.executable, "-m", "mypy", *tmp_path.glob("*.py")]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
 
-    assert re.findall(r"script\.py:(\d+): error", done.stdout) == ["9", "10", "11", "12", "13", "23", "24"], done.stdout
+    errors = re.findall(r"(\w+\.py:\d+): error", done.stdout)
+    assert errors == [f"script.py:{line}" for line in LINES_WITH_ERRORS], done.stdout

@@ -57,12 +57,13 @@ def test_no_command_is_cut_off() -> None:
     assert max(map(len, lines)) <= CHARACTERS_ON_GITHUB
 
 
-def test_the_question_gets_the_answer_that_the_text_gives() -> None:
+def test_the_second_example_commits_stores_and_elects() -> None:
     names = {}
-    exec(block_after("the next election?").replace("\nexamine(", "\nanswer = examine("), names)
+    exec(block_after("pods work alike:"), names)
 
-    assert "Can these logs occur? Yes." in str(names["answer"])
-    assert "Who can win the next election? S2 and S3." in str(names["answer"])
+    assert names["write"].status == "committed"
+    assert names["store"].get("color").kvs[0].value == b"blue"
+    assert names["electors"].annotation["leaderTransitions"] == 1
 
 
 @pytest.mark.slow

@@ -31,7 +31,26 @@ def _runs_our_code(frame: FrameType) -> bool:
 
 def is_called_by_user() -> bool:
     """Return whether the function that asks this was called directly by code outside this package."""
-    return not _runs_our_code(sys._getframe(2))
+    return _is_the_users(sys._getframe(2))
+
+
+def _is_the_users(caller: FrameType) -> bool:
+    """Return whether a caller is outside this package. The wrapper that explains wrong arguments is no caller."""
+    while caller.f_back is not None and caller.f_globals.get("__name__") == f"{_PACKAGE}.base.guesses":
+        caller = caller.f_back
+    return not _runs_our_code(caller)
+
+
+def true_with_warning(result: str, advice: str) -> bool:
+    """Return True for a `__bool__`, as for any object, but warn a user who may take that for a success.
+
+    Args:
+        result: what was tested, such as "A report of fuzz".
+        advice: a sentence that names the attribute to test instead.
+    """
+    if _is_the_users(sys._getframe(2)):
+        warn(f"{result} counts as true, whatever it says. {advice}")
+    return True
 
 
 def warn_if_compared(kind: type, advice: Callable[[Any], str]) -> None:

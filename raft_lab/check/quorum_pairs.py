@@ -8,6 +8,7 @@ from collections.abc import Callable
 from itertools import chain
 from numbers import Integral
 
+from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample, as_wrapping_html
 from raft_lab.check.rounds import Path, election, interleavings, order
@@ -55,6 +56,9 @@ class PairResult(Value):
             "to win one election and to commit one order. It tried every sequence, and each order reached any number "
             "of neighbours. This is not a proof."
         )
+
+    def __bool__(self) -> bool:
+        return true_with_warning("A pair's result", "Test result.counterexample instead.")
 
     def __str__(self) -> str:
         if self.counterexample is None:

@@ -13,6 +13,7 @@ from types import CodeType, TracebackType
 from typing import NamedTuple, TypeVar
 
 from raft_lab.base.errors import HandlerError
+from raft_lab.base.guesses import without_advice
 from raft_lab.guard.reading import Line
 from raft_lab.guard.suggestions import suggestion_for
 from raft_lab.guard.work_limit import is_students_file
@@ -99,7 +100,7 @@ def _last_place(error: BaseException) -> TracebackType | None:
 def _describe(error: BaseException) -> str:
     if isinstance(error, RecursionError):
         return "it takes too long, because it calls itself again and again"
-    message = " ".join(str(error).split())[:_MAX_ERROR_CHARS]
+    message = " ".join(without_advice(error).split())[:_MAX_ERROR_CHARS]
     return f"{type(error).__name__}: {message}" if message else type(error).__name__
 
 

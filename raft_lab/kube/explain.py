@@ -11,7 +11,13 @@ from typing import TypeAlias
 from raft_lab.base.values import Value
 from raft_lab.kube.pasted.objects import HOW_TO_PRINT, PastedLock, locks_in, locks_in_text
 from raft_lab.kube.pasted.texts import is_text, lines_in, names_a_file
-from raft_lab.kube.records import TRANSITIONS_IN_ANNOTATION, TRANSITIONS_IN_SPEC, BadRecord, LeaderElectionRecord
+from raft_lab.kube.records import (
+    TRANSITIONS_IN_ANNOTATION,
+    TRANSITIONS_IN_SPEC,
+    BadRecord,
+    LeaderElectionRecord,
+    annotation_of,
+)
 
 Row: TypeAlias = tuple[str, str, str]
 
@@ -52,6 +58,7 @@ def explain(given: object) -> Explanation:
     Args:
         given: a Lease, an Endpoints object or a ConfigMap with the record, a List of these, or only the annotation.
             It may be a dict, the text that kubectl prints (JSON, YAML or `describe`), or a file with that text.
+            For simulated pods, give `electors.annotation` or `electors.lease`.
 
     Raises:
         BadRecord: `given` contains no record, or a malformed one, or more than 5 million characters.
@@ -74,6 +81,8 @@ def explain(given: object) -> Explanation:
 
 
 def _locks_in(given: object) -> list[PastedLock]:
+    if isinstance(given, LeaderElectionRecord):  # client-go's type has the annotation's names for its fields
+        return [PastedLock("", given, json.loads(annotation_of(given)), is_annotation=True)]
     if isinstance(given, Mapping | list):
         return locks_in([given])
     if not is_text(given):

@@ -2,17 +2,24 @@
 
 from typing import Unpack
 
+from raft_lab.base.usage_warnings import is_called_by_user
 from raft_lab.kube.election.settings import SIDECAR, SettingChanges
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.guarded import NONE
 from raft_lab.kube.pods.network import Faults
-from raft_lab.kv import KVServer, Put, Txn
+from raft_lab.kube.pods.starting import (
+    CALM as CALM,
+    RESTART_AFTER_S,
+    USUAL_SEED,
+    pod_names,
+    running_etcd,
+    warn_of_unused,
+)
+from raft_lab.kv import Put, Txn
 from raft_lab.sim import Cluster, Step, Timing
 from raft_lab.sim.actions import Propose
 
-PODS = ("pod-a", "pod-b", "pod-c")
-CALM = Timing(heartbeat_us=250_000, election_timeout_us=(1_000_000, 2_000_000))
-"""Slower than etcd's own settings (heartbeats of 100 ms, election timeouts of 1 s), since these runs take minutes."""
+PODS = pod_names(3)
 
 
 class ElectionOptions(SettingChanges, total=False):
@@ -25,9 +32,14 @@ class ElectionOptions(SettingChanges, total=False):
 
 
 def three_pods(
-    *, servers: int = 3, seed: int = 7, fencing: str = NONE, timing: Timing = CALM, **settings: Unpack[ElectionOptions]
+    *,
+    servers: int = 3,
+    seed: int = USUAL_SEED,
+    fencing: str = NONE,
+    timing: Timing = CALM,
+    **settings: Unpack[ElectionOptions],
 ) -> Electors:
-    """Start three pods that have elected a leader.
+    """Start three pods that have elected a leader. This is `Electors(3)`, with a choice of the etcd behind them.
 
     If a process ends, it is restarted after 20 s. Kubernetes restarts processes, too, with longer and longer delays.
 
@@ -49,13 +61,11 @@ def three_pods(
         >>> scenarios.three_pods()
         <Electors of default/demo: pod-a: running, believes that it leads, works; pod-b: running; pod-c: running>
     """
-    cluster = Cluster(servers, server=KVServer, seed=seed, timing=timing)
-    cluster.run_until(leader=True)
-    options: ElectionOptions = {"restart_after": 20.0, **settings}
-    electors = Electors(cluster, fencing=fencing, **options)
-    for pod in PODS:
-        electors.start(pod)
-        electors.run(0.2)  # if two sidecars start at once, both create the object, and one of them ends
+    options: ElectionOptions = {"restart_after": RESTART_AFTER_S, **settings}
+    electors = Electors(running_etcd(seed, servers, timing), fencing=fencing, **options)
+    if is_called_by_user():
+        warn_of_unused(settings, electors.settings.kind)
+    electors._start_all(PODS)
     return electors
 
 

@@ -64,6 +64,7 @@ def lease_trial(
         restart_after=None,
         work_every=stretch,
     )
+    electors._is_a_trial = True
     electors.run_until(lambda: electors.leader is not None, 10 * lease_duration)
     leader = str(electors.leader)
     if clock != 1:

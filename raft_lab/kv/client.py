@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import weakref
 from collections.abc import Generator, Iterable, Iterator
 from contextlib import contextmanager
@@ -10,7 +11,9 @@ from functools import cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
 
-from raft_lab.base.usage_warnings import warns_on_instances
+from raft_lab.base.defaults import Default
+from raft_lab.base.guesses import guides_guesses
+from raft_lab.base.usage_warnings import warn, warns_on_instances
 from raft_lab.base.values import Value
 from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.kv.clients import concurrency
@@ -21,10 +24,12 @@ from raft_lab.kv.election import Election, wait_for_turn
 from raft_lab.kv.lease_handle import Lease, LeaseHandle
 from raft_lab.kv.lock import Lock, warn_of_forgotten
 from raft_lab.kv.protocol import requests as etcd
+from raft_lab.kv.seconds import MAX_SECONDS, counts_seconds, in_seconds
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.transactions import check_request
 from raft_lab.raft import base
 from raft_lab.sim import ActionRefused, Cluster
+from raft_lab.sim.arguments import plain_number
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -34,20 +39,25 @@ if TYPE_CHECKING:
 
 __all__ = ["KV", "Election", "Lease", "LeaseHandle"]
 
-_MAX_WAIT_S = 1_000_000
+_LOCK_TTL_S: int = Default(10)
+_ELECTION_TTL_S: int = Default(60)
+_BOUNDS = ("min_mod_revision", "max_mod_revision", "min_create_revision", "max_create_revision")
 
 
+@guides_guesses(hidden=("connection", "line"), brackets=True)
 class KV:
     """A client of etcd's key-value store.
 
-    `KV(cluster)` talks to a simulated cluster: each call runs the cluster's time until the answer comes. `KV.connect`
-    talks to a real etcd. You can give keys and values as text or as bytes; responses contain bytes.
+    `KV(3)` talks to a new simulated cluster of three servers, which is `store.cluster`. Each call runs the cluster's
+    time until the answer comes. `KV.connect` talks to a real etcd. You can give keys and values as text or as bytes;
+    responses contain bytes.
 
     Every request can end in one of two errors. `EtcdError` means that nothing was changed, because etcd refused the
     request or no server took it. `Unknown` means that a write got no answer: it may or may not have been carried out.
 
     Args:
-        cluster: a cluster of `KVServer`s, such as `Cluster(3, server=KVServer)`.
+        cluster: the number of servers for a new cluster. Or a cluster of `KVServer`s, such as
+            `Cluster(3, server=KVServer, seed=1)`, or another client's `cluster`.
         name: the client's name, which identifies its session (dissertation 6.3). If it is taken, a number is added.
         member: send all requests to this server. It forwards them to the leader, as etcd's members do. By default, the
             client finds the leader itself.
@@ -56,13 +66,13 @@ class KV:
         connection: how the client reaches the store.
 
     Raises:
-        TypeError: if `cluster` is not a `Cluster`.
+        TypeError: if `cluster` is neither a number nor a `Cluster`.
+        ValueError: if a cluster cannot have that many servers.
         ActionRefused: if its servers are not `KVServer`s, if they run Paxos, or if it has no server called `member`.
 
     Example:
-        >>> from raft_lab import Cluster
-        >>> from raft_lab.kv import KV, KVServer
-        >>> store = KV(Cluster(3, server=KVServer))
+        >>> from raft_lab import KV
+        >>> store = KV(3)
         >>> store.put("color", "blue")
         PutResponse(revision=2)
         >>> store.get("color").kvs[0].value
@@ -71,15 +81,38 @@ class KV:
 
     connection: ClusterConnection | RemoteConnection
 
-    def __init__(self, cluster: Cluster, *, name: str = "kv", member: str | None = None) -> None:
+    def __init__(self, cluster: Cluster | int, *, name: str = "kv", member: str | None = None) -> None:
+        cluster = plain_number(cluster)
+        if isinstance(cluster, int):
+            cluster = Cluster(cluster, server=KVServer)
         if not isinstance(cluster, Cluster):
-            raise TypeError(f'KV takes a Cluster, not {cluster!r}; for a real etcd: KV.connect("127.0.0.1:2379")')
-        behaviour = cluster.world.behaviour  # the servers' class; `base` returns it without any switched rules
-        if not (isinstance(behaviour, type) and issubclass(base(behaviour), KVServer)):
-            raise ActionRefused("these servers hold no key-value store of etcd's: Cluster(3, server=KVServer)")
+            raise TypeError(
+                f"KV takes a Cluster or a number of servers, as in KV(3), not {cluster!r:.100}; "
+                'for a real etcd: KV.connect("127.0.0.1:2379")'
+            )
+        check_has_store(cluster, "KV")
         if member is not None:
             cluster.world.server(member)  # raises an error if there is no such server
         self.connection = ClusterConnection(cluster, name, member)
+
+    @property
+    def cluster(self) -> Cluster:
+        """The simulated servers of this store. You can crash, disconnect and rewind them.
+
+        Raises:
+            AttributeError: if this is a client of a real etcd.
+
+        Example:
+            >>> from raft_lab import KV
+            >>> store = KV(3)
+            >>> _ = store.put("color", "blue")
+            >>> _ = store.cluster.crash(store.cluster.leader)
+            >>> store.get("color").kvs[0].value
+            b'blue'
+        """
+        if not isinstance(self.connection, ClusterConnection):
+            raise AttributeError("a client of a real etcd has no simulated cluster; store.status() lists its members")
+        return self.connection.cluster
 
     @property
     def line(self) -> Any:
@@ -119,6 +152,8 @@ class KV:
         """
         from raft_lab.kv.remote.connection import Credentials, RemoteConnection  # it needs grpcio, which is optional
 
+        if password and not user:
+            warn("The password has no effect without a user. Give both, as in user='root'.")
         store = cls.__new__(cls)  # `__init__` is only for simulated clusters
         store.connection = RemoteConnection((address, *more), timeout, Credentials(user, password, cacert, cert, key))
         return store
@@ -133,9 +168,9 @@ class KV:
             TypeError: if it is not a request.
 
         Example:
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer, Put
-            >>> KV(Cluster(3, server=KVServer)).ask(Put("color", "blue"))
+            >>> from raft_lab import KV
+            >>> from raft_lab.kv import Put
+            >>> KV(3).ask(Put("color", "blue"))
             PutResponse(revision=2)
         """
         if not isinstance(request, Value | BaseWatch):
@@ -157,19 +192,19 @@ class KV:
             TypeError: if it is not a generator.
 
         Example:
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer, Put, Range
+            >>> from raft_lab import KV
+            >>> from raft_lab.kv import Put, Range
             >>> def write_and_read():
             ...     yield Put("color", "blue")
             ...     response = yield Range("color")
             ...     return response.kvs[0].value
-            >>> KV(Cluster(3, server=KVServer)).run(write_and_read())
+            >>> KV(3).run(write_and_read())
             b'blue'
         """
         if not isinstance(program, Generator):
             raise TypeError(
                 f"run takes a program, which is what a function with yield returns, not {program!r:.100}. "
-                "To let time pass, use store.wait(seconds)"
+                "To let time pass, use store.wait(seconds=2) or store.wait(ms=500)"
             )
         return self.connection.run(program)
 
@@ -202,9 +237,8 @@ class KV:
             Unknown: if no answer came, so that the write may or may not happen.
 
         Example:
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer
-            >>> store = KV(Cluster(3, server=KVServer))
+            >>> from raft_lab import KV
+            >>> store = KV(3)
             >>> store.put("color", "blue")
             PutResponse(revision=2)
             >>> print(store.put("color", "red", prev_kv=True).prev_kv)
@@ -253,9 +287,8 @@ class KV:
             TypeError: if an option is unknown or has the wrong type.
 
         Example:
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer
-            >>> store = KV(Cluster(3, server=KVServer))
+            >>> from raft_lab import KV
+            >>> store = KV(3)
             >>> _ = store.put("pods/a", "running")
             >>> _ = store.put("pods/b", "pending")
             >>> for kv in store.get("pods/", prefix=True).kvs:
@@ -266,8 +299,9 @@ class KV:
             1
         """
         for name in bounds:
-            if name not in etcd.Range.__dataclass_fields__:
-                raise TypeError(f"get has no option {name!r}; help(store.get) lists its options")
+            if name not in _BOUNDS:
+                options = ", ".join(["range_end", *(KV.get.__kwdefaults__ or ()), *_BOUNDS])
+                raise TypeError(f"get has no option {name!r}; help(store.get) explains its options: {options}")
         key, range_end = _checked_range(key, range_end, prefix, from_key)
         sort_order = _number_in(etcd.SortOrder, order)
         sort_target = _number_in(etcd.SortTarget, sort_by)
@@ -299,9 +333,8 @@ class KV:
             Unknown: if no answer came, so that the deletion may or may not happen.
 
         Example:
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer
-            >>> store = KV(Cluster(3, server=KVServer))
+            >>> from raft_lab import KV
+            >>> store = KV(3)
             >>> _ = store.put("color", "blue")
             >>> store.delete("color")
             DeleteRangeResponse(revision=3, deleted=1, prev_kvs=())
@@ -331,9 +364,9 @@ class KV:
         Example:
             Create a key only if it does not exist yet.
 
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer, Put, Range, version
-            >>> store = KV(Cluster(3, server=KVServer))
+            >>> from raft_lab import KV
+            >>> from raft_lab.kv import Put, Range, version
+            >>> store = KV(3)
             >>> store.txn(version("owner") == 0, Put("owner", "alice")).succeeded
             True
             >>> response = store.txn(version("owner") == 0, Put("owner", "bob"), Range("owner"))
@@ -354,9 +387,8 @@ class KV:
             EtcdError: if the revision is compacted already, or does not exist yet.
 
         Example:
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer
-            >>> store = KV(Cluster(3, server=KVServer))
+            >>> from raft_lab import KV
+            >>> store = KV(3)
             >>> _ = store.compact(store.put("color", "blue").revision)
             >>> store.get("color", revision=1)
             Traceback (most recent call last):
@@ -394,9 +426,8 @@ class KV:
             ValueError: if you give more than one of `range_end`, `prefix` and `from_key`.
 
         Example:
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer
-            >>> store = KV(Cluster(3, server=KVServer))
+            >>> from raft_lab import KV
+            >>> store = KV(3)
             >>> watch = store.watch("color")
             >>> _ = store.put("color", "blue")
             >>> _ = store.delete("color")
@@ -421,18 +452,17 @@ class KV:
             EtcdError: if a lease with this id exists, or the duration is too long.
 
         Example:
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer
-            >>> store = KV(Cluster(3, server=KVServer))
+            >>> from raft_lab import KV
+            >>> store = KV(3)
             >>> _ = store.put("worker", "alive", lease=store.lease(2))
             >>> store.wait(3)
             >>> store.get("worker").kvs
             ()
         """
-        response = self.ask(etcd.LeaseGrant(ttl, id))
+        response = self.ask(etcd.LeaseGrant(int(ttl) if isinstance(ttl, Default) else ttl, id))
         return LeaseHandle(self, response.id, response.ttl)
 
-    def lock(self, name: str | bytes, lease: LeaseHandle | None = None, *, ttl: int = 10) -> Lock:
+    def lock(self, name: str | bytes, lease: LeaseHandle | None = None, *, ttl: int = _LOCK_TTL_S) -> Lock:
         """Return a lock for a `with` statement, which waits until this client holds it.
 
         The holder can lose the lock without noticing, if its lease expires. To be safe, the protected resource must
@@ -449,14 +479,13 @@ class KV:
             SessionExpired: from the `with` statement, if the lease ends before this client gets the lock.
 
         Example:
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer
-            >>> store = KV(Cluster(3, server=KVServer))
+            >>> from raft_lab import KV
+            >>> store = KV(3)
             >>> with store.lock("door") as turn:
             ...     print(turn.revision)
             2
         """
-        _check_lease(lease)
+        _check_lease(lease, ttl)
         if lease:
             lock = Lock(name, partial(self._hold_lock, name, lease))
         else:
@@ -487,7 +516,7 @@ class KV:
             lease.let_go()  # so that the lock becomes free even if no server answers now
         lease.revoke()  # after an error, this is skipped, and the lease expires by itself
 
-    def election(self, name: str | bytes, lease: LeaseHandle | None = None, *, ttl: int = 60) -> Election:
+    def election(self, name: str | bytes, lease: LeaseHandle | None = None, *, ttl: int = _ELECTION_TTL_S) -> Election:
         """Return this client's part in an election. It becomes a candidate when it calls `campaign`; see `Election`.
 
         Args:
@@ -500,28 +529,30 @@ class KV:
             TypeError: if `lease` is not what `KV.lease` returns.
 
         Example:
-            >>> from raft_lab import Cluster
-            >>> from raft_lab.kv import KV, KVServer
-            >>> election = KV(Cluster(3, server=KVServer)).election("scheduler")
+            >>> from raft_lab import KV
+            >>> election = KV(3).election("scheduler")
             >>> election.campaign("alice").revision
             2
         """
-        _check_lease(lease)
+        _check_lease(lease, ttl)
         return Election(self, name, lease or self.lease(ttl).keep_alive())
 
     # The cluster
 
-    def wait(self, seconds: float) -> None:
+    @counts_seconds
+    def wait(self, seconds: float | None = None, *, ms: float | None = None) -> None:
         """Let the cluster's time or real time pass. Meanwhile, leases are kept alive and watches receive events.
 
         Args:
             seconds: how long to wait.
+            ms: the same in milliseconds, instead of `seconds`.
 
         Raises:
-            ActionRefused: if that is not a number above 0 and below a million.
+            ActionRefused: if that is not a number above 0, or is a million seconds or more.
+            TypeError: if you give both units, or neither.
         """
-        seconds = without_numpy(seconds)
-        if not (isinstance(seconds, int | float) and 0 < seconds < _MAX_WAIT_S):
+        seconds = without_numpy(in_seconds("store.wait", ms=ms, seconds=seconds))
+        if not (isinstance(seconds, int | float) and 0 < seconds < MAX_SECONDS):
             raise ActionRefused(f"wait takes a number of seconds above 0, not {seconds!r}")
         self.connection.wait(seconds)
 
@@ -542,9 +573,9 @@ class KV:
             ActionRefused: for a real etcd, or if the beginning of the cluster's run was deleted.
 
         Example:
-            >>> from raft_lab import Cluster, check_linearizable
-            >>> from raft_lab.kv import KV, KVServer, etcd
-            >>> store = KV(Cluster(3, server=KVServer))
+            >>> from raft_lab import KV, check_linearizable
+            >>> from raft_lab.kv import etcd
+            >>> store = KV(3)
             >>> _ = store.put("color", "blue")
             >>> _ = store.get("color")
             >>> check_linearizable(store.history(), etcd()).linearizable
@@ -554,13 +585,32 @@ class KV:
             raise ActionRefused("of a real etcd no history is kept here")
         return self.connection.clients.history()
 
+    def __getstate__(self) -> dict[str, Any]:
+        return {name: value for name, value in vars(self).items() if name != "_locks"}  # those are only for a warning
+
+    def __copy__(self) -> KV:
+        """Return the same client in a copy of the cluster. A real etcd cannot be copied, so its client is shared."""
+        return copy.deepcopy(self) if isinstance(self.connection, ClusterConnection) else self
+
     def __repr__(self) -> str:
         return f"<KV: {self.connection}>"
 
 
-def _check_lease(lease: object) -> None:
+def check_has_store(cluster: Cluster, user: str) -> None:
+    """Raise `ActionRefused` unless the servers are `KVServer`s. `user` names the class that needs them."""
+    behaviour = cluster.world.behaviour  # the servers' class; `base` returns it without any switched rules
+    if not (isinstance(behaviour, type) and issubclass(base(behaviour), KVServer)):
+        raise ActionRefused(
+            f"these servers have no key-value store. Write {user}(3), or import KVServer from raft_lab and write "
+            f"{user}(Cluster(3, server=KVServer))"
+        )
+
+
+def _check_lease(lease: object, ttl: int) -> None:
     if lease and not isinstance(lease, LeaseHandle):
         raise TypeError(f"the lease is what store.lease(10) returns, not {lease!r:.100}. For a duration, write ttl=10")
+    if lease and not isinstance(ttl, Default):
+        warn(f"ttl={ttl} has no effect, because the lease that you gave has its own. Leave out one of the two.")
 
 
 def _as_tuple(one_or_several: Any) -> tuple[Any, ...]:

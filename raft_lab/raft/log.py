@@ -6,6 +6,7 @@ from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.showing import Parts, Shown, Unquoted, shortened, text_of
 from raft_lab.base.values import Chain, ShownValue, Value, extend
 from raft_lab.raft.machine import Machine
@@ -47,6 +48,7 @@ class Command(ShownValue):
         return str(self.op)
 
 
+@guides_guesses(is_in_every_step=True)
 class Entry(ShownValue):
     """One log entry (5.3). It does not contain its index, which is its position in the log.
 
@@ -67,6 +69,7 @@ class Entry(ShownValue):
         return f"{self.value} (term {self.term})"
 
 
+@guides_guesses(is_in_every_step=True)
 class Snapshot(ShownValue):
     """What replaces the beginning of a log (section 7). A new cluster's snapshot ends at index 0 in term 0.
 
@@ -89,6 +92,7 @@ class Snapshot(ShownValue):
     machine: Machine = Machine()
 
 
+@guides_guesses(brackets=True, is_in_every_step=True)
 class Log(Shown):
     """An immutable log. Methods such as `append` return a new log, which shares the unchanged entries.
 

@@ -3,9 +3,11 @@
 import functools
 from collections.abc import Callable, Iterable
 
+from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.values import ShownValue
 
 
+@guides_guesses(is_in_every_step=True)
 class Configuration(ShownValue):
     """The servers that make up the cluster (section 6; dissertation, chapter 4).
 

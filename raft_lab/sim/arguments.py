@@ -1,7 +1,7 @@
 """Check the arguments that users pass to a cluster, and turn them into the engine's values."""
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from numbers import Integral, Real
 from typing import Any
 
@@ -145,14 +145,8 @@ def _are_names(names: object) -> bool:
 # Arguments that are allowed, but probably not meant
 
 
-def check_timing(timing: Timing, names: Sequence[str]) -> None:
-    """Warn about settings that are allowed, but probably not meant for a cluster of these servers."""
-    for setting, named_servers in (("speeds", timing.speeds), ("regions", timing.regions)):
-        if unknown := [name for name in named_servers if name not in names]:
-            warn(
-                f"Timing({setting}=…) names {unknown[0]!r}, but the servers are {', '.join(names)}. "
-                "This has no effect unless you add a server of that name later."
-            )
+def check_timing(timing: Timing) -> None:
+    """Warn about a heartbeat that is allowed, but was probably meant in another unit."""
     shortest_latency_us, _ = timing.latency_us
     # Heartbeats less than a millisecond apart make sense only in a network that is about as fast.
     if timing.heartbeat_us < 1000 and timing.heartbeat_us * 10 < shortest_latency_us:

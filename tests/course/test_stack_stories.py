@@ -145,7 +145,7 @@ def test_a_run_that_mistakes_seconds_for_milliseconds_is_refused_before_it_begin
     electors = kubernetes.a_free_lease()
     before_us = electors.now_us
     with pytest.raises(RaftLabError):
-        electors.run(500)
+        electors.run(seconds=500)
     assert electors.now_us == before_us
 
 

@@ -1,5 +1,7 @@
 """Pods go back in time with their cluster, branch, and are saved and shared."""
 
+import copy
+import pickle
 from pathlib import Path
 
 import pytest
@@ -7,7 +9,7 @@ import pytest
 from kube.worlds import MS, SECOND, quiet, started, steady, with_raft
 from raft_lab import ActionRefused, Cluster, TraceError
 from raft_lab.kube import scenarios
-from raft_lab.kube.api.requests import Delete, Get
+from raft_lab.kube.api.requests import Create, Delete, Get
 from raft_lab.kube.election.elector import LeaderElector
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.network import Faults
@@ -276,5 +278,64 @@ def test_branches_are_named_by_their_last_action_and_can_be_visited():
     assert "after electors.pause('pod-b', 30) at " in repr(paused)
     electors.goto(crashed)
     assert (electors["pod-a"].state, electors["pod-b"].state) == ("crashed", "running")
-    electors.back(1000)
+    electors.back(seconds=1000)
     assert electors.pods == {}
+
+
+def test_the_objects_that_users_hold_describe_the_present_step() -> None:
+    electors = steady()
+    before, guarded = electors.cluster.now, electors.guarded
+    pod = electors.start("a")
+    electors.run(1)
+    reading = electors.send(Get(*LEASE))
+    electors.run(2)
+
+    electors.back(1)
+    electors.crash("a")
+    assert (pod.state, reading.done, guarded.writes) == ("crashed", True, electors.guarded.writes)
+
+    electors.cluster.goto(before)
+    assert (pod.state, pod.works, reading.done, guarded.writes) == ("not started", False, False, [])
+
+
+def test_a_refused_election_leaves_nothing_behind() -> None:
+    cluster = Cluster(1, server=KVServer)
+    with pytest.raises(ValueError, match="fencing"):
+        Electors(cluster, fencing="resourceversion")
+    electors = started(Electors(cluster, fencing="resourceVersion"), "a", seconds=1)
+
+    electors.back(0.1)
+
+    assert (electors.name, electors.leader) == ("electors", "a")
+
+
+def test_editing_a_request_does_not_change_the_past() -> None:
+    electors, body = steady(), {"metadata": {"name": "first"}}
+    electors.ask(Create("configmaps", "default", body))
+    body["metadata"]["name"] = "second"
+
+    opened = Electors.from_share(electors.share())
+
+    assert opened.ask(Get("configmaps", "default", "first"))["metadata"]["name"] == "first"
+
+
+@pytest.mark.parametrize("copied", [copy.copy, copy.deepcopy, lambda pods: pickle.loads(pickle.dumps(pods))])
+def test_a_crash_in_a_copy_leaves_the_original_alone(copied) -> None:
+    electors = started(steady(), "a", seconds=1)
+    other = copied(electors)
+    assert facts(other) == facts(electors)
+
+    other.crash("a")
+
+    assert (other.leader, electors.leader) == (None, "a")
+
+
+def test_a_run_that_was_saved_before_its_election_still_has_its_pods(tmp_path: Path) -> None:
+    electors = started(steady(), "a", seconds=1)
+    electors.cluster.goto(0)
+    electors.save(tmp_path / "run.json")
+
+    opened = Electors.load(tmp_path / "run.json")
+    opened.to_present()
+
+    assert opened.leader == "a"

@@ -115,7 +115,7 @@ def test_a_wait_may_last_for_almost_a_million_seconds():
     cluster = quiet_cluster(1)
     cluster.crash("S1")
 
-    KV(cluster).wait(999_999)
+    KV(cluster).wait(seconds=999_999)
 
     assert cluster.time_ms == 999_999_000
 

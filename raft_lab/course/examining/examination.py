@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.usage_warnings import warn
+from raft_lab.base.usage_warnings import true_with_warning, warn
 from raft_lab.course.examining.answers import LIMITS, as_text
 from raft_lab.course.examining.findings import Findings
 from raft_lab.course.examining.picture import picture_of
@@ -106,6 +106,9 @@ class Examination:
     def _check_name(self, server: str) -> None:
         if server not in self._findings.names:
             raise UnknownName(f"there is no server {server!r}; the servers are {', '.join(self._findings.names)}")
+
+    def __bool__(self) -> bool:
+        return self.can_occur or true_with_warning("An answer of examine", "Test answer.can_occur instead.")
 
     def __repr__(self) -> str:
         return as_text(self._findings)

@@ -3,6 +3,7 @@
 from dataclasses import field, replace
 
 from raft_lab.base.errors import FailureKind
+from raft_lab.base.usage_warnings import true_with_warning
 from raft_lab.base.values import Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.compare.differences import Difference
@@ -86,6 +87,9 @@ class Verdict(Value):
             return self.summary
         sign = "✓" if self.passed else "✗"
         return f"{sign} {self.summary}"
+
+    def __bool__(self) -> bool:
+        return self.passed or true_with_warning("A verdict", "Test verdict.passed instead.")
 
     def __str__(self) -> str:
         with silence():  # a run is told by playing it

@@ -1,19 +1,24 @@
 """Going back in time with pods, and saving and sharing their runs."""
 
+from itertools import groupby
 from os import PathLike
 from typing import Self
 
+from raft_lab.base.defaults import Default
 from raft_lab.base.errors import TraceError
 from raft_lab.base.usage_warnings import warns_on_instances
 from raft_lab.base.values import Value
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.election.settings import duration_us, to_us
 from raft_lab.kube.pods.lifecycle import PodLifecycle
-from raft_lab.kv.clients.clients import clients_of
+from raft_lab.kv.seconds import as_argument, counts_seconds, in_seconds
 from raft_lab.raft import Server
 from raft_lab.sim import ActionRefused, Cluster, Step
-from raft_lab.sim.actions import Instruct, Wait
+from raft_lab.sim.actions import Instruct, OnMessage, Propose, Wait
 from raft_lab.sim.cluster.history import step_code
+from raft_lab.sim.cluster.imports import imports_for
+
+_ONE_SECOND: float = Default(1)
 
 
 class Branch(Value):
@@ -34,15 +39,17 @@ class Branch(Value):
 class PodHistory(PodLifecycle):
     """Going back deletes nothing. An action in the past begins a new branch of the cluster's tape."""
 
-    def goto(self, seconds: float | Branch) -> None:
+    def goto(self, seconds: float | Branch | None = None, *, ms: float | None = None) -> None:
         """Go to a time of the present branch. What you do there begins a new branch.
 
         Args:
             seconds: the cluster's time. The run goes to its last step that is not later. Or one of `branches`, to go
                 to its end.
+            ms: the cluster's time in milliseconds, instead of `seconds`.
 
         Raises:
             ActionRefused: the run has not reached this time.
+            TypeError: both arguments were given, or neither.
 
         Example:
             >>> from raft_lab.kube import scenarios
@@ -54,8 +61,11 @@ class PodHistory(PodLifecycle):
             'running'
         """
         if isinstance(seconds, Branch):
+            if ms is not None:
+                raise TypeError("give either a branch or a time, as in electors.goto(ms=500)")
             self.cluster.goto(seconds.last_step)
             return
+        seconds = in_seconds("electors.goto", ms=ms, seconds=seconds, may_be_zero=True)
         us = to_us(seconds)
         steps = self._branch()
         first_us, last_us = steps[0].schedule.now_us, steps[-1].schedule.now_us
@@ -64,11 +74,13 @@ class PodHistory(PodLifecycle):
             raise ActionRefused(f"this run goes {span}, so there is no {seconds:g} s in it")
         self.cluster.goto(next(step for step in reversed(steps) if step.schedule.now_us <= us))
 
-    def back(self, seconds: float = 1) -> None:
+    @counts_seconds
+    def back(self, seconds: float = _ONE_SECOND, *, ms: float | None = None) -> None:
         """Go back in time. Nothing is deleted: if you then do something else, it begins a new branch.
 
         Args:
             seconds: how far, at most to the beginning of the run. It goes to the last step that is not later.
+            ms: the same in milliseconds, instead of `seconds`.
 
         Raises:
             ValueError: `seconds` is not a positive number.
@@ -82,6 +94,7 @@ class PodHistory(PodLifecycle):
             >>> electors["pod-a"].state
             'running'
         """
+        seconds = in_seconds("electors.back", ms=ms, seconds=seconds)
         first_us = self.cluster.history[0].schedule.now_us
         self.goto(max(first_us, self.now_us - duration_us(seconds, "the time to go back")) / SECOND)
 
@@ -160,27 +173,50 @@ class PodHistory(PodLifecycle):
             electors.pause('pod-a', 30)
             electors.cut('pod-b')
         """
-        lines: list[str] = []
-        passed_us = 0
-        for step in self._steps(since):
-            assert step.parent is not None
-            passed_us += step.schedule.now_us - step.parent.schedule.now_us
-            if is_chosen(step):
-                if passed_us:
-                    lines.append(_run_code(passed_us))
-                lines.append(self._action_code(step))
-                passed_us = 0
-        if passed_us:
-            lines.append(_run_code(passed_us))
+        steps = self._steps(since)
+        instructions = [step.action for step in steps if isinstance(step.action, Instruct)]
+        arguments = [(own.how.by_place, own.how.by_name) for own in instructions if own.client == self.name]
+        commands = [step.action.op for step in steps if is_chosen(step) and isinstance(step.action, Propose)]
+        lines = imports_for([*arguments, *commands])
+        for are_chosen, group in groupby(steps, key=is_chosen):
+            if are_chosen:
+                lines += map(self._action_code, group)
+            else:
+                lines += self._time_code(list(group))
         return "\n".join(lines)
+
+    def _time_code(self, steps: list[Step]) -> list[str]:
+        """Return the calls that let these steps happen. `run` cannot stop between two steps at the same time."""
+        assert steps[0].parent is not None
+        begin_us = steps[0].parent.schedule.now_us
+        left_over = 0
+        lines = []
+        for step in reversed(steps):
+            if step.schedule.now_us > begin_us and not self._is_more_due_at(step):
+                lines.append(f"electors.run({as_argument((step.schedule.now_us - begin_us) / SECOND)})")
+                break
+            left_over += 1
+        for timed, group in groupby(steps[len(steps) - left_over :], key=lambda step: step.timed):
+            if timed:
+                lines.append(f"electors.cluster.step({len(list(group))})")
+            else:
+                lines += map(self._action_code, group)
+        return lines
+
+    def _is_more_due_at(self, step: Step) -> bool:
+        due = step.schedule.next(step.world)
+        is_due_for_servers = due is not None and due.at_us <= step.schedule.now_us
+        return is_due_for_servers or step.id in self._clients._steps_before_requests
 
     def _action_code(self, step: Step) -> str:
         """Return the call that did this, or a comment if another client or election did it."""
         action = step.action
+        if isinstance(action, OnMessage):
+            return f"electors.{step_code(step)}".replace("(cluster.messages[", "(electors.cluster.messages[")
         if not isinstance(action, Instruct):
             return f"electors.{step_code(step)}"
         if action.client != self.name:
-            return f"# {step.sentence}"
+            return "# " + " ".join(str(step.sentence).splitlines())
         return f"electors.{action.what}({action.how})"
 
     # Files
@@ -246,16 +282,12 @@ class PodHistory(PodLifecycle):
 
     @classmethod
     def _of_cluster(cls, cluster: Cluster) -> Self:
-        for electors in clients_of(cluster).elections.values():
-            if isinstance(electors, cls):
-                return electors
+        for step in (*cluster.history, *cluster.tape):  # prefer an election that has begun at the present step
+            if isinstance(step.action, Instruct) and step.action.what == "elect":
+                return cls._in_cluster(cluster, step.action.client, *step.action.how.by_place)
         raise TraceError("there are no pods in this run, only servers: open it with Cluster.load or Cluster.from_share")
 
 
 def is_chosen(step: Step) -> bool:
     """Return whether a user chose this step, such as a crash, and did not only let time pass."""
     return not step.timed and not isinstance(step.action, Wait)
-
-
-def _run_code(us: int) -> str:
-    return f"electors.run({us / SECOND:.12g})"

@@ -1,8 +1,14 @@
 """Intervals in which a pod believed that it led, had a valid lease or worked, and events."""
 
 from itertools import combinations
+from typing import TYPE_CHECKING, cast
 
+from raft_lab.base.painters import painted
 from raft_lab.base.values import Value
+from raft_lab.sim import Cluster
+
+if TYPE_CHECKING:
+    from plotly.graph_objects import Figure
 
 BELIEVES = "believes"  # the process runs and says that it leads
 MAY = "may"  # the pod holds the lease in the API, and it has not expired
@@ -107,16 +113,33 @@ class PodEvent(Value):
 
 
 class Timeline:
-    """All intervals and events of an election.
+    """All intervals and events of an election. Call it for a chart: `electors.timeline()`.
+
+    Args:
+        cluster: the cluster at whose present time the chart ends. Without one, it ends at the last event.
 
     Attributes:
         events: all events, in the order in which they were recorded.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, cluster: Cluster | None = None) -> None:
+        self._cluster = cluster
         self.events: list[PodEvent] = []
         self._closed: list[Interval] = []
         self._open: dict[tuple[str, str], int] = {}  # when each interval began, by its `what` and `who`
+
+    def __call__(self) -> "Figure":
+        """Draw who held the lease, what each pod did, and when two pods worked at once, as a plotly figure.
+
+        Example:
+            >>> from raft_lab import Electors
+            >>> figure = Electors(3).timeline()
+            >>> [row.name for row in figure.data]
+            ['valid lease', 'pod-a', 'pod-b', 'pod-c']
+        """
+        last_event_us = self.events[-1].us if self.events else 0
+        now_us = self._cluster.schedule.now_us if self._cluster else last_event_us
+        return cast("Figure", painted(Timeline, self, now_us))
 
     def note(self, us: int, who: str, what: str, is_exit: bool = False) -> None:
         """Record an event. The arguments are the attributes of a `PodEvent`."""

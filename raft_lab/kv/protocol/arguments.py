@@ -96,4 +96,5 @@ def _convert(value: Any, annotation: str, description: str) -> Any:
             return as_bytes(value)
         case "tuple[int, ...]" if isinstance(value, tuple | list):
             return tuple(_convert(item, "int", description) for item in value)
-    raise TypeError(f"{description} is {_EXPECTED[annotation]}, not {value!r:.100}")
+    advice = ". Give its id: lease.id" if annotation == "int" and hasattr(value, "ttl") else ""
+    raise TypeError(f"{description} is {_EXPECTED[annotation]}, not {value!r:.100}{advice}")

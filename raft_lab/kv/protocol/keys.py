@@ -15,7 +15,8 @@ def as_bytes(text: bytes | str) -> bytes:
         return text.encode()
     if isinstance(text, bytes):
         return text
-    raise TypeError(f"keys and values are bytes or text, not {text!r}")
+    advice = f". Write str({text!r})" if isinstance(text, int | float) else ""
+    raise TypeError(f"keys and values are bytes or text, not {text!r}{advice}")
 
 
 def shown(text: bytes) -> str:

@@ -9,9 +9,10 @@ protocol is in one namespace: `etcd.Put`, `etcd.PutResponse`, `etcd.prefix_end`.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from enum import IntEnum
 from types import UnionType
-from typing import NoReturn, TypeAlias
+from typing import TYPE_CHECKING, NoReturn, TypeAlias
 
 from raft_lab.base.usage_warnings import is_called_by_user, warn
 from raft_lab.kv.protocol.arguments import Checked, Message
@@ -49,7 +50,14 @@ NODELETE = 1
 """A filter for watches: report no deletions."""
 
 
-class SortOrder(IntEnum):
+class _Choice(IntEnum):
+    """One of etcd's enumerations. Its `repr` is Python code, as that of a request is."""
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}.{self.name}"
+
+
+class SortOrder(_Choice):
     """The direction in which the keys of a range are sorted. `NONE` is ascending, too."""
 
     NONE = 0
@@ -57,7 +65,7 @@ class SortOrder(IntEnum):
     DESCEND = 2
 
 
-class SortTarget(IntEnum):
+class SortTarget(_Choice):
     """The property by which the keys of a range are sorted."""
 
     KEY = 0
@@ -67,7 +75,7 @@ class SortTarget(IntEnum):
     VALUE = 4
 
 
-class CompareResult(IntEnum):
+class CompareResult(_Choice):
     """The relation that a condition demands."""
 
     EQUAL = 0
@@ -76,7 +84,7 @@ class CompareResult(IntEnum):
     NOT_EQUAL = 3
 
 
-class CompareTarget(IntEnum):
+class CompareTarget(_Choice):
     """The property of a key that a condition compares."""
 
     VERSION = 0
@@ -150,6 +158,25 @@ class Range(Checked):
     min_create_revision: int = 0
     max_create_revision: int = 0
 
+    if TYPE_CHECKING:  # the fields are bytes, but the arguments may be text
+
+        def __init__(
+            self,
+            key: str | bytes,
+            range_end: str | bytes = b"",
+            limit: int = 0,
+            revision: int = 0,
+            sort_order: int = 0,
+            sort_target: int = 0,
+            serializable: bool = False,
+            keys_only: bool = False,
+            count_only: bool = False,
+            min_mod_revision: int = 0,
+            max_mod_revision: int = 0,
+            min_create_revision: int = 0,
+            max_create_revision: int = 0,
+        ) -> None: ...
+
     __bool__ = _true_with_warning
 
     def __str__(self) -> str:
@@ -192,6 +219,18 @@ class Put(Checked):
     ignore_value: bool = False
     ignore_lease: bool = False
 
+    if TYPE_CHECKING:  # the fields are bytes, but the arguments may be text
+
+        def __init__(
+            self,
+            key: str | bytes,
+            value: str | bytes = b"",
+            lease: int = 0,
+            prev_kv: bool = False,
+            ignore_value: bool = False,
+            ignore_lease: bool = False,
+        ) -> None: ...
+
     __bool__ = _true_with_warning
 
     def __str__(self) -> str:
@@ -221,6 +260,10 @@ class DeleteRange(Checked):
     key: bytes
     range_end: bytes = b""
     prev_kv: bool = False
+
+    if TYPE_CHECKING:  # the fields are bytes, but the arguments may be text
+
+        def __init__(self, key: str | bytes, range_end: str | bytes = b"", prev_kv: bool = False) -> None: ...
 
     __bool__ = _true_with_warning
 
@@ -286,6 +329,12 @@ class Txn(Message, repr=True):
     success: tuple[Operation, ...] = ()
     failure: tuple[Operation, ...] = ()
 
+    if TYPE_CHECKING:  # the fields are tuples, but the arguments may be lists
+
+        def __init__(
+            self, compare: Sequence[Compare] = (), success: Sequence[Operation] = (), failure: Sequence[Operation] = ()
+        ) -> None: ...
+
     __bool__ = _true_with_warning
 
     def __post_init__(self) -> None:
@@ -318,7 +367,8 @@ class Txn(Message, repr=True):
 
 
 def _not_a_list_of(description: str, field: str, items: object) -> TypeError:
-    return TypeError(f"{field} of Txn is a list of {description}, not {items!r:.100}")
+    example = "Write `from raft_lab.kv import Put, value; store.txn([value('x') == '1'], [Put('x', '2')])`"
+    return TypeError(f"{field} of Txn is a list of {description}, not {items!r:.100}. {example}")
 
 
 Operation: TypeAlias = Range | Put | DeleteRange | Txn | None
@@ -461,6 +511,20 @@ class WatchCreate(Checked):
     prev_kv: bool = False
     watch_id: int = 0
     fragment: bool = False
+
+    if TYPE_CHECKING:  # the fields are bytes, but the arguments may be text
+
+        def __init__(
+            self,
+            key: str | bytes,
+            range_end: str | bytes = b"",
+            start_revision: int = 0,
+            progress_notify: bool = False,
+            filters: Sequence[int] = (),
+            prev_kv: bool = False,
+            watch_id: int = 0,
+            fragment: bool = False,
+        ) -> None: ...
 
     def __str__(self) -> str:
         words = ["watch", *_range_words(self.key, self.range_end)]

@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from numbers import Integral
 from typing import Any
 
+from raft_lab.base.usage_warnings import warn
 from raft_lab.raft.messages import MESSAGE_TYPES, Envelope, Message, is_of_kind
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, server_set, shown
@@ -413,6 +414,8 @@ class Faults(Simulation):
         if isinstance(message, Envelope):  # one of Raft's messages, or of a program's own types
             if dst not in (None, message.dst):
                 raise ActionRefused(f"this message goes to {message.dst}, and cannot be sent to {shown(dst)} instead")
+            if kind is not None and not is_of_kind(message, getattr(kind, "__name__", kind)):
+                warn(f"kind={shown(kind)} has no effect, because you have chosen one {type(message).__name__} already.")
             return message
         if dst is None:
             example = "as two arguments such as 'S1', 'S2'"

@@ -1,0 +1,168 @@
+"""A wrong guess at our API fails as it would anywhere in Python, and its error shows a call that works."""
+
+import pickle
+import re
+
+import pytest
+
+import raft_lab
+from raft_lab import KV, Cluster, Electors, HandlerError, Server, Timing
+from raft_lab.base.guesses import guides_guesses, tables
+
+MADE_BY = {
+    "cluster": "Cluster(3); cluster.run(500)",
+    "write": "cluster.propose('set x 1')",
+    "read": "cluster.read()",
+    "store": "KV(3); store.put('x', '1')",
+    "response": "store.txn()",
+    "lease": "store.lease(5)",
+    "watch": "store.watch('x', revision=1); store.wait(ms=200)",
+    "event": "watch.events[0]",
+    "electors": "Electors(2)",
+}
+OBJECTS = {
+    "Cluster": "cluster",
+    "State": "cluster['S1']",
+    "Log": "cluster['S1'].log",
+    "Entry": "cluster['S1'].log.entry(1)",
+    "Snapshot": "cluster['S1'].log.snapshot",
+    "Configuration": "cluster['S1'].configuration",
+    "Tables": "cluster.tables",
+    "Proposal": "write",
+    "ReadHandle": "read",
+    "KV": "store",
+    "Response": "response",
+    "RangeResponse": "store.get('x')",
+    "TxnResponse": "response",
+    "Event": "event",
+    "LeaseHandle": "lease",
+    "BaseWatch": "watch",
+    "Electors": "electors",
+    "Pod": "electors['pod-a']",
+    "PodTables": "electors.tables",
+    "LeaderElectionRecord": "electors.lease",
+}
+
+
+def run(code, variables=None):
+    """Run code in a notebook that has the usual objects, as far as the code names them. Return its variables."""
+    variables = variables or {"Cluster": Cluster, "KV": KV, "Electors": Electors, "Timing": Timing}
+    for name, making in MADE_BY.items():
+        if name not in variables and re.search(rf"(?<![.\w]){name}\b", code):
+            variables[name] = None
+            run(f"{name} = {making}", variables)
+    exec(code, variables)
+    return variables
+
+
+def code_in(advice):
+    return "\n".join(re.findall(r"`([^`]+)`", advice))
+
+
+def guess_in_code(subject, guess):
+    """Return a line that makes a guess from one of the tables, and the class of its error."""
+    name = "xyzzy" if guess == "*" else guess
+    if subject == "import":
+        return f"from raft_lab import {name}", ImportError
+    if subject.endswith("()"):
+        kind, _, method = subject.removesuffix("()").partition(".")
+        called = f"{OBJECTS[kind]}.{method}" if method else kind
+        return f"{called}({name}=1)", TypeError
+    if guess == "[]":
+        return f"{OBJECTS[subject]}[1]", TypeError
+    return f"{OBJECTS[subject]}.{name}", AttributeError
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("subject", tables())
+def test_each_listed_guess_fails_with_its_advice_and_the_advice_runs(subject, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    variables = run("")
+    for guesses, advice in tables()[subject].items():
+        for guess in guesses.split():
+            code, kind = guess_in_code(subject, guess)
+            with pytest.raises(kind) as raised:
+                run(code, variables)
+            assert raised.type is kind
+            assert advice in str(raised.value), code
+        run(code_in(advice))
+
+
+@pytest.mark.parametrize(
+    ("guess", "outcome"),
+    [
+        ("cluster.submit('x')", "cluster[cluster.leader].machine.data == {'x': '1'}"),
+        ("cluster.AddVoter('S6')", "'S6' in cluster[cluster.leader].configuration.voters"),
+        ("cluster.change_membership([])", "cluster['S6'].configuration.voters == {'S2', 'S3', 'S6'}"),
+        ("store.replace('x', '1', '2')", "store.get('x').kvs[0].value == b'2'"),
+        ("from raft_lab import Put", "Put('x').key == b'x'"),
+        ("from raft_lab.kv import Shop", "Shop.__name__ == 'Shop'"),
+    ],
+)
+def test_the_advice_does_what_the_guess_was_meant_to_do(guess, outcome):
+    with pytest.raises((AttributeError, ImportError)) as raised:
+        run(guess)
+
+    assert eval(outcome, run(code_in(str(raised.value))))
+
+
+@pytest.mark.parametrize(
+    ("guess", "kind", "offered"),
+    [
+        ("cluster.partiton", AttributeError, "mean partition"),
+        ("cluster.crash_the_node", AttributeError, "mean crash"),
+        ("store.xyzzy", AttributeError, "txn, wait"),
+        ("cluster.crash(node='S1')", TypeError, r"'node'.*\(server\)"),
+        ("Cluster(3, sead=1)", TypeError, "mean seed"),
+        ("cluster.mend('S1')", TypeError, r"\(src, dst\)"),
+        ("electors.crash(pod='pod-a')", TypeError, r"'pod'.*\(name\)"),
+        ("value, metadata = store.get('x')", TypeError, r"kvs\[0\]"),
+        ("cluster['S1'].term", AttributeError, "current_term"),
+        ("from raft_lab import Clustre", ImportError, "import Cluster`"),
+    ],
+)
+def test_other_guesses_get_the_names_that_exist(guess, kind, offered):
+    with pytest.raises(kind, match=offered):
+        run(guess)
+
+
+def test_a_guess_is_no_attribute():
+    cluster = Cluster(3)
+    for thing, guess in ((cluster, "submit"), (cluster["S1"], "term"), (raft_lab, "Etcd")):
+        assert not hasattr(thing, guess)
+        assert not hasattr(type(thing), guess)
+        assert guess not in dir(thing)
+
+
+def test_errors_inside_a_property_or_a_method_are_not_taken_for_guesses():
+    @guides_guesses()
+    class Broken:
+        @property
+        def size(self):
+            return "text".length
+
+        def add(self, number):
+            return number + "text"
+
+    with pytest.raises(AttributeError, match="'str' object has no attribute 'length'"):
+        _ = Broken().size
+    with pytest.raises(TypeError, match="unsupported operand"):
+        Broken().add(number=1)
+
+
+def test_the_advice_survives_the_way_from_another_process():
+    with pytest.raises(TypeError) as raised:
+        Cluster(3)["S1"].log[1]
+
+    assert str(pickle.loads(pickle.dumps(raised.value))) == str(raised.value)
+
+
+def test_a_handler_gets_no_advice_about_a_cluster_that_it_cannot_see():
+    class Guessing(Server):
+        def on_election_timeout(self):
+            self.log.entries.clear()
+
+    with pytest.raises(HandlerError, match="last_index") as raised:
+        Cluster(3, server=Guessing).timeout("S1")
+
+    assert "cluster[" not in str(raised.value)
