@@ -2,6 +2,7 @@
 
 A field that is named in `shares_maps` takes and returns a real `FrozenMap`, but stores a large one as a `SharedMap`.
 `FrozenMap.with_item` still copies all items. It also logs its change, so that the copy can soon be freed.
+Code that runs at every step can avoid that copy: it reads `_stored_NAME`, and changes whichever kind of map it finds.
 """
 
 from __future__ import annotations
@@ -9,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from dataclasses import fields
 from operator import attrgetter
-from typing import Any
+from typing import Any, TypeAlias
 
 from raft_lab.base.change_log import ChangeLog, TagsOf
 from raft_lab.base.quick_methods import use_quick_methods
@@ -41,6 +42,20 @@ class SharedMap(Mapping[K, V]):
             result._shared = SharedMap(self._log, self._version + 1, len(result))
             self._log.cache(self._version + 1, result)
 
+    def with_item(self, key: K, value: V) -> StoredMap[K, V]:
+        """Return the map with one item added or replaced. If the log allows it, nothing is copied."""
+        if not self._log.extend(self._version, key, value):
+            return self.frozen().with_item(key, value)
+        length = self._length if key in self else self._length + 1
+        return SharedMap(self._log, self._version + 1, length)
+
+    def without(self, key: K) -> StoredMap[K, V]:
+        """Return the map without one item. If the log allows it, nothing is copied."""
+        stays_large = self._length - 1 > MAX_COPIED_ITEMS
+        if stays_large and key in self and self._log.extend(self._version, key, ABSENT):
+            return SharedMap(self._log, self._version + 1, self._length - 1)
+        return self.frozen().without(key)
+
     def __getitem__(self, key: K) -> V:
         value: V = self._log.value(self._version, key)
         if value is ABSENT:
@@ -60,6 +75,9 @@ class SharedMap(Mapping[K, V]):
 
     def __hash__(self) -> int:
         return hash(self.frozen())
+
+
+StoredMap: TypeAlias = FrozenMap[K, V] | SharedMap[K, V]
 
 
 def _shared_field(stored_name: str, store: Callable[[object, object], None]) -> property:

@@ -15,6 +15,7 @@ from raft_lab.raft.clients import ANSWERED, EXPIRED
 from raft_lab.raft.state import Answer
 from raft_lab.sim import Cluster, Transition, World
 from raft_lab.sim.actions import Action, Crash, Cut, Heal, Mend, Partition, Propose, Read, Restart
+from raft_lab.sim.cluster.fates import NO_TERM, term_of_applied_entry
 from raft_lab.sim.shop.orders import Order, look, question_of, shop_order_of
 from raft_lab.sim.state_diff import StateDiff
 from raft_lab.sim.traits import ServerTraits
@@ -25,7 +26,6 @@ EARLIER = "earlier"
 """The client of the commands that are already in the logs when the run begins."""
 
 _NO_INDEX = 0  # in the answers of servers that keep no log
-_NO_TERM = 0  # no request waits for it
 
 
 def history_of(cluster: Cluster) -> History:
@@ -276,9 +276,9 @@ class Recorder:
     def _record_answer(self, answer: Answer, server: str, before: World, after: World) -> None:
         match answer:
             case Applied(index, command, reply):
-                term = _term_of_applied_entry(server, index, before, after)
+                term = term_of_applied_entry(server, index, before, after)
                 if self._proposed is not None:
-                    term = self._proposed.term_of_proposal(server, index, Entry(term, command)) or _NO_TERM
+                    term = self._proposed.term_of_proposal(server, index, Entry(term, command)) or NO_TERM
                 if request := self._waiting_commands.pop((server, index, term), None):
                     self._record_reply_to_command(request, reply)
             case ReadDone(read_id, _, data):
@@ -325,16 +325,6 @@ def _name_clients(requests: list[RecordedRequest]) -> None:
         idle_clients = (client for client, moment in busy_until.items() if moment < request.called)
         request.client = next(idle_clients, f"c{len(busy_until) + 1}")
         busy_until[request.client] = inf if request.returned is None else request.returned
-
-
-def _term_of_applied_entry(server: str, index: int, before: World, after: World) -> int:
-    """Return the term of an entry that a server has just applied. The same step may have put it into a snapshot."""
-    for world in (after, before):
-        log = world.servers[server].log
-        log_knows_the_term = log.snapshot.last_included_index <= index <= log.last_index
-        if log_knows_the_term:
-            return log.term(index)
-    return _NO_TERM  # neither log has the entry
 
 
 def _marks(before: World, action: Action, after: World) -> Iterator[tuple[str, str]]:

@@ -7,9 +7,9 @@ a crashed one while the clock stands still. Then they become a `Backlog`, which 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from raft_lab.base.shared_map import shares_maps
+from raft_lab.base.shared_map import StoredMap, shares_maps
 from raft_lab.base.showing import Parts, Shown
 from raft_lab.base.values import FrozenMap, ShownValue, Value
 from raft_lab.raft.messages import Message
@@ -47,7 +47,13 @@ class Flight(ShownValue):
 class _Queue(Value):
     """The flights on one link, each under a number that gives the order of sending."""
 
-    numbered: FrozenMap[int, Flight]
+    numbered: StoredMap[int, Flight]
+
+    if TYPE_CHECKING:
+
+        @property
+        def _stored_numbered(self) -> StoredMap[int, Flight]:
+            """`shares_maps` adds this. Unlike `numbered`, it never copies the flights."""
 
 
 class Backlog(Shown, Sequence[Flight]):
@@ -82,7 +88,7 @@ class Backlog(Shown, Sequence[Flight]):
         return tuple(self)[position]
 
     def __len__(self) -> int:
-        return sum(len(queue.numbered) for queue in self.by_link.values())
+        return sum(len(queue._stored_numbered) for queue in self.by_link.values())
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, tuple | Backlog) and tuple(self) == tuple(other)
@@ -130,7 +136,7 @@ def _extended(backlog: Backlog, sent: Sequence[Flight]) -> Backlog:
     by_link = backlog.by_link
     for number, flight in enumerate(sent, start=backlog.next_number):
         link = (flight.message.src, flight.message.dst)
-        numbered = by_link[link].numbered if link in by_link else FrozenMap()
+        numbered = by_link[link]._stored_numbered if link in by_link else FrozenMap()
         by_link = by_link.with_item(link, _Queue(numbered.with_item(number, flight)))
     return Backlog(by_link, backlog.next_number + len(sent))
 

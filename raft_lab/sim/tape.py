@@ -5,7 +5,7 @@ Only a cluster that runs for hours deletes its oldest steps (`let_go`). The othe
 
 import itertools
 import textwrap
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import field, replace
 from enum import StrEnum, auto
 from typing import TYPE_CHECKING, Any
@@ -110,9 +110,13 @@ class Step(Value, _WeaklyReferable):
     @property
     def modified(self) -> str:
         """How the servers differed from standard Raft at any time up to here, in words, or ''."""
+        return self._modified_by(self.path())
+
+    def _modified_by(self, steps: Iterable["Step"]) -> str:
+        """Return `modified`, given at least those steps up to here that have swapped the servers' class."""
         at_present = modified(self.world.behaviour)
         earlier: dict[str, str] = {}  # by modification, so that each is named once, with the last step that ended it
-        for step in self.path():
+        for step in steps:
             if step.parent is not None and isinstance(step.action, Swap):
                 before = modified(step.parent.world.behaviour)
                 if before not in ("", at_present):
@@ -235,9 +239,17 @@ class Tape:
 
     def visited(self, parent: Step, action: Action, timed: bool) -> Step | None:
         """Return the child of `parent` with this action, if there is one, and remember it for `onward`."""
+        if parent.id not in self._children:  # as for nearly every step of a run
+            return None
+        child = self._child(parent, action, timed)
+        if child is not None:
+            self._latest[parent.id] = child
+        return child
+
+    def _child(self, parent: Step, action: Action, timed: bool) -> Step | None:
+        """Return the child of `parent` with this action, or None."""
         for child in self.children(parent):
             if child.timed == timed and is_same(child.action, action):
-                self._latest[parent.id] = child
                 return child
         return None
 
@@ -245,11 +257,21 @@ class Tape:
         """Add a step after its parent, and return it. Its number must be the next one."""
         parent = step.parent
         assert parent is not None
-        assert step.id == len(self)
-        self.steps.append(step)
-        self._children.setdefault(parent.id, []).append(step)
-        self._latest[parent.id] = step
+        position = len(self.steps)
+        assert step.id == self.first + position
+        children = [*self._children.get(parent.id, ()), step]
+        try:
+            self._link(parent, children, position)
+        except BaseException:  # an interrupt must not leave half a change
+            self._link(parent, children, position)
+            raise
         return step
+
+    def _link(self, parent: Step, children: list[Step], position: int) -> None:
+        """Store the last of a parent's `children`, which is new. It does no harm to repeat this."""
+        self.steps[position:] = children[-1:]
+        self._children[parent.id] = children
+        self._latest[parent.id] = children[-1]
 
     def let_go(self, start: Step, now: Step) -> bool:
         """Delete the steps before `start`, and the old ghosts of `now`. Return whether that was possible.
@@ -263,14 +285,23 @@ class Tape:
             return False
         for step in kept:
             _ = step.violations  # find them now, because the check may need what is deleted below
+        try:
+            self._keep_only(kept)
+        except BaseException:  # an interrupt must not leave half a change
+            self._keep_only(kept)
+            raise
+        object.__setattr__(now, "transition", replace(now.transition, world=now.world.without_old_ghosts()))
+        return True
+
+    def _keep_only(self, kept: list[Step]) -> None:
+        """Delete the steps before these. It does no harm to repeat this."""
+        start = kept[0]
         for by_step in (self._children, self._latest, self.names):
             for number in range(self.first, start.id):
                 by_step.pop(number, None)
         self.steps = kept
         self.first = start.id
         object.__setattr__(start, "parent", None)  # otherwise the deleted steps would stay in memory
-        object.__setattr__(now, "transition", replace(now.transition, world=now.world.without_old_ghosts()))
-        return True
 
     def enter(self, step: Step) -> None:
         """Remember for `onward` that the branch of `step` was visited last."""

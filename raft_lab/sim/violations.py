@@ -87,7 +87,8 @@ def _with_new_report(states: list[State], before: World, program: type[ExternalS
 def _concerns_servers(before: World, done: Transition) -> bool:
     """Return False if only the clock or a link has changed, or a server was paused or woken."""
     after = done.world
-    return after.servers is not before.servers or after.network is not before.network or bool(done.answers)
+    has_other_messages = after._stored_network is not before._stored_network
+    return after.servers is not before.servers or has_other_messages or bool(done.answers)
 
 
 def _broken_by_step(

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable
 from dataclasses import field, replace
+from typing import TYPE_CHECKING
 
 from raft_lab.base.errors import with_python
-from raft_lab.base.shared_map import shares_maps
+from raft_lab.base.shared_map import StoredMap, shares_maps
 from raft_lab.base.showing import Parts, Unquoted, shown_fields
 from raft_lab.base.values import FrozenMap, ShownValue
 from raft_lab.raft import Message, Server
@@ -46,6 +47,12 @@ class World(ShownValue):
     paused: frozenset[str] = field(default=frozenset(), metadata=LATER)
 
     _details = ("crashed", "cuts", "behaviour", "paused")
+
+    if TYPE_CHECKING:
+
+        @property
+        def _stored_network(self) -> StoredMap[Message, int]:
+            """`shares_maps` adds this. Steps use it, because `network` copies the messages that have piled up."""
 
     def _parts(self) -> Parts:
         shown = shown_fields(self) | {"ghosts": Unquoted("Ghosts(…)")}  # they repeat the whole run
@@ -131,7 +138,8 @@ class World(ShownValue):
         for state in self.servers.values():
             if isinstance(state.role, Leader):
                 waiting.update(read.id for read in state.role.reads)
-        for message in self.network:
+        unsent = [message for state in self.servers.values() for message in state.waiting]  # they wait for a slow disk
+        for message in (*self.network, *unsent):
             if isinstance(message, ReadIndex):
                 waiting.add(message.id)
             waiting.update(getattr(message, "reads", ()))  # a leader's messages name the reads that it has confirmed
@@ -143,15 +151,16 @@ class World(ShownValue):
 
     def plus(self, messages: Iterable[Message]) -> World:
         """Return the world with one more copy of each of `messages` in flight."""
-        network = self.network
+        network = self._stored_network
         for message in messages:
             network = network.with_item(message, network.get(message, 0) + 1)
         return self._with(self.servers, self.ghosts, network)
 
     def minus(self, message: Message) -> World:
         """Return the world with one copy fewer of `message` in flight."""
-        copies = self.network[message] - 1
-        network = self.network.with_item(message, copies) if copies else self.network.without(message)
+        network = self._stored_network
+        copies = network[message] - 1
+        network = network.with_item(message, copies) if copies else network.without(message)
         return self._with(self.servers, self.ghosts, network)
 
     def let(self, name: str, event: Event, now: int = 0) -> Transition:
@@ -163,18 +172,18 @@ class World(ShownValue):
             world = world.plus(outcome.messages)
         if self.is_shop:
             customers = world.customers.observe(name, event, outcome.answers)
-            world = world._with(world.servers, world.ghosts.with_customers(customers), world.network)
+            world = world._with(world.servers, world.ghosts.with_customers(customers), world._stored_network)
         return Transition(world, outcome.messages, name if outcome.timer_reset else None, outcome.answers)
 
     def with_state(self, after: State) -> World:
         """Return the world with one server in the state `after`, and with the ghosts updated."""
         logs_before = (state.log for state in self.servers.values())
         ghosts = self.ghosts.observe(after, self.behaviour, logs_before)
-        return self._with(self.servers.with_item(after.id, after), ghosts, self.network)
+        return self._with(self.servers.with_item(after.id, after), ghosts, self._stored_network)
 
-    def _with(self, servers: FrozenMap[str, State], ghosts: Ghosts, network: FrozenMap[Message, int]) -> World:
+    def _with(self, servers: FrozenMap[str, State], ghosts: Ghosts, network: StoredMap[Message, int]) -> World:
         """Do the same as `replace` in one third of the time. Every step needs this once or twice."""
-        return World(servers, ghosts, network, self.crashed, self.cuts, self.behaviour, self.paused)
+        return World(servers, ghosts, network, self.crashed, self.cuts, self.behaviour, self.paused)  # type: ignore[arg-type]
 
 
 class Transition(ShownValue):

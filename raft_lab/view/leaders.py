@@ -1,13 +1,10 @@
 """Who led a cluster when, for `cluster.tables.leaders`."""
 
-from collections.abc import Sequence
-from itertools import groupby
+from collections.abc import Iterable
 from typing import NamedTuple
 
-from raft_lab.raft import State
-from raft_lab.sim import Step, World
-from raft_lab.sim.shop.backup import has_backup
-from raft_lab.sim.traits import ServerTraits
+from raft_lab.sim import Cluster, Step, World
+from raft_lab.sim.leading import can_work, highest_term
 
 _NOBODY = "nobody"
 
@@ -23,35 +20,41 @@ class Period(NamedTuple):
     step: int
 
 
-def periods_of(history: Sequence[Step]) -> list[Period]:
-    """Divide a run into periods, without gaps. The last one ends at the last step."""
-    groups = [(led, list(steps)) for led, steps in groupby(history, key=lambda step: _term_and_leader(step.world))]
-    ends = [*(steps[0] for _, steps in groups[1:]), history[-1]]
+class _OpenPeriod(NamedTuple):
+    """A period as far as it has been read. `led` is its term and its leader, or None if nobody led."""
+
+    led: tuple[int, str] | None
+    first: Step
+    last: Step
+    highest_term: int
+
+
+def periods_of(cluster: Cluster) -> list[Period]:
+    """Divide a run into periods, without gaps. The last one ends at the present step."""
+    found = cluster._findings(_with_periods)
+    ends = [*(period.first for period in found[1:]), found[-1].last]
     periods = []
-    for (led, steps), end in zip(groups, ends, strict=True):
-        first = steps[0]
-        highest_term = max(state.current_term for step in steps for state in step.world.servers.values())
-        term, leader = led or (highest_term, _NOBODY)
+    for period, end in zip(found, ends, strict=True):
+        first = period.first
+        term, leader = period.led or (period.highest_term, _NOBODY)
         duration_us = end.schedule.now_us - first.schedule.now_us
         periods.append(Period(leader, term, first.time_ms, end.time_ms, duration_us / 1000, first.id))
     return periods
 
 
+def _with_periods(found: tuple[_OpenPeriod, ...], steps: Iterable[Step]) -> tuple[_OpenPeriod, ...]:
+    """Return the periods after further steps."""
+    periods = list(found)
+    for step in steps:
+        led, term = _term_and_leader(step.world), highest_term(step.world)
+        if periods and periods[-1].led == led:
+            periods[-1] = _OpenPeriod(led, periods[-1].first, step, max(term, periods[-1].highest_term))
+        else:
+            periods.append(_OpenPeriod(led, step, step, term))
+    return tuple(periods)
+
+
 def _term_and_leader(world: World) -> tuple[int, str] | None:
     """Return the newest leader that can do its job, after its term, or None if there is none."""
-    leaders = [state for state in world.servers.values() if state.is_leader and _can_work(state, world)]
+    leaders = [state for state in world.servers.values() if state.is_leader and can_work(state, world)]
     return max(((state.current_term, state.id) for state in leaders), default=None)
-
-
-def _can_work(leader: State, world: World) -> bool:
-    """Return whether a leader runs, and is connected to enough servers that still accept its term."""
-    if world.standstill(leader.id):
-        return False
-    if has_backup(world.behaviour):  # a primary needs no majority
-        return True
-    supporters = []
-    for name, state in world.servers.items():
-        is_connected = world.cuts.isdisjoint({(leader.id, name), (name, leader.id)})
-        if is_connected and state.current_term <= leader.current_term and not world.standstill(name):
-            supporters.append(name)
-    return ServerTraits(world.behaviour).quorums.can_commit(leader.configuration, supporters)

@@ -6,10 +6,12 @@ import inspect
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from raft_lab.base.guesses import guides_guesses
 from raft_lab.histories.history import History, Operation
 from raft_lab.raft import Accepted, Log, State
 from raft_lab.sim import Cluster, Step
 from raft_lab.sim.actions import Drop, Propose
+from raft_lab.sim.cluster.fates import has_entry
 from raft_lab.sim.flights import Flight
 from raft_lab.sim.narration.wording import message_text
 from raft_lab.sim.traits import ServerTraits
@@ -22,6 +24,7 @@ if TYPE_CHECKING:
     import pandas as pd
 
 
+@guides_guesses()
 class Tables:
     """`cluster.tables`: each attribute is a DataFrame of the cluster at its current step.
 
@@ -238,7 +241,7 @@ class Tables:
             2  nobody     2   500.00    724.69       224.69    36
             3      S1     2   724.69   1000.00       275.31    40
         """
-        return _frame(periods_of(self._cluster.history), list(Period._fields))
+        return _frame(periods_of(self._cluster), list(Period._fields))
 
     @property
     def events(self) -> pd.DataFrame:
@@ -376,18 +379,10 @@ def _when_committed(entry: Accepted, log: Log, steps: Sequence[Step]) -> int | N
             continue
         rewrites_terms = ServerTraits(step.world.behaviour).rewrites_terms
         is_proposed_again = rewrites_terms and is_committed_in(step.world, log, entry.index)
-        if is_proposed_again or (is_new_index and _has_entry(committed, entry, log)):
+        if is_proposed_again or (is_new_index and has_entry(committed, entry, log)):
             return step.schedule.now_us
         # After lost disks, or without a rule, a server can commit a second entry at the same index.
         actor = step.world.servers.get(step.action.actor) if step.action else None
-        if actor and actor.commit_index >= entry.index and _has_entry(actor.log, entry, log):
+        if actor and actor.commit_index >= entry.index and has_entry(actor.log, entry, log):
             return step.schedule.now_us
     return None
-
-
-def _has_entry(log: Log, entry: Accepted, leaders_log: Log) -> bool:
-    """Return whether `log` has the entry. After lost disks, two entries can have the same index and term."""
-    index = entry.index
-    if all(one.first_index <= index <= one.last_index for one in (log, leaders_log)):
-        return log.entry(index) == leaders_log.entry(index)
-    return log.snapshot.last_included_index <= index <= log.last_index and log.term(index) == entry.term

@@ -34,7 +34,7 @@ def told(cluster: Cluster) -> list[tuple[str, str, object]]:
 
 def test_a_command_returns_when_the_leader_has_applied_it():
     cluster = led()
-    asked = cluster.propose("set x 1") and cluster.now.id
+    asked = cluster.propose("set x 1").step.id
     assert told(cluster) == [("c1", "set x 1", "no answer")]
     cluster.deliver_all()
     (operation,) = cluster.operations.operations

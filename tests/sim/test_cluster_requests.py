@@ -318,7 +318,7 @@ def test_a_lost_election_is_taken_back(voters, got):
     cluster = Cluster(5)
     with pytest.raises(ActionRefused, match=f"S1 cannot win: it gets {got}"):
         cluster.elect("S1", voters)
-    assert (cluster.now.id, cluster.branches[-1].world.servers["S1"].current_term) == (0, 2)
+    assert (cluster.now.id, len(cluster.tape)) == (0, 1)
 
 
 def test_dropping_by_names_loses_all_different_messages_but_only_one_of_equal_copies():

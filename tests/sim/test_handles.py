@@ -47,7 +47,8 @@ def test_a_command_that_is_committed_together_with_a_later_one_is_answered():
 
 def test_a_refusal_is_an_answer():
     proposal = led().propose("set x 1", "S2")
-    assert (known(proposal), repr(proposal)) == (("rejected", None, True), "<'set x 1' at S2: rejected>")
+    assert known(proposal) == ("rejected", None, True)
+    assert repr(proposal) == f"<'set x 1' at S2: rejected ({proposal.reply.reason})>"
 
 
 @pytest.mark.parametrize("fate", ["crash", "step down", "lead again"])

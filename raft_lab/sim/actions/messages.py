@@ -20,7 +20,7 @@ class OnMessage(Action):
     def refusal(self, world: World) -> str | None:
         if not isinstance(self.message, Envelope):
             return with_python(f"{self.message!r} is not a message", "; cluster.messages lists those in flight")
-        if self.message not in world.network:
+        if self.message not in world._stored_network:
             what = f"{type(self.message).__name__} from {self.message.src} to {self.message.dst}"
             return with_python(f"this {what} is not in flight now", "; cluster.messages lists the messages that are")
         return None

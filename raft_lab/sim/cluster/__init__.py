@@ -3,10 +3,11 @@
 `Cluster` has many methods, so that people can find everything by typing `cluster.` and Tab. They are grouped by topic,
 and each group has a class and a module of its own. All groups build on `Simulation`, which holds the tape:
 
-- `requests`: what clients and administrators ask for. They get the `handles` of their requests.
+- `requests`: what clients and administrators ask for. They get the `handles` of their requests, and `fates` works out
+  what has become of each.
 - `faults`: messages that arrive, get lost or are late; crashes and broken links.
 - `clock`: timers, and everything that happens when it is due. `run_until` waits for one of the `goals`.
-- `history`: the steps of a run and its branches.
+- `history`: the steps of a run and its branches. `paths` keeps the steps that lead to the present one.
 - `saving`: runs as files and as lines of text.
 
 The module `cluster` puts them together.

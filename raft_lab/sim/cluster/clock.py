@@ -5,17 +5,23 @@ import itertools
 from collections.abc import Callable
 from typing import Self
 
+from raft_lab.base.defaults import Default
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.usage_warnings import warn
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import microseconds, plain_number, shown, step_count
-from raft_lab.sim.cluster.goals import Awaited, goal_of
+from raft_lab.sim.cluster.awaited import Awaited
+from raft_lab.sim.cluster.goals import goal_of
+from raft_lab.sim.cluster.handles import Proposal, ReadHandle, Transfer
 from raft_lab.sim.cluster.long_runs import MAX_STEPS, expected_steps, why_too_long, with_progress
 from raft_lab.sim.cluster.simulation import Simulation
+from raft_lab.sim.durations import duration_us
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.narration.stuck import why_stuck
 from raft_lab.sim.schedule import Due
 from raft_lab.sim.tape import Step
 
+_USUAL_MAX_STEPS = Default(10_000)
 _NO_KNOWN_REASON = "Look for the reason in cluster.lab(). If it only needs more time, raise max_steps."
 
 
@@ -234,17 +240,19 @@ class Clock(Simulation):
                 steps.append(step)
         return steps
 
-    def run(self, ms: float) -> Step:
+    def run(self, ms: float | None = None, *, seconds: float | None = None) -> Step:
         """Let time pass, and let everything happen that is due meanwhile.
 
         Args:
             ms: how many milliseconds. With 0, nothing happens.
+            seconds: how many seconds, instead of `ms`.
 
         Returns:
             The last step.
 
         Raises:
-            ActionRefused: `ms` is not a possible duration, or the run would exceed `step_limit`. If that shows only on
+            TypeError: both `ms` and `seconds` are given, or neither.
+            ActionRefused: the duration is not possible, or the run would exceed `step_limit`. If that shows only on
                 the way, the steps taken stay on the tape.
 
         Example:
@@ -254,12 +262,12 @@ class Clock(Simulation):
             >>> cluster.time_ms, cluster.leader
             (1000.0, 'S3')
         """
-        duration_us = microseconds(ms, "run", may_be_zero=True)
-        if ms == 0:
+        span_us = duration_us("cluster.run", ms=ms, seconds=seconds, may_be_zero=True)
+        if 0 in (ms, seconds):
             return self.now
         with self.as_one_change():
-            end_us = self.schedule.now_us + duration_us
-            expected = expected_steps(self.now, duration_us)
+            end_us = self.schedule.now_us + span_us
+            expected = expected_steps(self.now, span_us)
             self._check_limit(expected)
             for _ in with_progress(itertools.count(), expected):
                 if not self._go_on(end_us):
@@ -272,14 +280,16 @@ class Clock(Simulation):
             self.wait((end_us - self.schedule.now_us) / 1000)
         return self.now
 
-    def wait(self, ms: float) -> Step:
+    def wait(self, ms: float | None = None, *, seconds: float | None = None) -> Step:
         """Move the clock forward while nothing is due. Usually you want `run`.
 
         Args:
             ms: how many milliseconds.
+            seconds: how many seconds, instead of `ms`.
 
         Raises:
-            ActionRefused: `ms` is not a possible duration, or something is due earlier.
+            TypeError: both `ms` and `seconds` are given, or neither.
+            ActionRefused: the duration is not possible, or something is due earlier.
 
         Example:
             >>> from raft_lab import Cluster
@@ -287,16 +297,18 @@ class Clock(Simulation):
             >>> cluster.wait(100)
             step 1: Nothing happens for 100 ms.
         """
-        return self.perform(actions.Wait(microseconds(ms, "wait")))
+        return self.perform(actions.Wait(duration_us("cluster.wait", ms=ms, seconds=seconds)))
 
-    def stall(self, ms: float) -> Step:
+    def stall(self, ms: float | None = None, *, seconds: float | None = None) -> Step:
         """Move the clock forward, and let nothing happen. Everything that was due comes late.
 
         Args:
             ms: how many milliseconds.
+            seconds: how many seconds, instead of `ms`.
 
         Raises:
-            ActionRefused: `ms` is not a possible duration.
+            TypeError: both `ms` and `seconds` are given, or neither.
+            ActionRefused: the duration is not possible.
 
         Example:
             >>> from raft_lab import Cluster
@@ -304,24 +316,30 @@ class Clock(Simulation):
             >>> cluster.stall(500)
             step 1: Nothing happens for 500 ms. Anything that was due during this time happens late.
         """
-        return self.perform(actions.Stall(microseconds(ms, "stall")))
+        return self.perform(actions.Stall(duration_us("cluster.stall", ms=ms, seconds=seconds)))
 
     def run_until(
         self,
-        condition: Callable[[Self], bool] | Callable[[], bool] | None = None,
+        condition: Proposal | ReadHandle | Transfer | Callable[[Self], bool] | Callable[[], bool] | None = None,
         *,
         leader: bool | str | None = None,
         committed: str | None = None,
-        max_steps: int = 10_000,
+        max_steps: int = _USUAL_MAX_STEPS,
         at_most_ms: float | None = None,
     ) -> Step:
-        """Let everything happen that is due until a condition is true. Give exactly one condition.
+        """Let everything happen that is due until a request has ended, or a condition is true. Give exactly one.
+
+        After a write or a read, its `result` or `data` is there. A change of members ends when the new list alone is
+        committed. After a change or a transfer, this also waits until a leader is ready for the next one, and the
+        learners that it can reach have caught up.
 
         Args:
-            condition: a function of the cluster, or a function without arguments.
+            condition: what `propose`, `read`, `reconfigure` or `transfer_leadership` has returned. It can also be a
+                function of the cluster, or a function without arguments.
             leader: True for "a server leads, and a majority knows it", False for "no server leads", or the name of
-                the server that should lead.
-            committed: a command that should be committed.
+                the server that should lead. With True, a leader that is cut off counts only if the others are not
+                going to replace it.
+            committed: a command that should be committed. If it was proposed several times, the latest one counts.
             max_steps: give up after this number of steps.
             at_most_ms: stop after this many milliseconds instead, even if the condition is still false. That is not an
                 error, so an experiment can count the trials in which something never happens.
@@ -330,17 +348,18 @@ class Clock(Simulation):
             The step at which the condition is true, or at which `at_most_ms` have passed.
 
         Raises:
-            ActionRefused: without `at_most_ms`, it cannot happen, or has not happened after `max_steps`. The steps
-                taken stay on the tape.
-            ValueError: there is not exactly one condition, or it is of the wrong kind.
+            ActionRefused: the request was refused, is lost, or has failed in another way. Without `at_most_ms`, also if
+                it cannot happen, or has not happened after `max_steps`. The steps taken stay on the tape.
+            ValueError: there is not exactly one condition, or it is of the wrong kind; or the request went to another
+                cluster, or was undone by going back.
             UnknownName: `leader` names no server.
 
         Example:
             >>> from raft_lab import Cluster
             >>> cluster = Cluster(3)
             >>> _ = cluster.run_until(leader=True)
-            >>> _ = cluster.propose("set x 1")
-            >>> cluster.run_until(committed="set x 1")
+            >>> write = cluster.propose("set x 1")
+            >>> cluster.run_until(write)
             step 12: S1 confirms that it has stored the log up to entry 2. S3 commits entry 2, now stored by a majority
             (S1 and S3).
             >>> _ = cluster.run_until(lambda: cluster["S3"].commit_index == 2)
@@ -353,34 +372,38 @@ class Clock(Simulation):
             >>> cluster.time_ms, cluster.leader
             (2000.0, None)
         """
+        if at_most_ms is not None and max_steps is not _USUAL_MAX_STEPS:
+            warn("With at_most_ms, run_until ignores max_steps. Give only one of these limits.")
         max_steps = step_count(max_steps)
-        goal = goal_of(self, condition, leader, committed)
-        if at_most_ms is not None:
-            return self._run_at_most(microseconds(at_most_ms, "at_most_ms", may_be_zero=True), goal)
         with self.as_one_change():
+            goal = goal_of(self, condition, leader, committed)
+            if at_most_ms is not None:
+                return self._run_at_most(microseconds(at_most_ms, "at_most_ms", may_be_zero=True), goal)
             for steps_taken in with_progress(range(max_steps)):
                 if goal.is_reached():
                     return self.now
-                if why := goal.why_hopeless(steps_taken):
+                if why := goal.why_failed() or goal.why_hopeless(steps_taken):
                     raise ActionRefused(why)
-                self.step()
+                if not self._go_on():
+                    raise ActionRefused(self._why_nothing_happens())
             if goal.is_reached():
                 return self.now
-        why = why_stuck(self.now) or goal.why_late() or _NO_KNOWN_REASON
+            why = goal.why_failed() or why_stuck(self.now) or goal.why_late() or _NO_KNOWN_REASON
         raise ActionRefused(
             f"it has not happened after {max_steps} steps (the clock shows {self.time_ms:.1f} ms). {why}"
         )
 
-    def _run_at_most(self, duration_us: int, goal: Awaited) -> Step:
+    def _run_at_most(self, span_us: int, goal: Awaited) -> Step:
         """Let everything happen that is due until the goal is reached or the time is up."""
-        with self.as_one_change():
-            end_us = self.schedule.now_us + duration_us
-            for _ in with_progress(itertools.count()):
-                if goal.is_reached():
-                    return self.now
-                if not self._go_on(end_us):
-                    break
-            return self._wait_until(end_us)
+        end_us = self.schedule.now_us + span_us
+        for _ in with_progress(itertools.count()):
+            if goal.is_reached():
+                return self.now
+            if why := goal.why_failed():
+                raise ActionRefused(why)
+            if not self._go_on(end_us):
+                break
+        return self._wait_until(end_us)
 
 
 def _client_goes_first(for_clients: Due | None, for_servers: Due) -> bool:

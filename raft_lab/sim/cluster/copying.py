@@ -7,8 +7,8 @@ from typing import Any, Self
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.saved.class_table import load_class
 
-_NOT_COPIED = ("lock", "clients", "driver", "_listeners", "_open_changes")
-"""What ties a cluster to its threads, labs and running programs."""
+_NOT_COPIED = ("lock", "clients", "driver", "_listeners", "_is_changing", "_paths")
+"""What ties a cluster to its threads, labs, handles and running programs."""
 
 
 class Copying(Simulation):
@@ -29,7 +29,9 @@ class Copying(Simulation):
         attributes = dict(state)
         patience = attributes.pop("patience_of_clients", None)
         attributes["now"] = attributes["tape"][attributes["now"]]
-        vars(self).update(attributes, lock=threading.RLock(), clients=None, driver=None, _listeners=[], _open_changes=0)
+        vars(self).update(
+            attributes, lock=threading.RLock(), clients=None, driver=None, _listeners=[], _is_changing=False
+        )
         if patience is not None:
             load_class("Clients")(self, patience)  # they attach themselves to the cluster
 

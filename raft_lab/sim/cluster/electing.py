@@ -2,17 +2,18 @@
 
 from collections.abc import Iterable
 
+from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import names
 from raft_lab.raft.messages import PreVote, PreVoteReply, RequestVote, RequestVoteReply
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import server_set
 from raft_lab.sim.cluster.faults import Faults
+from raft_lab.sim.cluster.rehearsal import Rehearsal
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.flights import Flight
 from raft_lab.sim.tape import Step
 
 _ABOUT_VOTES = (PreVote, PreVoteReply, RequestVote, RequestVoteReply)
-_ATTEMPTS = 2  # the first one may only tell the candidate that its term is out of date
 
 
 class Electing(Faults):
@@ -43,35 +44,42 @@ class Electing(Faults):
         """
         chosen = self.servers if voters is None else server_set(voters, self.servers)
         involved = {self.world.server(name).id for name in (server, *chosen)}
-        with self.as_one_change():
-            before = self.now
-            for _ in range(_ATTEMPTS):
-                if victory := self._campaign(server, involved):
-                    return victory
-            votes = sorted(getattr(self[server].role, "votes", ()))
-            self._enter(before)
+        with self.lock:
+            rehearsal = Rehearsal(self)
+            try:
+                # The first attempt may only tell the candidate that its term is out of date.
+                victory = _campaign(rehearsal, server, involved) or _campaign(rehearsal, server, involved)
+            except HandlerError:
+                rehearsal.keep()  # the author of the handler needs to see the steps that led there
+                raise
+            if victory is not None:
+                rehearsal.keep()
+                return victory
+            votes = sorted(getattr(rehearsal.now.world.servers[server].role, "votes", ()))
             got = f"the votes of {names(votes)}" if len(votes) > 1 else "no other vote"
             raise ActionRefused(
                 f"{server} cannot win: it gets {got}. To see why, call timeout({server!r}) and deliver_all(), and "
                 "print cluster.history"
             )
 
-    def _campaign(self, server: str, involved: set[str]) -> Step | None:
-        """Play one election among some servers. Return the step in which the candidate wins, or None."""
-        earlier_flights = self.schedule.serials
-        steps = [self.perform(actions.Timeout(server))]
 
-        def votes_in_flight() -> list[Flight]:
-            new = (flight for flight in self.schedule.flights if flight.serial > earlier_flights)
-            return [flight for flight in new if isinstance(flight.message, _ABOUT_VOTES)]
+def _campaign(rehearsal: Rehearsal, server: str, involved: set[str]) -> Step | None:
+    """Play one election among some servers. Return the step in which the candidate wins, or None."""
+    earlier_flights = rehearsal.now.schedule.serials
+    steps = [rehearsal.perform(actions.Timeout(server))]
 
-        while True:
-            running = [name for name in sorted(involved) if not self.world.standstill(name)]
-            if writing := [name for name in running if self[name].disk is not None]:
-                steps.append(self.perform(actions.WriteDisk(writing[0])))
-            elif flights := votes_in_flight():
-                message = flights[0].message
-                arrives = message.dst in running and self.world.blocked(message) is None
-                steps.append(self.perform(actions.Deliver(message) if arrives else actions.Drop(message)))
-            else:
-                return next((step for step in steps if step.world.servers[server].is_leader), None)
+    def votes_in_flight() -> list[Flight]:
+        new = (flight for flight in rehearsal.now.schedule.flights if flight.serial > earlier_flights)
+        return [flight for flight in new if isinstance(flight.message, _ABOUT_VOTES)]
+
+    while True:
+        world = rehearsal.now.world
+        running = [name for name in sorted(involved) if not world.standstill(name)]
+        if writing := [name for name in running if world.servers[name].disk is not None]:
+            steps.append(rehearsal.perform(actions.WriteDisk(writing[0])))
+        elif flights := votes_in_flight():
+            message = flights[0].message
+            arrives = message.dst in running and world.blocked(message) is None
+            steps.append(rehearsal.perform(actions.Deliver(message) if arrives else actions.Drop(message)))
+        else:
+            return next((step for step in steps if step.world.servers[server].is_leader), None)

@@ -1,37 +1,39 @@
 """What `run_until` can wait for, and how it notices that waiting is of no use."""
 
-from collections.abc import Callable, Collection, Iterator
+import contextlib
+import itertools
+from collections.abc import Callable
 from typing import Any
 
-from raft_lab.base.authorship import is_all_ours
-from raft_lab.raft import AppendEntries, Command, Entry, Log, State
-from raft_lab.raft.messages import VoteWithEntries
-from raft_lab.sim import actions
-from raft_lab.sim.arguments import shown
-from raft_lab.sim.cluster.handles import Proposal
+from raft_lab.base.errors import RaftLabError
+from raft_lab.sim.cluster.awaited import NEEDS_A_CHANGE, Awaited, Lull, latest_proposals, why_it_failed
+from raft_lab.sim.cluster.handles import Handle
+from raft_lab.sim.cluster.request_goals import CommandCommitted, end_of
 from raft_lab.sim.cluster.simulation import Simulation
-from raft_lab.sim.narration.stuck import why_stuck, why_waiting
+from raft_lab.sim.leading import can_work, is_a_quorum, is_known, newest_leader
 from raft_lab.sim.questions import condition_of
 from raft_lab.sim.traits import ServerTraits
 
-_NEEDS_A_CHANGE = "this will not happen until you change something."
-_SEARCH_LOGS_EVERY = 100  # steps
-_RECENT_PROPOSALS = 20  # each status takes a walk through the whole run
-_FAILURES = {"lost": "another entry was committed in its place", "rejected": "the server refused it"}
+_RECENT_PROPOSALS = 20  # the status of each can take a walk through the rest of the run
+_MAX_STEPS_AHEAD = 10_000
 
 
-def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) -> "Awaited":
+def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) -> Awaited:
     """Check the arguments of `run_until`, and return what they ask for."""
     given = [argument for argument in (condition, leader, committed) if argument is not None]
     if len(given) != 1:
         raise ValueError(
-            "run_until waits for one thing: a function of the cluster, leader=… or committed=…. "
-            "For example: run_until(leader=True)"
+            "run_until waits for one thing: a request, a function of the cluster, leader=… or committed=…. "
+            "For example: run_until(leader=True), or run_until(cluster.propose('set x 1'))"
         )
+    if isinstance(condition, Handle):
+        return end_of(condition, cluster)
+    if isinstance(condition, list | tuple) and any(isinstance(item, Handle) for item in condition):
+        raise ValueError("run_until waits for one request at a time: for write in writes: cluster.run_until(write)")
     if condition is not None:
         return _Condition(cluster, condition_of(condition, cluster, "cluster", "cluster['S1'].commit_index >= 2"))
     if committed is not None:
-        return _Committed(cluster, committed)
+        return CommandCommitted(cluster, committed)
     if leader is False:
         return _Condition(cluster, lambda: cluster.leader is None)
     if leader is True:
@@ -39,48 +41,6 @@ def goal_of(cluster: Simulation, condition: Any, leader: Any, committed: Any) ->
     if isinstance(leader, str):
         return _Led(cluster, cluster.world.server(leader).id)
     raise ValueError(f"leader is True, False or a server's name, not {leader!r}"[:200])
-
-
-class Awaited:
-    """Something to wait for in a cluster."""
-
-    def __init__(self, cluster: Simulation) -> None:
-        self.cluster = cluster
-
-    def is_reached(self) -> bool:
-        """Return whether the waiting is over."""
-        raise NotImplementedError
-
-    def why_hopeless(self, steps_taken: int) -> str:
-        """Return why no number of further steps will reach the goal, or '' if that is not certain."""
-        return ""
-
-    def why_late(self) -> str:
-        """Return a likely reason why the goal was not reached in time, or ''."""
-        return ""
-
-    def _why_stuck(self) -> str:
-        """Return why the cluster makes no progress, or ''."""
-        # The check takes half as long as a step. So skip it after deliveries, which are most of the steps.
-        if isinstance(self.cluster.now.action, actions.Deliver):
-            return ""
-        return why_stuck(self.cluster.now)
-
-    def _why_a_command_failed(self, op: Any = None) -> str:
-        """Return why a recent proposal will never be committed, or ''. With `op`, only the last one of it counts."""
-        proposals = [
-            Proposal(self.cluster, step, step.action.server, step.action.op)
-            for step in self.cluster.now.path()
-            if isinstance(step.action, actions.Propose) and op in (None, step.action.op)
-        ]
-        count = _RECENT_PROPOSALS if op is None else 1
-        for proposal in reversed(proposals[-count:]):
-            if (status := proposal.status) in _FAILURES:
-                return (
-                    f"If you are waiting for {shown(proposal.op)} from step {proposal.step.id}, more steps will not "
-                    f"help. Its status is {status!r}: {_FAILURES[status]}."
-                )
-        return ""
 
 
 class _Condition(Awaited):
@@ -94,36 +54,64 @@ class _Condition(Awaited):
         return self.holds()
 
     def why_late(self) -> str:
-        return self._why_a_command_failed()
+        recent = itertools.islice(latest_proposals(self.cluster), _RECENT_PROPOSALS)
+        return next(filter(None, map(why_it_failed, recent)), "")
 
 
 class _Led(Awaited):
-    """A server leads, and a quorum knows it. `name` is the server that should lead, or None for any."""
+    """A server leads, and a quorum knows it. `name` is the server that should lead, or None for any.
+
+    If any leader will do, one that is cut off counts only if the others are not going to replace it.
+    """
 
     def __init__(self, cluster: Simulation, name: str | None) -> None:
         super().__init__(cluster)
         self.name = name
+        self._successor_us: int | None = None  # when a leader that can work is expected
 
     def is_reached(self) -> bool:
-        leader = self.cluster.leader
-        if leader is None or self.name not in (None, leader):
+        world = self.cluster.world
+        leader = newest_leader(world)
+        if leader is None or self.name not in (None, leader.id) or not is_known(leader, world):
             return False
-        leader_state = self.cluster.world.servers[leader]
-        term = leader_state.current_term
-        servers = self.cluster.world.servers.values()
-        followers = [state.id for state in servers if state.current_term == term and state.leader_id == leader]
-        return self._is_a_quorum(followers, leader_state)
+        if self.name is not None or can_work(leader, world):
+            return True
+        if self._successor_us is None or self._successor_us < self.cluster.schedule.now_us:
+            self._successor_us = self._foresee_successor()
+        return self._successor_us is None
+
+    def _foresee_successor(self) -> int | None:
+        """Return when there will be a leader that can work, or None if none is in sight.
+
+        The links alone do not tell. For example, followers that still hear a leader never replace it, unless a rule
+        makes it step down. So let the servers go on beside the tape.
+        """
+        step = self.cluster.now
+        if step.world._obstacle_to_election():
+            return None
+        lull = Lull(step)
+        with contextlib.suppress(RaftLabError):  # if a handler fails, the real run should get there and report it
+            for steps_ahead in itertools.count():
+                due = step.schedule.next(step.world)
+                if due is None or lull.is_long_at(step) or steps_ahead == _MAX_STEPS_AHEAD:
+                    return None
+                now_us = max(due.at_us, step.schedule.now_us)
+                step = self.cluster._after(step, due.action, timed=True, now_us=now_us, number=step.id + 1)
+                leader = newest_leader(step.world)
+                if leader is not None and can_work(leader, step.world):
+                    break
+        return step.schedule.now_us
 
     def why_hopeless(self, steps_taken: int) -> str:
         leader = self.cluster.leader
         if leader is None:
             why = self._why_stuck()
-            return f"{_NEEDS_A_CHANGE} {why}" if why else ""
+            return f"{NEEDS_A_CHANGE} {why}" if why else ""
         if self._is_a_quorum_running():
             return ""  # they may still hear of this leader, or elect another
         why = self._why_stuck()
         quorum = "majority" if ServerTraits(self.cluster.world.behaviour).quorums.are_majorities else "quorum"
-        return f"{_NEEDS_A_CHANGE} {leader} leads, but no {quorum} knows it. {why}" if why else ""
+        return f"{NEEDS_A_CHANGE} {leader} leads, but no {quorum} knows it. {why}" if why else ""
 
     def why_late(self) -> str:
         if self.name is None or self.cluster.leader is None:
@@ -133,73 +121,4 @@ class _Led(Awaited):
     def _is_a_quorum_running(self) -> bool:
         world = self.cluster.world
         running = [name for name in world.servers if not world.standstill(name)]
-        return any(self._is_a_quorum(running, world.servers[name]) for name in running)
-
-    def _is_a_quorum(self, names: Collection[str], seen_by: State) -> bool:
-        """Return whether these servers are a quorum. With flexible quorums, the smaller one is enough."""
-        quorums = ServerTraits(self.cluster.world.behaviour).quorums
-        return quorums.can_elect(seen_by.configuration, names) or quorums.can_commit(seen_by.configuration, names)
-
-
-class _Committed(Awaited):
-    """An entry with the command `op` is committed."""
-
-    def __init__(self, cluster: Simulation, op: Any) -> None:
-        super().__init__(cluster)
-        if not isinstance(op, ServerTraits(cluster.world.behaviour).command_types):
-            raise ValueError(
-                f"committed is the command itself, such as 'set x 1', not {shown(op)}. "
-                "To wait for a proposal, use run_until(lambda: proposal.status == 'committed')"
-            )
-        self.op = op
-
-    def is_reached(self) -> bool:
-        return any(self._is_in(log) for log in self._committed_logs())
-
-    def why_hopeless(self, steps_taken: int) -> str:
-        if why := self._why_stuck():
-            return f"{_NEEDS_A_CHANGE} {why}"
-        if steps_taken % _SEARCH_LOGS_EVERY == 0 and not self._may_appear():
-            return f"no server has the command {self.op!r}: propose it, or check its spelling"
-        return ""
-
-    def why_late(self) -> str:
-        leaders = [state for state in self.cluster.world.servers.values() if state.is_leader]
-        # Any reason will do. `max` of texts gives one that is not empty, if there is one.
-        waiting = max((why_waiting(self.cluster.now, leader) for leader in leaders), default="")
-        return f"{waiting} {self._why_a_command_failed(self.op)}".strip()
-
-    def _committed_logs(self) -> Iterator[Log]:
-        world = self.cluster.world
-        yield world.ghosts.committed
-        if world.ghosts.wiped:  # after disks were lost, servers may commit other entries than before
-            for state in world.servers.values():
-                if state.commit_index:
-                    first_uncommitted = state.commit_index + 1
-                    yield state.log.truncate(first_uncommitted)
-
-    def _may_appear(self) -> bool:
-        """Return whether a log or a message contains the command, or it may be waiting where we cannot see it."""
-        world = self.cluster.world
-        if self.cluster.clients is not None:  # a client may still send it
-            return True
-        if any(map(self._may_hide_it, world.servers.values())):
-            return True
-        if any(self._is_in(state.log) for state in world.servers.values()):
-            return True
-        in_flight = (message for message in world.network if isinstance(message, AppendEntries | VoteWithEntries))
-        return any(self._has_the_command(entry) for message in in_flight for entry in message.entries)
-
-    def _may_hide_it(self, state: State) -> bool:
-        """Return whether a subclass may keep the command in a field of its own. We know the fields of our Paxos."""
-        server: Any = self.cluster.world.behaviour
-        if not (ServerTraits(server).votes_carry_entries and is_all_ours(server)):
-            return bool(state.extra)
-        votes = [message.entries for message in state.waiting if isinstance(message, VoteWithEntries)]
-        return any(self._has_the_command(entry) for log in (*state.extra["reported"], *votes) for entry in log)
-
-    def _is_in(self, log: Log) -> bool:
-        return any(self._has_the_command(entry) for _, entry in log)
-
-    def _has_the_command(self, entry: Entry) -> bool:
-        return isinstance(entry.value, Command) and entry.value.op == self.op
+        return any(is_a_quorum(running, world.servers[name], world) for name in running)

@@ -1,16 +1,17 @@
 """What clients and administrators know about their requests."""
 
-import itertools
 from dataclasses import dataclass
 from typing import Any
 
+from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.showing import Shown
-from raft_lab.raft import Log
-from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone, Rejected
-from raft_lab.sim.actions import Crash
-from raft_lab.sim.cluster.descent import comes_from
+from raft_lab.base.usage_warnings import true_with_warning
+from raft_lab.raft.state import Accepted, Applied, ReadDone, Rejected
+from raft_lab.sim.cluster.fates import Fate, fate_after, joint_configuration
+from raft_lab.sim.cluster.paths import StepPath
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.invariants.promised import may_change_terms
+from raft_lab.sim.leading import leads
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 
@@ -29,38 +30,72 @@ class Handle(Shown):
     step: Step
     server: str
 
+    def __post_init__(self) -> None:
+        self._last_fate: dict[int, Fate] = {}  # by the number of the step at which it was last asked for
+        self._fates_at_starts: dict[int, Fate] = {}  # the same for steps before which the run is deleted
+        self.cluster._paths.handles.add(self)
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        self.cluster = state["cluster"]
+        self.__post_init__()
+        vars(self).update(state)
+
     @property
     def reply(self) -> Accepted | Rejected | None:
         """Whether the server has taken the request, and as which entry. A client hears only of a refusal at once."""
         return self.step.transition.reply
 
-    def _was_undone(self) -> bool:
-        """Return whether the cluster has gone back to before the request, or to another branch."""
-        return self.step not in self.cluster.now.path()
+    def __bool__(self) -> bool:
+        """Return True, as any object does, but warn unless the request has succeeded."""
+        advice = "Wait with cluster.run_until(request), or test request.status."
+        return self._has_succeeded() or true_with_warning("A request", advice)
 
-    def _steps_until_crash(self) -> list[Step]:
-        """Return the steps in which the server can answer the client: those until it crashes."""
-        path = self.cluster.now.path()
-        if self.step not in path:  # the request was undone
-            return []
-        later = path[path.index(self.step) :]
-        return list(itertools.takewhile(lambda step: step.action != Crash(self.server), later))
+    def _has_succeeded(self) -> bool:
+        fate = self._fate(self.cluster._path)
+        return fate is not None and fate.ending in ("committed", "done")
 
-    def _leads(self, term: int) -> bool:
-        """Return whether the server still leads `term`."""
-        world = self.cluster.world
-        state = world.servers[self.server]
-        return state.is_leader and state.current_term == term and self.server not in world.crashed
+    def _fate(self, path: StepPath) -> Fate | None:
+        """Return what has become of the request at the end of a path, or None if it was not sent on that path."""
+        known = self._fates_at_starts | self._last_fate
+        if on_the_path := [number for number in known if path.has(number)]:
+            number = max(on_the_path)
+            fate = known[number]
+        elif path.has(self.step.id):
+            number, fate = self.step.id - 1, Fate()
+        else:
+            return None
+        for step in path.after(number):
+            if fate.is_final:
+                break
+            number, fate = step.id, fate_after(step, fate, self.step, path)
+        self._last_fate = {number: fate}
+        return fate
+
+    def _remember(self, path: StepPath) -> None:
+        """Keep the fate at the end of a path, because the steps before that will be deleted."""
+        if (fate := self._fate(path)) is not None:
+            # The present start is still needed if the deletion is refused or interrupted.
+            kept = {number: old for number, old in self._fates_at_starts.items() if number == path.first.id}
+            self._fates_at_starts = kept | {path.last.id: fate}
+
+    def _with_reason(self, status: str) -> str:
+        """Return a status, and the server's reason if it has refused."""
+        if isinstance(self.reply, Rejected) and self.reply.reason:
+            return f"{status} ({self.reply.reason})"
+        return status
 
 
+@guides_guesses()
 @dataclass(eq=False, repr=False)
 class Proposal(Handle):
     """What has become of a client's command. `cluster.propose` and `cluster.reconfigure` return one.
 
-    `is_answered` says whether the client has heard anything. `status` can know more than the client. It is one of:
+    `cluster.run_until(proposal)` waits for it. `is_answered` says whether the client has heard anything. `status` can
+    know more than the client. It is one of:
 
-    - "rejected": the server refused, such as when it is not the leader. Nothing was appended.
-    - "pending": the command is in the leader's log.
+    - "rejected": the server refused, such as when it is not the leader. Nothing was appended. `reply.reason` says why.
+    - "pending": the command is in the leader's log. A change of members is pending until the new list alone is
+      committed. Meanwhile, its text says that it is joint.
     - "committed": it can no longer be lost. In Paxos, its entry may have a later term by now.
     - "lost": it can never be committed, because an entry of a later term was committed in its place or before it.
     - "unknown": the server crashed or no longer leads. The entry may still be committed or lost.
@@ -92,17 +127,20 @@ class Proposal(Handle):
         reply = self.reply
         if isinstance(reply, Rejected):
             return "rejected"
-        if self._was_undone():
+        path = self.cluster._path
+        fate, world = self._fate(path), path.last.world
+        if fate is not None and fate.ending:
+            return fate.ending
+        if fate is None or reply is None:
             return "unknown"
-        if reply is None:
-            return "done" if self._was_carried_out_at_once() else "unknown"
-        if reply.index <= self.cluster.world.ghosts.committed.last_index:
-            return "committed" if self._is_committed(reply) else "lost"
-        if self.cluster.world.ghosts.committed.last_term > reply.term and not may_change_terms(
-            self.step.world.behaviour
-        ):
-            return "lost"  # every future log has an entry of a later term before its place, and terms never decrease
-        return "pending" if self._leads(reply.term) else "unknown"
+        if fate.is_entry_committed:
+            return "pending"  # any leader will finish a joint change
+        committed = world.ghosts.committed
+        # After a commit in a later term, every future log has that term before this index, and terms never decrease.
+        is_outdated = committed.last_term > reply.term and not may_change_terms(self.step.world.behaviour)
+        if reply.index <= committed.last_index or is_outdated:
+            return "lost"
+        return "pending" if leads(self.server, reply.term, world) else "unknown"
 
     @property
     def result(self) -> Any:
@@ -113,22 +151,19 @@ class Proposal(Handle):
             >>> cluster = Cluster(3)
             >>> _ = cluster.run_until(leader=True)
             >>> _, second = cluster.propose("add x a"), cluster.propose("add x b")
-            >>> _ = cluster.run(100)
+            >>> _ = cluster.run_until(second)
             >>> second.result
             'ab'
         """
-        if self.status not in ("committed", "done"):
-            return None
-        path = self.cluster.now.path()
-        answers = (answer for step in path[path.index(self.step) :] for answer in step.transition.answers)
-        applied = (answer for answer in answers if isinstance(answer, Applied) and answer.command.op == self.op)
-        return next((answer.reply for answer in applied if self.reply is None or answer.index == self._index), None)
+        answer = self._applied()
+        return answer.reply if answer is not None and self._has_succeeded() else None
 
     @property
     def is_answered(self) -> bool:
         """Whether the server that was asked has refused the command, or has applied it and sent its result.
 
         Until then, the client has heard nothing, and can only time out and try again. Nobody tells it of a lost entry.
+        `tables.operations` counts the same answers, but has only one row for a command that a session repeats.
 
         Example:
             >>> from raft_lab import Cluster
@@ -139,43 +174,23 @@ class Proposal(Handle):
             >>> write.status, write.is_answered
             ('committed', False)
         """
-        status = self.status
-        if status != "committed":
-            return status in ("rejected", "done")
-        term = self.step.world.servers[self.server].current_term
-        states = (step.world.servers[self.server] for step in self._steps_until_crash())
-        return any(state.current_term == term and state.commit_index >= self._index for state in states)
+        fate = self._fate(self.cluster._path)
+        return isinstance(self.reply, Rejected) or (fate is not None and fate.is_answered)
 
-    @property
-    def _index(self) -> int:
-        """The index of the command's entry, or 0 if it has none."""
-        return self.reply.index if isinstance(self.reply, Accepted) else 0
+    def _applied(self) -> Applied | None:
+        """Return the first result that a server had for the command, or None."""
+        fate = self._fate(self.cluster._path)
+        return fate.answer if fate is not None and isinstance(fate.answer, Applied) else None
 
-    def _was_carried_out_at_once(self) -> bool:
-        if ServerTraits(self.step.world.behaviour).program:  # its answer may belong to an earlier command
-            return False
-        return any(isinstance(answer, Applied) for answer in self.step.transition.answers)
-
-    def _is_committed(self, reply: Accepted) -> bool:
-        """Return whether the entry that was committed at the reply's index is the one for this command."""
-        index, world = reply.index, self.cluster.world
-        logs = self._logs_committed_to(index)
-        if any(log.term(index) == reply.term for log in logs):
-            return True
-        own_log = self.step.world.servers[self.server].log
-        if not may_change_terms(world.behaviour) or not own_log.first_index <= index <= own_log.last_index:
-            return False
-        entries = {log.entry(index) for log in logs if index >= log.first_index}
-        return any(comes_from(entry, index, own_log.entry(index), self.cluster.now.path()) for entry in entries)
-
-    def _logs_committed_to(self, index: int) -> list[Log]:
-        """Return the logs in which this index is committed. After servers have lost disks, their entries can differ."""
-        world = self.cluster.world
-        logs = [state.log for state in world.servers.values() if state.commit_index >= index]
-        return [world.ghosts.committed, *(log for log in logs if log.first_index <= index <= log.last_index)]
+    def _is_joint(self) -> bool:
+        """Return whether this is a change of members that has begun with a joint configuration, and has not ended."""
+        is_under_way = self._fate(self.cluster._path) is not None and self.status in ("pending", "unknown")
+        return is_under_way and joint_configuration(self.step) is not None
 
     def __repr__(self) -> str:
-        facts = [self.status]
+        facts = [self._with_reason(self.status)]
+        if self._is_joint():
+            facts.append("still joint")
         if isinstance(self.reply, Accepted):
             facts.append(f"entry {self.reply.index} of term {self.reply.term}")
         if ServerTraits(self.step.world.behaviour).has_own_program and self.result is not None:
@@ -185,16 +200,17 @@ class Proposal(Handle):
         return f"<{self.op!r} at {self.server}: {', '.join(facts)}>"
 
 
+@guides_guesses()
 @dataclass(eq=False, repr=False)
 class Transfer(Handle):
     """What an administrator knows about a leadership transfer. `cluster.transfer_leadership` returns one.
 
-    `status` is one of:
+    `cluster.run_until(transfer)` waits for it. `status` is one of:
 
     - "rejected": the server refused, such as when it is not the leader.
     - "pending": the leader is handing over.
     - "done": the server that was asked for became the next leader.
-    - "given up": the old leader continues.
+    - "given up": the old leader has stopped handing over. Later elections do not change this status.
     - "overtaken": another server became the next leader.
     - "unknown": there is no next leader yet.
 
@@ -210,28 +226,26 @@ class Transfer(Handle):
     @property
     def status(self) -> str:
         """How the transfer stands: "rejected", "pending", "done", "given up", "overtaken" or "unknown"."""
-        reply, world = self.reply, self.cluster.world
+        reply, path = self.reply, self.cluster._path
         if not isinstance(reply, Accepted):
             return "rejected"
-        if self._was_undone():
+        fate = self._fate(path)
+        if fate is None:
             return "unknown"
-        if later_terms := [term for term in world.ghosts.leader_of if term > reply.term]:
-            next_leader = world.ghosts.leader_of[min(later_terms)]
-            return "done" if next_leader == self.to else "overtaken"
-        role = world.servers[self.server].role
-        if not (isinstance(role, Leader) and self._leads(reply.term)):
-            return "unknown"
-        return "pending" if role.transferee == self.to else "given up"
+        if fate.ending:
+            return fate.ending
+        return "pending" if leads(self.server, reply.term, path.last.world) else "unknown"
 
     def __repr__(self) -> str:
-        return f"<hand over from {self.server} to {self.to}: {self.status}>"
+        return f"<hand over from {self.server} to {self.to}: {self._with_reason(self.status)}>"
 
 
+@guides_guesses(brackets=True)
 @dataclass(eq=False, repr=False)
 class ReadHandle(Handle):
     """What a client knows about its read. `cluster.read` returns one.
 
-    `status` is one of:
+    `cluster.run_until(read)` waits for it. `status` is one of:
 
     - "rejected": the server refused, such as when it is not the leader.
     - "pending": the server has not answered yet.
@@ -247,32 +261,26 @@ class ReadHandle(Handle):
 
     id: str
 
-    def _done(self) -> ReadDone | None:
-        """Return the server's answer to this read, or None if there is none yet."""
-        for step in self._steps_until_crash():
-            for answer in step.transition.answers:
-                if isinstance(answer, ReadDone) and answer.id == self.id:
-                    return answer
-        return None
-
     @property
     def status(self) -> str:
         """What has become of the read: "rejected", "pending", "done", or "unknown" if no answer will come."""
         if isinstance(self.reply, Rejected):
             return "rejected"
-        if self._done() is not None:
-            return "done"
-        if self.cluster.now not in self._steps_until_crash():
-            return "unknown"  # the server has crashed since, or the read was undone
-        return "pending" if self.id in self.cluster.world.waiting_reads() else "unknown"
+        path = self.cluster._path
+        fate = self._fate(path)
+        if fate is None:
+            return "unknown"
+        if fate.ending:
+            return fate.ending
+        return "pending" if self.id in path.last.world.waiting_reads() else "unknown"
 
     @property
     def data(self) -> Any:
         """The state machine's data that the read returned, or None."""
-        done = self._done()
-        return None if done is None else done.data
+        fate = self._fate(self.cluster._path)
+        return fate.answer.data if fate is not None and isinstance(fate.answer, ReadDone) else None
 
     def __repr__(self) -> str:
         if self.data is None:
-            return f"<read at {self.server}: {self.status}>"
+            return f"<read at {self.server}: {self._with_reason(self.status)}>"
         return f"<read at {self.server}: {self.status}, {self.data!r}>"

@@ -4,6 +4,7 @@ from raft_lab.base.showing import ShownList
 from raft_lab.raft import Message
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import plain_number, step_count
+from raft_lab.sim.cluster.imports import imports_for
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.recording import Record
@@ -85,6 +86,7 @@ class TimeTravel(Simulation):
         """
         with self.lock:
             node = self._step(step)
+            self._check_time_travel(node)
             self.tape.enter(node)
             return self._enter(node)
 
@@ -138,10 +140,12 @@ class TimeTravel(Simulation):
     @property
     def history(self) -> list[Step]:
         """The steps from the beginning to the present one."""
-        return ShownList(self.now.path())
+        return self._path.copy_into(ShownList())
 
     def code(self) -> str:
         """Return Python code that creates the cluster and repeats all steps up to the present one.
+
+        It has the requests that clients and pods have sent, but does not start them again. For that, use `save`.
 
         Example:
             >>> from raft_lab import Cluster
@@ -153,7 +157,9 @@ class TimeTravel(Simulation):
             cluster.step(4)
             cluster.crash('S2')
         """
-        lines = [self.origin]
+        commands = [step.action.op for step in self.history if isinstance(step.action, actions.Propose)]
+        origin = self.origin.replace("cluster = …", "cluster = ...")  # older files have this for an unknown start
+        lines = [*imports_for(commands), origin]
         for move in self.now.moves():
             if isinstance(move, Step):
                 lines.append(step_code(move))
@@ -167,16 +173,19 @@ class TimeTravel(Simulation):
         """Delete the oldest steps of a long run, but keep at least `keep`. Return whether any were deleted.
 
         Steps keep their numbers. They are deleted in blocks of 256, and only if no branch that stays began there.
+        The present step always stays, and the handles of earlier requests keep their statuses and results.
         """
         with self.lock:
-            oldest_needed = len(self.tape) - keep
+            oldest_needed = min(len(self.tape) - keep, self.now.id)
             start = oldest_needed // _BLOCK * _BLOCK  # the first step of its block
             if start <= self.tape.first:  # there is no whole block to delete yet
                 return False
-            were_deleted = self.tape.let_go(self.tape[start], self.now)
-            if were_deleted:
-                self.origin = f"cluster = …  # the steps before step {start} were deleted"
-            return were_deleted
+            self._paths.prepare_to_delete(self.tape.start, self.tape[start])
+            try:
+                return self.tape.let_go(self.tape[start], self.now)
+            finally:
+                if self.tape.first == start:
+                    self.origin = f"cluster = …  # the steps before step {start} were deleted"
 
 
 def step_code(step: Step) -> str:

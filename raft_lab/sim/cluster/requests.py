@@ -3,12 +3,15 @@
 from collections.abc import Iterable
 from typing import Any
 
+from raft_lab.base.defaults import Default
+from raft_lab.base.usage_warnings import is_called_by_user, warn
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS
 from raft_lab.raft.server import Server
 from raft_lab.raft.switching import switched, turned
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import check_command, check_order, rule_names, server_set
 from raft_lab.sim.cluster.handles import Proposal, ReadHandle, Transfer
+from raft_lab.sim.cluster.rehearsal import Rehearsal
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.shop.arguments import check_numbered, checked_order
@@ -16,11 +19,13 @@ from raft_lab.sim.start import check_handlers
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 
+_NO_SEQ = Default(0)
+
 
 class Requests(Simulation):
     """The methods of `Cluster` for clients and administrators. Requests go to the leader, unless they name a server."""
 
-    def propose(self, op: Any, server: str | None = None, *, client: str = "", seq: int = 0) -> Proposal:
+    def propose(self, op: Any, server: str | None = None, *, client: str = "", seq: int = _NO_SEQ) -> Proposal:
         """Send a client's command to the leader. Nothing else happens until the cluster runs.
 
         Args:
@@ -44,12 +49,20 @@ class Requests(Simulation):
             >>> proposal = cluster.propose("set seat14 Ben")
             >>> proposal.status
             'pending'
-            >>> _ = cluster.run(100)
+            >>> _ = cluster.run_until(proposal)
             >>> proposal.status
             'committed'
-            >>> cluster["S1"].machine.data
+            >>> cluster[cluster.leader].machine.data
             {'seat14': 'Ben'}
         """
+        if seq is _NO_SEQ:
+            seq = 0  # the tape and its files take only plain numbers
+            looks_like_a_command = isinstance(op, str) and " " in op  # unlike "" or "open"
+            if client and looks_like_a_command and is_called_by_user():
+                warn(
+                    "Without seq, this only opens the client's session, and the command is not applied. "
+                    "Open the session with seq=0, and number its commands from seq=1."
+                )
         with self.lock:
             target = server or self._the_leader("propose")
             step = self.perform(actions.Propose(target, op, client, seq))
@@ -80,16 +93,20 @@ class Requests(Simulation):
             >>> from raft_lab import Cluster
             >>> cluster = Cluster(3)
             >>> _ = cluster.run_until(leader=True)
-            >>> _ = cluster.propose("set x 1")
-            >>> _ = cluster.run(100)
+            >>> _ = cluster.run_until(cluster.propose("set x 1"))
             >>> read = cluster.read()
-            >>> _ = cluster.run(100)
+            >>> _ = cluster.run_until(read)
             >>> read.status, read.data
             ('done', {'x': '1'})
         """
         with self.lock:
             target = server or self._the_leader("read")
-            name = name or f"r{len(self.now.path())}"
+            if isinstance(target, str) and target not in self.servers:
+                raise UnknownName(
+                    f"there is no server {target!r}; the servers are {', '.join(self.servers)}. A read takes no key, "
+                    "and returns all data: read = cluster.read(); cluster.run_until(read); read.data"
+                )
+            name = name or f"r{len(self._path)}"
             return ReadHandle(self, self.perform(actions.Read(target, name, how)), target, name)
 
     def order(
@@ -118,10 +135,10 @@ class Requests(Simulation):
             >>> from raft_lab import Cluster, Shop
             >>> cluster = Cluster(3, server=Shop)
             >>> _ = cluster.run_until(leader=True)
-            >>> _ = cluster.order("Ben", seat=14)
+            >>> order = cluster.order("Ben", seat=14)
             >>> cluster.world.customers
             Ben at S3, buy 14: waiting
-            >>> _ = cluster.run(100)
+            >>> _ = cluster.run_until(order)
             >>> cluster.world.customers
             Ben at S3, buy 14: ticket for seat 14
         """
@@ -153,8 +170,7 @@ class Requests(Simulation):
             >>> from raft_lab import Cluster, Shop
             >>> cluster = Cluster(3, server=Shop)
             >>> _ = cluster.run_until(leader=True)
-            >>> _ = cluster.ask("Cleo", seat=14)
-            >>> _ = cluster.run(100)
+            >>> _ = cluster.run_until(cluster.ask("Cleo", seat=14))
             >>> cluster.world.customers.latest("Cleo").answer
             'free'
         """
@@ -186,6 +202,7 @@ class Requests(Simulation):
 
         Returns:
             A `Proposal`. It is "rejected" if the leader refuses, as it does while another change is under way.
+            It is "committed" once the new list alone is. Pass it to `run_until` before you make the next change.
 
         Raises:
             ActionRefused: there is no running leader to ask, nothing would change, or the members are fixed.
@@ -195,11 +212,12 @@ class Requests(Simulation):
             >>> from raft_lab import Cluster
             >>> cluster = Cluster(3)
             >>> _ = cluster.run(1000)
-            >>> _ = cluster.reconfigure(learners={"S4"})
-            >>> _ = cluster.run(500)
-            >>> _ = cluster.reconfigure(add={"S4"})
-            >>> _ = cluster.run(500)
-            >>> sorted(cluster["S1"].configuration.voters)
+            >>> _ = cluster.run_until(cluster.reconfigure(learners={"S4"}))
+            >>> change = cluster.reconfigure(add={"S4"})
+            >>> change
+            <'new configuration' at S3: pending, still joint, entry 3 of term 1>
+            >>> _ = cluster.run_until(change)
+            >>> sorted(cluster[cluster.leader].configuration.voters)
             ['S1', 'S2', 'S3', 'S4']
         """
         with self.lock:
@@ -218,22 +236,14 @@ class Requests(Simulation):
             self._refuse_unknown(new_voters)
             if new_voters == present.voters and new_learners == present.learners and not present.is_joint:
                 raise ActionRefused(f"nothing would change: the configuration is {present}")
-            self._refuse_unless_running_leader(target)  # check it now, so that a refused call starts no servers
+            self._refuse_unless_running_leader(target)
 
-            self._boot_all(sorted(new_learners.difference(self.servers)))
-            step = self.perform(actions.Reconfigure(target, new_voters, new_learners, single))
+            rehearsal = Rehearsal(self)  # a refused call must start no servers
+            for name in sorted(new_learners.difference(self.servers)):
+                rehearsal.perform(actions.Boot(name))
+            step = rehearsal.perform(actions.Reconfigure(target, new_voters, new_learners, single))
+            rehearsal.keep()
             return Proposal(self, step, target, "new configuration")
-
-    def _boot_all(self, names: list[str]) -> None:
-        """Start all of these servers, or none of them: try it first on the world alone, which changes nothing."""
-        world = self.world
-        for name in names:
-            boot = actions.Boot(name)
-            if refusal := boot.refusal(world):
-                raise ActionRefused(refusal)
-            world = boot.perform(world).world
-        for name in names:
-            self.boot(name)
 
     def _refuse_unknown(self, names: frozenset[str]) -> None:
         if unknown := sorted(names.difference(self.servers)):
@@ -284,7 +294,7 @@ class Requests(Simulation):
             >>> _ = cluster.timeout("S1")
             >>> _ = cluster.deliver_all()
             >>> transfer = cluster.transfer_leadership("S2")
-            >>> _ = cluster.run(100)
+            >>> _ = cluster.run_until(transfer)
             >>> transfer
             <hand over from S1 to S2: done>
         """

@@ -1,19 +1,26 @@
 """The present step of a cluster, and the one place where an action leads to the next step."""
 
-import contextlib
 import threading
-from collections.abc import Callable, Iterator
-from typing import Protocol, Self
+from collections.abc import Callable, Generator, Iterable, Iterator
+from contextlib import AbstractContextManager
+from functools import cached_property
+from typing import Any, Protocol, Self
 
 from raft_lab.base.cell_progress import note_work
 from raft_lab.base.errors import with_python
 from raft_lab.base.garbage import collect_seldom_in_a_notebook
 from raft_lab.base.showing import ShownList
+from raft_lab.base.usage_warnings import is_called_by_user
+from raft_lab.base.values import T
 from raft_lab.raft import Message, Server, State
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
+from raft_lab.sim.cluster.blocks import GuardedBlock
 from raft_lab.sim.cluster.checking import is_lease_read, violations_now_or_later
+from raft_lab.sim.cluster.paths import Collect, PathCache, StepPath
 from raft_lab.sim.errors import ActionRefused
+from raft_lab.sim.ignored_timing import warn_about_ignored_timing
+from raft_lab.sim.leading import newest_leader
 from raft_lab.sim.recording import Arrive, Record
 from raft_lab.sim.saved.class_table import load_class
 from raft_lab.sim.schedule import Schedule
@@ -80,7 +87,7 @@ class Simulation:
         self.was_live = False
         self.origin = origin
         self._listeners: list[Callable[[], object]] = []
-        self._open_changes = 0  # how many `as_one_change` blocks have begun and not yet ended
+        self._is_changing = False  # whether an `as_one_change` block is open
 
     @classmethod
     def at(
@@ -94,7 +101,17 @@ class Simulation:
             timing: durations, and how unreliable the network is.
             origin: the Python code that creates this cluster, for `code()`.
             now_us: the clock at the start, in microseconds.
+
+        Raises:
+            TypeError: `world` is not a world.
         """
+        if not isinstance(world, World):
+            raise TypeError(
+                "at needs a world. To go to a time, write "
+                "cluster.goto([step for step in cluster.history if step.time_ms <= 300][-1])"
+            )
+        if timing is not None and is_called_by_user():
+            warn_about_ignored_timing(timing, world)
         return cls.resume(world, Schedule.begin(world, seed, timing or Timing(), now_us), origin)
 
     @classmethod
@@ -114,8 +131,21 @@ class Simulation:
         if schedule is None:  # pods have a `resume` that ends a pause, so users try it here, too
             raise TypeError("to let a paused server go on, use cluster.wake('S1'); resume needs a world and a schedule")
         cluster = cls.__new__(cls)
-        Simulation.__init__(cluster, world, schedule, origin or "cluster = …  # a world that was set up by hand")
+        Simulation.__init__(cluster, world, schedule, origin or "cluster = ...  # a world that was set up by hand")
         return cluster
+
+    @cached_property
+    def _paths(self) -> PathCache:
+        return PathCache()
+
+    @property
+    def _path(self) -> StepPath:
+        """The steps from the beginning to the present one."""
+        return self._paths.between(self.tape.start, self.now)
+
+    def _findings(self, collect: Collect[T]) -> tuple[T, ...]:
+        """Return what `collect` finds up to the present step. It gets only the steps that it has not read yet."""
+        return self._paths.findings(collect, self._path)
 
     @property
     def world(self) -> World:
@@ -158,17 +188,16 @@ class Simulation:
         """Yield the names of all servers, so that `for name in cluster` and `"S1" in cluster` work."""
         return iter(self.servers)
 
+    # With `str | None`, type checkers would reject `cluster.crash(cluster.leader)`, even where a leader is certain.
+    # Typeshed writes `str | Any` for such results, as for `re.Match.group`.
     @property
-    def leader(self) -> str | None:
+    def leader(self) -> str | Any:
         """The name of the running leader with the highest term, or None.
 
         After a partition, an older leader may still believe that it leads: `cluster["S1"].is_leader`.
         """
-        world = self.world
-        leaders = [state for state in world.servers.values() if state.is_leader and not world.standstill(state.id)]
-        if not leaders:
-            return None
-        return max(leaders, key=lambda state: state.current_term).id
+        leader = newest_leader(self.world)
+        return None if leader is None else leader.id
 
     @property
     def messages(self) -> list[Message]:
@@ -178,12 +207,12 @@ class Simulation:
     @property
     def modified(self) -> str:
         """How the servers differed from standard Raft at any time in this run, in words, or ''."""
-        return self.now.modified
+        return self.now._modified_by(self._findings(_with_swaps))
 
     @property
     def violations(self) -> list[tuple[Step, Violation]]:
         """The invariants that were broken on the way to the present step."""
-        return [(step, violation) for step in self.now.path() for violation in step.violations]
+        return list(self._findings(_with_violations))
 
     def enabled(self) -> list[Action]:
         """Return the simple actions that are possible now. `cluster.perform(action)` does one.
@@ -271,20 +300,28 @@ class Simulation:
 
         return stop
 
-    @contextlib.contextmanager
-    def as_one_change(self, told: bool = True) -> Iterator[None]:
+    def as_one_change(self, told: bool = True) -> "AbstractContextManager[None, None]":
         """Treat all steps in the `with` block as one change, so that the listeners are called only once, at its end.
 
         With `told=False`, they are not called even then. The caller must call `tell` itself.
         """
+        return GuardedBlock(self._one_change(told))
+
+    def _one_change(self, told: bool) -> Generator[None, None, None]:
         with self.lock:
-            before = self.now
-            self._open_changes += 1
-            try:
+            if self._is_changing:  # the outermost block calls the listeners
                 yield
+                return
+            before = self.now
+            try:
+                self._is_changing = True
+                yield
+                self._is_changing = False
+            except BaseException:  # an interrupt; in a `finally`, it could hit this very assignment
+                self._is_changing = False
+                raise
             finally:
-                self._open_changes -= 1
-                if told and self._open_changes == 0 and self.now is not before:
+                if told and self.now is not before:
                     self.tell()
 
     def tell(self) -> None:
@@ -295,19 +332,18 @@ class Simulation:
     def _do(self, action: Action, timed: bool, now_us: int) -> Step:
         """Do `action` at `now_us`. If it was done from here before, go to that step instead of adding another one."""
         with self.lock:
+            if refusal := self._refusal(action, self.world):
+                raise ActionRefused(refusal)
             if isinstance(action, actions.Instruct) and self.clients is None:
                 load_class("Clients")(self)  # they attach themselves to the cluster
-            if refusal := self._refusal(action):
-                raise ActionRefused(refusal)
             if known := self.tape.visited(self.now, action, timed):
                 return self._enter(known)
             note_work("steps")
             step = self._after(self.now, action, timed, now_us, len(self.tape))
             return self._enter(self.tape.add(step))
 
-    def _refusal(self, action: Action) -> str | None:
-        """Return why the action is impossible in this run, or None."""
-        world = self.world
+    def _refusal(self, action: Action, world: World) -> str | None:
+        """Return why the action is impossible in a world of this run, or None."""
         traits = ServerTraits(world.behaviour)
         if traits.is_read_from_logs and not isinstance(action, Arrive | Record):
             return "this run was recorded elsewhere: you can look at every step, but you cannot add new ones"
@@ -342,17 +378,31 @@ class Simulation:
         violations = violations_now_or_later(before, action, done) if self.checks_invariants else ()
         return Step(number, before, action, timed, done, schedule, violations)  # type: ignore[arg-type]  # see `Step`
 
-    def _enter(self, step: Step) -> Step:
-        """Make `step` the present one."""
+    def _check_time_travel(self, step: Step) -> None:
+        """Raise `ActionRefused` if the cluster may not move to `step`."""
         is_time_travel = step is not self.now and step.parent is not self.now
         if is_time_travel and self.driver is not None:
             raise ActionRefused(
                 "programs outside the lab use this cluster, and their answers cannot be taken back: look at the past "
                 "in the lab, or stop serving first"
             )
+
+    def _enter(self, step: Step) -> Step:
+        """Make `step` the present one. The caller holds the lock."""
+        if step.parent is not self.now:
+            self._check_time_travel(step)
         if step is not self.now:
-            with self.lock:
-                self.now = step
-                if self._open_changes == 0:
-                    self.tell()
+            self.now = step
+            if not self._is_changing:
+                self.tell()
         return step
+
+
+def _with_violations(
+    found: tuple[tuple[Step, Violation], ...], steps: Iterable[Step]
+) -> tuple[tuple[Step, Violation], ...]:
+    return found + tuple((step, violation) for step in steps for violation in step.violations)
+
+
+def _with_swaps(found: tuple[Step, ...], steps: Iterable[Step]) -> tuple[Step, ...]:
+    return found + tuple(step for step in steps if isinstance(step.action, actions.Swap))

@@ -11,7 +11,7 @@ from raft_lab.base.words import inflected
 from raft_lab.raft import Accepted, Configuration, Entry, Log, Machine, Rejected, State
 from raft_lab.raft.messages import Envelope
 from raft_lab.raft.state import Progress
-from raft_lab.sim.cluster.handles import Handle
+from raft_lab.sim.cluster.handles import Handle, Proposal
 from raft_lab.sim.world import World
 from raft_lab.view.lab.encoding.answers import content_by_key
 from raft_lab.view.values.pieces import bold, card, code, in_a_column, in_a_row, name, quiet, slip, table, term_chip
@@ -35,6 +35,8 @@ def card_of(value: object) -> str:
             ends = _fields({"last_index": value.last_index, "last_term": value.last_term})
             return card(f"{title} &ensp;{in_a_row(ends)}", _log(value, max_slips=2 * _MAX_SLIPS))
         case Handle():
+            if isinstance(value, Proposal) and value._is_joint():
+                title = f"{title} (still joint)"
             return card(f"{title} &ensp;{in_a_row(_fields(_known_about(value)))}")
         case ShownValue():
             return card(title, in_a_column(_fields(shown_fields(value))), _other_fields(value))
