@@ -151,3 +151,14 @@ def test_an_earlier_share_line_with_a_server_that_is_no_member_still_opens(pytho
     cluster = Cluster.from_share(f"{beginning};{moves};propose:S1:set+x+2;step:34;wait:6704;end=8d9546", server)
     assert not cluster.differs
     assert (cluster["S1"].commit_index, cluster["S4"].current_term) == (3, 0)
+
+
+def test_the_requests_to_a_program_can_be_waited_for(python):
+    cluster = led_by_s1(program(*python))
+    change = cluster.reconfigure(remove={"S3"})
+    cluster.run_until(change)
+    write = cluster.propose("set x 1")
+    assert not write.is_answered
+    cluster.run_until(write)
+    assert (change.status, write.status, write.is_answered) == ("committed", "committed", True)
+    assert write.result == cluster.operations.operations[-1].result
