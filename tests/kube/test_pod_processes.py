@@ -381,9 +381,9 @@ def test_the_election_has_its_own_namespace_lock_and_guarded_key():
 
 
 def test_the_tape_has_only_plain_arguments_that_differ_from_the_defaults():
-    electors = quiet(election="demo", fencing="resourceVersion", ttl=np.int64(8))
+    electors = quiet(election="demo", fencing="resourceVersion", lease_duration=np.int64(18))
     [given] = electors.cluster.now.action.how.by_place
-    assert (given, type(given["ttl"])) == ({"fencing": "resourceVersion", "ttl": 8}, int)
+    assert (given, type(given["lease_duration"])) == ({"fencing": "resourceVersion", "lease_duration": 18}, int)
     electors.fail_api(seconds=np.int64(3))
     assert electors.code() == "electors.fail_api(seconds=3)"
 
@@ -391,7 +391,7 @@ def test_the_tape_has_only_plain_arguments_that_differ_from_the_defaults():
 @pytest.mark.parametrize(
     ("arguments", "words"),
     [
-        ({"cluster": 3}, "Electors takes a cluster"),
+        ({"cluster": "pod-a"}, "Electors takes a number of pods"),
         ({"latency": 0.1}, "latency is the shortest and the longest"),
         ({"latency": (0.1,)}, "latency is the shortest and the longest"),
         ({"latency": (0.1, 0.2, 0.3)}, "latency is the shortest and the longest"),

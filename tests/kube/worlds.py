@@ -27,7 +27,8 @@ def quiet(seed: int = 1, **options: Any) -> Electors:
 
 def steady(**options: Any) -> Electors:
     """Return electors whose times are easy to work out: each message takes 10 ms, and no pause is random."""
-    return quiet(**{"latency": (0.01, 0.01), "jitter": 0, **QUICK, **options})
+    durations = {} if options.get("kind") == "sidecar" else QUICK
+    return quiet(**{"latency": (0.01, 0.01), "jitter": 0, **durations, **options})
 
 
 def with_raft(seed: int = 1, servers: int = 3, timing: Timing | None = None, **options: Any) -> Electors:
