@@ -3,11 +3,16 @@
 from collections.abc import Callable
 from typing import Any
 
-from raft_lab.kv.clients.clients import clients_of
-from raft_lab.kv.clients.process import Process, Program
+from raft_lab.kv.clients.call import Caller
+from raft_lab.kv.clients.clients import Clients, clients_of
+from raft_lab.kv.clients.members import members_of
+from raft_lab.kv.clients.process import Program
+from raft_lab.kv.clients.queues import wait_in_queue
+from raft_lab.kv.clients.starters import LibraryCall, Turns, starter
 from raft_lab.kv.clients.watch import BaseWatch
-from raft_lab.kv.protocol.errors import NO_LEADER
+from raft_lab.kv.protocol.errors import NO_LEADER, EtcdError
 from raft_lab.kv.protocol.requests import WatchCreate
+from raft_lab.kv.rebuilding import is_rebuilt
 from raft_lab.sim.cluster.cluster import Cluster
 
 DOWN = "is down"
@@ -18,26 +23,72 @@ class ClusterConnection:
 
     def __init__(self, cluster: Cluster, name: str, member: str | None) -> None:
         self.cluster = cluster
-        self.clients = clients_of(cluster)
-        self.caller = self.clients.caller(name, member)
+        caller = self.clients.caller(name, member)
+        # A connection keeps only values, so that its copy finds the same client in the copy of the cluster.
+        self._name = caller.name
+        self._member = member
+        self._patience = caller.patience
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        vars(self).update(state)
+        if hasattr(self.cluster, "clients"):  # not yet, if a program on the cluster's own tape refers to this client
+            _ = self.caller  # so that no new client takes its name
+
+    @property
+    def clients(self) -> Clients:
+        """All clients of the cluster."""
+        return clients_of(self.cluster)
+
+    @property
+    def caller(self) -> Caller:
+        """This client."""
+        return self.clients._caller_named(self._name, self._member, self._patience)
+
+    @property
+    def turns(self) -> Turns:
+        """The locks and elections that this client has won and not given up, at the present step."""
+        return self.caller.turns
 
     def run(self, program: Program) -> Any:
         """Run a program to its end, and return its result."""
         with self.cluster.lock:
-            return self.clients.finish(self.clients.proceed(self.caller, program))
+            self._check_member()
+            process = self.clients.proceed(self.caller, program)
+            try:
+                match starter(program):
+                    case LibraryCall("acquire", (name, *_)):
+                        wait_in_queue(self.clients, process, name)
+                return self.clients.finish(process)
+            finally:
+                self.clients.stop(process)
 
-    def begin(self, program: Program) -> Process:
-        """Start a program in the background, and return a handle for `stop`."""
-        return self.clients.start(program, self.caller.name)
+    def _check_member(self) -> None:
+        members = members_of(self.cluster.world)
+        if self._member is not None and self._member not in members:
+            problem = f"this client asks only {self._member}, which is not a member of the cluster now"
+            raise EtcdError("UNAVAILABLE", f"{problem}. Use KV(cluster), or KV(cluster, member={members[0]!r})")
 
-    def stop(self, handle: Process) -> None:
-        """End a program that `begin` has started."""
+    def begin(self, program: Program, earlier: str | None = None) -> str:
+        """Start a program in the background, unless the `earlier` one is running. Return a handle for `stop`.
+
+        The handle is the name of the client that runs the program, which means the same at every step.
+        """
         with self.cluster.lock:
-            self.clients.stop(handle)
+            self.clients.catch_up()
+            name = earlier or self.clients._unused_name(self._name)
+            if not self.clients._processes_of(name):
+                self.clients.proceed(self.clients._caller_named(name, None, self.clients.patience), program)
+            return name
+
+    def stop(self, handle: str) -> None:
+        """End a program that `begin` has started, if it is running."""
+        with self.cluster.lock:
+            for process in self.clients._processes_of(handle):
+                self.clients.stop(process)
 
     def watch(self, request: WatchCreate, member: str | None) -> BaseWatch:
-        """Start a watch, at `member` first if one is given."""
-        return self.clients.watch(request, member)
+        """Start a watch at `member`. By default, it begins at the server that gets this client's requests."""
+        return self.clients.watch(request, member or self._member or self.cluster.leader)
 
     def follow(self, watch: Any, listener: Callable[[], object]) -> Callable[[], None]:
         """Call `listener` whenever a watch may have new events. Return a function to end this."""
@@ -76,6 +127,6 @@ def _status(cluster: Cluster, name: str) -> dict[str, Any]:
         "raft term": state.current_term,
         "raft index": state.log.last_index,
         "raft applied index": state.last_applied,
-        "revision": state.machine.data.revision,
+        "revision": state.machine.data.revision if is_rebuilt(state) else None,
         "errors": "" if state.leader_id else NO_LEADER.text,
     }

@@ -6,16 +6,18 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, cast
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.guesses import guides_guesses
 from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.concurrency import Turn
 from raft_lab.kv.lease_handle import LeaseHandle
-from raft_lab.kv.protocol.requests import DeleteRange
+from raft_lab.kv.protocol.requests import DeleteRange, as_bytes
 from raft_lab.kv.protocol.responses import KeyValue
 
 if TYPE_CHECKING:
     from raft_lab.kv.client import KV
 
 
+@guides_guesses()
 class Election:
     """A client's part in an election among clients of the store. Get one from `KV.election`.
 
@@ -30,7 +32,6 @@ class Election:
     Attributes:
         name: the name of the election.
         lease: the client's lease.
-        turn: the proof that this client has won; None before it has won, and after it has resigned.
 
     Example:
         >>> from raft_lab import Cluster
@@ -46,8 +47,23 @@ class Election:
     def __init__(self, store: KV, name: str | bytes, lease: LeaseHandle) -> None:
         self.name = name
         self.lease = lease
-        self.turn: Turn | None = None
         self._store = store
+
+    @property
+    def turn(self) -> Turn | None:
+        """The proof that this client has won; None before it has won, and after it has resigned."""
+        return self._store.connection.turns.get(self._key)
+
+    @turn.setter
+    def turn(self, turn: Turn | None) -> None:
+        if turn is None:
+            self._store.connection.turns.pop(self._key, None)
+        else:
+            self._store.connection.turns[self._key] = turn
+
+    @property
+    def _key(self) -> bytes:
+        return concurrency.key_of(self.name, self.lease.id)
 
     def campaign(self, value: str | bytes) -> Turn:
         """Wait until this client is elected, and return the proof.
@@ -58,9 +74,10 @@ class Election:
 
         Raises:
             SessionExpired: if the lease ends before this client is elected.
+            ActionRefused: in a simulated cluster, if an earlier candidate stays alive, and no program can make it
+                resign.
         """
-        self.turn = wait_for_turn(self._store, self.name, self.lease, value)
-        return self.turn
+        return wait_for_turn(self._store, self.name, self.lease, value)
 
     def proclaim(self, value: str | bytes) -> bool:
         """Change the value that other clients see, if this client still leads. Return whether it does.
@@ -79,7 +96,6 @@ class Election:
             # An interrupted campaign may have left its key in the queue, if no server answered then.
             self._store.ask(_leave_queue(self.name, self.lease))
             return False
-        self.turn = None
         return bool(self._store.run(concurrency.release(turn)))
 
     def leader(self) -> KeyValue | None:
@@ -99,6 +115,7 @@ def wait_for_turn(store: KV, name: str | bytes, lease: LeaseHandle, value: str |
     and no client behind it would ever get a turn.
     """
     leave = _leave_queue(name, lease)
+    value = as_bytes(value)  # a wrong type is refused before anything has happened
     try:
         return cast(Turn, store.run(concurrency.acquire(name, lease.id, value)))
     except BaseException:

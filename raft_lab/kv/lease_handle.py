@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
+from raft_lab.base.guesses import guides_guesses
 from raft_lab.kv.clients import concurrency
 from raft_lab.kv.protocol import requests as etcd
 
@@ -11,6 +12,7 @@ if TYPE_CHECKING:
     from raft_lab.kv.client import KV
 
 
+@guides_guesses()
 class LeaseHandle:
     """A client's handle for a lease. Get one from `KV.lease`.
 
@@ -45,22 +47,20 @@ class LeaseHandle:
         self.id = id
         self.ttl = ttl
         self._store = store
-        self._renewal: Any = None  # the background program that renews the lease; its type depends on the connection
+        self._renewal: Any = None  # identifies the program that renews the lease; the connection knows if it runs
 
     def keep_alive(self) -> LeaseHandle:
         """Renew the lease three times per `ttl` from now on, and return this handle.
 
         The renewals happen whenever time passes, whether this client, another cell or the lab runs the cluster.
         """
-        if self._renewal is None:
-            self._renewal = self._store.connection.begin(concurrency.keep_alive(self.id, self.ttl))
+        self._renewal = self._store.connection.begin(concurrency.keep_alive(self.id, self.ttl), self._renewal)
         return self
 
     def let_go(self) -> LeaseHandle:
         """Stop renewing the lease, as if its holder had died, and return this handle."""
         if self._renewal is not None:
             self._store.connection.stop(self._renewal)
-            self._renewal = None
         return self
 
     def keep_alive_once(self) -> int:

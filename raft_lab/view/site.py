@@ -1,6 +1,7 @@
 """A demo of configuration in etcd: a small web page whose background colour follows a key of the store."""
 
 from raft_lab.kv import KV, Event
+from raft_lab.kv.clients.users_watches import abandon
 from raft_lab.view.assets import Script
 from raft_lab.view.loopback import PageWidget
 from raft_lab.view.payload import Json
@@ -78,7 +79,7 @@ class Site(PageWidget):
 
     def close(self) -> None:
         """Stop watching the key and serving the page."""
-        self.watch.cancel()
+        abandon(self.watch)
         super().close()
 
     def _draw(self) -> dict[str, str]:

@@ -9,7 +9,8 @@ from raft_lab import ActionRefused, Cluster
 from raft_lab.kv import KV, Clients, EtcdError, KVServer, Pause, Put, Range, Unknown, WatchCreate
 from raft_lab.kv.clients.call import Caller, Patience
 from raft_lab.kv.clients.forwarding import ForwardingCaller
-from raft_lab.kv.clients.process import Process, Until, one_request, program_from, starter
+from raft_lab.kv.clients.process import Process, Until, one_request
+from raft_lab.kv.clients.starters import program_from, starter
 from raft_lab.kv.protocol.errors import LEASE_NOT_FOUND, NO_LEADER
 from raft_lab.kv.protocol.requests import RegisterClient
 from raft_lab.sim.actions import Arguments, Instruct, Propose, Read, Wait
@@ -54,9 +55,11 @@ def test_a_cluster_has_one_set_of_clients_and_new_patience_is_for_new_clients(cl
     assert (before.patience, clients.caller().patience, list(clients.callers)) == (Patience(), hasty, ["c1", "c2"])
 
 
-def test_running_clients_cannot_be_copied(clients):
-    with pytest.raises(TypeError, match="Copy their cluster"):
-        copy.copy(clients)
+def test_copied_clients_belong_to_a_copy_of_the_cluster(cluster, clients):
+    other = copy.deepcopy(clients)
+
+    assert other.cluster is not cluster
+    assert other is Clients(other.cluster)
 
 
 def test_a_name_that_is_taken_gets_a_number(clients):
@@ -426,11 +429,11 @@ def test_a_program_starts_again_with_all_of_its_arguments():
 
     start = starter(program(1, 20, 3, 4, option=6, extra=7))
 
-    assert [next(program_from(start)) for _ in range(2)] == [(1, 20, (3, 4), 6, 5, {"extra": 7})] * 2
+    assert [next(program_from(start, {})) for _ in range(2)] == [(1, 20, (3, 4), 6, 5, {"extra": 7})] * 2
 
 
 def test_a_single_request_goes_on_the_tape_as_itself():
-    assert (starter(one_request(PUT)), next(program_from(PUT))) == (PUT, PUT)
+    assert (starter(one_request(PUT)), next(program_from(PUT, {}))) == (PUT, PUT)
 
 
 def test_a_program_that_has_begun_continues_once_and_returns_its_result(clients):
@@ -473,7 +476,12 @@ def test_a_watch_is_restarted_only_once_and_only_if_the_tape_does_not_repeat_it(
     late = clients.watch(WatchCreate("y"))
 
     cluster.goto(between)
+    assert clients.watches == [early]
+    cluster.forward()
+    assert clients.watches == [early, late]
 
+    cluster.goto(between)
+    cluster.run(1)
     assert clients.watches == [early, late]
 
 

@@ -57,7 +57,7 @@ def test_a_run_that_let_its_past_go_is_saved_and_loaded(tmp_path):
     assert loaded.world.servers == cluster.world.servers
     assert loaded.messages == cluster.messages
     assert len(loaded.tape) == len(cluster.tape) - cluster.tape.first
-    assert cluster.code().startswith(f"cluster = …  # the steps before step {cluster.tape.first} were deleted")
+    assert cluster.code().startswith(f"cluster = ...  # the steps before step {cluster.tape.first} were deleted")
 
 
 def test_nothing_goes_where_a_branch_would_lose_its_beginning():

@@ -1,10 +1,12 @@
 """What users can do to pods. Each action is a step on the cluster's tape."""
 
+import copy
 from collections.abc import Callable
 from functools import wraps
 from typing import Any, TypeVar, Unpack, cast
 
 from raft_lab.base.errors import with_python
+from raft_lab.base.usage_warnings import is_called_by_user
 from raft_lab.base.values import FrozenMap
 from raft_lab.guard.numpy_values import without_numpy
 from raft_lab.kube.api.dispatch import perform
@@ -12,9 +14,11 @@ from raft_lab.kube.api.requests import Request
 from raft_lab.kube.election.settings import SettingChanges, duration_us, to_us
 from raft_lab.kube.pods.network import FAILURES
 from raft_lab.kube.pods.pod import API, BACK, CRASHED, DELETED, STORE, THERE, Pod
+from raft_lab.kube.pods.starting import warn_of_unused
 from raft_lab.kube.pods.state import PodState
 from raft_lab.kube.pods.timeline import PAUSED
 from raft_lab.kv.clients.process import Process
+from raft_lab.kv.seconds import in_seconds
 from raft_lab.sim import ActionRefused
 from raft_lab.sim.actions import Arguments
 
@@ -30,12 +34,20 @@ def _action(method: Method) -> Method:
 
     @wraps(method)
     def on_the_tape(self: "PodActions", *by_place: Any, **by_name: Any) -> Any:
-        by_place = tuple(map(without_numpy, by_place))
-        by_name = {name: without_numpy(value) for name, value in by_name.items()}
-        return self._clients.instruct(self.name, method.__name__, Arguments(by_place, FrozenMap(by_name)))
+        by_place = tuple(map(_as_recorded, by_place))
+        by_name = {name: _as_recorded(value) for name, value in by_name.items()}
+        result = self._clients.instruct(self.name, method.__name__, Arguments(by_place, FrozenMap(by_name)))
+        if isinstance(result, Pod) and is_called_by_user():  # not in the method's body, which runs again after `back`
+            warn_of_unused(by_name, result.settings.kind)
+        return result
 
     _ACTIONS[method.__name__] = method
     return cast("Method", on_the_tape)
+
+
+def _as_recorded(argument: Any) -> Any:
+    """Return an argument for the tape. A request has dicts, and the past must not change when a user edits those."""
+    return copy.deepcopy(argument) if isinstance(argument, Request) else without_numpy(argument)
 
 
 class PodActions(PodState):
@@ -177,7 +189,7 @@ class PodActions(PodState):
         return self._start_process(name, identity="", changes=settings)
 
     @_action
-    def pause(self, name: str, seconds: float) -> None:
+    def pause(self, name: str, seconds: float | None = None, *, ms: float | None = None) -> None:
         """Pause a process, as a long garbage collection does. Its clock continues, and messages wait for it.
 
         This call lets no time pass; `run` does.
@@ -185,6 +197,7 @@ class PodActions(PodState):
         Args:
             name: the pod's name.
             seconds: how long the pause lasts.
+            ms: the same in milliseconds, instead of `seconds`.
 
         Raises:
             UnknownName: there is no such pod.
@@ -200,6 +213,7 @@ class PodActions(PodState):
             2
         """
         pod = self._running(name)
+        seconds = in_seconds("electors.pause", ms=ms, seconds=seconds)
         pod.paused_until_us = self.now_us + duration_us(seconds, "a pause")
         pod.state = PAUSED
         self._clients.at(pod.paused_until_us, lambda: self._resume(pod))
@@ -342,12 +356,13 @@ class PodActions(PodState):
         self.network.send(pod, self.guarded.request(pod.turn.token, pod.turn.version, pod.turn.who, earlier_writes + 1))
 
     @_action
-    def fail_api(self, seconds: float, how: str = "errors") -> None:
+    def fail_api(self, seconds: float | None = None, how: str = "errors", *, ms: float | None = None) -> None:
         """Let the API server fail all requests of the pods for a while.
 
         Args:
             seconds: how long the outage lasts.
             how: "errors" (status 500), "hangs" (no answer) or "refuses" (no connection).
+            ms: the duration in milliseconds, instead of `seconds`.
 
         Raises:
             ActionRefused: `how` is unknown.
@@ -363,6 +378,7 @@ class PodActions(PodState):
         """
         if how not in FAILURES:
             raise ActionRefused(f"the failure must be one of {', '.join(FAILURES)}, not {how!r}")
+        seconds = in_seconds("electors.fail_api", ms=ms, seconds=seconds)
         self.network.fails_until_us = self.now_us + duration_us(seconds, "an outage")
         self.network.fails = how
         self.timeline.note(self.now_us, "api", f"{how} for {seconds:g} s")
@@ -398,6 +414,9 @@ class PodActions(PodState):
         Returns:
             The process that waits for the answer. When it is `done`, it has a `result` or an `error`.
 
+        Raises:
+            TypeError: `request` is not a request of the API.
+
         Example:
             >>> from raft_lab.kube import Get, scenarios
             >>> electors = scenarios.three_pods()
@@ -406,6 +425,10 @@ class PodActions(PodState):
             >>> reading.result["kind"]
             'Lease'
         """
+        if not isinstance(request, Request):
+            raise TypeError(
+                f"send a request of the API, such as Get('leases', 'default', 'demo'), not {request!r:.100}"
+            )
         return self._clients.begin(Process(self.network.new_caller("kubectl"), perform(request, self.network.wall_us)))
 
     def _running(self, name: str) -> Pod:

@@ -1,7 +1,9 @@
 """The processes of pods: how they start, run and end, and what the timeline records about them."""
 
-from collections.abc import Mapping
-from typing import Any, NamedTuple
+import copy
+from collections.abc import Hashable, Mapping
+from functools import cached_property
+from typing import Any, NamedTuple, Self, TypeVar
 
 from raft_lab.kube.election.context import DEADLINE_EXCEEDED, Ask, Context, NoAnswer, Sleep, Wait
 from raft_lab.kube.election.elector import SECOND
@@ -9,12 +11,14 @@ from raft_lab.kube.election.settings import MAX_DURATION_S, Settings, duration_u
 from raft_lab.kube.pods.guarded import TRANSITIONS, Guarded, Turn, work
 from raft_lab.kube.pods.network import Chance, Network
 from raft_lab.kube.pods.observer import Observer
-from raft_lab.kube.pods.pod import DELETED, ENDED, FOREVER_US, RUNNING, Call, Pod, PodClock, PodView, view
+from raft_lab.kube.pods.pod import DELETED, ENDED, FOREVER_US, NOT_STARTED, RUNNING, Call, Pod, PodClock, PodView, view
 from raft_lab.kube.pods.timeline import BELIEVES, CUT, DOWN, PAUSED, WORKS, Timeline
 from raft_lab.kv.client import KV
-from raft_lab.kv.clients.clients import Clients
+from raft_lab.kv.clients.clients import Clients, clients_of
 from raft_lab.kv.clients.process import NOBODY, Process, Program, Until
 from raft_lab.sim import Cluster
+
+T = TypeVar("T")
 
 
 class _EndOfWait(NamedTuple):
@@ -27,15 +31,46 @@ class _EndOfWait(NamedTuple):
 class PodLifecycle:
     """Pods, and everything between them and the cluster. `PodActions` adds the actions for users.
 
-    Everything here follows from the steps of the cluster; see `raft_lab.kv.clients.clients.Clients`. When the cluster
+    Everything here follows from the steps of the cluster; see `raft_lab.kv.clients.replaying`. When the cluster
     goes back to an earlier step, the pods start over and repeat what they did up to that step.
     """
 
     def _join(self, clients: Clients, name: str) -> None:
         self.name = name  # the name of these pods together, on the cluster's tape
         self.cluster: Cluster = clients.cluster
-        self.kv = KV(clients.cluster, name="kubectl")
         self._clients = clients
+        self._handles: dict[Hashable, Any] = {}  # the objects that users can hold; see `_as_handle`
+
+    @classmethod
+    def _in_cluster(cls, cluster: Cluster, name: str, given: Mapping[str, Any]) -> Self:
+        """Return the electors of this name in a copied or saved run, even if it is at a step before their election."""
+        clients = clients_of(cluster)
+        if name not in clients.elections:
+            absent = cls.__new__(cls)
+            absent._join(clients, name)
+            absent._given = given
+            absent.start_over()
+            clients.elections[name] = absent
+        electors: Self = clients.elections[name]
+        return electors
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Copy or pickle only the cluster, whose copy repeats what the pods did."""
+        return self._in_cluster, (self.cluster, self.name, self._given), {"kv": self.kv}
+
+    def __copy__(self) -> Self:
+        return copy.deepcopy(self)
+
+    @cached_property
+    def kv(self) -> KV:
+        """A client of the etcd cluster, for a look at the keys behind the API."""
+        return KV(self.cluster, name="kubectl")
+
+    def _as_handle(self, key: Hashable, new: T) -> T:
+        """Return `new`, or give its state to the object that users got for the same thing before going back."""
+        handle: T = self._handles.setdefault(key, new)
+        vars(handle).update(vars(new))
+        return handle
 
     @classmethod
     def usual(cls) -> dict[str, Any]:
@@ -50,19 +85,23 @@ class PodLifecycle:
         seed = arguments.pop("seed")
         self.namespace: str = arguments.pop("namespace")
         self.election: str = arguments.pop("election")
-        self.guarded = Guarded(f"guarded/{self.namespace}/{self.election}", arguments.pop("fencing"))
+        guarded = Guarded(f"guarded/{self.namespace}/{self.election}", arguments.pop("fencing"))
+        self.guarded = self._as_handle("guarded", guarded)
         self.settings = Settings().with_changes(arguments)  # all remaining arguments are settings
 
         self.has_begun = False
         self.pods: dict[str, Pod] = {}
-        self.timeline = Timeline()
+        for handle in self._handles.values():
+            if isinstance(handle, Pod):
+                handle.state = NOT_STARTED
+        self.timeline = self._as_handle("timeline", Timeline(self.cluster))
         self.views: list[tuple[int, tuple[PodView, ...]]] = []
         self._latest_views: dict[str, PodView] = {}
         self._chance = Chance(self.cluster.seed if seed is None else seed)
         self._observer = Observer(
             self.namespace, self.election, self.settings.resource, self.guarded, self.timeline, self._clients
         )
-        self.network = Network(
+        network = Network(
             self._clients,
             self._chance,
             latency_us,
@@ -70,6 +109,7 @@ class PodLifecycle:
             on_performed=self._observer.server_answered,
             owner=self.name,
         )
+        self.network = self._as_handle("network", network)
 
     def begin(self, given: Mapping[str, Any]) -> None:
         """Begin the election, without any pods. The cluster's clients call this when they reach its step on the tape.
@@ -113,7 +153,7 @@ class PodLifecycle:
             on_started_leading=lambda leading: self._started_leading(pod, leading),
             on_event=lambda text: self._note(pod, text),
         )
-        pod = Pod(name, identity, settings, clock, Context(clock), starts, candidate)
+        pod = self._as_handle((name, starts), Pod(name, identity, settings, clock, Context(clock), starts, candidate))
         if previous:
             pod.cuts = previous.cuts
         self.pods[name] = pod

@@ -13,6 +13,7 @@ from raft_lab.kube.election.context import NoAnswer
 from raft_lab.kube.pods.pod import API, BACK, EPOCH_US, FOREVER_US, STORE, THERE, Call, Pod
 from raft_lab.kv.clients.call import Caller, Unknown
 from raft_lab.kv.clients.clients import Clients
+from raft_lab.kv.clients.members import members_of
 from raft_lab.kv.clients.process import NOBODY, Pause, Process, Program, Until, one_request
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.sim.schedule import DRAWS, Draws
@@ -214,4 +215,4 @@ class Network:
         self._caller_count += 1
         election_number = self.owner.removeprefix("electors")  # "" for the first election of a cluster
         session = f"{name} {election_number}-{self._caller_count}"
-        return Caller(session, self.clients.cluster.servers, self.clients.patience)
+        return Caller(session, members_of(self.clients.heard.world))

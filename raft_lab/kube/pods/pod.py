@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from math import ceil
 from typing import Any
 
+from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.values import Value
 from raft_lab.kube.election.context import Context
 from raft_lab.kube.election.elector import SECOND, LeaderElector
@@ -23,6 +24,7 @@ RUNNING = "running"
 CRASHED = "crashed"
 ENDED = "ended"
 DELETED = "deleted"  # a deleted pod starts no new process
+NOT_STARTED = "not started"  # the cluster has gone back to before this process
 
 # The servers that a pod talks to
 API = "api"
@@ -109,6 +111,7 @@ class Call:
         return f"<{self.sent_us / SECOND:.3f} s  {self}>"
 
 
+@guides_guesses(hidden=("alarm_us", "candidate", "context", "stuck", "threads", "wake", "work"))
 @dataclass(eq=False)
 class Pod:
     """A process that takes part in an election, and works while it leads. A restart creates a new `Pod`.
@@ -122,7 +125,8 @@ class Pod:
         starts: how many processes this pod has started.
         candidate: its elector or its sidecar.
         threads: its running programs. The first one is its candidate, and the others do the leader's work.
-        state: "running", "paused", "crashed", "ended" or "deleted".
+        state: "running", "paused", "crashed", "ended" or "deleted". If the cluster goes back to before this process,
+            it is "not started".
         paused_until_us: when its pause ends, in the cluster's time.
         cuts: the disconnected directions, such as ("api", "back").
         work: the context of its latest work; None if it has never led.

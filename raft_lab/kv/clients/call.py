@@ -111,6 +111,7 @@ class Caller:
         target: the server that gets its next request.
         call: its latest call, or None.
         due_us: when it sends something next; None if no call is under way.
+        turns: the `Turn` of each lock or election that it has won and not given up, by its key in the queue.
     """
 
     def __init__(self, name: str, servers: Sequence[str], patience: Patience = USUAL) -> None:
@@ -125,6 +126,7 @@ class Caller:
         self.target = self.servers[0]
         self.call: Call | None = None
         self.due_us: int | None = None
+        self.turns: dict[bytes, Any] = {}
         self._read_id = ""  # of the read that the client waits for
         self._command_count = 0
         self._read_count = 0
@@ -132,6 +134,18 @@ class Caller:
         self._session_is_open = False
         self._awaits_answer = False
         self._was_just_redirected = False
+
+    def begin_with(self, members: Sequence[str]) -> None:
+        """Use these servers, and ask the first of them first."""
+        self.servers = tuple(members)
+        self.target = self.servers[0]
+
+    def follow(self, members: Sequence[str]) -> None:
+        """Use the cluster's present members. A new call never begins at a removed one, which may answer stale reads."""
+        self.servers = tuple(members)
+        is_new_call = self.call is not None and not self.call.asked
+        if is_new_call and self.target not in self.servers:
+            self.target = self.servers[0]
 
     def ask(self, request: Request, now_us: int) -> Call:
         """Begin a call. A previous call is abandoned."""

@@ -1,12 +1,14 @@
-"""All clients of one cluster: start them, give them their turns, and repeat what they did."""
+"""All clients of one cluster: start their programs, give them their turns, and wait for them."""
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import TYPE_CHECKING, Any
 
+from raft_lab.base.values import FrozenMap
 from raft_lab.kv.clients.call import USUAL, Caller, Patience
 from raft_lab.kv.clients.forwarding import ForwardingCaller
-from raft_lab.kv.clients.process import Pause, Process, Program, Starter, TimedCall, program_from, starter
-from raft_lab.kv.clients.processes import Processes
+from raft_lab.kv.clients.process import Pause, Process, Program, TimedCall
+from raft_lab.kv.clients.replaying import Replaying, is_true_beginning
+from raft_lab.kv.clients.starters import WatchNumber, starter
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.raft import Command
@@ -14,7 +16,6 @@ from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.sim.actions import Action, Arguments, Instruct, Wait
 from raft_lab.sim.cluster.long_runs import with_progress
 from raft_lab.sim.invariants.promised import may_change_terms
-from raft_lab.sim.saved.class_table import load_class
 
 if TYPE_CHECKING:
     from raft_lab.histories.history import History
@@ -22,18 +23,16 @@ if TYPE_CHECKING:
 __all__ = ["Clients", "Pause", "Process", "Program", "clients_of"]
 
 
-class Clients(Processes):
+class Clients(Replaying):
     """All clients of a cluster of `KVServer`s. With it, several programs can run at the same time.
 
     A cluster has only one such object, so `Clients(cluster)` always returns the same one.
 
-    A running program cannot be copied, and cannot go back in time. But what clients do follows from the steps of the
-    cluster: from the answers of the servers, and from what users ask of clients, which the tape records as `Instruct`.
-    So if the cluster goes to another step, all clients start over, and repeat what they did on the way to that step.
+    If the cluster goes back, its clients do, too: their programs start again, and get the same responses as before.
 
     Args:
         cluster: a cluster of `KVServer`s.
-        patience: how long the clients that are created from now on wait for answers.
+        patience: how long the clients that you create from now on wait for answers. By default, it stays as it is.
 
     Raises:
         ActionRefused: the servers run Paxos, or another algorithm that gives old entries new terms.
@@ -61,7 +60,9 @@ class Clients(Processes):
         [False, True]
     """
 
-    def __new__(cls, cluster: Cluster, patience: Patience = USUAL) -> "Clients":  # noqa: ARG004 - __init__ uses it
+    patience: Patience = USUAL
+
+    def __new__(cls, cluster: Cluster, patience: Patience | None = None) -> "Clients":  # noqa: ARG004 - __init__ uses it
         if isinstance(cluster.clients, Clients):
             return cluster.clients
         if may_change_terms(cluster.world.behaviour):
@@ -71,37 +72,20 @@ class Clients(Processes):
             )
         return super().__new__(cls)
 
-    def __init__(self, cluster: Cluster, patience: Patience = USUAL) -> None:
-        self.patience = patience
+    def __init__(self, cluster: Cluster, patience: Patience | None = None) -> None:
+        if patience is not None:
+            self.patience = patience
         if cluster.clients is self:  # `__new__` has returned the existing object
             return
-        super().__init__()
-        self.cluster = cluster
-        self.callers: dict[str, Caller] = {}
-        self.elections: dict[str, Any] = {}
-        # The process, watch or electors that the user got for each instruction, by its step. When the clients repeat
-        # the instruction, they reuse this object, so that the user's variable stays valid.
-        self._handles: dict[int, Any] = {}
-        self._newest_step_id = 0  # of all steps that the clients have ever heard of
-        self._being_recorded: Instruct | None = None  # an instruction that is carried out, but not yet on the tape
-        self.start_over(cluster.tape.start)
+        super().__init__(cluster)
+        # A copied or saved run may use these names at a later step, or on another branch.
+        self._names_on_tape = {step.action.client for step in cluster.tape if isinstance(step.action, Instruct)}
         cluster.clients = self
         cluster.on_change(self.catch_up)
         self.catch_up()
 
-    def __reduce__(self) -> NoReturn:
-        raise TypeError("running clients and pods cannot be copied. Copy their cluster, whose copy gets its own")
-
-    def start_over(self, heard: Step) -> None:
-        """Forget what all clients have done, and begin after the step `heard`."""
-        super().start_over(heard)
-        for caller in self.callers.values():
-            if _is_true_beginning(heard):
-                caller.start_over(caller.name)
-            else:  # the servers may know the old sessions, so the new ones need other names
-                caller.start_over(f"{caller.name} after {len(self.cluster.tape)}")
-        for election in self.elections.values():
-            election.start_over()
+    def __reduce__(self) -> tuple[Any, ...]:
+        return clients_of, (self.cluster,)  # the copy of the cluster has clients of its own
 
     # What users ask for
 
@@ -122,8 +106,13 @@ class Clients(Processes):
             name: its name. If that is taken, a number is added. By default, clients are called c1, c2 and so on.
             member: the server that gets all its requests. By default, the client finds the leader itself.
         """
-        taken = self.callers.keys() | self._known_sessions()  # the name identifies the session
-        return self._add_caller(_free_name(name, taken), member)
+        if member is not None:
+            self.cluster.world.server(member)  # raises an error if there is no such server
+        return self._caller_named(self._unused_name(name), member, self.patience)
+
+    def _unused_name(self, wanted: str) -> str:
+        """Return a name for a new client or election. It identifies the client on the tape, and also its session."""
+        return _free_name(wanted, {*self.callers, *self.elections, *self._names_on_tape, *self._known_sessions()})
 
     def _known_sessions(self) -> set[str]:
         """Return the sessions in the servers' state machines and logs. A loaded run has some without a caller."""
@@ -133,33 +122,32 @@ class Clients(Processes):
             sessions.update(entry.value.client for _, entry in state.log if isinstance(entry.value, Command))
         return sessions
 
-    def _add_caller(self, name: str, member: str | None = None) -> Caller:
-        caller = ForwardingCaller(name, member) if member else Caller(name, self.cluster.servers, self.patience)
-        self.callers[name] = caller
-        return caller
-
-    def _belongs_to_user(self, caller: Caller) -> bool:
-        """Return whether a user has created a client, so that the tape must record what it is asked to do.
-
-        Other clients belong to a program, which starts them again by itself after going back.
-        """
-        return self.callers.get(caller.name) is caller
-
     def proceed(self, caller: Caller, program: Program) -> Process:
         """Start a program as an existing client, and return its process.
 
         Args:
-            caller: a client from `caller`, whose previous program has ended.
+            caller: a client from `caller`. Its previous program is stopped if it has not ended.
             program: a generator that yields requests.
         """
         if not self._belongs_to_user(caller):
             return self.begin(Process(caller, program))
+        with self.cluster.as_one_change():
+            self._catch_up_or_refuse()
+            for unfinished in self._processes_of(caller.name):  # the cluster may have gone back into an earlier call
+                self.stop(unfinished)
+            process: Process = self.instruct(caller.name, "run", self._arguments_of_run(caller, program))
+            return process
+
+    def _arguments_of_run(self, caller: Caller, program: Program) -> Arguments:
+        """Return all that the tape must know to run this program again, as such a client."""
+        start = starter(program)
+        if isinstance(start, Watch) and (number := self._users_watches.number_of(start)):
+            start = WatchNumber(number)
         if isinstance(caller, ForwardingCaller):
-            arguments = Arguments((starter(program), caller.member))
-        else:
-            arguments = Arguments((starter(program),))
-        process: Process = self.instruct(caller.name, "run", arguments)
-        return process
+            return Arguments((start, caller.member))
+        if caller.patience != USUAL:
+            return Arguments((start,), FrozenMap(patience=caller.patience))
+        return Arguments((start,))
 
     def stop(self, process: Process) -> None:
         """End a process without a result. A request that it has sent may still be carried out.
@@ -167,12 +155,13 @@ class Clients(Processes):
         Args:
             process: what `start` has returned. If it has ended, nothing happens.
         """
-        if process not in self.processes:
-            return
-        if self._belongs_to_user(process.caller):
-            self.instruct(process.name, "stop", Arguments())
-        else:
-            self.end(process)
+        with self.cluster.lock:
+            if process not in self.processes:
+                return
+            if self._is_on_tape(process) and not self._is_called_by_a_program():
+                self.instruct(process.name, "stop", Arguments())
+            else:
+                self.end(process)
 
     def watch(self, request: WatchCreate, server: str | None = None) -> Watch:
         """Start a watch, and return it.
@@ -180,75 +169,17 @@ class Clients(Processes):
         Args:
             request: what to watch.
             server: the member to connect to first. By default, watches are spread over the members.
+
+        Raises:
+            TypeError: `request` is not a `WatchCreate`.
+            UnknownName: there is no such server.
         """
+        if not isinstance(request, WatchCreate):
+            raise TypeError(f'watch takes a request such as WatchCreate("x"), not {request!r:.100}')
+        if server is not None:
+            self.cluster.world.server(server)  # raises an error if there is no such server
         watch: Watch = self.instruct("", "watch", Arguments((request, server)))
         return watch
-
-    def instruct(self, client: str, what: str, how: Arguments, made: Any = None) -> Any:
-        """Carry out a user's instruction, and add it to the tape, so that the clients can repeat it after going back.
-
-        Args:
-            client: the name of the client or of the electors; "" for a watch.
-            what: "run", "stop", "advance", "watch", "elect", or the name of a method of the electors.
-            how: the instruction's arguments.
-            made: the object that the instruction starts, if it exists already.
-
-        Returns:
-            The process, watch or electors that the instruction has started, or the result of the electors' method.
-        """
-        with self.cluster.lock:
-            self._catch_up_or_refuse()
-            instruction = Instruct(client, what, how)
-            handle = self._carry_out(instruction, made)
-            self._being_recorded = instruction
-            try:
-                step = self.cluster.perform(instruction)
-                self.catch_up()
-            finally:
-                self._being_recorded = None
-            self._handles[step.id] = handle
-            return handle
-
-    def _carry_out(self, instruction: Instruct, handle: Any) -> Any:
-        """Carry out an instruction, and return its handle: the process, watch or electors that it starts, if any.
-
-        If the instruction is repeated after going back, `handle` is the earlier handle, which is used again. Electors
-        are a group of Kubernetes pods that elect a leader. They carry out their own instructions, once they exist.
-        """
-        name, arguments = instruction.client, instruction.how.by_place
-        if name in self.elections and instruction.what != "elect":
-            return self.elections[name].obey(instruction.what, instruction.how)
-        match instruction.what:
-            case "run":
-                return self._start_process(name, handle, *arguments)
-            case "stop":
-                for process in self._processes_of(name):
-                    self.end(process)
-            case "advance":
-                for process in self._processes_of(name):
-                    self._take_turn(process)
-            case "watch":
-                request, server = arguments
-                return self.add_watch(request, server, handle)
-            case "elect":
-                # Only a saved run has no electors yet.
-                self.elections[name] = handle or load_class("Electors").joining(self, name)
-                self.elections[name].begin(*arguments)
-                return self.elections[name]
-        return None
-
-    def _start_process(self, name: str, process: Process | None, start: Starter, member: str | None = None) -> Process:
-        """Start a program as the client `name`, in a new process or again in the given one."""
-        caller = self.callers.get(name) or self._add_caller(name, member)
-        program = program_from(start)
-        if process is None:
-            process = Process(caller, program)
-        else:
-            process.start_over(caller, program)
-        return self.begin(process)
-
-    def _processes_of(self, name: str) -> list[Process]:
-        return [process for process in self.processes if process.name == name]
 
     # Time
 
@@ -259,6 +190,7 @@ class Clients(Processes):
         """
         self._catch_up_or_refuse()
         turn = self.act_now()
+        self._raise_mistake()
         if turn is None:
             return None
         due_us, request = turn
@@ -333,7 +265,7 @@ class Clients(Processes):
 
     def _give_early_turn(self, process: Process) -> None:
         """Give a process a turn that is not due. It goes on the tape, so that it happens again after going back."""
-        if self._belongs_to_user(process.caller):
+        if self._is_on_tape(process):
             self.instruct(process.name, "advance", Arguments())
         else:
             self._take_turn(process)
@@ -376,8 +308,12 @@ class Clients(Processes):
             process: what `start` has returned.
 
         Raises:
-            ActionRefused: if the program has not ended after 100,000 steps. It is stopped then.
+            ActionRefused: if the program has not ended after 100,000 steps. It is stopped then. Also if the cluster has
+                gone back to before its start.
         """
+        self.catch_up()
+        if not process.done and process not in self.processes:
+            raise ActionRefused(f"the cluster has gone back to before {process.name}'s program began: start it again")
         try:
             self.run_until(lambda: process.done)
         finally:
@@ -399,7 +335,7 @@ class Clients(Processes):
         with self.cluster.lock:
             self.catch_up()
             path = self.heard.path()
-            if not _is_true_beginning(path[0]):
+            if not is_true_beginning(path[0]):
                 raise ActionRefused(
                     "the beginning of this run was deleted, and later answers cannot be checked without it: start the "
                     "live cluster with a larger `keep`"
@@ -418,63 +354,11 @@ class Clients(Processes):
         self.asked = [asked for asked in self.asked if _lasts_until(asked, start)]
         self.others = [step for step in self.others if step.id > start.id]
         self.sent = {step_id: call for step_id, call in self.sent.items() if step_id > start.id}
-        self._handles = {step_id: handle for step_id, handle in self._handles.items() if step_id >= start.id}
-
-    # Reacting to the cluster
-
-    def catch_up(self) -> None:
-        """Process what has happened in the cluster since the last call, no matter who caused it."""
-        now = self.cluster.now
-        if now is self.heard:
-            return
-        new_steps = _steps_between(self.heard, now)
-        if new_steps is None:
-            self._repeat_run_up_to(now)
-        else:
-            self._hear_steps(new_steps)
-
-    def _catch_up_or_refuse(self) -> None:
-        """Go to the cluster's present step, or raise an error that says why that is impossible."""
-        self.catch_up()
-        if self.heard is not self.cluster.now:
-            why = "the beginning of this run was deleted, so pods and other clients cannot go back"
-            raise ActionRefused(f"{why}: go to step {self.heard.id} first")
-
-    def _repeat_run_up_to(self, now: Step) -> None:
-        """Start over, because the cluster has gone back or to another branch."""
-        start, *steps = now.path()
-        if _is_true_beginning(start):
-            self.start_over(start)
-            self._hear_steps(steps)
-        elif self.elections:
-            # Without the beginning, the pods cannot repeat what they did. So all clients stay as they are, until the
-            # cluster comes back to their step.
-            return
-        else:  # without the beginning, programs cannot repeat what they did, so they are lost
-            self.start_over(start)
-            self.heard = now
-        self._restart_missing_watches()
-
-    def _restart_missing_watches(self) -> None:
-        """Restart the watches that were not repeated, such as those of another branch. Users can still look at them."""
-        for handle in self._handles.values():
-            if isinstance(handle, Watch) and handle not in self.watches:
-                self.add_watch(handle.request, watch=handle)
-
-    def _hear_steps(self, steps: list[Step]) -> None:
-        """Let the clients hear these steps, and repeat the instructions among them."""
-        for step in steps:
-            is_new = step.id > self._newest_step_id
-            if is_new:
-                self._newest_step_id = step.id
-            try:
-                # `instruct` has already carried out the instruction that it is recording.
-                if isinstance(step.action, Instruct) and step.action != self._being_recorded:
-                    self._handles[step.id] = self._carry_out(step.action, self._handles.get(step.id))
-                self.hear(step)
-            except Exception:
-                if is_new:  # otherwise, the user has seen this error of a program when the step first happened
-                    raise
+        self._users_watches.let_go(start)
+        self._users_processes = {
+            step_id: process for step_id, process in self._users_processes.items() if step_id >= start.id
+        }
+        self._steps_before_requests = {step_id for step_id in self._steps_before_requests if step_id >= start.id}
 
 
 def _free_name(wanted: str, taken: set[str]) -> str:
@@ -490,28 +374,13 @@ def _free_name(wanted: str, taken: set[str]) -> str:
     return name
 
 
-def _is_true_beginning(step: Step) -> bool:
-    """Return whether the run began with this step. A live cluster deletes old steps, so its tape can start later."""
-    return step.id == 0
-
-
 def _lasts_until(asked: TimedCall, step: Step) -> bool:
     """Return whether a call is still under way, or has returned at this step or later."""
     if asked.call.outcome is None:
         return True
     if asked.returned is None:  # its outcome is unknown, so it counts only if nothing is deleted
-        return _is_true_beginning(step)
+        return is_true_beginning(step)
     return asked.returned >= step.id
-
-
-def _steps_between(earlier: Step, later: Step) -> list[Step] | None:
-    """Return the steps after `earlier` up to `later`, or None if `earlier` is not on the way to `later`."""
-    steps = []
-    step: Step | None = later
-    while step is not None and step.id > earlier.id:
-        steps.append(step)
-        step = step.parent
-    return steps[::-1] if step is earlier else None
 
 
 def clients_of(cluster: Cluster) -> Clients:

@@ -134,12 +134,12 @@ def _wait_for_deletion(key: bytes, since_revision: int) -> Program:
 
 def release(turn: Turn) -> Program:
     """Unlock or resign, and return whether the client still had its turn. If not, nothing happens."""
-    return _if_turn_lasts(turn, etcd.DeleteRange(turn.key))
+    return (yield from _if_turn_lasts(turn, etcd.DeleteRange(turn.key)))
 
 
 def proclaim(turn: Turn, value: str | bytes) -> Program:
     """Change the leader's value, and return whether the client still leads."""
-    return _if_turn_lasts(turn, etcd.Put(turn.key, etcd.as_bytes(value), ignore_lease=True))
+    return (yield from _if_turn_lasts(turn, etcd.Put(turn.key, etcd.as_bytes(value), ignore_lease=True)))
 
 
 def _if_turn_lasts(turn: Turn, request: etcd.Operation) -> Program:

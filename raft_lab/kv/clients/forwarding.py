@@ -7,11 +7,14 @@ The simulator has no messages for forwarding. The client asks the leader directl
 leader and can reach it.
 """
 
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from raft_lab.kv.clients.call import Call, Caller, Outcome, Patience, Unknown
+from raft_lab.kv.clients.members import members_of
 from raft_lab.kv.protocol.errors import NO_LEADER
 from raft_lab.kv.protocol.requests import LeaseKeepAlive, Range, Request, Txn, only_reads
+from raft_lab.kv.rebuilding import is_rebuilt
 from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Action, Propose, Read
 from raft_lab.sim.traits import ServerTraits
@@ -51,6 +54,12 @@ class ForwardingCaller(Caller):
     def start_over(self, session: str) -> None:
         super().start_over(session)
         self._forget_call()
+
+    def begin_with(self, members: Sequence[str]) -> None:
+        """Do nothing: this client keeps its one member."""
+
+    def follow(self, members: Sequence[str]) -> None:
+        """Do nothing: this client keeps its one member."""
 
     def ask(self, request: Request, now_us: int) -> Call:
         self._forget_call()
@@ -165,7 +174,8 @@ class ForwardingCaller(Caller):
     def _server_for_local_read(self, world: World) -> str | None:
         if self.member:
             return self.member
-        return next((name for name in world.servers if name not in world.crashed), None)
+        running = (name for name in members_of(world) if name in world.servers and name not in world.crashed)
+        return next((name for name in running if is_rebuilt(world.servers[name])), None)
 
 
 def _applied_entry(world: World, server: str, index: int) -> _EntryId:

@@ -13,19 +13,15 @@ When the cluster goes back in time, programs start again, and receive the same r
 depend on anything else, such as random numbers. If they print something, it is printed again.
 """
 
-import gc
-import inspect
 from collections.abc import Callable, Generator
 from dataclasses import dataclass
-from functools import partial
-from types import FunctionType
 from typing import Any, TypeAlias
 
 from raft_lab.base.values import Value
 from raft_lab.kv.clients.call import Call, Caller
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.requests import Request, WatchCreate
-from raft_lab.sim import Action, ActionRefused, Step
+from raft_lab.sim import Action, Step
 
 
 class Pause(Value):
@@ -49,9 +45,6 @@ Instruction: TypeAlias = Request | Pause | Until | WatchCreate | Watch
 
 Program: TypeAlias = Generator[Any, Any, Any]
 """A generator that yields instructions, receives their outcomes, and returns a result."""
-
-Starter: TypeAlias = Instruction | Callable[[], Program]
-"""What the tape records to start a program again: its only instruction, or a function that returns the program."""
 
 NOBODY = Caller("", [""])
 """The client of programs that only wait, and never send a request."""
@@ -88,6 +81,8 @@ class TimedCall:
 class Process:
     """A program that runs on behalf of a client. `Clients.start` returns one.
 
+    It describes the cluster's present step. If the cluster goes back to before its end, it is no longer `done`.
+
     Attributes:
         caller: the client that sends the program's requests.
         program: the program.
@@ -116,6 +111,7 @@ class Process:
         self.watch: Watch | None = None
         self.wakes_us: int | None = None
         self.woken_at: Step | None = None
+        self._library_program = ""  # its name, if the program is one of those behind leases, locks and elections
         self._pause_us = 0  # the length of its last pause, for `wakes_by`
 
     @property
@@ -150,59 +146,3 @@ class Process:
         if self.asked is not None:
             return f"<{self.name}: {self.asked.call.request}>"
         return f"<{self.name}: waits>"
-
-
-def starter(program: Program) -> Starter:
-    """Return what is needed to start a program again after going back in time. `program_from` does the opposite.
-
-    A generator cannot be copied. But until it first runs, it is only a function and its arguments, and these can be
-    taken from it.
-    """
-    generator: Any = program  # the type `Generator` does not declare what `inspect` needs
-    function = _function_of(program)
-    if function is None or inspect.getgeneratorstate(generator) != inspect.GEN_CREATED:
-        return partial(_run_only_once, _SingleUse(program))  # the call that created it cannot be repeated
-    arguments = dict(inspect.getgeneratorlocals(generator))
-    if function is one_request:
-        request: Instruction = arguments["request"]
-        return request  # unlike a function, a request can be shown in the lab and saved in a file
-    return _bind(function, arguments)
-
-
-def program_from(start: Starter) -> Program:
-    """Return a new program from what `starter` has returned."""
-    return start() if callable(start) else one_request(start)
-
-
-def _function_of(program: Program) -> FunctionType | None:
-    """Return the function that created a generator. Only the garbage collector can reveal it."""
-    return next((part for part in gc.get_referents(program) if isinstance(part, FunctionType)), None)
-
-
-def _bind(function: FunctionType, arguments: dict[str, Any]) -> Callable[[], Program]:
-    """Return a function that repeats a call. `arguments` has the value of each parameter, by its name."""
-    parameters = inspect.getargs(function.__code__)
-    positional_count = function.__code__.co_argcount
-    positional = [arguments[name] for name in parameters.args[:positional_count]]
-    keywords = {name: arguments[name] for name in parameters.args[positional_count:]}
-    if parameters.varargs:
-        positional += arguments[parameters.varargs]
-    if parameters.varkw:
-        keywords |= arguments[parameters.varkw]
-    return partial(function, *positional, **keywords)
-
-
-@dataclass(eq=False)
-class _SingleUse:
-    """A program that cannot be started again, usually because it had already begun to run."""
-
-    program: Program
-    was_started: bool = False
-
-
-def _run_only_once(single_use: _SingleUse) -> Program:
-    """Run the program the first time, and fail every later time."""
-    if single_use.was_started:
-        raise ActionRefused("this program was running already when it became a client, so it cannot go back in time")
-    single_use.was_started = True
-    return (yield from single_use.program)

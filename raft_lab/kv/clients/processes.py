@@ -1,18 +1,24 @@
 """The running programs of all clients, and everything that they wait for."""
 
+import sys
+import traceback
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.interrupts import DelayedInterrupts
 from raft_lab.kv.clients.call import Unknown
+from raft_lab.kv.clients.members import members_of
 from raft_lab.kv.clients.process import NOBODY, Instruction, Pause, Process, TimedCall, Until, call_at
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.sim import ActionRefused, Step
 from raft_lab.sim.actions import Action, Crash, Propose, Read
-from raft_lab.sim.world import Transition
+from raft_lab.sim.earlier_rules import follows_earlier_rules
+from raft_lab.sim.world import Transition, World
 
 
 class NextTurn(NamedTuple):
@@ -30,7 +36,7 @@ class NextTurn(NamedTuple):
 class Processes:
     """The programs of all clients, as they are after a step of the cluster.
 
-    This class only reacts to the steps that it hears. Its subclass `Clients` connects it to a cluster.
+    This class only reacts to the steps that it hears. Its subclass `Replaying` connects it to a cluster.
 
     Attributes:
         heard: the last step that the clients know of.
@@ -44,12 +50,22 @@ class Processes:
 
     def __init__(self) -> None:
         self.sent: dict[int, TimedCall] = {}
+        self.processes: list[Process] = []
+        self._running: Process | None = None  # the process whose program is running at this moment
+        self._mistake: BaseException | None = None  # the first error in a program that the user has not seen yet
+        self._interrupts = DelayedInterrupts()
 
     def start_over(self, heard: Step) -> None:
         """Forget all processes, watches and calls, and begin after the step `heard`."""
+        for process in list(self.processes):
+            with suppress(Exception):  # otherwise its `finally` blocks would run at any later time, in the new run
+                self._close(process)
         self.heard = heard
-        self.processes: list[Process] = []
+        self.processes = []
+        self._running = None
         self.watches: list[Watch] = []
+        self._open_watches: list[Watch] = []
+        self._steps_before_requests: set[int] = set()  # after these steps, a client sends something at the same time
         self.asked: list[TimedCall] = []
         self.others: list[Step] = []
 
@@ -66,12 +82,20 @@ class Processes:
 
     def end(self, process: Process, error: Exception | None = None, result: Any = None) -> None:
         """End a process with this error or result. This is not recorded on the tape."""
-        process.program.close()
+        self._close(process)
         process.error = error
         process.result = result
         process.done = True
         if process in self.processes:
             self.processes.remove(process)
+
+    def _close(self, process: Process) -> None:
+        """Let a program run its `finally` blocks."""
+        outer, self._running = self._running, process
+        try:
+            process.program.close()
+        finally:
+            self._running = outer
 
     def at(self, us: int, function: Callable[[], object]) -> None:
         """Call a function when the cluster's clock shows `us` microseconds."""
@@ -80,28 +104,32 @@ class Processes:
     def add_watch(self, request: WatchCreate, server: str | None = None, watch: Watch | None = None) -> Watch:
         """Start a watch for `request` at `server`, or restart `watch`. By default, the members take turns."""
         world = self.heard.world
+        members = members_of(world)
+        # The number of calls so far varies from watch to watch, but is the same whenever a run is repeated.
+        first_server = server or members[len(self.asked) % len(members)]
         if watch is None:
-            servers = tuple(world.servers)
-            # The number of calls so far varies from watch to watch, but is the same whenever a run is repeated.
-            first_server = server or servers[len(self.asked) % len(servers)]
-            watch = Watch(request, servers, world, first_server)
+            watch = Watch(request, members, world, first_server)
         else:
-            watch.rewind(world)
+            watch._restart(members, world, first_server)
         self.watches.append(watch)
+        self._open_watches.append(watch)
         return watch
 
     def hear(self, step: Step) -> None:
         """Let the clients learn what happened in a step, and do what is due then."""
         action, done = step.action, step.transition
         assert action is not None
+        world_before = self.heard.world
         self.heard = step
         if isinstance(action, Propose | Read):
             self._note_request(step, action)
         if done.answers or isinstance(action, Crash):
             self._pass_on_answers(action, done)
-        if self.watches:
-            self._update_watches(action, done)
-        self.act_now()
+        if self._open_watches:
+            self._update_watches(action, world_before, done.world)
+        turn = self.act_now()
+        if turn is not None and turn.request is not None:
+            self._steps_before_requests.add(step.id)
 
     def _note_request(self, step: Step, action: Propose | Read) -> None:
         """Note which program has sent the request of this step, if any."""
@@ -121,6 +149,8 @@ class Processes:
             if process.caller.session == session:
                 why = "this program asks for something else when it runs again, so it cannot go back in time"
                 self.end(process, ActionRefused(why))
+                if process.asked is not None and not process.asked.call.accepted:  # no server has got this call
+                    self.asked.remove(process.asked)
                 return
 
     def _pass_on_answers(self, action: Action, done: Transition) -> None:
@@ -129,10 +159,14 @@ class Processes:
                 process.caller.hear(action, done, self.now_us)
                 self._resume_if_call_has_ended(process)
 
-    def _update_watches(self, action: Action, done: Transition) -> None:
-        for watch in self.watches:
-            if watch.server is None or watch.server == action.actor:
-                watch.look(done.world)
+    def _update_watches(self, action: Action, before: World, world: World) -> None:
+        has_new_members = _have_members_changed(before, world)
+        self._open_watches = [watch for watch in self._open_watches if not watch.ended]
+        for watch in self._open_watches:
+            if has_new_members:
+                watch.servers = members_of(world)
+            if has_new_members or watch.server is None or watch.server == action.actor:
+                watch.look(world)
         watching = [process for process in self.processes if process.watch is not None]
         for process in watching:
             self._resume_if_watch_has_news(process)
@@ -172,7 +206,10 @@ class Processes:
             process.wakes_us = None
             self._resume(process, None)
         else:  # this may replace an earlier choice, if that server has just crashed
-            process.sends = process.caller.send(self.heard.world, self.now_us)
+            world = self.heard.world
+            if not follows_earlier_rules(world.behaviour):
+                process.caller.follow(members_of(world))
+            process.sends = process.caller.send(world, self.now_us)
             self._resume_if_call_has_ended(process)
 
     def _resume_if_call_has_ended(self, process: Process) -> None:
@@ -196,14 +233,31 @@ class Processes:
         if isinstance(outcome, EtcdError):
             outcome = replace(outcome)  # a copy: all servers share the original, and raising attaches stack frames
         program = process.program
+        outer, self._running = self._running, process
         try:
             instruction = program.throw(outcome) if isinstance(outcome, Exception) else program.send(outcome)
         except StopIteration as end:
             self.end(process, result=end.value)
         except RaftLabError as error:
             self.end(process, error)
+        except Exception as error:  # the other clients must still hear this step, so it is raised afterwards
+            self.end(process, error)
+            self._mistake = self._mistake or error
+        except KeyboardInterrupt as interrupt:
+            if not (self._interrupts.is_stuck and _has_hit_users_program(interrupt)):
+                raise
+            self.end(process, ActionRefused("this program was interrupted, after it had not yielded for a long time"))
+            self._mistake = interrupt
         else:
             self._begin_waiting(process, instruction)
+        finally:
+            self._running = outer
+
+    def _raise_mistake(self) -> None:
+        """Raise the error with which a program has failed, if the user has not seen it yet."""
+        mistake, self._mistake = self._mistake, None
+        if mistake is not None:
+            raise mistake
 
     def _begin_waiting(self, process: Process, instruction: Instruction) -> None:
         match instruction:
@@ -220,3 +274,15 @@ class Processes:
                 call = process.caller.ask(instruction, self.now_us)
                 process.asked = TimedCall(process.name, call, called=self.heard.id)
                 self.asked.append(process.asked)
+
+
+def _have_members_changed(before: World, after: World) -> bool:
+    has_new_commits = after.ghosts.committed is not before.ghosts.committed
+    return has_new_commits and members_of(after) != members_of(before)
+
+
+def _has_hit_users_program(interrupt: KeyboardInterrupt) -> bool:
+    """Return whether an interrupt came from a user's code. Our own programs only seem stuck, on a busy machine."""
+    frames = (frame for frame, _ in traceback.walk_tb(interrupt.__traceback__))
+    packages = {str(frame.f_globals.get("__name__")).partition(".")[0] for frame in frames}
+    return bool(packages - {"raft_lab", *sys.stdlib_module_names})

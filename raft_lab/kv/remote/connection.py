@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.process import Pause, Program
+from raft_lab.kv.clients.starters import LibraryCall, Turns, program_from, starter
 from raft_lab.kv.connection import DOWN, status_without_answer
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError
@@ -60,6 +61,7 @@ class RemoteConnection:
         self.credentials = credentials
         self.token: tuple[tuple[str, str], ...] = ()
         self.closed = False
+        self.turns: Turns = {}
         self._stop_signals: list[threading.Event] = []  # one for each background program
         self._latest_failure = ""  # why a member did not report its status
 
@@ -204,6 +206,8 @@ class RemoteConnection:
     def run(self, program: Program, stopped: threading.Event | None = None) -> Any:
         """Run a program to its end and return its result. If `stopped` is set earlier, return None."""
         stopped = stopped or threading.Event()
+        if isinstance(start := starter(program), LibraryCall):
+            program = program_from(start, self.turns)
         outcome: Any = None
         try:
             while not stopped.is_set():
@@ -230,8 +234,10 @@ class RemoteConnection:
         except (EtcdError, Unknown) as error:
             return error
 
-    def begin(self, program: Program) -> threading.Event:
-        """Start a program in a thread, and return a handle for `stop`."""
+    def begin(self, program: Program, earlier: threading.Event | None = None) -> threading.Event:
+        """Start a program in a thread, unless the `earlier` one has not been stopped. Return a handle for `stop`."""
+        if earlier is not None and not earlier.is_set():
+            return earlier
         stopped = threading.Event()
         self._stop_signals.append(stopped)
         threading.Thread(target=self._run_in_background, args=(program, stopped), daemon=True).start()

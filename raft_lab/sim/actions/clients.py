@@ -20,8 +20,12 @@ class Arguments(Value):
     by_name: Any = field(default=FrozenMap(), metadata=values.LATER)
 
     def __str__(self) -> str:
-        keywords = [f"{name}={value!r}" for name, value in self.by_name.items()]
-        return ", ".join([*map(repr, self.by_place), *keywords])
+        keywords = [f"{name}={_as_code(value)}" for name, value in self.by_name.items()]
+        return ", ".join([*map(_as_code, self.by_place), *keywords])
+
+
+def _as_code(value: object) -> str:
+    return value.__name__ if isinstance(value, type) else repr(value)
 
 
 class Instruct(Action):

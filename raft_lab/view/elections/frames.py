@@ -50,7 +50,7 @@ class ElectionRecording:
 
     def start_over(self) -> None:
         """Forget what was sent, so that the next news contains everything."""
-        self._timeline = self.electors.timeline  # the electors get a new one when the cluster goes elsewhere
+        self._views = self.electors.views  # the electors get a new list when the cluster goes elsewhere
         self._replaces_all = True
         self._sent: dict[str, list[Json]] = {"spans": [], "marks": [], "versions": []}
         self._sent_intervals: set[tuple[str, str, int]] = set()
@@ -67,7 +67,7 @@ class ElectionRecording:
 
         If the cluster has gone to another time or branch, return everything, with "replaces" set to true.
         """
-        if self.electors.timeline is not self._timeline:
+        if self.electors.views is not self._views:
             self.start_over()
         now = self.electors.cluster.now
         new_steps = list(steps_since(now, self._servers.tip))

@@ -186,6 +186,7 @@ def test_an_instruction_to_a_client_or_to_pods_is_told_as_what_it_is():
         ("advance", (), CLUSTER.asks_to_advance(client="ada").text),
         ("stop", (), CLUSTER.asks_to_stop(client="ada").text),
         ("watch", ("watch x",), CLUSTER.asks_to_watch(request="watch x").text),
+        ("cancel", (1,), CLUSTER.cancels_watch().text),
         ("elect", (), CLUSTER.asks_to_elect().text),
         ("stop", ("pod-a",), CLUSTER.acts_on_pods(call="stop('pod-a')").text),
         ("kill", ("pod-a",), CLUSTER.acts_on_pods(call="kill('pod-a')").text),

@@ -12,6 +12,7 @@ _INSTRUCTIONS = {  # the fact for each thing that a user can ask of a client. Ev
     "advance": "asks_to_advance",
     "stop": "asks_to_stop",
     "watch": "asks_to_watch",
+    "cancel": "cancels_watch",
     "elect": "asks_to_elect",
 }
 

@@ -83,7 +83,7 @@ class _RunBuilder:
         empty_log = Log(Snapshot(Configuration(members or frozenset(servers))))
         states = {name: State(name, 0, None, empty_log) for name in servers}
         world = World(FrozenMap(states), Ghosts(empty_log), behaviour=behaviour_of(lines, servers, members, size))
-        self.cluster = Cluster.at(world, origin="run = replay(…)  # these states were recorded")
+        self.cluster = Cluster.at(world, origin="run = replay(...)  # these states were recorded")
         self.judge = Judge(ballots, servers, knows_size=size > 0)
 
         self._begin_us = lines[0].sort_time_us
