@@ -8,7 +8,7 @@ from raft_lab.kv.on_a_page import EtcdOnAPage
 from raft_lab.kv.protocol import errors, requests as etcd
 from raft_lab.kv.protocol.errors import EtcdError
 from raft_lab.kv.protocol.etcdctl import parse_request
-from raft_lab.kv.rebuilding import as_rebuilt, begin_rebuilding, continue_rebuilding, is_rebuilt as is_rebuilt
+from raft_lab.kv.rebuilding import as_rebuilt, begin_rebuilding, continue_rebuilding, is_rebuilt
 from raft_lab.kv.store import leases
 from raft_lab.kv.store.encoding import request_size
 from raft_lab.kv.store.store import Contents, Store, compact, store_of
@@ -17,7 +17,6 @@ from raft_lab.kv.vocabulary import EtcdVocabulary
 from raft_lab.raft import Command, Entry, Leader, Log, Outcome, Rejected, Server, State
 from raft_lab.raft.state import ReadRequest
 from raft_lab.raft.vocabulary import Vocabulary
-from raft_lab.sim.earlier_rules import follows_earlier_rules as follows_earlier_rules
 from raft_lab.sim.saved import values
 
 MAX_REQUEST_BYTES = 3 * 2**19

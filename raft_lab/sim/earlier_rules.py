@@ -38,6 +38,6 @@ def with_rules_of(previous: object, server: Any) -> Any:
 
 
 @functools.cache
-def _marked(server: type[Server]) -> type[Server]:
+def _marked(server: Any) -> type[Server]:
     attributes = {_MARK: True, "switched_from": base(server)}  # so that it is named and saved as `server` is
     return derived(server.__name__, (server,), attributes, functools.partial(_marked, server))

@@ -14,6 +14,7 @@ from compatibility.releases import RELEASES, release
 from raft_lab import Cluster, History, Model, check_linearizable
 from raft_lab.kube import Electors
 from raft_lab.kv import KVServer, etcd
+from raft_lab.kv.rebuilding import as_rebuilt, is_rebuilt
 from raft_lab.sim.actions import ACTIONS
 from raft_lab.tools.grading.reporting.reports import write_reports
 from raft_lab.tools.grading.results import Result, Results
@@ -103,6 +104,9 @@ def test_a_data_folder_has_the_same_logs_and_members(tmp_path: Path) -> None:
     shutil.copytree(SAVED / "data", tmp_path, dirs_exist_ok=True)
     with Journal(tmp_path) as journal:
         world = journal.open(Cluster(3, server=KVServer)).world
+    assert not any(map(is_rebuilt, world.servers.values()))
+    for state in world.servers.values():  # the folder does not contain that note
+        world = world.with_state(as_rebuilt(state))
     assert list(stored(world)) == (SAVED / "data" / "facts.txt").read_text(encoding="utf-8").splitlines()
     assert journal.peers == {"S1": ("http://127.0.0.1:2380",)}
 

@@ -109,6 +109,18 @@ class Load:
                 lease = request.id if isinstance(request, LeaseGrant) and response.ttl else lease
             yield Pause(1 + self.slowness**2 * self.draw(who, 12_000))
 
+    def with_a_reader(self) -> Load:
+        """Add a client that only reads. No unanswered write drives it away from a leader that is cut off."""
+
+        def read() -> Program:
+            for _ in range(100):
+                with contextlib.suppress(EtcdError, Unknown):
+                    yield Range(KEYS[0])
+                yield Pause(20_000)
+
+        self.programs.append(self.clients.start(read()))
+        return self
+
     def compactor(self) -> Program:
         """Forgets what every watcher has been told."""
         for _ in range(4):

@@ -37,8 +37,11 @@ def test_under_load_and_faults_every_promise_is_kept(seeds: range) -> None:
     assert {seed: text for seed, text in verdicts.items() if text} == {}
 
 
-@pytest.mark.parametrize(("rule", "known_seed"), [("session de-duplication", 1), ("read-index round", 7)])
+@pytest.mark.parametrize(("rule", "known_seed"), [("session de-duplication", 1), ("read-index round", 1)])
 def test_the_same_runs_show_it_when_a_promise_is_not_kept(rule: str, known_seed: int) -> None:
-    verdicts = (verdict(Load(seed, without=(rule,)).go()) for seed in (known_seed, *range(12)))
+    loads = (Load(seed, without=(rule,)) for seed in (known_seed, *range(12)))
+    if rule == "read-index round":
+        loads = (load.with_a_reader() for load in loads)
+    verdicts = (verdict(load.go()) for load in loads)
 
     assert any("Not linearizable" in text for text in verdicts)

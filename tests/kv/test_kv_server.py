@@ -59,5 +59,7 @@ def test_during_a_leadership_transfer_the_proposal_is_left_to_the_next_leader():
     assert expirations(cluster) == []
 
     cluster.run_until(lambda cluster: cluster.leader == "S2")
-    cluster.heartbeat("S2")  # its no-op is not applied yet
+    cluster.run(2900)  # the leases have started again
+    assert expirations(cluster, "S2") == []
+    cluster.run(700)
     assert [term for term, _ in expirations(cluster, "S2")] == [2]

@@ -75,7 +75,7 @@ def test_a_heartbeat_gets_a_warning_if_it_is_below_a_millisecond_and_a_tenth_of_
         (100, 999, False),
     ]:
         timing = Timing(heartbeat_us=heartbeat_us, latency_us=(latency_us, 10**6))
-        assert warns(arguments.check_timing, timing, ["S1"]) == is_suspicious, timing
+        assert warns(arguments.check_timing, timing) == is_suspicious, timing
 
 
 def test_a_region_for_a_server_that_does_not_exist_gets_a_warning():

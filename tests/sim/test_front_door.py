@@ -97,7 +97,8 @@ def test_the_time_is_in_milliseconds_and_goes_back_with_the_run():
 )
 def test_timeouts_in_milliseconds_are_the_same_setting_and_can_be_shared(in_ms, in_us):
     assert Timing(**in_ms) == Timing(**in_us)
-    assert Cluster.from_share(Cluster(3, timing=Timing(**in_ms)).share()).schedule.timing == Timing(**in_us)
+    cluster = Cluster(3, timing=Timing(**in_ms), rules=["slow disk"])
+    assert Cluster.from_share(cluster.share()).schedule.timing == Timing(**in_us)
 
 
 @pytest.mark.parametrize(

@@ -36,7 +36,7 @@ JUST_ALLOWED_AND_TOO_MUCH = {
     "the clock": (f"3;stall:{HOUR_US}", f"3;stall:{HOUR_US + 1}", "lasts more than 1 hours"),
     "a heartbeat": (f"3;heartbeat_us={HOUR_US}", f"3;heartbeat_us={HOUR_US + 1}", "longer than 1 hours"),
     **{
-        name: (f"3;{name}=1-{HOUR_US}", f"3;{name}=1-{HOUR_US + 1}", "longer than 1 hours")
+        name: (f"3;rules=slow+disk;{name}=1-{HOUR_US}", f"3;{name}=1-{HOUR_US + 1}", "longer than 1 hours")
         for name in ("election_timeout_us", "latency_us", "disk_us", "answer_us")
     },
     "a slow clock": ("3;speeds=S1:2,S2:0.001", "3;speeds=S1:2,S2:0.0009", "a speed below 0.001"),
