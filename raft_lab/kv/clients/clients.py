@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 
 __all__ = ["Clients", "Pause", "Process", "Program", "clients_of"]
 
+_UNCHANGED = Patience()  # only `is` tells this default from an equal argument
+
 
 class Clients(Replaying):
     """All clients of a cluster of `KVServer`s. With it, several programs can run at the same time.
@@ -62,7 +64,7 @@ class Clients(Replaying):
 
     patience: Patience = USUAL
 
-    def __new__(cls, cluster: Cluster, patience: Patience | None = None) -> "Clients":  # noqa: ARG004 - __init__ uses it
+    def __new__(cls, cluster: Cluster, patience: Patience = _UNCHANGED) -> "Clients":  # noqa: ARG004 - __init__ uses it
         if isinstance(cluster.clients, Clients):
             return cluster.clients
         if may_change_terms(cluster.world.behaviour):
@@ -72,8 +74,8 @@ class Clients(Replaying):
             )
         return super().__new__(cls)
 
-    def __init__(self, cluster: Cluster, patience: Patience | None = None) -> None:
-        if patience is not None:
+    def __init__(self, cluster: Cluster, patience: Patience = _UNCHANGED) -> None:
+        if patience is not _UNCHANGED:
             self.patience = patience
         if cluster.clients is self:  # `__new__` has returned the existing object
             return

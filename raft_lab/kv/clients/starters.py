@@ -91,11 +91,17 @@ def starter(program: Program) -> Starter:
 def program_from(start: Starter, turns: Turns) -> Program:
     """Return a new program from what `starter` has returned. It keeps its client's `turns` up to date."""
     if isinstance(start, LibraryCall):
-        return _noting_turns(start, start(), turns)
+        return _run_library_call(start, start(), turns)
     return start() if callable(start) else one_request(start)
 
 
-def _noting_turns(call: LibraryCall, program: Program, turns: Turns) -> Program:
+def noting_turns(program: Program, turns: Turns) -> Program:
+    """Return a program that also keeps its client's `turns` up to date. This is for connections without a tape."""
+    start = starter(program)
+    return program_from(start, turns) if isinstance(start, LibraryCall) else program
+
+
+def _run_library_call(call: LibraryCall, program: Program, turns: Turns) -> Program:
     if call.name == "release":  # the client gives up its turn even if no answer comes
         [turn] = call.arguments
         turns.pop(turn.key, None)

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.clients.call import Unknown
 from raft_lab.kv.clients.process import Pause, Program
-from raft_lab.kv.clients.starters import LibraryCall, Turns, program_from, starter
+from raft_lab.kv.clients.starters import Turns, noting_turns
 from raft_lab.kv.connection import DOWN, status_without_answer
 from raft_lab.kv.protocol import wire
 from raft_lab.kv.protocol.errors import EtcdError
@@ -206,8 +206,7 @@ class RemoteConnection:
     def run(self, program: Program, stopped: threading.Event | None = None) -> Any:
         """Run a program to its end and return its result. If `stopped` is set earlier, return None."""
         stopped = stopped or threading.Event()
-        if isinstance(start := starter(program), LibraryCall):
-            program = program_from(start, self.turns)
+        program = noting_turns(program, self.turns)
         outcome: Any = None
         try:
             while not stopped.is_set():

@@ -183,11 +183,18 @@ class Clock(Simulation):
             others for their votes.
         """
         count = step_count(count)
+        if count == 1:  # the usual case needs no progress bar, and is one change anyway
+            return self._step_once()
         with self.as_one_change():
             self._check_limit(count)
             for _ in with_progress(range(count), count):
-                if not self._go_on():
-                    raise ActionRefused(self._why_nothing_happens())
+                self._step_once()
+            return self.now
+
+    def _step_once(self) -> Step:
+        with self.lock:
+            if not self._go_on():
+                raise ActionRefused(self._why_nothing_happens())
             return self.now
 
     def _why_nothing_happens(self) -> str:

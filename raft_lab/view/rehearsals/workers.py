@@ -12,6 +12,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.kv import KV, EtcdError
 from raft_lab.kv.clients.process import Program
+from raft_lab.kv.clients.starters import Turns, noting_turns
 from raft_lab.kv.server import REQUESTS
 
 MAX_CALLS = 20  # of one worker, including its waits
@@ -86,6 +87,8 @@ class _Replay:
     def __init__(self, answers: Sequence[object]) -> None:
         self.stopped_at: NextCall | None = None
         self.renews = False
+        self.turns: Turns = {}
+        self._renewals: set[Program] = set()
         self._answers = list(answers)
         self._has_waited = False
         self._calls = 0
@@ -104,6 +107,7 @@ class _Replay:
         return answer
 
     def run(self, program: Program) -> Any:
+        program = noting_turns(program, self.turns)
         response = None
         while True:
             try:
@@ -118,12 +122,17 @@ class _Replay:
         self._count_call()
         self._has_waited = True
 
-    def begin(self, renewals: Program) -> Program:
+    def begin(self, renewals: Program, earlier: Program | None = None) -> Program:
+        if earlier is not None and earlier in self._renewals:
+            return earlier
+        self._renewals.add(renewals)
         self.renews = True
         return renewals
 
-    def stop(self, _renewals: Program) -> None:
-        self.renews = False
+    def stop(self, renewals: Program) -> None:
+        if renewals in self._renewals:
+            self._renewals.remove(renewals)
+            self.renews = False
 
     def watch(self, *_: object) -> NoReturn:
         raise RaftLabError("The box office has no watches, which store.lock needs too. Ask again after store.wait(1).")
