@@ -244,7 +244,7 @@ class KV:
             >>> print(store.put("color", "red", prev_kv=True).prev_kv)
             color = blue
         """
-        lease_id = lease.id if isinstance(lease, LeaseHandle) else lease
+        lease_id = lease._checked_id() if isinstance(lease, LeaseHandle) else lease
         request = etcd.Put(etcd.as_bytes(key), etcd.as_bytes(value), lease_id, prev_kv, ignore_value, ignore_lease)
         return cast(etcd.PutResponse, self.ask(request))
 
@@ -485,6 +485,7 @@ class KV:
             ...     print(turn.revision)
             2
         """
+        etcd.as_bytes(name)  # raises an error unless it is text or bytes
         _check_lease(lease, ttl)
         if lease:
             lock = Lock(name, partial(self._hold_lock, name, lease))
@@ -508,9 +509,9 @@ class KV:
 
     @contextmanager
     def _hold_lock_with_new_lease(self, name: str | bytes, ttl: int) -> Iterator[concurrency.Turn]:
-        lease = self.lease(ttl).keep_alive()
+        lease = self.lease(ttl)
         try:
-            with self._hold_lock(name, lease) as turn:
+            with self._hold_lock(name, lease.keep_alive()) as turn:
                 yield turn
         finally:
             lease.let_go()  # so that the lock becomes free even if no server answers now
@@ -534,6 +535,7 @@ class KV:
             >>> election.campaign("alice").revision
             2
         """
+        etcd.as_bytes(name)  # raises an error unless it is text or bytes
         _check_lease(lease, ttl)
         return Election(self, name, lease or self.lease(ttl).keep_alive())
 

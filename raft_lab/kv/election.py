@@ -10,7 +10,7 @@ from raft_lab.base.guesses import guides_guesses
 from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.concurrency import Turn
 from raft_lab.kv.lease_handle import LeaseHandle
-from raft_lab.kv.protocol.requests import DeleteRange, as_bytes
+from raft_lab.kv.protocol.requests import as_bytes
 from raft_lab.kv.protocol.responses import KeyValue
 
 if TYPE_CHECKING:
@@ -52,7 +52,7 @@ class Election:
     @property
     def turn(self) -> Turn | None:
         """The proof that this client has won; None before it has won, and after it has resigned."""
-        return self._store.connection.turns.get(self._key)
+        return None if self.lease._has_lost_its_id() else self._store.connection.turns.get(self._key)
 
     @turn.setter
     def turn(self, turn: Turn | None) -> None:
@@ -94,7 +94,8 @@ class Election:
         turn = self.turn
         if turn is None:
             # An interrupted campaign may have left its key in the queue, if no server answered then.
-            self._store.ask(_leave_queue(self.name, self.lease))
+            if not self.lease._has_lost_its_id():
+                self._store.run(concurrency.leave(self._key))
             return False
         return bool(self._store.run(concurrency.release(turn)))
 
@@ -114,15 +115,11 @@ def wait_for_turn(store: KV, name: str | bytes, lease: LeaseHandle, value: str |
     If the wait is interrupted, leave the queue, as etcd's own client does. Otherwise the lease would keep the place,
     and no client behind it would ever get a turn.
     """
-    leave = _leave_queue(name, lease)
+    key = concurrency.key_of(name, lease._checked_id())
     value = as_bytes(value)  # a wrong type is refused before anything has happened
     try:
         return cast(Turn, store.run(concurrency.acquire(name, lease.id, value)))
     except BaseException:
         with suppress(RaftLabError):
-            store.ask(leave)
+            store.run(concurrency.leave(key))
         raise
-
-
-def _leave_queue(name: str | bytes, lease: LeaseHandle) -> DeleteRange:
-    return DeleteRange(concurrency.key_of(name, lease.id))

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, cast
 
 from raft_lab.base.guesses import guides_guesses
 from raft_lab.kv.clients import concurrency
+from raft_lab.kv.connection import ClusterConnection
 from raft_lab.kv.protocol import requests as etcd
+from raft_lab.kv.protocol.errors import LEASE_NOT_FOUND
 
 if TYPE_CHECKING:
     from raft_lab.kv.client import KV
@@ -48,13 +51,28 @@ class LeaseHandle:
         self.ttl = ttl
         self._store = store
         self._renewal: Any = None  # identifies the program that renews the lease; the connection knows if it runs
+        self._grant = _latest_grant(store, id)
+
+    def _has_lost_its_id(self) -> bool:
+        """Return whether another lease has this id now, because this one has ended or the cluster has gone back.
+
+        A simulated store chooses small ids, and uses them again.
+        """
+        return _latest_grant(self._store, self.id) not in (None, self._grant)
+
+    def _checked_id(self) -> int:
+        """Return the id for a request. If it would name another lease, fail as etcd does for a lease that has ended."""
+        if self._has_lost_its_id():
+            raise replace(LEASE_NOT_FOUND)
+        return self.id
 
     def keep_alive(self) -> LeaseHandle:
         """Renew the lease three times per `ttl` from now on, and return this handle.
 
         The renewals happen whenever time passes, whether this client, another cell or the lab runs the cluster.
         """
-        self._renewal = self._store.connection.begin(concurrency.keep_alive(self.id, self.ttl), self._renewal)
+        if not self._has_lost_its_id():
+            self._renewal = self._store.connection.begin(concurrency.keep_alive(self.id, self.ttl), self._renewal)
         return self
 
     def let_go(self) -> LeaseHandle:
@@ -65,6 +83,8 @@ class LeaseHandle:
 
     def keep_alive_once(self) -> int:
         """Renew the lease now, and return its new duration in seconds, or 0 if it has expired."""
+        if self._has_lost_its_id():
+            return 0
         return int(self._store.ask(etcd.LeaseKeepAlive(self.id)).ttl)
 
     def time_to_live(self, *, keys: bool = False) -> etcd.LeaseTimeToLiveResponse:
@@ -73,7 +93,10 @@ class LeaseHandle:
         Args:
             keys: also return the keys that are attached to the lease.
         """
-        return cast(etcd.LeaseTimeToLiveResponse, self._store.ask(etcd.LeaseTimeToLive(self.id, keys)))
+        response: etcd.LeaseTimeToLiveResponse = self._store.ask(etcd.LeaseTimeToLive(self.id, keys))
+        if self._has_lost_its_id():
+            return etcd.LeaseTimeToLiveResponse(response.revision, self.id, ttl=-1)
+        return response
 
     def revoke(self) -> etcd.LeaseRevokeResponse:
         """End the lease now, and delete its keys.
@@ -82,13 +105,19 @@ class LeaseHandle:
             EtcdError: if the lease has ended already.
         """
         self.let_go()
-        return cast(etcd.LeaseRevokeResponse, self._store.ask(etcd.LeaseRevoke(self.id)))
+        return cast(etcd.LeaseRevokeResponse, self._store.ask(etcd.LeaseRevoke(self._checked_id())))
 
     def __int__(self) -> int:
         return self.id
 
     def __repr__(self) -> str:
         return f"<lease {self.id:x} of {self.ttl} s>"
+
+
+def _latest_grant(store: KV, lease_id: int) -> object:
+    """Return what identifies the latest call for which a simulated store has chosen this id, or None."""
+    connection = store.connection
+    return connection.clients._grants.get(lease_id) if isinstance(connection, ClusterConnection) else None
 
 
 Lease = LeaseHandle

@@ -47,12 +47,17 @@ class Lock(ContextDecorator):
 
     def __getattr__(self, name: str) -> NoReturn:
         """Explain `lock.acquire()` and the like, which other libraries have."""
-        raise AttributeError(f"a lock has no {name!r}. It is taken and released by: with store.lock(name) as turn: …")
+        if not name.startswith("_"):
+            self._needs_reminder = False  # this error is the reminder
+        raise AttributeError(f"a lock has no {name!r}. To take and release it, write: with store.lock(name): …")
 
     def __repr__(self) -> str:
         if self._holdings:
             return f"<lock {self.name!r}: held>"
         return f"<lock {self.name!r}: not held. To take it, write: with store.lock({self.name!r}): …>"
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Lock, (self.name, self._hold), {"_needs_reminder": False}  # no `with` block has entered the copy
 
     def __del__(self) -> None:
         self._remind()

@@ -172,7 +172,10 @@ def _role_advice(other: object) -> str:
     """Explain `role == "leader"` and `role == Leader`, which are never true. Return '' for other comparisons."""
     for role in (Follower, PreCandidate, Candidate, Leader):
         if other is role or (isinstance(other, str) and other.lower() == role.__name__.lower()):
-            return f"A role never equals a name or a class. Write isinstance(….role, {role.__name__}) instead."
+            return (
+                f"A role never equals a name or a class. Write isinstance(….role, {role.__name__}) instead, "
+                f"after `from {__name__} import {role.__name__}`."
+            )
     return ""
 
 

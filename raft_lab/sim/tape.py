@@ -11,6 +11,7 @@ from enum import StrEnum, auto
 from typing import TYPE_CHECKING, Any
 
 from raft_lab.base.errors import FailureKind
+from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.showing import print_lines
 from raft_lab.base.values import Value, is_same
 from raft_lab.raft.log import Entry
@@ -67,6 +68,7 @@ class _WeaklyReferable:
     __slots__ = ("__weakref__",)
 
 
+@guides_guesses(is_in_every_step=True)
 class Step(Value, _WeaklyReferable):
     """One step of a run: an action, and the world that it led to. It prints as a sentence.
 
@@ -164,6 +166,14 @@ class Step(Value, _WeaklyReferable):
     def _repr_pretty_(self, printer: Any, _is_cycle: bool) -> None:
         """Break the line between words. JupyterLab would break it anywhere."""
         print_lines(printer, textwrap.wrap(str(self), _LINE_IN_A_CELL, break_on_hyphens=False))
+
+    if not TYPE_CHECKING:  # type checkers should still reject these operations
+
+        def __float__(self, *_other: object) -> float:
+            """Refuse to be a number. In other simulators, `now` is the time."""
+            raise TypeError("a step is not a number. Its time is step.time_ms, and the present time is cluster.time_ms")
+
+        __add__ = __radd__ = __sub__ = __rsub__ = __truediv__ = __lt__ = __le__ = __gt__ = __ge__ = __float__
 
     def __eq__(self, other: object) -> bool:
         return self is other

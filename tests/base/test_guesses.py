@@ -22,6 +22,7 @@ MADE_BY = {
 }
 OBJECTS = {
     "Cluster": "cluster",
+    "Step": "cluster.now",
     "State": "cluster['S1']",
     "Log": "cluster['S1'].log",
     "Entry": "cluster['S1'].log.entry(1)",
@@ -166,3 +167,9 @@ def test_a_handler_gets_no_advice_about_a_cluster_that_it_cannot_see():
         Cluster(3, server=Guessing).timeout("S1")
 
     assert "cluster[" not in str(raised.value)
+
+
+@pytest.mark.parametrize("guess", ["float(cluster.now)", "cluster.now - cluster.now", "500 < cluster.now"])
+def test_a_step_that_is_taken_for_a_time_names_the_time(guess):
+    with pytest.raises(TypeError, match=r"cluster\.time_ms"):
+        run(guess)

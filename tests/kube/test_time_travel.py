@@ -330,6 +330,13 @@ def test_a_crash_in_a_copy_leaves_the_original_alone(copied) -> None:
     assert (other.leader, electors.leader) == (None, "a")
 
 
+def test_a_pod_is_copied_along_with_its_electors() -> None:
+    electors = steady()
+    other, other_pod = copy.deepcopy((electors, electors.start("a")))
+
+    assert other_pod is other["a"]
+
+
 def test_a_run_that_was_saved_before_its_election_still_has_its_pods(tmp_path: Path) -> None:
     electors = started(steady(), "a", seconds=1)
     electors.cluster.goto(0)

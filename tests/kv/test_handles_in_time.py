@@ -3,6 +3,7 @@
 import copy
 import pickle
 
+import numpy as np
 import pytest
 
 from kv.quiet import QUIET, quiet_cluster
@@ -54,6 +55,19 @@ def test_a_lease_can_be_kept_alive_and_let_go_again_after_going_back(cluster, st
             store.wait(4)
             assert store.get("x").count == keys_left
     assert len(cluster.branches) == 1
+
+
+@pytest.mark.parametrize("end", [lambda cluster: cluster.goto(1), lambda cluster: cluster.run(3000)])
+def test_a_handle_leaves_a_later_lease_with_the_same_id_alone(end, cluster, store):
+    old = store.lease(2)
+    end(cluster)
+    new = store.lease(60)
+
+    assert (old.id, old.time_to_live().ttl, old.keep_alive_once()) == (new.id, -1, 0)
+    for use in (old.revoke, lambda: store.put("x", lease=old)):
+        with pytest.raises(EtcdError, match="lease not found"):
+            use()
+    assert new.time_to_live().ttl == 60
 
 
 def test_a_candidate_has_its_turn_exactly_between_its_victory_and_its_resignation(cluster, store):
@@ -220,6 +234,15 @@ def test_copied_handles_belong_to_a_copy_of_the_cluster(copied, store):
     assert [event.type for event in watch] == ["PUT"]
 
 
+def test_a_copied_process_goes_on_in_the_copy(cluster):
+    process = Clients(cluster).start(concurrency.leader("boss"))
+    other_cluster, other_process = copy.deepcopy((cluster, process))
+
+    other_cluster.run(1)
+
+    assert (other_process.done, process.done) == (True, False)
+
+
 def test_a_write_to_a_copied_store_leaves_the_original_alone(store):
     copy.copy(store).put("x", "1")
 
@@ -240,6 +263,7 @@ def test_a_clients_patience_is_shared_with_its_run(cluster):
 def test_the_code_of_a_run_imports_its_requests(cluster, store):
     with store.lock("door"):
         store.txn(value("x") != "1", Put("x", "2"))
+    cluster.crash(np.str_("S1"))
     variables = {}
 
     exec(f"from raft_lab import Cluster, KVServer, Timing\n{cluster.code()}", variables)
@@ -281,3 +305,34 @@ def test_clients_and_watches_follow_when_all_members_are_replaced():
     assert (watch.server, values_in(watch)) == ("S2", [b"2"])
     with pytest.raises(EtcdError, match="S1, which is not a member"):
         at_s1.get("x")
+
+
+# Programs that do not behave
+
+
+def test_a_write_counts_after_a_program_that_cannot_repeat_its_requests(cluster, store):
+    store.run(Put(key) for key in "xyz")  # after the first time, its keys are used up
+    cluster.back()
+    cluster.forward()
+
+    assert store.put("new").revision == 5
+
+
+def test_a_copy_does_not_raise_an_old_mistake_again(store):
+    def fails_later():
+        yield Put("x", "1")
+        raise ValueError("a mistake")
+
+    with pytest.raises(ValueError, match="a mistake"):
+        store.run(fails_later())
+
+    assert copy.copy(store).get("x").count == 1
+
+
+@pytest.mark.parametrize("slip", [lambda _: None, lambda _: 0.5, lambda store: store.put("x")])
+def test_a_program_that_yields_no_request_is_told_what_to_yield(slip, store):
+    def program():
+        yield slip(store)
+
+    with pytest.raises(TypeError, match=r"yield.*Put"):
+        store.run(program())

@@ -146,3 +146,4 @@ def test_ctrl_c_ends_a_program_that_is_stuck_in_a_loop(monkeypatch):
         store.run(endless())
 
     assert store.put("x", "2").revision == 3
+    store.cluster.back()  # the loop does not run again

@@ -16,7 +16,7 @@ from raft_lab.raft import Server
 from raft_lab.sim import ActionRefused, Cluster, Step
 from raft_lab.sim.actions import Instruct, OnMessage, Propose, Wait
 from raft_lab.sim.cluster.history import step_code
-from raft_lab.sim.cluster.imports import imports_for
+from raft_lab.sim.cluster.imports import imports_for, with_numpy_import
 
 _ONE_SECOND: float = Default(1)
 
@@ -157,11 +157,11 @@ class PodHistory(PodLifecycle):
                 return path[index + 1 :]
         return []
 
-    def code(self, since: Step | None = None) -> str:
+    def code(self, since: Step | int | None = None) -> str:
         """Return Python code that repeats what users did.
 
         Args:
-            since: a step of the cluster, after which the code begins. By default it begins with the election.
+            since: a step of the cluster, or its number. The code begins after it, or by default with the election.
 
         Example:
             >>> from raft_lab.kube import scenarios
@@ -173,7 +173,7 @@ class PodHistory(PodLifecycle):
             electors.pause('pod-a', 30)
             electors.cut('pod-b')
         """
-        steps = self._steps(since)
+        steps = self._steps(since if isinstance(since, Step | None) else self.cluster._step(since))
         instructions = [step.action for step in steps if isinstance(step.action, Instruct)]
         arguments = [(own.how.by_place, own.how.by_name) for own in instructions if own.client == self.name]
         commands = [step.action.op for step in steps if is_chosen(step) and isinstance(step.action, Propose)]
@@ -183,7 +183,7 @@ class PodHistory(PodLifecycle):
                 lines += map(self._action_code, group)
             else:
                 lines += self._time_code(list(group))
-        return "\n".join(lines)
+        return with_numpy_import("\n".join(lines))
 
     def _time_code(self, steps: list[Step]) -> list[str]:
         """Return the calls that let these steps happen. `run` cannot stop between two steps at the same time."""

@@ -16,7 +16,7 @@ from raft_lab.kube.pods.timeline import BELIEVES, CUT, DOWN, PAUSED, WORKS, Time
 from raft_lab.kv.client import KV
 from raft_lab.kv.clients.clients import Clients, clients_of
 from raft_lab.kv.clients.process import NOBODY, Process, Program, Until
-from raft_lab.sim import Cluster
+from raft_lab.sim import ActionRefused, Cluster
 
 T = TypeVar("T")
 
@@ -57,6 +57,12 @@ class PodLifecycle:
     def __reduce__(self) -> tuple[Any, ...]:
         """Copy or pickle only the cluster, whose copy repeats what the pods did."""
         return self._in_cluster, (self.cluster, self.name, self._given), {"kv": self.kv}
+
+    def _pod_in_copy(self, name: str, starts: int) -> Pod:
+        if (name, starts) not in self._handles:
+            raise ActionRefused(f"{name} cannot be copied, because the cluster has gone back to before its start")
+        pod: Pod = self._handles[name, starts]
+        return pod
 
     def __copy__(self) -> Self:
         return copy.deepcopy(self)
@@ -154,6 +160,7 @@ class PodLifecycle:
             on_event=lambda text: self._note(pod, text),
         )
         pod = self._as_handle((name, starts), Pod(name, identity, settings, clock, Context(clock), starts, candidate))
+        pod._found_by = PodLifecycle._pod_in_copy, (self, name, starts)
         if previous:
             pod.cuts = previous.cuts
         self.pods[name] = pod

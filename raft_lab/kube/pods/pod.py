@@ -13,6 +13,7 @@ from raft_lab.kube.election.settings import Settings
 from raft_lab.kube.election.sidecar import Sidecar
 from raft_lab.kube.pods.guarded import Turn
 from raft_lab.kube.pods.timeline import PAUSED
+from raft_lab.kv.clients.copies import FoundInCopies
 from raft_lab.kv.clients.process import Process
 
 EPOCH_US = 1_551_286_800 * SECOND  # the correct wall-clock time at the cluster's time 0: 27 February 2019, 17:00 UTC
@@ -113,7 +114,7 @@ class Call:
 
 @guides_guesses(hidden=("alarm_us", "candidate", "context", "stuck", "threads", "wake", "work"))
 @dataclass(eq=False)
-class Pod:
+class Pod(FoundInCopies):
     """A process that takes part in an election, and works while it leads. A restart creates a new `Pod`.
 
     Attributes:

@@ -182,6 +182,18 @@ class Caller:
     def sent(self, action: Action) -> None:
         """Note that the cluster has performed what `send` returned. Only subclasses need to know."""
 
+    def skip_past(self, action: Propose | Read) -> None:
+        """Never reuse the number of a request that is on the tape, although no program has repeated it.
+
+        The servers would take the next command for a copy of that one, and would not apply it.
+        """
+        if isinstance(action, Read):
+            name, _, number = action.id.rpartition("#")
+            if name == self.name and number.isdecimal():
+                self._read_count = max(self._read_count, int(number))
+        elif action.client == self.session:
+            self._command_count = max(self._command_count, action.seq)
+
     def _action_for(self, call: Call) -> Propose | Read:
         if call.is_read:
             may_be_stale = isinstance(call.request, Range) and call.request.serializable

@@ -38,6 +38,7 @@ class Clients(Replaying):
 
     Raises:
         ActionRefused: the servers run Paxos, or another algorithm that gives old entries new terms.
+        TypeError: `patience` is not a `Patience`.
 
     Attributes:
         cluster: the cluster.
@@ -75,6 +76,8 @@ class Clients(Replaying):
         return super().__new__(cls)
 
     def __init__(self, cluster: Cluster, patience: Patience = _UNCHANGED) -> None:
+        if not isinstance(patience, Patience):
+            raise TypeError(f"patience is a Patience from {Patience.__module__}, not {patience!r:.100}")
         if patience is not _UNCHANGED:
             self.patience = patience
         if cluster.clients is self:  # `__new__` has returned the existing object
@@ -107,7 +110,12 @@ class Clients(Replaying):
         Args:
             name: its name. If that is taken, a number is added. By default, clients are called c1, c2 and so on.
             member: the server that gets all its requests. By default, the client finds the leader itself.
+
+        Raises:
+            TypeError: the name is not text.
         """
+        if not isinstance(name, str):
+            raise TypeError(f"the name of a client is text such as 'alice', not {name!r:.100}")
         if member is not None:
             self.cluster.world.server(member)  # raises an error if there is no such server
         return self._caller_named(self._unused_name(name), member, self.patience)
@@ -130,10 +138,15 @@ class Clients(Replaying):
         Args:
             caller: a client from `caller`. Its previous program is stopped if it has not ended.
             program: a generator that yields requests.
+
+        Raises:
+            TypeError: the client's own program has made this call.
         """
         if not self._belongs_to_user(caller):
             return self.begin(Process(caller, program))
         with self.cluster.as_one_change():
+            if self._running is not None and self._running.caller is caller:
+                raise TypeError('a program cannot call its own store. Let it yield a request: yield Put("x", "1")')
             self._catch_up_or_refuse()
             for unfinished in self._processes_of(caller.name):  # the cluster may have gone back into an earlier call
                 self.stop(unfinished)
@@ -315,7 +328,7 @@ class Clients(Replaying):
         """
         self.catch_up()
         if not process.done and process not in self.processes:
-            raise ActionRefused(f"the cluster has gone back to before {process.name}'s program began: start it again")
+            raise ActionRefused("this program runs on another cluster, or this one has gone back to before its start")
         try:
             self.run_until(lambda: process.done)
         finally:

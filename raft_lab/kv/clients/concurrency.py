@@ -137,6 +137,11 @@ def release(turn: Turn) -> Program:
     return (yield from _if_turn_lasts(turn, etcd.DeleteRange(turn.key)))
 
 
+def leave(key: bytes) -> Program:
+    """Take the client's key out of its queue, whether or not its turn has come."""
+    yield etcd.DeleteRange(key)
+
+
 def proclaim(turn: Turn, value: str | bytes) -> Program:
     """Change the leader's value, and return whether the client still leads."""
     return (yield from _if_turn_lasts(turn, etcd.Put(turn.key, etcd.as_bytes(value), ignore_lease=True)))

@@ -17,8 +17,10 @@ from collections.abc import Callable, Generator
 from dataclasses import dataclass
 from typing import Any, TypeAlias
 
+from raft_lab.base.usage_warnings import warn
 from raft_lab.base.values import Value
 from raft_lab.kv.clients.call import Call, Caller
+from raft_lab.kv.clients.copies import FoundInCopies
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.requests import Request, WatchCreate
 from raft_lab.sim import Action, Step
@@ -32,6 +34,10 @@ class Pause(Value):
     """
 
     us: int
+
+    def __post_init__(self) -> None:
+        if 0 < self.us < 1:
+            warn(f"Pause counts microseconds. For {self.us:g} seconds, write Pause({round(self.us * 1e6):_}).")
 
 
 class Until(Value):
@@ -78,7 +84,7 @@ class TimedCall:
     returned: int | None = None
 
 
-class Process:
+class Process(FoundInCopies):
     """A program that runs on behalf of a client. `Clients.start` returns one.
 
     It describes the cluster's present step. If the cluster goes back to before its end, it is no longer `done`.

@@ -9,16 +9,19 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.interrupts import DelayedInterrupts
-from raft_lab.kv.clients.call import Unknown
+from raft_lab.kv.clients.call import Caller, Unknown
 from raft_lab.kv.clients.members import members_of
 from raft_lab.kv.clients.process import NOBODY, Instruction, Pause, Process, TimedCall, Until, call_at
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.kv.protocol.requests import WatchCreate
+from raft_lab.kv.protocol.requests import LeaseGrant, LeaseGrantResponse, WatchCreate
 from raft_lab.sim import ActionRefused, Step
 from raft_lab.sim.actions import Action, Crash, Propose, Read
 from raft_lab.sim.earlier_rules import follows_earlier_rules
+from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
+
+_WAS_STUCK = "this program was interrupted, after it had not yielded for a long time"
 
 
 class NextTurn(NamedTuple):
@@ -40,6 +43,7 @@ class Processes:
 
     Attributes:
         heard: the last step that the clients know of.
+        callers: the clients that users have created, by name.
         processes: the processes that have not ended.
         watches: all watches.
         asked: every call, in order.
@@ -50,9 +54,11 @@ class Processes:
 
     def __init__(self) -> None:
         self.sent: dict[int, TimedCall] = {}
+        self.callers: dict[str, Caller] = {}
         self.processes: list[Process] = []
         self._running: Process | None = None  # the process whose program is running at this moment
         self._mistake: BaseException | None = None  # the first error in a program that the user has not seen yet
+        self._stuck: set[tuple[Process, int]] = set()  # the programs that had to be interrupted, and at which steps
         self._interrupts = DelayedInterrupts()
 
     def start_over(self, heard: Step) -> None:
@@ -64,6 +70,7 @@ class Processes:
         self.processes = []
         self._running = None
         self.watches: list[Watch] = []
+        self._grants: dict[int, object] = {}  # for each lease id that the store has chosen, which call got it last
         self._open_watches: list[Watch] = []
         self._steps_before_requests: set[int] = set()  # after these steps, a client sends something at the same time
         self.asked: list[TimedCall] = []
@@ -140,6 +147,8 @@ class Processes:
                 process.caller.sent(action)
                 return
         self.others.append(step)
+        for caller in self.callers.values():
+            caller.skip_past(action)
         if isinstance(action, Propose) and action.client:
             self._end_diverged_process(action.client)
 
@@ -220,7 +229,13 @@ class Processes:
         process.sends = None
         if not isinstance(asked.call.outcome, Unknown):
             asked.returned = self.heard.id
+        self._note_grant(asked)
         self._resume(process, asked.call.outcome)
+
+    def _note_grant(self, asked: TimedCall) -> None:
+        match asked.call.request, asked.call.outcome:
+            case LeaseGrant(id=0), LeaseGrantResponse(id=chosen_id):
+                self._grants[chosen_id] = asked.called, asked.client, asked.call.request
 
     def _resume_if_watch_has_news(self, process: Process) -> None:
         assert process.watch is not None
@@ -232,6 +247,9 @@ class Processes:
         """Run a program until it waits for something. Its `yield` returns `outcome`, or raises it if it is an error."""
         if isinstance(outcome, EtcdError):
             outcome = replace(outcome)  # a copy: all servers share the original, and raising attaches stack frames
+        if (process, self.heard.id) in self._stuck:  # it would hang again
+            self.end(process, ActionRefused(_WAS_STUCK))
+            return
         program = process.program
         outer, self._running = self._running, process
         try:
@@ -246,7 +264,8 @@ class Processes:
         except KeyboardInterrupt as interrupt:
             if not (self._interrupts.is_stuck and _has_hit_users_program(interrupt)):
                 raise
-            self.end(process, ActionRefused("this program was interrupted, after it had not yielded for a long time"))
+            self.end(process, ActionRefused(_WAS_STUCK))
+            self._stuck.add((process, self.heard.id))
             self._mistake = interrupt
         else:
             self._begin_waiting(process, instruction)
@@ -262,7 +281,7 @@ class Processes:
     def _begin_waiting(self, process: Process, instruction: Instruction) -> None:
         match instruction:
             case Pause(us):
-                process.sleep(max(us, 1), self.now_us)  # some time must pass, or a loop of pauses would never end
+                process.sleep(max(round(us), 1), self.now_us)  # time must pass, or a loop of pauses would never end
             case Until(us):
                 process.sleep(us - self.now_us, self.now_us)
             case WatchCreate():  # the program gets its watch at once
@@ -270,6 +289,9 @@ class Processes:
             case Watch():
                 process.watch = instruction
                 self._resume_if_watch_has_news(process)
+            case _ if not isinstance(instruction, ServerTraits(self.heard.world.behaviour).command_types):
+                expected = 'a program yields a request such as Put("x", "1"), a Pause(microseconds) or a watch'
+                self._resume(process, TypeError(f"{expected}, not {instruction!r:.100}"))
             case _:  # a request
                 call = process.caller.ask(instruction, self.now_us)
                 process.asked = TimedCall(process.name, call, called=self.heard.id)

@@ -24,9 +24,9 @@ def wait_in_queue(clients: Clients, waiter: Process, name: str | bytes) -> None:
         raise ActionRefused(f"this client has not got its turn for {name!r}: {error}") from None
     if waiter.watch is not None and not waiter.done:
         raise ActionRefused(
-            f"this client cannot get its turn for {name!r}. The key {shown(waiter.watch.request.key)} is before it in "
-            "the queue, and that key's lease is kept alive. First let its owner leave its `with` block, or call its "
-            "election.resign() or lease.let_go()"
+            f"this client cannot get its turn for {name!r}, because another client came first and keeps its lease "
+            f"alive. That client has the key {shown(waiter.watch.request.key)}. Let it give way first: end its `with` "
+            "block for a lock, or call resign() for an election"
         )
 
 

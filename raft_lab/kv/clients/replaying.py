@@ -19,7 +19,7 @@ from raft_lab.base.interrupts import DelayedInterrupts
 from raft_lab.kv.clients.call import USUAL, Caller, Patience
 from raft_lab.kv.clients.forwarding import ForwardingCaller
 from raft_lab.kv.clients.members import members_of
-from raft_lab.kv.clients.process import Process
+from raft_lab.kv.clients.process import NOBODY, Pause, Process, one_request
 from raft_lab.kv.clients.processes import Processes
 from raft_lab.kv.clients.starters import LibraryCall, Starter, WatchNumber, program_from
 from raft_lab.kv.clients.users_watches import UsersWatches
@@ -36,13 +36,13 @@ class Replaying(Processes):
     def __init__(self, cluster: Cluster) -> None:
         super().__init__()
         self.cluster = cluster
-        self.callers: dict[str, Caller] = {}
         self.elections: dict[str, Any] = {}
         self._users_watches = UsersWatches(self)
         # The process that the user got for each instruction, by its step. When the clients repeat the instruction,
         # they reuse this object, so that the user's variable stays valid.
         self._users_processes: dict[int, Process] = {}
         self._newest_step_id = 0  # of all steps that the clients have ever heard of
+        self._inherited_steps = len(cluster.tape)  # in a copy, the user has seen their errors in the original
         self.start_over(cluster.tape.start)
 
     def start_over(self, heard: Step) -> None:
@@ -121,11 +121,19 @@ class Replaying(Processes):
 
     def _as_users_process(self, step: Step, new: Process) -> Process:
         """Let the object that the user got for this step take the place of a new process."""
-        users = self._users_processes.setdefault(step.id, new)
+        users = self._process_of_step(step.id)
         vars(users).update(vars(new))
         if new in self.processes:
             self.processes[self.processes.index(new)] = users
         return users
+
+    def _process_of_step(self, step_id: int) -> Process:
+        """Return the user's process for an instruction. It does nothing until the clients have heard that step."""
+        if step_id not in self._users_processes:
+            process = Process(NOBODY, one_request(Pause(0)))
+            process._found_by = Replaying._process_of_step, (self, step_id)
+            self._users_processes[step_id] = process
+        return self._users_processes[step_id]
 
     def _start_process(
         self, name: str, start: Starter, member: str | None = None, patience: Patience = USUAL
@@ -212,19 +220,23 @@ class Replaying(Processes):
             is_new = step.id > self._newest_step_id
             earlier_mistake = self._mistake
             if isinstance(step.action, Instruct):
-                self._hear_instruction(step, self._repeat(step.action))
+                self._repeat_instruction(step, step.action, is_new)
             else:
                 self.hear(step)
-            if not is_new and isinstance(self._mistake, Exception):  # the user saw it when the step first happened
+            user_has_seen_it = not is_new or step.id < self._inherited_steps
+            if user_has_seen_it and isinstance(self._mistake, Exception):
                 self._mistake = earlier_mistake
 
-    def _repeat(self, instruction: Instruct) -> Any:
-        """Carry out an instruction that is on the tape. Even if that fails, the clients must get past its step."""
+    def _repeat_instruction(self, step: Step, instruction: Instruct, is_new: bool) -> None:
+        """Carry out an instruction that is on the tape. Even if that fails, the clients get past its step."""
         try:
-            return self._carry_out(instruction)
-        except Exception as error:
-            self._mistake = self._mistake or error
-            return None
+            result = self._carry_out(instruction)
+        except Exception:
+            self.hear(step)
+            if is_new:  # the file or the line is damaged
+                raise
+        else:
+            self._hear_instruction(step, result)
 
     def _completely(self, work: Callable[[], T]) -> T:
         """Do work that changes the clients, and never leave it half done.

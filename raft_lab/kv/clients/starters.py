@@ -24,6 +24,7 @@ _LIBRARY: dict[str, Callable[..., Program]] = {  # saved runs contain these name
     "acquire": concurrency.acquire,
     "keep_alive": concurrency.keep_alive,
     "leader": concurrency.leader,
+    "leave": concurrency.leave,
     "proclaim": concurrency.proclaim,
     "release": concurrency.release,
 }
@@ -102,12 +103,12 @@ def noting_turns(program: Program, turns: Turns) -> Program:
 
 
 def _run_library_call(call: LibraryCall, program: Program, turns: Turns) -> Program:
-    if call.name == "release":  # the client gives up its turn even if no answer comes
-        [turn] = call.arguments
-        turns.pop(turn.key, None)
     result = yield from program
-    if call.name == "acquire":
-        turns[result.key] = result
+    match call:  # without an answer, the client keeps its turn, so that it can try again
+        case LibraryCall("acquire"):
+            turns[result.key] = result
+        case LibraryCall("release", (Turn(key),)) | LibraryCall("leave", (key,)):
+            turns.pop(key, None)
     return result
 
 

@@ -377,16 +377,16 @@ class Faults(Simulation):
             >>> cluster.partition({"S1", "S2"})
             step 1: The network splits into {S1, S2} and {S3, S4, S5}. Only {S3, S4, S5} can still form a majority.
         """
-        given = [self._members(group) for group in groups]
+        given = [self._names_in_group(group) for group in groups]
         is_list_of_groups = len(given) == 1 and any(_is_group(member) for member in given[0])
         if is_list_of_groups:
-            given = [self._members(group) for group in given[0]]
+            given = [self._names_in_group(group) for group in given[0]]
         sides = [frozenset(self.world.server(name).id for name in group) for group in given]
         if rest := frozenset(self.servers).difference(*sides):
             sides.append(rest)
         return self.perform(actions.Partition(tuple(sides)))
 
-    def _members(self, group: Any) -> list[Any]:
+    def _names_in_group(self, group: Any) -> list[Any]:
         """Return what one argument of `partition` contains."""
         if isinstance(group, str):
             return sorted(server_set(group, self.servers))

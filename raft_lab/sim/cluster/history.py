@@ -4,7 +4,7 @@ from raft_lab.base.showing import ShownList
 from raft_lab.raft import Message
 from raft_lab.sim import actions
 from raft_lab.sim.arguments import plain_number, step_count
-from raft_lab.sim.cluster.imports import imports_for
+from raft_lab.sim.cluster.imports import imports_for, with_numpy_import
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.recording import Record
@@ -167,7 +167,7 @@ class TimeTravel(Simulation):
                 lines.append("cluster.step()")
             else:
                 lines.append(f"cluster.step({move})")
-        return "\n".join(lines)
+        return with_numpy_import("\n".join(lines))
 
     def let_go(self, keep: int) -> bool:
         """Delete the oldest steps of a long run, but keep at least `keep`. Return whether any were deleted.

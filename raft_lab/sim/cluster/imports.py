@@ -16,6 +16,11 @@ def imports_for(values: Iterable[object]) -> list[str]:
     return [f"from {module} import {', '.join(sorted(names))}" for module, names in sorted(names_by_module.items())]
 
 
+def with_numpy_import(code: str) -> str:
+    """Import numpy if the code needs it. A server's name from `np.random.choice` prints as `np.str_('S1')`."""
+    return f"import numpy as np\n{code}" if "np.str_(" in code else code
+
+
 def _classes_in(value: object) -> Iterator[type]:
     if isinstance(value, type):
         yield value
