@@ -13,7 +13,7 @@ import tomllib
 from collections.abc import Callable, Collection, Iterable
 from importlib import import_module
 from pathlib import Path
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn, TypeVar, cast
 
 from raft_lab.base.words import names
 
@@ -207,7 +207,7 @@ def guides_arguments(call: str) -> Callable[[Function], Function]:
                     raise
             raise TypeError(problem)
 
-        guided.__kwdefaults__ = function.__kwdefaults__
+        cast(Any, guided).__kwdefaults__ = function.__kwdefaults__
         return guided
 
     return decorate

@@ -56,8 +56,8 @@ class KV:
     request or no server took it. `Unknown` means that a write got no answer: it may or may not have been carried out.
 
     Args:
-        cluster: the number of servers for a new cluster. Or a cluster of `KVServer`s, such as
-            `Cluster(3, server=KVServer, seed=1)`, or another client's `cluster`.
+        cluster: the number of servers for a new cluster, which has a leader, and the rule "check-quorum" as etcd does.
+            Or a cluster of `KVServer`s, such as `Cluster(3, server=KVServer, seed=1)`, or another client's `cluster`.
         name: the client's name, which identifies its session (dissertation 6.3). If it is taken, a number is added.
         member: send all requests to this server. It forwards them to the leader, as etcd's members do. By default, the
             client finds the leader itself.
@@ -84,7 +84,8 @@ class KV:
     def __init__(self, cluster: Cluster | int, *, name: str = "kv", member: str | None = None) -> None:
         cluster = plain_number(cluster)
         if isinstance(cluster, int):
-            cluster = Cluster(cluster, server=KVServer)
+            cluster = Cluster(cluster, server=KVServer, rules=["check-quorum"])
+            cluster.run_until(leader=True)
         if not isinstance(cluster, Cluster):
             raise TypeError(
                 f"KV takes a Cluster or a number of servers, as in KV(3), not {cluster!r:.100}; "

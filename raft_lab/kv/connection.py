@@ -63,10 +63,9 @@ class ClusterConnection:
                 self.clients.stop(process)
 
     def _check_member(self) -> None:
-        members = members_of(self.cluster.world)
-        if self._member is not None and self._member not in members:
+        if self._member is not None and self._member not in members_of(self.cluster.world):
             problem = f"this client asks only {self._member}, which is not a member of the cluster now"
-            raise EtcdError("UNAVAILABLE", f"{problem}. Use KV(cluster), or KV(cluster, member={members[0]!r})")
+            raise EtcdError("UNAVAILABLE", f"{problem}. If it is joining, wait for that. Otherwise, use KV(cluster)")
 
     def begin(self, program: Program, earlier: str | None = None) -> str:
         """Start a program in the background, unless the `earlier` one is running. Return a handle for `stop`.
@@ -77,7 +76,7 @@ class ClusterConnection:
             self.clients.catch_up()
             name = earlier or self.clients._unused_name(self._name)
             if not self.clients._processes_of(name):
-                self.clients.proceed(self.clients._caller_named(name, None, self.clients.patience), program)
+                self.clients.proceed(self.clients._caller_named(name, self._member, self._patience), program)
             return name
 
     def stop(self, handle: str) -> None:

@@ -179,7 +179,11 @@ def test_waiting_for_a_lock_that_nobody_can_release_ends_after_one_renewal(clust
         assert (cluster.time_ms, store.get("door/", prefix=True).count) == (1000, 1)
 
 
-def test_a_client_waits_for_a_lock_as_long_as_a_program_may_release_it(cluster, store):
+@pytest.mark.parametrize("earlier_calls", range(3))  # they decide which member the waiting client watches
+def test_a_client_waits_for_a_lock_as_long_as_a_program_may_release_it(earlier_calls):
+    store = KV(cluster := quiet_cluster())
+    for _ in range(earlier_calls):
+        store.get("x")
     turn = store.election("door", ttl=3).campaign("")
 
     def release_later():
@@ -188,7 +192,7 @@ def test_a_client_waits_for_a_lock_as_long_as_a_program_may_release_it(cluster, 
 
     Clients(cluster).start(release_later())
     with KV(cluster).lock("door"):
-        assert cluster.time_ms == 5000
+        assert 5000 < cluster.time_ms < 6000
 
 
 # Copies and files
@@ -288,6 +292,41 @@ def test_a_new_watch_does_not_report_a_write_that_its_member_has_yet_to_apply(me
 
 def test_a_watch_begins_at_its_clients_member():
     assert KV(quiet_cluster(), member="S3").watch("x").server == "S3"
+
+
+@pytest.mark.parametrize("fault", [lambda cluster: cluster.partition({"S1"}), lambda cluster: cluster.pause("S1")])
+def test_a_watch_leaves_a_leader_that_has_been_replaced(fault):
+    store = KV(cluster := quiet_cluster())
+    watch = store.watch("x")
+    fault(cluster)
+    cluster.elect("S2")
+
+    store.put("x", "1")
+
+    assert (watch.server, values_in(watch)) == ("S2", [b"1"])
+
+
+def test_a_client_whose_only_member_is_cut_off_loses_its_lease():
+    store = KV(cluster := quiet_cluster())
+    store.put("x", lease=KV(cluster, member="S2").lease(2).keep_alive())
+
+    cluster.partition({"S2"})
+    store.wait(3)
+
+    assert store.get("x").count == 0
+
+
+def test_a_new_store_keeps_its_leases_while_the_majority_is_down():
+    store = KV(3)
+    store.put("x", lease=store.lease(2))
+    followers = [name for name in store.cluster if name != store.cluster.leader]
+
+    for act, seconds in [(store.cluster.crash, 3), (store.cluster.restart, 1)]:
+        for name in followers:
+            act(name)
+        store.wait(seconds)
+
+    assert store.get("x").count == 1
 
 
 def test_clients_and_watches_follow_when_all_members_are_replaced():

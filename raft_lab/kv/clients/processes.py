@@ -169,12 +169,14 @@ class Processes:
                 self._resume_if_call_has_ended(process)
 
     def _update_watches(self, action: Action, before: World, world: World) -> None:
-        has_new_members = _have_members_changed(before, world)
+        # A commit can remove a member, or show that it no longer leads, without a step of that member.
+        has_new_commits = world.ghosts.committed is not before.ghosts.committed
+        concerns_all = has_new_commits and not follows_earlier_rules(world.behaviour)
         self._open_watches = [watch for watch in self._open_watches if not watch.ended]
         for watch in self._open_watches:
-            if has_new_members:
+            if concerns_all:
                 watch.servers = members_of(world)
-            if has_new_members or watch.server is None or watch.server == action.actor:
+            if concerns_all or watch.server is None or watch.server == action.actor:
                 watch.look(world)
         watching = [process for process in self.processes if process.watch is not None]
         for process in watching:
@@ -296,11 +298,6 @@ class Processes:
                 call = process.caller.ask(instruction, self.now_us)
                 process.asked = TimedCall(process.name, call, called=self.heard.id)
                 self.asked.append(process.asked)
-
-
-def _have_members_changed(before: World, after: World) -> bool:
-    has_new_commits = after.ghosts.committed is not before.ghosts.committed
-    return has_new_commits and members_of(after) != members_of(before)
 
 
 def _has_hit_users_program(interrupt: KeyboardInterrupt) -> bool:

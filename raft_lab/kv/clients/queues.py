@@ -6,6 +6,7 @@ alive, nobody can release it.
 
 from raft_lab.kv.clients.clients import Clients
 from raft_lab.kv.clients.process import Process
+from raft_lab.kv.clients.watch import committed_store
 from raft_lab.kv.protocol.keys import shown
 from raft_lab.kv.protocol.responses import LeaseKeepAliveResponse
 from raft_lab.sim import ActionRefused
@@ -17,9 +18,16 @@ def wait_in_queue(clients: Clients, waiter: Process, name: str | bytes) -> None:
     Raises:
         ActionRefused: its turn does not come.
     """
-    since_us = clients.now_us
+    quiet_since_us = clients.now_us
+
+    def is_over() -> bool:
+        nonlocal quiet_since_us
+        if _can_a_program_release(clients):
+            quiet_since_us = clients.now_us
+        return waiter.done or _was_key_before_renewed(clients, waiter, quiet_since_us)
+
     try:
-        clients.run_until(lambda: waiter.done or _waits_in_vain(clients, waiter, since_us))
+        clients.run_until(is_over)
     except ActionRefused as error:
         raise ActionRefused(f"this client has not got its turn for {name!r}: {error}") from None
     if waiter.watch is not None and not waiter.done:
@@ -30,21 +38,27 @@ def wait_in_queue(clients: Clients, waiter: Process, name: str | bytes) -> None:
         )
 
 
-def _waits_in_vain(clients: Clients, waiter: Process, since_us: int) -> bool:
-    """Return whether the key before the waiter was renewed during the wait, and no program could delete it."""
-    watch = waiter.watch
-    if watch is None or watch.server is None:
+def _can_a_program_release(clients: Clients) -> bool:
+    """Return whether a user's program is running that does more than wait in a queue or renew a lease."""
+    users_processes = (process for process in clients.processes if clients._belongs_to_user(process.caller))
+    return any(process._library_program not in ("acquire", "keep_alive") for process in users_processes)
+
+
+def _was_key_before_renewed(clients: Clients, waiter: Process, since_us: int) -> bool:
+    """Return whether the key before the waiter is still there, after a renewal of its lease since this time.
+
+    Any deletion that was sent earlier is before that renewal in the log, so it cannot be on its way.
+    """
+    if waiter.watch is None:
         return False
-    key_before = clients.cluster[watch.server].machine.data.keys.get(watch.request.key)
+    key_before = committed_store(clients.cluster.world).keys.get(waiter.watch.request.key)
     if key_before is None:
         return False
-    users_processes = [process for process in clients.processes if clients._belongs_to_user(process.caller)]
-    only_wait_and_renew = all(process._library_program in ("acquire", "keep_alive") for process in users_processes)
-    return only_wait_and_renew and any(_has_renewed(process, key_before.lease, since_us) for process in users_processes)
+    return any(_has_renewed(process, key_before.lease, since_us) for process in clients.processes)
 
 
 def _has_renewed(process: Process, lease: int, since_us: int) -> bool:
     call = process.caller.call
-    if call is None or call.begun_us < since_us or not isinstance(call.outcome, LeaseKeepAliveResponse):
+    if call is None or call.begun_us <= since_us or not isinstance(call.outcome, LeaseKeepAliveResponse):
         return False
     return call.outcome.id == lease and call.outcome.ttl > 0
