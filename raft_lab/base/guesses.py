@@ -8,6 +8,7 @@ import difflib
 import dis
 import functools
 import inspect
+import re
 import sys
 import tomllib
 from collections.abc import Callable, Collection, Iterable
@@ -159,6 +160,20 @@ def _missing_attribute(self: object, name: str) -> Any:
 def _attribute_error(thing: object, name: str) -> AttributeError:
     plain = f"{type(thing).__name__!r} object has no attribute {name!r}"
     return AttributeError(_Message(plain, lambda: _advice_on(thing, name)), name=name, obj=thing)
+
+
+def advice_on_a_name(error: BaseException) -> str:
+    """Return advice if the usual name of a server or a pod was taken for the thing itself, or ''.
+
+    Names are plain texts, which cannot explain themselves. So only a notebook adds this to the error.
+    """
+    if not (isinstance(error, AttributeError) and isinstance(error.obj, str)):
+        return ""
+    if re.fullmatch(r"S\d+", error.obj):
+        return f"If {error.obj!r} is a server's name, its state is cluster[{error.obj!r}]."
+    if re.fullmatch(r"pod-\w+", error.obj):
+        return f"If {error.obj!r} is a pod's name, the pod is electors[{error.obj!r}]."
+    return ""
 
 
 def _refuse_brackets(self: object, _key: object) -> NoReturn:

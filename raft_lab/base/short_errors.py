@@ -14,6 +14,7 @@ from types import TracebackType
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.guesses import advice_on_a_name
 
 _PACKAGE = __name__.partition(".")[0]
 _MAX_LINES = 3
@@ -49,7 +50,16 @@ def shorten_errors_in_notebooks() -> None:
 def _is_shortened(error: BaseException, shell: Any) -> bool:
     """Return whether to show an error briefly. After `%xmode Verbose`, the reader wants to see everything."""
     wants_all = getattr(getattr(shell, "InteractiveTB", None), "mode", "") == "Verbose"
-    return not wants_all and not hasattr(error, "_render_traceback_") and _is_a_refusal(error)
+    if wants_all or hasattr(error, "_render_traceback_"):
+        return False
+    return _is_a_refusal(error) or bool(_advice_for_the_reader(error))
+
+
+def _advice_for_the_reader(error: BaseException) -> list[str]:
+    """Return our advice on an error that Python has raised in the reader's own line, if we have any."""
+    places = list(_places_of(error))
+    advice = advice_on_a_name(error)
+    return [advice] if advice and places and _is_the_readers(places[-1]) else []
 
 
 def _is_a_refusal(error: BaseException) -> bool:
@@ -73,6 +83,7 @@ def _brief_lines(error: BaseException) -> list[str]:
         *filter(None, map(_line_at, own_places)),
         f"{type(error).__name__}: {error}",
         *getattr(error, "__notes__", ()),
+        *_advice_for_the_reader(error),
         "For the whole traceback, run %tb.",
     ]
 

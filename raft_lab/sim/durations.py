@@ -20,7 +20,7 @@ def duration_us(call: str, *, ms: float | None, seconds: float | None, may_be_ze
         ActionRefused: the number is not a possible duration.
     """
     if (ms is None) == (seconds is None):
-        raise TypeError(f"give exactly one duration, such as {call}(ms=500) or {call}(seconds=2)")
+        raise TypeError(f"{call} takes exactly one duration, such as ms=500 or seconds=2")
     method = call.rpartition(".")[2]
     if ms is not None:
         return microseconds(ms, method, may_be_zero=may_be_zero)

@@ -44,6 +44,11 @@ def test_a_line_in_the_readers_own_file_is_shown_with_its_name(error_of, tmp_pat
     )
 
 
+def test_a_name_that_is_taken_for_a_server_leads_to_its_state(error_of):
+    assert "cluster['S1']" in error_of("[server.log for server in cluster.servers]")[-2]
+    assert "cluster[" not in "".join(error_of("'any text'.log"))
+
+
 def test_a_failed_handler_shows_its_own_line(error_of):
     code = "class Mine(Server):\n    def on_request_vote(self, m):\n        1 / 0\nCluster(3, server=Mine).run(1000)"
     assert error_of(code)[1] == "Line 3, in on_request_vote: 1 / 0"

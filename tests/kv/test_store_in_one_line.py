@@ -6,16 +6,15 @@ from raft_lab import KV, Cluster, KVServer
 
 
 def test_a_number_makes_a_new_cluster_of_that_size():
-    short, long = KV(5), KV(Cluster(5, server=KVServer))
-    for store in (short, long):
-        store.put("x", "1")
+    store = KV(5)
+    assert (len(store.cluster.servers), store.cluster[store.cluster.leader].is_leader) == (5, True)
 
-    assert short.cluster.world == long.cluster.world
-    assert KV(short.cluster).get("x").kvs[0].value == b"1"
+    store.put("x", "1")
+    assert KV(store.cluster).get("x").kvs[0].value == b"1"
 
 
 def test_it_waits_in_either_unit_but_not_in_both():
-    store = KV(1)
+    store = KV(Cluster(1, server=KVServer))
     store.wait(1)
     store.wait(seconds=0.5)
     store.wait(ms=20)

@@ -225,7 +225,7 @@ def test_a_change_of_members_is_refused_before_any_server_starts():
     before = cluster.now
     for arguments, error, why in [
         ({}, ActionRefused, "nothing would change"),
-        ({"add": ["S9", "S8"]}, UnknownName, r"no server 'S8'.*learners=\{'S8'\}"),
+        ({"add": ["S9", "S8"]}, UnknownName, r"no server 'S8'.*learners=\{'S8', 'S9'\}"),
         ({"remove": "S9"}, UnknownName, "no server 'S9'; the servers are"),
         ({"learners": "S4", "server": "S2"}, ActionRefused, "only a running leader"),
         ({"learners": [f"L{n}" for n in range(23)]}, ActionRefused, "at most 25 servers"),
@@ -435,3 +435,13 @@ def test_the_fields_of_a_page_are_dropped_when_another_class_takes_over():
     cluster = led(1, server=page)
     assert cluster.swap(page).world.servers["S1"].extra != {}
     assert cluster.swap(Server).world.servers["S1"].extra == {}
+
+
+def test_a_wait_in_vain_names_a_change_that_was_refused():
+    cluster = Cluster(3)
+    cluster.run(500)
+    cluster.reconfigure(learners={"S4"})
+    too_early = cluster.reconfigure(add={"S4"})
+
+    with pytest.raises(ActionRefused, match=too_early.reply.reason):
+        cluster.run_until(lambda: cluster["S1"].configuration.is_joint, max_steps=50)

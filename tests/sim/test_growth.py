@@ -206,8 +206,8 @@ def test_a_whole_day_is_refused_before_its_first_step():
         (five, five.run, 86_400_000),
         (five, five.step, 15_000_000),
         (alone, alone.run, 86_400_000),
-        (etcd, KV(etcd).wait, 86_400),
-        (electors.cluster, electors.run, 86_400),
+        (etcd, lambda seconds: KV(etcd).wait(seconds=seconds), 86_400),
+        (electors.cluster, lambda seconds: electors.run(seconds=seconds), 86_400),
     ]:
         before = cluster.now
         with pytest.raises(ActionRefused, match=r"cluster\.step_limit = "):

@@ -33,7 +33,7 @@ def wait_in_queue(clients: Clients, waiter: Process, name: str | bytes) -> None:
     if waiter.watch is not None and not waiter.done:
         raise ActionRefused(
             f"this client cannot get its turn for {name!r}, because another client came first and keeps its lease "
-            f"alive. That client has the key {shown(waiter.watch.request.key)}. Let it give way first: end its `with` "
+            f"alive. That client has the key {shown(waiter.watch.request.key)}. First end its `with` "
             "block for a lock, or call resign() for an election"
         )
 

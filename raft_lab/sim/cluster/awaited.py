@@ -75,6 +75,8 @@ def latest_proposals(cluster: Simulation, op: Any = None) -> Iterator[Proposal]:
     for step in reversed(cluster._path):
         if isinstance(step.action, actions.Propose) and op in (None, step.action.op):
             yield Proposal(cluster, step, step.action.server, step.action.op)
+        elif isinstance(step.action, actions.Reconfigure) and op is None:
+            yield Proposal(cluster, step, step.action.server, "new configuration")
 
 
 def why_it_failed(proposal: Proposal) -> str:

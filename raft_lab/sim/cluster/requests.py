@@ -9,6 +9,7 @@ from raft_lab.raft.omissions import CHANGES_OF_MEMBERS
 from raft_lab.raft.server import Server
 from raft_lab.raft.switching import switched, turned
 from raft_lab.sim import actions
+from raft_lab.sim.actions.action import Braces
 from raft_lab.sim.arguments import check_command, check_order, rule_names, server_set
 from raft_lab.sim.cluster.handles import Proposal, ReadHandle, Transfer
 from raft_lab.sim.cluster.rehearsal import Rehearsal
@@ -249,7 +250,7 @@ class Requests(Simulation):
         if unknown := sorted(names.difference(self.servers)):
             raise UnknownName(
                 f"there is no server {unknown[0]!r}; a new server starts as a learner: "
-                f"cluster.reconfigure(learners={{{unknown[0]!r}}})"
+                f"cluster.run_until(cluster.reconfigure(learners={Braces(unknown)}))"
             )
 
     def _refuse_unless_running_leader(self, server: str) -> None:

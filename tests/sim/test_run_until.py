@@ -262,7 +262,7 @@ def test_a_duration_has_exactly_one_unit(method):
     method(cluster, ms=20)
     method(cluster, seconds=0.03)
     for units in ({}, {"ms": 1, "seconds": 1}):
-        with pytest.raises(TypeError, match=rf"cluster\.{method.__name__}\(seconds="):
+        with pytest.raises(TypeError, match=rf"cluster\.{method.__name__} .*seconds="):
             method(cluster, **units)
     for seconds in (-1, "2", float("nan"), True):
         with pytest.raises(ActionRefused, match="of seconds"):
