@@ -96,7 +96,7 @@ class KV:
             cluster.world.server(member)  # raises an error if there is no such server
         self.connection = ClusterConnection(cluster, name, member)
 
-    @property
+    @cached_property  # so that a subclass can assign its own
     def cluster(self) -> Cluster:
         """The simulated servers of this store. You can crash, disconnect and rewind them.
 
@@ -506,7 +506,8 @@ class KV:
         try:
             yield turn
         finally:
-            self.run(concurrency.release(turn))
+            if not lease._has_lost_its_id():
+                self.run(concurrency.release(turn))
 
     @contextmanager
     def _hold_lock_with_new_lease(self, name: str | bytes, ttl: int) -> Iterator[concurrency.Turn]:

@@ -14,6 +14,7 @@ from raft_lab.kv.protocol.errors import NO_LEADER, EtcdError
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.kv.rebuilding import is_rebuilt
 from raft_lab.sim.cluster.cluster import Cluster
+from raft_lab.sim.leading import newest_leader
 
 DOWN = "is down"
 
@@ -63,9 +64,14 @@ class ClusterConnection:
                 self.clients.stop(process)
 
     def _check_member(self) -> None:
-        if self._member is not None and self._member not in members_of(self.cluster.world):
+        world = self.cluster.world
+        if self._member is None or self._member in members_of(world):
+            return
+        leader = newest_leader(world)
+        may_be_joining = leader is None or self._member in leader.configuration.members
+        if not may_be_joining:
             problem = f"this client asks only {self._member}, which is not a member of the cluster now"
-            raise EtcdError("UNAVAILABLE", f"{problem}. If it is joining, wait for that. Otherwise, use KV(cluster)")
+            raise EtcdError("UNAVAILABLE", f"{problem}. To ask the present members, use KV(cluster)")
 
     def begin(self, program: Program, earlier: str | None = None) -> str:
         """Start a program in the background, unless the `earlier` one is running. Return a handle for `stop`.

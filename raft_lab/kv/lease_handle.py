@@ -114,8 +114,8 @@ class LeaseHandle:
         return f"<lease {self.id:x} of {self.ttl} s>"
 
 
-def _latest_grant(store: KV, lease_id: int) -> object:
-    """Return what identifies the latest call for which a simulated store has chosen this id, or None."""
+def _latest_grant(store: KV, lease_id: int) -> int | None:
+    """Return the latest step in which a simulated store has chosen this id, or None."""
     connection = store.connection
     return connection.clients._grants.get(lease_id) if isinstance(connection, ClusterConnection) else None
 

@@ -330,6 +330,18 @@ def test_a_crash_in_a_copy_leaves_the_original_alone(copied) -> None:
     assert (other.leader, electors.leader) == (None, "a")
 
 
+def test_a_copy_keeps_a_subclass_and_its_attributes() -> None:
+    class Team(Electors):
+        pass
+
+    team = Team(Cluster(1, server=KVServer))
+    team.colour = "red"
+
+    other = copy.copy(team)
+
+    assert (type(other), other.colour) == (Team, "red")
+
+
 def test_a_pod_is_copied_along_with_its_electors() -> None:
     electors = steady()
     other, other_pod = copy.deepcopy((electors, electors.start("a")))

@@ -70,6 +70,19 @@ def test_a_handle_leaves_a_later_lease_with_the_same_id_alone(end, cluster, stor
     assert new.time_to_live().ttl == 60
 
 
+def test_the_renewals_of_an_ended_lease_do_not_keep_the_next_one_alive():
+    store = KV(cluster := quiet_cluster())
+    old = KV(cluster, member="S2").lease(2).keep_alive()
+    cluster.crash("S2")
+    store.wait(3)
+    new = store.lease(2)
+
+    cluster.restart("S2")
+    store.wait(5)
+
+    assert (new.id, new.time_to_live().ttl) == (old.id, -1)
+
+
 def test_a_candidate_has_its_turn_exactly_between_its_victory_and_its_resignation(cluster, store):
     election = store.election("boss")
     before = cluster.now
@@ -288,6 +301,30 @@ def test_a_new_watch_does_not_report_a_write_that_its_member_has_yet_to_apply(me
     store.wait(1)
 
     assert (watch.server, values_in(watch)) == (member or "S1", [b"new"])
+
+
+def test_a_new_watch_hears_new_writes_after_a_broken_raft_has_lost_old_ones():
+    store = KV(cluster := quiet_cluster())
+    cluster.switch("election restriction", on=False)
+    cluster.partition({"S3"})
+    store.put("x", "lost")
+    cluster.deliver_all()
+    cluster.crash("S1")
+    cluster.heal()
+    cluster.elect("S3")
+    cluster.run(100)
+
+    watch = store.watch("x")
+    KV(cluster).put("x", "new")
+
+    assert values_in(watch) == [b"new"]
+
+
+def test_a_client_can_ask_a_member_that_is_just_joining():
+    cluster = quiet_cluster()
+    cluster.reconfigure(learners={"S4"})
+
+    assert KV(cluster, member="S4").put("x").revision == 2
 
 
 def test_a_watch_begins_at_its_clients_member():

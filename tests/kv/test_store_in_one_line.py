@@ -38,3 +38,13 @@ def test_a_ttl_beside_a_lease_gets_a_warning_even_if_it_equals_the_default(ttl):
 
 def test_tab_offers_the_cluster_but_not_the_connection():
     assert {"cluster", "connection", "line"} & set(dir(KV(1))) == {"cluster"}
+
+
+def test_a_subclass_can_keep_its_cluster_in_an_attribute():
+    class Mine(KV):
+        def __init__(self, cluster):
+            super().__init__(cluster)
+            self.cluster = cluster
+
+    cluster = Cluster(1, server=KVServer)
+    assert Mine(cluster).cluster is cluster

@@ -10,6 +10,7 @@ from IPython.lib.pretty import pretty
 from raft_lab import Cluster, RaftLabError, Server, TraceError, UnknownName
 from raft_lab.kube import Electors
 from raft_lab.kv import KVServer
+from raft_lab.kv.clients.call import Patience
 from raft_lab.sim.actions import Instruct, Propose, Timeout
 from raft_lab.sim.cluster.history import step_code
 from raft_lab.sim.recording import Record
@@ -226,9 +227,9 @@ def test_a_file_with_clients_has_version_3_and_brings_them_back(tmp_path):
     loaded = Cluster.load(tmp_path / "run.json")
     assert json.loads((tmp_path / "run.json").read_bytes())["version"] == 3
     assert (loaded.clients is not None, loaded.was_live) == (True, True)
-    loaded.clients.patience = 7
+    loaded.clients.patience = Patience(7)
     other = copy.copy(loaded)
-    assert (other.clients is not loaded.clients, other.clients.patience) == (True, 7)
+    assert (other.clients is not loaded.clients, other.clients.patience) == (True, Patience(7))
 
 
 def of_version_1(path, *steps: tuple, cursor: int) -> Cluster:

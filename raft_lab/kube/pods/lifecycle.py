@@ -20,6 +20,12 @@ from raft_lab.sim import ActionRefused, Cluster
 
 T = TypeVar("T")
 
+_FROM_THE_TAPE = frozenset({
+    "cluster", "election", "guarded", "has_begun", "name", "namespace", "network", "pods", "settings", "timeline",
+    "views", "_chance", "_clients", "_given", "_handles", "_latest_views", "_observer",
+})  # fmt: skip
+"""The attributes that a copy gets by repeating the run."""
+
 
 class _EndOfWait(NamedTuple):
     """When a thread's wait ends, unless something changes before that."""
@@ -52,11 +58,13 @@ class PodLifecycle:
             absent.start_over()
             clients.elections[name] = absent
         electors: Self = clients.elections[name]
+        electors.__class__ = cls  # the tape does not know of a user's subclass
         return electors
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Copy or pickle only the cluster, whose copy repeats what the pods did."""
-        return self._in_cluster, (self.cluster, self.name, self._given), {"kv": self.kv}
+        other_attributes = {name: value for name, value in vars(self).items() if name not in _FROM_THE_TAPE}
+        return self._in_cluster, (self.cluster, self.name, self._given), other_attributes
 
     def _pod_in_copy(self, name: str, starts: int) -> Pod:
         if (name, starts) not in self._handles:

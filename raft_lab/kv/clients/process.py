@@ -118,6 +118,7 @@ class Process(FoundInCopies):
         self.wakes_us: int | None = None
         self.woken_at: Step | None = None
         self._library_program = ""  # its name, if the program is one of those behind leases, locks and elections
+        self._renewed_lease: int | None = None  # the id of the lease that the program keeps alive, if any
         self._pause_us = 0  # the length of its last pause, for `wakes_by`
 
     @property

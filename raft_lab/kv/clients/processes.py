@@ -70,7 +70,7 @@ class Processes:
         self.processes = []
         self._running = None
         self.watches: list[Watch] = []
-        self._grants: dict[int, object] = {}  # for each lease id that the store has chosen, which call got it last
+        self._grants: dict[int, int] = {}  # for each lease id that the store has chosen, the last step that granted it
         self._open_watches: list[Watch] = []
         self._steps_before_requests: set[int] = set()  # after these steps, a client sends something at the same time
         self.asked: list[TimedCall] = []
@@ -235,9 +235,13 @@ class Processes:
         self._resume(process, asked.call.outcome)
 
     def _note_grant(self, asked: TimedCall) -> None:
+        """The store uses the ids of ended leases again. What belongs to the old lease must not touch the new one."""
         match asked.call.request, asked.call.outcome:
             case LeaseGrant(id=0), LeaseGrantResponse(id=chosen_id):
-                self._grants[chosen_id] = asked.called, asked.client, asked.call.request
+                self._grants[chosen_id] = self.heard.id
+                for process in list(self.processes):
+                    if process._renewed_lease == chosen_id:  # it has not heard that its own lease has ended
+                        self.end(process)
 
     def _resume_if_watch_has_news(self, process: Process) -> None:
         assert process.watch is not None

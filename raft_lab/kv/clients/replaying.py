@@ -147,6 +147,8 @@ class Replaying(Processes):
         process = Process(caller, program_from(start, caller.turns))
         if isinstance(start, LibraryCall):
             process._library_program = start.name
+            if start.name == "keep_alive":
+                process._renewed_lease, _ = start.arguments
         return self.begin(process)
 
     def _caller_named(self, name: str, member: str | None, patience: Patience) -> Caller:
