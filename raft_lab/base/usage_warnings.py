@@ -3,6 +3,7 @@
 If a call can only be a mistake, raft_lab raises an error. If a correct program might make the same call, it warns.
 """
 
+import dis
 import functools
 import sys
 import warnings
@@ -34,11 +35,24 @@ def is_called_by_user() -> bool:
     return _is_the_users(sys._getframe(2))
 
 
+def is_discarded_by_user() -> bool:
+    """Return whether a user has called the function that asks this, and will neither use nor show its result."""
+    caller = _outside_wrappers(sys._getframe(2))
+    if _runs_our_code(caller):
+        return False
+    later = (instruction for instruction in dis.get_instructions(caller.f_code) if instruction.offset > caller.f_lasti)
+    return next(later).opname == "POP_TOP"
+
+
 def _is_the_users(caller: FrameType) -> bool:
-    """Return whether a caller is outside this package. The wrapper that explains wrong arguments is no caller."""
+    return not _runs_our_code(_outside_wrappers(caller))
+
+
+def _outside_wrappers(caller: FrameType) -> FrameType:
+    """Return the real caller. The wrapper that explains wrong arguments is none."""
     while caller.f_back is not None and caller.f_globals.get("__name__") == f"{_PACKAGE}.base.guesses":
         caller = caller.f_back
-    return not _runs_our_code(caller)
+    return caller
 
 
 def true_with_warning(result: str, advice: str) -> bool:

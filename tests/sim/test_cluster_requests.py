@@ -445,3 +445,23 @@ def test_a_wait_in_vain_names_a_change_that_was_refused():
 
     with pytest.raises(ActionRefused, match=too_early.reply.reason):
         cluster.run_until(lambda: cluster["S1"].configuration.is_joint, max_steps=50)
+
+
+def test_a_refused_change_warns_if_nobody_looks_at_it():
+    cluster = Cluster(3)
+    cluster.run(500)
+    cluster.reconfigure(learners={"S4"})
+    looked_at = cluster.reconfigure(add={"S4"})
+
+    with pytest.warns(UserWarning, match=looked_at.reply.reason):
+        cluster.reconfigure(add={"S4"})
+
+
+def test_a_new_learner_that_takes_the_place_of_another_warns_unless_that_was_asked_for():
+    cluster = Cluster(3)
+    cluster.run(500)
+    cluster.run_until(cluster.reconfigure(learners={"S4"}))
+    cluster.run_until(cluster.reconfigure(learners={"S5"}, remove={"S4"}))
+
+    with pytest.warns(UserWarning, match="S5"):
+        cluster.reconfigure(learners={"S6"})

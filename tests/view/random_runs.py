@@ -210,4 +210,5 @@ class _Moves:
 
     def move_house(self) -> None:
         voters = set(self.dice.sample(self.cluster.servers, 3))
-        self.cluster.reconfigure(voters, learners=set(self.cluster.servers) - voters, server=self.likely_leader())
+        learners = set(self.cluster.servers) - voters
+        _ = self.cluster.reconfigure(voters, learners=learners, server=self.likely_leader())  # the server may refuse

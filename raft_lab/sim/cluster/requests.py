@@ -4,9 +4,10 @@ from collections.abc import Iterable
 from typing import Any
 
 from raft_lab.base.defaults import Default
-from raft_lab.base.usage_warnings import is_called_by_user, warn
+from raft_lab.base.usage_warnings import is_called_by_user, is_discarded_by_user, warn
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS
 from raft_lab.raft.server import Server
+from raft_lab.raft.state import Rejected
 from raft_lab.raft.switching import switched, turned
 from raft_lab.sim import actions
 from raft_lab.sim.actions.action import Braces
@@ -196,7 +197,7 @@ class Requests(Simulation):
             voters: the new voters. By default, these are the current ones, with `add` and without `remove`.
             add: voters to add. They must have caught up as learners first.
             remove: members to remove.
-            learners: the members that receive entries but do not vote. By default, they stay the same.
+            learners: all members that receive entries but do not vote. By default, they stay the same.
                 Servers that do not exist yet are started.
             single: change one voter without joint consensus (dissertation 4.1).
             server: the server to ask instead of the leader.
@@ -244,7 +245,18 @@ class Requests(Simulation):
                 rehearsal.perform(actions.Boot(name))
             step = rehearsal.perform(actions.Reconfigure(target, new_voters, new_learners, single))
             rehearsal.keep()
-            return Proposal(self, step, target, "new configuration")
+
+            change = Proposal(self, step, target, "new configuration")
+            dropped = present.learners - new_learners - new_voters - removed
+            if isinstance(change.reply, Rejected):
+                if is_discarded_by_user():
+                    warn(f"{target} has refused this change of members: {change.reply.reason}.")
+            elif dropped and new_learners - present.learners and is_called_by_user():
+                warn(
+                    f"This also removes {Braces(sorted(dropped))}, because learners= is the whole list. "
+                    "Name each learner that should stay, and put the others into remove=."
+                )
+            return change
 
     def _refuse_unknown(self, names: frozenset[str]) -> None:
         if unknown := sorted(names.difference(self.servers)):
