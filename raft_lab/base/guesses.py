@@ -10,6 +10,7 @@ import functools
 import inspect
 import re
 import sys
+import textwrap
 import tomllib
 from collections.abc import Callable, Collection, Iterable
 from importlib import import_module
@@ -162,12 +163,16 @@ def _attribute_error(thing: object, name: str) -> AttributeError:
     return AttributeError(_Message(plain, lambda: _advice_on(thing, name)), name=name, obj=thing)
 
 
-def advice_on_a_name(error: BaseException) -> str:
-    """Return advice if the usual name of a server or a pod was taken for the thing itself, or ''.
+def advice_on_a_plain_value(error: BaseException) -> str:
+    """Return advice for a missing attribute of a table, or of the usual name of a server or a pod. Otherwise, ''.
 
-    Names are plain texts, which cannot explain themselves. So only a notebook adds this to the error.
+    These are plain DataFrames and texts, which cannot explain themselves. So only a notebook adds this to the error.
     """
-    if not (isinstance(error, AttributeError) and isinstance(error.obj, str)):
+    if not isinstance(error, AttributeError):
+        return ""
+    if "pandas" in sys.modules and isinstance(table := cast(Any, error.obj), sys.modules["pandas"].DataFrame):
+        return f"Its columns are {textwrap.shorten(str(list(table.columns)), width=300)}."
+    if not isinstance(error.obj, str):
         return ""
     if re.fullmatch(r"S\d+", error.obj):
         return f"If {error.obj!r} is a server's name, its state is cluster[{error.obj!r}]."
@@ -280,5 +285,6 @@ def _advice_on_import(guess: str) -> str:
     if guess in homes and guess not in _table("import"):
         return f"Write `from {homes[guess]} import {guess}`"
     similar = difflib.get_close_matches(guess, homes, n=1, cutoff=0.75)
+    similar = similar or [name for name in homes if name.startswith(f"{guess}_")]
     suggestions = [f"You may mean `from {homes[name]} import {name}`" for name in similar]
     return listed or _sentences(*suggestions, _listed_advice("import", _ANY_OTHER))

@@ -14,7 +14,7 @@ from types import TracebackType
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.base.guesses import advice_on_a_name
+from raft_lab.base.guesses import advice_on_a_plain_value
 
 _PACKAGE = __name__.partition(".")[0]
 _MAX_LINES = 3
@@ -57,8 +57,8 @@ def _is_shortened(error: BaseException, shell: Any) -> bool:
 
 def _advice_for_the_reader(error: BaseException) -> list[str]:
     """Return our advice on an error that Python has raised in the reader's own line, if we have any."""
-    places = list(_places_of(error))
-    advice = advice_on_a_name(error)
+    places = [place for place in _places_of(error) if place.tb_frame.f_code.co_name != "__getattr__"]
+    advice = advice_on_a_plain_value(error)
     return [advice] if advice and places and _is_the_readers(places[-1]) else []
 
 

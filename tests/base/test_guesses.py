@@ -97,6 +97,7 @@ def test_each_listed_guess_fails_with_its_advice_and_the_advice_runs(subject, tm
         ("cluster.change_membership([])", "cluster['S6'].configuration.voters == {'S2', 'S3', 'S6'}"),
         ("store.replace('x', '1', '2')", "store.get('x').kvs[0].value == b'2'"),
         ("from raft_lab import Put", "Put('x').key == b'x'"),
+        ("from raft_lab.kv import mod", "callable(mod_revision)"),
         ("from raft_lab.kv import Shop", "Shop.__name__ == 'Shop'"),
     ],
 )

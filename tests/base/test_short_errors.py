@@ -49,6 +49,10 @@ def test_a_name_that_is_taken_for_a_server_leads_to_its_state(error_of):
     assert "cluster[" not in "".join(error_of("'any text'.log"))
 
 
+def test_a_wrong_column_leads_to_the_right_ones(error_of):
+    assert "'dst'" in error_of("cluster.tables.all_messages.to")[-2]
+
+
 def test_a_failed_handler_shows_its_own_line(error_of):
     code = "class Mine(Server):\n    def on_request_vote(self, m):\n        1 / 0\nCluster(3, server=Mine).run(1000)"
     assert error_of(code)[1] == "Line 3, in on_request_vote: 1 / 0"

@@ -295,7 +295,7 @@ def test_who_stops_waiting_leaves_the_queue(cluster: Cluster, store: KV, monkeyp
 
     with store.lock("door"):
         for wait in (waiting.lock("door").__enter__, lambda: election.campaign("me")):
-            with pytest.raises(ActionRefused, match="its turn for 'door'"):
+            with pytest.raises(ActionRefused, match=r"'door'.*(after 300 steps|forever)"):
                 wait()
             assert store.get("door/", prefix=True).count == 1
 

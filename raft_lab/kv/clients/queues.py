@@ -32,9 +32,9 @@ def wait_in_queue(clients: Clients, waiter: Process, name: str | bytes) -> None:
         raise ActionRefused(f"this client has not got its turn for {name!r}: {error}") from None
     if waiter.watch is not None and not waiter.done:
         raise ActionRefused(
-            f"this client cannot get its turn for {name!r}, because an earlier one in the queue keeps its lease "
-            f"alive. Its key is {shown(waiter.watch.request.key)}. To release a lock, leave its `with` block. "
-            "To give up an election, call resign()"
+            f"{name!r} is taken, and this client would wait forever. The key {shown(waiter.watch.request.key)} is "
+            "ahead in the queue, and its lease is kept alive. A lock becomes free when its `with` block ends, and an "
+            "election when its leader calls resign()"
         )
 
 
