@@ -63,7 +63,7 @@ def in_the_notebook(homework: Written) -> tuple[Verdict, list[Record]]:
             kernel.run(homework.cells[number])
         if not verdicts:
             noted(kernel.shell.user_ns[homework.task.defines])
-    return verdicts.get(homework.own) or [*verdicts.values()][-1], kernel.records
+    return verdicts.get(homework.own, [*verdicts.values()][-1]), kernel.records
 
 
 def by_the_grader(homework: Written) -> Mark:
