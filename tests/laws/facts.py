@@ -76,7 +76,7 @@ def check_same_present_and_future(cluster, twins, facts, ms):
 
 def check_views(cluster):
     for name in TABLES:
-        assert len(getattr(cluster.tables, name).columns) > 0, name
+        assert getattr(cluster.tables, name).to_html(), name
     assert cluster._repr_mimebundle_()
     cluster.lab(show="everything").close()
 
