@@ -210,5 +210,4 @@ class _Moves:
 
     def move_house(self) -> None:
         voters = set(self.dice.sample(self.cluster.servers, 3))
-        learners = set(self.cluster.servers) - voters
-        _ = self.cluster.reconfigure(voters, learners=learners, server=self.likely_leader())  # the server may refuse
+        self.cluster.reconfigure(voters, learners=set(self.cluster.servers) - voters, server=self.likely_leader())

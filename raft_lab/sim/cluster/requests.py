@@ -247,6 +247,8 @@ class Requests(Simulation):
             rehearsal.keep()
 
             change = Proposal(self, step, target, "new configuration")
+            if all(given is not None for given in (voters, learners, server)):
+                return change  # `code()` spells out each change like this, and must not cause warnings
             dropped = present.learners - new_learners - new_voters - removed
             if isinstance(change.reply, Rejected):
                 if is_discarded_by_user():
