@@ -68,7 +68,7 @@ LOOPS = {
     "watches": Loop(30, STORE, "other = store.watch(f'k{n}'); store.put(f'k{n}', 'v'); other.cancel()"),
     "locks": Loop(30, STORE, "with store.lock('door'): pass"),
     "pods": Loop(10, PODS, "electors.start(f'pod-{n}')", end="electors.run(20)"),
-    "hour": Loop(360, THREE_PODS, "pass", end="electors.run(count)"),
+    "hour": Loop(360, THREE_PODS, "pass", end="electors.run(seconds=count)"),
 }
 
 
