@@ -8,6 +8,7 @@ from dataclasses import replace
 from raft_lab import Cluster, Leader, Server, Shop, Timing, with_rules
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft.state import Progress
+from raft_lab.sim import step_notes
 from raft_lab.sim.scenarios.director import Director
 from raft_lab.sim.shop.customers import Customers
 
@@ -82,4 +83,6 @@ def _handed_over(cluster: Cluster, server: type[Server], function: str) -> Clust
     if server is not Shop:
         origin += f"  # with {server.__name__}"
     world = replace(world, ghosts=replace(world.ghosts, customers=diary))
-    return Cluster.at(world, seed=8, timing=_RARE_HEARTBEATS, origin=origin)
+    scene = Cluster.at(world, seed=8, timing=_RARE_HEARTBEATS, origin=origin)
+    step_notes.prologues[scene.now] = cluster.now
+    return scene

@@ -5,12 +5,19 @@ from raft_lab.course.runs.steps import run_until
 from raft_lab.sim.scenarios import Director
 
 
-def new_majority_is_not_enough(cluster: Cluster) -> None:
-    """Only S4 and S5 receive Ben's order and the joint configuration. They confirm both, and he keeps waiting."""
+def ben_orders_as_the_change_begins(cluster: Cluster) -> None:
+    """S1 appends Ben's order and the joint configuration. Before any copy arrives, S2 and S3 are cut off."""
     director = Director(cluster).order("Ben", 14, "S1")
     cluster.reconfigure(voters=set(cluster.servers))
     cluster.partition({"S2", "S3"})
-    director.lose_to("S2").lose_to("S3").ask("S1", "S4", times=2).ask("S1", "S5", times=2)
+    director.lose_to("S2").lose_to("S3")
+
+
+def new_majority_is_not_enough(cluster: Cluster) -> None:
+    """Only S4 and S5 receive Ben's order and the joint configuration. They confirm both, and he keeps waiting."""
+    if not cluster["S1"].configuration.is_joint:  # earlier editions of the lesson ask before the change begins
+        ben_orders_as_the_change_begins(cluster)
+    Director(cluster).ask("S1", "S4", times=2).ask("S1", "S5", times=2)
 
 
 def removed_leader_steps_down(cluster: Cluster) -> None:

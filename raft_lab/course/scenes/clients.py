@@ -1,6 +1,5 @@
 """The scenes of lesson 05: Mia gets a stale answer, and Dan pays twice."""
 
-from dataclasses import replace
 from functools import partial
 
 from raft_lab import Cluster, Shop, history_of, without
@@ -9,7 +8,7 @@ from raft_lab.course.questions import question
 from raft_lab.course.scenes import outcomes
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.raft import Server
-from raft_lab.sim.scenarios.director import Director, led_by_s1
+from raft_lab.sim.scenarios.director import Director, from_now_on, led_by_s1
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.view.histories.moments import moments_puzzle
 from raft_lab.view.lab import Lab
@@ -25,7 +24,7 @@ _IGNORES_NUMBERS = without(Shop, "session de-duplication")
 # --- Mia ---
 def mia_asks_first() -> Lab:
     """Ask what Mia hears from a leader that has been replaced, and that answers from memory."""
-    cluster = _mia_comes(_ben_buys_behind_the_back_of_s1(_ANSWERS_FROM_MEMORY))
+    cluster = from_now_on(_ben_buys_behind_the_back_of_s1(_ANSWERS_FROM_MEMORY), expecting="Mia")
     return cluster.lab(title="Ada's shop, with the rules so far", ask=question("05-mia"), show="ring")
 
 
@@ -56,7 +55,9 @@ def mias_evening() -> Picture:
 
 def ada_adds_a_check() -> Lab:
     """Ask how a leader can know that it still leads. Then Mia asks both leaders."""
-    return _mia_comes(_ben_buys_behind_the_back_of_s1(Shop)).lab(ask=question("05-confirm"), show="ring")
+    return from_now_on(_ben_buys_behind_the_back_of_s1(Shop), expecting="Mia").lab(
+        ask=question("05-confirm"), show="ring"
+    )
 
 
 def a_new_leader_takes_over() -> Lab:
@@ -66,7 +67,7 @@ def a_new_leader_takes_over() -> Lab:
     director.order("Ben", 14, "S1").ask("S1", "S2", "AppendEntries").lose_all()
     cluster.crash("S1")
     director.elect("S2", "S3").lose_all()
-    return _mia_comes(cluster).lab(ask=question("05-new-leader"), show="large-logs")
+    return from_now_on(cluster, expecting="Mia").lab(ask=question("05-new-leader"), show="large-logs")
 
 
 def noor_attacks_the_lease() -> Picture:
@@ -88,13 +89,6 @@ def _ben_buys_behind_the_back_of_s1(server: type[Server]) -> Cluster:
     cluster.order("Ben", seat=14, server="S3")
     cluster.deliver_all()
     return Director(cluster).heartbeat("S3").lose_all().cluster
-
-
-def _mia_comes(cluster: Cluster) -> Cluster:
-    """Return a cluster that begins at the present step, with Mia at the door."""
-    ghosts = cluster.world.ghosts.with_customers(cluster.world.customers.expecting("Mia"))
-    world = replace(cluster.world, ghosts=ghosts)
-    return Cluster.at(world, seed=cluster.seed, timing=cluster.schedule.timing)
 
 
 # --- Dan ---
@@ -121,7 +115,7 @@ def dans_app_tries_again() -> Lab:
         ),
     )
     ending = "Dan has a ticket for seat 15, but *he paid for seat 14, too*. To Raft, a retry is just another command."
-    cluster = _from_here(_s1_crashes_with_dans_order(_IGNORES_NUMBERS))
+    cluster = from_now_on(_s1_crashes_with_dans_order(_IGNORES_NUMBERS))
     _s2_takes_over(cluster)
     tour = Tour("Get Dan his ticket", moves, ending, outcome=partial(outcomes.customer_has_a_ticket, "Dan"))
     return cluster.lab(show="large-logs", goal=tour)
@@ -146,8 +140,3 @@ def _heartbeats_go_by(cluster: Cluster) -> None:
     for _ in range(2):
         cluster.heartbeat("S2")
         Director(cluster).lose_to("S1").ask("S2", "S3")
-
-
-def _from_here(cluster: Cluster) -> Cluster:
-    """Return a cluster whose step 0 is the present step of this one."""
-    return Cluster.at(cluster.world, seed=cluster.seed, timing=cluster.schedule.timing)

@@ -9,6 +9,7 @@ from raft_lab.course.questions import question
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
+from raft_lab.sim.scenarios.director import from_now_on
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour
 
@@ -41,7 +42,7 @@ def mo_makes_room() -> Lab:
     """Ask what becomes of Ben's ticket if the snapshots contain no seats."""
     cluster = scenarios.led(3, MosShop)
     _serve(cluster, "Ben", seat=14)
-    return _from_now_on(cluster).lab(show="large-logs", ask=question("03-mo"))
+    return from_now_on(cluster).lab(show="large-logs", ask=question("03-mo"))
 
 
 def ada_makes_room() -> Lab:
@@ -52,7 +53,7 @@ def ada_makes_room() -> Lab:
     _serve(cluster, "Mia", seat=7)
     _serve(cluster, "Cleo", seat=14)
     Director(cluster).order("Dan", 15, "S1").lose_to("S3")
-    return _from_now_on(cluster).lab(show="large-logs", ask=question("03-how-much"))
+    return from_now_on(cluster).lab(show="large-logs", ask=question("03-how-much"))
 
 
 def the_figure_of_the_talk() -> Lab:
@@ -79,7 +80,7 @@ def the_figure_of_the_talk() -> Lab:
     cluster = scenarios.snapshot_of_the_talk_start()
     cluster.heartbeat("S1")
     Director(cluster).ask("S1", "S2")  # so that S2, too, knows what is committed
-    return _from_now_on(cluster).lab(show="large-logs", goal=tour)
+    return from_now_on(cluster).lab(show="large-logs", goal=tour)
 
 
 def an_old_leader_returns() -> Lab:
@@ -99,11 +100,6 @@ def _serve(cluster: Cluster, customer: str, seat: int) -> None:
     Director(cluster).heartbeat("S1").lose_all()
 
 
-def _from_now_on(cluster: Cluster) -> Cluster:
-    """Return a cluster whose step 0 is the present step of this one."""
-    return Cluster.at(cluster.world, seed=cluster.seed)
-
-
 def _after_the_power_cut() -> Cluster:
     """Ben has his ticket. S1 and S2 have his order on disk, and all three servers are down."""
     cluster = scenarios.led(3, Shop)
@@ -111,7 +107,7 @@ def _after_the_power_cut() -> Cluster:
     _serve(cluster, "Ben", seat=14)
     cluster.crash("S1")
     cluster.crash("S2")
-    return _from_now_on(cluster)
+    return from_now_on(cluster)
 
 
 def _only_s3_is_back(server: type[Shop] = ShopWithoutADisk) -> Cluster:
@@ -121,4 +117,4 @@ def _only_s3_is_back(server: type[Shop] = ShopWithoutADisk) -> Cluster:
     cluster.wipe("S2")
     cluster.crash("S2")
     cluster.restart("S3")
-    return _from_now_on(cluster)
+    return from_now_on(cluster)

@@ -5,10 +5,12 @@ from typing import ClassVar
 
 from raft_lab import Cluster, Shop
 from raft_lab.course.questions import question
+from raft_lab.course.runs.lesson_04 import ben_orders_as_the_change_begins
 from raft_lab.course.scenes import outcomes
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
+from raft_lab.sim.scenarios.director import from_now_on
 from raft_lab.sim.scenarios.membership import SwitchesAtOnce
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Detour, Move, Tour
@@ -80,7 +82,9 @@ def jonas_announces_a_new_list() -> Lab:
 
 def ada_tries_both_lists() -> Lab:
     """Ask whether S1, S4 and S5 can sell a seat, if only they receive the joint configuration."""
-    return scenarios.ready_to_grow(Shop).lab(show="ring", ask=question("04-three"))
+    cluster = scenarios.ready_to_grow(Shop)
+    ben_orders_as_the_change_begins(cluster)
+    return from_now_on(cluster).lab(show="ring", ask=question("04-three"))
 
 
 def the_leader_has_to_go() -> Lab:
@@ -98,12 +102,7 @@ def one_server_at_a_time() -> Lab:
     cluster.deliver_all()
     Director(cluster).lose_all()
     cluster.swap(Shop)  # the rule plays no part from here on, and its name would give the answer away
-    return _from_now_on(cluster).lab(title="Jonas's tool", show="large-logs", ask=question("04-comeback"))
-
-
-def _from_now_on(cluster: Cluster) -> Cluster:
-    """Return a cluster whose step 0 is the present step of this one."""
-    return Cluster.at(cluster.world, seed=cluster.seed)
+    return from_now_on(cluster).lab(title="Jonas's tool", show="large-logs", ask=question("04-comeback"))
 
 
 def _announce_five_voters(cluster: Cluster) -> None:

@@ -2,7 +2,8 @@
 
 from raft_lab import Cluster, Shop
 from raft_lab.course.questions import question
-from raft_lab.course.scenes.clients import _from_here, _s1_crashes_with_dans_order, _s2_takes_over
+from raft_lab.course.scenes.clients import _s1_crashes_with_dans_order, _s2_takes_over
+from raft_lab.sim.scenarios.director import from_now_on
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.view.lab import Lab
 
@@ -20,6 +21,6 @@ def dan_orders_a_seat() -> Lab:
 
 def ada_uses_the_numbers() -> Lab:
     """Ask where the shop should remember Dan's order. Then his app repeats it."""
-    cluster = _from_here(_s1_crashes_with_dans_order(Shop))
+    cluster = from_now_on(_s1_crashes_with_dans_order(Shop))
     _s2_takes_over(cluster)  # part of the lab's run, or the lab could not know that S1 never committed the order
     return cluster.lab(ask=question("05-remember"), show="large-logs")

@@ -3,10 +3,10 @@
 from raft_lab import Cluster, Shop
 from raft_lab.course.questions import question
 from raft_lab.course.runs.lesson_04 import new_majority_is_not_enough
-from raft_lab.course.scenes.membership import _INFORMED, _UNINFORMED, _from_now_on, _settle
+from raft_lab.course.scenes.membership import _INFORMED, _UNINFORMED, _settle
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
-from raft_lab.sim.scenarios.director import committed
+from raft_lab.sim.scenarios.director import committed, from_now_on
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour
 
@@ -27,7 +27,7 @@ def the_first_machine_arrives() -> Lab:
     Director(cluster).lose_to("S4").ask("S1", "S2").ask("S1", "S3")
     cluster.crash("S3")
     cluster.swap(Shop, rules=["one entry a message"])  # so that one can watch S4 catch up
-    return _from_now_on(cluster).lab(show="large-logs", ask=question("04-empty"))
+    return from_now_on(cluster).lab(show="large-logs", ask=question("04-empty"))
 
 
 def ada_finishes_the_change() -> Lab:
@@ -63,7 +63,7 @@ def ada_finishes_the_change() -> Lab:
     ending = (
         "S2 has the joint entry, so it also needs three of the new five. *The two lists never decide independently.*"
     )
-    return _from_now_on(cluster).lab(goal=Tour("Finish the change", moves, ending), show="ring")
+    return from_now_on(cluster).lab(goal=Tour("Finish the change", moves, ending), show="ring")
 
 
 def _reach_s2_and_s3(cluster: Cluster) -> None:

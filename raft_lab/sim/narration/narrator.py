@@ -35,8 +35,13 @@ if TYPE_CHECKING:
     from raft_lab.sim.tape import Step
 
 
-def narrate(before: World, action: Action, done: Transition, on_tape: "Step | None" = None) -> Sentence:
-    """Explain what `action` did to the world `before`. `done` is its effect, and `on_tape` its step, if it has one."""
+def narrate(
+    before: World, action: Action, done: Transition, on_tape: "Step | None" = None, *, tells_conditions: bool = True
+) -> Sentence:
+    """Explain what `action` did to the world `before`. `done` is its effect, and `on_tape` its step, if it has one.
+
+    With `tells_conditions`, the caption of a server's step may be about something that lasts, such as two leaders.
+    """
     if isinstance(action, actions.Swap):
         sentence = _explain_swap(before.behaviour, action.behaviour)
         return _with_caption(sentence, caption_of(leading_fact(sentence.facts) or sentence.facts[0]))
@@ -46,7 +51,7 @@ def narrate(before: World, action: Action, done: Transition, on_tape: "Step | No
         program = ServerTraits(before.behaviour).program
         if program and not isinstance(action, actions.Crash | actions.Pause | actions.Wake):
             return program.explain(ServerStep(before, action, done))
-        return _explain_server_step(ServerStep(before, action, done), on_tape)
+        return _explain_server_step(ServerStep(before, action, done), on_tape, tells_conditions)
     return _explain_environment(before, action, done, on_tape)
 
 
@@ -81,7 +86,7 @@ def _with_caption(sentence: Sentence, caption: Caption) -> Sentence:
     return Sentence(sentence.text, sentence.rule, sentence.section, sentence.facts, caption.headline, caption.reason)
 
 
-def _explain_server_step(step: ServerStep, on_tape: "Step | None") -> Sentence:
+def _explain_server_step(step: ServerStep, on_tape: "Step | None", tells_conditions: bool) -> Sentence:
     """Explain a step in which a server handles an event.
 
     Only the caption reads the standard machine's commands as orders. The text has them as they were typed.
@@ -91,7 +96,7 @@ def _explain_server_step(step: ServerStep, on_tape: "Step | None") -> Sentence:
         facts = true_of_page(step, facts)
     words = words_of(step.before.behaviour)
     asks, hears = list(client_asks(step, words)), list(clients_hear(step, words))
-    caption = _caption(step, [*asks, *facts, *hears], words, on_tape)
+    caption = _caption(step, [*asks, *facts, *hears], words, on_tape, tells_conditions)
     if has_own_words(step.before.behaviour):
         facts = [*asks, *with_named_entries(step, facts, words), *hears]
     return _with_caption(with_rule_of(step.before.behaviour, tell(facts)), caption)
@@ -118,7 +123,9 @@ def _silence_ms(step: "Step | None") -> str:
     return f"{step.time_ms - earlier.time_ms:.0f}"
 
 
-def _caption(step: ServerStep, facts: list[Fact], words: MachineWords, on_tape: "Step | None") -> Caption:
+def _caption(
+    step: ServerStep, facts: list[Fact], words: MachineWords, on_tape: "Step | None", tells_conditions: bool
+) -> Caption:
     lead = leading_fact(facts) or step.fact("untold")
     if lead.kind == "client_hears":  # a leader can commit twice in a step, and only one commit explains this answer
         facts = [fact for fact in facts if "entries" not in fact.data or fact.data["entries"].has(lead.data["index"])]
@@ -128,6 +135,8 @@ def _caption(step: ServerStep, facts: list[Fact], words: MachineWords, on_tape: 
     def caption(told: Fact) -> Caption:
         return caption_of(told, facts, details(step, told, facts, words))
 
+    if not tells_conditions:
+        return caption(lead)
     return _caption_in_condition(lead, step.before, step.done.world, on_tape, caption)
 
 

@@ -3,10 +3,12 @@
 import contextlib
 import functools
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from typing import ParamSpec, Self
 
 from raft_lab.raft import Message, Server
 from raft_lab.raft.messages import is_of_kind
+from raft_lab.sim import step_notes
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.errors import ActionRefused
 from raft_lab.sim.shop.orders import Order
@@ -133,6 +135,23 @@ class Director:
         self.cluster.propose(order_for(self.cluster, customer, seat, otherwise=otherwise), server)
         return self
 
+    def say(self, headline: str, reason: str = "") -> Self:
+        """Make the present step a key step: a lab that tells this run stops there, and shows your caption.
+
+        Up to your last key step, the lab adds none of its own. Saved runs do not keep these captions.
+
+        Args:
+            headline: what has happened since the previous key step, in a few words.
+            reason: why, in one to three sentences.
+
+        Raises:
+            TypeError: one of them is not a string.
+        """
+        if not (isinstance(headline, str) and isinstance(reason, str)):
+            raise TypeError('a caption has two texts, as in say("S2 wins.", "S3 has voted for it.")')
+        step_notes.captions[self.cluster.now] = (headline, reason)
+        return self
+
     def attempt(self, what: str, *args: object, **options: object) -> Self:
         """Call a method of the cluster, unless it is impossible now.
 
@@ -186,6 +205,22 @@ def committed(cluster: Cluster, *commands: str) -> Cluster:
     return Director(cluster).heartbeat("S1").cluster
 
 
+def from_now_on(cluster: Cluster, *, expecting: str = "", origin: str = "") -> Cluster:
+    """Return a cluster whose step 0 is the present step of this one. Its lab can still show how that came about.
+
+    Args:
+        cluster: the cluster on which a scene was set up.
+        expecting: a customer to draw at the shop's door, or ''.
+        origin: the Python code that creates the new cluster.
+    """
+    world = cluster.world
+    if expecting:
+        world = replace(world, ghosts=world.ghosts.with_customers(world.customers.expecting(expecting)))
+    scene = Cluster.at(world, seed=cluster.seed, timing=cluster.schedule.timing, origin=origin)
+    step_notes.prologues[scene.now] = cluster.now
+    return scene
+
+
 def starting_point(scenario: Callable[_P, Cluster]) -> Callable[_P, Cluster]:
     """Return the scenario without its history: its end becomes step 0, and the next move is the student's."""
 
@@ -193,7 +228,7 @@ def starting_point(scenario: Callable[_P, Cluster]) -> Callable[_P, Cluster]:
     def prepared(*arguments: _P.args, **options: _P.kwargs) -> Cluster:
         cluster = scenario(*arguments, **options)
         origin = _call_as_code(scenario.__name__, arguments, options)
-        return Cluster.at(cluster.world, seed=cluster.seed, timing=cluster.schedule.timing, origin=origin)
+        return from_now_on(cluster, origin=origin)
 
     return prepared
 

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from functools import partial
 
 from raft_lab.sim import ActionRefused, Cluster, Step
-from raft_lab.view.lab import previews, requests
+from raft_lab.view.lab import previews, requests, telling
 from raft_lab.view.lab.encoding.frames import Recording
 from raft_lab.view.lab.story.proposed_again import is_committed_in
 from raft_lab.view.payload import Json
@@ -41,6 +41,7 @@ def asked(cluster: Cluster, question: str | Question, recording: Recording | Non
         preview = previews.rehearse(cluster, partial(_run_until_judged, prediction=encoded))
     if preview:
         encoded["route"] = previews.pack(preview, recording or Recording(cluster))
+        encoded["key_steps"] = telling.told(preview)
     return {**encoded, "at": cluster.now.id}
 
 

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from raft_lab.base.errors import RaftLabError
-from raft_lab.sim import Cluster, Step
+from raft_lab.sim import Cluster, Step, step_notes
 from raft_lab.view.lab.encoding.frames import Recording, compress
 
 
@@ -37,6 +37,7 @@ def continuation(cluster: Cluster, copy: Cluster) -> list[Step]:
     steps = [cluster.now]
     for number, step in enumerate(copy.now.path()[1:], start=len(cluster.tape)):
         steps.append(replace(step, id=number, parent=steps[-1]))
+        step_notes.copy_caption(step, steps[-1])
     return steps[1:]
 
 

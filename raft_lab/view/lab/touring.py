@@ -1,7 +1,7 @@
 """A `Tour` in the lab: what the browser gets, and what happens when the reader makes a move."""
 
 from raft_lab.sim import ActionRefused, Cluster, Step
-from raft_lab.view.lab import previews
+from raft_lab.view.lab import previews, telling
 from raft_lab.view.lab.encoding.frames import Recording
 from raft_lab.view.payload import Json
 from raft_lab.view.tours import Detour, Move, Tour
@@ -16,13 +16,18 @@ def encoded(cluster: Cluster, tour: Tour, recording: Recording) -> Json:
     if not previews.can_rehearse(cluster):
         raise ActionRefused("a tour needs a cluster that is not live and has no clients")
     copy = Cluster.resume(cluster.world, cluster.schedule)
-    moves = []
+    moves: list[Json] = []
     for move in tour.moves:
         detours = [_encoded_detour(cluster, copy, detour, recording) for detour in move.detours]
         _play(copy, move)
         words = {"text": move.text, "label": move.label, "at": move.at, "watch": move.watch}
         moves.append({**words, "end": len(copy.now.path()) - 1, "detours": detours})
-    preview = previews.pack(previews.continuation(cluster, copy), recording)
+    steps = previews.continuation(cluster, copy)
+    start = 0
+    for encoded_move in moves:
+        encoded_move["key_steps"] = _as_one_step(steps[start : encoded_move["end"]])
+        start = encoded_move["end"]
+    preview = previews.pack(steps, recording)
     return {"task": tour.task, "moves": moves, "ending": tour.ending, "route": preview, "at": cluster.now.id}
 
 
@@ -33,7 +38,13 @@ def _encoded_detour(cluster: Cluster, copy: Cluster, detour: Detour, recording: 
     steps = previews.continuation(cluster, copy)
     copy.goto(fork)
     own_steps = steps[len(fork.path()) - 1 :]
-    return {"label": detour.label, "result": detour.result, "route": previews.pack(own_steps, recording)}
+    route = previews.pack(own_steps, recording)
+    return {"label": detour.label, "result": detour.result, "route": route, "key_steps": _as_one_step(own_steps)}
+
+
+def _as_one_step(move: list[Step]) -> list[Json]:
+    """Return the key steps of a move. The story's author has already divided the run, so one is enough."""
+    return telling.told(move, most=1)
 
 
 def _play(copy: Cluster, choice: Move | Detour) -> None:

@@ -6,9 +6,10 @@ from raft_lab import Candidate, Cluster, Shop
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.questions import question
 from raft_lab.course.scenes import outcomes
-from raft_lab.course.scenes.tour.preparing import SEAT, behind_the_back_of_s1, from_now_on
+from raft_lab.course.scenes.tour.preparing import SEAT, behind_the_back_of_s1
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
+from raft_lab.sim.scenarios.director import from_now_on
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour
 from raft_lab.view.widget import Widget

@@ -5,10 +5,10 @@ from typing import ClassVar
 
 from raft_lab import Cluster, Shop
 from raft_lab.course.scenes import outcomes
-from raft_lab.course.scenes.tour.preparing import SEAT, behind_the_back_of_s1, from_now_on, order, settle
+from raft_lab.course.scenes.tour.preparing import SEAT, behind_the_back_of_s1, order, settle
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
-from raft_lab.sim.scenarios.director import committed
+from raft_lab.sim.scenarios.director import committed, from_now_on
 from raft_lab.sim.scenarios.membership import SwitchesAtOnce
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Move, Tour

@@ -1,21 +1,12 @@
 """Where the tour's scenes begin, and the steps that several of them take."""
 
 from collections.abc import Callable
-from dataclasses import replace
 
 from raft_lab import Cluster, Shop
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 
 SEAT = 14
-
-
-def from_now_on(cluster: Cluster, expecting: str = "") -> Cluster:
-    """Return a cluster whose step 0 is the present step of this one. A customer whom it expects is already drawn."""
-    world = cluster.world
-    if expecting:
-        world = replace(world, ghosts=world.ghosts.with_customers(world.customers.expecting(expecting)))
-    return Cluster.at(world, seed=cluster.seed)
 
 
 def settle(cluster: Cluster, until: Callable[[], bool] = lambda: False) -> None:

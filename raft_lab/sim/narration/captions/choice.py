@@ -76,6 +76,11 @@ def during(condition: Caption, step: Caption) -> Caption:
     return Caption(condition.headline, whole if len(whole) <= MAX_REASON_CHARS else step.headline)
 
 
+def with_curly_apostrophes(words: str) -> str:
+    """Return "S1’s" for "S1's". Quotation marks stay as they are."""
+    return _APOSTROPHE.sub("’", words)
+
+
 def _first_that_fits(
     texts: Sequence[Text], longest: int, lead: Fact, facts: Mapping[str, Fact], details: object
 ) -> str:
@@ -89,7 +94,7 @@ def _first_that_fits(
         values = {gap: _value(gap, data, details) for gap in text.gaps}
         if any(value is None or value == "" for value in values.values()):
             continue
-        words = _APOSTROPHE.sub("’", text.template.format_map(values))
+        words = with_curly_apostrophes(text.template.format_map(values))
         if len(words) <= longest:
             return words
     return words if len(words) <= _MAX_FALLBACK_CHARS else f"{words[:_MAX_FALLBACK_CHARS]}…"

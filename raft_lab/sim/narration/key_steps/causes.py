@@ -1,0 +1,91 @@
+"""Find the steps on which the outcome of a run depends."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from raft_lab.raft import Leader, Server, State, messages as rpc, with_rules
+from raft_lab.raft.state import Applied, ReadDone
+from raft_lab.sim import actions
+from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.key_steps.episodes import at_server
+from raft_lab.sim.shop.server import Shop
+from raft_lab.sim.tape import Step
+from raft_lab.sim.world import Transition
+
+_LATEST_DEPARTURES = 2  # a mistake may repeat at every step; these and the first one are enough to show it
+
+
+def influences(run: Sequence[Step]) -> set[Step]:
+    """Return the steps that have happened before the outcome, in Lamport's sense.
+
+    If a promise breaks, the outcome is at the servers that it names, and at the one that acts last. Otherwise, it is at
+    all servers. A step has influenced the outcome if a chain of messages leads from that step to one of them.
+    """
+    concerned = {name for step in run for violation in step.violations for name in violation.servers}
+    last = at_server(run[-1])
+    concerned |= {last.name} if last and concerned else set(run[-1].world.servers)
+    received: set[rpc.Message] = set()
+    found = set()
+    for step in reversed(run):
+        acting = at_server(step)
+        if acting and (acting.name in concerned or received.intersection(step.transition.sent)):
+            found.add(step)
+            concerned.add(acting.name)
+            if acting.message:
+                received.add(acting.message)
+    return found
+
+
+def turns_of(run: Sequence[Step]) -> set[Step]:
+    """Return the steps at which a run that breaks a promise goes wrong. Other runs have none."""
+    harmful = [step for step in run if step.violations]
+    if not harmful:
+        return set()
+    departures = [step for step in run if departs_from_raft(step)]
+    return {harmful[0], harmful[-1], *departures[:1], *departures[-_LATEST_DEPARTURES:]}
+
+
+def departs_from_raft(step: Step) -> bool:
+    """Return whether our own server would have done something else. That is no verdict: both ways may be safe."""
+    acting = at_server(step)
+    if acting is None or not acting.traits.is_changed_raft:
+        return False
+    usual = usual_effect(acting)
+    return usual is not None and _essence(usual, acting.name) != _essence(step.transition, acting.name)
+
+
+def usual_effect(step: ServerStep) -> Transition | None:
+    """Return what our own server does in the place of this one, or None if it cannot take that place."""
+    traits = step.traits
+    if traits.is_relative or traits.program or traits.is_read_from_logs or isinstance(step.action, actions.Wipe):
+        return None
+    try:
+        raft = with_rules(Shop if traits.sells_tickets else Server, *traits.rules_on)
+        return step.action.perform(replace(step.before, behaviour=raft))
+    except Exception:  # a mistake, or another state machine, can leave a state that our handlers never meet
+        return None
+
+
+def _essence(effect: Transition, name: str) -> tuple[object, ...]:
+    """Return what matters for safety in a step. Which entries a leader sends, and when, does not."""
+    state = effect.world.servers[name]
+    promises = [_promise_in(message) for message in effect.sent]
+    answers = [type(answer) for answer in effect.answers if isinstance(answer, Applied | ReadDone)]
+    standing = (state.current_term, state.voted_for, type(state.role), _known_copies(state))
+    return (*standing, state.log, state.commit_index, state.machine, answers, list(filter(None, promises)))
+
+
+def _promise_in(message: rpc.Message) -> object:
+    """Return what a reply promises: a vote, or the log up to an index. Return None for other messages."""
+    match message:
+        case rpc.RequestVoteReply(vote_granted=True):
+            return "a vote"
+        case rpc.AppendEntriesReply(success=True) | rpc.InstallSnapshotReply():
+            return message.match_index
+    return None
+
+
+def _known_copies(state: State) -> dict[str, int]:
+    if not isinstance(state.role, Leader):
+        return {}
+    return {peer: progress.match_index for peer, progress in state.role.progress.items() if progress.match_index}

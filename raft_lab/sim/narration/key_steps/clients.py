@@ -1,0 +1,70 @@
+"""Sum up the requests of clients, and what allows a leader to answer them."""
+
+from collections.abc import Sequence
+
+from raft_lab.raft import Leader
+from raft_lab.raft.state import ReadDone
+from raft_lab.sim import actions
+from raft_lab.sim.narration.captions.choice import Caption
+from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.key_steps.phrases import contents, numbered, own_list, sentences, they, unsettled_term
+
+
+def request_caption(steps: Sequence[ServerStep], own: Caption) -> Caption:
+    """Tell that a server gets a read, or one or several commands. `own` is the caption of the last step."""
+    last = steps[-1]
+    written = range(steps[0].old.log.last_index + 1, last.new.log.last_index + 1)
+    if isinstance(last.action, actions.Read) and last.new.is_leader:
+        return Caption(own.headline, sentences([own.reason, unsettled_term(last.new), _not_applied(last)]))
+    if not written:
+        return own
+    place = f"into its log as {numbered(written)}, in term {last.new.current_term}"
+    if len(steps) == 1:
+        return Caption(own.headline, f"{last.name} writes it {place}. It does not answer yet.")
+    headline = f"{last.name} takes {len(steps)} {'orders' if last.before.is_shop else 'commands'}."
+    return Caption(headline, f"It writes them {place}.")
+
+
+def answer_caption(step: ServerStep, own: Caption) -> Caption:
+    """Tell of a commit or an answer, with what the step's `own` caption leaves out."""
+    reads = {answer.id for answer in step.done.answers if isinstance(answer, ReadDone)}
+    if reads:
+        why = _confirmation(step, reads) or own.reason
+        committed = contents(step.new.log, step.diff.committed, step.before) if step.diff.committed else ""
+        parts = [
+            why,
+            committed and f"{step.name} has just committed {committed}.",
+            _not_applied(step),
+            _successor(step),
+        ]
+    elif step.diff.committed:
+        parts = [own.reason, "" if step.old.configuration.is_joint else own_list(step.name, step.before)]
+    elif copies := step.traits.copies_for_a_ticket:
+        parts = [f"{step.name} knows of {copies} copies of the order. In this shop, that is enough for an answer."]
+    else:
+        parts = [own.reason]
+    return Caption(own.headline, sentences(parts))
+
+
+def _confirmation(step: ServerStep, reads: set[str]) -> str:
+    """Say who has answered a heartbeat that the leader sent after these reads had come."""
+    before, after = step.old.role, step.new.role
+    if not (isinstance(before, Leader) and isinstance(after, Leader)):
+        return ""
+    needed = max((read.round for read in before.reads if read.id in reads), default=0)
+    peers = [peer for peer, progress in after.progress.items() if progress.acked_round >= needed > 0]
+    return f"Since the question came, {they(peers, 'has', 'have')} confirmed that {step.name} leads." if peers else ""
+
+
+def _not_applied(step: ServerStep) -> str:
+    committed = step.done.world.ghosts.committed
+    missing = range(step.new.last_applied + 1, committed.last_index + 1)
+    if not missing:
+        return ""
+    return f"{step.name} has not applied {contents(committed, missing, step.before)}, which the cluster has committed."
+
+
+def _successor(step: ServerStep) -> str:
+    later = [state for state in step.before.servers.values() if state.current_term > step.new.current_term]
+    leaders = [state for state in later if state.is_leader]
+    return f"It has not heard that {leaders[0].id} leads term {leaders[0].current_term}." if leaders else ""

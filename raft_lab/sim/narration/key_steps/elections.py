@@ -1,0 +1,144 @@
+"""Sum up an election: who voted, who refused and why, and what the winner lacks."""
+
+from collections.abc import Iterator, Sequence
+
+from raft_lab.raft import Candidate, State, messages as rpc
+from raft_lab.sim.narration.captions.choice import Caption
+from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.key_steps.episodes import at_server, election_of
+from raft_lab.sim.narration.key_steps.phrases import contents, listed, numbered, own_list, sentences, they, voters_of
+from raft_lab.sim.tape import Step
+from raft_lab.sim.world import World
+
+
+def election_caption(last: ServerStep, so_far: Sequence[Step]) -> Caption | None:
+    """Return how an election stands after one of its steps, or None if the step's own caption says as much."""
+    election = election_of(last)
+    assert election is not None
+    name, term = election
+    world = last.done.world
+    candidate = world.servers[name]
+    requests = [step for step in map(at_server, so_far) if step and _is_request_of(step, name, term)]
+    refusals = [step for step in requests if not _grants_vote(step)]
+    if candidate.is_leader:
+        return _victory(last, refusals, so_far[-1].world)
+    if len(rivals := _candidates_in(world, term)) > 1 and len(refusals) == len(requests):
+        return _rivalry(rivals, term, so_far)
+    if not requests:
+        return _unanswered(candidate, world)
+    voters = {step.name for step in requests if _grants_vote(step)}
+    said_yes = f"{they(voters, 'votes', 'vote')} for it." if voters else ""
+    headline = f"{name} has not won term {term}." if refusals else f"{name} asks for votes in term {term}."
+    return Caption(headline, sentences([said_yes, *_refusals(refusals, name), _need(candidate, world)]))
+
+
+def _need(candidate: State, world: World) -> str:
+    configuration = candidate.configuration
+    if configuration.is_joint:
+        return f"Raft demands a majority of each group: {voters_of(configuration)}."
+    count = len(configuration.voters)
+    return sentences([own_list(candidate.id, world), f"A majority is {count // 2 + 1} of {count} votes."])
+
+
+def _is_request_of(step: ServerStep, candidate: str, term: int) -> bool:
+    return isinstance(step.message, rpc.RequestVote) and (step.message.src, step.message.term) == (candidate, term)
+
+
+def _grants_vote(step: ServerStep) -> bool:
+    return any(isinstance(message, rpc.RequestVoteReply) and message.vote_granted for message in step.outgoing())
+
+
+def _candidates_in(world: World, term: int) -> list[State]:
+    states = world.servers.values()
+    return [state for state in states if isinstance(state.role, Candidate) and state.current_term == term]
+
+
+def _rivalry(rivals: list[State], term: int, so_far: Sequence[Step]) -> Caption | None:
+    if any(rival.voted_for != rival.id for rival in rivals):
+        return None
+    timeouts = [step for step in so_far if step.timed and _starts_election(step, term)]
+    are_together = len(timeouts) == len(rivals) and timeouts[0].time_ms == timeouts[-1].time_ms
+    start = "Their timers ran out at the same moment." if are_together else "Each has started an election."
+    is_everyone = len(rivals) == len(so_far[-1].world.servers)
+    votes = "Each has voted for itself, so no vote is left for a rival." if is_everyone else "Each votes for itself."
+    return Caption(f"{listed([rival.id for rival in rivals])} are candidates in term {term}.", f"{start} {votes}")
+
+
+def _starts_election(step: Step, term: int) -> bool:
+    acting = at_server(step)
+    return acting is not None and acting.diff.starts_election and acting.new.current_term == term
+
+
+def _unanswered(candidate: State, world: World) -> Caption | None:
+    others = set(world.servers) - {candidate.id}
+    if not others or any(world._why_closed(candidate.id, other) is None for other in others):
+        return None
+    obstacle = f"{they(others, 'is', 'are')} down" if others <= world.crashed else "it cannot reach any other server"
+    headline = f"{candidate.id} asks for votes in term {candidate.current_term}."
+    return Caption(headline, f"It needs more than its own vote, but {obstacle}.")
+
+
+def _victory(last: ServerStep, refusals: list[ServerStep], in_picture: World) -> Caption | None:
+    message, old_role = last.message, last.old.role
+    if not (isinstance(message, rpc.RequestVoteReply) and message.vote_granted and isinstance(old_role, Candidate)):
+        return None
+    name, world = last.name, last.done.world
+    voters = (old_role.votes | {message.src}) - {name}
+    headline = f"{name} wins term {last.new.current_term}."
+    own_vote = "its own vote and " if name in old_role.votes else ""
+    votes = f"It counts {own_vote}{'the vote' if len(voters) == 1 else 'the votes'} of {listed(voters)}."
+    parts = [votes, own_list(name, world), _what_it_lacks(last, voters), *_refusals(refusals, name)]
+    return Caption(headline, sentences([*parts, _other_leader(last.new, in_picture)]))
+
+
+def _what_it_lacks(last: ServerStep, voters: frozenset[str]) -> str:
+    """Name the entries that another log has and the winner's does not. Committed entries come first."""
+    world, own_log = last.before, last.old.log
+    others = sorted((state.log for state in world.servers.values()), key=lambda log: -log.last_index)
+    for log in (world.ghosts.committed, *others):
+        missing = range(own_log.common_with(log) + 1, log.last_index + 1)
+        if missing and missing[0] >= log.first_index:
+            break
+    else:
+        return ""
+    what = contents(log, missing, world)
+    if what == numbered(missing):  # the winner may have other entries with these numbers
+        what = f"entry {missing[0]} from term {log.term(missing[0])}"
+    logs_of_voters = [world.servers[voter].log for voter in voters if voter in world.servers]
+    if all(voter_log.common_with(log) < missing[0] for voter_log in logs_of_voters):
+        return f"{they({last.name, *voters}, 'lacks', 'lack')} {what}."
+    if all(voter_log.last_term < own_log.last_term for voter_log in logs_of_voters):
+        return f"{last.name} lacks {what}, but its log ended in a later term ({own_log.last_term}) than any voter's."
+    return f"{last.name} lacks {what}."
+
+
+def _other_leader(winner: State, world: World) -> str:
+    running = [state for state in world.servers.values() if state.id not in world.crashed]
+    others = [state.id for state in running if state.is_leader and state.id != winner.id]
+    return f"{they(others, 'still acts', 'still act')} as leader, too." if others else ""
+
+
+def _refusals(refusals: list[ServerStep], candidate: str) -> Iterator[str]:
+    """Yield a sentence for each group of servers that have refused in the same circumstances."""
+    by_circumstance: dict[str, set[str]] = {}
+    for step in refusals:
+        by_circumstance.setdefault(_circumstance(step, candidate), set()).add(step.name)
+    for circumstance, servers in by_circumstance.items():
+        theirs, they_have = ("its own", "it has") if len(servers) == 1 else ("theirs", "they have")
+        because = circumstance.replace("<theirs>", theirs).replace("<they have>", they_have)
+        yield f"{they(servers, 'refuses', 'refuse')}{because}."
+
+
+def _circumstance(step: ServerStep, candidate: str) -> str:
+    request, voter = step.message, step.old
+    assert isinstance(request, rpc.RequestVote)
+    if voter.current_term > request.term:
+        return ": <they have> already reached a later term"
+    if voter.current_term == request.term and voter.voted_for not in (None, candidate):
+        return ": <they have> already voted in this term"
+    if 0 < request.last_log_term < voter.log.last_term:
+        return f": {candidate}'s log ends in term {request.last_log_term}, and <theirs> in term {voter.log.last_term}"
+    if (request.last_log_term, request.last_log_index) < (voter.log.last_term, voter.log.last_index):
+        missing = range(request.last_log_index + 1, voter.log.last_index + 1)
+        return f": <they have> {contents(voter.log, missing, step.before)}, so {candidate}'s log is behind"
+    return ""

@@ -1,0 +1,85 @@
+"""Give each episode its caption."""
+
+from collections.abc import Sequence
+
+from raft_lab.base.words import names
+from raft_lab.raft import messages as rpc
+from raft_lab.sim.narration.captions.choice import Caption, with_curly_apostrophes
+from raft_lab.sim.narration.captions.conditions import running_leaders
+from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.key_steps import clients, logs
+from raft_lab.sim.narration.key_steps.elections import election_caption
+from raft_lab.sim.narration.key_steps.episodes import Episode, Kind, at_server
+from raft_lab.sim.narration.key_steps.outages import outage_caption
+from raft_lab.sim.narration.key_steps.phrases import numbered, sentences, they
+from raft_lab.sim.narration.key_steps.turns import particulars
+from raft_lab.sim.narration.narrator import narrate
+from raft_lab.sim.shop.backup import has_backup
+from raft_lab.sim.tape import Step
+from raft_lab.sim.traits import ServerTraits
+from raft_lab.sim.world import World
+
+
+def caption_for(episode: Episode, so_far: Sequence[Step]) -> Caption:
+    """Return the caption of an episode. `so_far` has the steps of the run up to the one at which the picture stops."""
+    own = _own_caption(episode.last)
+    steps = [step for step in map(at_server, episode.steps) if step]
+    if not steps or not _shows_all_of_raft(episode.last.world):
+        return own
+    is_one_answer = episode.is_turn and episode.kind in (Kind.ELECTION, Kind.COPYING) and not steps[-1].new.is_leader
+    summary = None if is_one_answer else _summary(episode.kind, steps, own, so_far)
+    headline, reason = map(with_curly_apostrophes, summary or own)
+    details = map(with_curly_apostrophes, particulars(steps[-1]) if episode.is_turn else ())
+    return Caption(headline, sentences([reason, *(detail for detail in details if detail not in reason)]))
+
+
+def _own_caption(step: Step) -> Caption:
+    assert step.parent is not None
+    assert step.action is not None
+    sentence = narrate(step.parent.world, step.action, step.transition, step, tells_conditions=False)
+    return Caption(sentence.headline, sentence.reason)
+
+
+def _shows_all_of_raft(world: World) -> bool:
+    """Return whether the states are Raft's, and complete. Otherwise only a step's own caption is known to be true."""
+    traits = ServerTraits(world.behaviour)
+    return not (traits.is_relative or traits.program or traits.is_read_from_logs or has_backup(world.behaviour))
+
+
+def _summary(kind: Kind, steps: Sequence[ServerStep], own: Caption, so_far: Sequence[Step]) -> Caption | None:
+    """Return a caption for all these steps, or None if the last one's `own` is the best."""
+    last = steps[-1]
+    if isinstance(last.message, rpc.InstallSnapshot) and last.diff.changes_log:
+        return logs.installation_caption(last, last.message.snapshot, own)
+    match kind:
+        case Kind.ELECTION:
+            return election_caption(last, so_far)
+        case Kind.REQUEST:
+            return clients.request_caption(steps, own)
+        case Kind.COPYING:
+            return logs.copying_caption(steps)
+        case Kind.COMMIT | Kind.ANSWER:
+            return clients.answer_caption(last, own)
+        case Kind.ERASURE:
+            return logs.erasure_caption(steps, own)
+        case Kind.OUTAGE:
+            return outage_caption(steps, own)
+        case Kind.COMPACTION:
+            return logs.compaction_caption(steps)
+    return None
+
+
+def opening_caption(step: Step) -> Caption:
+    """Describe the situation in which a run begins: who leads, who is down, and how the logs differ."""
+    world = step.world
+    if not _shows_all_of_raft(world) or all(state.current_term == 0 for state in world.servers.values()):
+        return Caption(step.sentence.headline, step.sentence.reason)
+    leaders = [f"{leader.id} leads term {leader.current_term}" for leader in running_leaders(world)]
+    committed = range(1, world.ghosts.committed.last_index + 1)
+    parts = [
+        f"{they(world.crashed, 'is', 'are')} down." if world.crashed else "",
+        "Some links are cut." if world.cuts else "",
+        logs.logs_in_words(world),
+        f"The cluster has committed {numbered(committed)}." if committed else "Nothing is committed yet.",
+    ]
+    return Caption(f"At first, {names(leaders) or 'there is no leader'}.", sentences(parts))

@@ -1,0 +1,66 @@
+"""Key steps for the browser: those of a run that the lab plays, and those that explain how its situation came about."""
+
+from collections.abc import Sequence
+from itertools import chain
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.sim import Cluster, Step, step_notes
+from raft_lab.sim.narration.key_steps.choice import LONGEST_RUN, MOST, KeyStep, has_a_story, key_steps
+from raft_lab.sim.narration.key_steps.summaries import opening_caption
+from raft_lab.sim.traits import ServerTraits
+from raft_lab.view.lab.encoding.frames import Recording
+from raft_lab.view.payload import Json
+
+
+def told(run: Sequence[Step], most: int = MOST) -> list[Json]:
+    """Return the key steps of a run, given without the step at which it begins."""
+    return [_encoded(key_step) for key_step in key_steps(run, most)]
+
+
+def _encoded(key_step: KeyStep) -> Json:
+    return {"after": key_step.after, **key_step.caption._asdict()}
+
+
+def background(cluster: Cluster, *, has_task: bool) -> Json:
+    """Return the option "past" or "prologue", if the lab has something to explain.
+
+    A run that a search has found, or that has broken a promise, is explained by its own steps. So is the situation of a
+    task, unless its scene was set up on another tape. That run then goes to the browser as a prologue.
+    """
+    if cluster.driver is not None or ServerTraits(cluster.world.behaviour).is_read_from_logs:
+        return {}
+    if ending := step_notes.endings.get(cluster.tape.start):
+        return {"past": _past(cluster.tape[ending])}
+    if cluster.violations and cluster.now.parent:
+        return {"past": _past(cluster.now)}
+    if not has_task:
+        return {}
+    if prologue := _with_prologues(cluster.now):
+        return {"prologue": {"tape": Recording(prologue).whole(title=""), "past": _past(prologue.now)}}
+    return {"past": _past(cluster.now)} if has_a_story(cluster.now.path()[1:]) else {}
+
+
+def _past(last: Step) -> Json:
+    first, *run = last.path()[-LONGEST_RUN:]
+    opening = KeyStep(0, opening_caption(first))
+    return {"from": first.id, "to": last.id, "key_steps": [_encoded(opening), *told(run)]}
+
+
+def _with_prologues(last: Step) -> Cluster | None:
+    """Return a cluster that has repeated how a scene was set up, and its steps so far; or None if that adds nothing."""
+    parts = [last.path()]
+    while parts[0][0] in step_notes.prologues:
+        parts.insert(0, step_notes.prologues[parts[0][0]].path())
+    while parts and not has_a_story(parts[0][1:]):
+        del parts[0]
+    if len(parts) < 2:
+        return None
+    start = parts[0][0]
+    whole = Cluster.resume(start.world, start.schedule)
+    try:
+        for step in chain.from_iterable(parts):
+            if step.action is not None:
+                step_notes.copy_caption(step, whole.perform(step.action))
+    except RaftLabError:  # the scene has changed its world by hand, so the runs do not join
+        return None
+    return whole
