@@ -12,6 +12,7 @@ from raft_lab.sim import Cluster
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view import picture
 from raft_lab.view.assets import STATIC, bundle
+from raft_lab.view.lab import telling
 from raft_lab.view.lab.encoding import frames
 from raft_lab.view.lab.encoding.relatives import name_of_relative
 from raft_lab.view.payload import Json
@@ -109,6 +110,7 @@ def save(
         body = f"{_as_preformatted(account)}\n{body}"
     given = {"show": show, "speed": speed, "names": names, "withholds_all_clear": withholds_all_clear or None}
     options: Json = {name: value for name, value in given.items() if value is not None}
+    options |= telling.background(cluster, has_task=False)
     if name_of_relative(cluster.world):
         options["rules"] = frames.rule_book(cluster.world)
     tapes = [recording(cluster, title=title)]

@@ -5,16 +5,32 @@ from itertools import chain
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.sim import Cluster, Step, step_notes
-from raft_lab.sim.narration.key_steps.choice import LONGEST_RUN, MOST, KeyStep, has_a_story, key_steps
+from raft_lab.sim.narration.captions.choice import caption_of
+from raft_lab.sim.narration.captions.conditions import condition
+from raft_lab.sim.narration.key_steps.choice import LONGEST_RUN, KeyStep, has_a_story, key_steps
 from raft_lab.sim.narration.key_steps.summaries import opening_caption
+from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.frames import Recording
 from raft_lab.view.payload import Json
 
 
-def told(run: Sequence[Step], most: int = MOST) -> list[Json]:
+def told(run: Sequence[Step]) -> list[Json]:
     """Return the key steps of a run, given without the step at which it begins."""
-    return [_encoded(key_step) for key_step in key_steps(run, most)]
+    return [_encoded(key_step) for key_step in key_steps(run)]
+
+
+def told_as_a_move(move: Sequence[Step]) -> list[Json]:
+    """Return the key steps of a move. Its author has already divided the story, so its end is enough.
+
+    If it leads to something that lasts, such as two leaders and only one ticket, the caption says that.
+    """
+    steps = key_steps(move, most=1)
+    if steps and move[-1] not in step_notes.captions:
+        world = move[-1].world
+        if lasting := condition(world, None, words_of(world.behaviour)):
+            steps[-1] = KeyStep(len(move), caption_of(lasting))
+    return [_encoded(key_step) for key_step in steps]
 
 
 def _encoded(key_step: KeyStep) -> Json:

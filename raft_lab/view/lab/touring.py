@@ -25,7 +25,7 @@ def encoded(cluster: Cluster, tour: Tour, recording: Recording) -> Json:
     steps = previews.continuation(cluster, copy)
     start = 0
     for encoded_move in moves:
-        encoded_move["key_steps"] = _as_one_step(steps[start : encoded_move["end"]])
+        encoded_move["key_steps"] = telling.told_as_a_move(steps[start : encoded_move["end"]])
         start = encoded_move["end"]
     preview = previews.pack(steps, recording)
     return {"task": tour.task, "moves": moves, "ending": tour.ending, "route": preview, "at": cluster.now.id}
@@ -39,12 +39,12 @@ def _encoded_detour(cluster: Cluster, copy: Cluster, detour: Detour, recording: 
     copy.goto(fork)
     own_steps = steps[len(fork.path()) - 1 :]
     route = previews.pack(own_steps, recording)
-    return {"label": detour.label, "result": detour.result, "route": route, "key_steps": _as_one_step(own_steps)}
-
-
-def _as_one_step(move: list[Step]) -> list[Json]:
-    """Return the key steps of a move. The story's author has already divided the run, so one is enough."""
-    return telling.told(move, most=1)
+    return {
+        "label": detour.label,
+        "result": detour.result,
+        "route": route,
+        "key_steps": telling.told_as_a_move(own_steps),
+    }
 
 
 def _play(copy: Cluster, choice: Move | Detour) -> None:

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from raft_lab.raft import Leader, Server, State, messages as rpc, with_rules
+from raft_lab.raft import Candidate, Leader, Server, State, messages as rpc, with_rules
 from raft_lab.raft.state import Applied, ReadDone
 from raft_lab.sim import actions
 from raft_lab.sim.narration.facts.server_step import ServerStep
@@ -69,13 +69,21 @@ def usual_effect(step: ServerStep) -> Transition | None:
 def _essence(effect: Transition, name: str) -> tuple[object, ...]:
     """Return what matters for safety in a step. Which entries a leader sends, and when, does not."""
     state = effect.world.servers[name]
-    promises = [_promise_in(message) for message in effect.sent]
+    promises = [promise_in(message) for message in effect.sent]
     answers = [type(answer) for answer in effect.answers if isinstance(answer, Applied | ReadDone)]
-    standing = (state.current_term, state.voted_for, type(state.role), _known_copies(state))
-    return (*standing, state.log, state.commit_index, state.machine, answers, list(filter(None, promises)))
+    standing = (state.current_term, state.voted_for, type(state.role), _support(state))
+    return (
+        *standing,
+        state.log,
+        state.commit_index,
+        state.last_applied,
+        state.machine,
+        answers,
+        list(filter(None, promises)),
+    )
 
 
-def _promise_in(message: rpc.Message) -> object:
+def promise_in(message: rpc.Message) -> object:
     """Return what a reply promises: a vote, or the log up to an index. Return None for other messages."""
     match message:
         case rpc.RequestVoteReply(vote_granted=True):
@@ -85,7 +93,8 @@ def _promise_in(message: rpc.Message) -> object:
     return None
 
 
-def _known_copies(state: State) -> dict[str, int]:
-    if not isinstance(state.role, Leader):
-        return {}
-    return {peer: progress.match_index for peer, progress in state.role.progress.items() if progress.match_index}
+def _support(state: State) -> object:
+    """Return the votes that a candidate has counted, or the copies of which a leader knows."""
+    if isinstance(state.role, Leader):
+        return {peer: progress.match_index for peer, progress in state.role.progress.items() if progress.match_index}
+    return state.role.votes if isinstance(state.role, Candidate) else None

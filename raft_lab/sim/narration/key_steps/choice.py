@@ -9,7 +9,7 @@ from raft_lab.raft import Noop
 from raft_lab.sim import step_notes
 from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.key_steps.causes import influences, turns_of
-from raft_lab.sim.narration.key_steps.episodes import Episode, Kind, at_server, episodes_of
+from raft_lab.sim.narration.key_steps.episodes import Episode, Kind, at_server, election_of, episodes_of
 from raft_lab.sim.narration.key_steps.summaries import caption_for
 from raft_lab.sim.shop.harms import PROMISES
 from raft_lab.sim.tape import Step
@@ -62,14 +62,14 @@ def key_steps(run: Sequence[Step], most: int = MOST) -> list[KeyStep]:
     chosen.sort(key=lambda episode: numbers[episode.last])
     *earlier, final = chosen
     stops = [(numbers[episode.last], episode) for episode in earlier] + [(len(run), final)]
-    return named + [KeyStep(after, caption_for(episode, run[:after])) for after, episode in stops]
+    return named + [KeyStep(after, caption_for(episode, run[:after][-LONGEST_RUN:])) for after, episode in stops]
 
 
 def has_a_story(run: Sequence[Step]) -> bool:
     """Return whether more happens in a run than one or two things, which its last picture shows anyway."""
-    news = [episode for episode in episodes_of(run[-LONGEST_RUN:]) if not _is_routine(episode)]
-    is_named = any(step in step_notes.captions for step in run)
-    return is_named or sum(episode.kind is not Kind.DETAIL for episode in news) > 2
+    episodes = episodes_of(run[-LONGEST_RUN:])
+    news = _told_once([episode for episode in episodes if episode.kind is not Kind.DETAIL and not _is_routine(episode)])
+    return len(news) > 2 or any(step in step_notes.captions for step in run)
 
 
 def _chosen_episodes(run: Sequence[Step], most: int) -> list[Episode]:
@@ -92,10 +92,14 @@ def _candidates(run: Sequence[Step]) -> list[Episode]:
     episodes = [episode for episode in everything if episode.is_turn or is_about_entries or not _is_routine(episode)]
     while len(episodes) > 1 and episodes[-1].kind is Kind.DETAIL and episodes[-1].last is not run[-1]:
         episodes.pop()
-    if not episodes:
-        return everything[-1:]
-    told_once = [episode for episode, following in pairwise(episodes) if not _is_told_again(episode, following)]
-    return [*told_once, episodes[-1]]
+    return _told_once(episodes) or everything[-1:]
+
+
+def _told_once(episodes: list[Episode]) -> list[Episode]:
+    """Leave out each episode that the next one tells again. A detail between them makes no difference."""
+    events = [episode for episode in episodes if episode.kind is not Kind.DETAIL or episode.is_turn]
+    repeated = {episode.last for episode, following in pairwise(events) if _is_told_again(episode, following)}
+    return [episode for episode in episodes if episode.last not in repeated]
 
 
 def _weight(episode: Episode, following: Episode, causes: Container[Step]) -> _Weight:
@@ -110,6 +114,8 @@ def _weight(episode: Episode, following: Episode, causes: Container[Step]) -> _W
     is_lost_election = episode.kind is Kind.ELECTION and not last.new.is_leader
     is_answered_at_once = episode.kind is Kind.REQUEST and following.kind is Kind.ANSWER
     is_cause = any(step in causes for step in episode.steps)
+    if is_lost_election and len(episode.steps) == 1 and not following.is_turn:
+        return _Weight.DETAIL
     if is_lost_election or is_answered_at_once:
         return _Weight.MINOR if is_cause else _Weight.DETAIL
     return _Weight.MAJOR if is_cause else _Weight.MINOR
@@ -118,11 +124,13 @@ def _weight(episode: Episode, following: Episode, causes: Container[Step]) -> _W
 def _is_told_again(episode: Episode, following: Episode) -> bool:
     """Return whether the next caption says the same: a commit names the copies, and a candidate its rivals."""
     this, next_one = at_server(episode.last), at_server(following.last)
-    if this is None or next_one is None or episode.is_turn or (following.is_turn and following.kind is Kind.ELECTION):
+    if this is None or next_one is None or episode.is_turn:
         return False
     if episode.kind is following.kind is Kind.ELECTION:
-        have_both_failed = not (this.new.is_leader or next_one.new.is_leader)
-        return have_both_failed and this.new.current_term == next_one.new.current_term
+        if next_one.new.is_leader:
+            return election_of(this) == election_of(next_one)
+        is_same_term = this.new.current_term == next_one.new.current_term
+        return is_same_term and not this.new.is_leader and not following.is_turn
     is_from_that_leader = this.message is not None and this.message.src == next_one.name
     is_commit = following.kind in (Kind.COMMIT, Kind.ANSWER) and bool(next_one.diff.committed)
     return episode.kind is Kind.COPYING and is_from_that_leader and is_commit

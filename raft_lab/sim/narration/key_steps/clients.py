@@ -7,7 +7,9 @@ from raft_lab.raft.state import ReadDone
 from raft_lab.sim import actions
 from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.facts.server_step import ServerStep
+from raft_lab.sim.narration.key_steps.logs import data_in_words
 from raft_lab.sim.narration.key_steps.phrases import contents, numbered, own_list, sentences, they, unsettled_term
+from raft_lab.sim.shop.harms import harms
 
 
 def request_caption(steps: Sequence[ServerStep], own: Caption) -> Caption:
@@ -38,12 +40,32 @@ def answer_caption(step: ServerStep, own: Caption) -> Caption:
             _successor(step),
         ]
     elif step.diff.committed:
-        parts = [own.reason, "" if step.old.configuration.is_joint else own_list(step.name, step.before)]
+        voters = "" if step.old.configuration.is_joint else own_list(step.name, step.before)
+        parts = [own.reason, _false_copies(step), voters]
     elif copies := step.traits.copies_for_a_ticket:
         parts = [f"{step.name} knows of {copies} copies of the order. In this shop, that is enough for an answer."]
     else:
         parts = [own.reason]
-    return Caption(own.headline, sentences(parts))
+    return Caption(own.headline, sentences([*parts, "" if reads else _unknown_sale(step)]))
+
+
+def _false_copies(step: ServerStep) -> str:
+    """Name the followers on which a leader counts for a commit, although they do not have the entry."""
+    role, index = step.new.role, step.new.commit_index
+    progress = role.progress if isinstance(role, Leader) else {}
+    empty_handed = {peer for peer in progress if progress[peer].match_index >= index} - step.holders(index)
+    if not empty_handed:
+        return ""
+    return (
+        f"{step.name} believes that {they(empty_handed, 'has', 'have')} its entry {index} on disk, but that is not so."
+    )
+
+
+def _unknown_sale(step: ServerStep) -> str:
+    """If an answer harms a customer, say what the server knew of earlier sales."""
+    is_harmful = len(list(harms(step.done.world))) > len(list(harms(step.before)))
+    data = data_in_words(step.old.machine.data, step.before)
+    return f"Until now, {step.name}'s table had {data}." if is_harmful and data else ""
 
 
 def _confirmation(step: ServerStep, reads: set[str]) -> str:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from raft_lab.raft import Candidate, State, messages as rpc
+from raft_lab.raft import Candidate, Log, Noop, State, messages as rpc
 from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.key_steps.episodes import at_server, election_of
@@ -21,7 +21,7 @@ def election_caption(last: ServerStep, so_far: Sequence[Step]) -> Caption | None
     requests = [step for step in map(at_server, so_far) if step and _is_request_of(step, name, term)]
     refusals = [step for step in requests if not _grants_vote(step)]
     if candidate.is_leader:
-        return _victory(last, refusals, so_far[-1].world)
+        return _victory(last, refusals, so_far)
     if len(rivals := _candidates_in(world, term)) > 1 and len(refusals) == len(requests):
         return _rivalry(rivals, term, so_far)
     if not requests:
@@ -30,6 +30,26 @@ def election_caption(last: ServerStep, so_far: Sequence[Step]) -> Caption | None
     said_yes = f"{they(voters, 'votes', 'vote')} for it." if voters else ""
     headline = f"{name} has not won term {term}." if refusals else f"{name} asks for votes in term {term}."
     return Caption(headline, sentences([said_yes, *_refusals(refusals, name), _need(candidate, world)]))
+
+
+def vote_caption(last: ServerStep, so_far: Sequence[Step]) -> Caption | None:
+    """Tell one vote by what the voter has sent, because its own record may be wrong. Return None if it gives none."""
+    request = last.message
+    if not (isinstance(request, rpc.RequestVote) and _grants_vote(last)):
+        return None
+    replies = [message for step in so_far for message in step.transition.sent if _is_vote(message)]
+    others = {reply.dst for reply in replies if (reply.src, reply.term) == (last.name, request.term)}
+    if last.old.current_term == request.term and last.old.voted_for:
+        others.add(last.old.voted_for)
+    earlier = ["itself" if name == last.name else name for name in others - {request.src}]
+    reason = (
+        f"It has already voted for {listed(earlier)} in that term." if earlier else f"{request.src} has asked for it."
+    )
+    return Caption(f"{last.name} gives {request.src} its vote for term {request.term}.", reason)
+
+
+def _is_vote(message: rpc.Message) -> bool:
+    return isinstance(message, rpc.RequestVoteReply) and message.vote_granted
 
 
 def _need(candidate: State, world: World) -> str:
@@ -45,7 +65,7 @@ def _is_request_of(step: ServerStep, candidate: str, term: int) -> bool:
 
 
 def _grants_vote(step: ServerStep) -> bool:
-    return any(isinstance(message, rpc.RequestVoteReply) and message.vote_granted for message in step.outgoing())
+    return any(map(_is_vote, step.outgoing()))
 
 
 def _candidates_in(world: World, term: int) -> list[State]:
@@ -78,29 +98,54 @@ def _unanswered(candidate: State, world: World) -> Caption | None:
     return Caption(headline, f"It needs more than its own vote, but {obstacle}.")
 
 
-def _victory(last: ServerStep, refusals: list[ServerStep], in_picture: World) -> Caption | None:
+def _victory(last: ServerStep, refusals: list[ServerStep], so_far: Sequence[Step]) -> Caption | None:
     message, old_role = last.message, last.old.role
-    if not (isinstance(message, rpc.RequestVoteReply) and message.vote_granted and isinstance(old_role, Candidate)):
+    if not (isinstance(message, rpc.RequestVoteReply) and isinstance(old_role, Candidate)):
         return None
     name, world = last.name, last.done.world
+    if not message.vote_granted:
+        reason = f"It does so when {message.src}'s refusal arrives."
+        return Caption(f"{name} makes itself the leader of term {last.new.current_term}.", reason)
     voters = (old_role.votes | {message.src}) - {name}
     headline = f"{name} wins term {last.new.current_term}."
     own_vote = "its own vote and " if name in old_role.votes else ""
     votes = f"It counts {own_vote}{'the vote' if len(voters) == 1 else 'the votes'} of {listed(voters)}."
-    parts = [votes, own_list(name, world), _what_it_lacks(last, voters), *_refusals(refusals, name)]
-    return Caption(headline, sentences([*parts, _other_leader(last.new, in_picture)]))
+    count = _lack_of_votes(old_role.votes | voters, last.old) or own_list(name, world)
+    parts = [
+        votes,
+        count,
+        _second_votes(last, voters, so_far),
+        _what_it_lacks(last, voters),
+        *_refusals(refusals, name),
+    ]
+    return Caption(headline, sentences([*parts, _other_leader(last.new, so_far[-1].world)]))
+
+
+def _second_votes(last: ServerStep, voters: frozenset[str], so_far: Sequence[Step]) -> str:
+    """Name a voter whose state has shown a vote for another server in the same term, or return ''."""
+    for world in (step.parent.world for step in so_far if step.parent):
+        for voter in (world.servers[name] for name in sorted(voters) if name in world.servers):
+            if voter.current_term == last.new.current_term and voter.voted_for not in (None, last.name):
+                other = "itself" if voter.voted_for == voter.id else voter.voted_for
+                return f"{voter.id} has also voted for {other} in this term."
+    return ""
+
+
+def _lack_of_votes(votes: frozenset[str], candidate: State) -> str:
+    configuration = candidate.configuration
+    for kind, group in (("old voters", configuration.old), ("voters", configuration.voters)):
+        if group and 2 * len(votes & group) <= len(group):
+            return f"That is no majority of its {kind}, {listed(group)}."
+    return ""
 
 
 def _what_it_lacks(last: ServerStep, voters: frozenset[str]) -> str:
-    """Name the entries that another log has and the winner's does not. Committed entries come first."""
+    """Name the entries that another log has and the winner's does not."""
     world, own_log = last.before, last.old.log
-    others = sorted((state.log for state in world.servers.values()), key=lambda log: -log.last_index)
-    for log in (world.ghosts.committed, *others):
-        missing = range(own_log.common_with(log) + 1, log.last_index + 1)
-        if missing and missing[0] >= log.first_index:
-            break
-    else:
+    log = _log_with_more(world, own_log)
+    if log is None:
         return ""
+    missing = range(own_log.common_with(log) + 1, log.last_index + 1)
     what = contents(log, missing, world)
     if what == numbered(missing):  # the winner may have other entries with these numbers
         what = f"entry {missing[0]} from term {log.term(missing[0])}"
@@ -110,6 +155,17 @@ def _what_it_lacks(last: ServerStep, voters: frozenset[str]) -> str:
     if all(voter_log.last_term < own_log.last_term for voter_log in logs_of_voters):
         return f"{last.name} lacks {what}, but its log ended in a later term ({own_log.last_term}) than any voter's."
     return f"{last.name} lacks {what}."
+
+
+def _log_with_more(world: World, own_log: Log) -> Log | None:
+    """Return the committed entries if a log lacks some of them, or else another log with a command that it lacks."""
+    committed = world.ghosts.committed
+    for log in (committed, *(state.log for state in world.servers.values())):
+        shared = own_log.common_with(log)
+        missing = log.after(shared) if shared >= log.first_index - 1 else ()
+        if any(log is committed or not isinstance(entry.value, Noop) for entry in missing):
+            return log
+    return None
 
 
 def _other_leader(winner: State, world: World) -> str:

@@ -96,7 +96,7 @@ def _topic_of(step: Step) -> tuple[Kind | None, Hashable]:
         return Kind.OUTAGE, "any server"
     if isinstance(step.action, actions.Compact):
         return Kind.COMPACTION, "any server"
-    if isinstance(step.action, actions.Swap | actions.Duplicate | actions.Boot):
+    if isinstance(step.action, actions.Duplicate | actions.Boot):
         return Kind.DETAIL, None
     acting = at_server(step)
     if acting is None:

@@ -6,7 +6,7 @@ from raft_lab.base.words import names
 from raft_lab.raft import Log, Noop, Snapshot
 from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.facts.server_step import ServerStep, entry_at
-from raft_lab.sim.narration.key_steps.phrases import contents, listed, numbered, sentences, they, voters_of
+from raft_lab.sim.narration.key_steps.phrases import contents, listed, log_end, numbered, sentences, they, voters_of
 from raft_lab.sim.world import World
 
 _MAX_KEYS_SHOWN = 3
@@ -23,16 +23,13 @@ def copying_caption(steps: Sequence[ServerStep]) -> Caption | None:
     copied = range(min(step.diff.appended[0] for step in steps), log.last_index + 1)
     holders = {name for name, state in world.servers.items() if state.log.common_with(log) == log.last_index}
     receivers = holders & {step.name for step in steps}
-    headline = f"{last.message.src} copies {contents(log, copied, world)} to {listed(receivers)}."
-    newest = f"entry {log.last_index} from term {log.last_term}"
+    headline = f"{they(receivers, 'now has', 'now have')} {contents(log, copied, world)}."
     entry = entry_at(log, log.last_index)
-    if entry and isinstance(entry.value, Noop):
-        newest = f"the empty {newest}"
+    newest = "empty entry" if entry and isinstance(entry.value, Noop) else "entry"
     lacking = set(world.servers) - holders
-    others = f"{they(lacking, 'does', 'do')} not." if lacking else ""
-    return Caption(
-        headline, sentences([f"Now {they(holders, 'has', 'have')} {newest}.", others, _shortfall(last, holders)])
-    )
+    places = f"{listed(holders)}, but not on {listed(lacking)}" if lacking else "all servers"
+    spread = f"{last.message.src}'s {newest} {log.last_index}, from term {log.last_term}, is on {places}."
+    return Caption(headline, sentences([spread, _shortfall(last, holders)]))
 
 
 def _shortfall(step: ServerStep, holders: set[str]) -> str:
@@ -72,8 +69,10 @@ def compaction_caption(steps: Sequence[ServerStep]) -> Caption | None:
     headline = f"{they(servers, 'replaces', 'replace')} {numbered(replaced)} with a snapshot."
     applied = f"{last.name} had applied its log up to entry {last.old.last_applied}."
     rest = range(log.first_index, log.last_index + 1)
-    kept = f"It keeps {contents(log, rest, last.before)} in the log." if rest else ""
-    return Caption(headline, sentences([applied, snapshot_in_words(log.snapshot, last.before), kept]))
+    later = f"The log keeps {contents(log, rest, last.before)}." if rest else ""
+    if last.old.log.last_index > log.last_index:
+        later = f"{last.name} also deletes {numbered(range(log.last_index + 1, last.old.log.last_index + 1))}."
+    return Caption(headline, sentences([applied, snapshot_in_words(log.snapshot, last.before), later]))
 
 
 def installation_caption(step: ServerStep, snapshot: Snapshot, own: Caption) -> Caption:
@@ -118,6 +117,16 @@ def logs_in_words(world: World) -> str:
         return ""
     logs = [f"{they(servers, 'has', 'have')} {terms}" for terms, servers in by_terms.items()]
     return f"By the terms of their entries, {'; '.join(logs)}."
+
+
+def log_change(step: ServerStep) -> str:
+    """Say what a step makes of a server's log."""
+    old, new = step.old.log, step.new.log
+    if max(len(old), len(new)) > _MAX_TERMS_SHOWN or new.first_index > 1:
+        return f"Afterwards, {step.name}'s log {log_end(new.last_index, new.last_term)}."
+    if old == new:
+        return f"{step.name} leaves its log as it is (terms: {_terms_of(old)})."
+    return f"The terms in {step.name}'s log change from {_terms_of(old)} to {_terms_of(new)}."
 
 
 def _terms_of(log: Log) -> str:

@@ -9,6 +9,7 @@ from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.key_steps.logs import data_in_words
 from raft_lab.sim.narration.key_steps.phrases import contents, sentences, they
 
+_MAX_LOSSES = 3
 _VERBS = {
     "crash": ("crashes", "crash"),
     "restart": ("restarts", "restart"),
@@ -25,7 +26,7 @@ def outage_caption(steps: Sequence[ServerStep], own: Caption) -> Caption:
     headline = ", and ".join(they(servers, *_VERBS[fate]) for fate, servers in by_fate.items()) + "."
     leaders = [step for step in steps if step.old.is_leader]
     led = f"{leaders[-1].name} was the leader of term {leaders[-1].old.current_term}." if leaders else ""
-    losses = [f"{step.name} forgets {names(lost)}." for step in steps if (lost := list(_forgotten(step)))]
+    losses = [loss for loss in map(_loss, steps) if loss][-_MAX_LOSSES:]
     is_alone = len({step.name for step in steps}) == 1
     usual = own.reason if is_alone else "A crash empties the memory, and leaves only what is on disk."
     return Caption(headline, sentences([led, *(losses or [usual]), _rebuilt(steps[-1])]))
@@ -39,11 +40,17 @@ def _fate(steps: Sequence[ServerStep]) -> str:
     return "both" if len(steps) > 1 else "restart"
 
 
+def _loss(step: ServerStep) -> str:
+    lost = list(_forgotten(step))
+    verb = "loses its disk, and with it" if isinstance(step.action, actions.Wipe) else "forgets"
+    return f"{step.name} {verb} {names(lost)}." if lost else ""
+
+
 def _forgotten(step: ServerStep) -> Iterator[str]:
     """Yield what a server loses of the state that is meant to survive a crash."""
     old, new = step.old, step.new
     if new.current_term < old.current_term:
-        yield f"that it was in term {old.current_term}"
+        yield f"its term ({old.current_term})"
     if old.voted_for and new.voted_for is None:
         yield f"its vote for {'itself' if old.voted_for == step.name else old.voted_for}"
     if step.diff.deleted:

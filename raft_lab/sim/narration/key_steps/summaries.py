@@ -3,21 +3,23 @@
 from collections.abc import Sequence
 
 from raft_lab.base.words import names
-from raft_lab.raft import messages as rpc
+from raft_lab.raft import Candidate, messages as rpc
 from raft_lab.sim.narration.captions.choice import Caption, with_curly_apostrophes
 from raft_lab.sim.narration.captions.conditions import running_leaders
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.key_steps import clients, logs
-from raft_lab.sim.narration.key_steps.elections import election_caption
+from raft_lab.sim.narration.key_steps.elections import election_caption, vote_caption
 from raft_lab.sim.narration.key_steps.episodes import Episode, Kind, at_server
 from raft_lab.sim.narration.key_steps.outages import outage_caption
 from raft_lab.sim.narration.key_steps.phrases import numbered, sentences, they
-from raft_lab.sim.narration.key_steps.turns import particulars
+from raft_lab.sim.narration.key_steps.turns import acceptance_caption, particulars
 from raft_lab.sim.narration.narrator import narrate
 from raft_lab.sim.shop.backup import has_backup
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
+
+_MAX_CANDIDATES = 3
 
 
 def caption_for(episode: Episode, so_far: Sequence[Step]) -> Caption:
@@ -26,10 +28,11 @@ def caption_for(episode: Episode, so_far: Sequence[Step]) -> Caption:
     steps = [step for step in map(at_server, episode.steps) if step]
     if not steps or not _shows_all_of_raft(episode.last.world):
         return own
-    is_one_answer = episode.is_turn and episode.kind in (Kind.ELECTION, Kind.COPYING) and not steps[-1].new.is_leader
-    summary = None if is_one_answer else _summary(episode.kind, steps, own, so_far)
+    summary = _summary(episode.kind, steps, own, so_far)
+    if episode.is_turn:  # a sum of several steps would hide what this one server does
+        summary = vote_caption(steps[-1], so_far) or acceptance_caption(steps[-1], own) or summary
     headline, reason = map(with_curly_apostrophes, summary or own)
-    details = map(with_curly_apostrophes, particulars(steps[-1]) if episode.is_turn else ())
+    details = map(with_curly_apostrophes, particulars(steps[-1], so_far) if episode.is_turn else ())
     return Caption(headline, sentences([reason, *(detail for detail in details if detail not in reason)]))
 
 
@@ -76,7 +79,10 @@ def opening_caption(step: Step) -> Caption:
         return Caption(step.sentence.headline, step.sentence.reason)
     leaders = [f"{leader.id} leads term {leader.current_term}" for leader in running_leaders(world)]
     committed = range(1, world.ghosts.committed.last_index + 1)
+    states = world.servers.values()
+    candidates = [state for state in states if isinstance(state.role, Candidate)][:_MAX_CANDIDATES]
     parts = [
+        *(f"{state.id} is a candidate in term {state.current_term}." for state in candidates),
         f"{they(world.crashed, 'is', 'are')} down." if world.crashed else "",
         "Some links are cut." if world.cuts else "",
         logs.logs_in_words(world),

@@ -3,36 +3,67 @@
 These sentences say only what the server has done. What it should have done is for the student to find out.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from itertools import islice, takewhile
 
-from raft_lab.raft import Leader, State, messages as rpc
-from raft_lab.raft.state import ReadDone
+from raft_lab.raft import Candidate, Command, Leader, State, messages as rpc
+from raft_lab.raft.state import Follower, ReadDone
+from raft_lab.sim import actions
+from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.facts.server_step import ServerStep, entry_at
-from raft_lab.sim.narration.key_steps.causes import usual_effect
-from raft_lab.sim.narration.key_steps.logs import data_in_words, snapshot_in_words
-from raft_lab.sim.narration.key_steps.phrases import log_end, numbered, own_list, they, unsettled_term, voters_of
+from raft_lab.sim.narration.key_steps.causes import promise_in, usual_effect
+from raft_lab.sim.narration.key_steps.logs import data_in_words, log_change, snapshot_in_words
+from raft_lab.sim.narration.key_steps.phrases import (
+    listed,
+    log_end,
+    numbered,
+    own_list,
+    they,
+    unsettled_term,
+    voters_of,
+)
+from raft_lab.sim.tape import Step
 from raft_lab.sim.world import Transition
 
+_MAX_RETRIES = 2
 
-def particulars(step: ServerStep) -> Iterator[str]:
+
+def acceptance_caption(step: ServerStep, own: Caption) -> Caption | None:
+    """Return a bare caption for a follower that accepts entries. The step's `own` reason assumes a correct follower."""
+    message = step.message
+    accepts = any(isinstance(reply, rpc.AppendEntriesReply) and reply.success for reply in step.outgoing())
+    if not (isinstance(message, rpc.AppendEntries) and accepts and usual_effect(step)):
+        return None
+    if step.diff.deleted:
+        return Caption(own.headline, f"It accepts a message from {message.src}.")
+    if step.diff.committed:
+        return Caption(
+            f"{step.name} takes its {numbered(step.diff.committed)} as committed.", f"It hears from {message.src}."
+        )
+    return Caption(f"{step.name} accepts {message.src}'s message.", "")
+
+
+def particulars(step: ServerStep, so_far: Sequence[Step]) -> Iterator[str]:
     """Yield a sentence for each part of the step that our own server would have done differently."""
     effect = usual_effect(step)
     if effect is None:
         return
     usual = effect.world.servers[step.name]
-    yield from _about_the_message(step, usual)
+    yield from _about_the_message(step)
+    yield _lateness(step, so_far)
     yield from _about_the_role(step, usual)
     yield from _about_the_log(step, usual)
     yield from _about_the_snapshot(step, usual)
+    yield from _about_the_memory(step, usual)
     yield from _about_the_replies(step, effect)
 
 
-def _about_the_message(step: ServerStep, usual: State) -> Iterator[str]:
+def _about_the_message(step: ServerStep) -> Iterator[str]:
     message, name, log = step.message, step.name, step.old.log
-    if message is None or step.new == usual:
+    if message is None:
         return
     if message.term < step.old.current_term:
-        yield f"The message is from term {message.term}, and {name} is already in term {step.old.current_term}."
+        yield f"{message.src}'s message is from term {message.term}, but {name} is in term {step.old.current_term}."
     elif isinstance(message, rpc.RequestVote):
         if (message.last_log_term, message.last_log_index) < (log.last_term, log.last_index):
             theirs, own = log_end(message.last_log_index, message.last_log_term), log_end(log.last_index, log.last_term)
@@ -52,7 +83,9 @@ def _what_it_carries(message: rpc.AppendEntries, follower: State) -> str:
     if not message.entries:
         return f"The message has no entries, and shows only that the logs match up to entry {previous}."
     carried = range(previous + 1, previous + len(message.entries) + 1)
-    return f"The message carries {numbered(carried)}, and ends in term {message.entries[-1].term}."
+    first_term, last_term = message.entries[0].term, message.entries[-1].term
+    terms = f"term {last_term}" if first_term == last_term else f"terms {first_term} to {last_term}"
+    return f"The message carries {numbered(carried)}, from {terms}."
 
 
 def _about_the_role(step: ServerStep, usual: State) -> Iterator[str]:
@@ -63,23 +96,27 @@ def _about_the_role(step: ServerStep, usual: State) -> Iterator[str]:
         yield f"{name} now has no record of a vote in term {new.current_term}."
     if isinstance(new.role, Leader) and isinstance(usual.role, Leader):
         for peer, progress in new.role.progress.items():
-            if peer in usual.role.progress and progress.match_index > usual.role.progress[peer].match_index:
-                yield f"{name} notes that {peer} has its log up to entry {progress.match_index}."
-    elif new.is_leader and not step.old.is_leader:
-        yield f"The voters on {name}'s list are {voters_of(new.configuration)}."
+            if peer in usual.role.progress and progress.match_index != usual.role.progress[peer].match_index:
+                yield f"{name} now believes that {peer} has its log up to entry {progress.match_index}."
+    elif isinstance(new.role, Candidate) and isinstance(usual.role, Candidate) and new.role != usual.role:
+        yield f"{name} now counts the votes of {listed(new.role.votes) or 'no server'}."
+    elif step.diff.starts_leading_term and isinstance(step.old.role, Follower) and step.message:
+        yield f"Until this message, {name} was a follower."
 
 
 def _about_the_log(step: ServerStep, usual: State) -> Iterator[str]:
     new, name = step.new, step.name
-    if new.configuration != step.old.configuration == usual.configuration and new.is_leader:
-        yield f"It appends a list with the voters {voters_of(new.configuration)}."
+    if new.configuration != usual.configuration and new.is_leader and step.diff.appended:
+        if not isinstance(step.action, actions.Reconfigure):
+            yield f"{name} appends a list with the voters {voters_of(new.configuration)}."
         is_previous_open = new.commit_index < step.old.log.configuration_index
         yield f"{name} has not committed the previous list yet." if is_previous_open else unsettled_term(new)
-    elif step.message and (new.log.last_index, new.log.last_term) != (usual.log.last_index, usual.log.last_term):
-        yield f"Afterwards, {name}'s log {log_end(new.log.last_index, new.log.last_term)}."
+    elif new.log != usual.log and not (step.diff.starts_leading_term or isinstance(step.action, actions.Crash)):
+        yield log_change(step)
     if new.commit_index == usual.commit_index:
         return
     if new.is_leader and step.diff.committed and (holders := step.holders(new.commit_index)):
+        yield f"It commits its log up to entry {new.commit_index} at once." if step.diff.starts_leading_term else ""
         yield f"{they(holders, 'has', 'have')} entry {new.commit_index} on disk."
         yield own_list(name, step.before)
     elif new.commit_index != step.old.commit_index:
@@ -98,16 +135,61 @@ def _about_the_snapshot(step: ServerStep, usual: State) -> Iterator[str]:
             yield f"The voters in the snapshot are {voters_of(own.configuration)}."
         if own.machine != other.machine:
             yield snapshot_in_words(own, world)
-    if new.commit_index == usual.commit_index and new.machine != usual.machine:
-        data = data_in_words(new.machine.data, world)
-        yield f"In memory, {step.name} now has {data}." if data else ""
+        if forgotten := set(other.machine.sessions) - set(own.machine.sessions):
+            yield f"The snapshot has no session for {listed(forgotten)}."
+
+
+def _about_the_memory(step: ServerStep, usual: State) -> Iterator[str]:
+    new, name = step.new, step.name
+    if new.commit_index != usual.commit_index:
+        return  # that explains any other difference
+    if new.last_applied != usual.last_applied:
+        yield f"{name} believes that it has applied its log up to entry {new.last_applied}."
+    if new.machine == usual.machine:
+        return
+    yield from islice(_retries(step), _MAX_RETRIES)
+    data = data_in_words(new.machine.data, step.before)
+    if data and data != data_in_words(usual.machine.data, step.before):
+        yield f"In memory, {name} now has {data}."
+    for client, session in usual.machine.sessions.items():
+        own = new.machine.sessions.get(client)
+        if own is None:
+            yield f"{name} has no session for {client}."
+        elif own.seq != session.seq:
+            yield f"It notes request {own.seq} as {client}'s latest."
+        elif own.reply is None and session.reply is not None:
+            yield f"It keeps no reply for {client}."
+
+
+def _retries(step: ServerStep) -> Iterator[str]:
+    """Say which of the entries that a server applies have the client and the number of an earlier one."""
+    first_places: dict[tuple[str, int], int] = {}
+    for index, entry in step.new.log:
+        command = entry.value
+        if isinstance(command, Command) and command.client and index <= step.new.last_applied:
+            first = first_places.setdefault((command.client, command.seq), index)
+            if first < index and index > step.old.last_applied:
+                yield f"Entry {index} is {command.client}'s retry of entry {first}."
+
+
+def _lateness(step: ServerStep, so_far: Sequence[Step]) -> str:
+    """Say that a leader's message arrives after one that was sent later, or return ''."""
+    message = step.message
+    sent = [other for earlier in so_far for other in earlier.transition.sent]
+    if not isinstance(message, rpc.AppendEntries | rpc.InstallSnapshot) or message not in sent:
+        return ""
+    sent_later = takewhile(lambda other: other != message, reversed(sent))
+    newer = [other for other in sent_later if (other.src, other.dst) == (message.src, message.dst)]
+    is_late = any(isinstance(earlier.action, actions.Deliver) and earlier.action.message in newer for earlier in so_far)
+    return "A newer message has overtaken it." if is_late else ""
 
 
 def _about_the_replies(step: ServerStep, usual: Transition) -> Iterator[str]:
+    is_log_usual = step.new.log == usual.world.servers[step.name].log
+    usual_promises = [promise_in(reply) for reply in usual.sent]
     for reply in step.done.sent:
-        confirms = isinstance(reply, rpc.AppendEntriesReply) and reply.success
-        if reply not in usual.sent and (confirms or isinstance(reply, rpc.InstallSnapshotReply)):
-            assert isinstance(reply, rpc.AppendEntriesReply | rpc.InstallSnapshotReply)
-            yield f"Its reply confirms {reply.dst}'s log up to entry {reply.match_index}."
+        index = promise_in(reply)
+        if isinstance(index, int) and not (is_log_usual and index in usual_promises):
+            yield f"Its reply confirms {reply.dst}'s log up to entry {index}."
     if any(isinstance(answer, ReadDone) and answer not in usual.answers for answer in step.done.answers):
         yield unsettled_term(step.new) if step.new.is_leader else ""
