@@ -6,6 +6,7 @@ import pytest
 
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
+from browser.key_steps import follow_key_steps
 from browser.walking import Lesson
 from view.fit import await_fit
 
@@ -63,14 +64,15 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     expect(story).to_contain_text("SOLD TWICE")
 
     paused = lesson.cell("l7-one-lab").locator(".rl-electors")
-    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a is paused.")
+    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a is paused, and pod-c has taken over.")
     expect(paused.locator(".re-lanes")).not_to_contain_text("2 pods work")
     assert buttons(paused) == ["Find out"]
     paused.get_by_role("radio", name="A few milliseconds").check()
     expect(paused.locator(".rl-ask-verdict")).to_be_empty()
     paused.get_by_role("button", name="Find out").click()
+    follow_key_steps(paused)
     expect(paused.locator(".rl-ask-verdict")).to_contain_text("Not quite.", timeout=30_000)
-    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("worked at the same time for 10.0 s.")
+    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("gave up only at RenewDeadline")
     expect(paused.get_by_role("img", name="Ben and Cleo both have seat 14.")).to_be_visible()
     expect(paused.get_by_role("group", name="pod-a", exact=True)).to_contain_text("✕ exited")
     expect(paused.locator(".re-head", has_text="pod-b").locator(".re-lines")).to_have_text("waits")

@@ -44,9 +44,11 @@ def test_a_student_takes_four_calls_and_restores_the_cluster(page: Page, jupyter
 
     mailer = lesson.cell("l10-watch-run")
     mailer.get_by_role("radio", name="All four sales").check()
-    mailer.get_by_role("button", name="Find out").click()
+    for label in ("Find out", "Next", "Next"):
+        mailer.get_by_role("button", name=label).click()
     expect(mailer.locator(".rl-ask-verdict")).to_contain_text("Not quite.", timeout=60_000)
     mailer.get_by_role("button", name="Restore with --bump-revision").click()
+    mailer.get_by_role("button", name="Next").click()
     expect(mailer.locator(".rl-caption")).to_contain_text("All four new customers", timeout=60_000)
 
     expect(lesson.predict("l10-last-run", "card payments")).to_contain_text("Right.")

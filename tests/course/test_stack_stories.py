@@ -141,6 +141,30 @@ def test_the_captions_say_why_a_pod_stops(actions, told, untrue):
     assert untrue not in captions
 
 
+def test_the_key_steps_of_a_students_run_name_each_cause_of_the_double_sale():
+    story = run_alone(changed(source_of("l7-foundation-story"), *RULE_OFF))
+    told = " ".join(" ".join(move["summary"].values()) for move in story.moves)
+    causes = [
+        "S3 crashes.",
+        "Raft committed “Lease = pod-a” as entry 8.",
+        "S2 voted for S3, although S3’s log was behind.",
+        "lost the committed entry 8.",
+        "pod-b read that the Lease was free.",
+        "pod-a failed to renew, but kept working.",
+        "Two tickets. One seat.",
+    ]
+    assert sorted(causes, key=told.index) == causes
+    assert len(story.moves) == 7
+
+
+def test_an_eventful_action_gets_several_key_steps_and_a_long_wait_gets_one_sentence():
+    story = run_alone(changed(source_of("l7-foundation-story"), "run(2)", 'pause("pod-a", 22); electors.run(35)'))
+    pause = story.moves[6:-1]
+    assert [move["label"] for move in pause[:2]] == ["Pause pod-a", "Next"]
+    assert sum(move["summary"]["reason"].count("saw no renewal") for move in pause) == 1
+    assert pause[-1]["summary"]["headline"] == "pod-a gives up."
+
+
 def test_a_run_that_mistakes_seconds_for_milliseconds_is_refused_before_it_begins():
     electors = kubernetes.a_free_lease()
     before_us = electors.now_us

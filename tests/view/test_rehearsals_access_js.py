@@ -89,6 +89,9 @@ def test_axe_finds_nothing_before_and_after_a_question_about_the_printer(lab: La
     lab.page.keyboard.press("Tab")
     lab.page.keyboard.press("Space")
     press_with_the_keyboard(lab, "Find out")
+    expect(lab.button("Next")).to_be_focused()
+    assert problems(lab, ".rl-electors") == []
+    press_with_the_keyboard(lab, "Skip to the end")
     expect(lab.button("Watch again")).to_be_visible(timeout=60_000)
     expect(lab.page.locator(".rl-headline")).to_contain_text("sold twice.")
     assert problems(lab, ".rl-electors") == []
@@ -112,11 +115,11 @@ def test_a_log_hides_its_fault_and_its_question_until_the_keyboard_finds_the_clu
 @in_both_themes
 def test_the_mailer_misses_three_sales_until_the_keyboard_bumps_the_revision(lab: LabPage, css: str) -> None:
     show(lab, incident.the_mailer_reconnects(), css)
-    press_with_the_keyboard(lab, "Find out")
+    press_with_the_keyboard(lab, "Find out", "Next", "Next")
     expect(lab.button("Watch again")).to_be_visible(timeout=60_000)
     expect(lab.page.get_by_text("no email")).to_have_count(3)
     assert problems(lab, ".raft-lab") == []
 
-    press_with_the_keyboard(lab, "--bump-revision")
+    press_with_the_keyboard(lab, "--bump-revision", "Next")
     expect(lab.page.get_by_text("revision 1006")).to_be_visible(timeout=60_000)
     expect(lab.page.get_by_text("no email")).to_have_count(0)

@@ -31,6 +31,17 @@ def test_a_double_click_makes_one_move(lab):
     expect(shown.root).to_contain_text("move 2 of 4")
 
 
+def test_the_reader_can_take_a_single_step_and_then_finish_the_move(lab):
+    shown = Shown(lab.page, tour.a_pod_freezes())
+    for label, headline in (
+        ("Single step", "pod-a freezes."),
+        ("Next", "for over 15 s."),
+        ("Skip to the end", "One seat."),
+    ):
+        shown.click(shown.root.get_by_role("button", name=label, exact=True))
+        expect(shown.root.locator(".rl-headline")).to_contain_text(headline)
+
+
 def test_a_reopened_story_is_where_the_reader_left_it(lab):
     story = tour.a_pod_freezes()
     shown = Shown(lab.page, story)

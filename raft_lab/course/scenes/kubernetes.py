@@ -12,7 +12,7 @@ from raft_lab.kv import KVServer
 from raft_lab.raft import Server
 from raft_lab.view.demo import Demo
 from raft_lab.view.elections.fence import MayWrite
-from raft_lab.view.elections.focus import Focus
+from raft_lab.view.elections.focus import Focus, KeyMoment
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
@@ -20,6 +20,7 @@ from raft_lab.view.widget import Picture
 __getattr__ = earlier_scenes(__name__)
 
 _PAUSE_S = 30
+_UNTIL_FIRST_TICKET_US = SECOND // 10
 
 
 def two_elections() -> Picture:
@@ -82,10 +83,39 @@ def the_demo_of_the_talk() -> Demo:
 def the_leader_freezes() -> ElectorsLab:
     """Pause the leader just before it sells seat 14, and ask what it does when it wakes up."""
     electors = scenarios.three_pods()
-    asked_at = _pause_before_seat_14(electors)
+    _pause_before_seat_14(electors)
     electors.run(_PAUSE_S + 12)
-    focus = Focus(("Resume", "Run 10 s", "Try your own lease settings"))
+    focus = Focus(("Resume", "Run 10 s", "Try your own lease settings"), key_steps=_key_steps_of_the_pause(electors))
+    asked_at = focus.key_steps[0].at_us / SECOND  # the question says that another pod has the Lease
     return ElectorsLab(electors, sells_tickets=True, question=question("07-wakes"), asked_at=asked_at, focus=focus)
+
+
+def _key_steps_of_the_pause(electors: Electors) -> tuple[KeyMoment, ...]:
+    [overlap] = electors.overlaps()
+    successor = electors.leader
+    taken_us = next(version.us for version in electors.leases if version.writer == successor)
+    return (
+        KeyMoment(
+            taken_us + _UNTIL_FIRST_TICKET_US,
+            f"pod-a is paused, and {successor} has taken over.",
+            f"pod-a froze just before seat 14. Its Lease ran out, so {successor} took it, and sold that seat to Ben.",
+        ),
+        KeyMoment(
+            overlap.begin_us + _UNTIL_FIRST_TICKET_US,
+            "pod-a wakes up, and sells seat 14 again.",
+            f"It goes on where it stopped, and does not know that {successor} has sold that seat to Ben.",
+        ),
+        KeyMoment(
+            (overlap.begin_us + overlap.end_us) // 2,
+            f"pod-a has read {successor}’s name, but keeps printing.",
+            "To its elector, that is only a failed renewal. It tries again every 2 s, and lets the work go on.",
+        ),
+        KeyMoment(
+            electors.now_us,
+            f"{len(electors.guarded.interleaved)} seats are sold twice.",
+            "pod-a’s elector gave up only at RenewDeadline, 10 s after it woke up. Until then, both pods printed.",
+        ),
+    )
 
 
 def your_fence(may_write: MayWrite) -> ElectorsLab:

@@ -22,6 +22,15 @@ class Measure:
 
 
 @dataclass(frozen=True)
+class KeyMoment:
+    """A time at which "Find out" waits for the reader, with a caption that sums up what has led there."""
+
+    at_us: int
+    headline: str
+    reason: str
+
+
+@dataclass(frozen=True)
 class Focus:
     """The few parts of the picture that one step of a lesson needs.
 
@@ -30,16 +39,19 @@ class Focus:
         measures: arrows in the timeline. They disappear if the reader changes the run.
         pause_seconds: how long "Pause" pauses a pod.
         wanted_workers: if it is not 0, the reader's challenge is to make this many pods work at once.
+        key_steps: how the run answers the picture's question. The last one is at its end. Without them, "Find out"
+            stops wherever the headline changes.
     """
 
     controls: tuple[str, ...] = ("Play",)
     measures: tuple[Measure, ...] = ()
     pause_seconds: int = 20
     wanted_workers: int = 0
+    key_steps: tuple[KeyMoment, ...] = ()
 
     def encode(self) -> Json:
         """Return the focus as JSON."""
-        return {**asdict(self), "controls": list(self.controls), "measures": list(map(asdict, self.measures))}
+        return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
 
 def measure_handover(electors: Electors) -> tuple[Measure, ...]:

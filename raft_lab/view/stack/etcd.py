@@ -103,10 +103,13 @@ class EtcdLayer:
         candidate = request.src
         if any(isinstance(reply, RequestVoteReply) and reply.vote_granted for reply in step.transition.sent):
             self._votes[voter.id] = f"✓ votes for {candidate}"
-            yield News(f"{voter.id} votes for {candidate}.", f"It ignores that {candidate}’s log is behind.")
+            recap = f"{voter.id} voted for {candidate}, although {candidate}’s log was behind."
+            yield News(f"{voter.id} votes for {candidate}.", f"It ignores that {candidate}’s log is behind.", recap)
         else:
             self._votes[voter.id] = f"✕ no vote for {candidate}"
-            yield News(f"{voter.id} refuses to vote for {candidate}.", f"{candidate}’s log is behind {voter.id}’s.")
+            reason = f"{candidate}’s log is behind {voter.id}’s."
+            recap = f"{voter.id} refused to vote for {candidate}, whose log was behind."
+            yield News(f"{voter.id} refuses to vote for {candidate}.", reason, recap)
 
     def _note_erased_entries(self, old: State, new: State) -> Iterator[News]:
         kept = self._entries(new)
@@ -116,7 +119,8 @@ class EtcdLayer:
                 if (index, term) in self._writes:
                     self._erased.setdefault(new.id, self._encode_entry(index, entry))
                 headline = f"{new.id} erases the committed entry {index}."
-                yield News(headline, "From there on, it copies its leader’s log.")
+                recap = f"{new.id} copied its leader’s log, and so lost the committed entry {index}."
+                yield News(headline, "From there on, it copies its leader’s log.", recap)
 
     def _note_results(self, step: Step, state: State) -> Iterator[News]:
         if step.action is None or step.action.actor != state.id:
@@ -186,10 +190,12 @@ def _trouble_of(server: str, world: World) -> str:
 
 def _news_of_result(index: int, write: Write, has_failed: bool) -> News:
     if has_failed:
-        return News(f"Entry {index} is committed, but its check fails.", write.if_failed)
+        recap = f"The write from {write.writer} failed its check, because another came first."
+        return News(f"Entry {index} is committed, but its check fails.", write.if_failed, recap)
     if write.is_renewal:
         return News(f"{write.writer} renews the Lease.", write.if_done)
-    return News(f"Entry {index} is committed.", write.if_done)
+    recap = f"Raft committed “{' '.join(write.lines)}” as entry {index}."
+    return News(f"Entry {index} is committed.", write.if_done, recap)
 
 
 def _news_of_faults(before: World, after: World) -> Iterator[News]:
@@ -198,18 +204,20 @@ def _news_of_faults(before: World, after: World) -> Iterator[News]:
         has_led = before.servers[server].is_leader and before.servers[server].current_term == newest_term
         who = f"Raft’s leader, {server}," if has_led else server
         running = len(after.servers.keys() - after.crashed - after.paused)
-        yield News(f"{who} crashes.", f"That leaves {running} of {len(after.servers)} servers running.")
+        reason = f"That leaves {running} of {len(after.servers)} servers running."
+        yield News(f"{who} crashes.", reason, f"{who} crashed.")
     for server in before.crashed - after.crashed:
-        yield News(f"{server} restarts.", "It has only what was on its disk.")
+        yield News(f"{server} restarts.", "It has only what was on its disk.", f"{server} restarted.")
 
 
 def _news_of_role(old: State, new: State) -> Iterator[News]:
     if new.is_leader and not old.is_leader:
-        yield News(f"{new.id} is Raft’s new leader.", f"It has won the election of term {new.current_term}.")
+        victory = f"won the election of term {new.current_term}"
+        yield News(f"{new.id} is Raft’s new leader.", f"It has {victory}.", f"{new.id} {victory}.")
     elif isinstance(new.role, Candidate) and new.current_term > old.current_term:
         yield News(f"{new.id} asks for votes.", f"It wants to lead term {new.current_term}.")
     elif old.is_leader and not new.is_leader:
-        yield News(f"{new.id} no longer leads Raft.", "A leader needs a majority behind it.")
+        yield News(f"{new.id} no longer leads Raft.", "A leader needs a majority behind it.", f"{new.id} stepped down.")
 
 
 def _is_behind(request: RequestVote, voter: State) -> bool:

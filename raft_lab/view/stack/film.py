@@ -9,11 +9,14 @@ from raft_lab.view.lab.encoding.caption import caption_in_lab
 from raft_lab.view.payload import Json
 from raft_lab.view.stack.etcd import EtcdLayer
 from raft_lab.view.stack.frames import News, Programs
+from raft_lab.view.stack.key_steps import key_steps
 from raft_lab.view.widget import Picture
 
 
 class Film:
     """The frames of a story, and the reader's moves, each of which plays some of them.
+
+    A move ends in a key step, whose caption sums it up. The frames' own captions appear only in single steps.
 
     Clients and pods are running programs, which have only their present state. So after a move, the film takes the
     cluster back, and goes through the move's steps one by one.
@@ -39,7 +42,8 @@ class Film:
         self._latest = cluster.now
         self._cards, _ = programs.look()
         self._news = News("")
-        self._fixed_frames = 0  # how many frames belong to earlier moves
+        self._news_of_move: dict[int, News] = {}  # by the numbers of their frames
+        self._summary: News | None = None
 
     def open(self, headline: str, reason: str) -> None:
         """Begin the story at the cluster's present step, with this caption."""
@@ -49,17 +53,33 @@ class Film:
 
     @contextmanager
     def move(self, text: str, label: str, watch: str) -> Iterator[None]:
-        """Make one move of all that happens in a `with` block. `tours.Move` explains the arguments."""
+        """Make a move of all that happens in a `with` block. `tours.Move` explains the arguments.
+
+        Unless the block calls `sum_up`, the film chooses the key steps. If it needs several, "Next" leads on.
+        """
+        self._summary = None
+        self._news_of_move = {}
         yield
-        self._fixed_frames = len(self.frames)
         first_step = next(iter(self._new_steps()), self.cluster.now)
         self._record_new_steps()
-        if len(self.frames) == self._fixed_frames:  # there was no news, so say what a lab would say
+        if self._news_of_move:  # show the quiet changes after the last news, too
+            self._keep(self._news)
+        else:  # say what a lab would say
             caption = caption_in_lab(first_step, first_step.sentence)
             self._keep(News(caption.headline, caption.reason))
-        else:  # show the quiet changes after the last news, too
-            self._keep(self._news)
-        self.moves.append({"text": text, "label": label, "watch": watch, "end": len(self.frames) - 1})
+        for end, news in self._key_steps().items():
+            summary = {"headline": news.headline, "reason": news.reason}
+            self.moves.append({"text": text, "label": label, "watch": watch, "end": end, "summary": summary})
+            text, label = "More happens before the next action.", "Next"
+
+    def sum_up(self, headline: str, reason: str) -> None:
+        """Give the present move its caption: what has come of it, and each cause of that."""
+        self._summary = News(headline, reason)
+
+    def _key_steps(self) -> dict[int, News]:
+        if self._summary:
+            return {len(self.frames) - 1: self._summary}
+        return key_steps(self._news_of_move)
 
     def cut_to(self, other: "Film", text: str, label: str) -> None:
         """End with another film. A move with this text and label leads to its first frame."""
@@ -89,14 +109,16 @@ class Film:
         """Add a frame if there is news. Within a move, it replaces a frame with the same caption."""
         if news is None:
             return
-        if news == self._news and len(self.frames) > self._fixed_frames:
+        if news == self._news and self._news_of_move:
             self.frames.pop()
         self._news = news
+        self._news_of_move[len(self.frames)] = news
         self.frames.append(self._frame())
 
     def _frame(self) -> Json:
         cards = [asdict(card) for card in self._cards]
-        return {**asdict(self._news), **asdict(self.etcd.logs()), "cards": cards, "note": self._note}
+        caption = {"headline": self._news.headline, "reason": self._news.reason}
+        return {**caption, **asdict(self.etcd.logs()), "cards": cards, "note": self._note}
 
 
 def stack_picture(film: Film, task: str, ending: str, *, has_api: bool = False, unfolds: bool = True) -> Picture:

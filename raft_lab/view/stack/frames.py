@@ -10,10 +10,19 @@ SEAT = 14
 
 
 class News(Value):
-    """A caption: what has just happened, and why."""
+    """A caption: what has just happened, and why.
+
+    Attributes:
+        headline: what has happened.
+        reason: why, or what follows from it.
+        recap: the sentence with which a key step looks back on it; "" if no outcome depends on it.
+        topic: if several news in a row have the same topic, a key step tells only the last one.
+    """
 
     headline: str
     reason: str = ""
+    recap: str = ""
+    topic: str = ""
 
 
 class Label(Value):

@@ -76,12 +76,14 @@ class TwoPods:
             return None
         self._sale_at = None
         if not printers:
-            return News("Nobody gets a ticket.", "No pod is working.")
+            return News("Nobody gets a ticket.", "No pod is working.", "No pod was working.")
         self.seats |= {name: self._next_seats[name] for name in printers}
         if len(set(self.seats.values())) < len(self.seats):
-            return News("Two tickets. One seat.", "Neither pod knew of the other’s ticket.")
+            reason = "Both pods acted as the leader, and neither knew of the other’s ticket."
+            return News("Two tickets. One seat.", reason, reason)
         pod = printers[0]
-        return News(f"{pod} prints seat {self.seats[pod]} for {CUSTOMERS[pod]}.", "Only a leading pod prints.")
+        sale = f"seat {self.seats[pod]} for {CUSTOMERS[pod]}"
+        return News(f"{pod} prints {sale}.", "Only a leading pod prints.", f"{pod} printed {sale}.")
 
     def _describe(self, name: str) -> tuple[Card, News | None]:
         """Return a pod's card, and the caption for the moment at which it gets into this state."""
@@ -89,13 +91,18 @@ class TwoPods:
         if pod is None:
             return Card(name, "not started yet", "down"), None
         if pod.lives and pod.context.canceled:
-            return Card(name, "I am shutting down."), News(f"{name} is asked to stop.")
+            news = News(f"{name} is asked to stop.", recap=f"{name} was asked to stop.")
+            return Card(name, "I am shutting down."), news
         if pod.state == ENDED and not pod.context.canceled:
-            return Card(name, "✕ gave up", "down"), News(f"{name} gives up.", "It could not renew the Lease in time.")
+            recap = f"{name} reached its deadline for a renewal, and gave up."
+            news = News(f"{name} gives up.", "It could not renew the Lease in time.", recap)
+            return Card(name, "✕ gave up", "down"), news
         if not pod.lives:
-            return Card(name, f"✕ {pod.state}", "down"), News(f"{name} is down.", "Nobody tells the other pod.")
+            news = News(f"{name} is down.", "Nobody tells the other pod.", f"{name} went down.")
+            return Card(name, f"✕ {pod.state}", "down"), news
         if pod.state == PAUSED:
-            return Card(name, "z z z", "frozen"), News(f"{name} freezes.", "It sends nothing, and notices nothing.")
+            news = News(f"{name} freezes.", "It sends nothing, and notices nothing.", f"{name} froze.")
+            return Card(name, "z z z", "frozen"), news
         calls = [call for call in self._electors.network.calls if call.pod == name and call.to == API]
         answered = next((call for call in reversed(calls) if call.received_us is not None), None)
         label = self._label_of(answered)
@@ -106,8 +113,8 @@ class TwoPods:
                 card = Card(name, "I write my name, and wait.", label=Label(f"write {name}", "request"))
                 return card, News(f"{name} tries to take the Lease.", "Its write goes to the API server.")
             label = label or Label("read", "request")
-        says, news = self._knowledge_of(pod, answered)
-        return Card(name, says, label=label), news
+        says, learned = self._knowledge_of(pod, answered)
+        return Card(name, says, label=label), learned
 
     def _knowledge_of(self, pod: Pod, answered: Call | None) -> tuple[str, News | None]:
         """Return what a pod on standby has learned from its latest answer: in its own words, and as a caption."""
@@ -120,15 +127,21 @@ class TwoPods:
             return "May I print?", None
         if not pod.leader:
             reason = "The API server has read it from etcd."
-            return "The Lease is free!", News(f"{name} sees that the Lease is free.", reason)
+            recap = f"{name} read that the Lease was free."
+            return "The Lease is free!", News(f"{name} sees that the Lease is free.", reason, recap)
         if pod.believes:
             return "The Lease has my name.", None
         silent_s = (answered.sent_us - pod.clock.real_us(pod.elector.observed_time_us)) // SECOND
+        topic = f"{name} waits"
         if silent_s <= 0:
-            news = News(f"{name} sees that {pod.leader} has the Lease.", "So it stays on standby.")
+            recap = f"{name} read {pod.leader}’s name in the Lease, and stayed on standby."
+            news = News(f"{name} sees that {pod.leader} has the Lease.", "So it stays on standby.", recap, topic)
             return f"{pod.leader} has the Lease. I wait.", news
-        reason = f"After {pod.elector.observed_record.lease_duration_seconds} s, it may take the Lease."
-        return f"No renewal for {silent_s} s…", News(f"{name} has seen no renewal for {silent_s} s.", reason)
+        duration_s = pod.elector.observed_record.lease_duration_seconds
+        reason = f"After {duration_s} s, it may take the Lease."
+        recap = f"{name} saw no renewal for {silent_s} s, and the Lease lasts {duration_s} s."
+        news = News(f"{name} has seen no renewal for {silent_s} s.", reason, recap, topic)
+        return f"No renewal for {silent_s} s…", news
 
     def _label_of(self, answered: Call | None) -> Label | None:
         """Return the words for an answer that has just arrived."""
@@ -169,14 +182,17 @@ def _as_one_caption(news: list[News], cards: list[Card]) -> News | None:
     if len(news) < len(cards):
         return news[0] if news else None
     first, second = cards
-    return News(news[0].headline, f"So does {second.name}." if first.says == second.says else news[1].headline)
+    reason = f"So does {second.name}." if first.says == second.says else news[1].headline
+    return News(news[0].headline, reason, " ".join(one.recap for one in news if one.recap))
 
 
 def _leading(pod: Pod, label: Label | None) -> tuple[Card, News]:
     if pod.believes:
-        news = News(f"{pod.name} acts as the leader.", "As far as it knows, the Lease has its name.")
+        recap = f"{pod.name} went to work as the leader."
+        news = News(f"{pod.name} acts as the leader.", "As far as it knows, the Lease has its name.", recap)
         return Card(pod.name, "The Lease is mine. I print.", "leads", label), news
-    news = News(f"{pod.name} cannot renew the Lease.", "It keeps trying for a while, and its work goes on.")
+    recap = f"{pod.name} failed to renew, but kept working."
+    news = News(f"{pod.name} cannot renew the Lease.", "It keeps trying for a while, and its work goes on.", recap)
     return Card(pod.name, "I cannot renew, but still print.", "leads", label), news
 
 

@@ -92,7 +92,7 @@ Deno.test("a film shows a renewal's effect only after a majority has stored it",
   const route = routeOf(renewal, historyOf({}));
   assert.deepEqual(route.legs.map(({ label }) => label), ["write", "write", "entry", "stored", "done", "done"]);
 
-  const film = new Film(8 * SECOND, 10 * SECOND, 0, route, 100);
+  const film = new Film(8 * SECOND, 10 * SECOND, 0, route, () => 100);
   assert.ok(film.momentAt(399).timeUs < renewal.at);
   assert.equal(film.momentAt(400).timeUs, renewal.at);
   assert.deepEqual(film.momentAt(600), { timeUs: 10 * SECOND, isOver: true });

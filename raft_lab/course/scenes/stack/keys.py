@@ -56,18 +56,34 @@ def colours(*, loses_majority: bool = False, server: type[Server] = KVServer) ->
     with film.move("Ada wants a pink page. *Put that colour into the key.*", "Put pink", "Where does the put go?"):
         page.put("pink")
         run_until_appended(cluster, 1)
+        film.sum_up(
+            f"Ada’s put becomes entry {cluster['S1'].log.last_index}.",
+            "It went to Raft’s leader, S1. No other server has it yet, so it changes nothing.",
+        )
     text = "The put is *an entry in Raft’s log*. It is not committed yet, so the page has not changed."
     with film.move(text, "Send the copies", "When does the page change?"):
         _await_colour(cluster, page, "pink")
+        film.sum_up(
+            "The page turns pink.",
+            "A majority stored the entry, so S1 committed it. Only then did etcd change the key, and tell the page.",
+        )
     text = "First the commit, then the colour. But the page gets its news from S1. *What if S1 dies?*"
     with film.move(text, "Kill the leader", "Watch S2 and S3."):
         cluster.crash("S1")
         cluster.run_until(leader=True)
         wait_for(cluster, "the new leader does not apply the put", lambda: _is_applied_everywhere(cluster))
+        film.sum_up(
+            f"{cluster.leader} is Raft’s new leader.",
+            "S1 crashed, so its heartbeats stopped. S2 and S3 are still a majority, and held an election.",
+        )
     text = f"{cluster.leader} leads now, and it has the entry, so the key is still pink. *Does the page still follow?*"
     with film.move(text, "Put green", "Two of three servers are a majority."):
         page.put("green")
         _await_colour(cluster, page, "green")
+        film.sum_up(
+            "The page turns green.",
+            "S2 and S3 both stored Ada’s put, so it is committed. The page has moved its watch to a running server.",
+        )
     if loses_majority:
         _put_without_majority(film, page)
     if cluster.violations:  # then some of the sentences above are false
@@ -94,11 +110,21 @@ def _put_without_majority(film: Film, page: WatchingPage) -> None:
         cluster.crash(follower)
         page.put("navy")
         cluster.run(_UNTIL_TIMEOUT_MS)
+        film.sum_up(
+            "The put of navy times out.",
+            f"With {follower} down, only the leader stored the entry. One of three is no majority, so it could not "
+            "commit, and stepped down.",
+        )
     text = "Without a majority, nothing is committed, and Ada gives up. *But her entry is still in a log.*"
     with film.move(text, f"Restart {follower}", "Watch the page."):
         cluster.restart(follower)
         cluster.run_until(leader=True)
         _await_colour(cluster, page, "navy")
+        film.sum_up(
+            "The page turns navy.",
+            f"{cluster.leader} still had Ada’s entry. It won an election with {follower}’s vote, copied the entry to "
+            f"{follower}, and committed it.",
+        )
 
 
 def two_transactions() -> Film:
@@ -113,12 +139,22 @@ def two_transactions() -> Film:
         workers.get("Ben")
         workers.get("Cleo")
         cluster.run(_UNTIL_ALL_KNOW_MS)
+        film.sum_up("Both workers see that the seat is free.", "A read reserves nothing, and adds nothing to the log.")
     text = "With plain puts, both would now sell it. So each sends a *transaction*: “put this name, if still free”."
     with film.move(text, "Send both", "Watch the log of S1."):
         for customer in ("Ben", "Cleo"):
             workers.put_if_free(customer)
             run_until_appended(cluster, 1)
+        film.sum_up(
+            "Both transactions are in the log of S1.",
+            "Ben’s arrived first, so it is ahead of Cleo’s. Neither is committed or checked yet.",
+        )
     text = "In a log, *one entry must come first*. etcd checks and carries out one after the other."
     with film.move(text, "Commit them", "Is the seat still free for the second entry?"):
         cluster.run(_UNTIL_ALL_KNOW_MS)
+        film.sum_up(
+            "Ben gets seat 14, and Cleo gets no ticket.",
+            "etcd checked Ben’s entry first, found the seat free, and wrote his name. At Cleo’s entry, the seat was "
+            "taken.",
+        )
     return film

@@ -57,16 +57,33 @@ def race(*, has_crashes: bool = False) -> Film:
     text = "Ben and Cleo wait for a ticket, and no pod leads yet. *Let both pods read the Lease.*"
     with film.move(text, "Let both read", "They ask the API server."):
         _run_until_answered(electors)
+        film.sum_up(
+            "Both pods see that the Lease is free.",
+            "The API server read it from etcd, and gave both the same revision.",
+        )
     text = "*Both see the same free Lease.* So each writes its own name, “if the revision is still the same”."
     with film.move(text, "Let both write", "Where do the two writes go?"):
         run_until_appended(cluster, 2)
+        film.sum_up(
+            "Both writes are in the log of S1.",
+            "pod-a’s arrived first. Each counts only if the Lease still has the revision that its pod read.",
+        )
     text = "The API server sent both writes to etcd, as transactions. *In Raft’s log, one comes first.*"
     with film.move(text, "Commit them", "Watch the Lease’s revision."):
         cluster.run_until(lambda: cluster["S1"].commit_index == cluster["S1"].log.last_index)
+        film.sum_up(
+            "The Lease now says “pod-a”.",
+            "Both entries are committed. pod-a’s passed its check, and raised the revision. So pod-b’s changed "
+            "nothing.",
+        )
     text = "The first entry changed the revision, so *the second fails its check*. The pods do not know that yet."
     with film.move(text, "Send the answers", "What does each pod hear?"):
         _run_until_answered(electors)
         pods.sell()
+        film.sum_up(
+            "pod-a prints seat 14 for Ben.",
+            "pod-a heard “OK”, so it leads. pod-b heard “conflict”, so it stays on standby.",
+        )
     if has_crashes:
         _crash_both_leaders(film, electors, pods)
     return film
@@ -86,11 +103,21 @@ def _crash_both_leaders(film: Film, electors: Electors, pods: TwoPods) -> None:
         versions = len(electors.leases)
         electors.run_until(lambda: len(electors.leases) > versions)
         _run_until_answered(electors)
+        film.sum_up(
+            "Raft has a new leader, but the pods do not.",
+            f"S1 crashed, and {electors.cluster.leader} won the election. It had the Lease in its log, so pod-a’s "
+            "next renewal succeeded.",
+        )
     text = "No: Raft’s new leader has the Lease in its log, and *pod-a keeps renewing it*. What if pod-a dies?"
     with film.move(text, "Kill pod-a", "Nobody renews the Lease now. Watch pod-b."):
         electors.crash("pod-a")
         electors.run_until(lambda: electors["pod-b"].works)
         pods.sell()
+        film.sum_up(
+            "pod-b takes over, and prints seat 15 for Cleo.",
+            "Nobody told pod-b that pod-a had crashed. Once it had seen no renewal for 15 s, it wrote its own name "
+            "into the Lease.",
+        )
 
 
 def same_crash_twice() -> Film:
@@ -111,15 +138,27 @@ def _crash_with_the_rule() -> Film:
     text = "Can a crash make etcd forget who may print? First, *let pod-a take the Lease*."
     with film.move(text, "Take the Lease", "Just then, one of etcd’s servers is down."):
         _take_lease_without_s3(electors)
+        film.sum_up(
+            "pod-a has the Lease, but S3 does not know that.",
+            "While S3 was down, S1 and S2 stored pod-a’s entry, and that majority committed it. Now S3 is back.",
+        )
     text = "pod-a’s entry is committed, but *S3 was down, and has missed it*. Now crash Raft’s leader."
     with film.move(text, "Crash S1", "S3 asks for votes first."):
         _let_s3_ask_to_replace_s1(electors.cluster)
+        film.sum_up(
+            "S2 refuses to vote for S3.",
+            "S1 crashed, and S3 asked for votes first. But S3 lacks pod-a’s entry, so its log is behind S2’s.",
+        )
     text = "*Voters compare logs*, so S3 cannot win without pod-a’s entry. Let S2 try, and then start pod-b."
     with film.move(text, "Go on", "S2 wins. What does pod-b read?"):
         _finish_election(electors.cluster)
         electors.start("pod-b")
         _run_until_answered(electors)
         pods.sell()
+        film.sum_up(
+            "Only pod-a prints seat 14.",
+            "S2 won the election, and copied pod-a’s entry to S3. So pod-b read “pod-a”, and stays on standby.",
+        )
     return film
 
 
@@ -135,11 +174,21 @@ def _crash_without_the_rule() -> Film:
     with film.move(text, "Crash S1 again", "Watch pod-a’s entry on S2."):
         _let_s3_ask_to_replace_s1(electors.cluster)
         _finish_election(electors.cluster)
+        film.sum_up(
+            "S2 erases pod-a’s committed entry.",
+            "S1 crashed, and S2 voted for S3 without comparing logs. S3 won, and S2 copied its log, in which the "
+            "Lease is free.",
+        )
     text = "S3 won, and overwrote the entry. *etcd now says that the Lease is free*, but nobody tells pod-a."
     with film.move(text, "Start pod-b", "What does pod-b read this time?"):
         electors.start("pod-b")
         electors.run_until(lambda: electors["pod-b"].works)
         pods.sell()
+        film.sum_up(
+            "Two tickets. One seat.",
+            "pod-b read that the Lease was free, and took it. pod-a still believes that it leads, so both printed "
+            "seat 14.",
+        )
     return film
 
 
@@ -177,12 +226,25 @@ def frozen_pod() -> Film:
         electors.pause("pod-a", 600)
         electors.run(10)
         electors.run_until(lambda: isinstance(electors.network.calls[-1].request, Update))
+        film.sum_up(
+            "pod-b has seen no renewal for over 15 s.",
+            "pod-a froze just before it printed seat 14. It has sent nothing since, so its Lease has run out.",
+        )
     text = "To pod-b, *this silence looks just like a crash*. It has waited long enough to take the Lease."
     with film.move(text, "Let pod-b take over", "Its write goes through Raft’s log."):
         electors.run_until(lambda: electors["pod-b"].works)
         pods.sell()
+        film.sum_up(
+            "pod-b prints seat 14 for Cleo.",
+            "Raft committed pod-b’s name into the Lease, so pod-b leads. Seat 14 was still unsold.",
+        )
     text = "pod-b has taken the Lease, and sold seat 14 to Cleo. *But pod-a has noticed nothing.*"
     with film.move(text, "Wake pod-a", "pod-a wakes up, and goes on where it stopped."):
         electors.resume("pod-a")
         pods.sell()
+        film.sum_up(
+            "Two tickets. One seat.",
+            "pod-a woke up, and still believed that it led. It printed seat 14 for Ben before it looked at the Lease"
+            " again.",
+        )
     return film

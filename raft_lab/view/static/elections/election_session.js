@@ -6,17 +6,19 @@
  */
 
 import { clamp, US_PER_MS, US_PER_SECOND } from "../common/numbers.js";
+import { readingMs } from "../common/reading.js";
 import { prefersReducedMotion } from "../common/theme.js";
 import { KernelLink } from "../frame/kernel_link.js";
 import { Film } from "./film.js";
+import { HeadlinePace } from "./headline_pace.js";
 import { ElectionHistory, REQUEST_US } from "./history.js";
 import { routeOf } from "./routes.js";
-import { overlapWords } from "./status.js";
+import { describeStatus, overlapWords } from "./status.js";
 
 /** While playing, we show or request this much time at once. */
 const PLAY_SLICE_MS = 500;
 /** How long a request takes for each leg of its path: normally, and if the user follows it. */
-const LEG_MS = { passing: 240, followed: 1000 };
+const LEG_MS = { passing: () => 240, followed: (/** @type {Leg} */ leg) => readingMs(leg.words) };
 /** How long a film lasts: a fixed part, a part that grows with the time that it shows, and a limit. */
 const FILM = { baseMs: 350, clusterUsPerMs: 6000, longestMs: 1800 };
 /** How long "Next leader" shows the new leader at work, as in `requests.py`. */
@@ -55,6 +57,7 @@ export class ElectionSession {
   #wantsNextRequest = false;
   /** Does the film explain each leg of its request? */
   #explainsLegs = false;
+  #pace = new HeadlinePace();
   #animationFrame = 0;
 
   /**
@@ -89,6 +92,11 @@ export class ElectionSession {
   get isRunning() {
     const { live } = this.history.picture;
     return live ? !live.paused : this.#isPlaying;
+  }
+
+  /** Does time pass too quickly for a whole caption? A live cluster always shows its status, like an instrument. */
+  get isHurrying() {
+    return !this.history.picture.live && (this.#isPlaying || this.film !== undefined);
   }
 
   /** Has the user gone back to an earlier time? */
@@ -128,6 +136,7 @@ export class ElectionSession {
    * @param {ElectionRequest} request
    */
   act(request) {
+    this.#pace.dismiss();
     const isKernelAhead = this.shownUs < this.history.nowUs || this.link.isWaiting;
     if (this.history.picture.live || !isKernelAhead) return this.send(request);
     this.#endFilm();
@@ -138,6 +147,8 @@ export class ElectionSession {
     if (this.history.picture.live) return this.send({ do: "live", paused: this.isRunning, quiet: true });
     if (this.#isPlaying) return this.#stop();
     this.#isPlaying = true;
+    this.#pace.dismiss();
+    this.#mayShow(this.shownUs);
     this.#playNextSlice();
   }
 
@@ -338,7 +349,7 @@ export class ElectionSession {
     if (!this.#isPlaying || this.isWaiting) return;
     const { nowUs } = this.history;
     const sliceUs = PLAY_SLICE_MS * US_PER_MS;
-    if (this.hasNoKernel && this.shownUs >= nowUs) this.shownUs = 0;
+    if (this.hasNoKernel && this.shownUs >= nowUs) return this.#jumpTo(0);
     if (this.shownUs < nowUs) this.#showStretch(this.shownUs, Math.min(nowUs, this.shownUs + sliceUs));
     else this.send({ do: "run", seconds: sliceUs / US_PER_SECOND, quiet: true });
   }
@@ -368,7 +379,7 @@ export class ElectionSession {
    * @param {number} fromUs
    * @param {number} toUs
    * @param {Mark | undefined} request the request to show in slow motion, if there is one
-   * @param {number} legMs how long each leg of it takes
+   * @param {(leg: Leg) => number} legMs returns how long a leg of it takes
    */
   #filmOf(fromUs, toUs, request, legMs) {
     const lengthMs = this.#isPlaying ? PLAY_SLICE_MS : filmLengthMs(fromUs, toUs);
@@ -377,8 +388,13 @@ export class ElectionSession {
   }
 
   /** @param {number} timeUs */
+  #mayShow(timeUs) {
+    return !this.#isPlaying || this.#pace.admits(describeStatus(this.history, timeUs).headline);
+  }
+
+  /** @param {number} timeUs */
   #jumpTo(timeUs) {
-    this.shownUs = timeUs;
+    if (this.#mayShow(timeUs)) this.shownUs = timeUs;
     this.view.repaint();
     if (this.#isPlaying) setTimeout(() => this.#playNextSlice(), PLAY_SLICE_MS);
   }
@@ -389,11 +405,18 @@ export class ElectionSession {
    */
   #runFilm(film, { explainsLegs }) {
     /** @type {number | undefined} */
-    let startMs;
+    let previousMs;
+    let elapsedMs = 0;
     /** @param {number} nowMs */
     const showMoment = (nowMs) => {
-      startMs ??= nowMs;
-      const { timeUs, travel, isOver } = film.momentAt(nowMs - startMs);
+      const passedMs = nowMs - (previousMs ?? nowMs);
+      previousMs = nowMs;
+      const { timeUs, travel, isOver } = film.momentAt(elapsedMs + passedMs);
+      if (!this.#mayShow(timeUs)) {
+        this.#animationFrame = requestAnimationFrame(showMoment);
+        return;
+      }
+      elapsedMs += passedMs;
       this.shownUs = timeUs;
       this.travel = travel;
       if (explainsLegs) this.remark = travel?.leg.words ?? this.remark;
@@ -405,6 +428,7 @@ export class ElectionSession {
     this.film = film;
     this.#explainsLegs = explainsLegs;
     this.#animationFrame = requestAnimationFrame(showMoment);
+    this.view.repaint();
   }
 }
 

@@ -4,12 +4,14 @@
  */
 
 import { fill, markup, setData } from "../common/dom.js";
+import { recall, remember } from "../common/memory.js";
 import { isDisconnected } from "../common/model.js";
 import { initialize } from "../common/saved_widget.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { Drawer } from "../lab/drawer.js";
+import { AnswerBar } from "../pictures/answer_bar.js";
 import { ElectionSession } from "./election_session.js";
-import { challengePart, nextButtonAt, Parts } from "./focus.js";
+import { challengePart, isChallengeMet, nextButtonAt, Parts } from "./focus.js";
 import { stationHue } from "./hues.js";
 import { arrange } from "./layout.js";
 import { fullRecordPart, recordCard } from "./lease.js";
@@ -62,7 +64,15 @@ class ElectorsView {
       kind: "rl-electors",
       onRoom: () => this.#fit(),
       onKey: ({ key }) => this.timeBar.runShortcut(key),
-      remote: { back: () => this.remote.back(), forward: () => this.remote.forward() },
+      remote: {
+        back: () => this.question?.back() || this.remote.back(),
+        forward: () => this.question?.next() || this.remote.forward(),
+      },
+    });
+    this.answerBar = new AnswerBar(this.frame, {
+      next: () => this.question?.next(),
+      back: () => this.question?.back(),
+      skipToEnd: () => session.lookAt(asked.decided_us),
     });
     if (this.question?.isOpen) session.lookAt(asked.at_us);
     session.connect();
@@ -80,13 +90,17 @@ class ElectorsView {
     this.#paint();
   }
 
+  get #isAsking() {
+    return Boolean(this.question?.isOpen || this.question?.progress);
+  }
+
   #paint() {
     const { session, question, frame, timeBar } = this;
-    const wasAsking = question?.isOpen;
+    const wasAsking = this.#isAsking;
     question?.update();
     const { history, shownUs } = session;
     const { showsMore } = timeBar;
-    const isAsking = question?.isOpen ?? false;
+    const isAsking = this.#isAsking;
     const hasQuestion = question !== undefined;
     const parts = new Parts(history.picture, { showsMore, hasQuestion, isAsking });
     this.remote.isHandsOn = parts.isHandsOn;
@@ -102,9 +116,12 @@ class ElectorsView {
       now: history.nowUs,
       playing: session.film !== undefined,
     });
+    if (isChallengeMet(history, shownUs) && !recall(session.model, "is_solved")) {
+      remember(session.model, { is_solved: true });
+    }
     this.#fillPlaces(parts, hasAside);
     this.#paintCaption(parts);
-    fill(frame.buttons)`${timeBar.describe(isAsking, parts, this.#nextButton?.label)}`;
+    this.answerBar.show(question?.progress, timeBar.describe(isAsking, parts, this.#nextButton?.label));
     frame.showNotice(session.link.notice);
     this.timeline.update(history, shownUs, session.windowUs, { isBrief, isLow, measures });
     for (const drawer of this.drawers) drawer.update();
@@ -132,18 +149,30 @@ class ElectorsView {
     fill(frame.below)`${!hasAside && [details, timeline, foot]}`;
   }
 
-  /** @param {Parts} parts a brief picture has no status line, so its caption shows the session's remark */
-  #paintCaption({ isBrief }) {
-    const { history, shownUs, remark, film, isRunning } = this.session;
-    const { headline, reason, isDisaster = false } = describeStatus(history, shownUs);
+  /** @param {Parts} parts */
+  #paintCaption(parts) {
+    const { history, shownUs, film, isRunning, isHurrying } = this.session;
+    const status = describeStatus(history, shownUs);
+    const { isDisaster = false } = status;
     this.frame.showDisaster(isDisaster);
     this.frame.caption.show({
-      headline,
-      reason: isBrief && remark ? remark : reason,
+      ...this.#captionWords(status, parts),
       note: history.picture.title,
       isLoud: isDisaster,
-      isFleeting: film !== undefined || isRunning,
+      isFleeting: !isHurrying && (film !== undefined || isRunning),
     });
+  }
+
+  /**
+   * Return as much as there is time to read.
+   * @param {import("./status.js").Status} status
+   * @param {Parts} parts a brief picture has no status line, so its caption shows the session's remark
+   */
+  #captionWords({ headline, reason }, { isBrief }) {
+    const { isHurrying, isRunning } = this.session;
+    const remark = isBrief ? this.session.remark : "";
+    if (isHurrying) return { headline: isRunning ? headline : remark };
+    return this.question?.keyStep ?? { headline, reason: remark || reason };
   }
 
   /** @param {boolean[]} look all that decides how the cards look */
@@ -202,12 +231,12 @@ class ElectorsView {
 
   /** Describe the line above the timeline: a remark or the latest event, a hint, and the latest line of Python. */
   #statusPart() {
-    const { history, shownUs, remark } = this.session;
+    const { history, shownUs, remark, isHurrying } = this.session;
     const news = remark || history.latestEventText(shownUs);
     const text = [news, this.#hint()].filter(Boolean).join(" · ") || "Run 1 s, or press Play, and watch.";
     return markup`
       <div class="re-said" data-told=${remark !== ""}>
-        <p class="re-lately">${text}</p>
+        <p class="re-lately">${isHurrying ? remark : text}</p>
         <code class="re-code">${history.picture.code}</code>
       </div>`;
   }

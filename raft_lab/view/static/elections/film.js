@@ -20,20 +20,20 @@ export class Film {
    * @param {number} toUs
    * @param {number} lengthMs without the slow motion
    * @param {Route | undefined} route the request to show, if there is one
-   * @param {number} legMs how long each leg of it takes
+   * @param {(leg: Leg) => number} legMs returns how long a leg of it takes
    */
   constructor(fromUs, toUs, lengthMs, route, legMs) {
     this.fromUs = fromUs;
     this.toUs = toUs;
     this.route = route;
-    this.legMs = legMs;
+    this.legsMs = route?.legs.map(legMs) ?? [];
     /** When the slow motion begins. Without a request, the whole film is the part before it. */
     this.sentUs = route ? Math.max(fromUs, route.atUs - REQUEST_US) : toUs;
     /** When the slow motion ends. */
     this.answeredUs = route ? route.atUs : toUs;
     const fractionBefore = toUs > fromUs ? (this.sentUs - fromUs) / (toUs - fromUs) : 0;
     this.beforeMs = lengthMs * fractionBefore;
-    this.slowMotionMs = route ? route.legs.length * legMs : 0;
+    this.slowMotionMs = this.legsMs.reduce((sum, ms) => sum + ms, 0);
     this.afterMs = lengthMs - this.beforeMs;
   }
 
@@ -57,11 +57,22 @@ export class Film {
       return { timeUs: interpolate(fromUs, sentUs, elapsedMs / this.beforeMs), isOver: false };
     }
     const sinceSentMs = elapsedMs - this.beforeMs;
-    if (route && sinceSentMs < this.slowMotionMs) return this.#slowMotionMoment(route, sinceSentMs / this.legMs);
+    if (route && sinceSentMs < this.slowMotionMs) return this.#slowMotionMoment(route, this.#legsDone(sinceSentMs));
 
     const sinceAnswerMs = sinceSentMs - this.slowMotionMs;
     if (sinceAnswerMs >= this.afterMs) return { timeUs: toUs, isOver: true };
     return { timeUs: interpolate(answeredUs, toUs, sinceAnswerMs / this.afterMs), isOver: false };
+  }
+
+  /** @param {number} sinceSentMs less than the slow motion lasts */
+  #legsDone(sinceSentMs) {
+    let leg = 0;
+    let restMs = sinceSentMs;
+    while (restMs >= this.legsMs[leg]) {
+      restMs -= this.legsMs[leg];
+      leg += 1;
+    }
+    return leg + restMs / this.legsMs[leg];
   }
 
   /**

@@ -52,7 +52,7 @@ export function nextButtonAt(history, timeUs, hasFollowedRequest) {
  * @param {ElectionHistory} history
  * @param {number} timeUs
  */
-function isChallengeMet({ overlaps, picture }, timeUs) {
+export function isChallengeMet({ overlaps, picture }, timeUs) {
   const wanted = picture.focus?.wanted_workers ?? Infinity;
   return overlaps.some(({ what, lanes, from }) => what === "works" && lanes.length >= wanted && from < timeUs);
 }

@@ -16,7 +16,7 @@ import { mapPart } from "./map.js";
 import { Memory } from "./memory.js";
 import { detailsPart, endingPart, headPart, isReplay, scorePart, showsFlawOnTop, winningMovePart } from "./panels.js";
 import { Remote } from "./remote.js";
-import { storyOf } from "./story.js";
+import { captionOfFilm, storyOf } from "./story.js";
 import { Table } from "./table.js";
 
 /** Up to this width, the game is arranged for a phone, as in game.css. */
@@ -165,7 +165,7 @@ class Game {
     if (state.film.length) {
       this.table.letGo();
       if (this.#skipsFilm) this.table.projector.show(state.scene);
-      else this.table.projector.play(state.film);
+      else this.table.projector.play(state.film, { showsWords: isReplay(state) });
     } else {
       this.table.projector.finish();
       this.repaint();
@@ -229,7 +229,7 @@ class Game {
         ${this.#winningMove}
       </div>`;
     fill(frame.buttons)`${buttonsPart(panel)}`;
-    frame.caption.show(isSettled ? storyOf(panel) : { headline: panel.scene?.words ?? "", isFleeting: true });
+    frame.caption.show(isSettled ? storyOf(panel) : captionOfFilm(panel));
     this.#shareRoom(panel);
     if (hadFocus) this.#keepFocus(isSettled);
     if (isSettled && this.#awaitsResult) {

@@ -1,5 +1,6 @@
 /** Play the scenes of a move on the stage, hop by hop. */
 
+import { readingMs } from "../common/reading.js";
 import { prefersReducedMotion } from "../common/theme.js";
 import { play } from "../stage/animations.js";
 
@@ -12,6 +13,9 @@ export class Projector {
   /** @type {Scene[]} */
   #film = [];
   #timer = 0;
+  #showsWords = false;
+  /** When the words of the scene on the stage have been read. */
+  #readAtMs = 0;
   /**
    * The scene on the stage.
    * @type {Scene | undefined}
@@ -40,12 +44,14 @@ export class Projector {
   /**
    * Play a film. A film that is still playing jumps to its end first.
    * @param {Scene[]} film
+   * @param {{showsWords?: boolean}} [how] if the caption shows each scene's words, the film waits until they are read
    */
-  play(film) {
+  play(film, { showsWords = false } = {}) {
     if (prefersReducedMotion()) return this.show(film[film.length - 1]);
     const skipped = this.#film.at(-1);
     this.stop();
     this.#film = [...film];
+    this.#showsWords = showsWords;
     if (skipped) {
       this.scene = skipped;
       this.stage.show(skipped);
@@ -68,6 +74,7 @@ export class Projector {
     const scene = /** @type {Scene} */ (this.#film.shift());
     const before = this.scene?.frame;
     const follows = scene.step.verb !== "start";
+    if (scene.words !== this.scene?.words) this.#readAtMs = performance.now() + readingMs(scene.words ?? "");
     this.scene = scene;
     // A card would show the votes of a new leader in place of its records, for as long as the scene stays.
     const keepsBefore = follows && (this.isPlaying || !hasNewLeader(before, scene.frame));
@@ -75,7 +82,13 @@ export class Projector {
     if (!this.isPlaying) return;
     const hasTornSlip = this.stage.picture.querySelector(".rl-torn") !== null;
     const waitMs = Math.max(stayMs(before, scene, this.#film[0]), hasTornSlip ? STAY_MS.move : 0);
-    this.#timer = setTimeout(() => this.#letArrive(), waitMs);
+    this.#timer = setTimeout(() => this.#letArrive(), Math.max(waitMs, this.#unreadMs()));
+  }
+
+  /** Return how long the next scene must wait if it takes the words away. The last scene always does. */
+  #unreadMs() {
+    const keepsWords = this.#film.length > 1 && this.#film[0].words === this.scene?.words;
+    return this.#showsWords && !keepsWords ? this.#readAtMs - performance.now() : 0;
   }
 
   #letArrive() {

@@ -2,10 +2,21 @@
 
 import { counted } from "../common/words.js";
 import { challengeWords, comparisonWords, sharingRemarks } from "./challenge.js";
-import { showsFlawOnTop, showsTipsOnTop } from "./panels.js";
+import { isReplay, showsFlawOnTop, showsTipsOnTop } from "./panels.js";
 
 /** @typedef {import("../frame/caption.js").Remark} Remark */
 /** @typedef {import("./panels.js").Panel} Panel */
+
+/**
+ * Return the caption while a film plays. A replay waits for its reader. The player's own move does not, so it gets only
+ * a headline that will stay.
+ * @param {Panel} panel
+ * @returns {import("../frame/caption.js").CaptionTexts}
+ */
+export function captionOfFilm({ state, scene }) {
+  const words = scene?.words ?? "";
+  return { headline: isReplay(state) || words === state.headline ? words : "", isFleeting: true };
+}
 
 /**
  * Return the caption for the time after the film.

@@ -4,18 +4,19 @@ export class Autoplay {
   #nextPainting = 0;
 
   /**
-   * Take a step now, and more of them at this interval.
+   * Take a step now, and more of them after that.
    * @param {() => boolean} step returns whether there is another one
-   * @param {number} intervalMs
+   * @param {() => number} stayMs returns how long the step that was just taken stays
    */
-  play(step, intervalMs) {
+  play(step, stayMs) {
     this.stop();
-    const dueMs = performance.now() + intervalMs;
+    if (!step()) return;
+    const dueMs = performance.now() + stayMs();
     const wait = () => {
-      if (performance.now() >= dueMs) this.play(step, intervalMs);
+      if (performance.now() >= dueMs) this.play(step, stayMs);
       else this.#nextPainting = requestAnimationFrame(wait);
     };
-    if (step()) this.#nextPainting = requestAnimationFrame(wait);
+    this.#nextPainting = requestAnimationFrame(wait);
   }
 
   stop() {

@@ -6,16 +6,15 @@ import { initialize } from "../../../../view/static/common/saved_widget.js";
 import { buttonPart } from "../../../../view/static/frame/buttons.js";
 import { WidgetFrame } from "../../../../view/static/frame/frame.js";
 import { SimpleQuestion } from "../../../../view/static/frame/simple_question.js";
-import { Autoplay } from "../../../../view/static/pictures/autoplay.js";
+import { AnswerBar } from "../../../../view/static/pictures/answer_bar.js";
 import { rendererOf } from "../../../../view/static/pictures/picture.js";
 import { panelPart, panelSizeIn } from "./panel.js";
 
 /** @typedef {{headline: string, reason: string, panels: import("./panel.js").RoutePanel[]}} RouteFrame */
 
-const STEP_MS = 2600;
-
 class PutRoute {
-  autoplay = new Autoplay();
+  /** Has the reader pressed "Find out", and not reached the end yet? */
+  #isTelling = false;
   #position = 0;
   /** Has the reader asked for Back and Step while the question is open? */
   #showsPlayback = false;
@@ -37,6 +36,11 @@ class PutRoute {
         forward: () => !this.#isAtEnd && this.#goTo(this.#position + 1),
       },
     });
+    this.bar = new AnswerBar(this.frame, {
+      next: () => this.#goTo(this.#position + 1),
+      back: () => this.#goTo(this.#position - 1),
+      skipToEnd: () => this.#goTo(frames.length - 1),
+    });
     const needsWholeWidth = frames[0].panels.length > 1;
     const place = needsWholeWidth ? this.frame.head : this.frame.aside;
     place.append(this.question.element);
@@ -48,23 +52,20 @@ class PutRoute {
 
   /** @param {number} position */
   #goTo(position) {
-    this.autoplay.stop();
     this.#position = clamp(position, 0, this.steps.length - 1);
+    this.#isTelling &&= this.#position > 0 && !this.#isAtEnd;
     if (this.#position > 0) this.question.lock();
     if (this.#isAtEnd) this.question.mark();
     this.#paint();
   }
 
   #findOut() {
-    if (this.#isAtEnd) this.#position = 0;
-    this.autoplay.play(() => {
-      this.#goTo(this.#position + 1);
-      return !this.#isAtEnd;
-    }, STEP_MS);
+    this.#isTelling = true;
+    this.#goTo(this.#isAtEnd ? 1 : this.#position + 1);
   }
 
   #paint() {
-    const { picture, caption, buttons, room } = this.frame;
+    const { picture, caption, room } = this.frame;
     const { headline, reason, panels } = this.steps[this.#position];
     const size = panelSizeIn(room, panels.length);
     fill(picture)`<div class="pic-panels">${panels.map((panel) => panelPart(panel, size))}</div>`;
@@ -77,7 +78,9 @@ class PutRoute {
       this.#paint();
     };
     const showsPlayback = this.#showsPlayback || this.question.isMarked;
-    fill(buttons)`${showsPlayback ? playback : [buttonPart("Controls", showPlayback)]}`;
+    const ownButtons = showsPlayback ? playback : [buttonPart("Controls", showPlayback)];
+    const progress = { step: this.#position, steps: this.steps.length - 1 };
+    this.bar.show(this.#isTelling ? progress : undefined, ownButtons);
     caption.show({ headline, reason });
   }
 }

@@ -7,8 +7,9 @@ import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
-import { Autoplay } from "../autoplay.js";
+import { AnswerBar } from "../answer_bar.js";
 import { rendererOf, taskPart } from "../picture.js";
+import { keyStepsOf } from "./key_steps.js";
 
 /** @typedef {import("../../art/people.js").Mood} Mood */
 
@@ -36,7 +37,6 @@ import { rendererOf, taskPart } from "../picture.js";
 
 const WANTED_SEAT = "14";
 const TASK = `Can you sell seat ${WANTED_SEAT} twice?`;
-const MOVE_MS = 1500;
 /** The distance of each customer from the seat, in pixels. */
 const CUSTOMER_X = 140;
 /**
@@ -52,7 +52,8 @@ const INVITATIONS = {
 };
 
 class BoxOffice {
-  autoplay = new Autoplay();
+  /** The key step of the answer that is on screen, counted from 1; or 0 while the reader chooses the moves. */
+  #told = 0;
   /** @type {OfficeMove[]} */
   #moves = [];
   /** Has the reader just been told that no sequence of calls sells the seat twice? */
@@ -68,11 +69,17 @@ class BoxOffice {
     this.#moves = recall(model, "moves") ?? [];
     this.offices = frames;
     this.solution = solution && movesAlong(frames, solution);
+    this.keySteps = keyStepsOf(this.solution ?? []);
     this.invitation = INVITATIONS[fault];
     this.frame = new WidgetFrame(container, {
       label: "The box office",
       onRoom: () => this.#paint(),
       remote: { back: () => this.#goBack(), forward: () => this.#goForward() },
+    });
+    this.bar = new AnswerBar(this.frame, {
+      next: () => this.#goForward(),
+      back: () => this.#goBack(),
+      skipToEnd: () => this.#tell(this.keySteps.length),
     });
   }
 
@@ -80,16 +87,31 @@ class BoxOffice {
     return this.offices[this.#moves.at(-1)?.to ?? this.offices.length - 1];
   }
 
-  /** @param {OfficeMove[]} moves all moves from the beginning */
-  #goTo(moves) {
-    this.autoplay.stop();
+  get #isTelling() {
+    return this.#told > 0 && this.#told < this.keySteps.length;
+  }
+
+  /** @param {number} keyStep counted from 1; 0 is the beginning */
+  #tell(keyStep) {
+    const after = this.keySteps[keyStep - 1]?.after ?? 0;
+    this.#goTo(this.solution?.slice(0, after) ?? [], keyStep);
+  }
+
+  /**
+   * @param {OfficeMove[]} moves all moves from the beginning
+   * @param {number} [told] the key step of the answer at which they end
+   */
+  #goTo(moves, told = 0) {
     this.#moves = moves;
+    this.#told = told;
     remember(this.model, { moves });
+    if (this.#office.sold_twice) remember(this.model, { is_solved: true });
     this.#showsProof = false;
     this.#paint();
   }
 
   #goBack() {
+    if (this.#told) return this.#tell(this.#told - 1);
     if (this.#showsProof) return this.#goTo(this.#moves);
     if (!this.#moves.length) return false;
     this.#goTo(this.#moves.slice(0, -1));
@@ -100,6 +122,7 @@ class BoxOffice {
    * say so if no other order sells the seat twice either.
    */
   #goForward() {
+    if (this.#isTelling) return this.#tell(this.#told + 1);
     const { moves } = this.#office;
     const planned = moves.find((move) => this.solution?.includes(move));
     const inTurn = moves.find(({ kind, customer }) => kind === "call" && customer !== this.#moves.at(-1)?.customer);
@@ -109,18 +132,11 @@ class BoxOffice {
     this.#reveal();
   }
 
-  /** Play a shortest way to a double sale, or say that there is none. */
+  /** Begin to tell a shortest way to a double sale, or say that there is none. */
   #reveal() {
-    const { solution } = this;
-    if (!solution) {
-      this.#showsProof = true;
-      return this.#paint();
-    }
-    this.#goTo([]);
-    this.autoplay.play(() => {
-      this.#goTo(solution.slice(0, this.#moves.length + 1));
-      return this.#moves.length < solution.length;
-    }, MOVE_MS);
+    if (this.solution) return this.#tell(1);
+    this.#showsProof = true;
+    this.#paint();
   }
 
   #paint() {
@@ -141,7 +157,7 @@ class BoxOffice {
         ${office.workers.map((worker) => this.#workerCard(worker))}
         ${this.#storeCard()}
       </div>`;
-    fill(frame.buttons)`${buttons}`;
+    this.bar.show(this.#isTelling ? { step: this.#told, steps: this.keySteps.length } : undefined, buttons);
     frame.caption.show({ ...this.#caption(), isLoud: isSoldTwice });
     frame.showDisaster(isSoldTwice);
     if (focused && !focused.isConnected) this.#focusNextMove();
@@ -161,6 +177,7 @@ class BoxOffice {
       const reason = "The lab has tried every sequence of calls that these buttons allow.";
       return { headline: "No. These workers never sell the seat twice.", reason };
     }
+    if (this.#isTelling) return this.keySteps[this.#told - 1];
     const latest = this.#moves.at(-1);
     if (!latest) return { headline: `Ben and Cleo both want seat ${WANTED_SEAT}.`, reason: this.invitation };
     if (moves.length > 0) return latest;
@@ -187,7 +204,7 @@ class BoxOffice {
       <section class="pic-card pic-worker" aria-label="${customer}'s worker" data-state=${state}>
         <strong class="pic-card-head">${customer}'s worker</strong>
         <div class="pic-moves">
-          <button class=${["rl-button pic-call", call && "rl-primary"]} aria-disabled=${!call}
+          <button class=${["rl-button pic-call", call && !this.#isTelling && "rl-primary"]} aria-disabled=${!call}
             click=${() => call && this.#goTo([...this.#moves, call])}>
             ${call ? `▶ ${call.label}` : IDLE_WORDS[state] ?? "stopped here"}
           </button>
@@ -215,7 +232,7 @@ class BoxOffice {
   #moveButton(move) {
     const isOnlyMove = this.#office.moves.length === 1;
     const play = () => this.#goTo([...this.#moves, move]);
-    return buttonPart(move.label, play, { isPrimary: isOnlyMove });
+    return buttonPart(move.label, play, { isPrimary: isOnlyMove && !this.#isTelling });
   }
 }
 

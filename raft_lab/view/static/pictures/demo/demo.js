@@ -15,6 +15,10 @@ import { WidgetFrame } from "../../frame/frame.js";
 import { KernelLink } from "../../frame/kernel_link.js";
 
 const RELOAD_EVERY_MS = 1000;
+const WHILE_RELOADING = {
+  headline: "The page reloads every second.",
+  reason: "Each pod that answers asks its sidecar for the leader. A star marks the answers of a pod that leads.",
+};
 const PAUSE_SECONDS = 20;
 const ABOUT_CUTS = "Cut this pod off from the API server, or connect it again.";
 /** The sign after the name of a pod in the strip of earlier answers, by what it said about the leader. */
@@ -57,6 +61,8 @@ class Demo {
   #connections = [];
   #timer = 0;
   #hasEnoughAnswers = false;
+  /** @type {DemoAnswer | undefined} */
+  #latestAnswer;
 
   /**
    * @param {HTMLElement} container
@@ -89,7 +95,8 @@ class Demo {
         </div>
         ${this.#wires.element}
       </div>`;
-    frame.caption.show({ ...captionOf(state.answers.at(-1)), isFleeting: this.#autoReload.checked });
+    this.#latestAnswer = state.answers.at(-1);
+    this.#paintCaption();
     fill(frame.buttons)`
       <span class="rd-clock">${secondsText(state.time_us)}</span>
       ${buttonPart("Reload", this.reload, { isPrimary: true })}
@@ -107,6 +114,11 @@ class Demo {
   stopReloading() {
     clearInterval(this.#timer);
     this.#autoReload.checked = false;
+    this.#paintCaption();
+  }
+
+  #paintCaption() {
+    this.frame.caption.show(this.#autoReload.checked ? WHILE_RELOADING : captionOf(this.#latestAnswer));
   }
 
   /**

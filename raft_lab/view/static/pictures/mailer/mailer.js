@@ -6,7 +6,7 @@ import { initialize } from "../../common/saved_widget.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { SimpleQuestion } from "../../frame/simple_question.js";
-import { Autoplay } from "../autoplay.js";
+import { AnswerBar } from "../answer_bar.js";
 import { rendererOf } from "../picture.js";
 
 /** @typedef {{revision: number, customer: string, seat: string, is_mailed: boolean}} MailedSale */
@@ -23,11 +23,9 @@ import { rendererOf } from "../picture.js";
 /** @typedef {{title: string, sales: MailedSale[], frames: MailerFrame[]}} Restore */
 /** @typedef {{old: MailedSale[], plain: Restore, bumped: Restore}} Storyboard */
 
-const STEP_MS = 2400;
 const CUSTOMER_SCALE = 0.58;
 
 class Mailer {
-  autoplay = new Autoplay();
   #position = 0;
 
   /**
@@ -38,12 +36,17 @@ class Mailer {
   constructor(container, { storyboard, question }, model) {
     this.storyboard = storyboard;
     this.restore = storyboard.plain;
-    this.question = new SimpleQuestion(question, { model, onFindOut: () => this.#play(storyboard.plain, 1) });
+    this.question = new SimpleQuestion(question, { model, onFindOut: () => this.#goTo(storyboard.plain, 1) });
     if (this.question.isMarked) this.#position = this.restore.frames.length - 1;
     this.frame = new WidgetFrame(container, {
       label: "The mailer after a restore",
       onRoom: () => this.#paint(),
       remote: { back: () => this.#goBack(), forward: () => this.#goForward() },
+    });
+    this.bar = new AnswerBar(this.frame, {
+      next: () => this.#goForward(),
+      back: () => this.#goBack(),
+      skipToEnd: () => this.#goTo(this.restore, this.restore.frames.length - 1),
     });
     this.frame.head.append(this.question.element);
   }
@@ -52,16 +55,12 @@ class Mailer {
     return this.#position === this.restore.frames.length - 1;
   }
 
-  /**
-   * @param {Restore} restore
-   * @param {number} first the position of the frame to begin with
-   */
-  #play(restore, first) {
-    this.#position = first - 1;
-    this.autoplay.play(() => {
-      this.#goTo(restore, this.#position + 1);
-      return !this.#isAtEnd;
-    }, restore === this.storyboard.plain ? STEP_MS : 2 * STEP_MS);
+  /** Return how far a restore is told, or undefined at the question and at an end. */
+  #progress() {
+    const { length } = this.restore.frames;
+    if (this.#isAtEnd) return undefined;
+    if (this.restore === this.storyboard.bumped) return { step: this.#position + 1, steps: length };
+    return this.#position > 0 ? { step: this.#position, steps: length - 1 } : undefined;
   }
 
   /**
@@ -69,7 +68,6 @@ class Mailer {
    * @param {number} position
    */
   #goTo(restore, position) {
-    this.autoplay.stop();
     this.restore = restore;
     this.#position = position;
     if (this.#position > 0) this.question.lock();
@@ -93,19 +91,19 @@ class Mailer {
   }
 
   #paint() {
-    const { picture, caption, buttons } = this.frame;
+    const { picture, caption } = this.frame;
     const { old, bumped } = this.storyboard;
     const { title, sales, frames } = this.restore;
     const step = frames[this.#position];
     const isPrimary = this.restore !== bumped;
-    const repair = buttonPart("Restore with --bump-revision", () => this.#play(bumped, 0), { isPrimary });
+    const repair = buttonPart("Restore with --bump-revision", () => this.#goTo(bumped, 0), { isPrimary });
     fill(picture)`
       <div class="pic-mail">
         ${clusterPart("The old cluster", old)}
         ${clusterPart(title, sales.slice(0, step.sales))}
         <div class="pic-terminal"><b>mailer</b><code>$ ${step.command}</code><strong>${step.answer}</strong></div>
       </div>`;
-    fill(buttons)`${this.question.isMarked && repair}`;
+    this.bar.show(this.#progress(), this.question.isMarked && repair);
     caption.show(step);
   }
 }

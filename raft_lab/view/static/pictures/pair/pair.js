@@ -100,7 +100,7 @@ class Pair {
   /** Return the words of the moment only while both runs show it. */
   #momentWords() {
     const { words, steps } = this.moments[this.#moment];
-    if (this.#isPlaying) return `Playing to moment ${this.#moment + 1}…`;
+    if (this.#isPlaying) return "";
     const isShown = this.sides.every(({ session }, side) => !session.isReady || session.cursor === steps[side]);
     return isShown ? words : "You are taking single steps.";
   }

@@ -5,6 +5,7 @@ import { fill, make, markup, setVisible } from "../../common/dom.js";
 import { consume, horizontalDirection } from "../../common/keyboard.js";
 import { isDisconnected } from "../../common/model.js";
 import { clamp } from "../../common/numbers.js";
+import { readingMs } from "../../common/reading.js";
 import { initialize } from "../../common/saved_widget.js";
 import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
@@ -19,7 +20,7 @@ import { Turns } from "./turns.js";
 /** @typedef {import("./turns.js").Kind} Kind */
 /** @typedef {import("./turns.js").Problem} Problem */
 
-const SLIDE_MS = 4000;
+const SHORTEST_SLIDE_MS = 4000;
 
 class Practice {
   #turns = new Turns();
@@ -180,7 +181,12 @@ class Practice {
       this.#isPlaying = this.#position < last;
       this.#paint();
       return this.#isPlaying;
-    }, SLIDE_MS);
+    }, () => this.#slideMs());
+  }
+
+  #slideMs() {
+    const { headline, reason = "" } = this.#caption();
+    return Math.max(SHORTEST_SLIDE_MS, readingMs(`${headline} ${reason}`));
   }
 
   /**

@@ -1,11 +1,14 @@
-/** The stack from two programs down to Raft's logs, as a story. Each press of its one button plays a move's frames. */
+/**
+ * The stack from two programs down to Raft's logs, as a story. Each press plays a move's frames without captions, and
+ * then sums them up.
+ */
 
 import { isSecondClick } from "../../common/clicks.js";
 import { fill, make, makeSvg, markup, setAttribute, setData } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
+import { readingMs } from "../../common/reading.js";
 import { initialize } from "../../common/saved_widget.js";
 import { prefersReducedMotion } from "../../common/theme.js";
-import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { showStrip } from "../../lab/tour_strip.js";
 import { finishAnimations } from "../../stage/animations.js";
@@ -17,9 +20,9 @@ import { animateStack } from "./motion.js";
 import { isSoldTwice, programsPart } from "./programs.js";
 import { stackWords } from "./spoken.js";
 
-const FRAME_MS = 1800;
+const FRAME_MS = 1200;
 /** A move with many frames plays them faster, to end within this time. */
-const LONGEST_MOVE_MS = 14_000;
+const LONGEST_MOVE_MS = 9000;
 
 class Stack {
   autoplay = new Autoplay();
@@ -27,6 +30,7 @@ class Stack {
   #picture = makeSvg("svg", { class: "rl-art", role: "img" });
   /** The number of the frame on screen. */
   #shown = 0;
+  #isMoving = false;
 
   /**
    * @param {HTMLElement} container
@@ -57,17 +61,34 @@ class Stack {
     return this.stops.findLastIndex((stop) => stop <= this.#shown);
   }
 
-  get #isMoving() {
-    return !this.stops.includes(this.#shown);
+  get #isAtStop() {
+    return this.stops.includes(this.#shown);
   }
 
   /** Play the next move, or skip to the end of the one that plays. Return false at the end of the story. */
   #goOn() {
-    const end = this.stops[this.#movesDone + 1];
-    if (end === undefined) return false;
-    if (this.#isMoving) this.#stopAt(end);
-    else this.autoplay.play(() => this.#showNextFrame(), Math.min(FRAME_MS, LONGEST_MOVE_MS / (end - this.#shown)));
+    const move = this.story.moves[this.#movesDone];
+    if (!move) return false;
+    if (this.#isMoving) this.#stopAt(move.end);
+    else this.#play(move);
     return true;
+  }
+
+  /** @param {StackMove} move it lasts long enough to read what to watch */
+  #play({ end, watch }) {
+    const pauses = Math.max(1, end - this.#shown - 1);
+    const moveMs = Math.max(readingMs(watch), Math.min(pauses * FRAME_MS, LONGEST_MOVE_MS));
+    this.autoplay.play(() => {
+      this.#isMoving = this.#shown + 1 < end;
+      this.#showNextFrame();
+      return this.#isMoving;
+    }, () => moveMs / pauses);
+  }
+
+  /** Show the next frame with its own caption. */
+  #takeSingleStep() {
+    this.#stopAt(this.#shown);
+    if (this.#shown < this.story.frames.length - 1) this.#showNextFrame();
   }
 
   /** Go back to where the latest move began. Return false at the beginning of the story. */
@@ -81,21 +102,21 @@ class Stack {
   /** @param {number} stop */
   #stopAt(stop) {
     this.autoplay.stop();
+    this.#isMoving = false;
     this.#show(stop);
   }
 
-  /** Return whether the move has more frames. */
   #showNextFrame() {
     const [before, frame] = this.story.frames.slice(this.#shown);
     this.#show(this.#shown + 1);
     if (!prefersReducedMotion()) animateStack(this.#picture, before, frame, this.#layout());
-    return this.#isMoving;
   }
 
   /** @param {number} number of a frame */
   #show(number) {
     this.#shown = number;
-    if (!this.#isMoving) remember(this.model, { moves_done: this.#movesDone });
+    if (this.#isAtStop) remember(this.model, { moves_done: this.#movesDone });
+    if (number === this.stops.at(-1)) remember(this.model, { is_solved: true });
     this.#paintWords();
     this.#paint();
   }
@@ -128,14 +149,32 @@ class Stack {
   }
 
   #paintWords() {
-    const { headline, reason, note, cards } = this.story.frames[this.#shown];
+    const { note, cards } = this.story.frames[this.#shown];
     const isDisaster = isSoldTwice(cards);
     setData(this.#strip, { moving: this.#isMoving, ended: this.#shown === this.stops.at(-1) });
     showStrip(this.#strip, this.story.task, this.#stripNow());
     const badges = note && markup`<span class="rl-relative">${note}</span>`;
     this.frame.showDisaster(isDisaster);
-    this.frame.caption.show({ headline, reason, badges, isLoud: isDisaster, isFleeting: this.#isMoving });
-    fill(this.frame.buttons)`${buttonPart("Back", () => this.#goBack(), { isOff: this.#shown === 0 })}`;
+    this.frame.caption.show({ ...this.#captionNow(), badges, isLoud: isDisaster });
+    fill(this.frame.buttons)`${this.#buttonsPart()}`;
+  }
+
+  #buttonsPart() {
+    const last = this.story.frames.length - 1;
+    const isAtEnd = this.#shown === last;
+    return markup`
+      <div class="rl-telling">
+        <button aria-disabled=${this.#shown === 0} click=${() => this.#goBack()}>Previous</button>
+        <button aria-disabled=${isAtEnd} click=${() => this.#takeSingleStep()}>Single step</button>
+        <button aria-disabled=${isAtEnd} click=${() => this.#stopAt(last)}>Skip to the end</button>
+      </div>`;
+  }
+
+  #captionNow() {
+    if (this.#isMoving) return { headline: "" };
+    const { frames, moves } = this.story;
+    const { headline, reason } = moves.find(({ end }) => end === this.#shown)?.summary ?? frames[this.#shown];
+    return { headline, reason };
   }
 
   /** @returns {import("../../lab/tour_strip.js").Strip} */
@@ -145,7 +184,8 @@ class Stack {
     if (!move) {
       return { progress: "the end", words: ending, choices: [{ label: "Start again", press: () => this.#stopAt(0) }] };
     }
-    const [words, label] = this.#isMoving ? [move.watch, "Skip"] : [move.text, move.label];
+    const onTheWay = [move.watch, this.#isMoving ? "Skip" : "Next"];
+    const [words, label] = this.#isAtStop ? [move.text, move.label] : onTheWay;
     const progress = `move ${this.#movesDone + 1} of ${moves.length}`;
     return { progress, words, choices: [{ label, press: () => this.#goOn() }] };
   }

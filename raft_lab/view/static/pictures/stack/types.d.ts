@@ -10,8 +10,15 @@ interface StackStory {
   moves: StackMove[];
 }
 
-/** `end` is the number of the move's last frame. */
-type StackMove = { text: string; label: string; watch: string; end: number };
+interface StackMove {
+  text: string;
+  label: string;
+  watch: string;
+  /** The number of the move's last frame. */
+  end: number;
+  /** The caption of its key step. Without one, that is the last frame's own. */
+  summary?: { headline: string; reason: string };
+}
 
 interface StackFrame {
   headline: string;

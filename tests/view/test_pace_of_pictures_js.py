@@ -1,0 +1,142 @@
+"""Outside of the Raft lab, too, an answer waits for its reader, and no text goes away before it can be read."""
+
+import pytest
+
+from browser.driver import expect
+from raft_lab import play
+from raft_lab.course.scenes import etcd, incident, kubernetes, tour
+from view.pace import Timed, page_with_stopped_clock
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(scope="module")
+def stopped_page(browser):
+    with page_with_stopped_clock(browser) as page:
+        yield page
+
+
+def button(timed, label):
+    return timed.root.get_by_role("button", name=label, exact=True)
+
+
+def headline(timed):
+    return timed.root.locator(".rl-headline").text_content()
+
+
+def headlines_until_the_end(timed):
+    """Press the bar's button as long as it leads on. Return the present headline, and the one after each press."""
+    onwards = timed.root.locator(".rl-tour:not([data-ended]) .rl-tour-button, .rl-answer-bar .rl-primary")
+    headlines = [headline(timed)]
+    while onwards.count():
+        timed.click(onwards)
+        headlines.append(headline(timed))
+        assert len(headlines) < 12, "there are too many key steps"
+    return headlines
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize(
+    "scene",
+    [
+        etcd.a_page_on_raft,
+        tour.two_transactions,
+        kubernetes.two_elections,
+        tour.the_same_crash_twice,
+        tour.a_pod_freezes,
+    ],
+)
+def test_a_story_has_one_caption_for_each_press(stopped_page, scene):
+    timed = Timed(stopped_page, scene())
+
+    headlines = headlines_until_the_end(timed)
+
+    assert len(set(headlines)) == len(timed.widget.moves) + 1
+    assert timed.too_fast() == []
+    assert {stay.text for stay in timed.stays() if stay.ms} <= {move["watch"] for move in timed.widget.moves}
+
+
+def test_the_frozen_leader_is_told_cause_by_cause_and_the_mark_comes_last(stopped_page):
+    timed = Timed(stopped_page, kubernetes.the_leader_freezes())
+    expect(timed.root.get_by_role("group", name="pod-a", exact=True)).to_contain_text("paused")
+    expect(timed.root.locator(".re-record")).to_contain_text("pod-c")
+    timed.click(timed.root.get_by_role("radio").first)
+    timed.click(button(timed, "Find out"))
+    expect(timed.root.locator(".rl-ask-verdict")).to_be_empty()
+
+    assert headlines_until_the_end(timed) == [
+        "pod-a wakes up, and sells seat 14 again.",
+        "pod-a has read pod-c’s name, but keeps printing.",
+        "10 seats are sold twice.",
+    ]
+    expect(timed.root.locator(".rl-ask-verdict")).to_contain_text("Not quite.")
+    assert timed.too_fast() == []
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize(
+    ("scene", "start"),
+    [
+        (etcd.the_last_rehearsal, "Show the answer"),
+        (tour.get_then_put, "Show the answer"),
+        (incident.the_mailer_reconnects, "Find out"),
+        (etcd.follow_one_put, "Find out"),
+        (kubernetes.the_same_pause_with_a_fence, "Find out"),
+    ],
+)
+def test_an_answer_has_a_few_key_steps_and_the_reader_can_go_back(stopped_page, scene, start):
+    timed = Timed(stopped_page, scene())
+    timed.click(button(timed, start))
+    first = headline(timed)
+    timed.click(button(timed, "Next"))
+    timed.click(button(timed, "Previous"))
+    timed.wait(5000)
+
+    assert headline(timed) == first
+    assert 3 <= len(headlines_until_the_end(timed)) <= 8
+    assert timed.too_fast() == []
+
+
+def test_a_takeover_and_the_way_of_a_request_can_be_read(stopped_page):
+    timed = Timed(stopped_page, kubernetes.three_pods_and_a_printer())
+    for _ in ("Crash", "Next leader", "Next request"):
+        timed.click(timed.root.locator(".rl-primary"))
+
+    assert any("that is a majority" in stay.text for stay in timed.stays())
+    assert timed.too_fast() == []
+
+
+@pytest.mark.parametrize("motion", ["no-preference", "reduce"])
+def test_play_waits_for_each_headline_of_an_election(browser, motion):
+    lab = kubernetes.three_pods_and_a_printer()
+    lab.electors.pause("pod-a", 0.7)
+    with page_with_stopped_clock(browser, motion) as page:
+        timed = Timed(page, lab)
+        timed.root.press("Space")
+        timed.wait(1000)
+        expect(timed.root.get_by_role("group", name="pod-a", exact=True)).to_contain_text("paused")
+        timed.wait(3000)
+
+        assert [stay.text for stay in timed.stays()[1:]] == ["pod-a is paused.", "pod-a leads, and works."]
+        assert timed.too_fast() == []
+
+
+def test_the_demo_keeps_one_caption_while_it_reloads(stopped_page):
+    timed = Timed(stopped_page, kubernetes.the_demo_of_the_talk())
+    timed.root.get_by_role("checkbox").dispatch_event("click")
+    timed.wait(3000)
+
+    assert timed.root.locator(".rd-strip li").count() >= 3
+    assert timed.too_fast() == []
+
+
+def test_a_rematch_waits_until_each_move_is_read(stopped_page):
+    game = play(3)
+    timed = Timed(stopped_page, game)
+    for request in ({"do": "demonstrate", "moves": game.play.level.par}, {"do": "rematch"}):
+        timed.root.dispatch_event("click")
+        game._handle_custom_msg(request, [])
+        timed.wait(15_000)
+
+    assert any(stay.text.startswith("Move 2") for stay in timed.stays())
+    assert timed.too_fast() == []
