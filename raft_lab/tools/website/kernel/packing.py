@@ -1,9 +1,10 @@
 """Sort all modules into packs, and compile them. This runs in Pyodide while the site is built.
 
-Only Pyodide can write bytecode that Pyodide reads, and only it knows which modules it needs to start. There are four
+Only Pyodide can write bytecode that Pyodide reads, and only it knows which modules it needs to start. There are five
 packs. The first is loaded at once (`unpacking.py`), and the others when one of their modules is imported (`packs.py`):
 
 - "first" has what Pyodide needs to start, and what a lab of Raft or the game needs;
+- "exercises" is small, and has what checks a reader's code, with random runs and searches;
 - "advanced" is small, and has what only the later lessons about Raft need, with histories, charts and the card;
 - "second" has the folders of raft_lab for etcd, Kubernetes and checks, and the libraries that they need;
 - "rest" has all other modules, as source code. Only a reader's own code imports them.
@@ -26,19 +27,34 @@ from raft_lab.tools.website.kernel import generated_code, unpacking
 from raft_lab.tools.website.kernel.packs import HOMES
 from raft_lab.tools.website.kernel.unpacking import BOOT_ZIP, FIRST_PACK, LIBRARY, PACKAGES
 
+EXERCISES = (
+    "check/explore.py",
+    "check/fuzz/",
+    "course/exercises/",
+    "course/figure_8.py",
+    "course/lessons/lesson_0",
+    "course/log_repair.py",
+    "course/repair_picture.py",
+    "guard/",
+)
+"""The modules of raft_lab that are in the pack "exercises", unless a list below has them."""
 ADVANCED = (
     "check/quorum_pairs.py",
     "check/rounds.py",
     "course/card/",
     "course/claim_harms.py",
     "course/claims.py",
+    "course/disputes.py",
     "course/examining/",
     "course/lessons/lesson_08/",
     "course/lessons/lesson_11.py",
     "course/proof/",
     "course/problems/",
+    "course/quorum_questions.py",
     "course/runs/lesson_09.py",
     "course/scenes/breaking/",
+    "course/scenes/clients.py",
+    "course/scenes/compaction.py",
     "course/scenes/design.py",
     "course/scenes/finale.py",
     "course/scenes/proof.py",
@@ -196,7 +212,7 @@ Files = dict[str, bytes]
 
 
 def make_packs() -> dict[str, bytes]:
-    """Return "boot", the zip file with the first pack, and the packs "advanced", "second" and "rest"."""
+    """Return "boot", the zip file with the first pack, and the packs "exercises", "advanced", "second" and "rest"."""
     generated_code.reuse()
     files = _standard_library() | _installed_files()
     libraries = [path for path in files if not path.startswith(_OURS)]
@@ -206,14 +222,17 @@ def make_packs() -> dict[str, bytes]:
     used_first = _loaded_with(USED_FIRST)
     first = _take(files, [*_paths_of(used_first, libraries), *_with_their_data(_paths_of(used_first, ours), ours)])
     advanced = _take(files, [path for path in ours if _is_in(ADVANCED, path) and not _is_in(LOADED_LATER, path)])
-    first |= _take(files, [path for path in ours if not _is_in(LOADED_LATER, path)])
+    early = [path for path in ours if not _is_in(LOADED_LATER, path)]
+    exercises = _take(files, [path for path in early if _is_in(EXERCISES, path) and _module_in(path)])
+    first |= _take(files, early)
     first[generated_code.SAVED] = generated_code.saved()
     advanced |= _take(files, _paths_of(_loaded_with(USED_BY_ADVANCED), libraries))
     # The modules that are named here count even if their import fails.
     used_later = _loaded_with([*map(_module_in, ours), *USED_BY_CHECKS]) | {*USED_BY_CHECKS, *TRIED_IN_VAIN}
     second = _take(files, [*ours, *_paths_of(used_later, libraries)])
 
-    packs = {"first": _compiled(first), "advanced": _compiled(advanced), "second": _compiled(second), "rest": files}
+    to_compile = {"first": first, "exercises": exercises, "advanced": advanced, "second": second}
+    packs = {name: _compiled(pack) for name, pack in to_compile.items()} | {"rest": files}
     homes = {_module_in(path): (name, path) for name, pack in packs.items() for path in pack if _module_in(path)}
     packs["first"][HOMES] = json.dumps(homes).encode()
     packed = {name: lzma.compress(marshal.dumps(pack), filters=[_LZMA]) for name, pack in packs.items()}
