@@ -147,8 +147,18 @@ class Log(Shown):
     def _upto(self, index: int) -> int:
         """Return how many entries follow the snapshot, up to `index`. Raise an `IndexError` outside the log."""
         if not self.snapshot.last_included_index <= index <= self.last_index:
-            raise IndexError(f"the log holds entries {self.first_index} to {self.last_index}, not {index}")
+            raise self._no_entry(index)
         return index - self.snapshot.last_included_index
+
+    def _no_entry(self, index: int) -> IndexError:
+        """Return the error for an index at which the log has no entry."""
+        if index < 1:
+            return IndexError(f"there is no entry {index}; the first entry of a log has index 1")
+        if index < self.first_index:
+            return IndexError(f"entry {index} is inside the snapshot; the log starts at {self.first_index}")
+        if self.last_index == 0:
+            return IndexError(f"there is no entry {index}; the log is empty")
+        return IndexError(f"there is no entry {index}; the log ends at index {self.last_index}")
 
     def entry(self, index: int) -> Entry:
         """Return one entry.
@@ -166,10 +176,8 @@ class Log(Shown):
             c (term 3)
         """
         count = self._upto(index)
-        if index == 0:
-            raise IndexError("there is no entry 0; the first entry of a log has index 1")
         if self._entries is None or not count:
-            raise IndexError(f"entry {index} is inside the snapshot; the log starts at {self.first_index}")
+            raise self._no_entry(index)
         return self._entries.shared[count - 1]
 
     def term(self, index: int) -> int:
@@ -260,7 +268,9 @@ class Log(Shown):
             >>> log.truncate(2)
             Log[1: a (term 1)]
         """
-        count = self._upto(index - 1)
+        if not self.first_index <= index <= self.last_index + 1:
+            raise self._no_entry(index)
+        count = index - self.first_index
         kept = self._entries.prefix(count) if self._entries and count else None
         return self._with(kept, tuple(n for n in self._configurations if n < index))
 

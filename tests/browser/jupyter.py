@@ -32,6 +32,8 @@ _SETTINGS = {
         "checkForUpdates": False,
         "doNotDisturbMode": True,
     },
+    # Tests share the lessons, and a ✓ would save one test's answers for the next.
+    "settings/@jupyterlab/docmanager-extension/plugin.jupyterlab-settings": {"autosave": False},
     # Whenever another cell becomes active, even the hidden cursors of all editors would blink for a second.
     "settings/@jupyterlab/codemirror-extension/plugin.jupyterlab-settings": {"defaultConfig": {"cursorBlinkRate": 0}},
     # Each start would lose seconds to nbgrader, which students do not have, and to two searches with Node.

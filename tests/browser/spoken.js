@@ -1,4 +1,4 @@
-// For stills.py: a function that returns what an output says about itself, as sentences for a screen reader.
+// For still_camera.py: a function that returns what an output says about itself, as sentences for a screen reader.
 // It reads only what is on the screen, so it cannot give away an answer that the picture hides.
 (output) => {
   // A still has no controls. But the button at the start of a log names its server.

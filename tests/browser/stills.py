@@ -1,75 +1,67 @@
-"""Renew the pictures that are stored in the tour, so that it can be read without running it, as on GitHub.
+"""Renew the pictures that are stored in lessons 00 to 07, so that these can be read without running them.
 
-python -m browser.stills    # in the folder tests; needs pillow
+    python -m browser.stills          # in the folder tests; needs pillow and the font Inter
+    python -m browser.stills 03 05    # only these lessons
+
+A picture that looks as before keeps its bytes. `lessons/stills.py` decides what each one shows.
 """
 
-import base64
-import io
-import tempfile
+import argparse
+import contextlib
+import json
+import sys
 from pathlib import Path
 
-import nbformat
-from nbformat import NotebookNode
-from PIL import Image
-
-from browser.chromium import ARGUMENTS, find_chromium
-from browser.driver import Locator, sync_playwright
-from browser.jupyter import running_jupyter
-from browser.notebook import LAPTOP, Notebook
-from lessons import originals, shipping
-from lessons.stills import KEY, fingerprints
-from raft_lab.course.copies.notebook_files import STILL
-
-TOUR = originals.STORED / "00-start-here.ipynb"
-COLOURS = 48  # few enough for the notebook to stay under 600 kB
-NOTE = "A still picture. In Jupyter, click it to bring it to life."
-_NOTE_INSTEAD_OF_BUTTONS = f"""
-.rl-tour-button, .rl-band-buttons > *, .rl-full-screen, .jp-cell-toolbar, .modebar {{ display: none !important; }}
-.rl-sheet::before {{
-  content: "{NOTE}";
-  display: block; padding: 3px; background: #ffe9a8; color: #222; font-size: 14px; font-weight: 700; text-align: center;
-}}"""
-_SPOKEN = Path(__file__).with_name("spoken.js").read_text(encoding="utf-8")
+from browser.still_camera import Camera, look_alike
+from lessons import shipping
+from lessons.originals import STORED
+from lessons.stills import ILLUSTRATED, most_bytes, subjects_of
+from raft_lab.base.files import write_whole
+from raft_lab.course.copies.notebook_files import STILL, Json, stills_of, text_of
 
 
 def main() -> None:
-    assert TOUR.name not in originals.USED, "run `python -m lessons.shipping` first"
-    tour = nbformat.read(TOUR, as_version=4)
-    cells = {cell.id: cell for cell in tour.cells}
-    with tempfile.TemporaryDirectory() as home, running_jupyter(Path(home)) as jupyter, sync_playwright() as playwright:
-        arguments = [*ARGUMENTS, "--disable-lcd-text"]  # coloured edges of letters would use up the colours
-        browser = playwright.chromium.launch(executable_path=find_chromium(), args=arguments)
-        page = browser.new_page(viewport={**LAPTOP, "height": 680}, reduced_motion="reduce")
-        notebook = Notebook(page, jupyter, jupyter.root / "lessons" / TOUR.name)
-        page.add_style_tag(content=_NOTE_INSTEAD_OF_BUTTONS)
-        for cell_id, cell, _ in notebook.run_one_by_one():
-            page.wait_for_timeout(1500)
-            cells[cell_id].outputs = [
-                _still_of(output) for output in cell.locator(".jp-OutputArea-output:visible").all()
-            ]
-        assert notebook.errors() == []
-    for cell_id, fingerprint in fingerprints().items():
-        cells[cell_id].metadata[KEY] = fingerprint
-    nbformat.write(tour, TOUR)
-    shipping.main()
-    print(f"{TOUR.name} has {TOUR.stat().st_size:,} bytes.")
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("lessons", nargs="*", help="their numbers")
+    numbers = [number.zfill(2) for number in parser.parse_args().lessons] or ILLUSTRATED
+    if not set(numbers) <= set(ILLUSTRATED):
+        parser.error(f"only these lessons have pictures: {', '.join(ILLUSTRATED)}")
+    files = [STORED / f"{name}.ipynb" for name in shipping.stored_lessons() if name[:2] in numbers]
+    shipping.main()  # this refuses lessons that were run, whose outputs we would overwrite
+    with contextlib.closing(Camera()) as camera:
+        for file in files:
+            renewed = _store(_take_pictures(file, camera), file)
+            print(f"{file.name} has {file.stat().st_size:,} bytes. Renewed: {', '.join(renewed) or 'nothing'}.")
+    if too_large := [file.name for file in files if file.stat().st_size >= most_bytes(file.stem)]:
+        sys.exit(f"These lessons are too large: {', '.join(too_large)}.")
 
 
-def _still_of(output: Locator) -> NotebookNode:
-    """Return a picture of an output, with its text for screen readers.
+def _take_pictures(file: Path, camera: Camera) -> dict[str, Json]:
+    """Return a lesson's stills, by the ids of their cells."""
+    stills = {}
+    for subject in subjects_of(json.loads(file.read_bytes())):
+        fingerprint = subject.fingerprint()  # the browser can change a widget that it shows
+        still = camera.still_of(subject)
+        still["metadata"][STILL] = fingerprint
+        stills[subject.cell["id"]] = still
+    return stills
 
-    With HTML among the stills, Jupyter would not trust a half-played tour. So the text is in the metadata, and our
-    extension hands it to JupyterLab.
-    """
-    drawing = output.locator(".raft-lab, .plot-container").first
-    if not drawing.count():  # a table
-        drawing = output
-    words = drawing.evaluate(_SPOKEN)
-    picture = Image.open(io.BytesIO(drawing.screenshot())).convert("RGB")
-    file = io.BytesIO()
-    picture.quantize(COLOURS, Image.Quantize.FASTOCTREE, dither=Image.Dither.NONE).save(file, "png", optimize=True)
-    data = {"image/png": base64.b64encode(file.getvalue()).decode(), "text/plain": words}
-    return nbformat.v4.new_output("display_data", data, metadata={"image/png": {"alt": words}, STILL: True})
+
+def _store(stills: dict[str, Json], file: Path) -> list[str]:
+    """Put stills into a lesson, and return the ids of the cells that this has changed."""
+    notebook = json.loads(file.read_bytes())  # the author may have gone on writing
+    renewed = []
+    for cell in notebook["cells"]:
+        outputs = [stills[cell["id"]]] if cell["id"] in stills else []
+        for new, old in zip(outputs, stills_of(cell), strict=False):
+            if new["data"]["text/plain"] == old["data"]["text/plain"] and look_alike(new, old):
+                new["data"] = old["data"]
+        if outputs != cell.get("outputs", []):
+            cell["outputs"] = outputs
+            renewed.append(cell["id"])
+    if renewed:
+        write_whole(file, text_of(notebook))
+    return renewed
 
 
 if __name__ == "__main__":

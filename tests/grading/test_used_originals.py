@@ -20,10 +20,13 @@ OUTPUT = {"output_type": "stream", "name": "stdout", "text": SECRET}
 
 
 @pytest.fixture
-def originals(tmp_path):
+def originals(tmp_path, monkeypatch):
     (tmp_path / "raft_lab").mkdir()
     (tmp_path / "pyproject.toml").touch()
-    return copy_lessons(tmp_path / "lessons", "00", "01")
+    lessons = copy_lessons(tmp_path / "lessons", "00", "01")
+    in_git = {file.name: file.read_bytes() for file in lessons.glob("*.ipynb")}
+    monkeypatch.setattr("raft_lab.course.copies.unused.committed_content", lambda _, name: in_git[name])
+    return lessons
 
 
 def exercise(notebook):

@@ -16,7 +16,6 @@ from raft_lab.course import scenes
 
 LESSONS = sorted(originals.LESSONS.glob("*.ipynb"))
 TOUR = LESSONS[0]
-"""Unlike the other lessons, it is stored with pictures."""
 COURSE = LESSONS[1:8]
 TOPICS = [module.name for module in pkgutil.iter_modules(scenes.__path__)]
 

@@ -50,7 +50,7 @@ def minutes(cell):
 
 def _counted_minutes(cell):
     if cell.cell_type == "markdown":
-        return _reading(re.sub(r'<p style="display: none">.*</p>|\]\([^)]*\)|<[^>]*>', " ", cell.source))
+        return _reading(re.sub(r"\]\([^)]*\)|<[^>]*>", " ", cell.source))
     source = with_its_scenes(cell.source)
     total = POINT_MINUTES * sum(task.exercise.points for task in GRADED.values() if _is_solved_in(cell, task))
     if "# YOUR CODE" in source:

@@ -1,39 +1,105 @@
-"""What the tour's stored pictures were taken of. `python -m browser.stills` in `tests` renews them."""
+"""What the pictures in lessons 00 to 07 must show. `python -m browser.stills` in `tests` takes them.
+
+No picture may show an answer. So a lab is shown as it opens, and these cells get a cover in place of their result:
+tasks, labs that run the reader's answer, the charts of experiments, cells with the tag "guess-first", and those that
+only print. The map gets nothing, because it shows the reader's own progress.
+"""
 
 import contextlib
 import hashlib
 import io
 import json
 import tempfile
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from itertools import pairwise
 
 from course.kernel import Kernel
-from lessons.cells import TOUR, code_cells
-from raft_lab.view.widget import Picture
+from raft_lab.course.copies.notebook_files import Json, source_of
+from raft_lab.course.missing_cells import EarlierCellNeeded
+from raft_lab.course.progress import answers
+from raft_lab.view.widget import Widget
 
-KEY = "raft_lab_still_of"
-"""In the metadata of a cell, this is the fingerprint of what its stored outputs show."""
+ILLUSTRATED = ("00", "01", "02", "03", "04", "05", "06", "07")
+QUESTION_ENDS_AT = "raft_lab_question_ends_at"
+"""In the metadata of a still that has a question or a task, this is how many pixels below its top that ends."""
+_VIEW = "application/vnd.jupyter.widget-view+json"
 
 
-def fingerprints():
-    """Run the tour, and return for each cell a hash of its code, its situation, and the words of its story.
+@dataclass
+class Subject:
+    """What one cell's picture shows.
 
-    It is the same on every machine, so it leaves out how the browser draws these.
+    Attributes:
+        cell: the code cell.
+        is_above_text: whether the next cell is text, which may have an answer.
+        cover: the words that hide the cell's result, or "".
+        outputs: the data of the cell's outputs, by media type.
+        widget: the first widget among them. The picture then shows nothing else.
     """
-    found = {}
-    quiet = contextlib.redirect_stdout(io.StringIO())
-    with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder), quiet, Kernel() as kernel:
-        for cell in code_cells(TOUR):
-            outputs = kernel.run(cell.source)["outputs"]
-            assert kernel.error is None, f"{cell.id}: {kernel.error!r}"
-            shown = kernel.shell.last_execution_result.result
-            options = getattr(shown, "options", {})
-            drawn = shown.data if isinstance(shown, Picture) else None
-            facts = [[output["data"].get("text/plain") for output in outputs], drawn]
-            words = [options.get("show"), _without_runs(options.get("tour")), _without_runs(options.get("ask"))]
-            found[cell.id] = hashlib.sha256(json.dumps([cell.source, facts, words]).encode()).hexdigest()[:12]
-    return found
+
+    cell: Json
+    is_above_text: bool
+    cover: str = ""
+    outputs: list[Json] = field(default_factory=list)
+    widget: Widget | None = None
+
+    def fingerprint(self) -> str:
+        """Return a hash of the cell's code, its situation, and the words of its story or question.
+
+        It is the same on every machine, so it leaves out how the browser draws these.
+        """
+        options = getattr(self.widget, "options", {})
+        texts = [output.get("text/plain") for output in self.outputs]
+        state = [getattr(self.widget, name, None) for name in ("data", "question", "progress")]
+        words = [options.get("show"), options.get("title"), options.get("tour"), options.get("ask")]
+        facts = [source_of(self.cell), self.is_above_text, self.cover, texts, _without_runs([state, words])]
+        return hashlib.sha256(json.dumps(facts).encode()).hexdigest()[:12]
 
 
-def _without_runs(story):
-    """Leave out the compressed steps of a tour or a question, whose bytes depend on the version of zlib."""
-    return story and {key: value for key, value in story.items() if key != "route"}
+def most_bytes(lesson: str) -> int:
+    """Return how large the file of a lesson, such as "03-log-compaction", may be."""
+    return 600_000 if lesson.startswith("00") else 400_000
+
+
+def subjects_of(notebook: Json) -> Iterator[Subject]:
+    """Run a lesson as a new reader, and yield each subject before a later cell can change it."""
+    widgets: dict[str, Widget] = {}
+    answers.memory.clear()
+    with tempfile.TemporaryDirectory() as folder, Kernel() as kernel, contextlib.ExitStack() as cleaning:
+        Widget.on_widget_constructed(lambda widget: widgets.update({getattr(widget, "own_id", ""): widget}))
+        cleaning.callback(Widget.on_widget_constructed, None)
+        kernel.shell.display_formatter.ipython_display_formatter.enabled = True
+        kernel.shell.showtraceback = lambda *_, **__: None
+        for cell, below in pairwise([*notebook["cells"], {}]):
+            if cell["cell_type"] == "code" and "course_map(" not in source_of(cell):
+                with contextlib.chdir(folder), contextlib.redirect_stdout(io.StringIO()):
+                    cover, outputs = _cover_or_outputs(cell, kernel)
+                shown = (widgets.get(output[_VIEW]["model_id"]) for output in outputs if _VIEW in output)
+                yield Subject(cell, below.get("cell_type") == "markdown", cover, outputs, next(shown, None))
+
+
+def _cover_or_outputs(cell: Json, kernel: Kernel) -> tuple[str, list[Json]]:
+    """Tasks and experiments take seconds, and need not run."""
+    if "nbgrader" in cell["metadata"]:
+        return "The verdict on your code will appear here.", []
+    if cell["id"].endswith("-experiment-chart"):
+        return "Make your guess first. The chart will appear here.", []
+    outputs = [output["data"] for output in kernel.run(source_of(cell))["outputs"]]
+    if isinstance(kernel.error, EarlierCellNeeded | NameError):
+        return "This cell uses your code from above. The result will appear here.", []
+    assert kernel.error is None, f"{cell['id']}: {kernel.error!r}"
+    if "guess-first" in cell["metadata"].get("tags", []):
+        return "Make your guess first. The result will appear here.", []
+    if all(output.keys() == {"text/plain"} for output in outputs):
+        return "This cell has not run yet.", []
+    return "", outputs
+
+
+def _without_runs(value: object) -> object:
+    """Leave out the steps that come after the picture. The bytes of a route also depend on the version of zlib."""
+    if isinstance(value, dict):
+        return {key: _without_runs(part) for key, part in value.items() if key not in ("route", "key_steps")}
+    if isinstance(value, list | tuple):
+        return [_without_runs(part) for part in value]
+    return value

@@ -8,8 +8,9 @@ import nbformat
 import pytest
 
 from lessons import originals, shipping
-from lessons.cells import LESSONS, TOUR, marks_of
+from lessons.cells import LESSONS, marks_of
 from lessons.running import run
+from lessons.stills import ILLUSTRATED
 from raft_lab.course.copies import shipped
 from raft_lab.course.lessons.graded import GRADED as TASKS
 from raft_lab.course.lessons.nbgrader_cells import plays
@@ -36,7 +37,8 @@ def test_the_lessons_are_stored_clean_and_as_the_package_records_them() -> None:
 
     assert originals.USED == [], advice
     assert shipping.code_in(shipping.record_of(stored)) == shipping.code_in(shipped.FILE.read_text("utf-8")), advice
-    assert [name for name, book in stored.items() if any(cell.get("outputs") for cell in book["cells"])] == [TOUR.stem]
+    with_outputs = [name[:2] for name, book in stored.items() if any(cell.get("outputs") for cell in book["cells"])]
+    assert with_outputs == list(ILLUSTRATED)
 
 
 def test_no_task_can_be_deleted_by_a_slip() -> None:

@@ -11,7 +11,6 @@ import pytest
 from lessons.cells import COURSE, LESSONS, TOUR, code_cells, imports_of
 from lessons.sittings import sittings
 from raft_lab.tools.website.content.lesson_pages import read_lesson
-from raft_lab.tools.website.content.wording import ONLY_ON_GITHUB
 
 pytestmark = pytest.mark.slow
 
@@ -77,12 +76,6 @@ def test_a_lesson_of_the_course_has_code_to_drive_and_an_experiment_in_one_cell(
     assert any(name.startswith("drive") and "editable" in cells[name].metadata.tags for name in names)
     assert names[names.index("experiment-guess") + 1] == "experiment-chart"
     assert {"pd", "px", "trial", "results"} <= names_made_by(cells["experiment-chart"].source)
-
-
-@each_of(LESSONS[1:])
-def test_only_on_github_a_lesson_begins_by_saying_how_to_see_its_pictures(lesson):
-    assert ONLY_ON_GITHUB.search(nbformat.read(lesson, as_version=4).cells[0].source)
-    assert "GitHub" not in read_lesson(lesson, {}).texts[0]
 
 
 @each_of(LESSONS[1:])

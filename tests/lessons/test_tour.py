@@ -1,4 +1,4 @@
-"""The tour stands by itself, spoils no lesson, and can be read without running it."""
+"""The tour stands by itself, and spoils no lesson."""
 
 import re
 
@@ -6,7 +6,6 @@ import nbformat
 import pytest
 
 from lessons.cells import LESSONS, TOUR, code_cells, with_its_scenes
-from lessons.stills import KEY, fingerprints
 from raft_lab.course.scenes import tour
 from sim.told import S3
 
@@ -25,13 +24,6 @@ def test_it_links_to_each_lesson_of_the_course_and_asks_none_of_their_questions(
     assert [lesson.name for lesson in LESSONS[1:8] if f"({lesson.name})" not in TEXT] == []
     assert questions_of(TOUR) == {"00-two", "00-votes"}
     assert not any(questions_of(TOUR) & questions_of(lesson) for lesson in LESSONS[1:])
-
-
-@pytest.mark.tools
-def test_its_stored_pictures_are_current_and_small():
-    stored = {cell.id: cell.outputs and cell.metadata.get(KEY) for cell in code_cells(TOUR)}
-    assert stored == fingerprints(), "run `python -m browser.stills` in the folder tests"
-    assert TOUR.stat().st_size < 600_000
 
 
 @pytest.mark.parametrize(

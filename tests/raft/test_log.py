@@ -326,13 +326,21 @@ def test_logs_with_the_same_entries_on_different_snapshots_differ():
     [
         (log(1), 0, "there is no entry 0; the first entry of a log has index 1"),
         (Log(BASE), 5, "entry 5 is inside the snapshot; the log starts at 6"),
-        (Log(BASE, entries(3, 3, first=6)), 4, "the log holds entries 6 to 7, not 4"),
-        (Log(BASE, entries(3, 3, first=6)), 8, "the log holds entries 6 to 7, not 8"),
+        (Log(BASE, entries(3, 3, first=6)), 4, "entry 4 is inside the snapshot; the log starts at 6"),
+        (Log(BASE, entries(3, 3, first=6)), 8, "there is no entry 8; the log ends at index 7"),
+        (log(), 1, "there is no entry 1; the log is empty"),
     ],
 )
 def test_the_error_for_a_missing_entry_says_which_entries_exist(one, index, why):
     with pytest.raises(IndexError, match=f"^{why}$"):
         one.entry(index)
+
+
+@pytest.mark.parametrize("method", [Log.entry, Log.term, Log.truncate])
+@pytest.mark.parametrize("index", [-1, 0, 4, 9])
+def test_an_error_names_the_index_that_the_caller_has_passed(method, index):
+    with pytest.raises(IndexError, match=rf"entry {index}\b"):
+        method(Log(BASE, entries(3, 3, first=6)), index)
 
 
 def test_a_log_prints_its_snapshot_and_the_index_of_each_entry():

@@ -11,7 +11,7 @@ from raft_lab.base.files import Unreadable, read_whole
 Json = dict[str, Any]
 
 STILL = "raft_lab_still"
-"""In the metadata of an output, this marks one of the pictures with which the tour is stored."""
+"""In the metadata of an output, this marks a picture with which a lesson is stored. Its cell has not run."""
 # In a merge, the first side is the reader's. After a rebase or a stash, it is the second, whose label has a space.
 _END_OF_A_MERGE = re.compile(r"^>{7} \S+\r?$", re.MULTILINE)
 _CONFLICT = re.compile(
@@ -71,6 +71,20 @@ def text_of(notebook: Json) -> str:
 def source_of(cell: Json) -> str:
     """Return a cell's code or text. A file can have it in one piece, or as a list of lines."""
     return "".join(cell["source"])
+
+
+def stills_of(cell: Json) -> list[Json]:
+    """Return those outputs of a cell with which we store it."""
+    outputs = cell.get("outputs")
+    return list(filter(is_still, outputs)) if isinstance(outputs, list) else []
+
+
+def is_still(output: object) -> bool:
+    """Return whether an output is a stored picture. When Git merges an update, the mark can also land on a table."""
+    match output:
+        case {"data": {"image/png": _}, "metadata": dict(metadata)}:
+            return bool(metadata.get(STILL))
+    return False
 
 
 def code_cell(cell_id: str, code: str, metadata: Json) -> Json:

@@ -10,7 +10,8 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.lessons_folder import has_the_originals
-from raft_lab.course.copies.notebook_files import STILL, Json, new_notebook, source_of, versions_in
+from raft_lab.course.copies.committed import committed_content
+from raft_lab.course.copies.notebook_files import Json, new_notebook, notebook_in, source_of, stills_of, versions_in
 from raft_lab.course.copies.shipped import order_of_cells, shipped_code, shipped_lessons
 from raft_lab.course.exercises.record import records_in
 
@@ -46,7 +47,7 @@ def notebook_to_hand_out(file: Path, say: Callable[[str], object]) -> Json:
     if has_the_originals(file.parent) and file.stem in shipped_lessons():
         original = least_used_first(file)[0]
         _describe_changes(original, file, say)
-        return unused(original, file.stem)
+        return _with_committed_stills(unused(original, file.stem), file)
     notebook = versions_in(file)[0]
     if records_in(json.dumps([cell.get("outputs") for cell in notebook["cells"]])):
         raise RaftLabError(
@@ -54,6 +55,16 @@ def notebook_to_hand_out(file: Path, say: Callable[[str], object]) -> Json:
             "To hand out the answers on purpose, clear the notebook's outputs"
         )
     return _without_traces(notebook)
+
+
+def _with_committed_stills(notebook: Json, file: Path) -> Json:
+    """Give the cells that a teacher has run their pictures back, if Git has them."""
+    if committed := notebook_in(committed_content(file.parent, file.name)):
+        stills = {(cell.get("id"), source_of(cell)): stills_of(cell) for cell in committed["cells"]}
+        for cell in notebook["cells"]:
+            if cell.get("outputs") == []:
+                cell["outputs"] = stills.get((cell["id"], source_of(cell)), [])
+    return notebook
 
 
 def _describe_changes(original: Json, file: Path, say: Callable[[str], object]) -> None:
@@ -88,7 +99,7 @@ def least_used_first(file: Path) -> list[Json]:
 
 def signs_of_use(notebook: Json, lesson: str) -> int:
     """Count the cells of one of our lessons that were run, and those with a reader's code."""
-    run = [cell for cell in notebook["cells"] if cell.get("outputs", []) != _stills_of(cell)]
+    run = [cell for cell in notebook["cells"] if cell.get("outputs", []) != stills_of(cell)]
     return len(run) + len(_readers_code(notebook, lesson))
 
 
@@ -110,8 +121,10 @@ def unused(notebook: Json, lesson: str) -> Json:
         is_text = ours is None and cell["cell_type"] == "markdown"
         if (is_text or is_tagged) and not is_exercise:
             cells.append({"id": f"cell-{number}", **cell})  # some editors save no ids
+            if ours and stills_of(cell) and source_of(cell) != source_of(ours):
+                cells[-1]["outputs"] = []  # the picture shows what our code does
         elif ours:
-            cells.append({**ours, "outputs": _stills_of(cell)})
+            cells.append({**ours, "outputs": stills_of(cell)})
     for cell in missing.values():
         if cell["metadata"].get("deletable") is False:
             cells.insert(_place_for(cell["id"], cells, order_of_cells(lesson)), cell)
@@ -142,15 +155,9 @@ def _without_traces(notebook: Json) -> Json:
     for cell in notebook["cells"]:
         clean = {**cell, "metadata": _without(cell["metadata"], _TRACES_IN_A_CELL)}
         if cell["cell_type"] == "code":
-            clean.update(execution_count=None, outputs=_stills_of(cell))
+            clean.update(execution_count=None, outputs=stills_of(cell))
         cells.append(clean)
     return {**notebook, "cells": cells, "metadata": _without(notebook["metadata"], _TRACES_IN_A_NOTEBOOK)}
-
-
-def _stills_of(cell: Json) -> list[Json]:
-    """The mark alone is not enough: when Git merges an update, it can land on a reader's table."""
-    pictures = [output for output in cell.get("outputs", ()) if "image/png" in output.get("data", ())]
-    return [output for output in pictures if output.get("metadata", {}).get(STILL)]
 
 
 def _without(metadata: Json, keys: tuple[str, ...]) -> Json:

@@ -18,7 +18,15 @@ from raft_lab.base.page_links import without_dead_entries, without_dead_links
 from raft_lab.course.copies.committed import committed_content, stashed_files
 from raft_lab.course.copies.earlier_work import files_in, is_lesson, work_in
 from raft_lab.course.copies.fingerprints import fingerprint, fingerprint_of_file
-from raft_lab.course.copies.notebook_files import DamagedNotebook, Json, notebook_in, source_of, text_of, versions_in
+from raft_lab.course.copies.notebook_files import (
+    DamagedNotebook,
+    Json,
+    notebook_in,
+    source_of,
+    stills_of,
+    text_of,
+    versions_in,
+)
 from raft_lab.course.copies.unused import HAND_OUT, least_used_first, unused
 from raft_lab.course.progress.folder import NAME as PROGRESS
 
@@ -144,6 +152,8 @@ class WorkingCopy:
     def _update_file(self, name: str, content: bytes, news: News) -> None:
         present, fresh = fingerprint_of_file(self.folder / name), fingerprint(content)
         if present == fresh:
+            if is_lesson(name) and _stills_in((self.folder / name).read_bytes()) != _stills_in(content):
+                self._write(name, content)
             self._handed_out[name] = fresh
         elif present is None or self._is_untouched(name, present):
             self._write(name, content)
@@ -221,6 +231,10 @@ def _is_based_on(notebook: Json, lesson: Json) -> bool:
     """Return whether a notebook has all the text of a lesson. Its reader may have added notes, also inside a cell."""
     text = "\n".join(_texts_in(notebook))
     return all(line in text for cell in _texts_in(lesson) for line in cell.splitlines())
+
+
+def _stills_in(lesson: bytes) -> list[Json]:
+    return [still for cell in json.loads(lesson)["cells"] for still in stills_of(cell)]
 
 
 def _texts_in(notebook: Json) -> set[str]:

@@ -16,7 +16,10 @@
 
   async function load() {
     const { pluginFor } = await import(address);
-    const plugin = pluginFor(await exportsOf("@jupyterlab/notebook"), await exportsOf("@lumino/widgets"));
+    const plugin = pluginFor(
+      await exportsOf("@jupyterlab/notebook"),
+      await exportsOf("@lumino/widgets"),
+    );
     return () => ({ __esModule: true, default: plugin });
   }
 

@@ -4,18 +4,28 @@
  *     any_cell_first.js   gives a cell what it needs from the cells above
  *     stills.js           runs a cell when its still picture is clicked
  *     place.js            reopens a lesson where the reader stopped
- *     saving.js           saves when the reader leaves the window, and keeps saves apart
+ *     saving.js           saves at each ✓ and when the reader leaves the window, and keeps saves apart
  *     notice.js           says that a lesson has a new version, or is not trusted
  *     talk.js             lets a lecturer show the code that readers are asked to change
  *
  * It leaves other notebooks alone, and sends no code to a kernel before the reader runs a cell.
  */
 
-import { importWhatIsMissing, noteBatch, runWhatIsMissing } from "./any_cell_first.js";
+import {
+  importWhatIsMissing,
+  noteBatch,
+  runWhatIsMissing,
+} from "./any_cell_first.js";
 import { cellAround, isLesson } from "./lesson.js";
 import { noticesOfServer, showNotices } from "./notice.js";
 import { keepPlace, noteLink, notePlace } from "./place.js";
-import { guardAgainstOverwriting, saveIfChanged, saveOneAtATime } from "./saving.js";
+import {
+  guardAgainstOverwriting,
+  saveIfChanged,
+  saveOneAtATime,
+  saveSuccess,
+  showsSuccess,
+} from "./saving.js";
 import { describeStills, trustStills, wakeOnClick } from "./stills.js";
 import { noteCodeForTalk } from "./talk.js";
 
@@ -41,40 +51,74 @@ export function pluginFor({ INotebookTracker, NotebookActions }, { Widget }) {
     noteCodeForTalk(panel);
   }
 
-  function activate({ commands }, notebooks) {
+  function activate(app, notebooks) {
+    const { commands } = app;
     /** Return a listener for a signal about a cell, which passes on only the code cells of lessons. */
     const inLessons = (listener) => (_sender, { notebook, cell, error }) => {
       const panel = notebooks.find(({ content }) => content === notebook);
-      if (panel && cell.model?.type === "code" && isLesson(notebook)) listener(panel, cell, error);
+      if (panel && cell.model?.type === "code" && isLesson(notebook)) {
+        listener(panel, cell, error);
+      }
     };
     NotebookActions.executionScheduled.connect(inLessons(importWhatIsMissing));
     NotebookActions.executionScheduled.connect(inLessons(noteBatch));
     NotebookActions.executionScheduled.connect(inLessons(notePlace));
     NotebookActions.executionScheduled.connect(inLessons(markAsRunLast));
-    NotebookActions.executed.connect(inLessons((panel, cell, error) => runWhatIsMissing(panel, cell, error, run)));
+    NotebookActions.executed.connect(
+      inLessons((panel, cell, error) =>
+        runWhatIsMissing(panel, cell, error, run)
+      ),
+    );
+    NotebookActions.executed.connect(
+      inLessons((panel, cell) => showsSuccess(cell) && saveSuccess(panel, app)),
+    );
+    addEventListener("raft-lab-solved", ({ detail }) => { // from view/static/common/saved_widget.js
+      const panel = notebooks.find(({ context }) => context === detail);
+      if (panel) saveSuccess(panel, app);
+    });
     commands.commandExecuted.connect(noteLink);
     notebooks.forEach((panel) => onOpened(panel, commands));
-    notebooks.widgetAdded.connect((_sender, panel) => onOpened(panel, commands));
-    if (noticesOfServer()) addEventListener("blur", () => notebooks.forEach(saveIfChanged));
-    addEventListener("keydown", (event) => leaveLab(notebooks.currentWidget?.content, event), { capture: true });
+    notebooks.widgetAdded.connect((_sender, panel) =>
+      onOpened(panel, commands)
+    );
+    if (noticesOfServer()) {
+      addEventListener("blur", () => notebooks.forEach(saveIfChanged));
+    }
+    addEventListener(
+      "keydown",
+      (event) => leaveLab(notebooks.currentWidget?.content, event),
+      { capture: true },
+    );
   }
 
-  return { id: "raft-lab-lessons:plugin", autoStart: true, requires: [INotebookTracker], activate };
+  return {
+    id: "raft-lab-lessons:plugin",
+    autoStart: true,
+    requires: [INotebookTracker],
+    activate,
+  };
 }
 
 /** Tell `view/static/frame/in_view.js` which cell has run last. That script only arrives with the first lab. */
 function markAsRunLast({ content: notebook }, cell) {
-  for (const other of notebook.widgets) other.node.toggleAttribute("data-raft-lab-ran-last", other === cell);
+  for (const other of notebook.widgets) {
+    other.node.toggleAttribute("data-raft-lab-ran-last", other === cell);
+  }
 }
 
 /** Let Shift+Enter inside a lab go on to the next cell. JupyterLab would run the lab again, and erase its result. */
 function leaveLab(notebook, event) {
-  const isShiftEnter = event.key === "Enter" && event.shiftKey && !(event.ctrlKey || event.metaKey || event.altKey);
-  if (!isShiftEnter || !event.target.closest?.(".jp-Notebook .raft-lab") || event.target.matches(TEXT_FIELDS)) return;
+  const isShiftEnter = event.key === "Enter" && event.shiftKey &&
+    !(event.ctrlKey || event.metaKey || event.altKey);
+  if (
+    !isShiftEnter || !event.target.closest?.(".jp-Notebook .raft-lab") ||
+    event.target.matches(TEXT_FIELDS)
+  ) return;
   event.preventDefault();
   event.stopImmediatePropagation();
   notebook.deselectAll();
-  notebook.activeCellIndex = notebook.widgets.indexOf(cellAround(event.target, notebook)) + 1;
+  notebook.activeCellIndex =
+    notebook.widgets.indexOf(cellAround(event.target, notebook)) + 1;
   notebook.activeCell.node.focus({ preventScroll: true });
   notebook.scrollToItem(notebook.activeCellIndex).catch(() => {}); // other scrolling can cancel this
 }

@@ -1,11 +1,12 @@
-/** The pictures with which the tour is stored, and the previews of labs in a notebook that Jupyter does not trust. */
+/** The pictures with which a lesson is stored, and the previews of labs in a notebook that Jupyter does not trust. */
 
 import { cellAround, codeCellsOf, outputsOf, WIDGET } from "./lesson.js";
 
 const PICTURES = ".jp-RenderedImage > img, .jp-RenderedHTML > img";
 /** Jupyter shows these in the same way, whether it trusts them or not. They cannot contain a script. */
 const INERT = ["image/png", "text/plain"];
-const HOW_TO_WAKE = "A still picture. To bring it to life, press Shift+Enter in its cell.";
+const HOW_TO_WAKE =
+  "A still picture. To bring it to life, press Shift+Enter in its cell.";
 
 /** Run a cell when the reader clicks its still picture, its preview, or the button of its saved lab. */
 export function wakeOnClick(panel, run) {
@@ -13,12 +14,21 @@ export function wakeOnClick(panel, run) {
   const starting = new Set();
   const sleepingCellAt = (element) => {
     const cell = element.matches(PICTURES) && cellAround(element, notebook);
-    if (!cell?.outputArea || cell.inputHidden || starting.has(cell)) return undefined; // never run hidden code
-    const output = outputsOf(cell)[cell.outputArea.widgets.findIndex(({ node }) => node.contains(element))] ?? {};
+    if (!cell?.outputArea || cell.inputHidden || starting.has(cell)) {
+      return undefined; // never run hidden code
+    }
+    const output = outputsOf(
+      cell,
+    )[
+      cell.outputArea.widgets.findIndex(({ node }) => node.contains(element))
+    ] ?? {};
     return isStill(output) || output.data?.[WIDGET] ? cell : undefined;
   };
   notebook.node.style.setProperty("--rl-run-button", "block"); // see view/static/frame/frame.css
-  notebook.node.addEventListener("raft-lab-run", ({ target }) => run(panel, [cellAround(target, notebook)]));
+  notebook.node.addEventListener(
+    "raft-lab-run",
+    ({ target }) => run(panel, [cellAround(target, notebook)]),
+  );
   notebook.node.addEventListener("pointerover", ({ target }) => {
     if (sleepingCellAt(target)) target.style.cursor = "pointer";
   });
@@ -32,19 +42,23 @@ export function wakeOnClick(panel, run) {
 }
 
 /**
- * Keep the tour's stills from spoiling the labs beside them.
+ * Keep a lesson's stills from spoiling the labs beside them.
  *
  * Jupyter restores saved labs only in a notebook that it has signed, and it signs one only if the reader has made every
- * output. So a half-played tour would come back as previews. A cell that has only inert outputs is as safe as an empty
+ * output. So a half-played lesson would come back as previews. A cell that has only inert outputs is as safe as an empty
  * one, and we mark it so. Any other output from elsewhere still keeps Jupyter from signing.
  */
 export function trustStills({ content: notebook, context }) {
-  const isInert = (output) => isStill(output) && Object.keys(output.data ?? {}).every((type) => INERT.includes(type));
+  const isInert = (output) =>
+    isStill(output) &&
+    Object.keys(output.data ?? {}).every((type) => INERT.includes(type));
   context.saveState.connect((_sender, stage) => {
     if (stage !== "started" || notebook.isDisposed) return;
     for (const cell of codeCellsOf(notebook)) {
       const outputs = outputsOf(cell);
-      if (outputs.length && outputs.every(isInert)) cell.model.setMetadata("trusted", true);
+      if (outputs.length && outputs.every(isInert)) {
+        cell.model.setMetadata("trusted", true);
+      }
     }
   });
 }
@@ -53,14 +67,19 @@ export function trustStills({ content: notebook, context }) {
 export function describeStills({ content: notebook }) {
   const describe = (cell) => {
     if (cell.isDisposed) return;
-    const images = cell.outputArea.node.querySelectorAll(".jp-RenderedImage > img");
+    const images = cell.outputArea.node.querySelectorAll(
+      ".jp-RenderedImage > img",
+    );
     for (const [number, still] of outputsOf(cell).filter(isStill).entries()) {
       images[number]?.setAttribute("alt", `${HOW_TO_WAKE} ${textOf(still)}`);
     }
   };
   for (const cell of codeCellsOf(notebook)) {
     if (!outputsOf(cell).some(isStill)) continue;
-    new MutationObserver(() => describe(cell)).observe(cell.outputArea.node, { childList: true, subtree: true });
+    new MutationObserver(() => describe(cell)).observe(cell.outputArea.node, {
+      childList: true,
+      subtree: true,
+    });
     describe(cell);
   }
 }

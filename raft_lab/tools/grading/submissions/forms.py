@@ -17,6 +17,7 @@ from typing import Any
 from raft_lab.base.decoding import decode_text
 from raft_lab.base.files import Unreadable
 from raft_lab.base.values import Value
+from raft_lab.course.copies.notebook_files import is_still
 from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of, written_answers
 
@@ -150,7 +151,7 @@ def _of_notebook(text: str) -> Iterator[Cell]:
         code = _source_of(cell)
         ids = (cell.get("id"), metadata.get("id"), nbgrader.get("grade_id"))  # Colab stores the id in the metadata
         names = tuple(name for name in ids if isinstance(name, str) and name)
-        output = cell.get("outputs")
+        output = _without_stills(cell.get("outputs"))
         answers = str(nbgrader.get("grade_id") or "") if nbgrader.get("solution") else ""
         records = records_in(json.dumps(output))
         in_labs = [] if records else list(_successes_in_labs(output, notebook))
@@ -158,6 +159,11 @@ def _of_notebook(text: str) -> Iterator[Cell]:
     texts = ((str(cell.get("id")), _source_of(cell)) for cell in cells if isinstance(cell.get("source"), str | list))
     for name, answer in written_answers(texts).items():
         yield Cell((answer_cell_of(name), "text"), f"# {json.dumps(answer)}")
+
+
+def _without_stills(outputs: object) -> object:
+    """A picture that came with the lesson is no result, even if its text has a ✓."""
+    return [output for output in outputs if not is_still(output)] if isinstance(outputs, list) else outputs
 
 
 def _successes_in_labs(output: object, notebook: dict[str, Any]) -> Iterator[str]:

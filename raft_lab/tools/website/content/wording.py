@@ -7,16 +7,11 @@ which neither JupyterLab nor GitHub shows:
 
 If someone rewords the sentence, the replacement no longer applies, and the page has the notebook's new words.
 In the same way, a code cell can leave out the one part that needs pandas, which a page lacks.
-
-A paragraph with the style "display: none" is only for GitHub, which ignores styles. A page leaves it out.
 """
 
-import re
 from typing import Any
 
 from raft_lab.tools.website.errors import CannotPublish
-
-ONLY_ON_GITHUB = re.compile(r'\n\n<p style="display: none">.*</p>')
 
 
 def worded_for_page(cell: Any, lesson: str) -> str:
@@ -29,7 +24,7 @@ def worded_for_page(cell: Any, lesson: str) -> str:
     Raises:
         CannotPublish: if the metadata is malformed.
     """
-    text = ONLY_ON_GITHUB.sub("", cell.source)
+    text: str = cell.source
     replacements = cell.metadata.get("on_page", {})
     place = f'{lesson}, cell {cell.get("id", "without an id")}: the metadata "on_page"'
     if not isinstance(replacements, dict) or not all(isinstance(words, str) for words in replacements.values()):

@@ -1,6 +1,8 @@
 /**
  * What a widget remembers of its reader, such as a guess. The notebook's file and the kernel both get it
  * (`saved_widget.js`), so it outlives a reload and a night. Outside of Jupyter, nothing is remembered.
+ *
+ * When the fact `is_solved` becomes true, the lesson is saved at once.
  */
 
 /** @typedef {Pick<Model, "get" | "set"> | undefined} Rememberer */

@@ -4,9 +4,15 @@
  * JupyterLab's own objects have no types here, so they are declared as `any`.
  */
 
-import { outputsWithWidgets, STYLE_OF_SAVED_SLIDERS, writeWidgets } from "./notebook_file.js";
+import {
+  outputsWithWidgets,
+  STYLE_OF_SAVED_SLIDERS,
+  writeWidgets,
+} from "./notebook_file.js";
 
 const REDRAW_AFTER_MS = 1000;
+/** For this long after a success, the kernel may still send the steps and the picture that belong to it. */
+const AFTERMATH_MS = 5000;
 const CHECK_DISPLAY_AFTER_MS = 200;
 /** What JupyterLab shows in place of a widget that it has not found. */
 const NOT_FOUND = "Error displaying widget: model not found";
@@ -23,18 +29,57 @@ export async function initialize({ model }) {
   allowMessagesWhileCellsRun(widget);
   repairConnection(widget);
   widget.on("change:_memory", () => { // after a reload, the widget gets its state from the kernel
-    if (widget.comm_live) widget.send({ do: "remember", memory: widget.get("_memory") });
+    if (widget.comm_live) {
+      widget.send({ do: "remember", memory: widget.get("_memory") });
+    }
   });
 
   const isJupyterLabOrNotebook = Boolean(manager.context?.model?.setMetadata);
   if (!isJupyterLabOrNotebook) return;
   keepStillPictureFresh(widget);
   widget.on("change", () => {
-    if (widget.comm_live || widget.hasChanged("_memory") || widget.hasChanged("tape")) {
+    if (
+      widget.comm_live || widget.hasChanged("_memory") ||
+      widget.hasChanged("tape")
+    ) {
       manager.context.model.dirty = manager.raftLabHasChanged = true;
     }
   });
+  reportSuccesses(widget, manager.context);
   widgetsSavedBy(manager).set(id, widget);
+}
+
+/**
+ * Tell our extension when the reader has solved something, so that it saves the lesson.
+ * @param {any} widget
+ * @param {any} context JupyterLab's object for the notebook's file
+ */
+function reportSuccesses(widget, context) {
+  let successes = countSuccesses(widget.attributes);
+  let latestMs = -Infinity;
+  widget.on("change", () => {
+    const before = successes;
+    successes = countSuccesses(widget.attributes);
+    if (successes > before) latestMs = Date.now();
+    if (Date.now() - latestMs < AFTERMATH_MS) {
+      dispatchEvent(new CustomEvent("raft-lab-solved", { detail: context }));
+    }
+  });
+}
+
+/** @param {Record<string, any>} state of one of our widgets */
+function countSuccesses(
+  { _memory: memory = {}, _ticks: ticks = {}, progress },
+) {
+  const remembered = [
+    memory.is_solved,
+    memory.has_ended_story,
+    memory.has_guessed_right,
+    memory.guess?.mark?.isRight,
+  ];
+  return [...remembered, progress?.solved, ...Object.values(ticks)].filter((
+    fact,
+  ) => fact === true).length;
 }
 
 /**
@@ -86,15 +131,23 @@ function keepStillPictureFresh(widget) {
 function widgetsSavedBy(manager) {
   if (manager.raftLabWidgets) return manager.raftLabWidgets;
   const widgets = manager.raftLabWidgets = new Map();
-  manager.context.saveState.connect((/** @type {unknown} */ _sender, /** @type {string} */ stage) => {
-    if (stage === "started") {
-      writeWidgets(manager, widgets);
-      manager.raftLabHasChanged = false;
-    }
-    // After a save, JupyterLab calls the notebook saved, even if a lab has changed in the meantime.
-    if (stage === "completed" && manager.raftLabHasChanged) manager.context.model.dirty = true;
-  });
-  document.head.append(Object.assign(document.createElement("style"), { textContent: STYLE_OF_SAVED_SLIDERS }));
+  manager.context.saveState.connect(
+    (/** @type {unknown} */ _sender, /** @type {string} */ stage) => {
+      if (stage === "started") {
+        writeWidgets(manager, widgets);
+        manager.raftLabHasChanged = false;
+      }
+      // After a save, JupyterLab calls the notebook saved, even if a lab has changed in the meantime.
+      if (stage === "completed" && manager.raftLabHasChanged) {
+        manager.context.model.dirty = true;
+      }
+    },
+  );
+  document.head.append(
+    Object.assign(document.createElement("style"), {
+      textContent: STYLE_OF_SAVED_SLIDERS,
+    }),
+  );
   setTimeout(() => displayMissingWidgets(manager), CHECK_DISPLAY_AFTER_MS);
   return widgets;
 }
@@ -105,12 +158,19 @@ function widgetsSavedBy(manager) {
  */
 async function displayMissingWidgets(manager) {
   const notebook = manager.context.model;
-  const ids = [...outputsWithWidgets(notebook)].map(({ id }) => id).filter((id) => manager.has_model?.(id) ?? true);
+  const ids = [...outputsWithWidgets(notebook)].map(({ id }) => id).filter((
+    id,
+  ) => manager.has_model?.(id) ?? true);
   await Promise.allSettled(ids.map((id) => manager.get_model(id)));
-  const showsError = [...document.querySelectorAll(".jupyter-widgets")].some((node) => node.textContent === NOT_FOUND);
+  const showsError = [...document.querySelectorAll(".jupyter-widgets")].some((
+    node,
+  ) => node.textContent === NOT_FOUND);
   if (!showsError) return;
   for (const { cell, index, output, id } of outputsWithWidgets(notebook)) {
-    if (!ids.includes(id) || Object.keys((await manager.get_model(id)).views).length > 0) continue;
+    if (
+      !ids.includes(id) ||
+      Object.keys((await manager.get_model(id)).views).length > 0
+    ) continue;
     const wasDirty = notebook.dirty;
     cell.updateOutputs(index, index + 1, [output]);
     notebook.dirty = wasDirty;

@@ -17,17 +17,23 @@ export class Choice {
   /**
    * @param {MomentsPuzzle} puzzle
    * @param {() => void} onChange
+   * @param {number[]} [remembered] the points as the reader has left them
    */
-  constructor(puzzle, onChange) {
+  constructor(puzzle, onChange, remembered) {
     this.puzzle = puzzle;
     this.onChange = onChange;
-    this.points = this.#firstPoints();
+    this.points = remembered ? [...remembered] : this.#firstPoints();
+    this.isTouched = Boolean(remembered);
   }
 
   /** The replay that belongs to the points. They stay inside their bars, so there always is one. */
   get order() {
-    const sequence = [...this.points.keys()].sort((one, other) => this.points[one] - this.points[other]);
-    const order = this.puzzle.orders.find(({ turns }) => turns.every(({ request }, at) => request === sequence[at]));
+    const sequence = [...this.points.keys()].sort((one, other) =>
+      this.points[one] - this.points[other]
+    );
+    const order = this.puzzle.orders.find(({ turns }) =>
+      turns.every(({ request }, at) => request === sequence[at])
+    );
     return /** @type {MomentsOrder} */ (order);
   }
 

@@ -1,0 +1,75 @@
+"""In a lesson that has not run, a laptop's screen never has both a question and its answer.
+
+These tests read no words. Any text above a code cell may ask, and so may its picture. Any text below it may answer.
+"""
+
+import shutil
+
+import pytest
+
+from browser.driver import expect
+from browser.notebook import LAPTOP, Notebook
+from lessons.cells import COURSE, TOUR, code_cells
+from lessons.stills import QUESTION_ENDS_AT
+
+pytestmark = pytest.mark.browser
+
+# Return the visible height, and for each text below code, how far it is from the last thing that may ask for it.
+MEASURE = """async (questionEndsAt) => {
+  const notebook = jupyterapp.shell.currentWidget.content;
+  const painted = () => new Promise(requestAnimationFrame);
+  const isDrawn = (part) => part?.checkVisibility({ contentVisibilityAuto: true }) && part.complete !== false;
+  const distances = {};
+  let sinceQuestion = 0;
+  for (const [number, cell] of notebook.widgets.entries()) {
+    const isText = cell.model.type === "markdown";
+    const [still] = cell.model.outputs?.toJSON() ?? [];
+    const selector = isText ? ".jp-RenderedMarkdown > *" : still ? ".jp-RenderedImage > img" : ".cm-line";
+    do { // JupyterLab draws only the cells that are in view
+      await notebook.scrollToItem(number, "start").catch(() => {});
+      await painted();
+    } while (!isDrawn(cell.node.querySelector(selector)));
+
+    const parts = [...cell.node.querySelectorAll(selector)];
+    const [whole, first, last] = [cell.node, parts[0], parts.at(-1)].map((part) => part.getBoundingClientRect());
+    if (isText) {
+      const isBelowCode = notebook.widgets[number - 1]?.model.type === "code";
+      if (isBelowCode) distances[cell.model.id] = Math.round(sinceQuestion + first.top - whole.top);
+      sinceQuestion = whole.bottom - last.bottom;
+    } else if (still?.metadata[questionEndsAt]) {
+      const scale = first.height / parts[0].naturalHeight;
+      sinceQuestion = whole.bottom - first.top - still.metadata[questionEndsAt] * scale;
+    } else {
+      sinceQuestion += whole.height;
+    }
+  }
+  return [notebook.outerNode.clientHeight, distances];
+}"""
+
+
+def opened(lesson, page, jupyter):
+    page.set_viewport_size(LAPTOP)
+    return Notebook(page, jupyter, shutil.copy(lesson, jupyter.root / f"unrun-{lesson.name}"))
+
+
+@pytest.mark.parametrize("lesson", [TOUR, *COURSE], ids=lambda lesson: lesson.stem)
+def test_each_answer_is_a_screen_away_from_its_question(page, jupyter, lesson):
+    opened(lesson, page, jupyter)
+
+    screen, distances = page.evaluate(MEASURE, QUESTION_ENDS_AT)
+
+    assert distances
+    assert {text: distance for text, distance in distances.items() if distance < screen} == {}
+
+
+def test_a_click_brings_a_picture_to_life_and_checks_a_task(page, jupyter):
+    notebook = opened(COURSE[0], page, jupyter)
+    cells = code_cells(COURSE[0])
+    task = next(cell for cell in cells if "nbgrader" in cell.metadata)
+
+    for cell in (task, cells[0]):
+        on_screen = notebook.cell(cell.id)
+        on_screen.get_by_role("img", name="A still picture").click()
+        expect(on_screen.locator(".raft-lab").first).to_be_visible(timeout=60_000)
+
+    assert notebook.errors() == []
