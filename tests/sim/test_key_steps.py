@@ -118,6 +118,30 @@ def test_the_step_that_differs_from_raft_is_found():
     assert [step.action for step in cluster.history if departs_from_raft(step)] == [actions.Crash("S2")]
 
 
+class Counter(Server):
+    def apply(self, data, command):
+        return {"count": data.get("count", 0) + 1}, "ok"
+
+
+@pytest.mark.parametrize("server", [Server, Counter])
+def test_neither_the_clock_nor_another_state_machine_is_a_difference(server):
+    cluster = Cluster(3, server=without(server, "durable vote"))
+    cluster.run(500)
+    cluster.run_until(cluster.propose("set x 1"))
+
+    assert not any(map(departs_from_raft, cluster.history))
+
+
+def test_a_victory_is_not_told_after_the_winner_has_stepped_down():
+    cluster = Cluster(3, rules=["check-quorum"])
+    victory = Director(cluster).elect("S1", "S2").cluster.now
+    while cluster["S1"].is_leader:
+        cluster.check_quorum("S1")
+    Director(cluster).lose_all()
+
+    assert stops(cluster) == [victory, cluster.now]
+
+
 def test_a_step_of_which_no_concerned_server_hears_is_no_cause():
     cluster, _ = forgotten_vote()
 

@@ -72,6 +72,21 @@ def test_a_broken_promise_is_explained_on_a_saved_page_too(tmp_path):
     assert lab.options["past"]["key_steps"][-1]["reason"] in page
 
 
+def test_later_commands_do_not_push_out_the_cause_of_a_disaster():
+    cluster = Cluster(3, server=without(Server, "one vote per term"))
+    Director(cluster).elect("S1", "S2").elect("S3", "S2").lose_all()
+    *causes, _ = cluster.lab().options["past"]["key_steps"]
+    cluster.crash("S3")
+    for number in range(15):
+        cluster.propose(f"set x {number}", "S1")
+        cluster.deliver_all()
+
+    *told, rest = cluster.lab().options["past"]["key_steps"]
+
+    assert told == causes
+    assert rest["after"] == cluster.now.id
+
+
 def test_the_question_about_a_partition_is_asked_during_that_partition():
     cluster = membership.ada_tries_both_lists().cluster
 

@@ -4,14 +4,16 @@ from collections.abc import Sequence
 from itertools import chain
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.words import counted
 from raft_lab.sim import Cluster, Step, step_notes
-from raft_lab.sim.narration.captions.choice import caption_of
+from raft_lab.sim.narration.captions.choice import Caption, caption_of
 from raft_lab.sim.narration.captions.conditions import condition
 from raft_lab.sim.narration.key_steps.choice import LONGEST_RUN, KeyStep, has_a_story, key_steps
 from raft_lab.sim.narration.key_steps.summaries import opening_caption
 from raft_lab.sim.narration.machine_words import words_of
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.frames import Recording
+from raft_lab.view.lab.story.story import story_of
 from raft_lab.view.payload import Json
 
 
@@ -48,7 +50,7 @@ def background(cluster: Cluster, *, has_task: bool) -> Json:
     if ending := step_notes.endings.get(cluster.tape.start):
         return {"past": _past(cluster.tape[ending])}
     if cluster.violations and cluster.now.parent:
-        return {"past": _past(cluster.now)}
+        return {"past": _past(cluster.now, climax=_step_of_disaster(cluster.now))}
     if not has_task:
         return {}
     if prologue := _with_prologues(cluster.now):
@@ -56,10 +58,22 @@ def background(cluster: Cluster, *, has_task: bool) -> Json:
     return {"past": _past(cluster.now)} if has_a_story(cluster.now.path()[1:]) else {}
 
 
-def _past(last: Step) -> Json:
-    first, *run = last.path()[-LONGEST_RUN:]
-    opening = KeyStep(0, opening_caption(first))
-    return {"from": first.id, "to": last.id, "key_steps": [_encoded(opening), *told(run)]}
+def _past(last: Step, climax: Step | None = None) -> Json:
+    """Tell the run up to its climax, which is its last step by default. One more key step covers all the rest."""
+    first, *run = (climax or last).path()[-LONGEST_RUN:]
+    steps = [KeyStep(0, opening_caption(first)), *key_steps(run)]
+    if later := len(last.path()) - len((climax or last).path()):
+        rest = Caption(f"The run goes on for {counted(later, 'step')}.", "The promise was broken before that.")
+        steps.append(KeyStep(len(run) + later, rest))
+    return {"from": first.id, "to": last.id, "key_steps": [_encoded(key_step) for key_step in steps]}
+
+
+def _step_of_disaster(step: Step) -> Step:
+    """Return the step that brought the disaster which this one shows."""
+    disaster = story_of(step).disaster
+    while disaster and step.parent and story_of(step.parent).disaster is disaster:
+        step = step.parent
+    return step
 
 
 def _with_prologues(last: Step) -> Cluster | None:

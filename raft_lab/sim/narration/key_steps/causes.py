@@ -6,7 +6,6 @@ from dataclasses import replace
 from raft_lab.raft import Candidate, Leader, Server, State, messages as rpc, with_rules
 from raft_lab.raft.state import Applied, ReadDone
 from raft_lab.sim import actions
-from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.key_steps.episodes import at_server
 from raft_lab.sim.shop.server import Shop
 from raft_lab.sim.tape import Step
@@ -50,20 +49,28 @@ def departs_from_raft(step: Step) -> bool:
     acting = at_server(step)
     if acting is None or not acting.traits.is_changed_raft:
         return False
-    usual = usual_effect(acting)
+    usual = usual_effect(step)
     return usual is not None and _essence(usual, acting.name) != _essence(step.transition, acting.name)
 
 
-def usual_effect(step: ServerStep) -> Transition | None:
-    """Return what our own server does in the place of this one, or None if it cannot take that place."""
-    traits = step.traits
-    if traits.is_relative or traits.program or traits.is_read_from_logs or isinstance(step.action, actions.Wipe):
+def usual_effect(step: Step) -> Transition | None:
+    """Return what our own server does in the place of the one that acts, or None if it cannot take that place."""
+    acting = at_server(step)
+    if acting is None or isinstance(step.action, actions.Wipe):
         return None
+    traits = acting.traits
+    if traits.is_relative or traits.program or traits.is_read_from_logs:
+        return None
+    ours = Shop if traits.sells_tickets else Server
+    clock_us = step.schedule.timing.local(acting.name, step.schedule.now_us)
     try:
-        raft = with_rules(Shop if traits.sells_tickets else Server, *traits.rules_on)
-        return step.action.perform(replace(step.before, behaviour=raft))
+        effect = acting.action.perform(replace(acting.before, behaviour=with_rules(ours, *traits.rules_on)), clock_us)
     except Exception:  # a mistake, or another state machine, can leave a state that our handlers never meet
         return None
+    if traits.has_machine_of(ours):
+        return effect
+    state = replace(effect.world.servers[acting.name], machine=acting.new.machine)  # other data is no departure
+    return replace(effect, world=replace(effect.world, servers=effect.world.servers.with_item(acting.name, state)))
 
 
 def _essence(effect: Transition, name: str) -> tuple[object, ...]:

@@ -79,7 +79,8 @@ def _chosen_episodes(run: Sequence[Step], most: int) -> list[Episode]:
     weighed = [(_weight(episode, following, causes), episode) for episode, following in pairwise(episodes)]
     chosen = [episodes[-1]]
     for weight, episode in sorted(weighed, key=lambda pair: (pair[0], pair[1].last.id), reverse=True):
-        if len(chosen) < min(most, _ROOM[weight]):
+        is_filler = _changes_nothing(episode) and len(chosen) > 1
+        if len(chosen) < min(most, _ROOM[weight]) and not is_filler:
             chosen.append(episode)
     return chosen
 
@@ -90,9 +91,15 @@ def _candidates(run: Sequence[Step]) -> list[Episode]:
     # Empty entries are nothing to a customer, but Raft's own promises are about them, too.
     is_about_entries = any(violation.invariant not in PROMISES for violation in run[-1].violations)
     episodes = [episode for episode in everything if episode.is_turn or is_about_entries or not _is_routine(episode)]
-    while len(episodes) > 1 and episodes[-1].kind is Kind.DETAIL and episodes[-1].last is not run[-1]:
+    while len(episodes) > 1 and episodes[-1].last is not run[-1] and _changes_nothing(episodes[-1]):
         episodes.pop()
     return _told_once(episodes) or everything[-1:]
+
+
+def _changes_nothing(episode: Episode) -> bool:
+    """Return whether the caption before an episode is still true after it."""
+    step = at_server(episode.last)
+    return episode.kind is Kind.DETAIL and not episode.is_turn and not (step and step.diff.steps_down)
 
 
 def _told_once(episodes: list[Episode]) -> list[Episode]:

@@ -32,18 +32,12 @@ def answer_caption(step: ServerStep, own: Caption) -> Caption:
     reads = {answer.id for answer in step.done.answers if isinstance(answer, ReadDone)}
     if reads:
         why = _confirmation(step, reads) or own.reason
-        committed = contents(step.new.log, step.diff.committed, step.before) if step.diff.committed else ""
-        parts = [
-            why,
-            committed and f"{step.name} has just committed {committed}.",
-            _not_applied(step),
-            _successor(step),
-        ]
+        parts = [why, _caught_up(step), _not_applied(step), _successor(step)]
     elif step.diff.committed:
-        voters = "" if step.old.configuration.is_joint else own_list(step.name, step.before)
+        voters = "" if step.old.configuration.is_joint else own_list(step.name, step.done.world)
         parts = [own.reason, _false_copies(step), voters]
     elif copies := step.traits.copies_for_a_ticket:
-        parts = [f"{step.name} knows of {copies} copies of the order. In this shop, that is enough for an answer."]
+        parts = [f"{step.name} has now heard that {copies} servers have the order. In this shop, that is enough."]
     else:
         parts = [own.reason]
     return Caption(own.headline, sentences([*parts, "" if reads else _unknown_sale(step)]))
@@ -76,6 +70,13 @@ def _confirmation(step: ServerStep, reads: set[str]) -> str:
     needed = max((read.round for read in before.reads if read.id in reads), default=0)
     peers = [peer for peer, progress in after.progress.items() if progress.acked_round >= needed > 0]
     return f"Since the question came, {they(peers, 'has', 'have')} confirmed that {step.name} leads." if peers else ""
+
+
+def _caught_up(step: ServerStep) -> str:
+    if not step.diff.committed or step.new.last_applied != step.new.commit_index:
+        return ""
+    applied = contents(step.new.log, step.diff.committed, step.before)
+    return f"Its commit index has just reached entry {step.new.commit_index}, so it has applied {applied}."
 
 
 def _not_applied(step: ServerStep) -> str:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from raft_lab.raft import Candidate, Log, Noop, State, messages as rpc
+from raft_lab.raft import Candidate, Configuration, Log, Noop, State, messages as rpc
 from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.key_steps.episodes import at_server, election_of
@@ -95,7 +95,7 @@ def _unanswered(candidate: State, world: World) -> Caption | None:
         return None
     obstacle = f"{they(others, 'is', 'are')} down" if others <= world.crashed else "it cannot reach any other server"
     headline = f"{candidate.id} asks for votes in term {candidate.current_term}."
-    return Caption(headline, f"It needs more than its own vote, but {obstacle}.")
+    return Caption(headline, f"It has only its own vote, because {obstacle}. {_need(candidate, world)}")
 
 
 def _victory(last: ServerStep, refusals: list[ServerStep], so_far: Sequence[Step]) -> Caption | None:
@@ -118,11 +118,13 @@ def _victory(last: ServerStep, refusals: list[ServerStep], so_far: Sequence[Step
         _what_it_lacks(last, voters),
         *_refusals(refusals, name),
     ]
-    return Caption(headline, sentences([*parts, _other_leader(last.new, so_far[-1].world)]))
+    return Caption(headline, sentences([*parts, other_leader(last.new, so_far[-1].world)]))
 
 
 def _second_votes(last: ServerStep, voters: frozenset[str], so_far: Sequence[Step]) -> str:
     """Name a voter whose state has shown a vote for another server in the same term, or return ''."""
+    if last.message and last.message.term != last.new.current_term:
+        return ""  # the winner has counted an old vote, which is no fault of the voter
     for world in (step.parent.world for step in so_far if step.parent):
         for voter in (world.servers[name] for name in sorted(voters) if name in world.servers):
             if voter.current_term == last.new.current_term and voter.voted_for not in (None, last.name):
@@ -133,10 +135,12 @@ def _second_votes(last: ServerStep, voters: frozenset[str], so_far: Sequence[Ste
 
 def _lack_of_votes(votes: frozenset[str], candidate: State) -> str:
     configuration = candidate.configuration
-    for kind, group in (("old voters", configuration.old), ("voters", configuration.voters)):
-        if group and 2 * len(votes & group) <= len(group):
-            return f"That is no majority of its {kind}, {listed(group)}."
-    return ""
+    if not configuration.voters or configuration.has_quorum(votes):
+        return ""
+    if not configuration.is_joint:
+        return f"That is not a majority of its voters, {listed(configuration.voters)}."
+    group = "new" if Configuration(configuration.old).has_quorum(votes) else "old"
+    return f"It has a joint configuration: {voters_of(configuration)}. It lacks a majority of the {group} group."
 
 
 def _what_it_lacks(last: ServerStep, voters: frozenset[str]) -> str:
@@ -149,6 +153,8 @@ def _what_it_lacks(last: ServerStep, voters: frozenset[str]) -> str:
     what = contents(log, missing, world)
     if what == numbered(missing):  # the winner may have other entries with these numbers
         what = f"entry {missing[0]} from term {log.term(missing[0])}"
+    elif any(isinstance(entry.value, Configuration) for entry in log.after(missing[0] - 1)):
+        what += f" from term {log.last_term}"  # two leaders may each have written a new configuration
     logs_of_voters = [world.servers[voter].log for voter in voters if voter in world.servers]
     if all(voter_log.common_with(log) < missing[0] for voter_log in logs_of_voters):
         return f"{they({last.name, *voters}, 'lacks', 'lack')} {what}."
@@ -168,7 +174,8 @@ def _log_with_more(world: World, own_log: Log) -> Log | None:
     return None
 
 
-def _other_leader(winner: State, world: World) -> str:
+def other_leader(winner: State, world: World) -> str:
+    """Name the running servers that have not stepped down for a new leader, or return ''."""
     running = [state for state in world.servers.values() if state.id not in world.crashed]
     others = [state.id for state in running if state.is_leader and state.id != winner.id]
     return f"{they(others, 'still acts', 'still act')} as leader, too." if others else ""

@@ -23,9 +23,13 @@ def copying_caption(steps: Sequence[ServerStep]) -> Caption | None:
     copied = range(min(step.diff.appended[0] for step in steps), log.last_index + 1)
     holders = {name for name, state in world.servers.items() if state.log.common_with(log) == log.last_index}
     receivers = holders & {step.name for step in steps}
-    headline = f"{they(receivers, 'now has', 'now have')} {contents(log, copied, world)}."
     entry = entry_at(log, log.last_index)
-    newest = "empty entry" if entry and isinstance(entry.value, Noop) else "entry"
+    is_no_op = entry is not None and isinstance(entry.value, Noop)
+    what = contents(log, copied, world)
+    if is_no_op and what != numbered(copied):
+        what += ", and a no-op after it"
+    headline = f"{they(receivers, 'now has', 'now have')} {what}."
+    newest = "no-op at index" if is_no_op else "entry"
     lacking = set(world.servers) - holders
     places = f"{listed(holders)}, but not on {listed(lacking)}" if lacking else "all servers"
     spread = f"{last.message.src}'s {newest} {log.last_index}, from term {log.last_term}, is on {places}."
@@ -116,7 +120,7 @@ def logs_in_words(world: World) -> str:
     if not 1 < len(by_terms) <= _MAX_LOGS_SHOWN:
         return ""
     logs = [f"{they(servers, 'has', 'have')} {terms}" for terms, servers in by_terms.items()]
-    return f"By the terms of their entries, {'; '.join(logs)}."
+    return f"The logs, with a term for each entry: {'; '.join(logs)}."
 
 
 def log_change(step: ServerStep) -> str:
@@ -125,11 +129,11 @@ def log_change(step: ServerStep) -> str:
     if max(len(old), len(new)) > _MAX_TERMS_SHOWN or new.first_index > 1:
         return f"Afterwards, {step.name}'s log {log_end(new.last_index, new.last_term)}."
     if old == new:
-        return f"{step.name} leaves its log as it is (terms: {_terms_of(old)})."
-    return f"The terms in {step.name}'s log change from {_terms_of(old)} to {_terms_of(new)}."
+        return f"{step.name} leaves its log as it is: {_terms_of(old)}."
+    return f"{step.name}'s log changes from {_terms_of(old)} to {_terms_of(new)}."
 
 
 def _terms_of(log: Log) -> str:
     terms = " ".join(str(entry.term) for _, entry in log)
     snapshot = f"a snapshot up to entry {log.first_index - 1}" if log.first_index > 1 else ""
-    return ", then ".join(filter(None, [snapshot, terms])) or "nothing"
+    return ", then ".join(filter(None, [snapshot, terms and f"[{terms}]"])) or "no entries"

@@ -17,7 +17,8 @@ _MAX_SERVERS_NAMED = 7
 
 def listed(servers: Collection[str]) -> str:
     """Return "S1 and S2", or only the number of many servers."""
-    return names(sorted(servers)) if len(servers) <= _MAX_SERVERS_NAMED else f"{len(servers)} servers"
+    in_order = sorted(servers, key=lambda name: (len(name), name))  # S2 comes before S10
+    return names(in_order) if len(servers) <= _MAX_SERVERS_NAMED else f"{len(servers)} servers"
 
 
 def they(servers: Collection[str], singular: str, plural: str) -> str:

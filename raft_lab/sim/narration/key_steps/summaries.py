@@ -8,7 +8,8 @@ from raft_lab.sim.narration.captions.choice import Caption, with_curly_apostroph
 from raft_lab.sim.narration.captions.conditions import running_leaders
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.key_steps import clients, logs
-from raft_lab.sim.narration.key_steps.elections import election_caption, vote_caption
+from raft_lab.sim.narration.key_steps.causes import usual_effect
+from raft_lab.sim.narration.key_steps.elections import election_caption, other_leader, vote_caption
 from raft_lab.sim.narration.key_steps.episodes import Episode, Kind, at_server
 from raft_lab.sim.narration.key_steps.outages import outage_caption
 from raft_lab.sim.narration.key_steps.phrases import numbered, sentences, they
@@ -26,13 +27,22 @@ def caption_for(episode: Episode, so_far: Sequence[Step]) -> Caption:
     """Return the caption of an episode. `so_far` has the steps of the run up to the one at which the picture stops."""
     own = _own_caption(episode.last)
     steps = [step for step in map(at_server, episode.steps) if step]
-    if not steps or not _shows_all_of_raft(episode.last.world):
+    if not steps:
         return own
+    last = steps[-1]
+    if not _shows_all_of_raft(last.before):
+        is_new_leader = last.traits.is_relative and last.diff.starts_leading_term
+        return (
+            Caption(own.headline, sentences([own.reason, other_leader(last.new, so_far[-1].world)]))
+            if is_new_leader
+            else own
+        )
     summary = _summary(episode.kind, steps, own, so_far)
-    if episode.is_turn:  # a sum of several steps would hide what this one server does
-        summary = vote_caption(steps[-1], so_far) or acceptance_caption(steps[-1], own) or summary
+    usual = usual_effect(episode.last) if episode.is_turn else None
+    if usual:  # a sum of several steps would hide what this one server does
+        summary = vote_caption(last, so_far) or acceptance_caption(last, own) or summary
     headline, reason = map(with_curly_apostrophes, summary or own)
-    details = map(with_curly_apostrophes, particulars(steps[-1], so_far) if episode.is_turn else ())
+    details = map(with_curly_apostrophes, particulars(last, usual, so_far) if usual else ())
     return Caption(headline, sentences([reason, *(detail for detail in details if detail not in reason)]))
 
 

@@ -11,7 +11,7 @@ from raft_lab.raft.state import Follower, ReadDone
 from raft_lab.sim import actions
 from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.facts.server_step import ServerStep, entry_at
-from raft_lab.sim.narration.key_steps.causes import promise_in, usual_effect
+from raft_lab.sim.narration.key_steps.causes import promise_in
 from raft_lab.sim.narration.key_steps.logs import data_in_words, log_change, snapshot_in_words
 from raft_lab.sim.narration.key_steps.phrases import (
     listed,
@@ -32,22 +32,19 @@ def acceptance_caption(step: ServerStep, own: Caption) -> Caption | None:
     """Return a bare caption for a follower that accepts entries. The step's `own` reason assumes a correct follower."""
     message = step.message
     accepts = any(isinstance(reply, rpc.AppendEntriesReply) and reply.success for reply in step.outgoing())
-    if not (isinstance(message, rpc.AppendEntries) and accepts and usual_effect(step)):
+    if not (isinstance(message, rpc.AppendEntries) and accepts):
         return None
     if step.diff.deleted:
-        return Caption(own.headline, f"It accepts a message from {message.src}.")
+        return Caption(f"{step.name} accepts {message.src}'s message.", own.headline)
     if step.diff.committed:
         return Caption(
-            f"{step.name} takes its {numbered(step.diff.committed)} as committed.", f"It hears from {message.src}."
+            f"{step.name} marks its {numbered(step.diff.committed)} as committed.", f"It hears from {message.src}."
         )
     return Caption(f"{step.name} accepts {message.src}'s message.", "")
 
 
-def particulars(step: ServerStep, so_far: Sequence[Step]) -> Iterator[str]:
-    """Yield a sentence for each part of the step that our own server would have done differently."""
-    effect = usual_effect(step)
-    if effect is None:
-        return
+def particulars(step: ServerStep, effect: Transition, so_far: Sequence[Step]) -> Iterator[str]:
+    """Yield a sentence for each part of the step that differs from the `effect` of our own server."""
     usual = effect.world.servers[step.name]
     yield from _about_the_message(step)
     yield _lateness(step, so_far)
@@ -63,7 +60,8 @@ def _about_the_message(step: ServerStep) -> Iterator[str]:
     if message is None:
         return
     if message.term < step.old.current_term:
-        yield f"{message.src}'s message is from term {message.term}, but {name} is in term {step.old.current_term}."
+        kind = "reply" if isinstance(message, rpc.RequestVoteReply | rpc.AppendEntriesReply) else "message"
+        yield f"{message.src}'s {kind} is from term {message.term}, but {name} is in term {step.old.current_term}."
     elif isinstance(message, rpc.RequestVote):
         if (message.last_log_term, message.last_log_index) < (log.last_term, log.last_index):
             theirs, own = log_end(message.last_log_index, message.last_log_term), log_end(log.last_index, log.last_term)
@@ -107,18 +105,20 @@ def _about_the_role(step: ServerStep, usual: State) -> Iterator[str]:
 def _about_the_log(step: ServerStep, usual: State) -> Iterator[str]:
     new, name = step.new, step.name
     if new.configuration != usual.configuration and new.is_leader and step.diff.appended:
-        if not isinstance(step.action, actions.Reconfigure):
+        if not isinstance(step.action, actions.Reconfigure) or step.diff.committed:  # else the headline says it
             yield f"{name} appends a list with the voters {voters_of(new.configuration)}."
         is_previous_open = new.commit_index < step.old.log.configuration_index
         yield f"{name} has not committed the previous list yet." if is_previous_open else unsettled_term(new)
-    elif new.log != usual.log and not (step.diff.starts_leading_term or isinstance(step.action, actions.Crash)):
+    elif new.log != usual.log and not (
+        step.diff.starts_leading_term or isinstance(step.action, actions.Crash | actions.Compact)
+    ):
         yield log_change(step)
     if new.commit_index == usual.commit_index:
         return
     if new.is_leader and step.diff.committed and (holders := step.holders(new.commit_index)):
         yield f"It commits its log up to entry {new.commit_index} at once." if step.diff.starts_leading_term else ""
         yield f"{they(holders, 'has', 'have')} entry {new.commit_index} on disk."
-        yield own_list(name, step.before)
+        yield own_list(name, step.done.world)
     elif new.commit_index != step.old.commit_index:
         yield f"Its commit index goes from {step.old.commit_index} to {new.commit_index}."
     else:
@@ -131,6 +131,9 @@ def _about_the_snapshot(step: ServerStep, usual: State) -> Iterator[str]:
     if own != step.old.log.snapshot:
         if (own.last_included_index, own.last_included_term) != (other.last_included_index, other.last_included_term):
             yield f"The snapshot {log_end(own.last_included_index, own.last_included_term)}."
+            replaced = entry_at(step.old.log, own.last_included_index)
+            if replaced and replaced.term != own.last_included_term:
+                yield f"But that entry was from term {replaced.term}."
         if own.configuration != other.configuration:
             yield f"The voters in the snapshot are {voters_of(own.configuration)}."
         if own.machine != other.machine:
@@ -185,6 +188,8 @@ def _lateness(step: ServerStep, so_far: Sequence[Step]) -> str:
 
 
 def _about_the_replies(step: ServerStep, usual: Transition) -> Iterator[str]:
+    if usual.world.servers[step.name].waiting and step.done.sent and not usual.sent:
+        yield f"{step.name} sends its message before its disk has finished writing."
     is_log_usual = step.new.log == usual.world.servers[step.name].log
     usual_promises = [promise_in(reply) for reply in usual.sent]
     for reply in step.done.sent:
