@@ -13,6 +13,15 @@ pytestmark = pytest.mark.browser
 
 IMPORTS = "from raft_lab.course.scenes import clients"
 TOGGLE_AUTOSAVE = "jupyterapp.commands.execute('docmanager:toggle-autosave')"
+# Tests close a notebook without asking, and JupyterLab would report a save that is under way as failed.
+FINISH_SAVING = """async () => {
+  const { context } = jupyterapp.shell.currentWidget;
+  context.save = async () => {};
+  for (const _save of ["running", "waiting"]) {
+    await context.raftLabSaving;
+    await new Promise(requestAnimationFrame);
+  }
+}"""
 
 
 @pytest.fixture
@@ -25,6 +34,7 @@ def lesson_with(open_notebook, page):
         return notebook
 
     yield opened
+    page.evaluate(FINISH_SAVING)
     page.evaluate(TOGGLE_AUTOSAVE)
 
 
@@ -60,6 +70,7 @@ def test_solved_histories_and_sliders_outlive_a_shutdown(lesson_with, page, jupy
     notebook.cell("cell-3").get_by_role("slider", name="runs slow").fill("55")
     await_saved(notebook, '"is_solved": true', times=3)
 
+    page.evaluate(FINISH_SAVING)
     close_notebooks(page)
     jupyter.stop_kernels()
     notebook = Notebook(page, jupyter, notebook.path)

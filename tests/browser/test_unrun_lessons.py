@@ -11,6 +11,7 @@ from browser.driver import expect
 from browser.notebook import LAPTOP, Notebook
 from lessons.cells import COURSE, TOUR, code_cells
 from lessons.stills import QUESTION_ENDS_AT
+from view.fit import await_output_at_lower_edge
 
 pytestmark = pytest.mark.browser
 
@@ -62,14 +63,21 @@ def test_each_answer_is_a_screen_away_from_its_question(page, jupyter, lesson):
     assert {text: distance for text, distance in distances.items() if distance < screen} == {}
 
 
-def test_a_click_brings_a_picture_to_life_and_checks_a_task(page, jupyter):
+def test_a_click_brings_a_picture_to_life_and_keeps_what_follows_out_of_sight(page, jupyter):
     notebook = opened(COURSE[0], page, jupyter)
-    cells = code_cells(COURSE[0])
-    task = next(cell for cell in cells if "nbgrader" in cell.metadata)
+    low_picture = notebook.cell("l1-experiment-guess")
 
-    for cell in (task, cells[0]):
-        on_screen = notebook.cell(cell.id)
-        on_screen.get_by_role("img", name="A still picture").click()
-        expect(on_screen.locator(".raft-lab").first).to_be_visible(timeout=60_000)
+    low_picture.get_by_role("img", name="A still picture").click()
 
+    expect(low_picture.get_by_role("radio").first).to_be_visible(timeout=60_000)
+    await_output_at_lower_edge(low_picture)
+
+
+def test_a_click_on_its_cover_checks_a_task(page, jupyter):
+    notebook = opened(COURSE[0], page, jupyter)
+    task = notebook.cell(next(cell.id for cell in code_cells(COURSE[0]) if "nbgrader" in cell.metadata))
+
+    task.get_by_role("img", name="A still picture").click()
+
+    expect(task).to_contain_text("✗", timeout=60_000)
     assert notebook.errors() == []

@@ -1,5 +1,6 @@
 """An instructor solves lesson 01 herself, assigns it, and grades a student who has the same answers."""
 
+import json
 import shutil
 import sys
 
@@ -8,6 +9,7 @@ import pytest
 from compatibility.coursework import rows_in
 from journeys.checkouts import Checkout, command_in_the_readme
 from lessons.using import reword, solve
+from raft_lab.course.copies.notebook_files import is_still
 from raft_lab.course.lessons.graded import GRADED
 
 pytestmark = [pytest.mark.external, pytest.mark.skipif(sys.platform == "win32", reason="it grades code")]
@@ -33,7 +35,7 @@ def test_her_answers_reach_no_student_and_change_no_grade(checkout, tmp_path, so
     handout = checkout.folder / homework / "students" / ELECTION
     text = handout.read_text(encoding="utf-8")
     assert "Welcome to CS 425." in text
-    assert "output_type" not in text
+    assert all(is_still(output) for cell in json.loads(text)["cells"] for output in cell.get("outputs", []))
     assert GRADED["up-to-date"].solution.strip().splitlines()[-1] not in text
 
     for student in ("ada", "ben"):

@@ -43,7 +43,9 @@ async function saveWithoutDialog(context, contents) {
     const isUnchanged = onDisk.hash && known.hash
       ? onDisk.hash === known.hash
       : onDisk.last_modified === known.last_modified;
-    if (onDisk.writable && isUnchanged) await context.save();
+    if (onDisk.writable && isUnchanged && !context.isDisposed) {
+      await context.save();
+    }
   } catch {
     // The notebook is closed, or its file is out of reach.
   }

@@ -5,6 +5,7 @@ import { cellAround, codeCellsOf, outputsOf, WIDGET } from "./lesson.js";
 const PICTURES = ".jp-RenderedImage > img, .jp-RenderedHTML > img";
 /** Jupyter shows these in the same way, whether it trusts them or not. They cannot contain a script. */
 const INERT = ["image/png", "text/plain"];
+const MOST_DRAWING_MS = 10_000;
 const HOW_TO_WAKE =
   "A still picture. To bring it to life, press Shift+Enter in its cell.";
 
@@ -37,8 +38,30 @@ export function wakeOnClick(panel, run) {
     if (!cell) return;
     target.style.cursor = "progress"; // the kernel may still be starting
     starting.add(cell);
-    run(panel, [cell]).finally(() => starting.delete(cell));
+    keepTextBelowOutOfSight(cell, () => run(panel, [cell])).finally(() =>
+      starting.delete(cell)
+    );
   });
+}
+
+/** Keep a cell's height while it runs. Otherwise, the answer below it would move up until the lab is drawn. */
+async function keepTextBelowOutOfSight(cell, runCell) {
+  const { node } = cell;
+  const awaitsLab = () =>
+    outputsOf(cell).some(({ data }) => data?.[WIDGET]) &&
+    !node.querySelector("[data-settled]");
+  node.style.minHeight = `${node.offsetHeight}px`;
+  node.toggleAttribute("data-raft-lab-waking", true); // for view/static/frame/in_view.js
+  try {
+    await runCell();
+    const deadline = Date.now() + MOST_DRAWING_MS;
+    while (!cell.isDisposed && awaitsLab() && Date.now() < deadline) {
+      await new Promise(requestAnimationFrame);
+    }
+  } finally {
+    node.style.minHeight = "";
+    node.toggleAttribute("data-raft-lab-waking", false);
+  }
 }
 
 /**
