@@ -58,7 +58,6 @@ def test_an_election_names_its_voters_and_the_server_that_refused():
 
     assert servers_in(headline) == ["S5"]
     assert servers_in(votes) == ["S3", "S4"]
-    assert servers_in(lack) == ["S3", "S4", "S5"]
     assert servers_in(refusal) == ["S2", "S5"]
     assert "Ben" in lack
 
@@ -185,4 +184,4 @@ def test_any_run_of_a_faulty_server_can_be_told(bug):
             assert len(told) <= MOST
             for _, (headline, reason) in told:
                 assert headline.endswith(".")
-                assert not re.search(r"<the|None|^ |  | \.", f"{headline} {reason}")
+                assert not re.search(r"<the|None(?! of)|^ |  | \.", f"{headline} {reason}")

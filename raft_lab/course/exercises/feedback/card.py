@@ -222,7 +222,7 @@ def _what_the_lab_shows(run: "Counterexample") -> str:
     if steps == 0:
         return "The lab shows this situation."
     if steps == 1:
-        return "The lab shows the result of a single step. Press <b>Back</b> to see the situation before it."
+        return "The lab shows the result of a single step. Press <b>How did this happen?</b> to watch it."
     return f"The lab opens at the last of {steps} steps. Press <b>How did this happen?</b> for its key steps."
 
 

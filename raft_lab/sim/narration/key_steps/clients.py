@@ -33,6 +33,8 @@ def answer_caption(step: ServerStep, own: Caption) -> Caption:
     if reads:
         why = _confirmation(step, reads) or own.reason
         parts = [why, _caught_up(step), _not_applied(step), _successor(step)]
+    elif ignorance := _unknown_sale(step):  # the alarm needs the rest of the band
+        parts = [ignorance]
     elif step.diff.committed:
         voters = "" if step.old.configuration.is_joint else own_list(step.name, step.done.world)
         parts = [own.reason, _false_copies(step), voters]
@@ -40,7 +42,7 @@ def answer_caption(step: ServerStep, own: Caption) -> Caption:
         parts = [f"{step.name} has now heard that {copies} servers have the order. In this shop, that is enough."]
     else:
         parts = [own.reason]
-    return Caption(own.headline, sentences([*parts, "" if reads else _unknown_sale(step)]))
+    return Caption(own.headline, sentences(parts))
 
 
 def _false_copies(step: ServerStep) -> str:

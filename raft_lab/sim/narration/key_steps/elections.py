@@ -157,7 +157,7 @@ def _what_it_lacks(last: ServerStep, voters: frozenset[str]) -> str:
         what += f" from term {log.last_term}"  # two leaders may each have written a new configuration
     logs_of_voters = [world.servers[voter].log for voter in voters if voter in world.servers]
     if all(voter_log.common_with(log) < missing[0] for voter_log in logs_of_voters):
-        return f"{they({last.name, *voters}, 'lacks', 'lack')} {what}."
+        return f"{'Neither' if len(voters) == 1 else 'None'} of them has {what}."
     if all(voter_log.last_term < own_log.last_term for voter_log in logs_of_voters):
         return f"{last.name} lacks {what}, but its log ended in a later term ({own_log.last_term}) than any voter's."
     return f"{last.name} lacks {what}."
