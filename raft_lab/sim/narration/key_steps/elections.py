@@ -113,9 +113,9 @@ def _victory(last: ServerStep, refusals: list[ServerStep], so_far: Sequence[Step
     count = _lack_of_votes(old_role.votes | voters, last.old) or own_list(name, world)
     parts = [
         votes,
+        _what_it_lacks(last, voters),
         count,
         _second_votes(last, voters, so_far),
-        _what_it_lacks(last, voters),
         *_refusals(refusals, name),
     ]
     return Caption(headline, sentences([*parts, other_leader(last.new, so_far[-1].world)]))
