@@ -19,6 +19,7 @@ from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Locator, sync_playwright
 from browser.fast_forward import fast_forward
 from browser.jupyter import running_jupyter
+from browser.key_steps import follow_key_steps
 from browser.notebook import LAPTOP, Notebook
 
 _LOOK = (Path(__file__).with_suffix(".js")).read_text(encoding="utf-8")
@@ -73,6 +74,7 @@ def _play_the_story(widget: Locator) -> dict[str, list[str]]:
         widget.locator(".rl-tour-button").first.click()  # a wrong choice is not offered again at once
         if sight["hasEnded"]:
             break
+        follow_key_steps(widget)
     return pictures
 
 

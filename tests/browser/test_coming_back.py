@@ -6,6 +6,7 @@ import nbformat
 import pytest
 
 from browser.driver import expect
+from browser.key_steps import follow_key_steps
 from browser.notebook import LAPTOP, Notebook, write_notebook
 from lessons.cells import LESSONS, TOUR
 from lessons.using import cell_in, editing
@@ -21,6 +22,7 @@ def test_guesses_outlive_a_reload(open_notebook):
     for cell in ("cell-1", "cell-2"):
         notebook.cell(cell).get_by_role("radio").first.check()
     notebook.cell("cell-1").get_by_role("button", name="Find out").click()
+    follow_key_steps(notebook.cell("cell-1"))
     expect(notebook.cell("cell-1")).to_contain_text("Not quite.")
     notebook.save()
 

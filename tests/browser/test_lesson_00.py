@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from browser.driver import Locator, Page, expect
@@ -39,17 +41,21 @@ def give_a_part_as_a_talk(lesson: Lesson) -> None:
     """Press only Page Down, from the sale to the line to repair. Each press shows one new thing."""
     lesson.run_cell("tour-votes-lab")  # to forget the visitor's guess
     talk = Talk(lesson, "tour-sale-lab")
-    seen = [talk.forward() for _ in range(12)]
-
+    seen = [talk.forward() for _ in range(5)]
+    key_steps = int(re.search(r"step 1 of (\d+)", seen[-1])[1])
     wanted = [
-        *("move 2 of 3", "move 3 of 3", "the end", "Make your guess first", "What happened"),
+        *("move 2 of 3", "move 3 of 3", "the end", "Make your guess first"),
+        *(f"step {number} of" for number in range(1, key_steps)),
+        "What happened",
         *("Every future leader has every committed entry.", "What if the logs differ?"),
         *("move 1 of 2", "move 2 of 2", "the end", "Repair one line of Raft", "# repair this line"),
     ]
-    assert [words for words, screen in zip(wanted, seen, strict=True) if words not in screen] == []
-    assert "What happened" not in seen[3]
 
-    seen_again = [talk.back() for _ in range(9)]
+    seen += [talk.forward() for _ in wanted[5:]]
+    assert [words for words, screen in zip(wanted, seen, strict=True) if words not in screen] == []
+    assert sum("What happened" in screen for screen in seen) == 1
+
+    seen_again = [talk.back() for _ in wanted[3:]]
     assert [words for words, screen in zip(wanted[-2::-1], seen_again, strict=False) if words not in screen] == []
     talk.leave()
     expect(lesson.page.get_by_text("How many does it get").first).to_be_in_viewport()

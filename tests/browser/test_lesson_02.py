@@ -77,7 +77,7 @@ def read_the_verdict_on_the_draft(lesson: Lesson) -> None:
     verdict.get_by_text("What should happen here?").click()
     expect(verdict.get_by_text("A leader commits an entry only if")).to_be_visible()
     plain_copy = lesson.cell("l2-commit-answer").locator(".raft-verdict")
-    expect(plain_copy).to_contain_text("Press Back")
+    expect(plain_copy).to_contain_text("Press How did this happen?")
     expect(plain_copy).to_be_hidden()
 
 

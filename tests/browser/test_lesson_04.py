@@ -6,6 +6,7 @@ import pytest
 
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
+from browser.key_steps import follow_key_steps
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
 from sim.told import S1, S4, About
@@ -34,7 +35,8 @@ def skip_to(lab: LabOnScreen, presses: int, words: str) -> None:
 def make_moves(lab: LabOnScreen, *labels: str) -> None:
     """Press these buttons of a tour, each after the previous move has ended."""
     for label in labels:
-        lab.root.locator(".rl-tour:not([data-moving])").get_by_role("button", name=label).click()
+        lab.root.locator(".rl-tour").get_by_role("button", name=label).click()
+        follow_key_steps(lab.root)
 
 
 def move_the_shop(lab: LabOnScreen) -> None:

@@ -6,6 +6,7 @@ import pytest
 
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
+from browser.key_steps import follow_key_steps
 from browser.walking import Lesson
 
 pytestmark = pytest.mark.browser
@@ -28,7 +29,7 @@ def test_a_student_takes_four_calls_and_restores_the_cluster(page: Page, jupyter
         if move == "Restore it again":
             expect(switch.locator('[data-server="etcd-1"]')).to_contain_text("pre-candidate")
         switch.get_by_role("button", name=move).click()
-        expect(switch.locator(".rl-tour:not([data-moving])")).to_be_visible(timeout=60_000)
+        follow_key_steps(switch)
     expect(switch.locator('[data-client="Cleo"]')).to_have_attribute("data-state", "served", timeout=60_000)
 
     lesson.cell("l10-wiped-ask").get_by_role("button", name="newRaft").click()
@@ -39,7 +40,7 @@ def test_a_student_takes_four_calls_and_restores_the_cluster(page: Page, jupyter
     restore = lesson.lab_in("l10-restore-run").root
     for move in ("Order seat 13", "Order seat 14"):
         restore.get_by_role("button", name=move).click()
-        expect(restore.locator(".rl-tour:not([data-moving])")).to_be_visible(timeout=60_000)
+        follow_key_steps(restore)
     expect(restore).to_contain_text("SOLD TWICE", timeout=60_000)
 
     mailer = lesson.cell("l10-watch-run")

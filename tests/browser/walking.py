@@ -6,6 +6,7 @@ import re
 
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
+from browser.key_steps import follow_key_steps
 from browser.notebook import LAPTOP, LabOnScreen, Notebook
 from view.fit import await_fit, await_output_at_lower_edge
 
@@ -51,6 +52,7 @@ class Lesson(Notebook):
         lab.get_by_role("radio", name=answer).check()
         expect(verdict).to_be_empty()
         lab.get_by_role("button", name=re.compile("^(Find out|Check)$")).click()
+        follow_key_steps(lab)
         expect(verdict).to_contain_text(re.compile("^(✓ Right|✗ Not quite)"), timeout=60_000)
         return verdict
 
@@ -70,6 +72,7 @@ class Lesson(Notebook):
         if choice.locator(".rl-choice-reason").is_hidden():
             choice.get_by_role("button", name="Why").click()
         choice.get_by_role("button", name="See it happen").click()
+        follow_key_steps(self.cell(cell))
 
     def hand_in(self, cell: str, draft: str, solution: str) -> Locator:
         """Replace `draft` with `solution` in a cell, run it, and return the verdict on screen."""

@@ -4,6 +4,7 @@ import contextlib
 
 from browser.driver import expect
 from browser.fast_forward import fast_forward
+from browser.key_steps import follow_key_steps
 from browser.notebook import LAPTOP
 from browser.walking import Lesson
 from raft_lab.course.lessons.answer_cells import between
@@ -40,7 +41,7 @@ class Visit(Lesson):
         lab = self.lab_in(cell).root
         for label in labels:
             lab.locator(".rl-tour").get_by_role("button", name=label).click()
-        expect(lab.locator(".rl-tour").get_by_role("button", name="Skip")).to_be_hidden(timeout=60_000)
+            follow_key_steps(lab)
 
     def solve(self, name):
         task = GRADED[name]

@@ -17,6 +17,7 @@ from pathlib import Path
 from browser.chromium import ARGUMENTS, find_chromium
 from browser.driver import Locator, Page
 from browser.fast_forward import fast_forward
+from browser.key_steps import press_next
 from course.kernel import Kernel
 from lessons.originals import LESSONS
 from raft_lab.view.widget import Widget
@@ -30,6 +31,7 @@ ZOOMED_WINDOW = {"width": 683, "height": 325}
 ZOOMED_SCREEN = {"width": 683, "height": 384}
 """A laptop's window and its whole screen at 200 % zoom. Both need `device_scale_factor=2`."""
 _MOST_MOVES = 12
+_MOST_KEY_STEPS = 30
 _VIEW = "application/vnd.jupyter.widget-view+json"
 _SHOW = """async ([code, css, state]) => {
   document.body.style.margin = "4px 0";
@@ -101,6 +103,7 @@ class Shown:
     def moments(self) -> Iterator[str]:
         """Use the widget as a hasty student does, and yield a name for each state on the way."""
         yield "opened"
+        yield from self._past()
         answers = self.root.get_by_role("radio")
         if answers.count():
             answers.first.check()
@@ -109,6 +112,7 @@ class Shown:
             reveal = self.root.get_by_role("button", name=re.compile("^(Find out|Check)$"), disabled=False)
             if reveal.count():
                 self.click(reveal.first)
+                yield from self._key_steps("answer")
                 self._await(".rl-question:not([data-marked]):visible", "the guess gets no mark")
                 yield "marked"
         moves = self.root.locator(".rl-tour:not([data-ended], [data-moving]) .rl-tour-button")
@@ -116,7 +120,7 @@ class Shown:
             if moves.count() != 1:  # the end, or a choice
                 break
             self.click(moves)
-            self._await(".rl-tour[data-moving]", "the move does not end")
+            yield from self._key_steps(f"move-{number}")
             yield f"move-{number}"
         if self.root.get_attribute("data-step") is not None:
             for key, moment in (("Home", "first-step"), ("End", "last-step")):
@@ -124,10 +128,37 @@ class Shown:
                 self.settle()
                 yield moment
 
+    def _past(self) -> Iterator[str]:
+        """Ask how the opening situation arose, if the lab offers that. `root` is the prologue while one is open."""
+        offer = self.root.get_by_role("button", name=re.compile("^(How did this happen|Show how it happens)"))
+        if not offer.count():
+            return
+        lab = self.root
+        self.click(offer)
+        self._await(".rl-prologue[hidden]", "the prologue does not open")
+        self.root = self.page.locator(".raft-lab:visible").first
+        self.settle()
+        yield from self._key_steps("past")
+        yield "past-told"
+        if self.page.locator(".rl-prologue").count():
+            self.click(self.root.get_by_role("button", name="Back to the lab"))
+        self.root = lab
+
+    def _key_steps(self, name: str) -> Iterator[str]:
+        """Follow a run to its last key step, and yield a name for each of the others."""
+        for number in range(1, _MOST_KEY_STEPS):
+            self._await(".rl-tour[data-moving]", "the move does not end")
+            if not self.root.get_by_role("button", name="Next", exact=True).count():
+                return
+            yield f"{name}-step-{number}"
+            press_next(self.root)
+            self.settle()
+        raise AssertionError("the key steps do not end")
+
     def _await(self, unfinished: str, complaint: str) -> None:
         """Wait until a selector finds nothing. A mark or the next move comes a moment after the end of a run."""
         for _ in range(600):
-            if not self.root.locator(unfinished).count():
+            if not self.page.locator(unfinished).count():
                 return
             self.settle()
         raise AssertionError(complaint)

@@ -9,6 +9,7 @@ from unittest.mock import ANY
 import pytest
 
 from browser.driver import Axe, expect
+from browser.key_steps import press_next
 from raft_lab import ActionRefused, Cluster, Server
 from raft_lab.course import question
 from raft_lab.course.claims import CLAIMS
@@ -51,7 +52,7 @@ class Asking:
         self.panel = self.page.get_by_role("region", name="Prediction")
         self.until("true")
 
-    def until(self, condition: str) -> None:
+    def until(self, condition: str, *, presses_next: bool = False) -> None:
         """Pass messages on until a JavaScript expression is true."""
         deadline_s = time.monotonic() + 20
         while True:
@@ -62,6 +63,8 @@ class Asking:
                 self.page.evaluate("kernel", self.answers.pop(0))
             if self.page.evaluate(f"Boolean({condition})"):
                 return
+            if presses_next:
+                press_next(self.page.locator(".raft-lab"))
             assert time.monotonic() < deadline_s, condition
             self.page.wait_for_timeout(20)
 
@@ -73,14 +76,14 @@ class Asking:
         self.page.locator(".raft-lab").press(key)
         self.until("!document.querySelector('[data-asking]')")
 
-    def marked(self) -> str:
+    def marked(self, *, presses_next: bool = False) -> str:
         """Wait for the mark, and return it in words."""
-        self.until("document.querySelector('.rl-ask-verdict').textContent")
+        self.until("document.querySelector('.rl-ask-verdict').textContent", presses_next=presses_next)
         return self.verdict
 
     def find_out(self, button: str = "Find out") -> str:
         self.lab.button(button).click()
-        return self.marked()
+        return self.marked(presses_next=True)
 
     @property
     def verdict(self) -> str:
@@ -126,7 +129,7 @@ def test_an_open_question_has_only_its_own_button_and_the_others_return_with_the
     assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Controls"], ["Find out"])
 
     asking.find_out()
-    assert lab.buttons() == ["Back", "Play", "Step", "Partition…", "Heal all"]
+    assert lab.buttons() == ["Back", "Play", "Step", "Watch again", "Partition…", "Heal all"]
 
 
 def test_a_reader_can_ask_for_the_controls_and_none_of_them_invites_to_skip_the_guess(lab: LabPage) -> None:
@@ -138,7 +141,7 @@ def test_a_reader_can_ask_for_the_controls_and_none_of_them_invites_to_skip_the_
 
 
 @pytest.mark.parametrize("is_example", [False, True], ids=["decisive run", "example"])
-def test_a_remote_shows_the_answer_with_one_press_and_the_question_with_another(lab: LabPage, is_example: bool) -> None:
+def test_a_remote_goes_by_key_steps_to_the_answer_and_back(lab: LabPage, is_example: bool) -> None:
     if is_example:
         asking = Asking(lab, clients.ada_adds_a_check().cluster, question("05-confirm"), show="ring")
     else:
@@ -146,9 +149,15 @@ def test_a_remote_shows_the_answer_with_one_press_and_the_question_with_another(
     lab.button("Full screen").click()
     lab.button("Leave full screen").wait_for()
 
-    lab.page.keyboard.press("PageDown")
-    asking.until("document.querySelector('[data-look=right]')")
-    lab.page.keyboard.press("PageUp")
+    steps = []
+    while not lab.page.locator("[data-look=right]").count():
+        steps.append(lab.step)
+        lab.page.keyboard.press("PageDown")
+        asking.until("!document.querySelector('[data-asking], [data-playing]')")
+        assert len(steps) < 10
+    for step in reversed(steps):
+        lab.page.keyboard.press("PageUp")
+        assert lab.step == step
     asking.until("!document.querySelector('[data-look=right]')")
 
     lab.page.evaluate("document.exitFullscreen()")
@@ -244,7 +253,7 @@ def test_the_keyboard_chooses_and_finds_out(lab: LabPage) -> None:
     assert lab.step == asking.start
 
     lab.page.keyboard.press("Enter")
-    assert asking.marked().startswith("✓ Right.")
+    assert asking.marked(presses_next=True).startswith("✓ Right.")
 
 
 @pytest.mark.parametrize("css", [LIGHT, DARK], ids=["light", "dark"])
@@ -299,14 +308,16 @@ def test_a_reopened_lab_remembers_its_mark(lab: LabPage) -> None:
 
 
 @pytest.mark.nightly
-def test_a_long_run_takes_only_a_few_seconds(lab_apart: LabPage) -> None:
+def test_the_way_to_a_key_step_takes_only_a_few_seconds(lab_apart: LabPage) -> None:
     lab = lab_apart
     lab.page.clock.install(time=0)
     lab.page.clock.pause_at(1000)  # otherwise, real time counts, too
     asking = Asking(lab, Cluster(3), yes_or_no(decision=Decision(lambda cluster: cluster.step(400))), has_kernel=False)
     asking.choose("Yes")
     lab.button("Find out").click()
-    lab.page.clock.run_for(10_000)
+    lab.page.clock.run_for(5000)
+    while press_next(lab.page.locator(".raft-lab")):
+        lab.page.clock.run_for(5000)
     assert lab.step == 400
     assert asking.verdict.startswith("✓")
 
@@ -319,7 +330,9 @@ def test_a_run_ends_under_the_headline_of_its_decision(lab: LabPage) -> None:
 
     asking.find_out()
 
-    assert (lab.text(".rl-headline"), lab.text(".rl-caption-reason")) == ("The shop is open.", "Nobody waits.")
+    last = asking.session.options["ask"]["key_steps"][-1]
+    assert lab.text(".rl-headline") == "The shop is open."
+    assert lab.text(".rl-caption-reason") == f"{last['headline']} {last['reason']} Nobody waits."
     asking.press("ArrowLeft")
     expect(lab.page.locator(".rl-headline")).not_to_have_text("The shop is open.")
 
@@ -331,7 +344,7 @@ def test_after_the_mark_any_answer_is_explained_and_shown(lab: LabPage) -> None:
 
     asking.panel.locator(".rl-choice", has_text="Store it in place").get_by_role("button", name="Why not?").click()
     lab.button("See it happen").click()
-    asking.until("document.querySelector('.raft-lab').dataset.step == 3")
+    asking.until("document.querySelector('.raft-lab').dataset.step == 3", presses_next=True)
 
     assert [broken.invariant for broken in asking.session.cluster.tape[3].violations] == ["Log Matching"]
 
@@ -506,6 +519,7 @@ def test_a_lab_asks_from_python_and_says_what_it_cannot_ask() -> None:
 
     assert lab.options["ask"] == {
         "route": ANY,
+        "key_steps": ANY,
         "kind": "commit",
         "at": 1,
         "index": 2,

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from browser.driver import expect
+from browser.key_steps import follow_key_steps
 from raft_lab import Cluster
 from raft_lab.sim import scenarios
 from raft_lab.view.lab.ask import asked
@@ -136,6 +137,7 @@ def test_flags_say_where_the_reader_guessed_and_where_it_was_decided(lab: LabPag
     lab.show(Recorded(cluster), cursor=0, options={"ask": question, "speed": 8, **STAGE_ONLY})
     lab.server("S1").click()
     lab.button("Find out").click()
+    follow_key_steps(lab.page.locator(".raft-lab"))
     flags = lab.page.locator('.rl-track-mark[data-mark="flag"]')
     expect(flags).to_have_text(["you guessed", "decided"])
 

@@ -28,9 +28,10 @@ CONFUSIONS = """(widget) => {
   });
   const dark = visible(".rl-primary:not([aria-disabled], .pic-call)");
   const isUnanswered = visible(".rl-question:not([data-marked], :has(:checked))").length && !visible(".rl-goal").length;
+  const tellsPast = "told" in widget.dataset;
   return [
     ...rivals.filter(clash).map(({ dataset }) => `term ${dataset.term} has the colour of its rival`),
-    ...dark.slice(isUnanswered ? 0 : 1).map((button) => `${button.textContent.trim()} is dark`),
+    ...dark.slice(isUnanswered && !tellsPast ? 0 : 1).map((button) => `${button.textContent.trim()} is dark`),
   ];
 }"""
 """Find conflicting terms in one colour, a second dark button, and one that invites the reader to skip a guess."""

@@ -125,7 +125,7 @@ def test_within_a_move_and_after_the_ending_the_words_of_other_steps_are_gone(la
 
     lab.button("Back").click()
     tour.until_it_says("Watch.")
-    lab.button("Go on").click()
+    lab.button("Next").click()
     tour.until_it_says("That was all.")
 
     tour.choose("S2", "Crash")

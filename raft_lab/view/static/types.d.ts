@@ -396,7 +396,22 @@ interface KernelUpdate {
   likely?: Step[];
   names?: Record<string, string>;
   live?: LiveClock | null;
+  /** The key steps of the run that we have asked for, counted from the step of the question. */
+  key_steps?: KeyStep[];
 }
+
+/** A step at which the telling of a run stops. Its words sum up what has happened since the previous one. */
+interface KeyStep {
+  /** How many steps of the run lead to it. */
+  after: number;
+  headline: string;
+  reason: string;
+  /** The server to look at. */
+  server?: string;
+}
+
+/** How a situation arose, between the steps with these ids. */
+type RunSoFar = { from: number; to: number; key_steps?: KeyStep[] };
 
 /** How time passes in a live cluster. */
 type LiveClock = { paused: boolean; speed: number };
@@ -418,7 +433,7 @@ type News =
 type PlayMode =
   | "normal" // the user pressed Play; it stops at each new disaster, and at the first broken invariant
   | "introduction" // it started by itself; it leaves time to read, and stops at the first important event
-  | "answer"; // it shows what an answer to a question leads to, up to its end
+  | "brisk"; // it hurries to a given step, without captions on the way
 
 // What the scripts work out from frames
 
@@ -762,7 +777,13 @@ interface Picture {
   /** Whether the resource is shown as a ticket printer. */
   sells_tickets?: boolean;
   /** What a lesson shows until the user presses "More"; see view/elections/focus.py. */
-  focus?: { controls: string[]; measures: Measure[]; pause_seconds: number; wanted_workers: number };
+  focus?: {
+    controls: string[];
+    measures: Measure[];
+    pause_seconds: number;
+    wanted_workers: number;
+    key_steps?: import("./elections/key_steps.js").KeyMoment[];
+  };
   /** What follows the "#" in the run's link, or else why the run has no link. */
   link?: string;
   noLink?: string;
@@ -862,7 +883,15 @@ type Tape = import("./run/tape.js").Tape;
 interface MomentsPuzzle {
   title: string;
   /** In the order in which they began. `begin` and `end` are positions from 0 to 1. */
-  requests: { customer: string; seat: string; title: string; words: string; reply: string; begin: number; end: number }[];
+  requests: {
+    customer: string;
+    seat: string;
+    title: string;
+    words: string;
+    reply: string;
+    begin: number;
+    end: number;
+  }[];
   /** Every order that the bars allow. The first is the one in which the requests began. */
   orders: MomentsOrder[];
   /** Two requests whose order in time rules out every solution, if there are such. */

@@ -31,6 +31,11 @@ export class Alarm {
     return this.#timer ? undefined : this.#disaster;
   }
 
+  /** Is a disaster about to be announced? Any other caption would be gone before it is read. */
+  get isImminent() {
+    return this.#timer !== 0;
+  }
+
   /** Does the band announce the disaster? At later steps it only recalls it, and explains those steps. */
   get isAnnouncing() {
     return this.disaster !== undefined && (this.#beginsHere || this.#stepId === this.#firstSeenAt);

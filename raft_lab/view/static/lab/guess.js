@@ -8,6 +8,7 @@
 import { recall, remember } from "../common/memory.js";
 import { prefersReducedMotion } from "../common/theme.js";
 import { choicesAmong, rightKeysAmong } from "../frame/question_state.js";
+import { stopsBetween, withConclusion } from "../run/key_steps.js";
 import { unpackSteps } from "../run/saved_tape.js";
 import { NO_STEP } from "../run/tape.js";
 import { choicesOf, NO_ENTRY, outcomeOf } from "./outcomes.js";
@@ -29,7 +30,8 @@ import { addPreview, stepsAlong } from "./preview.js";
  */
 /**
  * A question as view/lab/ask.py sends it. We add `guess` and `result`.
- * @typedef {(PredictionQuestion | OwnQuestion) & {route?: string, guess?: string[], result?: Result}} LabQuestion
+ * @typedef {(PredictionQuestion | OwnQuestion) &
+ *   {route?: string, key_steps?: KeyStep[], guess?: string[], result?: Result}} LabQuestion
  */
 /**
  * Where the step on screen is: at the question or before it, on the way to the decisive step, at that step or after it,
@@ -62,19 +64,9 @@ export function guessAt(session, question, model) {
   return guesses.get(session);
 }
 
-/**
- * Is "Find out" playing a run in this session?
- * @param {Session} session
- */
-export function isFindingOut(session) {
-  return guesses.get(session)?.isFindingOut ?? false;
-}
-
 export class Guess {
   /** @type {Position} */
   position = "before";
-  /** Is "Find out" playing the run? */
-  isFindingOut = false;
   /** Did "Find out" need steps that were not recorded, in a lab without a kernel? */
   lacksSteps = false;
   /** Has a lecturer asked for the answer with a remote? A room guesses aloud, and the lab does not hear that. */
@@ -86,14 +78,14 @@ export class Guess {
    * @type {number | undefined}
    */
   #reportedStep;
+  /** @type {KeyStep[] | undefined} */
+  #reportedKeySteps;
   /**
    * How the question turns out on the tape, even if the reader has not seen that step yet.
    * @type {Result | undefined}
    */
   #upcoming;
   #markTimer = 0;
-  /** Has "Find out" begun the run that is on screen? Unlike `isFindingOut`, this lasts until the mark. */
-  #isUnderWay = false;
   /** The guide that we gave to the session last, as JSON. */
   #shownGuide = "";
 
@@ -122,6 +114,12 @@ export class Guess {
   /** Is the step of the question on the tape? */
   get isAsked() {
     return this.session.tape.has(this.question.at);
+  }
+
+  /** Is "Find out" on its way to the last key step? */
+  get isFindingOut() {
+    const { telling } = this.session;
+    return !this.question.result && telling.run.kind === "answer" && telling.isUnderWay;
   }
 
   /** @returns {Choice[]} */
@@ -186,25 +184,22 @@ export class Guess {
     this.#update();
   }
 
-  /** Play to the decisive step. If the run is already playing there, skip the rest. */
+  /** Begin to tell the run that decides the question. */
   async findOut() {
     await this.previewLoaded;
     const { session, question } = this;
-    if (this.isFindingOut && this.#upcoming) {
-      session.pause();
-      return session.go(this.#upcoming.step, { skips: true });
-    }
     if (!this.#upcoming && session.isReadOnly) this.#useRecordedPreview();
-    if (this.#upcoming) return this.#playTo(this.#upcoming.step);
+    if (this.#upcoming) return this.tellAnswer(this.#upcoming.step);
     if (session.isReadOnly) return this.#doWithoutRun();
 
     const isBuiltIn = question.kind !== "answers";
     if (isBuiltIn && !this.#leadsTo(question.at, session.cursor)) session.visit(question.at);
-    session.requestRun({ do: "run", until: "decided", guess: this.keys }, (lastStep) => {
+    session.requestRun({ do: "run", until: "decided", guess: this.keys }, (lastStep, keySteps) => {
       this.#reportedStep = lastStep;
+      this.#reportedKeySteps = keySteps;
       session.tape.chooseBranch(lastStep);
       this.#update();
-      this.#playTo(this.#upcoming?.step ?? lastStep);
+      this.tellAnswer(this.#upcoming?.step ?? lastStep);
     });
   }
 
@@ -214,11 +209,28 @@ export class Guess {
    */
   showRunOf(key) {
     const { session, question } = this;
-    const play = (/** @type {number} */ lastStep) => {
-      session.playBetween(session.tape.lastCommonStep(question.at, lastStep), lastStep);
-    };
-    if (this.canReplay(key) && this.result) play(this.result.step);
-    else session.requestRun({ do: "answer", number: Number(key) }, play);
+    if (this.canReplay(key) && this.result) return this.tellAnswer(this.result.step);
+    session.requestRun({ do: "answer", number: Number(key) }, (lastStep, keySteps) => {
+      const from = session.tape.lastCommonStep(question.at, lastStep);
+      const stops = stopsBetween(session.tape, from, lastStep, from === question.at ? keySteps : undefined);
+      session.telling.load({ kind: "other answer", from, stops });
+      session.telling.begin();
+    });
+  }
+
+  /**
+   * Tell the run to the decisive step: from the step on screen if that is on the way, and otherwise from the question.
+   * @param {number} lastStep
+   */
+  tellAnswer(lastStep) {
+    const { question, session: { tape, telling } } = this;
+    const from = tape.lastCommonStep(question.at, lastStep);
+    const stops = stopsBetween(tape, from, lastStep, from === question.at ? this.#keyStepsTo(lastStep) : undefined);
+    const endsInDisaster = tape.frame(lastStep).disaster && !tape.frameBefore(lastStep)?.disaster;
+    const decision = question.kind === "answers" && !endsInDisaster ? question.decision : undefined;
+    const conclusion = { headline: decision?.headline ?? "", reason: decision?.remark ?? "" };
+    telling.load({ kind: "answer", from, stops: withConclusion(stops, conclusion) });
+    telling.goOn();
   }
 
   /**
@@ -256,15 +268,14 @@ export class Guess {
   }
 
   /**
-   * Play to a step: from the one on screen if that is on the way, and otherwise from the question.
+   * Return the key steps that the kernel has chosen for the run to a step, if it has seen that run.
    * @param {number} lastStep
    */
-  #playTo(lastStep) {
-    const { session, question } = this;
-    const isOnTheWay = this.#leadsTo(question.at, session.cursor) && this.#leadsTo(session.cursor, lastStep);
-    session.playBetween(isOnTheWay ? session.cursor : session.tape.lastCommonStep(question.at, lastStep), lastStep);
-    this.isFindingOut = this.#isUnderWay = session.playing;
-    this.#update();
+  #keyStepsTo(lastStep) {
+    const { question, session: { tape } } = this;
+    if (stepsAlong(tape, question.at, this.#preview).includes(lastStep)) return question.key_steps;
+    const reported = this.#reportedStep ?? NO_STEP;
+    return tape.has(reported) && this.#leadsTo(lastStep, reported) ? this.#reportedKeySteps : undefined;
   }
 
   /**
@@ -281,11 +292,9 @@ export class Guess {
   #update() {
     const { session, question } = this;
     if (this.isAsked && !question.result) {
-      this.isFindingOut &&= session.playing;
       this.#upcoming = this.#findResult();
       this.position = this.#findPosition();
       this.#markOnceDecided();
-      this.#isUnderWay &&= this.isFindingOut || this.position === "decided";
     }
     this.#remember();
     const guide = this.isAsked ? this.#guide() : { isOpen: false, flags: [] };
@@ -328,6 +337,7 @@ export class Guess {
   /** @returns {Position} */
   #findPosition() {
     const { question, session: { tape, cursor } } = this;
+    if (this.isFindingOut) return "on the way";
     const decisiveStep = this.#upcoming?.step;
     if (decisiveStep !== undefined && this.#leadsTo(decisiveStep, cursor)) return "decided";
     if (!this.hasRun || this.#leadsTo(cursor, question.at)) return "before";
@@ -350,7 +360,6 @@ export class Guess {
   /** @param {Result | undefined} result */
   #mark(result) {
     this.question.result = result;
-    this.isFindingOut = false;
     this.#update();
   }
 
@@ -365,7 +374,7 @@ export class Guess {
     if (this.hasGuessed && this.hasRun) flags.push({ step: question.at, words: "you guessed", isDecisive: false });
     if (result && isDecidedOnTape) flags.push({ step: result.step, words: "decided", isDecisive: true });
     const focus = isDecidedOnTape ? { ...decided.focus, step: decided.step } : undefined;
-    const isLeading = this.session.cursor === question.at || this.#isUnderWay;
+    const isLeading = this.session.cursor === question.at || this.session.telling.isFollowed;
     return { isOpen: !result, isLeading, flags, focus, action: this.#action(), remark: this.#remark() };
   }
 
@@ -378,13 +387,13 @@ export class Guess {
       return { label: "Check", isReady, run: () => this.#mark(this.#resultOfOwn(question, NO_STEP)) };
     }
     const isAboutToMark = this.#markTimer !== 0;
-    const label = this.isFindingOut || isAboutToMark ? "Skip ahead" : "Find out";
-    return { label, isReady, run: () => isAboutToMark || this.findOut() };
+    return { label: isAboutToMark ? "Wait…" : "Find out", isReady, run: () => isAboutToMark || this.findOut() };
   }
 
   /** @returns {Guide["remark"]} */
   #remark() {
-    const { question, result } = this;
+    const { question } = this;
+    const result = this.#markTimer && !this.result ? this.#upcoming : this.result; // the mark must not change the caption
     // The step's own reason could give the answer away.
     if (!result) return { step: question.at, words: this.#instruction() };
     if (question.kind !== "answers" || !question.decision || result.step === NO_STEP) return undefined;
@@ -395,6 +404,6 @@ export class Guess {
   #instruction() {
     if (!this.hasGuessed) return "Make your guess first.";
     if (!this.hasRun) return "Your guess is noted. You can change it until you press Check.";
-    return "Your guess is noted. The run will stop at the step that decides it.";
+    return "Your guess is noted. You can change it until you press Find out.";
   }
 }

@@ -12,19 +12,21 @@ import { hasOnlyBackup } from "../stage/layout.js";
 import { momentOf, Stage } from "../stage/stage.js";
 import { Tabs } from "../tabs/tabs.js";
 import { Alarm } from "./alarm.js";
+import { CaptionPace } from "./caption_pace.js";
 import { withoutBystanders } from "./cast.js";
 import { ClusterControls } from "./cluster_controls.js";
 import { codeDrawer } from "./code.js";
 import { Drawer } from "./drawer.js";
 import { EventList } from "./event_list.js";
-import { isFindingOut } from "./guess.js";
 import { Highlight } from "./highlight.js";
 import { Invariants } from "./invariants.js";
 import { Layout } from "./layout.js";
 import { legendPart } from "./legend.js";
 import { Menu } from "./menu.js";
+import { Narrator } from "./narrator.js";
 import { nextStepOf } from "./next_step.js";
 import { isLed, Parts } from "./parts.js";
+import { Past } from "./past.js";
 import { Prediction } from "./prediction.js";
 import { rulesDrawer } from "./rules.js";
 import { Sentence } from "./sentence.js";
@@ -47,6 +49,7 @@ export class Lab {
   #alarm = new Alarm(() => this.#paintBand());
   #unfolding = new Unfolding();
   #highlight;
+  #pace;
   /** The step that the pictures show. While a step unfolds, this is still the one before it. */
   #shownStep = NO_STEP;
   /**
@@ -89,6 +92,10 @@ export class Lab {
     });
     this.root = this.widgetFrame.root;
     this.#highlight = new Highlight(this.root);
+    this.#pace = new CaptionPace(session, () => this.#unfolding.isExplained && this.#paintBand());
+    const past = new Past(this, (recording, holder) => new Lab(recording, holder, { label: "How this happened" }));
+    /** @type {Narrator} */
+    this.narrator = new Narrator(this, past, () => this.#revealCaption());
 
     /** @type {(target: Target, anchor: HTMLElement | SVGElement) => void} */
     const onClick = (target, anchor) => this.#onClicked(target, anchor);
@@ -97,10 +104,10 @@ export class Lab {
     this.controls = new ClusterControls(session, parts, (servers) => this.stage.mark(servers));
     this.sentence = new Sentence(parts, this.controls);
     this.events = new EventList(session, this.controls, onClick);
-    this.transport = new Transport(session, parts, () => this.#finishAnimation());
+    this.transport = new Transport(session, parts, () => this.#finishAnimation(), this.narrator);
     this.invariants = new Invariants(session, options.withholds_all_clear);
     this.menu = new Menu(session, parts, this.controls);
-    this.prediction = new Prediction(session);
+    this.prediction = new Prediction(session, () => this.narrator.goOn());
     this.tour = new Tour(session, options.tour, () => this.#paintNextStep(), () => this.#finishAnimation());
     /** @type {Drawer[]} */
     this.drawers = this.#createDrawers();
@@ -114,10 +121,12 @@ export class Lab {
   }
 
   close() {
+    this.narrator.past.closePrologue();
     for (const cleanUp of this.#cleanUps) cleanUp();
     this.session.detach(this.model);
     this.#unfolding.cancel();
     this.#alarm.cancel();
+    this.#pace.close();
     this.widgetFrame.close();
   }
 
@@ -139,6 +148,7 @@ export class Lab {
     const targetOf = (event) => /** @type {Element} */ (event.target);
     root.addEventListener("pointerdown", (event) => this.#onPointerDown(targetOf(event)));
     root.addEventListener("click", (event) => this.prediction.chooseEntryAt(targetOf(event)));
+    for (const type of ["click", "keydown"]) root.addEventListener(type, () => this.#pace.dismiss(), true);
     root.addEventListener("pointerenter", () => this.session.probe());
     stage.element.addEventListener("dblclick", (event) => this.#deliverMessageAt(targetOf(event)));
   }
@@ -153,7 +163,7 @@ export class Lab {
       showGoal(this.layout.goal, progress);
       this.#paintNextStep();
       // Stay at the moment of success. For "Find out", the kernel reports it before the run has been shown.
-      if (progress?.solved && !wasSolved && session.playing && !isFindingOut(session)) session.pause();
+      if (progress?.solved && !wasSolved && session.playing && !session.telling.isMoving) session.pause();
       wasSolved = Boolean(progress?.solved);
     };
     updateQuestion();
@@ -237,6 +247,7 @@ export class Lab {
     setData(this.root, { cursor: session.cursor });
     const isAlreadyUnfolding = this.#unfolding.stepId === session.cursor;
     if (!isAlreadyUnfolding) this.#showCurrentStep();
+    else if (this.#unfolding.isExplained) this.#paintExplanation();
     this.#paintNextStep();
     setData(this.root, { playing: session.playing, dead: session.isReadOnly });
     // The site's playground keeps its address and its switches up to date with this.
@@ -315,13 +326,23 @@ export class Lab {
   }
 
   /**
+   * End the motion that comes before a step's caption.
+   * @returns {boolean} false if the caption is already on screen
+   */
+  #revealCaption() {
+    return (!this.#unfolding.isExplained || this.#alarm.isImminent) && this.#finishAnimation();
+  }
+
+  /**
    * Show the state after the current step, and mark what the step changed.
    * @param {{animate: boolean, replyDelayMs?: number}} motion whether messages fly to their new places, and how long
    *   they wait first
    */
   #paintStep({ animate, replyDelayMs = 0 }) {
-    const { tape, frame, cursor, guide } = this.session;
-    const focus = guide.focus?.step === cursor ? guide.focus : undefined;
+    const { tape, frame, cursor, guide, telling } = this.session;
+    const server = telling.stop?.server;
+    const focusOfKeyStep = server ? { server } : undefined;
+    const focus = guide.focus?.step === cursor ? guide.focus : focusOfKeyStep;
     const before = tape.frameBefore(cursor);
     this.#shownFrame = frame;
     this.#shownStep = cursor;
@@ -355,6 +376,7 @@ export class Lab {
     if (!this.session.isReady) return;
     const next = nextStepOf(this);
     setData(this.root, { guided: next.isGuided });
+    this.narrator.update();
     this.transport.update(next);
     this.controls.emphasise(next.asksFor ?? "");
     this.stage.invite(next.asksFor ?? "");
@@ -365,37 +387,39 @@ export class Lab {
     this.widgetFrame.showDisaster(disaster !== undefined);
     const hasGoal = !this.layout.goal.hidden;
     const verdict = this.widgetFrame.aside.querySelector(".rl-verdict")?.textContent ?? "";
-    const texts = captionOfStep(this.session, this.#shownStep, this.#alarm, { hasGoal, verdict });
     const clock = this.transport.toolbar.loneClockPart();
-    this.widgetFrame.caption.show(clock ? { ...texts, badges: [texts.badges, clock] } : texts);
+    const aside = { hasGoal, verdict, clock, showsSingleSteps: this.parts.showsSingleSteps };
+    const texts = captionOfStep(this.session, this.#shownStep, this.#alarm, aside);
+    this.widgetFrame.caption.show(this.#pace.readablePart(this.#shownStep, texts));
     this.transport.showDisaster(isAnnouncing);
   }
 
   // Clicks and keys
 
   /**
-   * Do what a presenter's remote means by "next": the tour's next move, the run that decides a question, or a step.
+   * Do what a presenter's remote means by "next": the next key step, the tour's next move, or a single step.
    * If something is still moving, only show its end.
    * @returns {boolean} false if the tour, the question or the recorded run of a puzzle has ended
    */
   #turnForward() {
-    const { session, tour, prediction } = this;
-    if (!session.isReady) return true;
+    const { session, tour, prediction, narrator } = this;
+    if (!session.isReady || narrator.goOn()) return true;
     if (tour.plan) return tour.goOn();
-    if (!this.#unfolding.isExplained) return this.#finishAnimation();
-    if (prediction.isAsked) return this.#alarm.finish() || prediction.goOn();
+    if (this.#revealCaption()) return true;
+    if (prediction.isAsked) return prediction.goOn();
     if (this.model.get("progress")?.task && session.atTip) return false; // steps alone do not solve a puzzle
-    this.transport.shortcuts["."]();
+    if (narrator.invitesToPast) narrator.past.tell();
+    else this.transport.shortcuts["."]();
     return true;
   }
 
   /**
-   * Take back the tour's latest move, the run that decides a question, or a step.
+   * Take back a key step, the tour's latest move, or a single step.
    * @returns {boolean} false at the beginning
    */
   #turnBack() {
     const { session } = this;
-    if (!session.isReady) return true;
+    if (!session.isReady || this.narrator.goBack()) return true;
     if (this.tour.plan) return this.tour.goBack();
     if (this.prediction.isAsked) return this.prediction.goBack();
     const canGoBack = session.step.parent !== NO_STEP;
@@ -452,6 +476,7 @@ export class Lab {
    */
   #runShortcut(event) {
     if (!this.session.isReady) return false;
+    if (!event.shiftKey && this.narrator.onKey(event.key)) return true;
     if (event.key === "Escape") return this.controls.cancel();
     const isAliasOfStep = event.key === "ArrowRight" && event.shiftKey; // the usual key of the button Step is "."
     const shortcut = this.transport.shortcuts[isAliasOfStep ? "." : event.key];

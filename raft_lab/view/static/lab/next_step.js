@@ -11,14 +11,15 @@
  * @param {import("./lab.js").Lab} lab
  * @returns {NextStep}
  */
-export function nextStepOf({ session, tour, parts, model }) {
+export function nextStepOf({ session, tour, parts, model, narrator }) {
   const { guide, cursor } = session;
   const { verdict, ask, hasOwnButton } = model.get("options") ?? {};
   /** @type {import("./tasks.js").GoalProgress | undefined} */
   const goal = model.get("progress");
-  const mayHideControls = !parts.showsAll && !parts.showsPlayback;
+  const mayHideControls = !parts.showsSingleSteps;
 
   if (hasOwnButton) return { asksFor: "", isGuided: false }; // the widget around the lab has the dark button
+  if (narrator.action) return { isGuided: mayHideControls && narrator.leadsOn && session.telling.isFollowed };
   if (tour.isOpen) return { asksFor: tour.invited, isGuided: mayHideControls && !tour.hasBeenLeft };
   if (goal?.task && !goal.solved && !guide.action?.isReady) {
     return { asksFor: askedByGoal(goal, session), isGuided: false };
@@ -26,6 +27,7 @@ export function nextStepOf({ session, tour, parts, model }) {
   if (guide.isOpen) {
     return { asksFor: guide.action?.isReady ? undefined : "", isGuided: mayHideControls && Boolean(guide.isLeading) };
   }
+  if (verdict && session.telling.stop) return { asksFor: "", isGuided: false };
   if (verdict && cursor === session.tape.tip) return { asksFor: "Back", isGuided: false };
   const hasEnded = Boolean(ask || tour.plan || goal?.solved); // then the reader may simply read on
   return { asksFor: hasEnded && !parts.leadsWith("play") ? "" : undefined, isGuided: false };

@@ -8,7 +8,7 @@ import { markup } from "../common/dom.js";
 const DEFAULT_PARTS = ["logs", "commands", "network"];
 const ABOUT_MORE = "Show the full explanation, logs, faults, rules, branches and everything else.";
 const ABOUT_LARGE_LOGS = "Show the logs at full size, in place of the network.";
-const ABOUT_PLAYBACK = "Show the timeline, and the buttons Back, Play and Step.";
+const ABOUT_PLAYBACK = "Show every single step, with the timeline and the buttons Back, Play and Step.";
 const ABOUT_LESS = "Show only the parts that were there at first.";
 
 /**
@@ -65,13 +65,20 @@ export class Parts {
     return !this.showsAll && this.#chosen.includes(name);
   }
 
-  /** Describe the button that brings back the controls that a question or a tour hides. */
+  /** Has the reader or the notebook asked for the timeline, and for the buttons that go by single steps? */
+  get showsSingleSteps() {
+    return this.showsAll || this.showsPlayback;
+  }
+
+  /** Bring back the controls that a question or a tour hides. */
+  showPlayback() {
+    this.showsPlayback = true;
+    this.onChange();
+  }
+
+  /** Describe the button that does so. */
   playbackButton() {
-    const show = () => {
-      this.showsPlayback = true;
-      this.onChange();
-    };
-    return expanderPart("Controls", ABOUT_PLAYBACK, false, show);
+    return expanderPart("Controls", ABOUT_PLAYBACK, false, () => this.showPlayback());
   }
 
   /** Describe the button that shows all parts, or only the chosen ones, if the lab has that button. */

@@ -23,18 +23,23 @@ const NOTES = {
 export class Prediction {
   /** @type {Guess | undefined} */
   #guess;
+  /** @type {QuestionCard} */
   #card = new QuestionCard({
     onChoose: (key) => {
       this.#guess?.choose(key);
       this.update();
     },
-    onSubmit: () => this.session.guide.action?.run(),
+    onSubmit: () => this.tellOn() || this.session.guide.action?.run(),
     onRun: (key) => this.#guess?.showRunOf(key),
   });
   element = this.#card.element;
 
-  /** @param {Session} session */
-  constructor(session) {
+  /**
+   * @param {Session} session
+   * @param {() => boolean} tellOn goes to the next key step; returns false if no run is being told
+   */
+  constructor(session, tellOn) {
+    this.tellOn = tellOn;
     this.session = session;
     this.element.classList.add("rl-prediction");
     setVisible(this.element, false);
@@ -78,14 +83,14 @@ export class Prediction {
   }
 
   /**
-   * For a presenter's remote, play the run that answers the question, or skip to its end.
+   * For a presenter's remote, begin to tell the run that answers the question.
    * @returns {boolean} false if the answer is on screen
    */
   goOn() {
     const { session } = this;
     const guess = this.#guess;
     if (!guess || guess.lacksSteps) return false;
-    const { result, question } = guess;
+    const { result } = guess;
     if (!result) {
       guess.isShownToRoom = true;
       if (!session.link.isWaiting) session.guide.action?.run();
@@ -94,8 +99,7 @@ export class Prediction {
     // The guess is marked, but the lecturer may have gone back to show the run again.
     const { tape, cursor } = session;
     if (!tape.has(result.step) || tape.path(cursor).includes(result.step)) return false;
-    if (session.playing) session.visit(result.step);
-    else session.playBetween(question.at, result.step);
+    guess.tellAnswer(result.step);
     return true;
   }
 
@@ -106,7 +110,7 @@ export class Prediction {
   goBack() {
     const { session } = this;
     const askedAt = this.#guess?.question.at ?? session.cursor;
-    if (session.cursor === askedAt && !session.playing) return false;
+    if (session.cursor <= askedAt && !session.playing) return false;
     session.visit(askedAt);
     return true;
   }
@@ -117,7 +121,7 @@ export class Prediction {
     if (!guess?.isAsked) return;
     const { question, keys } = guess;
     const hasLookedAhead = guess.result !== undefined && !guess.hasGuessed;
-    setData(this.element, { kind: question.kind, playing: guess.isFindingOut });
+    setData(this.element, { kind: question.kind, "finding-out": guess.isFindingOut });
     this.#card.show({
       text: question.text,
       choices: this.#choicesOf(guess),

@@ -2,8 +2,9 @@
 
 import { markup } from "../common/dom.js";
 import { withNames } from "../common/short_names.js";
+import { LONGEST_REASON, reasonBelow, sentencesOf, wordsOf } from "../run/key_steps.js";
 
-const END_OF_SENTENCE = /(?<=[.!?]) (?=[A-Z])/;
+/** @typedef {import("../run/key_steps.js").Words} Words */
 
 /**
  * @param {Session} session
@@ -12,26 +13,53 @@ const END_OF_SENTENCE = /(?<=[.!?]) (?=[A-Z])/;
  * @param {object} aside
  * @param {boolean} aside.hasGoal a reader with a goal tries it first, and so is not asked to guess first
  * @param {string} aside.verdict the text of a verdict, or "". The band does not repeat what it says of a disaster.
+ * @param {boolean} aside.showsSingleSteps then the timeline is where the count of key steps would be
+ * @param {Value} aside.clock the step's number and time, if the lab shows them here
  * @returns {import("../frame/caption.js").CaptionTexts}
  */
-export function captionOfStep(session, stepId, { disaster, isAnnouncing }, { hasGoal, verdict }) {
-  const { tape, title, guide, playing, speed, live } = session;
-  const { headline, reason } = disaster && isAnnouncing ? disaster : wordsOf(tape.step(stepId));
-  const unsaid = reason.split(END_OF_SENTENCE).filter((sentence) => !isAnnouncing || !verdict.includes(sentence));
-  const takesRemarks = !isAnnouncing && !(hasGoal && guide.isOpen);
-  const remark = guide.remark?.step === stepId && takesRemarks ? guide.remark : undefined;
+export function captionOfStep(session, stepId, alarm, { hasGoal, verdict, showsSingleSteps, clock }) {
+  const { tape, title, guide, telling, playing, speed, live } = session;
+  const { disaster, isAnnouncing, isImminent } = alarm;
+  const keyStep = telling.stop?.step === stepId ? telling.stop : undefined;
+  const remark = guide.remark?.step === stepId && !(hasGoal && guide.isOpen) ? guide.remark : undefined;
+  const own = wordsOf(tape.step(stepId));
+  let words = keyStep ?? { headline: remark?.headline || own.headline, reason: remark?.words || own.reason };
+  if (disaster && isAnnouncing) words = announcementOf(disaster, keyStep, verdict);
+  if (isImminent) words = { headline: "", reason: "" };
   // The name of a missing rule could give the answer away, so a title takes its place until the reader has guessed.
   const hidesChanges = Boolean(title) && guide.isOpen && !hasGoal;
   const { relative, modified, servers } = tape.frame(stepId);
   const isLineFull = disaster && !isAnnouncing && relative; // with the disaster and the algorithm's name
+  const badges = badgesPart(relative?.name ?? "", hidesChanges || isLineFull ? "" : (modified ?? ""), session.heading);
+  // Key steps need the room of the quiet line. The end of an answer still names the missing rule.
+  const isLong = keyStep !== undefined && words.reason.length > LONGEST_REASON;
+  const isAnswered = telling.run.kind !== "past" && !telling.hasMore;
+  const labels = telling.progress && !isAnswered ? undefined : badges;
+  let note = isLong ? "" : title;
+  if (telling.progress) note = showsSingleSteps ? `Key ${telling.progress}` : "";
+  if (disaster && !isAnnouncing) note = withNames(servers, disaster.headline);
   return {
-    note: disaster && !isAnnouncing ? withNames(servers, disaster.headline) : title,
-    badges: badgesPart(relative?.name ?? "", hidesChanges || isLineFull ? "" : (modified ?? ""), session.heading),
-    headline: withNames(servers, remark?.headline || headline),
-    reason: withNames(servers, remark?.words || unsaid.join(" ")),
+    note,
+    badges: isLong || !(labels || clock) ? undefined : [labels, clock],
+    headline: withNames(servers, words.headline),
+    reason: withNames(servers, words.reason),
     isLoud: isAnnouncing,
-    isFleeting: live ? !live.paused : playing && speed > 1,
+    isFleeting: live ? !live.paused : playing && speed > 1 && !telling.isMoving,
   };
+}
+
+/**
+ * Return the words for a disaster. Those of a key step come first, because they are the last link of its cause.
+ * @param {Words} disaster
+ * @param {Words | undefined} keyStep
+ * @param {string} verdict
+ * @returns {Words}
+ */
+function announcementOf({ headline, reason }, keyStep, verdict) {
+  const unsaid = sentencesOf(reason).filter((sentence) => !verdict.includes(sentence));
+  const cause = keyStep ? [keyStep.headline, keyStep.reason] : [];
+  const whole = reasonBelow(headline, [...cause, ...unsaid]);
+  return { headline, reason: keyStep && whole.length > LONGEST_REASON ? reasonBelow(headline, cause) : whole };
 }
 
 /**
@@ -56,14 +84,4 @@ function labelOf(modified, relative) {
   if (modified.startsWith("your code")) return `running ${modified}`;
   if (modified.startsWith("handlers of ")) return `running the ${modified}`;
   return relative ? modified : `modified Raft: ${modified}`;
-}
-
-/**
- * Return a step's headline and reason. Older tapes have only the whole explanation, whose first sentence must do.
- * @param {Step} step
- */
-function wordsOf({ headline, reason = "", sentence }) {
-  if (headline) return { headline, reason };
-  const [first, ...others] = sentence.split(END_OF_SENTENCE);
-  return { headline: first || "This is how the cluster starts.", reason: others.join(" ") };
 }

@@ -8,14 +8,17 @@
 
 import { make, setData, setVisible } from "../common/dom.js";
 import { remember } from "../common/memory.js";
+import { readingMs } from "../common/reading.js";
+import { stopsBetween } from "../run/key_steps.js";
 import { unpackSteps } from "../run/saved_tape.js";
 import { addPreview, stepsAlong } from "./preview.js";
 import { showStrip } from "./tour_strip.js";
 
 /**
  * A tour as view/lab/touring.py sends it.
- * @typedef {{label: string, result: string, route: string}} Detour
- * @typedef {{text: string, label: string, at: string, watch: string, end: number, detours?: Detour[]}} Move
+ * @typedef {{label: string, result: string, route: string, key_steps?: KeyStep[]}} Detour
+ * @typedef {{text: string, label: string, at: string, watch: string, end: number, detours?: Detour[],
+ *   key_steps?: KeyStep[]}} Move
  * @typedef {{task: string, moves: Move[], ending: string, route: string, at: number}} Plan
  */
 /**
@@ -27,6 +30,7 @@ import { showStrip } from "./tour_strip.js";
 
 const ON_YOUR_OWN = "You are on your own now. Click a server to act, and press Play to let time pass.";
 const NO_KERNEL = "This run is not part of the story.";
+const BEFORE_THE_STORY = "This is what happened before the story begins.";
 const BACK = "Back to the story";
 /** A move's result stays alone on screen for this long, before the next instruction draws the eye away. */
 const PAUSE_MS = 700;
@@ -46,6 +50,9 @@ export class Tour {
   #isMoving = false;
   /** What the reader should look at during that move. */
   #watchWords = "";
+  /** When the reader will have read those words. */
+  #watchReadAtMs = 0;
+  #shownWords = "";
   #pauseTimer = 0;
 
   /**
@@ -101,6 +108,12 @@ export class Tour {
   /** Has the reader come to the story's end, or done its task in their own way? */
   get #isDone() {
     return this.hasBeenLeft ? Boolean(this.session.step.outcome) : this.#nextMove() === undefined;
+  }
+
+  /** Is the reader within a move or a detour that has further key steps? */
+  get #hasMoreKeySteps() {
+    const { telling, cursor } = this.session;
+    return telling.run.kind === "move" && telling.hasMore && cursor !== telling.run.from;
   }
 
   /** Return the steps of the tour that are on the tape. The first is the one at which it begins. */
@@ -172,24 +185,30 @@ export class Tour {
   }
 
   /**
-   * Do the one next thing: skip to the end of the move that plays, go back to the story, or make the next move.
+   * Do the one next thing: end the motion, play to the next key step, go back to the story, or make the next move.
    * @returns {boolean} false if the ending is on screen
    */
   goOn() {
     if (!this.isOpen) return false;
     if (this.#isMoving) this.#skip();
+    else if (this.#hasMoreKeySteps) this.#playOn();
     else if (this.hasBeenLeft) this.#returnToStory();
     else this.#move();
     return true;
   }
 
   /**
-   * Go back to where the latest move began.
+   * Go back to the previous key step, or to where the latest move began.
    * @returns {boolean} false if no move has begun
    */
   goBack() {
     if (!this.plan || !this.#isReady) return false;
-    const { tape, cursor } = this.session;
+    const { tape, cursor, telling } = this.session;
+    const awaitsKernel = this.#isMoving && this.#lastStep === undefined;
+    if (telling.run.kind === "move" && telling.hasEarlierStop && !awaitsKernel) {
+      this.#isMoving = false;
+      return telling.goBack();
+    }
     const steps = this.#stepsOnTape();
     const stops = [steps[0], ...this.plan.moves.map(({ end }) => steps[end])];
     const hasMoveOnlyBegun = this.#isMoving && cursor !== this.#lastStep; // it may not have left its first step yet
@@ -199,10 +218,14 @@ export class Tour {
     return true;
   }
 
-  /** Show the result of the move that plays, and what follows it, at once. */
+  /** Show the key step to which the move is playing, and what follows it, at once. */
   #skip() {
     const hasKernelAnswered = this.#lastStep !== undefined;
-    if (hasKernelAnswered) this.#stopAt(/** @type {number} */ (this.#lastStep));
+    if (!hasKernelAnswered) return;
+    this.#isMoving = false;
+    if (this.session.telling.isMoving) this.session.telling.goOn();
+    this.finishAnimation();
+    this.update();
   }
 
   #returnToStory() {
@@ -215,7 +238,15 @@ export class Tour {
    */
   #stopAt(stepId) {
     this.#isMoving = false;
-    this.session.visit(stepId);
+    const steps = this.#stepsOnTape();
+    const moves = this.plan?.moves ?? [];
+    const number = moves.findIndex(({ end }) => steps[end] === stepId);
+    if (number >= 0) {
+      this.#load(moves[number], steps[moves[number - 1]?.end ?? 0], stepId);
+      this.session.telling.skipToEnd();
+    } else {
+      this.session.visit(stepId);
+    }
     this.finishAnimation();
     this.update();
   }
@@ -225,15 +256,15 @@ export class Tour {
     const { session, plan } = this;
     const move = this.#nextMove();
     if (!plan || !move) return;
-    this.#watchWords = move.watch;
+    this.#askToWatch(move);
     const number = plan.moves.indexOf(move);
     const start = plan.moves[number - 1]?.end ?? 0;
     if (session.isReadOnly) addPreview(session.tape, plan.at, this.#preview.slice(0, move.end));
     const steps = this.#stepsOnTape();
     /** @param {number} lastStep */
     const play = (lastStep) => {
-      const isOnTheWay = steps.slice(start, move.end).includes(session.cursor);
-      this.#play(isOnTheWay ? session.cursor : steps[start], lastStep);
+      this.#load(move, steps[start], lastStep);
+      this.#playOn();
     };
     if (move.end < steps.length) return play(steps[move.end]);
     this.#request(steps[start], { number }, play);
@@ -249,11 +280,22 @@ export class Tour {
     const detour = move.detours?.[detourNumber];
     if (!detour || this.#isMoving) return;
     const { done: number, fork } = this.#position();
-    this.#watchWords = move.watch;
+    this.#askToWatch(move);
     if (session.isReadOnly) addPreview(session.tape, fork, this.#detourPreviews.get(detour) ?? []);
     const end = this.#endOf(detour, fork);
-    if (end !== undefined) return this.#play(fork, end);
-    this.#request(fork, { number, detour: detourNumber }, (lastStep) => this.#play(fork, lastStep));
+    /** @param {number} lastStep */
+    const play = (lastStep) => {
+      this.#load(detour, fork, lastStep);
+      this.#playOn();
+    };
+    if (end !== undefined) return play(end);
+    this.#request(fork, { number, detour: detourNumber }, play);
+  }
+
+  /** @param {Move} move */
+  #askToWatch({ watch }) {
+    this.#watchWords = watch;
+    this.#watchReadAtMs = performance.now() + readingMs(watch);
   }
 
   /**
@@ -264,7 +306,6 @@ export class Tour {
    */
   #request(fork, choice, onAnswer) {
     const { session } = this;
-    if (session.cursor !== fork) session.visit(fork);
     this.#lastStep = undefined;
     session.requestRun({ do: "move", at: fork, ...choice }, onAnswer); // even if earlier requests lead elsewhere
     this.#isMoving = true;
@@ -272,12 +313,21 @@ export class Tour {
   }
 
   /**
-   * @param {number} firstStep
+   * Make a move or a detour the run that the session tells.
+   * @param {Move | Detour} choice
+   * @param {number} from
    * @param {number} lastStep
    */
-  #play(firstStep, lastStep) {
+  #load({ key_steps = [] }, from, lastStep) {
+    const { tape, telling } = this.session;
     this.#lastStep = lastStep;
-    this.session.playBetween(firstStep, lastStep);
+    telling.load({ kind: "move", from, stops: stopsBetween(tape, from, lastStep, key_steps) });
+  }
+
+  /** Play to the next key step. */
+  #playOn() {
+    if (this.#hasMoreKeySteps) this.#watchWords = this.#nextMove()?.watch ?? "";
+    this.session.telling.goOn();
     this.#isMoving = true;
     this.update();
   }
@@ -290,11 +340,19 @@ export class Tour {
     const { tape, cursor } = session;
     const isPastMove = this.#lastStep !== undefined && tape.depth(cursor) > tape.depth(this.#lastStep);
     if (this.hasBeenLeft || isPastMove) this.#isMoving = false; // the reader has stepped in
-    if (session.playing) return;
-    this.#pauseTimer = setTimeout(() => {
-      this.#isMoving = !session.isSettled && !session.isKernelSilent;
-      this.update();
-    }, PAUSE_MS);
+    if (!session.playing) this.#pauseTimer = setTimeout(() => this.#endMotion(), PAUSE_MS);
+  }
+
+  /** Show what comes next, as soon as the reader has had time for the words that this replaces. */
+  #endMotion() {
+    const { session } = this;
+    const unreadMs = this.#hasMoreKeySteps ? 0 : this.#watchReadAtMs - performance.now();
+    if (unreadMs > 0) {
+      this.#pauseTimer = setTimeout(() => this.#endMotion(), Math.min(unreadMs, PAUSE_MS));
+      return;
+    }
+    this.#isMoving &&= session.telling.isMoving || (!session.isSettled && !session.isKernelSilent);
+    this.update();
   }
 
   // Painting
@@ -305,7 +363,12 @@ export class Tour {
     if (!plan || !this.#isReady || !session.isReady) return;
     if (this.#isDone) remember(session.link.model, { has_ended_story: true });
     setData(this.element, { moving: this.#isMoving, ended: this.#isDone, left: this.hasBeenLeft });
-    showStrip(this.element, plan.task, this.#strip(plan));
+    setData(this.element, { "has-key-steps": this.#hasMoreKeySteps && session.telling.progress !== "" });
+    const strip = this.#strip(plan);
+    const isPassing = session.playing && !session.player.isBrisk && strip.words !== session.step.outcome;
+    if (isPassing && strip.words !== this.#shownWords) strip.words = ""; // Play leaves no time to read them
+    this.#shownWords = strip.words;
+    showStrip(this.element, plan.task, strip);
     this.onChange();
   }
 
@@ -320,10 +383,13 @@ export class Tour {
     /** @type {(words: string, label: string, press: () => void) => Strip} */
     const withOneButton = (words, label, press) => ({ progress, words, choices: [{ label, press }] });
 
+    const { run, hasMore } = this.session.telling;
+    if (run.kind === "past" && hasMore) return { progress: "earlier", words: BEFORE_THE_STORY, choices: [] };
     if (this.#isMoving) return withOneButton(this.#watchWords, "Skip", () => this.#skip());
     if (place === "own way") return this.#stripOfOwnWay(!move);
     if (!move) return withOneButton(plan.ending, "Start again", () => this.#stopAt(plan.at));
-    if (place === "in move") return withOneButton(move.watch, "Go on", () => this.#move());
+    if (this.#hasMoreKeySteps) return withOneButton(move.watch, "Next", () => this.#playOn());
+    if (place === "in move") return withOneButton(move.watch, "Next", () => this.#move());
     if (place === "in detour") return withOneButton(move.watch, BACK, () => this.#returnToStory());
     return { progress, words: detour?.result ?? move.text, choices: this.#choicesAt(move, detour) };
   }

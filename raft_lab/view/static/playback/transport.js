@@ -40,8 +40,10 @@ export class Transport {
    * @param {Session} session
    * @param {Parts} parts
    * @param {() => boolean} finishAnimation shows the rest of a step at once; returns false if it was complete
+   * @param {import("../lab/narrator.js").Narrator} narrator
    */
-  constructor(session, parts, finishAnimation) {
+  constructor(session, parts, finishAnimation, narrator) {
+    this.narrator = narrator;
     this.session = session;
     this.parts = parts;
     this.finishAnimation = finishAnimation;
@@ -49,8 +51,12 @@ export class Transport {
     /** @type {Toolbar} */
     this.toolbar = new Toolbar(session, parts, this.shortcuts);
     // A reader who has used these controls keeps them, even if Back leads into a question or a tour again.
-    const keepControls = () => (parts.showsPlayback ||= !this.#next.isGuided);
-    for (const type of ["pointerdown", "keydown", "click"]) this.element.addEventListener(type, keepControls, true);
+    const keepControls = (/** @type {Event} */ { target }) => {
+      const tellsRun = target instanceof Element && target.closest(".rl-telling, [data-tells]") !== null;
+      parts.showsPlayback ||= !this.#next.isGuided && !tellsRun;
+    };
+    this.element.addEventListener("click", keepControls, true);
+    for (const type of ["pointerdown", "keydown"]) this.scrubber.element.addEventListener(type, keepControls, true);
     this.close = followWidth(this.element, (width) => {
       this.scrubber.width = width;
       if (session.isReady) this.scrubber.update();
@@ -75,18 +81,26 @@ export class Transport {
     // The main button stays the same element whatever it does, so that it keeps the focus.
     fill(this.element)`
       ${this.scrubber.element}
+      ${this.narrator.rowPart()}
       <div class="rl-keys" role="group" aria-label="Timeline">
         ${this.#labelledButton("Back", "ArrowLeft", { hint: "←", disabled: atStart, isDark: darkLabel === "Back" })}
         ${this.#labelledButton(isRunning ? "Pause" : "Play", " ", playLook)}
         <button class="rl-button rl-spare-step" title=${ABOUT_STEP} hidden=${!action} aria-disabled=${cannotStep}
           click=${this.shortcuts["."]}>Step</button>
-        <button class=${mainClasses} title=${!action && ABOUT_STEP} hidden=${isGuided && !guide.action}
+        <button class=${mainClasses} title=${!action && ABOUT_STEP} data-tells=${Boolean(action)}
+          hidden=${isGuided && !guide.action && !this.narrator.leadsOn}
           aria-disabled=${action ? action.isReady === false : cannotStep}
           click=${action?.isReady === false ? null : action?.run ?? this.shortcuts["."]}>${mainLabel}</button>
         ${isGuided ? this.parts.playbackButton() : this.parts.moreButton()}
       </div>`;
     const hasLostFocus = hadFocus && !this.element.matches(":focus-within"); // "Controls" has made room for them
-    if (hasLostFocus) this.element.querySelector("button")?.focus({ preventScroll: true });
+    if (hasLostFocus && !this.parts.showsSingleSteps) this.narrator.focus();
+    else if (hasLostFocus) this.#backButton?.focus({ preventScroll: true });
+  }
+
+  /** @returns {HTMLElement | null} */
+  get #backButton() {
+    return this.element.querySelector(".rl-key");
   }
 
   /** @param {boolean} isAnnounced whether the band announces a broken promise now */
@@ -106,11 +120,14 @@ export class Transport {
    * @returns {Guide["action"]}
    */
   #actionInPlaceOfStep() {
-    const { guide, live, step } = this.session;
+    const { guide, live, step, telling } = this.session;
+    if (this.narrator.action) return this.narrator.action;
     if (guide.action && (guide.action.isReady || this.#next.isGuided)) return guide.action;
-    const hasStoryEnded = this.#isAtDisaster || this.#isAtFinalStep;
+    // One press too many on "Next" must not lead past the end of the run.
+    const isAtLastKeyStep = telling.progress !== "" && telling.run.kind !== "move" && this.#next.asksFor === "";
+    const hasStoryEnded = this.#isAtDisaster || this.#isAtFinalStep || isAtLastKeyStep;
     const canWatchAgain = hasStoryEnded && !live && step.parent !== NO_STEP;
-    if (canWatchAgain) return { label: "Watch again", run: () => this.#watchAgain() };
+    if (canWatchAgain) return { label: "Watch again", run: () => this.narrator.tellAgain() || this.#watchAgain() };
     return this.parts.leadsWith("next-event") ? { label: "Next event", run: this.shortcuts.n } : undefined;
   }
 

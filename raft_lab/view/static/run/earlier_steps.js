@@ -23,6 +23,8 @@ export class EarlierSteps {
    * @type {(() => number) | undefined}
    */
   #findDestination;
+  /** @type {(() => void) | undefined} */
+  #onArrival;
   /** Has the kernel deleted the steps that we lack, as a live cluster does? */
   #areDeleted = false;
 
@@ -47,15 +49,18 @@ export class EarlierSteps {
   /**
    * Go to an earlier step. If it may be among those that we lack, fetch them first.
    * @param {() => number} find searches the tape. If it returns NO_STEP or our oldest step, it is called again later
+   * @param {() => void} [onArrival] is not called if the user goes elsewhere meanwhile
    */
-  visit(find) {
+  visit(find, onArrival) {
     const { session } = this;
     const found = find();
     const mayBeEarlier = this.areAvailable && (found === NO_STEP || found === session.tape.first);
     this.#setDestination(mayBeEarlier ? find : undefined);
-    if (!mayBeEarlier) return session.visit(found);
+    this.#onArrival = onArrival;
     session.pause();
-    this.fetchPiece();
+    if (mayBeEarlier) return this.fetchPiece();
+    session.go(found);
+    onArrival?.();
   }
 
   /** The user has gone to another step: end any search, and stay ahead of them. */
@@ -93,7 +98,7 @@ export class EarlierSteps {
 
   /** Go on with the search that waits for earlier steps, if there is one. */
   resume() {
-    if (this.#findDestination) this.visit(this.#findDestination);
+    if (this.#findDestination) this.visit(this.#findDestination, this.#onArrival);
   }
 
   /** @param {(() => number) | undefined} find */

@@ -4,32 +4,35 @@
  */
 
 import { clamp, interpolate, US_PER_MS } from "../common/numbers.js";
+import { readingMs } from "../common/reading.js";
 import { dueEvents } from "./cluster.js";
+import { wordsOf } from "./key_steps.js";
 import { NO_STEP } from "./tape.js";
 
 /** How many times as slowly as in the cluster time passes on screen. */
 const SLOW_MOTION = 50;
 const MIN_STAY_MS = 320;
 const MAX_STAY_MS = 1400;
-/** The time to read a sentence: a fixed part, and a part for each letter. */
-const READING_MS = { sentence: 800, letter: 20 };
 /** If the browser shows a step late, the next one comes earlier, but by no more than this. */
 const MAX_CATCH_UP_MS = 50;
 /** The marks of the steps at which an introduction stops. It plays on when an election only starts. */
 const INTRODUCTION_STOPS = ["leader", "commit", "crash", "violation"];
-/** The run that answers a question takes at most this long. A short one leaves time to follow each step. */
-const MAX_ANSWER_MS = 7000;
-const ANSWER_STAY_MS = 1000;
+/** The way to a key step takes at most this long. A short one leaves time to follow each message. */
+const MAX_BRISK_MS = 2400;
+const BRISK_STAY_MS = 600;
+/** The key step itself unfolds at the usual speed. */
+const LAST_STAY_MS = 1000;
 /** If steps would stay on screen for less time than this, some of them are skipped. */
-const MIN_ANSWER_STAY_MS = 80;
+const MIN_BRISK_STAY_MS = 80;
 
 export class Player {
   /** @type {PlayMode} */
   #mode = "normal";
-  /** For an answer, its last step, when that is due, and how long the step on screen stays. */
-  #answer = { lastStep: NO_STEP, dueMs: 0, stayMs: 0 };
+  /** For brisk playing, its last step, when that is due, and how long the step on screen stays. */
+  #brisk = { lastStep: NO_STEP, dueMs: 0, stayMs: 0 };
   #animationFrame = 0;
   #shownStep = NO_STEP;
+  #firstStep = NO_STEP;
   #shownSinceMs = 0;
   /** Did playing begin before the end of the recorded run? If so, it stops at that end. */
   #isReplay = false;
@@ -41,27 +44,33 @@ export class Player {
 
   /**
    * @param {PlayMode} mode
-   * @param {number} lastStep for an answer, the step at which to stop, which is on the branch on screen
+   * @param {number} lastStep for brisk playing, the step at which to stop, which is on the branch on screen
    */
   start(mode, lastStep) {
     cancelAnimationFrame(this.#animationFrame);
     this.#mode = mode;
-    this.#answer = { lastStep, dueMs: performance.now() + MAX_ANSWER_MS, stayMs: MIN_STAY_MS };
-    this.#shownStep = this.session.cursor;
+    this.#brisk = { lastStep, dueMs: performance.now() + MAX_BRISK_MS, stayMs: MIN_STAY_MS };
+    this.#firstStep = this.#shownStep = this.session.cursor;
     this.#shownSinceMs = performance.now();
     this.#isReplay = !this.session.atTip;
     this.#requestTick();
   }
 
+  /** Is the run hurrying to a given step? */
+  get isBrisk() {
+    return this.session.playing && this.#mode === "brisk";
+  }
+
   /** Return how long the current step stays on screen. */
   stayMs() {
-    if (this.#mode === "answer") return this.#answer.stayMs;
+    if (this.#mode === "brisk") return this.#brisk.stayMs;
     const { frame, step, speed } = this.session;
     const clusterMs = (this.#nextStepTimeUs() - frame.time_us) / US_PER_MS;
     const motionMs = clamp(clusterMs * SLOW_MOTION, MIN_STAY_MS, MAX_STAY_MS) / speed;
     if (this.#mode !== "introduction") return motionMs;
-    const readingMs = (READING_MS.sentence + READING_MS.letter * step.sentence.length) / Math.max(1, speed);
-    return Math.max(readingMs, motionMs);
+    const { headline, reason } = wordsOf(step);
+    const caption = step.id === this.#firstStep ? `${headline} ${reason}` : headline;
+    return Math.max(readingMs(caption) / Math.max(1, speed), motionMs);
   }
 
   /** Return the cluster's time on screen: that of the step or, while playing, a time between this step and the next. */
@@ -109,31 +118,31 @@ export class Player {
   /** Go to the next recorded step or, at the end of the run, ask the kernel for one. */
   #advance() {
     const { session } = this;
-    if (this.#mode === "answer") this.#advanceAnswer();
+    if (this.#mode === "brisk") this.#advanceBriskly();
     else if (!session.atTip) session.go(session.tape.after(session.cursor));
     else if (session.isCurrent) session.runNextEvent();
   }
 
   /** Share the time that is left among the steps that are left, and skip steps if there are too many. */
-  #advanceAnswer() {
+  #advanceBriskly() {
     const { session } = this;
     const { tape, cursor, speed } = session;
-    const { lastStep, dueMs } = this.#answer;
+    const { lastStep, dueMs } = this.#brisk;
     const stepsLeft = tape.depth(lastStep) - tape.depth(cursor);
     if (stepsLeft <= 0 || !tape.isOnBranch(lastStep)) return session.pause();
     const msPerStep = Math.max(1, dueMs - performance.now()) / stepsLeft;
-    const stride = Math.min(stepsLeft, Math.ceil(MIN_ANSWER_STAY_MS / msPerStep));
+    const stride = Math.min(stepsLeft, Math.ceil(MIN_BRISK_STAY_MS / msPerStep));
     const isLast = stride === stepsLeft;
-    this.#answer.stayMs = Math.min(ANSWER_STAY_MS / speed, msPerStep * stride);
-    if (isLast) session.pause(); // so that the last step unfolds at its usual speed
+    this.#brisk.stayMs = isLast ? LAST_STAY_MS : Math.min(BRISK_STAY_MS / speed, msPerStep * stride);
     session.go(tape.branch[tape.depth(cursor) + stride], { skips: isLast && stride > 1 });
+    if (isLast) session.pause();
   }
 
   /** Is the step on screen the last one to play? */
   #shouldStop() {
     const { step, atTip } = this.session;
     if (this.#isReplay && atTip) return true;
-    if (this.#mode === "answer") return false;
+    if (this.#mode === "brisk") return false;
     if (this.#breaksPromise()) return true;
     return this.#mode === "introduction" && step.marks.some((mark) => INTRODUCTION_STOPS.includes(mark));
   }

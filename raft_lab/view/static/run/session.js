@@ -12,12 +12,12 @@
 import { clamp } from "../common/numbers.js";
 import { KernelLink, NO_MESSAGE } from "../frame/kernel_link.js";
 import { EarlierSteps } from "./earlier_steps.js";
+import { EVENT_MARKS } from "./key_steps.js";
 import { Player } from "./player.js";
 import { SavedTape, sessionsByState, unpackSteps } from "./saved_tape.js";
 import { NO_STEP, Tape } from "./tape.js";
+import { Telling } from "./telling.js";
 
-/** The marks at which "Next event" stops. `marks.py` has the same list. */
-const EVENT_MARKS = ["election", "leader", "commit", "crash", "violation"];
 /** While the user drags along the tape, we tell the kernel at most this often. */
 const REPORT_AFTER_MS = 80;
 /** This compares as later than the number of any message to the kernel. */
@@ -80,12 +80,12 @@ export class Session {
    * Resolves when the saved tape has been unpacked.
    * @type {Promise<void>}
    */
-  #loaded = Promise.resolve();
+  loaded = Promise.resolve();
   /** @type {KernelRequest["do"]} */
   #lastRequestKind = "step";
   /**
    * If the latest request is for a run to play, what to call with its last step.
-   * @type {((lastStep: number) => void) | undefined}
+   * @type {((lastStep: number, keySteps?: KeyStep[]) => void) | undefined}
    */
   #onRunRecorded;
   /**
@@ -124,6 +124,7 @@ export class Session {
     this.saved = new SavedTape(this);
     this.earlier = new EarlierSteps(this);
     this.player = new Player(this);
+    this.telling = new Telling(this);
     this.#open(state);
   }
 
@@ -234,7 +235,7 @@ export class Session {
    */
   #open(state) {
     if (!state.packed) return this.#load(state.steps ?? [], state);
-    this.#loaded = unpackSteps(state.packed).then(
+    this.loaded = unpackSteps(state.packed).then(
       (steps) => {
         this.#load(steps, state);
         this.notify("notice");
@@ -346,7 +347,7 @@ export class Session {
 
   /**
    * @param {PlayMode} [mode]
-   * @param {number} [lastStep] in the mode "answer", the step at which to stop
+   * @param {number} [lastStep] in the mode "brisk", the step at which to stop
    */
   play(mode = "normal", lastStep = NO_STEP) {
     const cannotContinue = this.isReadOnly && this.atTip;
@@ -366,7 +367,7 @@ export class Session {
     this.pause();
     this.tape.chooseBranch(lastStep);
     this.go(firstStep);
-    if (firstStep !== lastStep) this.play("answer", lastStep);
+    if (firstStep !== lastStep) this.play("brisk", lastStep);
   }
 
   pause() {
@@ -380,7 +381,7 @@ export class Session {
    * @param {number} firstStep the step that was on screen when the lab was created
    */
   async playIntroduction(firstStep) {
-    await this.#loaded;
+    await this.loaded;
     if (this.cursor === firstStep) this.play("introduction");
   }
 
@@ -399,7 +400,8 @@ export class Session {
   /**
    * Ask the kernel for a run, but stay at the step on screen.
    * @param {KernelRequest} request
-   * @param {(lastStep: number) => void} onRecorded is not called if the kernel refuses, or the user moves on meanwhile
+   * @param {(lastStep: number, keySteps?: KeyStep[]) => void} onRecorded is not called if the kernel refuses, or the
+   *   user moves on meanwhile
    */
   requestRun(request, onRecorded) {
     this.request(request);
@@ -424,7 +426,7 @@ export class Session {
 
   /** Ask for the steps that we missed. */
   async catchUp() {
-    await this.#loaded;
+    await this.loaded;
     if (this.link.model) this.askKernel(this.#greeting());
   }
 
@@ -537,7 +539,7 @@ export class Session {
       this.saved.saveSoon();
     }
     const onRunRecorded = answered && kernelKnowsCursor ? this.#onRunRecorded : undefined;
-    if (onRunRecorded) onRunRecorded(cursor);
+    if (onRunRecorded) onRunRecorded(cursor, update.key_steps);
     else if (shouldFollow && cursor !== this.cursor) this.#followKernel(cursor, answered);
     this.notify("steps"); // last, so that the views do not paint the step that we are about to leave
   }
