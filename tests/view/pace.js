@@ -1,6 +1,6 @@
 // The recorder of pace.py: note when each text appears, and when it goes away.
 ((selector) => {
-  const stays = window.stays = [];
+  const stays = globalThis.stays = [];
   const onScreen = new Map();
 
   const note = () => {

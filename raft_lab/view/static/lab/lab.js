@@ -46,7 +46,7 @@ const SETTLE_MS = 600;
 const FOCUSABLE = "button, input, select, summary, [tabindex]:not(.raft-lab)";
 
 export class Lab {
-  #alarm = new Alarm(() => this.#paintBand());
+  #alarm = new Alarm(() => this.#refreshBand());
   #unfolding = new Unfolding();
   #highlight;
   #pace;
@@ -92,7 +92,7 @@ export class Lab {
     });
     this.root = this.widgetFrame.root;
     this.#highlight = new Highlight(this.root);
-    this.#pace = new CaptionPace(session, () => this.#unfolding.isExplained && this.#paintBand());
+    this.#pace = new CaptionPace(session, () => this.#refreshBand());
     const past = new Past(this, (recording, holder) => new Lab(recording, holder, { label: "How this happened" }));
     /** @type {Narrator} */
     this.narrator = new Narrator(this, past, () => this.#revealCaption());
@@ -380,6 +380,11 @@ export class Lab {
     this.transport.update(next);
     this.controls.emphasise(next.asksFor ?? "");
     this.stage.invite(next.asksFor ?? "");
+  }
+
+  /** Paint the band again, unless the next step is about to bring its own caption. */
+  #refreshBand() {
+    if (this.#unfolding.isExplained) this.#paintBand();
   }
 
   #paintBand() {
