@@ -78,6 +78,7 @@ export class Layout {
     if (!picture.offsetWidth) return;
     const width = root.clientWidth;
     const isStacked = width < NARROWEST_WITH_COLUMNS && !options.parent;
+    const isPrologue = this.lab.narrator.leave !== undefined; // its "Next" must stay in place when customers appear
     if (isStacked || parts.has(...LONG_PARTS)) {
       this.#placeDesk({ desk: "below-band" });
       // The views may be below the screen's edge, but a button must be on one screen with what it does.
@@ -85,6 +86,7 @@ export class Layout {
       const height = this.#pictureHeight() + below.offsetHeight - controlsHeight;
       const keepsBandInPlace = picture.style.minHeight !== "" && !isStacked;
       picture.style.minHeight = keepsBandInPlace ? `${Math.min(height, picture.offsetHeight)}px` : "";
+      if (isPrologue && isStacked) picture.style.minHeight = `${height}px`;
       this.#limitDrawings({ width, height });
       return;
     }
@@ -95,7 +97,7 @@ export class Layout {
     this.#placeDesk({ desk, shape });
     const height = isTooHigh ? room.height : this.#pictureHeight();
     const hasOnlyLogs = stage.element.hidden && !content.hasAside; // then nothing grows
-    picture.style.minHeight = fillsRoom && !hasOnlyLogs ? `${height}px` : "";
+    picture.style.minHeight = isPrologue || (fillsRoom && !hasOnlyLogs) ? `${height}px` : "";
     this.#limitDrawings({ width, height: desk === "below-stage" ? height - this.#desk.offsetHeight : height });
   }
 
