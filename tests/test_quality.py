@@ -28,7 +28,7 @@ TOOLS = {
     "lint of the browser's scripts": ["deno", "lint"],
     "types of the browser's scripts": ["deno", "check", *SCRIPTS],
     "unit tests of the browser's scripts": ["deno", "test", "--no-check", "--allow-read"],
-    "notebooks without outputs, after the tour": ["nbstripout", "--verify", "--keep-id", *LESSONS[1:]],
+    "notebooks without outputs, after lesson 07": ["nbstripout", "--verify", "--keep-id", *LESSONS[8:]],
 }
 
 

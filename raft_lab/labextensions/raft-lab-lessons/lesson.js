@@ -2,8 +2,7 @@
 
 export const WIDGET = "application/vnd.jupyter.widget-view+json";
 /** Ours import the course. An instructor's own lesson imports a task from its module of checks. */
-const IMPORTS_THE_COURSE =
-  /^from (raft_lab\.course\b|raft_lab import .*\bcourse\b|checks_\w+ import [A-Z_\d]+$)/m;
+const IMPORTS_THE_COURSE = /^from (raft_lab\.course\b|raft_lab import .*\bcourse\b|checks_\w+ import [A-Z_\d]+$)/m;
 
 export function codeOf(cell) {
   return cell.model.sharedModel.getSource();
@@ -18,9 +17,7 @@ export function codeCellsOf(notebook) {
 }
 
 export function isLesson(notebook) {
-  return codeCellsOf(notebook).some((cell) =>
-    IMPORTS_THE_COURSE.test(codeOf(cell))
-  );
+  return codeCellsOf(notebook).some((cell) => IMPORTS_THE_COURSE.test(codeOf(cell)));
 }
 
 /** Return the cell that an element is part of. */

@@ -16,9 +16,7 @@ let linkedPath = "";
 
 /** Listen to JupyterLab's commands. */
 export function noteLink(_commands, { id, args }) {
-  if (id === "rendermime:handle-local-link") {
-    linkedPath = args.id ? args.path : "";
-  }
+  if (id === "rendermime:handle-local-link") linkedPath = args.id ? args.path : "";
 }
 
 export function notePlace(panel, cell) {
@@ -28,24 +26,15 @@ export function notePlace(panel, cell) {
 export async function keepPlace(panel) {
   const { content: notebook, context } = panel;
   for (const event of ["click", "input"]) {
-    notebook.node.addEventListener(
-      event,
-      ({ target }) => notePlace(panel, cellAround(target, notebook)),
-      true,
-    );
+    notebook.node.addEventListener(event, ({ target }) => notePlace(panel, cellAround(target, notebook)), true);
   }
   context.saveState.connect((_sender, stage) => {
-    if (stage === "started" && places.has(panel)) {
-      context.model.setMetadata(PLACE, places.get(panel));
-    }
+    if (stage === "started" && places.has(panel)) context.model.setMetadata(PLACE, places.get(panel));
   });
   await panel.revealed;
   if (panel.isDisposed) return;
-  const index = notebook.widgets.findIndex((cell) =>
-    cell.model.id === context.model.getMetadata(PLACE)
-  );
-  const hasFollowedLink = context.path === linkedPath || location.hash ||
-    notebook.activeCellIndex > 0;
+  const index = notebook.widgets.findIndex((cell) => cell.model.id === context.model.getMetadata(PLACE));
+  const hasFollowedLink = context.path === linkedPath || location.hash || notebook.activeCellIndex > 0;
   if (index >= 0 && !hasFollowedLink) goTo(panel, index);
 }
 
@@ -62,9 +51,7 @@ function goTo({ content: notebook, context }, index) {
   });
   const stop = () => sizes.disconnect();
   sizes.observe(notebook.viewportNode);
-  for (const event of GESTURES) {
-    notebook.node.addEventListener(event, stop, { once: true, capture: true });
-  }
+  for (const event of GESTURES) notebook.node.addEventListener(event, stop, { once: true, capture: true });
   notebook.activeCellChanged.connect(stop);
   notebook.disposed.connect(stop);
 }

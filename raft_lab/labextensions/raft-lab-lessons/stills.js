@@ -6,8 +6,7 @@ const PICTURES = ".jp-RenderedImage > img, .jp-RenderedHTML > img";
 /** Jupyter shows these in the same way, whether it trusts them or not. They cannot contain a script. */
 const INERT = ["image/png", "text/plain"];
 const MOST_DRAWING_MS = 10_000;
-const HOW_TO_WAKE =
-  "A still picture. To bring it to life, press Shift+Enter in its cell.";
+const HOW_TO_WAKE = "A still picture. To bring it to life, press Shift+Enter in its cell.";
 
 /** Run a cell when the reader clicks its still picture, its preview, or the button of its saved lab. */
 export function wakeOnClick(panel, run) {
@@ -15,21 +14,12 @@ export function wakeOnClick(panel, run) {
   const starting = new Set();
   const sleepingCellAt = (element) => {
     const cell = element.matches(PICTURES) && cellAround(element, notebook);
-    if (!cell?.outputArea || cell.inputHidden || starting.has(cell)) {
-      return undefined; // never run hidden code
-    }
-    const output = outputsOf(
-      cell,
-    )[
-      cell.outputArea.widgets.findIndex(({ node }) => node.contains(element))
-    ] ?? {};
+    if (!cell?.outputArea || cell.inputHidden || starting.has(cell)) return undefined; // never run hidden code
+    const output = outputsOf(cell)[cell.outputArea.widgets.findIndex(({ node }) => node.contains(element))] ?? {};
     return isStill(output) || output.data?.[WIDGET] ? cell : undefined;
   };
   notebook.node.style.setProperty("--rl-run-button", "block"); // see view/static/frame/frame.css
-  notebook.node.addEventListener(
-    "raft-lab-run",
-    ({ target }) => run(panel, [cellAround(target, notebook)]),
-  );
+  notebook.node.addEventListener("raft-lab-run", ({ target }) => run(panel, [cellAround(target, notebook)]));
   notebook.node.addEventListener("pointerover", ({ target }) => {
     if (sleepingCellAt(target)) target.style.cursor = "pointer";
   });
@@ -38,9 +28,7 @@ export function wakeOnClick(panel, run) {
     if (!cell) return;
     target.style.cursor = "progress"; // the kernel may still be starting
     starting.add(cell);
-    keepTextBelowOutOfSight(cell, () => run(panel, [cell])).finally(() =>
-      starting.delete(cell)
-    );
+    keepTextBelowOutOfSight(cell, () => run(panel, [cell])).finally(() => starting.delete(cell));
   });
 }
 
@@ -72,16 +60,12 @@ async function keepTextBelowOutOfSight(cell, runCell) {
  * one, and we mark it so. Any other output from elsewhere still keeps Jupyter from signing.
  */
 export function trustStills({ content: notebook, context }) {
-  const isInert = (output) =>
-    isStill(output) &&
-    Object.keys(output.data ?? {}).every((type) => INERT.includes(type));
+  const isInert = (output) => isStill(output) && Object.keys(output.data ?? {}).every((type) => INERT.includes(type));
   context.saveState.connect((_sender, stage) => {
     if (stage !== "started" || notebook.isDisposed) return;
     for (const cell of codeCellsOf(notebook)) {
       const outputs = outputsOf(cell);
-      if (outputs.length && outputs.every(isInert)) {
-        cell.model.setMetadata("trusted", true);
-      }
+      if (outputs.length && outputs.every(isInert)) cell.model.setMetadata("trusted", true);
     }
   });
 }
@@ -90,19 +74,14 @@ export function trustStills({ content: notebook, context }) {
 export function describeStills({ content: notebook }) {
   const describe = (cell) => {
     if (cell.isDisposed) return;
-    const images = cell.outputArea.node.querySelectorAll(
-      ".jp-RenderedImage > img",
-    );
+    const images = cell.outputArea.node.querySelectorAll(".jp-RenderedImage > img");
     for (const [number, still] of outputsOf(cell).filter(isStill).entries()) {
       images[number]?.setAttribute("alt", `${HOW_TO_WAKE} ${textOf(still)}`);
     }
   };
   for (const cell of codeCellsOf(notebook)) {
     if (!outputsOf(cell).some(isStill)) continue;
-    new MutationObserver(() => describe(cell)).observe(cell.outputArea.node, {
-      childList: true,
-      subtree: true,
-    });
+    new MutationObserver(() => describe(cell)).observe(cell.outputArea.node, { childList: true, subtree: true });
     describe(cell);
   }
 }

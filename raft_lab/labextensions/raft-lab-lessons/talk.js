@@ -6,8 +6,7 @@ import { codeCellsOf, codeOf } from "./lesson.js";
 export function noteCodeForTalk({ content: notebook }) {
   for (const cell of codeCellsOf(notebook)) {
     if (!cell.model.getMetadata("tags")?.includes("editable")) continue;
-    const note = () =>
-      cell.node.setAttribute("data-raft-lab-code", codeOf(cell));
+    const note = () => cell.node.setAttribute("data-raft-lab-code", codeOf(cell));
     cell.model.contentChanged.connect(note, cell);
     note();
   }

@@ -6,7 +6,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from raft_lab.raft import Noop
-from raft_lab.sim import step_notes
+from raft_lab.sim import actions, step_notes
 from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.key_steps.causes import influences, turns_of
 from raft_lab.sim.narration.key_steps.episodes import Episode, Kind, at_server, election_of, episodes_of
@@ -79,8 +79,7 @@ def _chosen_episodes(run: Sequence[Step], most: int) -> list[Episode]:
     weighed = [(_weight(episode, following, causes), episode) for episode, following in pairwise(episodes)]
     chosen = [episodes[-1]]
     for weight, episode in sorted(weighed, key=lambda pair: (pair[0], pair[1].last.id), reverse=True):
-        is_filler = _changes_nothing(episode) and len(chosen) > 1
-        if len(chosen) < min(most, _ROOM[weight]) and not is_filler:
+        if len(chosen) < min(most, _ROOM[weight]) and not _changes_nothing(episode):
             chosen.append(episode)
     return chosen
 
@@ -117,7 +116,8 @@ def _weight(episode: Episode, following: Episode, causes: Container[Step]) -> _W
         return _Weight.MAJOR  # a fault acts through what no longer happens, and a promise binds without any message
     last = at_server(episode.last)
     if episode.kind is Kind.DETAIL or last is None:
-        return _Weight.DETAIL
+        acts_next = last is not None and following.steps[0].action == actions.Timeout(last.name)
+        return _Weight.MAJOR if acts_next else _Weight.DETAIL  # a leader must step down before it can be a candidate
     is_lost_election = episode.kind is Kind.ELECTION and not last.new.is_leader
     is_answered_at_once = episode.kind is Kind.REQUEST and following.kind is Kind.ANSWER
     is_cause = any(step in causes for step in episode.steps)

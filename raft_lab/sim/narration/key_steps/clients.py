@@ -61,7 +61,7 @@ def _unknown_sale(step: ServerStep) -> str:
     """If an answer harms a customer, say what the server knew of earlier sales."""
     is_harmful = len(list(harms(step.done.world))) > len(list(harms(step.before)))
     data = data_in_words(step.old.machine.data, step.before)
-    return f"Until now, {step.name}'s table had {data}." if is_harmful and data else ""
+    return f"Just before, {step.name}'s table had {data}." if is_harmful and data else ""
 
 
 def _confirmation(step: ServerStep, reads: set[str]) -> str:

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from raft_lab.raft import Candidate, Configuration, Log, Noop, State, messages as rpc
+from raft_lab.sim import actions
 from raft_lab.sim.narration.captions.choice import Caption
 from raft_lab.sim.narration.facts.server_step import ServerStep
 from raft_lab.sim.narration.key_steps.episodes import at_server, election_of
@@ -100,9 +101,12 @@ def _unanswered(candidate: State, world: World) -> Caption | None:
 
 def _victory(last: ServerStep, refusals: list[ServerStep], so_far: Sequence[Step]) -> Caption | None:
     message, old_role = last.message, last.old.role
+    name, world = last.name, last.done.world
+    if isinstance(last.action, actions.Timeout) and (lack := _lack_of_votes(frozenset({name}), last.old)):
+        reason = f"Its election timer ran out, and it has only its own vote. {lack}"
+        return Caption(f"{name} makes itself the leader of term {last.new.current_term}.", reason)
     if not (isinstance(message, rpc.RequestVoteReply) and isinstance(old_role, Candidate)):
         return None
-    name, world = last.name, last.done.world
     if not message.vote_granted:
         reason = f"It does so when {message.src}'s refusal arrives."
         return Caption(f"{name} makes itself the leader of term {last.new.current_term}.", reason)
@@ -139,8 +143,9 @@ def _lack_of_votes(votes: frozenset[str], candidate: State) -> str:
         return ""
     if not configuration.is_joint:
         return f"That is not a majority of its voters, {listed(configuration.voters)}."
-    group = "new" if Configuration(configuration.old).has_quorum(votes) else "old"
-    return f"It has a joint configuration: {voters_of(configuration)}. It lacks a majority of the {group} group."
+    groups = {"the old group": configuration.old, "the new group": configuration.voters}
+    lacking = " and of ".join(name for name, group in groups.items() if not Configuration(group).has_quorum(votes))
+    return f"It has a joint configuration: {voters_of(configuration)}. It lacks a majority of {lacking}."
 
 
 def _what_it_lacks(last: ServerStep, voters: frozenset[str]) -> str:

@@ -23,7 +23,9 @@ def outage_caption(steps: Sequence[ServerStep], own: Caption) -> Caption:
     by_fate: dict[str, list[str]] = {}
     for name in dict.fromkeys(step.name for step in steps):
         by_fate.setdefault(_fate([step for step in steps if step.name == name]), []).append(name)
-    headline = ", and ".join(they(servers, *_VERBS[fate]) for fate, servers in by_fate.items()) + "."
+    headline = ", and ".join(they(servers, *_VERBS[fate]) for fate, servers in by_fate.items())
+    is_in_turn = len(by_fate.get("both", ())) > 1 and all(len(step.done.world.crashed) <= 1 for step in steps)
+    headline += ", one at a time." if is_in_turn else "."
     leaders = [step for step in steps if step.old.is_leader]
     led = f"{leaders[-1].name} was the leader of term {leaders[-1].old.current_term}." if leaders else ""
     losses = [loss for loss in map(_loss, steps) if loss][-_MAX_LOSSES:]

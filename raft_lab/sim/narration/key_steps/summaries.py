@@ -40,7 +40,9 @@ def caption_for(episode: Episode, so_far: Sequence[Step]) -> Caption:
     summary = _summary(episode.kind, steps, own, so_far)
     usual = usual_effect(episode.last) if episode.is_turn else None
     if usual:  # a sum of several steps would hide what this one server does
-        summary = vote_caption(last, so_far) or acceptance_caption(last, own) or summary
+        summary = vote_caption(last, so_far) or acceptance_caption(last, usual, own) or summary
+        if isinstance(last.message, rpc.InstallSnapshot) and usual.world.servers[last.name].log == last.new.log:
+            summary = own  # the log is not where this step differs
     headline, reason = map(with_curly_apostrophes, summary or own)
     details = map(with_curly_apostrophes, particulars(last, usual, so_far) if usual else ())
     return Caption(headline, sentences([reason, *(detail for detail in details if detail not in reason)]))

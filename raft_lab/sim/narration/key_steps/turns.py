@@ -6,6 +6,7 @@ These sentences say only what the server has done. What it should have done is f
 from collections.abc import Iterator, Sequence
 from itertools import islice, takewhile
 
+from raft_lab.base.words import inflected, names
 from raft_lab.raft import Candidate, Command, Leader, State, messages as rpc
 from raft_lab.raft.state import Follower, ReadDone
 from raft_lab.sim import actions
@@ -28,19 +29,19 @@ from raft_lab.sim.world import Transition
 _MAX_RETRIES = 2
 
 
-def acceptance_caption(step: ServerStep, own: Caption) -> Caption | None:
+def acceptance_caption(step: ServerStep, usual: Transition, own: Caption) -> Caption | None:
     """Return a bare caption for a follower that accepts entries. The step's `own` reason assumes a correct follower."""
     message = step.message
     accepts = any(isinstance(reply, rpc.AppendEntriesReply) and reply.success for reply in step.outgoing())
     if not (isinstance(message, rpc.AppendEntries) and accepts):
         return None
-    if step.diff.deleted:
-        return Caption(f"{step.name} accepts {message.src}'s message.", own.headline)
-    if step.diff.committed:
+    kept_by_raft = usual.world.servers[step.name].log.common_with(step.old.log)
+    erases_more = step.new.log.common_with(step.old.log) < kept_by_raft
+    if step.diff.committed and not step.diff.deleted:
         return Caption(
             f"{step.name} marks its {numbered(step.diff.committed)} as committed.", f"It hears from {message.src}."
         )
-    return Caption(f"{step.name} accepts {message.src}'s message.", "")
+    return Caption(f"{step.name} accepts {message.src}'s message.", own.headline if erases_more else "")
 
 
 def particulars(step: ServerStep, effect: Transition, so_far: Sequence[Step]) -> Iterator[str]:
@@ -81,8 +82,8 @@ def _what_it_carries(message: rpc.AppendEntries, follower: State) -> str:
     if not message.entries:
         return f"The message has no entries, and shows only that the logs match up to entry {previous}."
     carried = range(previous + 1, previous + len(message.entries) + 1)
-    first_term, last_term = message.entries[0].term, message.entries[-1].term
-    terms = f"term {last_term}" if first_term == last_term else f"terms {first_term} to {last_term}"
+    numbers = list(dict.fromkeys(str(entry.term) for entry in message.entries))
+    terms = f"{inflected(len(numbers), 'term')} {names(numbers)}"
     return f"The message carries {numbered(carried)}, from {terms}."
 
 

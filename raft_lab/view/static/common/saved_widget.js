@@ -4,11 +4,7 @@
  * JupyterLab's own objects have no types here, so they are declared as `any`.
  */
 
-import {
-  outputsWithWidgets,
-  STYLE_OF_SAVED_SLIDERS,
-  writeWidgets,
-} from "./notebook_file.js";
+import { outputsWithWidgets, STYLE_OF_SAVED_SLIDERS, writeWidgets } from "./notebook_file.js";
 
 const REDRAW_AFTER_MS = 1000;
 /** For this long after a success, the kernel may still send the steps and the picture that belong to it. */
@@ -29,19 +25,14 @@ export async function initialize({ model }) {
   allowMessagesWhileCellsRun(widget);
   repairConnection(widget);
   widget.on("change:_memory", () => { // after a reload, the widget gets its state from the kernel
-    if (widget.comm_live) {
-      widget.send({ do: "remember", memory: widget.get("_memory") });
-    }
+    if (widget.comm_live) widget.send({ do: "remember", memory: widget.get("_memory") });
   });
 
   const isJupyterLabOrNotebook = Boolean(manager.context?.model?.setMetadata);
   if (!isJupyterLabOrNotebook) return;
   keepStillPictureFresh(widget);
   widget.on("change", () => {
-    if (
-      widget.comm_live || widget.hasChanged("_memory") ||
-      widget.hasChanged("tape")
-    ) {
+    if (widget.comm_live || widget.hasChanged("_memory") || widget.hasChanged("tape")) {
       manager.context.model.dirty = manager.raftLabHasChanged = true;
     }
   });
@@ -131,23 +122,15 @@ function keepStillPictureFresh(widget) {
 function widgetsSavedBy(manager) {
   if (manager.raftLabWidgets) return manager.raftLabWidgets;
   const widgets = manager.raftLabWidgets = new Map();
-  manager.context.saveState.connect(
-    (/** @type {unknown} */ _sender, /** @type {string} */ stage) => {
-      if (stage === "started") {
-        writeWidgets(manager, widgets);
-        manager.raftLabHasChanged = false;
-      }
-      // After a save, JupyterLab calls the notebook saved, even if a lab has changed in the meantime.
-      if (stage === "completed" && manager.raftLabHasChanged) {
-        manager.context.model.dirty = true;
-      }
-    },
-  );
-  document.head.append(
-    Object.assign(document.createElement("style"), {
-      textContent: STYLE_OF_SAVED_SLIDERS,
-    }),
-  );
+  manager.context.saveState.connect((/** @type {unknown} */ _sender, /** @type {string} */ stage) => {
+    if (stage === "started") {
+      writeWidgets(manager, widgets);
+      manager.raftLabHasChanged = false;
+    }
+    // After a save, JupyterLab calls the notebook saved, even if a lab has changed in the meantime.
+    if (stage === "completed" && manager.raftLabHasChanged) manager.context.model.dirty = true;
+  });
+  document.head.append(Object.assign(document.createElement("style"), { textContent: STYLE_OF_SAVED_SLIDERS }));
   setTimeout(() => displayMissingWidgets(manager), CHECK_DISPLAY_AFTER_MS);
   return widgets;
 }
@@ -158,19 +141,12 @@ function widgetsSavedBy(manager) {
  */
 async function displayMissingWidgets(manager) {
   const notebook = manager.context.model;
-  const ids = [...outputsWithWidgets(notebook)].map(({ id }) => id).filter((
-    id,
-  ) => manager.has_model?.(id) ?? true);
+  const ids = [...outputsWithWidgets(notebook)].map(({ id }) => id).filter((id) => manager.has_model?.(id) ?? true);
   await Promise.allSettled(ids.map((id) => manager.get_model(id)));
-  const showsError = [...document.querySelectorAll(".jupyter-widgets")].some((
-    node,
-  ) => node.textContent === NOT_FOUND);
+  const showsError = [...document.querySelectorAll(".jupyter-widgets")].some((node) => node.textContent === NOT_FOUND);
   if (!showsError) return;
   for (const { cell, index, output, id } of outputsWithWidgets(notebook)) {
-    if (
-      !ids.includes(id) ||
-      Object.keys((await manager.get_model(id)).views).length > 0
-    ) continue;
+    if (!ids.includes(id) || Object.keys((await manager.get_model(id)).views).length > 0) continue;
     const wasDirty = notebook.dirty;
     cell.updateOutputs(index, index + 1, [output]);
     notebook.dirty = wasDirty;

@@ -17,8 +17,7 @@ const MARGIN = 4;
 const GESTURES = ["wheel", "touchmove", "pointerdown", "keydown"];
 const SCROLLING_KEYS = ["PageUp", "PageDown", "ArrowUp", "ArrowDown"];
 const OUTPUTS = ".jp-Cell-outputArea > .jp-OutputArea-child";
-const PRINTED =
-  ':scope > .jp-RenderedText[data-mime-type^="application/vnd.jupyter."]';
+const PRINTED = ':scope > .jp-RenderedText[data-mime-type^="application/vnd.jupyter."]';
 /** A cell that runs because its still picture was clicked. It keeps the cursor, but is treated as after Shift+Enter. */
 const WAKING = "[data-raft-lab-waking]";
 const MODIFIERS = ["Shift", "Control", "Meta", "Alt"];
@@ -37,10 +36,8 @@ export function keepOutputsInView(widget) {
   const closing = new AbortController();
   // Until now, we have not heard what the reader did. If they are still at the first widget, they have just run its cell.
   // But in a reopened lesson, that widget may be a saved one. There, our extension marks the cell that they have run.
-  const firstCell = scroller.querySelector("[data-raft-lab-ran-last]") ??
-    widget.closest(".jp-Cell");
-  const isTyping = document.activeElement?.closest(".cm-editor") &&
-    !firstCell?.contains(document.activeElement);
+  const firstCell = scroller.querySelector("[data-raft-lab-ran-last]") ?? widget.closest(".jp-Cell");
+  const isTyping = document.activeElement?.closest(".cm-editor") && !firstCell?.contains(document.activeElement);
   if (firstCell && !isTyping && isWatched(firstCell, scroller)) {
     follow(firstCell, scroller, { hasRun: true }, following.signal);
   }
@@ -53,21 +50,12 @@ export function keepOutputsInView(widget) {
     following.abort();
     following = new AbortController();
     const target = /** @type {Partial<Element>} */ (event.target); // the document is no element
-    const isInUse = intent === "press" &&
-      Boolean(target.closest?.(".jp-Cell-outputWrapper"));
-    const cell = isInUse
-      ? target.closest?.(".jp-Cell")
-      : scroller.querySelector(".jp-Cell.jp-mod-active");
-    if (intent !== "leave" && cell && scroller.contains(cell)) {
-      follow(cell, scroller, { isInUse }, following.signal);
-    }
+    const isInUse = intent === "press" && Boolean(target.closest?.(".jp-Cell-outputWrapper"));
+    const cell = isInUse ? target.closest?.(".jp-Cell") : scroller.querySelector(".jp-Cell.jp-mod-active");
+    if (intent !== "leave" && cell && scroller.contains(cell)) follow(cell, scroller, { isInUse }, following.signal);
   };
   for (const type of GESTURES) {
-    addEventListener(type, onGesture, {
-      capture: true,
-      passive: true,
-      signal: closing.signal,
-    });
+    addEventListener(type, onGesture, { capture: true, passive: true, signal: closing.signal });
   }
 }
 
@@ -79,8 +67,7 @@ export function keepOutputsInView(widget) {
  * @param {AbortSignal} signal ends this
  */
 function follow(cell, scroller, { hasRun = false, isInUse = false }, signal) {
-  const staysWhole = isInUse &&
-    Math.abs(distancesOf(cell, scroller).toShow) <= MARGIN;
+  const staysWhole = isInUse && Math.abs(distancesOf(cell, scroller).toShow) <= MARGIN;
   let paintingsLeft = 0;
   let wasWoken = cell.matches(WAKING);
 
@@ -112,11 +99,7 @@ function follow(cell, scroller, { hasRun = false, isInUse = false }, signal) {
   const prompt = cell.querySelector(".jp-InputPrompt");
   sizes.observe(cell);
   if (prompt) runs.observe(prompt, { childList: true });
-  scroller.addEventListener(
-    "scroll",
-    () => hasRun && paintingsLeft > 0 && show(),
-    { signal },
-  );
+  scroller.addEventListener("scroll", () => hasRun && paintingsLeft > 0 && show(), { signal });
   signal.addEventListener("abort", () => {
     sizes.disconnect();
     runs.disconnect();
@@ -131,24 +114,16 @@ function follow(cell, scroller, { hasRun = false, isInUse = false }, signal) {
  * @param {Element} scroller
  */
 function distancesOf(cell, scroller) {
-  const parts = [...cell.querySelectorAll(OUTPUTS)].filter((part) =>
-    part.clientHeight
-  );
+  const parts = [...cell.querySelectorAll(OUTPUTS)].filter((part) => part.clientHeight);
   if (!parts.length) return { toAlign: 0, toShow: 0, fits: true };
   const lastPart = parts[parts.length - 1];
-  const mainPart = parts.find((part) => part.querySelector(".raft-lab")) ??
-    lastPart;
-  const [view, first, main, last] = [scroller, parts[0], mainPart, lastPart]
-    .map((one) => one.getBoundingClientRect());
+  const mainPart = parts.find((part) => part.querySelector(".raft-lab")) ?? lastPart;
+  const [view, first, main, last] = [scroller, parts[0], mainPart, lastPart].map((one) => one.getBoundingClientRect());
   const fits = last.bottom - first.top <= view.height;
   const topOfMain = mainPart.querySelector(PRINTED) ? Infinity : main.top;
   const toTop = (fits ? first.top : topOfMain) - view.top;
   const toBottom = last.bottom + MARGIN - view.bottom;
-  return {
-    toAlign: Math.min(toTop, toBottom),
-    toShow: Math.min(toTop, Math.max(0, toBottom)),
-    fits,
-  };
+  return { toAlign: Math.min(toTop, toBottom), toShow: Math.min(toTop, Math.max(0, toBottom)), fits };
 }
 
 /**
@@ -156,9 +131,7 @@ function distancesOf(cell, scroller) {
  * @param {Element} cell
  */
 export function isAtCursor(cell) {
-  return [cell, cell.nextElementSibling].some((one) =>
-    one?.matches(".jp-mod-active")
-  );
+  return [cell, cell.nextElementSibling].some((one) => one?.matches(".jp-mod-active"));
 }
 
 /**
@@ -180,21 +153,13 @@ function isWatched(cell, scroller) {
  */
 export function intentOf(event) {
   const target = /** @type {Partial<Element>} */ (event.target);
-  const isOnBarOrCode = target.matches?.(NOTEBOOK_SCROLLER) ||
-    target.closest?.(".cm-editor");
-  if (event.type !== "keydown") {
-    return event.type === "pointerdown" && !isOnBarOrCode ? "press" : "leave";
-  }
+  const isOnBarOrCode = target.matches?.(NOTEBOOK_SCROLLER) || target.closest?.(".cm-editor");
+  if (event.type !== "keydown") return event.type === "pointerdown" && !isOnBarOrCode ? "press" : "leave";
 
-  const { key, shiftKey, ctrlKey, metaKey, altKey } =
-    /** @type {KeyboardEvent} */ (event);
+  const { key, shiftKey, ctrlKey, metaKey, altKey } = /** @type {KeyboardEvent} */ (event);
   const isSaving = key === "s" && (ctrlKey || metaKey);
   if (MODIFIERS.includes(key) || isSaving) return "nothing";
-  if (key === "Enter" && (shiftKey || ctrlKey || metaKey || altKey)) {
-    return "run";
-  }
-  const isPressing = target.closest?.(".raft-lab")
-    ? !SCROLLING_KEYS.includes(key)
-    : key === "Enter";
+  if (key === "Enter" && (shiftKey || ctrlKey || metaKey || altKey)) return "run";
+  const isPressing = target.closest?.(".raft-lab") ? !SCROLLING_KEYS.includes(key) : key === "Enter";
   return isPressing && !target.closest?.(".cm-editor") ? "press" : "leave";
 }

@@ -27,9 +27,7 @@ function textOf(cell) {
  */
 function fingerprint(cell) {
   let hash = 0x811c9dc5;
-  for (const byte of new TextEncoder().encode(textOf(cell))) {
-    hash = Math.imul(hash ^ byte, 0x01000193);
-  }
+  for (const byte of new TextEncoder().encode(textOf(cell))) hash = Math.imul(hash ^ byte, 0x01000193);
   return (hash >>> 0).toString(16);
 }
 
@@ -50,16 +48,8 @@ function handedOut(copy) {
  * @returns {Notebook}
  */
 export function freshCopy(lesson, answered = []) {
-  const cells = Object.fromEntries(
-    lesson.cells.map((cell) => [cell.id, fingerprint(cell)]),
-  );
-  return {
-    ...lesson,
-    metadata: {
-      ...lesson.metadata,
-      [HANDED_OUT]: { version: FORMAT, cells, answered },
-    },
-  };
+  const cells = Object.fromEntries(lesson.cells.map((cell) => [cell.id, fingerprint(cell)]));
+  return { ...lesson, metadata: { ...lesson.metadata, [HANDED_OUT]: { version: FORMAT, cells, answered } } };
 }
 
 /**
@@ -69,9 +59,7 @@ export function freshCopy(lesson, answered = []) {
 export function countOwnCells(copy) {
   const original = handedOut(copy);
   if (!original) return null;
-  return copy.cells.filter((cell) =>
-    textOf(cell) && original.get(cell.id) !== fingerprint(cell)
-  ).length;
+  return copy.cells.filter((cell) => textOf(cell) && original.get(cell.id) !== fingerprint(cell)).length;
 }
 
 /**
@@ -81,9 +69,7 @@ export function countOwnCells(copy) {
  */
 export function differingCells(copy, fresh) {
   const texts = new Map(copy.cells.map((cell) => [cell.id, textOf(cell)]));
-  return fresh.cells.filter((cell) => texts.get(cell.id) !== textOf(cell)).map((
-    cell,
-  ) => cell.id);
+  return fresh.cells.filter((cell) => texts.get(cell.id) !== textOf(cell)).map((cell) => cell.id);
 }
 
 /**
@@ -94,27 +80,18 @@ export function differingCells(copy, fresh) {
  * @returns {Notebook}
  */
 export function updated(copy, fresh, answered) {
-  const metadata = {
-    ...copy.metadata,
-    [HANDED_OUT]: fresh.metadata[HANDED_OUT],
-  };
+  const metadata = { ...copy.metadata, [HANDED_OUT]: fresh.metadata[HANDED_OUT] };
   const original = handedOut(copy);
   if (!original) { // corrections and the reader's work cannot be told apart
-    return differingCells(copy, fresh).length === 0
-      ? { ...copy, metadata }
-      : copy;
+    return differingCells(copy, fresh).length === 0 ? { ...copy, metadata } : copy;
   }
   const current = new Map(fresh.cells.map((cell) => [cell.id, cell]));
   const kept = copy.cells.flatMap((cell) => {
     if (original.get(cell.id) !== fingerprint(cell)) return [cell];
-    const wasResetOnThePage =
-      copy.metadata[HANDED_OUT].answered?.includes(cell.id) &&
-      !answered.includes(cell.id);
+    const wasResetOnThePage = copy.metadata[HANDED_OUT].answered?.includes(cell.id) && !answered.includes(cell.id);
     if (wasResetOnThePage) return [cell]; // this may be the only copy of the answer
     const replacement = current.get(cell.id);
-    if (replacement) {
-      return [updatedCell(cell, replacement, answered.includes(cell.id))];
-    }
+    if (replacement) return [updatedCell(cell, replacement, answered.includes(cell.id))];
     return recordsOf(cell.outputs).length > 0 ? [cell] : []; // a solved puzzle keeps its points
   });
   const cells = hasNewOrder(fresh, original) ? inOrderOf(fresh, kept) : kept;
@@ -133,9 +110,7 @@ export function updated(copy, fresh, answered) {
  * @param {Map<string, string>} original what that copy remembers
  */
 function hasNewOrder(fresh, original) {
-  const now = [...handedOut(fresh)?.keys() ?? []].filter((id) =>
-    original.has(id)
-  );
+  const now = [...handedOut(fresh)?.keys() ?? []].filter((id) => original.has(id));
   const before = [...original.keys()].filter((id) => now.includes(id));
   return now.some((id, place) => id !== before[place]);
 }
@@ -152,9 +127,7 @@ function inOrderOf(fresh, cells) {
     place = places.get(cell.id) ?? place;
     return { cell, place };
   });
-  return placed.sort((one, other) => one.place - other.place).map(({ cell }) =>
-    cell
-  );
+  return placed.sort((one, other) => one.place - other.place).map(({ cell }) => cell);
 }
 
 /**
@@ -168,17 +141,10 @@ function updatedCell(cell, replacement, isAnswered) {
   const hasOutputs = resultsOf(cell).length > 0;
   const isSame = textOf(cell) === textOf(replacement);
   if (isSame && !replacement.outputs?.length) return cell;
-  if (!hasOutputs || !replacement.outputs || (isAnswered && !isSame)) {
-    return replacement;
-  }
+  if (!hasOutputs || !replacement.outputs || (isAnswered && !isSame)) return replacement;
   const known = recordsOf(cell.outputs);
-  const fromThePage = replacement.outputs.filter((output) =>
-    recordsOf([output]).some((one) => !known.includes(one))
-  );
-  return {
-    ...(isSame ? cell : replacement),
-    outputs: [...cell.outputs ?? [], ...fromThePage],
-  };
+  const fromThePage = replacement.outputs.filter((output) => recordsOf([output]).some((one) => !known.includes(one)));
+  return { ...(isSame ? cell : replacement), outputs: [...cell.outputs ?? [], ...fromThePage] };
 }
 
 /**

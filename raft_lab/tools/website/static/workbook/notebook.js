@@ -3,8 +3,7 @@
 import { resultsOf } from "../still_outputs.js";
 import { readItem, readItems } from "./store.js";
 
-const EARLIER_VERSION =
-  "An earlier version of this answer earned points. This output records it for the grader.";
+const EARLIER_VERSION = "An earlier version of this answer earned points. This output records it for the grader.";
 const EARLIER_CODE = "## Your code from an earlier version of this lesson";
 
 /**
@@ -15,33 +14,16 @@ const EARLIER_CODE = "## Your code from an earlier version of this lesson";
  */
 export async function notebookWithWork(lesson) {
   const response = await fetch(`files/${lesson}.ipynb`);
-  if (!response.ok) {
-    throw new Error(`The server answered with status ${response.status}.`);
-  }
+  if (!response.ok) throw new Error(`The server answered with status ${response.status}.`);
   const notebook = await response.json();
   const cells = new Map();
   for (const [number, cell] of notebook.cells.entries()) {
     if (cell.cell_type === "code") cells.set(cell.id ?? `cell-${number}`, cell); // as in tools/website/recording.py
   }
-  const removed = [...readItems("draft", `${lesson} `)].filter(([id]) =>
-    !cells.has(id)
-  );
-  if (removed.length > 0) {
-    append(notebook, "your-earlier-code", {
-      cell_type: "markdown",
-      source: EARLIER_CODE,
-    });
-  }
+  const removed = [...readItems("draft", `${lesson} `)].filter(([id]) => !cells.has(id));
+  if (removed.length > 0) append(notebook, "your-earlier-code", { cell_type: "markdown", source: EARLIER_CODE });
   for (const [id, { original }] of removed) {
-    cells.set(
-      id,
-      append(notebook, id, {
-        cell_type: "code",
-        source: original,
-        execution_count: null,
-        outputs: [],
-      }),
-    );
+    cells.set(id, append(notebook, id, { cell_type: "code", source: original, execution_count: null, outputs: [] }));
   }
   for (const [id, cell] of cells) addCodeAndResult(`${lesson} ${id}`, cell);
   for (const answer of readItems("earned", `${lesson} `).values()) {
@@ -75,8 +57,7 @@ function addCodeAndResult(name, cell) {
   if (draft) cell.source = draft.source.split(/^/m);
   if (sourceOf(cell) !== original) cell.outputs = []; // its still picture shows what our code does
   const result = readItem("result", name);
-  const isOfThisCode = result?.source === sourceOf(cell) &&
-    result.original === original;
+  const isOfThisCode = result?.source === sourceOf(cell) && result.original === original;
   if (isOfThisCode && result.isComplete) cell.outputs = result.outputs; // or else it would speak of a missing lab
 }
 
@@ -85,9 +66,7 @@ function addCodeAndResult(name, cell) {
  * @param {any} cell
  */
 function addRecord({ record, source }, cell) {
-  const isThere = cell.outputs.some((/** @type {any} */ output) =>
-    output.data?.["text/html"]?.includes(record)
-  );
+  const isThere = cell.outputs.some((/** @type {any} */ output) => output.data?.["text/html"]?.includes(record));
   if (isThere) return;
   const note = source === sourceOf(cell) ? "" : EARLIER_VERSION;
   const data = { "text/html": note + record, "text/plain": note };

@@ -18,27 +18,9 @@ const NAME_WIDTH = 84;
 /** @typedef {"late" | "slow" | "ahead"} Fault */
 /** @type {{fault: Fault, label: string, unit: string, most: number, step: number}[]} */
 const SLIDERS = [
-  {
-    fault: "late",
-    label: "The replies are late by",
-    unit: " ms",
-    most: 150,
-    step: 5,
-  },
-  {
-    fault: "slow",
-    label: "S1’s clock runs slow by",
-    unit: "%",
-    most: 55,
-    step: 1,
-  },
-  {
-    fault: "ahead",
-    label: "S1’s clock is set ahead by",
-    unit: " ms",
-    most: 500,
-    step: 10,
-  },
+  { fault: "late", label: "The replies are late by", unit: " ms", most: 150, step: 5 },
+  { fault: "slow", label: "S1’s clock runs slow by", unit: "%", most: 55, step: 1 },
+  { fault: "ahead", label: "S1’s clock is set ahead by", unit: " ms", most: 500, step: 10 },
 ];
 
 class LeasePicture {
@@ -56,10 +38,7 @@ class LeasePicture {
     Object.assign(this.faults, recall(model, "faults"));
     this.lastMoved = recall(model, "last_moved") ?? null;
     this.durations = durations;
-    this.frame = new WidgetFrame(container, {
-      label: "A leader’s lease",
-      onRoom: () => this.#paint(),
-    });
+    this.frame = new WidgetFrame(container, { label: "A leader’s lease", onRoom: () => this.#paint() });
   }
 
   get #timing() {
@@ -68,60 +47,22 @@ class LeasePicture {
 
   #paint() {
     const { frame } = this;
-    const {
-      speed,
-      beginMs,
-      endMs,
-      promiseEndMs,
-      saleMs,
-      exists,
-      isUnsafe,
-      isStale,
-    } = this.#timing;
-    fill(frame.head)`${
-      taskPart(
-        "Make it happen",
-        "Make S1 call seat 14 free after Ben has bought it.",
-      )
-    }`;
+    const { speed, beginMs, endMs, promiseEndMs, saleMs, exists, isUnsafe, isStale } = this.#timing;
+    fill(frame.head)`${taskPart("Make it happen", "Make S1 call seat 14 free after Ben has bought it.")}`;
     fill(frame.picture)`
-      <div class="pic-faults">${
-      SLIDERS.map((slider) => this.#sliderPart(slider))
-    }</div>
+      <div class="pic-faults">${SLIDERS.map((slider) => this.#sliderPart(slider))}</div>
       <div class="pic-lease">
         <div class="pic-lanes">
-          ${
-      isUnsafe &&
-      spanPart("pic-overlap", Math.max(beginMs, promiseEndMs), endMs, "")
-    }
+          ${isUnsafe && spanPart("pic-overlap", Math.max(beginMs, promiseEndMs), endMs, "")}
           ${rulerPart("S1’s clock, in ms", speed, this.faults.ahead)}
           <div class="pic-lane">
             ${exists && leasePart(beginMs, endMs, frame.room.width)}
-            ${
-      exists &&
-      customerPart(
-        "Noor",
-        isStale ? "shocked" : "happy",
-        endMs,
-        "Noor hears “free”",
-      )
-    }
+            ${exists && customerPart("Noor", isStale ? "shocked" : "happy", endMs, "Noor hears “free”")}
           </div>
           <div class="pic-lane">
-            ${
-      spanPart(
-        "pic-span",
-        MESSAGE_MS,
-        promiseEndMs,
-        "S2 and S3 promise not to vote",
-      )
-    }
-            ${
-      spanPart("pic-span pic-open", promiseEndMs, saleMs, "elect, sell")
-    }
-            ${
-      customerPart("Ben", "happy", saleMs, "Ben gets seat 14 from a new leader")
-    }
+            ${spanPart("pic-span", MESSAGE_MS, promiseEndMs, "S2 and S3 promise not to vote")}
+            ${spanPart("pic-span pic-open", promiseEndMs, saleMs, "elect, sell")}
+            ${customerPart("Ben", "happy", saleMs, "Ben gets seat 14 from a new leader")}
           </div>
           ${rulerPart("Real time since S1’s heartbeat, in ms", 1, 0)}
         </div>
@@ -134,8 +75,7 @@ class LeasePicture {
   #sliderPart({ fault, label, unit, most, step }) {
     /** @param {Event} event */
     const move = ({ target }) => {
-      this.faults[fault] =
-        /** @type {HTMLInputElement} */ (target).valueAsNumber;
+      this.faults[fault] = /** @type {HTMLInputElement} */ (target).valueAsNumber;
       this.lastMoved = fault;
       remember(this.model, {
         faults: { ...this.faults },
@@ -149,9 +89,7 @@ class LeasePicture {
       <div>
         <p>${label} <b>${amount}</b></p>
         <div class="pic-slider">
-          <input type="range" min="0" max=${most} step=${step} value=${
-      this.faults[fault]
-    } aria-label=${label}
+          <input type="range" min="0" max=${most} step=${step} value=${this.faults[fault]} aria-label=${label}
             aria-valuetext=${amount} input=${move}/>
         </div>
       </div>`;
@@ -159,44 +97,25 @@ class LeasePicture {
 
   #caption() {
     const { endMs, exists, isUnsafe, isStale } = this.#timing;
-    const stretched = `S1 counts ${this.durations.lease_ms} ms while ${
-      Math.round(endMs)
-    } ms really pass.`;
+    const stretched = `S1 counts ${this.durations.lease_ms} ms while ${Math.round(endMs)} ms really pass.`;
     if (isStale) {
-      const reason =
-        `${stretched} It still trusts its lease when Ben has his ticket.`;
-      return {
-        headline: "A stale read: a slow clock breaks the lease.",
-        reason,
-      };
+      const reason = `${stretched} It still trusts its lease when Ben has his ticket.`;
+      return { headline: "A stale read: a slow clock breaks the lease.", reason };
     }
     if (isUnsafe) {
-      return {
-        headline: "The lease outlasts the promise.",
-        reason: `${stretched} A rival could already be elected.`,
-      };
+      return { headline: "The lease outlasts the promise.", reason: `${stretched} A rival could already be elected.` };
     }
     if (!exists) {
-      return {
-        headline: "Still safe: S1 gets no lease.",
-        reason: "The lease is over before the replies arrive.",
-      };
+      return { headline: "Still safe: S1 gets no lease.", reason: "The lease is over before the replies arrive." };
     }
     if (this.lastMoved === null || this.faults[this.lastMoved] === 0) {
-      const reason =
-        "Noor asks at the last moment of the lease. Ben buys as early as he can.";
-      return {
-        headline: "Safe: the lease ends before the promise does.",
-        reason,
-      };
+      const reason = "Noor asks at the last moment of the lease. Ben buys as early as he can.";
+      return { headline: "Safe: the lease ends before the promise does.", reason };
     }
     const reasons = {
-      late:
-        "The lease counts from when S1 sent the heartbeat. Late replies only leave S1 less of it.",
-      slow:
-        `${stretched} The lease is shorter than the promise to allow for a small error like this.`,
-      ahead:
-        "S1 only measures how much time has passed. A clock that is set ahead measures that correctly.",
+      late: "The lease counts from when S1 sent the heartbeat. Late replies only leave S1 less of it.",
+      slow: `${stretched} The lease is shorter than the promise to allow for a small error like this.`,
+      ahead: "S1 only measures how much time has passed. A clock that is set ahead measures that correctly.",
     };
     return { headline: "Still safe.", reason: reasons[this.lastMoved] };
   }
@@ -244,9 +163,7 @@ function leasePart(beginMs, endMs, width) {
 function customerPart(name, mood, ms, words) {
   return markup`
     <div class="pic-customer" style=${`left: ${shareOf(ms)}`}>
-      <svg viewBox="-45 -50 90 90" aria-hidden="true">${
-    facePart(name, mood)
-  }</svg>
+      <svg viewBox="-45 -50 90 90" aria-hidden="true">${facePart(name, mood)}</svg>
       <b>${words}</b>
     </div>`;
 }
@@ -261,9 +178,7 @@ function rulerPart(title, speed, aheadMs) {
   const count = Math.ceil(((AXIS_MS - END_MARGIN_MS) * speed) / TICK_MS);
   const ticks = Array.from({ length: count }, (_, number) => {
     const ms = number * TICK_MS;
-    return markup`<span style=${`left: ${shareOf(ms / speed)}`}>${
-      aheadMs + ms
-    }</span>`;
+    return markup`<span style=${`left: ${shareOf(ms / speed)}`}>${aheadMs + ms}</span>`;
   });
   return markup`<div class="pic-ruler"><b>${title}</b><div aria-hidden="true">${ticks}</div></div>`;
 }

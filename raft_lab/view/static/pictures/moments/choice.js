@@ -28,12 +28,8 @@ export class Choice {
 
   /** The replay that belongs to the points. They stay inside their bars, so there always is one. */
   get order() {
-    const sequence = [...this.points.keys()].sort((one, other) =>
-      this.points[one] - this.points[other]
-    );
-    const order = this.puzzle.orders.find(({ turns }) =>
-      turns.every(({ request }, at) => request === sequence[at])
-    );
+    const sequence = [...this.points.keys()].sort((one, other) => this.points[one] - this.points[other]);
+    const order = this.puzzle.orders.find(({ turns }) => turns.every(({ request }, at) => request === sequence[at]));
     return /** @type {MomentsOrder} */ (order);
   }
 

@@ -11,8 +11,7 @@ import { Choice } from "./choice.js";
 import { replayPart, threadsPart } from "./replay.js";
 
 const TASK = "Drag the points until one server would give the same replies.";
-const PROOF =
-  "The proof: the bars allow only these sequences, and each has a reply that does not fit.";
+const PROOF = "The proof: the bars allow only these sequences, and each has a reply that does not fit.";
 
 class Moments {
   /** Whether the reader has said that there is no solution. */
@@ -33,10 +32,7 @@ class Moments {
     );
     this.#hasClaimed = recall(model, "has_claimed") ?? false;
     this.solution = puzzle.orders.find((order) => order.fits);
-    this.frame = new WidgetFrame(container, {
-      label: "A history with points to drag",
-      onRoom: () => this.#paint(),
-    });
+    this.frame = new WidgetFrame(container, { label: "A history with points to drag", onRoom: () => this.#paint() });
   }
 
   get #isProven() {
@@ -59,11 +55,7 @@ class Moments {
     const obstacle = this.#isProven && puzzle.obstacle;
     const [headline, reason] = this.#verdict();
     const { label, perform } = this.#offer();
-    fill(frame.head)`${
-      this.#isProven
-        ? taskPart(PROOF, this.#ordersPart())
-        : taskPart(puzzle.title, TASK)
-    }`;
+    fill(frame.head)`${this.#isProven ? taskPart(PROOF, this.#ordersPart()) : taskPart(puzzle.title, TASK)}`;
     fill(frame.picture)`
       <div class="pic-history" style="--requests: ${puzzle.requests.length}">
         <div class="pic-bars">
@@ -84,27 +76,16 @@ class Moments {
   #verdict() {
     const { requests, obstacle } = this.puzzle;
     const { turns } = this.choice.order;
-    if (this.#isProven) {
-      return ["✗ Not linearizable. No sequence fits.", obstacle?.reason ?? ""];
-    }
+    if (this.#isProven) return ["✗ Not linearizable. No sequence fits.", obstacle?.reason ?? ""];
     const misfit = turns.find(({ fits }) => !fits);
     if (!misfit) {
-      return [
-        "✓ Linearizable. Every reply fits.",
-        "These customers cannot tell the shop from a single server.",
-      ];
+      return ["✓ Linearizable. Every reply fits.", "These customers cannot tell the shop from a single server."];
     }
     const { customer, reply } = requests[misfit.request];
-    const reason =
-      `${customer} got “${reply}”, but at this point the server would say “${misfit.reply}”.`;
+    const reason = `${customer} got “${reply}”, but at this point the server would say “${misfit.reply}”.`;
     if (this.#hasClaimed) return ["It is possible. Keep trying.", reason];
     const fitting = turns.filter(({ fits }) => fits).length;
-    return [
-      `${fitting} of ${turns.length} replies ${
-        fitting === 1 ? "fits" : "fit"
-      }.`,
-      reason,
-    ];
+    return [`${fitting} of ${turns.length} replies ${fitting === 1 ? "fits" : "fit"}.`, reason];
   }
 
   /** Return what the button says and does. Until it is pressed, it does not reveal whether there is a solution. */
@@ -117,12 +98,7 @@ class Moments {
       };
       return { label: "Start again", perform: startAgain };
     }
-    if (this.#hasClaimed && solution) {
-      return {
-        label: "Show me",
-        perform: () => choice.show(solution),
-      };
-    }
+    if (this.#hasClaimed && solution) return { label: "Show me", perform: () => choice.show(solution) };
     const claim = () => {
       this.#hasClaimed = true;
       this.#onChange();
@@ -134,13 +110,9 @@ class Moments {
   #ordersPart() {
     const { puzzle: { requests, orders }, choice } = this;
     const buttons = orders.map((order) => {
-      const names = order.turns.map(({ request, fits }) =>
-        `${requests[request].customer} ${fits ? "✓" : "✗"}`
-      );
+      const names = order.turns.map(({ request, fits }) => `${requests[request].customer} ${fits ? "✓" : "✗"}`);
       return markup`
-        <button class="rl-button" aria-pressed=${
-        String(order === choice.order)
-      } click=${() => choice.show(order)}>
+        <button class="rl-button" aria-pressed=${String(order === choice.order)} click=${() => choice.show(order)}>
           ${names.join(" → ")}
         </button>`;
     });
