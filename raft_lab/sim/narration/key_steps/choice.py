@@ -8,7 +8,7 @@ from typing import NamedTuple
 from raft_lab.raft import Noop
 from raft_lab.sim import actions, step_notes
 from raft_lab.sim.narration.captions.choice import Caption
-from raft_lab.sim.narration.key_steps.causes import influences, turns_of
+from raft_lab.sim.narration.key_steps.causes import departs_from_raft, influences, turns_of
 from raft_lab.sim.narration.key_steps.episodes import Episode, Kind, at_server, election_of, episodes_of
 from raft_lab.sim.narration.key_steps.summaries import caption_for
 from raft_lab.sim.shop.harms import PROMISES
@@ -140,7 +140,7 @@ def _is_told_again(episode: Episode, following: Episode) -> bool:
         return is_same_term and not this.new.is_leader and not following.is_turn
     is_from_that_leader = this.message is not None and this.message.src == next_one.name
     is_commit = following.kind in (Kind.COMMIT, Kind.ANSWER) and bool(next_one.diff.committed)
-    return episode.kind is Kind.COPYING and is_from_that_leader and is_commit
+    return episode.kind is Kind.COPYING and is_from_that_leader and is_commit and not departs_from_raft(following.last)
 
 
 def _is_routine(episode: Episode) -> bool:

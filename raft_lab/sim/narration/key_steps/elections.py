@@ -164,7 +164,7 @@ def _what_it_lacks(last: ServerStep, voters: frozenset[str]) -> str:
     if all(voter_log.common_with(log) < missing[0] for voter_log in logs_of_voters):
         return f"{'Neither' if len(voters) == 1 else 'None'} of them has {what}."
     if all(voter_log.last_term < own_log.last_term for voter_log in logs_of_voters):
-        return f"{last.name} lacks {what}, but its log ended in a later term ({own_log.last_term}) than any voter's."
+        return f"{last.name} lacks {what}, but its last entry was from a later term than {listed(voters)}'s."
     return f"{last.name} lacks {what}."
 
 

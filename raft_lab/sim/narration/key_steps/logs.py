@@ -71,12 +71,14 @@ def compaction_caption(steps: Sequence[ServerStep]) -> Caption | None:
         return None
     servers = {step.name for step in steps if step.new.log.snapshot == log.snapshot}
     headline = f"{they(servers, 'replaces', 'replace')} {numbered(replaced)} with a snapshot."
-    applied = f"{last.name} had applied its log up to entry {last.old.last_applied}."
+    commands = contents(last.old.log, replaced, last.before)
+    had = "" if commands == numbered(replaced) else f"That part of the log had {commands}."
+    applied = f"{last.name} had applied its log up to entry {last.old.last_applied}." if len(servers) == 1 else ""
     rest = range(log.first_index, log.last_index + 1)
     later = f"The log keeps {contents(log, rest, last.before)}." if rest else ""
     if last.old.log.last_index > log.last_index:
         later = f"{last.name} also deletes {numbered(range(log.last_index + 1, last.old.log.last_index + 1))}."
-    return Caption(headline, sentences([applied, snapshot_in_words(log.snapshot, last.before), later]))
+    return Caption(headline, sentences([had, applied, snapshot_in_words(log.snapshot, last.before), later]))
 
 
 def installation_caption(step: ServerStep, snapshot: Snapshot, own: Caption) -> Caption:
