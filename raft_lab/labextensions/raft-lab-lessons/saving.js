@@ -14,31 +14,17 @@ export function showsSuccess(cell) {
 }
 
 /** Save what the reader has just solved, unless they have turned off "Autosave Documents". */
-export function saveSuccess(
-  { content: notebook, context },
-  { commands, serviceManager },
-) {
-  if (
-    !isLesson(notebook) || !commands.isToggled("docmanager:toggle-autosave")
-  ) return;
+export function saveSuccess({ content: notebook, context }, { commands, serviceManager }) {
+  if (!isLesson(notebook) || !commands.isToggled("docmanager:toggle-autosave")) return;
   clearTimeout(timers.get(context));
-  timers.set(
-    context,
-    setTimeout(
-      () => saveWithoutDialog(context, serviceManager.contents),
-      GATHERING_MS,
-    ),
-  );
+  timers.set(context, setTimeout(() => saveWithoutDialog(context, serviceManager.contents), GATHERING_MS));
 }
 
 /** Save only if JupyterLab would have nothing to ask. It reports a conflict or a lost server at its own next save. */
 async function saveWithoutDialog(context, contents) {
   try {
     await context.raftLabSaving;
-    const onDisk = await contents.get(context.path, {
-      content: false,
-      hash: true,
-    });
+    const onDisk = await contents.get(context.path, { content: false, hash: true });
     const known = context.contentsModel;
     const isUnchanged = onDisk.hash && known.hash
       ? onDisk.hash === known.hash

@@ -86,7 +86,10 @@ def _not_applied(step: ServerStep) -> str:
     missing = range(step.new.last_applied + 1, committed.last_index + 1)
     if not missing:
         return ""
-    return f"{step.name} has not applied {contents(committed, missing, step.before)}, which the cluster has committed."
+    what = contents(committed, missing, step.before)
+    if step.new.log.common_with(committed) >= missing[-1] and step.new.commit_index < missing[0]:
+        return f"{step.name} has not applied {what}, because the news of that commit has not reached it."
+    return f"{step.name} has not applied {what}, which the cluster has committed."
 
 
 def _successor(step: ServerStep) -> str:

@@ -72,6 +72,8 @@ def compaction_caption(steps: Sequence[ServerStep]) -> Caption | None:
     servers = {step.name for step in steps if step.new.log.snapshot == log.snapshot}
     headline = f"{they(servers, 'replaces', 'replace')} {numbered(replaced)} with a snapshot."
     commands = contents(last.old.log, replaced, last.before)
+    if all(isinstance(entry.value, Noop) for index, entry in last.old.log if index in replaced):
+        commands = "no commands"
     had = "" if commands == numbered(replaced) else f"That part of the log had {commands}."
     applied = f"{last.name} had applied its log up to entry {last.old.last_applied}." if len(servers) == 1 else ""
     rest = range(log.first_index, log.last_index + 1)

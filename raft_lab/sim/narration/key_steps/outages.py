@@ -31,7 +31,7 @@ def outage_caption(steps: Sequence[ServerStep], own: Caption) -> Caption:
     losses = [loss for loss in map(_loss, steps) if loss][-_MAX_LOSSES:]
     is_alone = len({step.name for step in steps}) == 1
     usual = own.reason if is_alone else "A crash empties the memory, and leaves only what is on disk."
-    return Caption(headline, sentences([led, *(losses or [usual]), _rebuilt(steps[-1])]))
+    return Caption(headline, sentences([led, *(losses or [usual]), _rebuilt(steps)]))
 
 
 def _fate(steps: Sequence[ServerStep]) -> str:
@@ -62,11 +62,14 @@ def _forgotten(step: ServerStep) -> Iterator[str]:
         yield contents(old.log, step.diff.deleted, step.before)
 
 
-def _rebuilt(step: ServerStep) -> str:
-    """Say what a restarted server has loaded from its snapshot, if it has one."""
-    snapshot = step.new.log.snapshot
-    has_loaded_it = isinstance(step.action, actions.Restart) and step.new.machine == snapshot.machine
-    data = data_in_words(snapshot.machine.data, step.before)
-    if not (has_loaded_it and snapshot.last_included_index and data):
+def _rebuilt(steps: Sequence[ServerStep]) -> str:
+    """Say what the restarted servers have loaded from the last one's snapshot, if it has one."""
+    snapshot = steps[-1].new.log.snapshot
+    restarts = [
+        step for step in steps if isinstance(step.action, actions.Restart) and step.new.log.snapshot == snapshot
+    ]
+    servers = {step.name for step in restarts if step.new.machine == snapshot.machine}
+    data = data_in_words(snapshot.machine.data, steps[-1].before)
+    if not (servers and snapshot.last_included_index and data):
         return ""
-    return f"{step.name} fills its memory from the snapshot, which has {data}."
+    return f"{they(servers, 'loads', 'load')} the snapshot, which has {data}."

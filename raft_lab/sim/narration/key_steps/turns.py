@@ -84,7 +84,9 @@ def _what_it_carries(message: rpc.AppendEntries, follower: State) -> str:
     carried = range(previous + 1, previous + len(message.entries) + 1)
     numbers = list(dict.fromkeys(str(entry.term) for entry in message.entries))
     terms = f"{inflected(len(numbers), 'term')} {names(numbers)}"
-    return f"The message carries {numbered(carried)}, from {terms}."
+    is_old_news = follower.log.matches(carried[-1], message.entries[-1].term)
+    standing = f", which {follower.id} already had" if is_old_news else ""
+    return f"The message carries {numbered(carried)} from {terms}{standing}."
 
 
 def _about_the_role(step: ServerStep, usual: State) -> Iterator[str]:
@@ -173,7 +175,10 @@ def _retries(step: ServerStep) -> Iterator[str]:
         if isinstance(command, Command) and command.client and index <= step.new.last_applied:
             first = first_places.setdefault((command.client, command.seq), index)
             if first < index and index > step.old.last_applied:
-                yield f"Entry {index} is {command.client}'s retry of entry {first}."
+                session = step.old.machine.sessions.get(command.client)
+                is_noted = session is not None and session.seq == command.seq
+                noted = f", which {step.name} had noted as done" if is_noted else ""
+                yield f"Entry {index} is {command.client}'s retry of entry {first}{noted}."
 
 
 def _lateness(step: ServerStep, so_far: Sequence[Step]) -> str:
