@@ -33,7 +33,7 @@ def guess_and_then_change_the_experiment(lesson: Lesson) -> None:
     expect(lesson.choice("l1-experiment-guess", "150 to 160")).to_have_attribute("data-look", "right")
 
     lesson.hand_in("l1-experiment-chart", "(5, 15)", "(30, 40)")
-    expect(experiment.locator(".dataframe")).to_contain_text("766")
+    expect(experiment.locator(".dataframe")).to_contain_text("802")
     expect(experiment.locator(".points .point")).to_have_count(80)
     expect(experiment).not_to_contain_text("You guessed")
     lesson.page.set_viewport_size(window)

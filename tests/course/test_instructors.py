@@ -20,6 +20,7 @@ MANUAL = ROOT / "lessons" / "manual"
 PAGES = (MANUAL / "teaching.md", ROOT / "README.md")
 SHORT_TASKS = [task for task in GRADED.values() if not task.is_capstone]
 CAPSTONE = "14-your-raft"
+SLOWER = 5 / 3  # how much longer a slower student takes; a guess, which teaching.md states
 
 
 def up_to_date(page: str) -> str:
@@ -28,7 +29,7 @@ def up_to_date(page: str) -> str:
     page = with_rows(page, "| tasks | points |\n|---|---|---|--:|--:|\n", rows_of_lessons())
     page = re.sub(r"(?<=\| hours \| points \|\n\|---\|---\|--:\|--:\|\n)(\|.*\n)+", rows_of_weeks, page)
     for name, lessons in parts_of_the_course().items():
-        page = re.sub(rf"(?<={name} takes about )\d+ hours", hours_of(lessons), page)
+        page = re.sub(rf"(?<={name} takes )\d+ to \d+ hours", hours_of(lessons), page)
     points = sum(task.exercise.points for task in SHORT_TASKS)
     page = re.sub(r"\d+ tasks, \d+ points", f"{len(SHORT_TASKS)} tasks, {points:g} points", page)
     return re.sub(r"\b\d+ tasks\b", f"{len(SHORT_TASKS)} tasks", page)
@@ -58,7 +59,8 @@ def part_of(stop: Stop) -> str:
 
 
 def hours_of(lessons: list[Stop]) -> str:
-    return f"{math.ceil(sum(stop.minutes for stop in lessons) / 60)} hours"
+    hours = sum(stop.minutes for stop in lessons) / 60
+    return f"{math.ceil(hours)} to {math.ceil(SLOWER * hours)} hours"
 
 
 def tasks_and_points(lessons: list[Stop]) -> str:
@@ -70,7 +72,8 @@ def rows_of_lessons() -> list[str]:
     rows = []
     for stop in stops():
         link = f"[{stop.name}](../{stop.notebook}.ipynb)"
-        rows.append(f"| {link} | {part_of(stop)} | {stop.minutes} | {tasks_and_points([stop])} |\n")
+        minutes = f"{stop.minutes} to {5 * round(SLOWER * stop.minutes / 5)}"
+        rows.append(f"| {link} | {part_of(stop)} | {minutes} | {tasks_and_points([stop])} |\n")
     for name, lessons in parts_of_the_course().items():
         rows.append(f"| **{name}** | | **{hours_of(lessons)}** | {tasks_and_points(lessons)} |\n")
     return rows
@@ -81,9 +84,10 @@ def rows_of_weeks(schedule: re.Match[str]) -> str:
     rows = []
     for week, numbers in re.findall(r"(?m)^\| (\d+) \| (.+?) \|", schedule[0]):
         lessons = [stop for stop in stops() if stop.number in numbers.split(", ")]
-        half_hours = round(sum(stop.minutes for stop in lessons) / 30)
+        half_hours = sum(stop.minutes for stop in lessons) / 30
+        hours = f"{round(half_hours) / 2:g} to {round(SLOWER * half_hours) / 2:g}"
         points = sum(item.points for stop in lessons for item in stop.items if item.task)
-        rows.append(f"| {week} | {numbers} | {half_hours / 2:.1f} | {points:g} |\n")
+        rows.append(f"| {week} | {numbers} | {hours} | {points:g} |\n")
     return "".join(rows)
 
 

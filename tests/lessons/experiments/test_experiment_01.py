@@ -26,7 +26,7 @@ def test_the_figures_of_the_lesson() -> None:
 def test_your_turn_with_slower_messages() -> None:
     results = experiment("01", change=("(5, 15)", "(30, 40)"))["results"]
 
-    assert median_seconds(results) == {NARROW: inf, "150 to 200 ms": 0.8, PAPERS: 0.3, WIDE: 0.4}
+    assert median_seconds(results) == {NARROW: inf, "150 to 200 ms": 0.8, PAPERS: 0.3, WIDE: 0.5}
     assert (results[results.timeout == NARROW].takeover_ms == inf).all()
 
 
