@@ -6,7 +6,7 @@ import pytest
 
 from browser.driver import Axe, Browser, Locator, Page, expect
 from raft_lab import Cluster, course
-from raft_lab.course.scenes import replication
+from raft_lab.course.scenes import clients, replication
 from raft_lab.view.lab.widget import Lab
 from raft_lab.view.questions import Decision, Option, Question
 from raft_lab.view.tours import Move, Tour
@@ -106,6 +106,45 @@ def test_single_steps_have_their_own_captions_and_next_leads_on_from_them(stoppe
     assert reader.sees == (5, "Second.")
 
 
+def test_next_brings_back_the_buttons_for_key_steps(stopped_page: Page) -> None:
+    reader = after_a_guess(stopped_page)
+
+    reader.press("Find out", "Controls", "Next", "Previous")
+
+    assert reader.sees == (2, "First.")
+
+
+def test_two_clicks_before_the_kernel_answers_do_not_reveal_the_end(stopped_page: Page) -> None:
+    reader = after_a_guess(stopped_page)
+
+    reader.button("Find out").evaluate("(button) => { button.click(); button.click(); }")
+    reader.settle()
+    reader.wait(3000)
+
+    assert reader.sees == (2, "First.")
+    assert not reader.is_marked
+
+
+def test_a_lab_that_opens_in_the_middle_of_its_answer_goes_on_from_there(stopped_page: Page) -> None:
+    lab = replication.mos_plan()
+    asked = lab.options["ask"]
+    asked["guess"] = ["0"]
+    course.question("02-mos-plan").deciding_run(lab.cluster)
+    _, second, third, *_ = asked["key_steps"]
+    lab.cluster.goto(asked["at"] + second["after"])
+
+    reader = Reader(stopped_page, lab)
+    reader.press("Next")
+
+    assert reader.sees[1] == third["headline"]
+
+
+def test_a_scene_that_opens_after_step_0_offers_its_prologue(stopped_page: Page) -> None:
+    reader = Reader(stopped_page, clients.dans_app_tries_again())
+
+    expect(reader.button("How did this happen?")).to_be_visible()
+
+
 def test_a_conclusion_that_does_not_fit_the_last_caption_gets_its_own_press(stopped_page: Page) -> None:
     reader = after_a_guess(stopped_page, remark="The shop waits" + ", and waits" * 17 + ".")
 
@@ -161,7 +200,7 @@ def test_a_prologue_takes_the_place_of_a_puzzle_and_leaves_it_untouched(stopped_
     expect(reader.button("Next")).to_be_focused()
     reader.press("Next")
     assert reader.sees[1] == puzzle.options["prologue"]["past"]["key_steps"][1]["headline"]
-    reader.press("Skip to the end")
+    reader.press("Close")
 
     assert (reader.sees, len(puzzle.cluster.tape)) == (opening, 1)
 

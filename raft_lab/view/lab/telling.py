@@ -54,7 +54,8 @@ def background(cluster: Cluster, *, has_task: bool) -> Json:
     if not has_task:
         return {}
     if prologue := _with_prologues(cluster.now):
-        return {"prologue": {"tape": Recording(prologue).whole(title=""), "past": _past(prologue.now)}}
+        tape = Recording(prologue).whole(title="")
+        return {"prologue": {"at": cluster.now.id, "tape": tape, "past": _past(prologue.now)}}
     return {"past": _past(cluster.now)} if has_a_story(cluster.now.path()[1:]) else {}
 
 

@@ -26,7 +26,7 @@ def election_caption(last: ServerStep, so_far: Sequence[Step]) -> Caption | None
     if len(rivals := _candidates_in(world, term)) > 1 and len(refusals) == len(requests):
         return _rivalry(rivals, term, so_far)
     if not requests:
-        return _unanswered(candidate, world)
+        return _unanswered(candidate, world) or _beginning(last)
     voters = {step.name for step in requests if _grants_vote(step)}
     said_yes = f"{they(voters, 'votes', 'vote')} for it." if voters else ""
     headline = f"{name} has not won term {term}." if refusals else f"{name} asks for votes in term {term}."
@@ -88,6 +88,14 @@ def _rivalry(rivals: list[State], term: int, so_far: Sequence[Step]) -> Caption 
 def _starts_election(step: Step, term: int) -> bool:
     acting = at_server(step)
     return acting is not None and acting.diff.starts_election and acting.new.current_term == term
+
+
+def _beginning(step: ServerStep) -> Caption | None:
+    """Tell a timeout without the earlier attempts, which the reader may not have seen."""
+    if not (isinstance(step.action, actions.Timeout) and step.new.voted_for == step.name):
+        return None
+    headline = f"{step.name} starts an election for term {step.new.current_term}."
+    return Caption(headline, "Its election timer ran out. It votes for itself, and asks the others.")
 
 
 def _unanswered(candidate: State, world: World) -> Caption | None:

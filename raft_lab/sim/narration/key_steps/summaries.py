@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from raft_lab.base.words import names
-from raft_lab.raft import Candidate, messages as rpc
+from raft_lab.raft import Candidate, Noop, messages as rpc
 from raft_lab.sim.narration.captions.choice import Caption, with_curly_apostrophes
 from raft_lab.sim.narration.captions.conditions import running_leaders
 from raft_lab.sim.narration.facts.server_step import ServerStep
@@ -90,7 +90,6 @@ def opening_caption(step: Step) -> Caption:
     if not _shows_all_of_raft(world) or all(state.current_term == 0 for state in world.servers.values()):
         return Caption(step.sentence.headline, step.sentence.reason)
     leaders = [f"{leader.id} leads term {leader.current_term}" for leader in running_leaders(world)]
-    committed = range(1, world.ghosts.committed.last_index + 1)
     states = world.servers.values()
     candidates = [state for state in states if isinstance(state.role, Candidate)][:_MAX_CANDIDATES]
     parts = [
@@ -98,6 +97,15 @@ def opening_caption(step: Step) -> Caption:
         f"{they(world.crashed, 'is', 'are')} down." if world.crashed else "",
         "Some links are cut." if world.cuts else "",
         logs.logs_in_words(world),
-        f"The cluster has committed {numbered(committed)}." if committed else "Nothing is committed yet.",
+        _what_is_committed(world),
     ]
     return Caption(f"At first, {names(leaders) or 'there is no leader'}.", sentences(parts))
+
+
+def _what_is_committed(world: World) -> str:
+    log = world.ghosts.committed
+    if log.last_index == 0:
+        return "Nothing is committed yet."
+    if [(index, entry.value) for index, entry in log] == [(1, Noop())]:
+        return "Only entry 1 is committed, the empty entry with which a leader begins."
+    return f"The cluster has committed {numbered(range(1, log.last_index + 1))}."

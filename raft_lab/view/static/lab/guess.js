@@ -223,6 +223,12 @@ export class Guess {
    * @param {number} lastStep
    */
   tellAnswer(lastStep) {
+    this.#loadAnswer(lastStep);
+    this.session.telling.goOn();
+  }
+
+  /** @param {number} lastStep */
+  #loadAnswer(lastStep) {
     const { question, session: { tape, telling } } = this;
     const from = tape.lastCommonStep(question.at, lastStep);
     const stops = stopsBetween(tape, from, lastStep, from === question.at ? this.#keyStepsTo(lastStep) : undefined);
@@ -230,7 +236,19 @@ export class Guess {
     const decision = question.kind === "answers" && !endsInDisaster ? question.decision : undefined;
     const conclusion = { headline: decision?.headline ?? "", reason: decision?.remark ?? "" };
     telling.load({ kind: "answer", from, stops: withConclusion(stops, conclusion) });
-    telling.goOn();
+  }
+
+  /** If a reader comes back to a lab in the middle of its answer, go on where they were. */
+  async #resumeAnswer() {
+    const { session, question } = this;
+    await session.loaded;
+    const { tape, cursor, telling } = session;
+    const lastStep = (question.result ?? this.#upcoming)?.step ?? NO_STEP;
+    if (telling.run.kind || !this.hasGuessed || !tape.has(lastStep)) return;
+    const isMidway = question.at < cursor && cursor < lastStep && this.#leadsTo(cursor, lastStep);
+    if (!isMidway) return;
+    this.#loadAnswer(lastStep);
+    telling.resume();
   }
 
   /**
@@ -247,7 +265,9 @@ export class Guess {
   async #loadPreview() {
     const preview = this.question.route;
     this.#preview = await unpackSteps(preview ? [preview] : []).catch(() => []); // if it is damaged, we do without it
-    if (guesses.get(this.session) === this) this.#update();
+    if (guesses.get(this.session) !== this) return;
+    this.#update();
+    this.#resumeAnswer();
   }
 
   #useRecordedPreview() {

@@ -65,6 +65,7 @@ export class Narrator {
     if (this.past.prologue) return this.past.prologue.narrator.goOn();
     const telling = this.#telling;
     if (!this.leadsOn) return false;
+    this.lab.parts.showsPlayback = false; // "Next" also leads back from single steps to key steps
     if (telling.isMoving) this.#atOnce(() => telling.goOn());
     else if (this.revealCaption()) return true;
     else if (this.#isAtExit) this.leave?.();
@@ -149,7 +150,7 @@ export class Narrator {
     const progress = parts.has("clock") ? `key ${telling.progress}` : telling.progress; // a clock counts single steps
     const skip = this.leave ?? (() => this.#atOnce(() => telling.skipToEnd()));
     const lastButton = telling.hasMore || this.leave
-      ? quietButton("Skip to the end", skip)
+      ? quietButton(this.leave ? "Close" : "Skip to the end", skip)
       : quietButton("Every step", () => parts.showPlayback());
     return markup`
       <div class="rl-telling" role="group" aria-label="Key steps">

@@ -50,7 +50,7 @@ export class Past {
     const { tape, cursor, playing } = this.lab.session;
     const { past, prologue } = this.#options;
     if (playing) return "";
-    if (cursor === (prologue ? 0 : past?.to)) return "How did this happen?";
+    if (cursor === (prologue ? prologue.at : past?.to)) return "How did this happen?";
     const liesAhead = past && tape.has(past.to) && cursor === 0;
     return liesAhead && !this.isAside ? "Show how it happens" : "";
   }

@@ -538,9 +538,11 @@ export class Session {
       this.tape.chooseBranch(this.cursor);
       this.saved.saveSoon();
     }
+    // After a double click, the first answer already has the run. To follow it would show the run's end at once.
+    const awaitsRun = this.#onRunRecorded !== undefined && this.link.isWaiting;
     const onRunRecorded = answered && kernelKnowsCursor ? this.#onRunRecorded : undefined;
     if (onRunRecorded) onRunRecorded(cursor, update.key_steps);
-    else if (shouldFollow && cursor !== this.cursor) this.#followKernel(cursor, answered);
+    else if (shouldFollow && !awaitsRun && cursor !== this.cursor) this.#followKernel(cursor, answered);
     this.notify("steps"); // last, so that the views do not paint the step that we are about to leave
   }
 

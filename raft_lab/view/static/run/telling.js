@@ -101,6 +101,12 @@ export class Telling {
     this.#goTo(0, this.run.from);
   }
 
+  /** Stay at the step on screen, and show its caption if it is a key step. */
+  resume() {
+    this.position = this.run.stops.findIndex(({ step }) => step === this.session.cursor);
+    this.session.notify("repaint");
+  }
+
   /** Play to the next key step, or show it at once if the run is playing there. If none follows, begin again. */
   goOn() {
     if (this.isMoving) this.#goTo(this.position);
