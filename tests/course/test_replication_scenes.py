@@ -102,6 +102,15 @@ def test_figure_8_says_so_as_soon_as_the_no_op_is_on_a_majority() -> None:
     assert BEN_LOSES_HIS_SEAT.progress(cluster).summary.startswith("Too late: three servers would refuse")
 
 
+def test_a_little_later_tells_only_what_has_happened_since_the_puzzle_began() -> None:
+    lab = replication.a_little_later()
+    worlds = [lab.cluster.history[step["after"]].world for step in lab.options["past"]["key_steps"]]
+
+    ends = [[world.server(name).log.last_term for name in ("S2", "S3")] for world in worlds]
+    assert ends == [[2, 1], [2, 2], [4, 4], [4, 4]]
+    assert ticket_holders(lab.cluster) == []
+
+
 def test_figure_8_says_when_the_reader_is_too_early() -> None:
     cluster = BEN_LOSES_HIS_SEAT.begin()
     Director(cluster).lose_all().attempt("crash", "S1").attempt("restart", "S5").attempt("timeout", "S5")

@@ -163,9 +163,9 @@ IMPOSSIBLE = {
     "01 a histogram": (("01", "px.strip", "px.histogram", RANGES, "[(3000, 6000)]"), "only dots can show"),
     "02 an unknown server": (("02", NO_CRASH, 'crashed = ["S6"]'), "there is no server 'S6'"),
     "02 too many slow followers": (("02", "range(servers)", "[5]"), "there is no server 'S6'"),
-    "02 an order before the election": (("02", "run(80)", "run(1)"), "there is no leader"),
+    "02 an order before the election": (("02", "cluster.elect(", "cluster.timeout("), "there is no leader"),
     "03 nothing is committed": (
-        ("03", "Cluster(1", "Cluster(3", "cluster.deliver_all()", "pass"),
+        ("03", "Cluster(1", "Cluster(3", "cluster.run_until(", "("),
         "S1 cannot take a snapshot until it knows that entry 1 is committed",
     ),
     "04 no newcomers": (("04", NEWCOMERS, "[0]"), "nothing would change"),

@@ -15,7 +15,7 @@ def lesson():
 
 
 def test_the_figures_of_the_lesson(lesson):
-    assert lesson["results"].groupby("slow").wait_ms.median().round()[[2, 3]].tolist() == [22, 109]
+    assert lesson["results"].groupby("slow").wait_ms.median().round()[[2, 3]].tolist() == [24, 108]
 
 
 @pytest.mark.parametrize("first_seed", OTHER_SEEDS)

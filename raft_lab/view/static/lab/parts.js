@@ -41,6 +41,8 @@ export class Parts {
     this.hasLargeLogs = this.#chosen.includes("large-logs");
     /** Only widgets that embed a lab choose this, so parts.py does not know it. */
     this.showsVotes = this.#chosen.includes("votes");
+    /** Nor does it know this, which only a lesson's scene chooses; see tabs/log_request.js. */
+    this.showsRequest = this.#chosen.includes("request");
     this.onChange = onChange;
   }
 

@@ -2,6 +2,7 @@
 
 import { wearsAwning } from "./log_cards.js";
 import { columnAt, columnsFor, gridOfTerms } from "./log_columns.js";
+import { REQUEST_LANE } from "./log_request.js";
 import { BOTTOM_MARGIN, COMPACT_ROWS, largestRowsFor } from "./log_rows.js";
 import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
 
@@ -10,6 +11,8 @@ import { fullSlipWidth, NARROWEST_WITH_WORDS, slipSize } from "./log_slips.js";
  * @typedef {object} LogScene
  * @property {import("./overwrites.js").Arrival} [arrival]
  * @property {import("./overwrites.js").Deletion} [deletion]
+ * @property {import("./log_request.js").DrawnRequest} [request]
+ * @property {boolean} [showsRequest] whether room for a request stays free above the second shelf
  * @property {number} framed the index in the blue frame, or 0
  * @property {number} chosen the index that the user is reading, or 0
  * @property {boolean} showsProgress
@@ -63,7 +66,8 @@ export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
   const servers = Object.values(frame.servers);
   const { arrival, deletion } = scene;
   const isNarrow = width < NARROW_BELOW;
-  const size = wantsLarge ? largeRowsOf(frame, scene, height, isNarrow) : COMPACT_ROWS;
+  const requestLane = scene.showsRequest ? REQUEST_LANE : 0;
+  const size = wantsLarge ? largeRowsOf(frame, scene, height - requestLane, isNarrow) : COMPACT_ROWS;
   const { isLarge } = size;
   const spacing = isLarge ? SPACING.large : SPACING.compact;
   const gap = isNarrow ? NARROW_GAP : spacing.gap;
@@ -104,6 +108,7 @@ export function layOutLogs(frame, scene, { width, height }, wantsLarge) {
 
   const gapBelow = size.row - size.shelf + (scene.showsProgress ? size.progress : 0);
   const gapsAbove = hasHat ? headroomsOf(frame) : ids.map(() => 0);
+  if (requestLane) gapsAbove[1] += requestLane;
   let bottom = size.heading;
   const middles = gapsAbove.map((gapAbove) => {
     bottom += gapAbove + size.shelf + gapBelow;

@@ -7,6 +7,7 @@ import { cellAround, cellParts } from "./log_cells.js";
 import { layOutLogs } from "./log_layout.js";
 import { arrivalPart, deletionPart, framePart, headingParts, progressPart } from "./log_marks.js";
 import { LogReader } from "./log_reader.js";
+import { requestPart, requestToDraw } from "./log_request.js";
 import { deletionBetween, disputedIndex, nextArrival } from "./overwrites.js";
 
 /** @typedef {import("./log_layout.js").LogLayout} LogLayout */
@@ -95,15 +96,15 @@ export class Logs {
   /** Return all that the picture depends on. Frames share the objects that a step has not changed. */
   #ingredients() {
     const { servers, quorum, shop } = this.#frame;
-    const { arrival, framed, showsProgress } = this.#scene();
+    const { arrival, request, framed, showsProgress } = this.#scene();
     const ofServers = Object.entries(servers).flatMap(([id, server]) => {
       const old = this.#before?.servers[id];
       const fields = DRAWN_FIELDS.map((field) => server[field]);
       const commits = [knownCommitIndex(server), old && knownCommitIndex(old)];
       return [id, ...fields, ...commits, server.can?.wake, showsProgress && server.progress, old?.log];
     });
-    const ofArrival = [arrival?.entry, arrival?.sender, arrival?.receiver];
-    return [this.width, quorum, shop !== undefined, framed, showsProgress, ...ofArrival, ...ofServers];
+    const ofMessages = [arrival?.entry, arrival?.sender, arrival?.receiver, request?.message, request?.reply];
+    return [this.width, quorum, shop !== undefined, framed, showsProgress, ...ofMessages, ...ofServers];
   }
 
   #paint() {
@@ -128,6 +129,7 @@ export class Logs {
         ${this.#table}
         <svg class="rl-art rl-ledger-marks" role="presentation" width=${width} height=${height}>
           ${scene.arrival && !layout.isGrid && arrivalPart(layout, scene.arrival, frame)}
+          ${scene.request && requestPart(layout, scene.request, frame)}
           ${scene.deletion && deletionPart(layout, scene.deletion, frame)}
         </svg>
         ${framePart(layout, scene.framed)}
@@ -140,14 +142,18 @@ export class Logs {
     const { isLarge, parts } = this.host;
     const { guide, cursor, watchedIndex } = this.session;
     const disputed = guide.isOpen ? 0 : disputedIndex(this.#frame);
-    const next = isLarge && !guide.isOpen ? nextArrival(this.#frame) : undefined;
+    const showsRequest = isLarge && parts.showsRequest;
+    const marksOverwrites = isLarge && !guide.isOpen && !showsRequest;
+    const next = marksOverwrites ? nextArrival(this.#frame) : undefined;
     const arrival = disputed && next?.index !== disputed ? undefined : next; // it would distract from the disaster
     const deletion = this.#before && deletionBetween(this.#before, this.#frame);
     const focus = guide.focus?.step === cursor ? guide.focus : undefined;
-    const overwritten = isLarge && !guide.isOpen ? (deletion ?? arrival)?.index : undefined;
+    const overwritten = marksOverwrites ? (deletion ?? arrival)?.index : undefined;
     return {
       arrival,
       deletion,
+      request: showsRequest ? requestToDraw(this.#frame, this.#before) : undefined,
+      showsRequest,
       framed: (focus ? focus.index : overwritten) ?? (watchedIndex || disputed),
       chosen: this.#reader.index,
       showsProgress: parts.has("progress"),
