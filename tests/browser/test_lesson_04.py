@@ -6,7 +6,6 @@ import pytest
 
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
-from browser.key_steps import follow_key_steps
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
 from sim.told import S1, S4, About
@@ -30,13 +29,6 @@ def skip_to(lab: LabOnScreen, presses: int, words: str) -> None:
         lab.press("Next event")
         expect(lab.root).not_to_have_attribute("data-step", step)
     expect(lab.root).to_contain_text(words)
-
-
-def make_moves(lab: LabOnScreen, *labels: str) -> None:
-    """Press these buttons of a tour, each after the previous move has ended."""
-    for label in labels:
-        lab.root.locator(".rl-tour").get_by_role("button", name=label).click()
-        follow_key_steps(lab.root)
 
 
 def move_the_shop(lab: LabOnScreen) -> None:
@@ -72,18 +64,13 @@ def move_the_shop(lab: LabOnScreen) -> None:
 def test_a_student_rehearses_and_moves_the_shop(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "04-membership-changes")
 
-    lab = lesson.lab_in("l4-first-lab")
-    make_moves(lab, "Announce the list", "S4 and S5")
-    expect(lab.root).to_contain_text("only two of five voters", timeout=60_000)
-    make_moves(lab, "S2 and S3", "Send Ben to S1", "Send Cleo to S2")
-    for words in ("SOLD TWICE", "its list: S1–S3", "its list: S1–S5"):
-        expect(lab.root).to_contain_text(words, timeout=60_000)
-
-    lab = lesson.lab_in("l4-joint-lab")
-    expect(lab.root).not_to_contain_text("Old group")  # its count would give the answer away
-    lesson.expect_wrong_guess("l4-joint-lab", "Yes: three of the five", "Not until S2 or S3")
-    for count in ("1 of 3", "3 of 5"):
-        expect(lab.root.locator(".rl-stage")).to_contain_text(count)
+    for cell, result in (("l4-first-lab", "SOLD TWICE"), ("l4-joint-lab", "None of the 15 splits")):
+        picture = lesson.cell(cell)
+        for server in ("S5", "S2"):
+            picture.get_by_role("button", name=f"{server},").click()
+        expect(picture).to_contain_text(result)
+    picture.get_by_role("button", name="Tear it later").click()
+    expect(picture).to_contain_text("Both sides need the new list")
 
     expect(lesson.predict("l4-leader-lab", "When the list without it")).to_contain_text("Right.")
 
@@ -93,10 +80,4 @@ def test_a_student_rehearses_and_moves_the_shop(page: Page, jupyter: Jupyter) ->
     expect(lesson.cell("l4-build-answer")).to_contain_text("Old group: votes for S4")
     verdict = lesson.hand_in("l4-build-answer", DRAFT, SOLUTION)
     expect(verdict).to_contain_text("Your has_quorum does what")
-
-    lab = lesson.lab_in("l4-bug-lab")
-    expect(lab.root).not_to_contain_text("own-term commit")  # that would give the answer away
-    expect(lesson.predict("l4-bug-lab", "Yes: the votes")).to_contain_text("Right.")
-    expect(lab.root).to_contain_text("S2 sold seat 14 to Ben, and S1 sold it to Cleo.")
-    expect(lab.root.locator('[data-client="Ben"]')).to_contain_text("has his ticket")
     assert lesson.errors() == []

@@ -57,6 +57,11 @@ def test_a_student_refutes_claims_by_clicks_and_signs_another(page: Page, jupyte
         cities.get_by_label(rack).click()
     expect(cities.locator(".rl-caption")).to_contain_text("Any one city can fail")
 
+    changes = lesson.cell("l9-second-picture")
+    for server in ("S4", "S5"):
+        changes.get_by_role("button", name=f"{server},").click()
+    expect(changes).to_contain_text("SOLD TWICE")
+
     lesson.run_cell("l9-map")
     expect(lesson.cell("l9-map").get_by_text("✓").filter(visible=True)).to_have_count(4)
 

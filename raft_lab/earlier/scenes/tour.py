@@ -1,8 +1,14 @@
-"""The scenes of etcd and Kubernetes that only earlier editions of the tour show."""
+"""The scenes that only earlier editions of the tour show."""
 
 import re
 
 from raft_lab.course.scenes.etcd import shop_page
+from raft_lab.earlier.scenes.tour_growing import (
+    HastyShop as HastyShop,
+    a_snapshot as a_snapshot,
+    both_lists as both_lists,
+    one_new_list as one_new_list,
+)
 from raft_lab.kube import Electors, scenarios
 from raft_lab.kv import KV, Put, create_revision
 from raft_lab.sim import Cluster

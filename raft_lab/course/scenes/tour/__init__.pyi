@@ -5,10 +5,12 @@ from .core import (
     the_old_leader_returns as the_old_leader_returns,
     two_majorities as two_majorities,
 )
+from .forgetting import memory_and_disk as memory_and_disk
 from .growing import (
     a_question as a_question,
     a_snapshot as a_snapshot,
     both_lists as both_lists,
+    five_voters as five_voters,
     one_new_list as one_new_list,
 )
 from .own_rule import try_rule as try_rule

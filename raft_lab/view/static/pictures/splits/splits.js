@@ -1,0 +1,119 @@
+/** A puzzle: split the servers during a change of members, so that both sides sell. Python has played every split. */
+
+import { fill, markup } from "../../common/dom.js";
+import { recall, remember } from "../../common/memory.js";
+import { initialize } from "../../common/saved_widget.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { rendererOf, taskPart } from "../picture.js";
+import { scenePart } from "./split_scene.js";
+
+/**
+ * A split is named after the servers on Cleo's side, as in "S2 S3".
+ * @typedef {object} Stage
+ * @property {string} name
+ * @property {string} situation
+ * @property {string} button the label of the button that leads here
+ * @property {Record<string, import("./split_scene.js").Split>} splits
+ */
+/** @typedef {{stage: number, withCleo: string}} Choice */
+
+const TASK = "Move servers across the tear. Can both sides sell seat 14?";
+
+class Splits {
+  /**
+   * @param {HTMLElement} container
+   * @param {{movable: string[], tour: string[], stages: Stage[]}} data
+   * @param {Model} model
+   */
+  constructor(container, { movable, tour, stages }, model) {
+    this.movable = movable;
+    this.stages = stages;
+    this.model = model;
+    /** What the remote shows. In later stages, it goes straight to the point. */
+    this.stops = stages.flatMap((_, stage) => {
+      return (stage === 0 ? tour : tour.slice(-1)).map((withCleo) => ({ stage, withCleo }));
+    });
+    /** @type {Choice | undefined} */
+    const saved = recall(model, "choice");
+    /** @type {Choice} */
+    this.choice = saved && stages[saved.stage]?.splits[saved.withCleo] ? saved : this.stops[0];
+    this.frame = new WidgetFrame(container, {
+      label: "Servers on the two sides of a partition",
+      onRoom: () => this.#paint(),
+      remote: { back: () => this.#goBy(-1), forward: () => this.#goBy(1) },
+    });
+  }
+
+  get #split() {
+    return this.stages[this.choice.stage].splits[this.choice.withCleo];
+  }
+
+  /**
+   * Go to a neighbouring stop of the remote. From a split of the reader's own, go to the first stop of its stage.
+   * @param {number} direction
+   * @returns {boolean} false if there is no further stop
+   */
+  #goBy(direction) {
+    const { stage, withCleo } = this.choice;
+    const index = this.stops.findIndex((stop) => stop.stage === stage && stop.withCleo === withCleo);
+    const next = index < 0 ? this.stops.find((stop) => stop.stage === stage) : this.stops[index + direction];
+    if (next) this.#choose(next);
+    return next !== undefined;
+  }
+
+  /** @param {Choice} choice */
+  #choose(choice) {
+    this.choice = choice;
+    remember(this.model, { choice });
+    if (this.#split.makes_the_point) remember(this.model, { is_solved: true });
+    this.#paint();
+  }
+
+  /** @param {string} server */
+  #move(server) {
+    const names = this.#split.sides[1].servers.map(({ name }) => name);
+    const isWithCleo = names.includes(server);
+    if (!this.movable.includes(server)) {
+      const headline = `${server} stays on ${isWithCleo ? "Cleo" : "Ben"}’s side.`;
+      this.frame.caption.show({ headline, reason: this.#invitation() });
+      return;
+    }
+    const moved = isWithCleo ? names.filter((name) => name !== server) : [...names, server];
+    this.#choose({ stage: this.choice.stage, withCleo: moved.sort().join(" ") });
+  }
+
+  #invitation() {
+    const servers = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(this.movable);
+    return `Click ${servers} to move it to the other side.`;
+  }
+
+  #paint() {
+    const { frame, stages, choice, movable } = this;
+    const split = this.#split;
+    const isOpening = choice === this.stops[0];
+    const hasStages = stages.length > 1;
+    const move = (/** @type {string} */ server) => this.#move(server);
+    fill(frame.head)`${taskPart(stages[choice.stage].situation, TASK, hasStages && this.#stagesPart())}`;
+    fill(frame.picture)`${scenePart({ split, movable, move, marksSharedList: !isOpening }, frame.room.width)}`;
+    fill(frame.buttons)`${hasStages && this.#nextButton()}`;
+    frame.caption.show({ headline: isOpening ? this.#invitation() : split.headline, reason: split.reason });
+    frame.showDisaster(split.is_sold_twice);
+  }
+
+  #stagesPart() {
+    const names = this.stages.map(({ name }, index) => {
+      return markup`<span aria-current=${index === this.choice.stage && "step"}>${name}</span>`;
+    });
+    return markup`<p class="pic-stages">${names}</p>`;
+  }
+
+  #nextButton() {
+    const stage = this.choice.stage + 1;
+    if (stage === this.stages.length) return buttonPart("Start again", () => this.#choose(this.stops[0]));
+    const goOn = () => this.#choose({ stage, withCleo: this.choice.withCleo });
+    return buttonPart(this.stages[stage].button, goOn, { isPrimary: this.#split.makes_the_point });
+  }
+}
+
+export default { initialize, render: rendererOf(Splits) };
