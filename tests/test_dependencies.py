@@ -23,7 +23,14 @@ PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["
 EXTRAS = PROJECT["optional-dependencies"]
 
 OUR_OWN = {"raft_lab", "first_command"}  # before the installation, `__main__.py` imports that folder directly
-PACKAGE_OF_MODULE = {"google": "protobuf", "grpc": "grpcio", "rpds": "rpds-py", "yaml": "pyyaml", "zmq": "pyzmq"}
+PACKAGE_OF_MODULE = {
+    "google": "protobuf",
+    "grpc": "grpcio",
+    "minify": "tdewolff-minify",
+    "rpds": "rpds-py",
+    "yaml": "pyyaml",
+    "zmq": "pyzmq",
+}
 USERS_OF_EXTRA = {
     "cluster": ("tools/grading/workers.py",),
     "serve": ("tools/serve/", "kv/protocol/", "kv/remote/", "kube/api/patches.py"),

@@ -5,6 +5,7 @@ import sys
 
 import pytest
 
+import needs
 from browser.driver import expect
 from raft_lab.course.lessons.graded import GRADED
 from website import live
@@ -47,6 +48,7 @@ def test_an_early_click_waits_for_python_and_is_then_answered_in_the_same_pictur
 
 @pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
 def test_the_first_picture_needs_at_most_200_kilobytes(browser, server):
+    needs.package("minify")
     with browser.new_context(service_workers="block") as context:
         page = context.new_page()
         page.add_init_script("""new MutationObserver(() => {

@@ -64,6 +64,7 @@ def test_the_wheel_needs_what_any_cell_may_need(tmp_path):
 
 
 def test_without_the_minifier_scripts_are_published_as_they_are(monkeypatch):
+    monkeypatch.setitem(sys.modules, "minify", None)
     monkeypatch.setitem(sys.modules, "minify_html", None)
     script = SITE_STATIC / "worker.js"
     assert minified(script) == bundle(script).encode()
@@ -77,7 +78,10 @@ def test_publishing_does_not_ask_for_the_minifier(monkeypatch):
 
 @pytest.mark.external
 @pytest.mark.skipif(sys.version_info >= (3, 15), reason="minify-html has no wheel for this Python")
-def test_the_minifier_makes_scripts_smaller():
+@pytest.mark.parametrize("missing", [[], ["minify"]])
+def test_the_minifier_makes_scripts_smaller(monkeypatch, missing):
+    for module in missing:
+        monkeypatch.setitem(sys.modules, module, None)
     needs.package("minify_html")
     script = SITE_STATIC / "worker.js"
     assert len(minified(script)) < 0.8 * len(bundle(script))

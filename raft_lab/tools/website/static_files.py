@@ -3,6 +3,7 @@
 import pkgutil
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 
@@ -19,10 +20,14 @@ _ONLY_FOR_NOTEBOOKS = ("isAtCursor, keepOutputsInView", "leadTabTo", "initialize
 
 
 def minified(path: Path) -> bytes:
-    """Return a script or a style sheet with all that it imports. Without minify-html, a script keeps its spaces."""
+    """Return a script or a style sheet with all that it imports. Without a minifier, a script keeps its spaces."""
     if path.suffix == ".css":
         return joined_styles(path).encode()
     module = _without_parts_for_notebooks(bundle(path))
+    with suppress(ModuleNotFoundError):
+        import minify  # it also shortens names, which saves a seventh of the lab's download
+
+        return str(minify.string("application/javascript", module)).encode()
     try:
         import minify_html
     except ModuleNotFoundError:  # it has no wheels for the newest Python
