@@ -84,7 +84,7 @@ export class QuestionCard {
         ${choices.map((choice) => this.#choicePart(choice))}
       </div>
       <div class="rl-question-action" hidden=${!action}>
-        ${action && buttonPart(action.label, action.run, { isPrimary: !mark && keys.length > 0 })}
+        ${action && buttonPart(action.label, action.run, { isPrimary: !this.#isLocked && keys.length > 0 })}
       </div>
       <output class="rl-ask-verdict" data-repeats=${!mark?.words} aria-live="polite">${this.#verdictPart()}</output>
       <p class="rl-ask-note" role="status">${note}</p>
