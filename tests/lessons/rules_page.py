@@ -10,7 +10,7 @@ import nbformat
 from lessons.cells import COURSE
 from lessons.originals import STORED
 
-PAGE = STORED / "manual" / "rules.md"
+PAGE = STORED / "manual" / "course-rules.md"
 RULE = re.compile(r"(?m)^> \*\*(?P<name>[^*]+)\.\*\* .*$")
 ROW = re.compile(r"(?m)^\| (.+?) \| (.+?) \|$")
 INTRODUCTION = """\
