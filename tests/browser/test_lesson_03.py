@@ -6,6 +6,7 @@ import pytest
 
 from browser.driver import Page, expect
 from browser.jupyter import Jupyter
+from browser.key_steps import follow_key_steps
 from browser.notebook import LabOnScreen
 from browser.walking import Lesson
 from sim.told import S1, S3
@@ -35,17 +36,25 @@ def choose_in_menu(lab: LabOnScreen, server: str, *items: str) -> None:
 def test_a_student_finds_out_what_a_server_may_forget(page: Page, jupyter: Jupyter) -> None:
     lesson = Lesson(page, jupyter, "03-log-compaction")
 
-    lesson.expect_wrong_guess("l3-first-lab", "his order is committed", "no server knows his seat")
-    for words in ("TURNED AWAY", "no seats"):
-        expect(lesson.lab_in("l3-first-lab").root).to_contain_text(words)
+    for cell, wrong, ending in (
+        ("l3-first-lab", "as before", "next heartbeat"),
+        ("l3-mo-lab", "his order is committed", "TURNED AWAY"),
+    ):
+        picture = lesson.cell(cell).locator(".raft-lab")
+        picture.get_by_role("radio", name=wrong).check()
+        picture.get_by_role("button", name="Find out").click()
+        follow_key_steps(picture)
+        expect(picture).to_contain_text(ending)
+        expect(lesson.choice(cell, wrong)).to_have_attribute("data-look", "wrong")
 
-    lesson.expect_wrong_guess("l3-ada-lab", "Entries 1 and 2", "Entries 1 to 4")
-    expect(lesson.lab_in("l3-ada-lab").root).to_contain_text("seat 7: Mia, seat 14: Ben")
-
-    lab = lesson.lab_in("l3-talk-lab")
-    for move, result in (("Take a snapshot", "x = 3, y = 2"), ("Deliver entry 4", "Entry 4 fits.")):
-        lab.root.locator(".rl-tour:not([data-moving])").get_by_role("button", name=move).click()
-        expect(lab.root).to_contain_text(result)
+    lesson.cell("l3-ada-lab").get_by_role("slider").press("End")
+    for cell, moves, ending in (
+        ("l3-ada-lab", ("Crash S2", "Restart S2", "Send a heartbeat"), "S2 loads 2 seats."),
+        ("l3-talk-lab", ("Take a snapshot", "Deliver entry 4"), "Entry 4 fits."),
+    ):
+        for move in moves:
+            lesson.cell(cell).get_by_role("button", name=move).click()
+        expect(lesson.cell(cell)).to_contain_text(ending)
 
     lab = lesson.lab_in("l3-behind-puzzle")
     choose_in_menu(lab, "S3", "Crash")
@@ -69,6 +78,7 @@ def test_a_student_finds_out_what_a_server_may_forget(page: Page, jupyter: Jupyt
     expect(lesson.lab_in("l3-tail-lab").root).to_contain_text("WRONG TERM")
 
     expect(lesson.cell("l3-build-answer")).to_contain_text("UNSAFE COMMIT")
+    expect(lesson.cell("l3-build-answer").get_by_role("button", name="How did this happen?")).to_be_visible()
     verdict = lesson.hand_in("l3-build-answer", DRAFT, SOLUTION)
     expect(verdict).to_contain_text("Your on_install_snapshot does what")
 

@@ -1,4 +1,4 @@
-"""Lesson 03: its puzzle with the lab's buttons, and what a snapshot's slip says."""
+"""Lesson 03: its pictures, its puzzle with the lab's buttons, and what a snapshot's slip says."""
 
 import pytest
 
@@ -67,3 +67,37 @@ def test_the_puzzle_stays_open_if_s3_receives_the_order() -> None:
     cluster.run(300)
 
     assert not puzzle.check(cluster).solved
+
+
+def test_every_cut_leads_to_the_same_seats() -> None:
+    endings = [run[-1] for run in compaction.ada_cuts_the_log().runs]
+
+    assert [ending["snapshot"]["index"] for ending in endings] == [0, 1, 2, 3, 4]
+    assert [len(ending["snapshot"]["table"]) for ending in endings] == [0, 0, 1, 1, 2]
+    for ending in endings:
+        assert ending["memory"] == {"last_applied": 5, "table": {"14": "Ben", "7": "Mia", "15": "Dan"}}
+
+
+def test_a_restarted_server_has_its_entries_but_no_seats() -> None:
+    [[before, crashed, restarted, _]] = compaction.a_server_restarts().runs
+
+    assert [slip.get("outcome") for slip in before["slips"]] == [None, "sold", "sold out", "sold", None]
+    assert crashed["memory"] is None
+    assert restarted["memory"] == {"last_applied": 0, "table": {}}
+    assert [slip.get("outcome") for slip in restarted["slips"]] == [None] * 5
+
+
+def test_mos_snapshot_looks_harmless_until_the_restart() -> None:
+    [[_, compacted, _, restarted, at_the_door]] = compaction.mo_cuts_the_log().runs
+
+    assert compacted["snapshot"] == {"index": 3, "term": 1, "table": {}}
+    assert compacted["memory"]["table"] == {"14": "Ben", "7": "Mia"}
+    assert restarted["memory"]["table"] == {}
+    assert at_the_door["slips"][-1]["outcome"] == "refused"
+
+
+def test_entry_4_follows_the_snapshot_of_the_talk() -> None:
+    [[*_, ending]] = compaction.the_snapshot_of_the_talk().runs
+
+    assert ending["snapshot"] == {"index": 3, "term": 2, "table": {"x": "3", "y": "2"}}
+    assert [slip["index"] for slip in ending["slips"]] == [4]

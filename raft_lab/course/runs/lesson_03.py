@@ -22,11 +22,6 @@ def ben_is_turned_away(cluster: Cluster) -> None:
     run_until(cluster, lambda: bool(cluster.violations))
 
 
-def leader_takes_a_snapshot(cluster: Cluster) -> None:
-    """S1 replaces its applied entries with a snapshot."""
-    cluster.compact("S1")
-
-
 def snapshot_is_installed(cluster: Cluster) -> None:
     """S3 receives S1's snapshot."""
     run_until(cluster, lambda: cluster["S3"].log.snapshot.last_included_index > 0)

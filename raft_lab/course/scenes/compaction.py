@@ -5,13 +5,14 @@ from typing import ClassVar
 
 from raft_lab import Cluster, Shop
 from raft_lab.base.values import FrozenMap
+from raft_lab.course import disk_stories
 from raft_lab.course.questions import question
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.sim import scenarios
-from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.director import from_now_on
+from raft_lab.view.disk import disk_picture
 from raft_lab.view.lab import Lab
-from raft_lab.view.tours import Move, Tour
+from raft_lab.view.widget import Picture
 
 __getattr__ = earlier_scenes(__name__)
 
@@ -38,49 +39,24 @@ class ShopWithoutADisk(Shop):
     promises: ClassVar[frozenset[str]] = frozenset()
 
 
-def mo_makes_room() -> Lab:
+def a_server_restarts() -> Picture:
+    """Ask which seats S2 knows right after a restart."""
+    return disk_picture(disk_stories.with_the_whole_log(), question("03-restart"), shows_vote=False)
+
+
+def mo_cuts_the_log() -> Picture:
     """Ask what becomes of Ben's ticket if the snapshots contain no seats."""
-    cluster = scenarios.led(3, MosShop)
-    _serve(cluster, "Ben", seat=14)
-    return from_now_on(cluster).lab(show="large-logs", ask=question("03-mo"))
+    return disk_picture(disk_stories.with_an_empty_snapshot(MosShop), question("03-mo"))
 
 
-def ada_makes_room() -> Lab:
-    """Ask how much of its log S1 can replace. S3 lacks two committed orders, and Dan's order is pending."""
-    cluster = scenarios.led(3, Shop)
-    _serve(cluster, "Ben", seat=14)
-    cluster.crash("S3")
-    _serve(cluster, "Mia", seat=7)
-    _serve(cluster, "Cleo", seat=14)
-    Director(cluster).order("Dan", 15, "S1").lose_to("S3")
-    return from_now_on(cluster).lab(show="large-logs", ask=question("03-how-much"))
+def ada_cuts_the_log() -> Picture:
+    """Let you choose where S2's snapshot ends, crash S2, and restart it."""
+    return disk_picture(disk_stories.with_a_cut())
 
 
-def the_figure_of_the_talk() -> Lab:
+def the_snapshot_of_the_talk() -> Picture:
     """Let you take a snapshot, and send the entry that follows it. The figure is from github.com/mboye/raft-talk."""
-    moves = (
-        Move(
-            text="S3 has three commands in its log. *Which of them leaves no trace in a snapshot?*",
-            label="Take a snapshot",
-            run=lambda cluster: cluster.compact("S3"),
-            watch="Watch S3's log.",
-        ),
-        Move(
-            text=(
-                "Entry 3 overwrote x = 1, so that value is gone. "
-                "Now S3 may store entry 4 only if its entry 3 is from term 2. *Find what is left of entry 3.*"
-            ),
-            label="Deliver entry 4",
-            run=lambda cluster: cluster.deliver("S1", "S3", "AppendEntries"),
-            watch="S3 runs the consistency check.",
-        ),
-    )
-    ending = "Entry 4 fits. *A snapshot keeps the index and the term of its last entry,* so the check still works."
-    tour = Tour("Continue a log after its snapshot", moves, ending)
-    cluster = scenarios.snapshot_of_the_talk_start()
-    cluster.heartbeat("S1")
-    Director(cluster).ask("S1", "S2")  # so that S2, too, knows what is committed
-    return from_now_on(cluster).lab(show="large-logs", goal=tour)
+    return disk_picture(disk_stories.of_the_talk())
 
 
 def an_old_leader_returns() -> Lab:
@@ -93,18 +69,11 @@ def mo_has_a_spare_disk() -> Lab:
     return _only_s3_is_back().lab(show="ring", ask=question("03-spare"))
 
 
-def _serve(cluster: Cluster, customer: str, seat: int) -> None:
-    """Let S1 answer an order, and tell the running servers that it is committed."""
-    cluster.order(customer, seat=seat, server="S1")
-    cluster.deliver_all()
-    Director(cluster).heartbeat("S1").lose_all()
-
-
 def _after_the_power_cut() -> Cluster:
     """Ben has his ticket. S1 and S2 have his order on disk, and all three servers are down."""
     cluster = scenarios.led(3, Shop)
     cluster.crash("S3")
-    _serve(cluster, "Ben", seat=14)
+    disk_stories.serve(cluster, "Ben", seat=14)
     cluster.crash("S1")
     cluster.crash("S2")
     return from_now_on(cluster)

@@ -7,6 +7,11 @@ from raft_lab.base.values import FrozenMap
 from raft_lab.course.runs.steps import run_until
 
 
+def leader_takes_a_snapshot(cluster: Cluster) -> None:
+    """S1 replaces its applied entries with a snapshot."""
+    cluster.compact("S1")
+
+
 def order_survives(cluster: Cluster) -> None:
     """All servers restart. S3 starts the first election and loses it. Then it gets Ben's order from the winner."""
     index = cluster["S1"].log.last_index

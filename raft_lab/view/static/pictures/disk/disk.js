@@ -1,0 +1,145 @@
+/**
+ * A story of one server's memory and disk. It either answers a question, or the reader makes its moves.
+ * Dragging the cut chooses another run, in which the server took its snapshot at another time.
+ */
+
+import { isSecondClick } from "../../common/clicks.js";
+import { fill, make, markup, setData } from "../../common/dom.js";
+import { recall, remember } from "../../common/memory.js";
+import { initialize } from "../../common/saved_widget.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { SimpleQuestion } from "../../frame/simple_question.js";
+import { showStrip } from "../../lab/tour_strip.js";
+import { AnswerBar } from "../answer_bar.js";
+import { rendererOf } from "../picture.js";
+import { Drawing } from "./drawing.js";
+import { Layout } from "./layout.js";
+
+/** As in slider.css */
+const HANDLE_WIDTH = 28;
+/** The position of the first moment that has the snapshot. */
+const AFTER_THE_CUT = 1;
+
+class DiskPicture {
+  #strip = make("section", { class: "rl-tour", "aria-label": "Task" });
+  #position = 0;
+  #cut = 0;
+  #isDraggedTooFar = false;
+
+  /**
+   * @param {HTMLElement} container
+   * @param {import("./types.d.ts").Story} story
+   * @param {Model} model
+   */
+  constructor(container, story, model) {
+    this.story = story;
+    this.model = model;
+    this.lastCut = story.runs.length - 1;
+    this.lastPosition = story.runs[0].length - 1;
+    const back = () => this.#goTo(this.#position - 1);
+    const next = () => this.#goTo(this.#position + 1);
+    this.frame = new WidgetFrame(container, {
+      label: `${story.server}’s memory and disk`,
+      onRoom: () => this.#paint(),
+      remote: { back, forward: next },
+    });
+    this.bar = new AnswerBar(this.frame, { next, back, skipToEnd: () => this.#goTo(this.lastPosition) });
+    this.question = story.question && new SimpleQuestion(story.question, { model, onFindOut: () => this.#goTo(1) });
+    if (this.question) this.frame.aside.append(this.question.element);
+    else this.frame.head.append(this.#strip);
+    this.#strip.addEventListener("click", (event) => {
+      if (isSecondClick(event)) event.stopPropagation(); // it would skip a moment
+    }, true);
+    this.#cut = this.lastCut;
+    if (recall(model, "is_solved")) {
+      this.#position = this.lastPosition;
+      this.question?.mark();
+    }
+  }
+
+  get #moment() {
+    return this.story.runs[this.#cut][this.#position];
+  }
+
+  get #isAtEnd() {
+    return this.#position === this.lastPosition;
+  }
+
+  /**
+   * @param {number} position
+   * @returns {boolean} whether the story has such a moment
+   */
+  #goTo(position) {
+    if (position < 0 || position > this.lastPosition) return false;
+    if (this.#position === 0) this.#cut = this.lastCut;
+    this.#position = position;
+    this.#isDraggedTooFar = false;
+    if (position > 0) this.question?.lock();
+    if (this.#isAtEnd) {
+      this.question?.mark();
+      remember(this.model, { is_solved: true });
+    }
+    this.#paint();
+    return true;
+  }
+
+  /** @param {number} index of the entry after which the reader wants to cut */
+  #dragTo(index) {
+    this.#isDraggedTooFar = index > this.lastCut;
+    this.#cut = Math.min(index, this.lastCut);
+    if (this.#position <= AFTER_THE_CUT) this.#position = index === 0 ? 0 : AFTER_THE_CUT;
+    this.#paint();
+  }
+
+  #paint() {
+    const { frame, story } = this;
+    const moment = this.#moment;
+    const layout = new Layout(frame.room.width, story.last_index);
+    const hasCut = this.lastCut > 0 && moment.memory !== null;
+    fill(frame.picture)`
+      <div class="pic-disk">
+        ${new Drawing(story, moment, layout).part(hasCut)}
+        ${hasCut && this.#sliderPart(layout)}
+      </div>`;
+    frame.caption.show({ headline: moment.headline, reason: this.#isDraggedTooFar ? story.too_far : moment.reason });
+    frame.showDisaster(Boolean(moment.stamp));
+    if (this.question) this.#paintBar();
+    else this.#paintStrip();
+  }
+
+  #paintBar() {
+    const isTelling = this.#position > 0 && !this.#isAtEnd;
+    this.bar.show(isTelling ? { step: this.#position, steps: this.lastPosition } : undefined, "");
+  }
+
+  #paintStrip() {
+    const { instruction, button } = this.#moment;
+    const next = this.#isAtEnd ? 0 : this.#position + 1;
+    setData(this.#strip, { ended: this.#isAtEnd });
+    showStrip(this.#strip, this.story.title, {
+      progress: this.#isAtEnd ? "the end" : `move ${next} of ${this.lastPosition}`,
+      words: instruction,
+      choices: [{ label: this.#isAtEnd ? "Start again" : button, press: () => this.#goTo(next) }],
+    });
+  }
+
+  /**
+   * Describe an invisible slider that lies on the log, with its handle on the drawn cut.
+   * @param {Layout} layout
+   */
+  #sliderPart({ logLeft, columnWidth, disk }) {
+    const { last_index } = this.story;
+    const { index } = this.#moment.snapshot;
+    const width = last_index * columnWidth + HANDLE_WIDTH;
+    const place = `left: ${logLeft - HANDLE_WIDTH / 2}px; top: ${disk.y - HANDLE_WIDTH / 2}px; width: ${width}px`;
+    /** @param {Event} event */
+    const drag = ({ target }) => this.#dragTo(/** @type {HTMLInputElement} */ (target).valueAsNumber);
+    return markup`
+      <div class="pic-slider" style=${place}>
+        <input type="range" min="0" max=${last_index} value=${index} aria-label="The cut"
+          aria-valuetext=${index ? `after entry ${index}` : "before entry 1"} input=${drag}/>
+      </div>`;
+  }
+}
+
+export default { initialize, render: rendererOf(DiskPicture) };

@@ -1,0 +1,31 @@
+/** What screen readers say for the picture. */
+
+import { entryLines } from "../../art/slips.js";
+import { listed } from "../../common/words.js";
+
+/** @import { Moment, Story, Table } from "./types.d.ts" */
+
+/**
+ * @param {Story} story
+ * @param {Moment} moment
+ */
+export function inWords({ server, has_seats, shows_vote }, { memory, snapshot, slips, term, voted_for }) {
+  /** @param {Table} table */
+  const contents = (table) => {
+    const items = Object.entries(table).map(([key, value]) =>
+      has_seats ? `${value} in seat ${key}` : `${key} = ${value}`
+    );
+    return listed(items) || "no sold seats";
+  };
+  const onDisk = slips.map((slip) => `entry ${slip.index}: ${entryLines(slip).join(" ").trim()}`);
+  if (snapshot.index > 0) {
+    onDisk.unshift(
+      `a snapshot up to entry ${snapshot.index} of term ${snapshot.term}, with ${contents(snapshot.table)}`,
+    );
+  }
+  if (shows_vote) onDisk.unshift(`term ${term}`, voted_for ? `a vote for ${voted_for}` : "no vote");
+  const inMemory = memory
+    ? `${server}’s memory has ${contents(memory.table)}. Entries applied: ${memory.last_applied}.`
+    : `${server} has crashed, and its memory is empty.`;
+  return `${inMemory} Its disk has ${onDisk.join("; ")}.`;
+}

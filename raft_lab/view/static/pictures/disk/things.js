@@ -1,0 +1,91 @@
+/** The things in memory and on disk. Each is described around (0, 0). */
+
+import { CARD, centredPath, EDGE, HUE, INK, ON_HUE, PEN, placedPart, shapePart, SOFT } from "../../art/pen.js";
+import { facePart } from "../../art/people.js";
+import { seatPart } from "../../art/props.js";
+import { HOURGLASS_PART, TICK_PART } from "../../art/signs.js";
+import { entryLines, slipPaperPart } from "../../art/slips.js";
+import { BOLD, textPart } from "../../art/text.js";
+import { markup } from "../../common/dom.js";
+import { hueOf } from "../../common/theme.js";
+
+/** @import { Moment, Slip } from "./types.d.ts" */
+
+/** A narrower slip has its face above its words. */
+const WIDE_SLIP = 128;
+const FREE = { cloth: CARD, outline: SOFT, ink: SOFT };
+const TAKEN = { cloth: HUE, outline: PEN, ink: INK };
+
+/**
+ * @param {string} seat
+ * @param {string | undefined} owner
+ */
+export function seatWithOwnerPart(seat, owner) {
+  if (!owner) return placedPart({ x: 0, y: 40 }, seatPart(seat, FREE));
+  return markup`
+    <g data-hue=${hueOf(1)} data-owner=${owner}>
+      ${placedPart({ x: 0, y: 40 }, seatPart("", TAKEN))}
+      ${placedPart({ x: 0, y: -17, scale: 0.72 }, facePart(owner, "happy"))}
+      ${placedPart({ x: 0, y: 21 }, shapePart(centredPath(34, 22, 6), CARD, EDGE, 1.2))}
+      ${textPart({ x: 0, y: 27 }, seat, { size: 17, weight: BOLD, anchor: "middle" })}
+    </g>`;
+}
+
+/**
+ * @param {string} name
+ * @param {string} value
+ */
+export function variablePart(name, value) {
+  return markup`
+    ${shapePart(centredPath(72, 56, 9), CARD, EDGE, 1.4)}
+    ${textPart({ x: 0, y: 7 }, `${name} = ${value}`, { size: 20, weight: BOLD, anchor: "middle", room: 62 })}`;
+}
+
+/**
+ * Describe a few words in a box.
+ * @param {string} words
+ * @param {number} width
+ * @param {number} [term] gives the box its colour
+ */
+export function chipPart(words, width, term) {
+  const [paper, outline, colour] = term ? [HUE, "none", ON_HUE] : [CARD, SOFT, INK];
+  return markup`
+    <g data-hue=${term && hueOf(term)}>
+      ${shapePart(centredPath(width, 26, 7), paper, outline, 1)}
+      ${textPart({ x: 0, y: 5 }, words, { size: 14, weight: 600, anchor: "middle", colour, room: width - 8 })}
+    </g>`;
+}
+
+/**
+ * Describe an entry. Its tick and its outcome are not on disk, so a server that is down shows neither.
+ * @param {Slip} slip
+ * @param {Moment["memory"]} memory
+ * @param {import("./layout.js").Layout} layout
+ */
+export function largeSlipPart(slip, memory, { slip: { width, height }, textSize }) {
+  const isApplied = memory !== null && slip.index <= memory.last_applied;
+  const setsVariable = slip.kind === "command" && !slip.customer;
+  const [first, second] = setsVariable ? [slip.text, `term ${slip.term}`] : entryLines(slip);
+  const status = memory && !isApplied ? "not applied" : slip.outcome ?? "";
+  const isFaceOnLeft = Boolean(slip.customer) && width >= WIDE_SLIP;
+  const isFaceOnTop = Boolean(slip.customer) && !isFaceOnLeft;
+  const facePlace = isFaceOnLeft ? { x: 28 - width / 2, y: 2, scale: 0.58 } : { x: -3, y: -23, scale: 0.42 };
+  const mood = slip.outcome && !slip.fills ? "sad" : "calm";
+  const baselines = isFaceOnTop ? [6, 22, 38] : [-12, 8, 28];
+  const lines = [first, second, status].map((line, row) =>
+    textPart({ x: isFaceOnLeft ? 55 - width / 2 : 0, y: baselines[row] }, line, {
+      size: row === 0 && width >= WIDE_SLIP ? 17 : textSize,
+      weight: row === 0 && slip.kind !== "no-op" ? BOLD : undefined,
+      anchor: isFaceOnLeft ? "start" : "middle",
+      room: width - (isFaceOnLeft ? 60 : 5),
+    })
+  );
+  const signPlace = { x: width / 2 - 10, y: 11 - height / 2, scale: 0.82 };
+  return markup`
+    <g data-hue=${hueOf(slip.term)} data-applied=${isApplied}>
+      ${slipPaperPart(width, height, isApplied)}
+      ${lines}
+      ${slip.customer && placedPart(facePlace, facePart(slip.customer, mood))}
+      ${memory && placedPart(signPlace, isApplied ? TICK_PART : HOURGLASS_PART)}
+    </g>`;
+}
