@@ -119,7 +119,7 @@ def test_a_voter_without_entries_compares_the_end_of_its_snapshot():
 
 
 def test_s2_loads_bens_seat_and_replays_mias_order(capsys):
-    run_alone("from raft_lab import Cluster, Shop\n" + source_of("l3-drive"))
+    run_alone(source_of("l3-drive"))
 
     at_once, later = capsys.readouterr().out.splitlines()
     assert "Ben" in at_once
