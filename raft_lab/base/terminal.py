@@ -111,10 +111,10 @@ def _packages_of(extra: str) -> list[str]:
 
 
 def _as_argument(requirement: str) -> str:
-    """Keep only a requirement's condition on Python, so that pip skips a package that this Python cannot have."""
+    """Keep only a requirement's conditions on Python and the system, so that pip skips a package without a wheel."""
     package, _, conditions = requirement.partition(";")
-    on_python = re.search(r"python_version [<>=!]+ '[\d.]+'", conditions.replace('"', "'"))
-    return f"{package.strip()}; {on_python[0]}" if on_python else package.strip()
+    kept = re.findall(r"(?:python_version|sys_platform) [<>=!]+ '[\w.]+'", conditions.replace('"', "'"))
+    return f"{package.strip()}; {' and '.join(kept)}" if kept else package.strip()
 
 
 def _was_made_by_uv() -> bool:

@@ -92,6 +92,7 @@ def test_the_hint_for_an_extra_names_its_packages_and_not_ours(extra: str, packa
 def test_the_hint_lets_pip_skip_a_package_that_has_no_wheel_for_this_python() -> None:
     hint = terminal.pip_install("raft_lab[site]")
     assert "\"minify-html>=0.18; python_version < '3.15'\"" in hint
+    assert "'3.15' and sys_platform == 'linux'" in hint
     assert "extra ==" not in hint
 
 
