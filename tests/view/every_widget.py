@@ -12,7 +12,7 @@ from raft_lab.course.leases import lease_picture
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.quiz.codes import PuzzleCode, content_of
 from raft_lab.course.quorum_grid import quorum_grid
-from raft_lab.course.scenes import clients, design, etcd, incident, kubernetes, proof
+from raft_lab.course.scenes import clients, compaction, design, etcd, incident, kubernetes, membership, proof
 from raft_lab.course.scenes.breaking import pictures
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from raft_lab.course.scenes.breaking.search_chart import chart
@@ -64,6 +64,8 @@ def every_widget() -> list[Widget]:
         design.search_for_attacks(),
         timeout_slider(),
         two_majorities_picture(),
+        compaction.ada_cuts_the_log(),
+        membership.ada_adds_a_step(),
         clients.monday(),
         shop_page,
         etcd.the_demo_of_the_talk(),

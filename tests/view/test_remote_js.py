@@ -69,6 +69,7 @@ def projector(blank_page: Page) -> Iterator[Page]:
     ("scene", "ending"),
     [
         (tour.two_majorities, "S3 would have to vote twice."),
+        (tour.memory_and_disk, "the same seats as the whole log"),
         (tour.the_same_crash_twice, "Two tickets. One seat."),
         (tour.get_then_put, "Two tickets. One seat."),
         (tour.one_transaction, "These workers never sell the seat twice."),
