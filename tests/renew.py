@@ -26,7 +26,13 @@ from manual.outputs import renewed
 from manual.running import ROOT, TESTS, check_page
 from sim.transcribing import renew_transcripts
 
-GENERATORS = ("lessons.shipping", "manual.reference", "course.test_instructors", "lessons.figure_2", "lessons.rules_page")
+GENERATORS = (
+    "lessons.shipping",
+    "manual.reference",
+    "course.test_instructors",
+    "lessons.figure_2",
+    "lessons.rules_page",
+)
 MAX_LINE_CHARS = 120
 
 

@@ -62,6 +62,17 @@ def test_an_election_names_its_voters_and_the_server_that_refused():
     assert "Ben" in lack
 
 
+def test_a_missing_list_is_named_by_its_own_term():
+    cluster = scenarios.led(5)
+    cluster.reconfigure(remove={"S5"})
+    director = Director(cluster).deliver("S1", "S2").lose_all().elect("S2", "S1", "S3").deliver("S2", "S1").lose_all()
+
+    director.elect("S3", "S4", "S5")
+
+    assert cluster["S1"].log.last_term == 2
+    assert re.findall(r"term \d", captions(cluster)[-1].reason) == ["term 1"]
+
+
 def test_a_lone_election_also_shows_its_timeout_and_a_vote():
     cluster = Director(Cluster(5)).elect("S1", "S2", "S3").cluster
 

@@ -67,14 +67,14 @@ def test_figure_8_begins_as_the_table_says():
 
 
 def test_a_replaced_leader_finishes_bens_sale_but_no_later_one():
-    cluster = led_by_s1(5, Shop)
-    director = Director(cluster).order("Ben", 14, "S1").ask("S1", "S2").elect("S2", "S4", "S5")
-    assert cluster["S2"].is_leader
+    cluster = led_by_s1(3, Shop)
+    director = Director(cluster).order("Ben", 14, "S1").deliver("S1", "S3").elect("S3", "S2")
+    assert cluster["S3"].is_leader
     assert ticket_holders(cluster) == []
 
-    director.ask("S1", "S3")
+    director.deliver("S3", "S1", "AppendEntriesReply")
     assert ticket_holders(cluster) == ["Ben"]
-    assert cluster["S2"].log.entry(2) == cluster["S1"].log.entry(2)
+    assert cluster["S3"].log.entry(2) == cluster["S1"].log.entry(2)
 
     director.lose_all().order("Cleo", 15, "S1")
     cluster.deliver_all()

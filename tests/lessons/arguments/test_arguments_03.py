@@ -47,18 +47,73 @@ def test_a_forgotten_vote_gives_a_term_two_leaders(shop, leaders):
     assert [name for name in cluster if cluster[name].is_leader and cluster[name].current_term == 1] == leaders
 
 
-@pytest.mark.parametrize(("shop", "customer"), [(Shop, "Cleo"), (forgetting(current_term=0), "Ben")])
-def test_a_forgotten_term_lets_a_replaced_leader_overwrite_a_sale(shop, customer):
+@pytest.mark.parametrize(("shop", "has_ticket"), [(Shop, False), (forgetting(current_term=0), True)])
+def test_a_forgotten_term_lets_a_replaced_leader_sell_what_is_then_overwritten(shop, has_ticket):
     cluster = scenarios.led(3, shop)
-    director = Director(cluster).order("Mia", 7, "S1").order("Ben", 14, "S1").lose_all()
-    director.elect("S3", "S2").ask("S3", "S2").order("Cleo", 14, "S3").ask("S3", "S2").lose_all()
-    assert cluster["S3"].commit_index == 3
+    director = Director(cluster).elect("S3", "S2").lose_all()
     reboot(cluster, "S2")
-    cluster.crash("S3")
-    cluster.heartbeat("S1")
-    cluster.deliver_all()
 
-    assert customer in str(cluster["S2"].log.entry(3))
+    director.order("Ben", 14, "S1").ask("S1", "S2").heartbeat("S3")
+
+    assert bool(cluster.world.customers.tickets("Ben")) == has_ticket
+    assert [cluster[name].log.entry(2) for name in cluster] == [Entry(2, Noop())] * 3
+
+
+def test_a_leaders_own_unsaved_copy_would_leave_one_copy_too_few():
+    cluster = scenarios.led(3, Shop)
+    cluster.swap(forgetting(log=cluster["S1"].log))  # the order never reaches S1's disk
+    Director(cluster).order("Ben", 14, "S1").ask("S1", "S2").lose_all()
+
+    reboot(cluster, "S1")
+
+    assert cluster.world.customers.tickets("Ben")
+    assert [name for name in cluster if cluster[name].log.last_index == 2] == ["S2"]
+
+
+def test_a_winners_own_unsaved_vote_could_go_to_a_rival():
+    start = Cluster(3)["S1"]
+    cluster = Cluster(3, server=forgetting(current_term=0, voted_for=None, log=start.log))
+    director = Director(cluster).elect("S1", "S2").lose_all()
+    reboot(cluster, "S1")
+
+    director.elect("S3", "S1")
+
+    assert "Election Safety" in [violation.invariant for _, violation in cluster.violations]
+
+
+def with_wrong_snapshots(**values):
+    """Return a server whose snapshots have these values."""
+
+    class Careless(Server):
+        def on_compact(self):
+            whole_log = self.log
+            super().on_compact()
+            self.log = whole_log.compact(replace(self.log.snapshot, **values))
+
+    return Careless
+
+
+@pytest.mark.parametrize(("server", "wins"), [(Server, False), (with_wrong_snapshots(configuration=THREE), True)])
+def test_a_snapshot_without_the_new_list_would_make_two_votes_of_four_a_majority(server, wins):
+    cluster = scenarios.led(3, server)
+    cluster.run_until(cluster.reconfigure(learners={"S4"}))
+    cluster.run_until(cluster.reconfigure(add={"S4"}))
+    committed(cluster).compact("S2")
+    reboot(cluster, "S2")
+
+    Director(cluster).elect("S2", "S3")
+
+    assert cluster["S2"].is_leader == wins
+
+
+def test_a_snapshot_that_ends_one_entry_too_early_applies_that_entry_twice():
+    cluster = committed(scenarios.led(3, with_wrong_snapshots(last_included_index=3)), "add x a", "add x b", "add x c")
+    cluster.compact("S2")
+    reboot(cluster, "S2")
+
+    Director(cluster).heartbeat("S1")
+
+    assert [cluster[name].machine.data["x"] for name in cluster] == ["abc", "abcc", "abc"]
 
 
 def test_the_commit_index_returns_after_all_servers_have_restarted():

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
+from raft_lab.base.words import counted
 from raft_lab.raft import Candidate, Configuration, Log, Noop, State, messages as rpc
 from raft_lab.sim import actions
 from raft_lab.sim.narration.captions.choice import Caption
@@ -116,7 +117,8 @@ def _victory(last: ServerStep, refusals: list[ServerStep], so_far: Sequence[Step
     if not (isinstance(message, rpc.RequestVoteReply) and isinstance(old_role, Candidate)):
         return None
     if not message.vote_granted:
-        reason = f"It does so when {message.src}'s refusal arrives."
+        votes = f"As a candidate, it had {counted(len(old_role.votes), 'vote')}. {_need(last.old, world)}"
+        reason = f"{votes} {message.src} says no, but on that reply {name} acts as if it had won."
         return Caption(f"{name} makes itself the leader of term {last.new.current_term}.", reason)
     voters = (old_role.votes | {message.src}) - {name}
     headline = f"{name} wins term {last.new.current_term}."
@@ -166,8 +168,9 @@ def _what_it_lacks(last: ServerStep, voters: frozenset[str]) -> str:
     what = contents(log, missing, world)
     if what == numbered(missing):  # the winner may have other entries with these numbers
         what = f"entry {missing[0]} from term {log.term(missing[0])}"
-    elif any(isinstance(entry.value, Configuration) for entry in log.after(missing[0] - 1)):
-        what += f" from term {log.last_term}"  # two leaders may each have written a new configuration
+    elif log.configuration_index in missing:  # two leaders may each have written a new configuration
+        index = log.configuration_index
+        what = f"{contents(log, range(index, index + 1), world)} from term {log.term(index)}"
     logs_of_voters = [world.servers[voter].log for voter in voters if voter in world.servers]
     if all(voter_log.common_with(log) < missing[0] for voter_log in logs_of_voters):
         return f"{'Neither' if len(voters) == 1 else 'None'} of them has {what}."

@@ -6,8 +6,8 @@ These sentences say only what the server has done. What it should have done is f
 from collections.abc import Iterator, Sequence
 from itertools import islice, takewhile
 
-from raft_lab.base.words import inflected, names
-from raft_lab.raft import Candidate, Command, Leader, State, messages as rpc
+from raft_lab.base.words import counted, inflected, names
+from raft_lab.raft import Candidate, Command, Configuration, Leader, State, messages as rpc
 from raft_lab.raft.state import Follower, ReadDone
 from raft_lab.sim import actions
 from raft_lab.sim.narration.captions.choice import Caption
@@ -67,6 +67,8 @@ def _about_the_message(step: ServerStep) -> Iterator[str]:
         if (message.last_log_term, message.last_log_index) < (log.last_term, log.last_index):
             theirs, own = log_end(message.last_log_index, message.last_log_term), log_end(log.last_index, log.last_term)
             yield f"{message.src}'s log {theirs}, and {name}'s {own}."
+    elif isinstance(message, rpc.InstallSnapshot):
+        yield f"Before, {name} had applied {counted(step.old.last_applied, 'entry', 'entries')}."
     elif isinstance(message, rpc.AppendEntries):
         yield _what_it_carries(message, step.old)
 
@@ -138,11 +140,23 @@ def _about_the_snapshot(step: ServerStep, usual: State) -> Iterator[str]:
             if replaced and replaced.term != own.last_included_term:
                 yield f"But that entry was from term {replaced.term}."
         if own.configuration != other.configuration:
-            yield f"The voters in the snapshot are {voters_of(own.configuration)}."
+            yield _about_the_list(own.configuration, other.configuration)
         if own.machine != other.machine:
             yield snapshot_in_words(own, world)
+            in_memory = data_in_words(step.old.machine.data, world)
+            if in_memory and in_memory != data_in_words(own.machine.data, world) and step.message is None:
+                yield f"Only the memory has {in_memory}."
         if forgotten := set(other.machine.sessions) - set(own.machine.sessions):
             yield f"The snapshot has no session for {listed(forgotten)}."
+
+
+def _about_the_list(in_snapshot: Configuration, usual: Configuration) -> str:
+    if (in_snapshot.old, in_snapshot.voters) != (usual.old, usual.voters):
+        return (
+            f"The voters in the snapshot are {voters_of(in_snapshot)}, but at that entry they were {voters_of(usual)}."
+        )
+    learners, earlier = listed(in_snapshot.learners) or "no server", listed(usual.learners) or "none"
+    return f"The snapshot names {learners} as a learner, but the list at that entry named {earlier}."
 
 
 def _about_the_memory(step: ServerStep, usual: State) -> Iterator[str]:
@@ -154,9 +168,7 @@ def _about_the_memory(step: ServerStep, usual: State) -> Iterator[str]:
     if new.machine == usual.machine:
         return
     yield from islice(_retries(step), _MAX_RETRIES)
-    data = data_in_words(new.machine.data, step.before)
-    if data and data != data_in_words(usual.machine.data, step.before):
-        yield f"In memory, {name} now has {data}."
+    yield from _about_the_data(step, usual)
     for client, session in usual.machine.sessions.items():
         own = new.machine.sessions.get(client)
         if own is None:
@@ -165,6 +177,16 @@ def _about_the_memory(step: ServerStep, usual: State) -> Iterator[str]:
             yield f"It notes request {own.seq} as {client}'s latest."
         elif own.reply is None and session.reply is not None:
             yield f"It keeps no reply for {client}."
+
+
+def _about_the_data(step: ServerStep, usual: State) -> Iterator[str]:
+    data = data_in_words(step.new.machine.data, step.before)
+    if not data or data == data_in_words(usual.machine.data, step.before):
+        return
+    if isinstance(step.message, rpc.InstallSnapshot):
+        yield snapshot_in_words(step.message.snapshot, step.before)
+    is_unchanged = data == data_in_words(step.old.machine.data, step.before)
+    yield f"In memory, {step.name} {'still' if is_unchanged else 'now'} has {data}."
 
 
 def _retries(step: ServerStep) -> Iterator[str]:
