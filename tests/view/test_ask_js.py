@@ -129,7 +129,7 @@ def test_an_open_question_has_only_its_own_button_and_the_others_return_with_the
     assert (lab.buttons(), lab.dark_buttons()) == (["Find out", "Controls"], ["Find out"])
 
     asking.find_out()
-    assert lab.buttons() == ["Back", "Play", "Step", "Watch again", "Partition…", "Heal all"]
+    assert lab.buttons() == ["Back", "Play", "Step", "Partition…", "Heal all"]
 
 
 def test_a_reader_can_ask_for_the_controls_and_none_of_them_invites_to_skip_the_guess(lab: LabPage) -> None:
