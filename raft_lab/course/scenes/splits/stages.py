@@ -139,7 +139,7 @@ def s1_adds_s5(cluster: Cluster) -> None:
     """S1 makes S5 a voter, but only S5 gets that entry."""
     cluster.reconfigure(add={"S5"}, single=True, server="S1")
     Director(cluster).ask("S1", "S5").lose_all().say(
-        "Only S5 gets the new list.", "Two copies are no majority of five, so the entry is not committed."
+        "Only S5 gets the new list.", "Two copies are not a majority of five, so the entry is not committed."
     )
 
 
