@@ -11,6 +11,7 @@ from raft_lab.sim.narration.wording import Entries
 from raft_lab.sim.world import World
 
 _MAX_ENTRIES_NAMED = 2
+_MAX_ENTRIES_READ = 20  # a faulty handler can claim any index
 _MAX_NAME_CHARS = 30
 _MAX_SERVERS_NAMED = 7
 
@@ -38,6 +39,8 @@ def numbered(indexes: range) -> str:
 
 def contents(log: Log, indexes: range, world: World) -> str:
     """Return what is in a few entries, such as "Ben's order". If they have no short names, return their numbers."""
+    if len(indexes) > _MAX_ENTRIES_READ:
+        return numbered(indexes)
     entries = [entry_at(log, index) for index in indexes]
     words = words_of(world.behaviour)
     named = [entry_name(entry, words) if entry else "" for entry in entries if not (entry and entry.value == Noop())]

@@ -32,11 +32,8 @@ def caption_for(episode: Episode, so_far: Sequence[Step]) -> Caption:
     last = steps[-1]
     if not _shows_all_of_raft(last.before):
         is_new_leader = last.traits.is_relative and last.diff.starts_leading_term
-        return (
-            Caption(own.headline, sentences([own.reason, other_leader(last.new, so_far[-1].world)]))
-            if is_new_leader
-            else own
-        )
+        rival = other_leader(last.new, so_far[-1].world) if is_new_leader else ""
+        return Caption(own.headline, sentences([own.reason, rival]))
     summary = _summary(episode.kind, steps, own, so_far)
     usual = usual_effect(episode.last) if episode.is_turn else None
     if usual:  # a sum of several steps would hide what this one server does

@@ -109,14 +109,13 @@ def _about_the_role(step: ServerStep, usual: State) -> Iterator[str]:
 
 def _about_the_log(step: ServerStep, usual: State) -> Iterator[str]:
     new, name = step.new, step.name
+    is_told_elsewhere = step.diff.starts_leading_term or isinstance(step.action, actions.Crash | actions.Compact)
     if new.configuration != usual.configuration and new.is_leader and step.diff.appended:
         if not isinstance(step.action, actions.Reconfigure) or step.diff.committed:  # else the headline says it
             yield f"{name} appends a list with the voters {voters_of(new.configuration)}."
         is_previous_open = new.commit_index < step.old.log.configuration_index
         yield f"{name} has not committed the previous list yet." if is_previous_open else unsettled_term(new)
-    elif new.log != usual.log and not (
-        step.diff.starts_leading_term or isinstance(step.action, actions.Crash | actions.Compact)
-    ):
+    elif new.log != usual.log and not is_told_elsewhere:
         yield log_change(step)
     if new.commit_index == usual.commit_index:
         return
@@ -139,13 +138,13 @@ def _about_the_snapshot(step: ServerStep, usual: State) -> Iterator[str]:
             replaced = entry_at(step.old.log, own.last_included_index)
             if replaced and replaced.term != own.last_included_term:
                 yield f"But that entry was from term {replaced.term}."
-        if own.configuration != other.configuration:
+        if own.last_included_index == other.last_included_index and own.configuration != other.configuration:
             yield _about_the_list(own.configuration, other.configuration)
         if own.machine != other.machine:
             yield snapshot_in_words(own, world)
             in_memory = data_in_words(step.old.machine.data, world)
             if in_memory and in_memory != data_in_words(own.machine.data, world) and step.message is None:
-                yield f"Only the memory has {in_memory}."
+                yield f"{step.name}'s memory has {in_memory}."
         if forgotten := set(other.machine.sessions) - set(own.machine.sessions):
             yield f"The snapshot has no session for {listed(forgotten)}."
 
