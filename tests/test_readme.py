@@ -112,7 +112,9 @@ def test_it_lists_every_lesson_after_the_tour_in_order() -> None:
 
 
 def test_the_hours_are_those_of_the_course() -> None:
-    [hours] = re.findall(r"\*\*course\*\* \| \| \*\*(\d+ hours)", (MANUAL / "teaching.md").read_text(encoding="utf-8"))
+    [hours] = re.findall(
+        r"\*\*course\*\* \| \| \*\*(\d+ to \d+ hours)", (MANUAL / "teaching.md").read_text(encoding="utf-8")
+    )
     assert hours in section("The lessons")
 
 

@@ -77,7 +77,7 @@ def with_the_whole_log() -> DiskStory:
         Moment(
             day.caught_up,
             "The seats return only with the leader’s next heartbeat.",
-            "It says that all five entries are committed by now. S2 applies them, beginning with entry 1.",
+            "Until now, S2 had none. The heartbeat says that all five entries are committed, so S2 applies them.",
         ),
     )
     return DiskStory("What survives a crash?", "S2", Shop, _COLUMNS, [moments])
@@ -121,7 +121,7 @@ def with_a_cut(*, stops_at_restart: bool = True) -> DiskStory:
     for cut, day in enumerate(days):
         restart = [_after_the_restart(day, cut)] if stops_at_restart else []
         runs.append([opening, _after_the_cut(day, cut), _after_the_crash(day, cut), *restart, _at_the_end(day, cut)])
-    too_far = "The cut goes no further: when S2 takes its snapshot, Dan’s order is pending, and has no result to save."
+    too_far = "The cut goes no further. At the time of the snapshot, Dan’s order was pending, and had no result."
     return DiskStory("What may a server forget?", "S2", Shop, _COLUMNS, runs, too_far)
 
 
@@ -167,7 +167,7 @@ def _at_the_end(day: _Day, cut: int) -> Moment:
     else:
         headline = "The snapshot and the rest of the log give the same seats as the whole log."
         reason = f"S2 loads {counted(len(state.log.snapshot.machine.data), 'seat')}. {news}, and S2 applies {replayed}."
-    instruction = "What if S2 had taken its snapshot at another time? *Drag the cut, and watch the seats.*"
+    instruction = "What if S2 had taken its snapshot earlier? *Drag the cut to the left, and watch the seats.*"
     return Moment(day.caught_up, headline, reason, instruction, flow="load")
 
 

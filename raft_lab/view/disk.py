@@ -126,4 +126,4 @@ def _encode_slip(story: DiskStory, state: State, index: int) -> Json:
         return {**slip, "outcome": "valid" if has_the_seat else "refused"}
     if has_the_seat:
         return {**slip, "outcome": "sold", "fills": str(order.seat)}
-    return {**slip, "outcome": "sold out"}
+    return {**slip, "outcome": "too late"}

@@ -212,6 +212,7 @@ def test_students_get_only_the_pages_that_their_lessons_need(tmp_path):
         "02-log-replication.ipynb",
         "figure-2.md",
         "glossary.md",
+        "manual/course-rules.md",
         "manual/course.md",
     ]
     assert dead_links(students / "manual") == []

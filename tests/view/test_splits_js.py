@@ -31,6 +31,16 @@ def test_the_keyboard_sells_a_seat_twice_until_the_joint_step_is_added(blank_pag
         expect(page.get_by_label(f"{loser} has no ticket")).to_be_visible()
 
 
+def test_dragging_moves_a_server_and_a_double_click_skips_no_stage(blank_page):
+    page = show(blank_page, membership.ada_adds_a_step())
+
+    server(page, "S2").drag_to(server(page, "S3"))
+    page.get_by_role("button", name="Tear it later").dblclick()
+
+    expect(page.locator(".pic-stages")).to_contain_text("joint → new")
+    assert "Cleo’s side" in server(page, "S2").get_attribute("aria-label")
+
+
 def test_the_remote_leads_through_all_stages(blank_page):
     page = show(blank_page, tour.five_voters())
     page.get_by_role("button", name="Full screen").click()

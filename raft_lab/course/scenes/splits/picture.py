@@ -61,8 +61,14 @@ def _split_data(change: Change, ben: Side, cleo: Side) -> Json:
 
 
 def _side_data(change: Change, side: Side) -> Json:
+    candidate = side.seller if side.seller and isinstance(side.seller.role, Candidate) else None
     servers = [
-        {"name": server.id, "uses": _name_of(change, server.configuration), "role": _role_of(server)}
+        {
+            "name": server.id,
+            "uses": _name_of(change, server.configuration),
+            "role": _role_of(server),
+            "is_behind": candidate is not None and server.log.last_index < candidate.log.last_index,
+        }
         for server in side.servers
     ]
     return {"customer": side.customer, "has_ticket": side.has_ticket, "servers": servers}
@@ -113,7 +119,9 @@ def _result_in_words(change: Change, side: Side) -> str:
         return f"{side.customer} reaches no server."
     if side.has_ticket:
         return f"{side.seller.id} sells the seat to {side.customer}."
-    voters = next(voters for voters in change.lists if side.needs(voters) and not _has_majority(side, voters))
-    return (
-        f"{side.customer}’s side has {len(side.names & voters)} of {len(voters)} voters, but needs {_majority(voters)}."
-    )
+    shortfalls = [
+        f"{len(side.names & voters)} of {len(voters)} ({name})"
+        for voters, name in change.lists.items()
+        if side.needs(voters) and not _has_majority(side, voters)
+    ]
+    return f"{side.customer}’s side has too few voters: {' and '.join(shortfalls)}."

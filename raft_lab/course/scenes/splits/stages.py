@@ -121,7 +121,7 @@ LEAVING_JOINT = Stage(
     _GROWTH,
     _joint_entry_is_committed,
     name="joint → new",
-    situation="The joint entry is committed, without S3. Now S1 sends the new list.",
+    situation="The joint entry is committed, but S3 has missed it. Now S1 sends the new list.",
     button="Tear it later",
     point="S3 cannot win with the old list: its log is shorter, so S2 refuses it.",
 )

@@ -51,10 +51,12 @@ class DiskPicture {
       if (isSecondClick(event)) event.stopPropagation(); // it would skip a moment
     }, true);
     this.#cut = this.lastCut;
-    if (recall(model, "is_solved")) {
-      this.#position = this.lastPosition;
-      this.question?.mark();
+    const saved = recall(model, "place");
+    if (saved && story.runs[saved.cut]?.[saved.position]) {
+      this.#cut = saved.cut;
+      this.#position = saved.position;
     }
+    if (recall(model, "is_solved")) this.question?.mark();
   }
 
   get #moment() {
@@ -79,6 +81,7 @@ class DiskPicture {
       this.question?.mark();
       remember(this.model, { is_solved: true });
     }
+    this.#rememberPlace();
     this.#paint();
     return true;
   }
@@ -88,7 +91,12 @@ class DiskPicture {
     this.#isDraggedTooFar = index > this.lastCut;
     this.#cut = Math.min(index, this.lastCut);
     if (this.#position <= AFTER_THE_CUT) this.#position = index === 0 ? 0 : AFTER_THE_CUT;
+    this.#rememberPlace();
     this.#paint();
+  }
+
+  #rememberPlace() {
+    remember(this.model, { place: { cut: this.#cut, position: this.#position } });
   }
 
   #paint() {

@@ -14,7 +14,7 @@ import { layoutOf } from "./split_layout.js";
 import { DIRECTIONS, listPart, sharedMarkPart } from "./split_lists.js";
 
 /** @typedef {import("./split_layout.js").SplitLayout} SplitLayout */
-/** @typedef {{name: string, uses: string, role: string}} Member */
+/** @typedef {{name: string, uses: string, role: string, is_behind: boolean}} Member */
 /** @typedef {{customer: string, has_ticket: boolean, servers: Member[]}} Side */
 /**
  * @typedef {object} Split
@@ -80,7 +80,7 @@ function tornFloorPart({ floor, tearX, isRoomy }) {
  * @param {Scene} scene
  * @param {SplitLayout} layout
  */
-function serverPart({ name, uses, role }, side, { split, movable, move }, layout) {
+function serverPart({ name, uses, role, is_behind }, side, { split, movable, move }, layout) {
   const { column, cardHeight: height, cardY, xOf, isRoomy } = layout;
   const width = column - (isRoomy ? 12 : 5);
   const weight = role === "leader" || role === "candidate" ? BOLD : undefined;
@@ -92,11 +92,20 @@ function serverPart({ name, uses, role }, side, { split, movable, move }, layout
   return markup`
     <g class="pic-server" role="button" tabindex="0" data-hue=${side} data-stays=${!movable.includes(name)}
       aria-label="${name}, ${role} on ${split.sides[side].customer}’s side, uses ${uses}"
-      style="transform: translate(${xOf[name]}px, ${cardY}px)" click=${press} keydown=${pressedByKey(press)}>
+      style="transform: translate(${xOf[name]}px, ${cardY}px)" click=${press} keydown=${pressedByKey(press)}
+      pointerdown=${takeDragAsClick}>
       <path class="pic-halo" d=${centredPath(width + 9, height + 9, 15)} />
       ${smallServerPart({ name, width, height }, content)}
-      ${placedPart({ x: 0, y: -height / 2 }, hatPart(role, width))}
+      ${placedPart({ x: 0, y: -height / 2 }, is_behind ? plainHatPart("shorter log", width, "") : hatPart(role, width))}
     </g>`;
+}
+
+/**
+ * Let a server get the click wherever the pointer is released, so that dragging moves it, too.
+ * @param {PointerEvent} event
+ */
+function takeDragAsClick({ currentTarget, pointerId }) {
+  /** @type {Element} */ (currentTarget).setPointerCapture(pointerId);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** A puzzle: split the servers during a change of members, so that both sides sell. Python has played every split. */
 
+import { isSecondClick } from "../../common/clicks.js";
 import { fill, markup } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
@@ -18,7 +19,7 @@ import { scenePart } from "./split_scene.js";
  */
 /** @typedef {{stage: number, withCleo: string}} Choice */
 
-const TASK = "Move servers across the tear. Can both sides sell seat 14?";
+const TASK = "Click servers to move them. Can both sides sell seat 14?";
 
 class Splits {
   /**
@@ -43,6 +44,9 @@ class Splits {
       onRoom: () => this.#paint(),
       remote: { back: () => this.#goBy(-1), forward: () => this.#goBy(1) },
     });
+    this.frame.buttons.addEventListener("click", (event) => {
+      if (isSecondClick(event)) event.stopPropagation(); // it would skip a stage
+    }, true);
   }
 
   get #split() {
@@ -102,10 +106,8 @@ class Splits {
   }
 
   #stagesPart() {
-    const names = this.stages.map(({ name }, index) => {
-      return markup`<span aria-current=${index === this.choice.stage && "step"}>${name}</span>`;
-    });
-    return markup`<p class="pic-stages">${names}</p>`;
+    const { stages, choice: { stage } } = this;
+    return markup`<p class="pic-stages">${stage + 1} of ${stages.length}: <b>${stages[stage].name}</b></p>`;
   }
 
   #nextButton() {
