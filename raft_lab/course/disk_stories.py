@@ -73,6 +73,7 @@ def with_the_whole_log() -> DiskStory:
             day.restarted,
             "S2 restarts with five entries, and no sold seat.",
             "The log does not say which entries are committed, so S2 applies none of them yet.",
+            is_answer=True,
         ),
         Moment(
             day.caught_up,

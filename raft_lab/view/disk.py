@@ -27,6 +27,7 @@ class Moment:
         flow: whether the server has copied its memory into the snapshot, or loaded it from there.
         note: words for the place after the log's last entry.
         stamp: the name of a disaster.
+        is_answer: whether it already answers the story's question. The last moment always does.
     """
 
     world: World
@@ -37,6 +38,7 @@ class Moment:
     flow: Literal["", "copy", "load"] = ""
     note: str = ""
     stamp: str = ""
+    is_answer: bool = False
 
 
 @dataclass(frozen=True)

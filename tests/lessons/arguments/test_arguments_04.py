@@ -194,3 +194,10 @@ def test_a_removed_server_unseats_the_leader_without_stickiness(rules, keeps_lea
     cluster.timeout("S3")
     cluster.deliver_all()
     assert cluster["S1"].is_leader == keeps_leading
+
+
+def test_the_servers_that_commit_cleos_order_are_drawn_with_her_leaders_list():
+    _, cleo = stages.AS_PUBLISHED.play(stages.AS_PUBLISHED.start(), frozenset({"S1", "S4", "S5"}))
+
+    assert cleo.has_ticket
+    assert {server.configuration for server in cleo.servers} == {cleo.seller.configuration}

@@ -1,6 +1,5 @@
 """Let both sides of a partition try to sell the same seat, and record what happens."""
 
-from collections.abc import Iterable
 from dataclasses import dataclass
 
 from raft_lab import Cluster, State
@@ -37,9 +36,7 @@ class Side:
 
 
 def sell_with_leader(cluster: Cluster, leader: str, servers: frozenset[str]) -> Side:
-    """Let a leader send its latest list to the servers on its side, and then take Ben's order."""
-    latest = cluster[leader].configuration
-    settle(cluster, until=lambda: all(cluster[name].configuration == latest for name in servers))
+    """Let the leader on Ben's side take his order."""
     return _try_to_sell(cluster, "Ben", leader, servers)
 
 
@@ -54,7 +51,11 @@ def sell_after_election(cluster: Cluster, servers: frozenset[str]) -> Side:
     return _try_to_sell(cluster, "Cleo", best, servers)
 
 
-def _try_to_sell(cluster: Cluster, customer: str, seller: str, servers: Iterable[str]) -> Side:
+def _try_to_sell(cluster: Cluster, customer: str, seller: str, servers: frozenset[str]) -> Side:
+    """If the seller leads, let it send its latest list to the servers on its side, and then take the order."""
+    if cluster[seller].is_leader:
+        latest = cluster[seller].configuration
+        settle(cluster, until=lambda: all(cluster[name].configuration == latest for name in servers))
     states = {name: cluster[name] for name in sorted(servers)}
     if states[seller].is_leader:
         order(customer, seller, cluster)

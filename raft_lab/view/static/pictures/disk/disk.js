@@ -77,10 +77,8 @@ class DiskPicture {
     this.#position = position;
     this.#isDraggedTooFar = false;
     if (position > 0) this.question?.lock();
-    if (this.#isAtEnd) {
-      this.question?.mark();
-      remember(this.model, { is_solved: true });
-    }
+    if (this.#isAtEnd || this.#moment.is_answer) this.question?.mark();
+    if (this.#isAtEnd) remember(this.model, { is_solved: true });
     this.#rememberPlace();
     this.#paint();
     return true;
