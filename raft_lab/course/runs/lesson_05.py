@@ -3,26 +3,11 @@
 from raft_lab import Cluster, Server, Shop, without
 from raft_lab.course.runs.steps import run_until
 from raft_lab.sim.cluster.handles import ReadHandle
-from raft_lab.sim.scenarios import Director
 
 
-# --- Reads ---
 def mia_asks_the_old_leader(cluster: Cluster) -> None:
     """Mia asks S1 about the seat that Ben has bought from S3."""
     cluster.ask("Mia", seat=14, server="S1")
-
-
-def only_the_new_leader_answers(cluster: Cluster) -> None:
-    """S1 gets a read, and hears only from S2. Then S3 gets one, and hears from a majority."""
-    _ask(cluster, "S1")
-    Director(cluster).ask("S1", "S2")
-    _ask_and_wait(cluster, "S3", customer="Cleo")
-
-
-def no_round_of_heartbeats(cluster: Cluster) -> None:
-    """S1 answers without waiting for a round of heartbeats."""
-    _switch_off(cluster, "read-index round")
-    _ask(cluster, "S1")
 
 
 def read_waits_for_the_no_op(cluster: Cluster) -> None:
@@ -49,6 +34,3 @@ def _ask_and_wait(cluster: Cluster, server: str, customer: str = "Mia") -> None:
 
 def _switch_off(cluster: Cluster, rule: str) -> None:
     cluster.swap(without(Shop if cluster.world.is_shop else Server, rule))
-
-
-# --- Orders that get no reply ---

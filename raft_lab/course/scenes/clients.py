@@ -3,14 +3,16 @@
 from functools import partial
 
 from raft_lab import Cluster, Shop, history_of, without
+from raft_lab.course import read_stories
 from raft_lab.course.leases import lease_picture
 from raft_lab.course.questions import question
 from raft_lab.course.scenes import outcomes
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.raft import Server
-from raft_lab.sim.scenarios.director import Director, from_now_on, led_by_s1
+from raft_lab.sim.scenarios.director import Director, from_now_on
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.view.histories.moments import moments_puzzle
+from raft_lab.view.histories.timeline import timeline_picture
 from raft_lab.view.lab import Lab
 from raft_lab.view.tours import Detour, Move, Tour
 from raft_lab.view.widget import Picture
@@ -53,21 +55,14 @@ def mias_evening() -> Picture:
     return moments_puzzle(history_of(cluster), title="Mia's evening")
 
 
-def ada_adds_a_check() -> Lab:
-    """Ask how a leader can know that it still leads. Then Mia asks both leaders."""
-    return from_now_on(_ben_buys_behind_the_back_of_s1(Shop), expecting="Mia").lab(
-        ask=question("05-confirm"), show="ring"
-    )
+def a_reply_reaches_s1() -> Picture:
+    """Ask whether a reply that arrives while Mia waits allows S1 to answer her."""
+    return timeline_picture(read_stories.of_an_old_leader(), question("05-reply"))
 
 
-def a_new_leader_takes_over() -> Lab:
+def mia_asks_the_new_leader() -> Picture:
     """Ask whether a leader may answer Mia right after its election."""
-    cluster = led_by_s1(3, Shop)
-    director = Director(cluster).heartbeat("S1")
-    director.order("Ben", 14, "S1").ask("S1", "S2", "AppendEntries").lose_all()
-    cluster.crash("S1")
-    director.elect("S2", "S3").lose_all()
-    return from_now_on(cluster, expecting="Mia").lab(ask=question("05-new-leader"), show="large-logs")
+    return timeline_picture(read_stories.of_a_new_leader(), question("05-new-leader"))
 
 
 def noor_attacks_the_lease() -> Picture:

@@ -1,7 +1,7 @@
 """The runs of the questions that only earlier editions of lesson 05 ask."""
 
 from raft_lab import Cluster
-from raft_lab.course.runs.lesson_05 import _switch_off
+from raft_lab.course.runs.lesson_05 import _ask, _ask_and_wait, _switch_off
 from raft_lab.course.runs.steps import run_until
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.shop.customers import Status
@@ -45,3 +45,16 @@ def commands_twice(cluster: Cluster) -> None:
 
 def _wait_for_the_reply(cluster: Cluster, customer: str) -> None:
     run_until(cluster, lambda: cluster.world.customers.visits[customer][-1].status is Status.ANSWERED)
+
+
+def only_the_new_leader_answers(cluster: Cluster) -> None:
+    """S1 gets a read, and hears only from S2. Then S3 gets one, and hears from a majority."""
+    _ask(cluster, "S1")
+    Director(cluster).ask("S1", "S2")
+    _ask_and_wait(cluster, "S3", customer="Cleo")
+
+
+def no_round_of_heartbeats(cluster: Cluster) -> None:
+    """S1 answers without waiting for a round of heartbeats."""
+    _switch_off(cluster, "read-index round")
+    _ask(cluster, "S1")

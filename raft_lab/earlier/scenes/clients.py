@@ -2,8 +2,8 @@
 
 from raft_lab import Cluster, Shop
 from raft_lab.course.questions import question
-from raft_lab.course.scenes.clients import _s1_crashes_with_dans_order, _s2_takes_over
-from raft_lab.sim.scenarios.director import from_now_on
+from raft_lab.course.scenes.clients import _ben_buys_behind_the_back_of_s1, _s1_crashes_with_dans_order, _s2_takes_over
+from raft_lab.sim.scenarios.director import Director, from_now_on, led_by_s1
 from raft_lab.sim.scenarios.elections import led
 from raft_lab.view.lab import Lab
 
@@ -24,3 +24,20 @@ def ada_uses_the_numbers() -> Lab:
     cluster = from_now_on(_s1_crashes_with_dans_order(Shop))
     _s2_takes_over(cluster)  # part of the lab's run, or the lab could not know that S1 never committed the order
     return cluster.lab(ask=question("05-remember"), show="large-logs")
+
+
+def ada_adds_a_check() -> Lab:
+    """Ask how a leader can know that it still leads. Then Mia asks both leaders."""
+    return from_now_on(_ben_buys_behind_the_back_of_s1(Shop), expecting="Mia").lab(
+        ask=question("05-confirm"), show="ring"
+    )
+
+
+def a_new_leader_takes_over() -> Lab:
+    """Ask whether a leader may answer Mia right after its election."""
+    cluster = led_by_s1(3, Shop)
+    director = Director(cluster).heartbeat("S1")
+    director.order("Ben", 14, "S1").ask("S1", "S2", "AppendEntries").lose_all()
+    cluster.crash("S1")
+    director.elect("S2", "S3").lose_all()
+    return from_now_on(cluster, expecting="Mia").lab(ask=question("05-new-leader"), show="large-logs")

@@ -35,9 +35,10 @@ def test_the_text_has_the_measured_numbers(lesson):
     is_read_index = healthy.read == "read-index at S1"
 
     assert outcomes(lesson["results"]) == OUTCOMES
-    assert ((healthy.outcome == "stale").sum(), healthy.seed.nunique()) == (11, 20)
+    assert ((healthy.outcome == "stale").sum(), healthy.seed.nunique()) == (10, 20)
     assert round(healthy.wait_ms[is_read_index].mean(), -1) == 20
     assert (healthy.wait_ms[~is_read_index] == 0).all()
+    assert lesson["table"].round(-1).to_numpy().tolist() == [[0, 0, 0, 20]]
 
 
 @pytest.mark.parametrize(("speed", "stale_reads"), [(0.8, 0), (0.5, 6)])

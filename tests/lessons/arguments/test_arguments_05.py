@@ -1,0 +1,103 @@
+"""The examples of lesson 05. `raft/test_leases.py` has a lease's restart and transfer of leadership."""
+
+import pytest
+
+from lessons.cells import changed, run_alone, source_of
+from raft_lab import Cluster, Shop, Timing, check_linearizable
+from raft_lab.course import read_stories
+from raft_lab.raft.clients import EXPIRED
+from raft_lab.sim.scenarios.director import Director
+from raft_lab.sim.scenarios.elections import led
+from raft_lab.sim.shop.orders import Ticket, owners
+
+pytestmark = pytest.mark.slow
+
+
+def test_a_reply_to_an_earlier_heartbeat_hides_a_sale():
+    election, ben, mia, heartbeat = read_stories.of_an_old_leader()[2].lanes
+
+    assert heartbeat.begin < election.begin < ben.end < mia.begin < heartbeat.end
+    assert (ben.result, heartbeat.result, mia.result) == ("ticket", "term 1", "free")
+
+
+def test_a_new_heartbeat_reveals_the_election():
+    election, _, mia, heartbeat = read_stories.of_an_old_leader()[3].lanes
+
+    assert election.end < mia.begin == heartbeat.begin
+    assert (heartbeat.result, mia.result) == ("term 2", "")
+
+
+def test_a_sale_after_the_heartbeat_overlaps_the_read():
+    _, ben, mia, heartbeat = read_stories.of_an_old_leader()[4].lanes
+
+    assert mia.begin == heartbeat.begin < ben.begin < ben.end < mia.end
+    assert (ben.result, mia.result) == ("ticket", "free")
+
+
+def test_a_confirmed_leader_is_stale_until_its_no_op_is_committed():
+    _, hasty, careful = read_stories.of_a_new_leader()
+    ben, _, mia, heartbeat, no_op = hasty.lanes
+    assert ben.end < mia.begin < heartbeat.end == mia.end < no_op.end
+    assert (ben.result, heartbeat.result, mia.result) == ("ticket", "term 2", "free")
+
+    _, _, mia, _, no_op = careful.lanes
+    assert (mia.result, mia.end, no_op.result) == ("sold", no_op.end, "commit index 3")
+
+
+def test_one_round_confirms_all_earlier_reads_but_no_later_one():
+    cluster = led(3, Shop)
+    first = cluster.ask("Mia")
+    Director(cluster).lose_all()
+    second = cluster.ask("Noor")
+    third = cluster.ask("Cleo")
+
+    Director(cluster).ask("S1", "S2")
+
+    assert [first.status, second.status, third.status] == ["done", "done", "pending"]
+    assert check_linearizable(cluster).linearizable
+
+
+@pytest.mark.parametrize(("speed", "end_ms"), [(1, 135), (0.9, 150), (0.5, 270)])
+def test_a_lease_counts_from_the_heartbeat_on_the_leaders_clock(speed, end_ms):
+    timing = Timing(latency_ms=(10, 10), speeds={"S1": speed})
+    cluster = Cluster(3, server=Shop, timing=timing, rules=["leader stickiness"])
+    cluster.elect("S1")
+    cluster.run(21)
+    cluster.partition({"S1"})
+
+    cluster.run(end_ms - 22)
+    assert cluster.ask("Mia", server="S1", how="lease").status == "done"
+    cluster.run(2)
+    assert cluster.ask("Noor", server="S1", how="lease").status == "pending"
+
+
+def test_every_server_builds_the_table_of_sessions_that_the_lesson_prints():
+    cluster = run_alone(source_of("l5-sessions-run") + "\ncluster")
+    states = [state for step in cluster.history for state in step.world.servers.values()]
+    sessions = [(state.last_applied, state.machine.sessions["Dan"]) for state in states if state.last_applied >= 2]
+    ticket = cluster["S1"].machine.sessions["Dan"].reply
+
+    assert {(index >= 3, row.seq, row.reply) for index, row in sessions} == {(False, 0, None), (True, 1, ticket)}
+    assert ticket == Ticket("14", "Dan", 1)
+    assert [cluster["S1"].log.entry(index).value.seq for index in (2, 3, 5)] == [0, 1, 1]
+    for name in cluster:
+        assert (cluster[name].last_applied, owners(cluster[name].machine.data)) == (5, {"14": "Dan"})
+
+
+def test_a_retry_with_a_new_number_buys_another_seat():
+    cluster = run_alone(changed(source_of("l5-sessions-run"), "seq=1)  #", "seq=2)  #") + "\ncluster")
+
+    assert owners(cluster["S1"].machine.data) == {"14": "Dan", "15": "Dan"}
+
+
+def test_a_retry_after_the_end_of_its_session_is_refused():
+    cluster = led(1, Shop)
+    cluster.propose("hello", client="Dan", seq=0)
+    cluster.order("Dan", seat="any", client="Dan", seq=1)
+    cluster.run(seconds=61)
+    assert "Dan" in cluster["S1"].machine.sessions  # only the times in the log count
+
+    cluster.order("Dan", seat="any", client="Dan", seq=1)
+
+    assert cluster.world.customers.latest("Dan").answer == EXPIRED
+    assert owners(cluster["S1"].machine.data) == {"14": "Dan"}
