@@ -45,7 +45,7 @@ def test_the_download_earns_the_points_that_the_page_shows(open_page, tmp_path):
     solve(page, "may-write")
     expect(fence.outputs).to_contain_text("✓")
     assert "✓" in hand_in("right")
-    expect_to_see(page, "l7-friday-lab", "behind your own fence")
+    expect_to_see(page, "l7-fence-lab", "No seat is sold twice.")
     expect_to_see(page, "l7-map", "3 of 6 points")
     assert (
         page.locator("#l7-map a", has_text="When an elector").get_attribute("href")
@@ -92,10 +92,10 @@ def test_errors_name_the_line_and_after_stop_the_page_works_again(open_page):
 
     put.field.fill(original)
     put.run()
-    expect_to_see(page, "l6-drive-store", "Cleo")
+    expect_to_see(page, "l6-drive-store", "seat7 = Cleo")
     put.field.fill(original.replace('"Cleo"', '"Mia"'))
     put.run()
-    expect_to_see(page, "l6-drive-store", "Mia")
+    expect_to_see(page, "l6-drive-store", "seat7 = Mia")
 
     put.field.fill("while True:\n    pass")
     put.press("Run")

@@ -7,6 +7,7 @@ from raft_lab.raft import Server
 from raft_lab.sim import Cluster
 from raft_lab.view.rehearsals.box_office import box_office_picture
 from raft_lab.view.rehearsals.workers import Hall, Sell
+from raft_lab.view.revisions.picture import revisions_picture
 from raft_lab.view.site import Site
 from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
@@ -64,6 +65,32 @@ def box_office(sell: Sell, *, fault: str = "") -> Picture:
         fault: what you can do to a worker that holds a lock: "crash", "freeze", or "" for nothing.
     """
     return box_office_picture(sell, fault=fault)
+
+
+def the_past_of(store: KV) -> Picture:
+    """Draw the revisions of your store. You can drag a read into the past, and a compaction past a watch.
+
+    The picture shows what is committed, even while members are down, and follows your later changes. It has room for
+    the last seven revisions, and for the four keys that have changed most recently. Dragging never changes the store.
+
+    Args:
+        store: a client of a simulated cluster, such as `KV(3)`.
+
+    Raises:
+        TypeError: if `store` is anything else, such as a client of a real etcd.
+
+    Example:
+        >>> from raft_lab import KV
+        >>> from raft_lab.course.scenes import etcd
+        >>> store = KV(3)
+        >>> picture = etcd.the_past_of(store)
+        >>> _ = store.put("seat14", "Ben")
+        >>> picture.text
+        'Your store is at revision 2. Now: seat14 = Ben.'
+    """
+    if not isinstance(store, KV) or not hasattr(store, "cluster"):
+        raise TypeError(f"the_past_of takes a client of a simulated cluster, such as KV(3), not {store!r:.100}")
+    return revisions_picture(store.cluster)
 
 
 def the_last_rehearsal() -> Picture:
