@@ -69,6 +69,16 @@ def test_it_shows_what_is_committed_while_members_are_down():
     assert bars(etcd.the_past_of(store)) == {"seat14": [("Ben", 2, 2)]}
 
 
+def test_keys_that_were_lost_with_all_disks_are_not_drawn():
+    store = KV(3)
+    store.put("seat14", "Ben")
+    for name in store.cluster.servers:
+        store.cluster.crash(name)
+        store.cluster.wipe(name)
+
+    assert bars(etcd.the_past_of(store)) == {}
+
+
 def test_a_large_store_shows_its_latest_changes_as_short_text():
     store = KV(1)
     for number, value in enumerate([*"abcdef", "", b"\xff\n", "x" * 1000]):

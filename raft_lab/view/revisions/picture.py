@@ -33,7 +33,11 @@ def revisions_picture(cluster: Cluster) -> Picture:
 def _committed_store(cluster: Cluster) -> Store:
     """Return the result of all committed entries. A member's own store can lag behind, and a crash wipes it."""
     ghosts = cluster.world.ghosts
-    store: Store = ghosts.machine(ghosts.committed.last_index).data
+    machine = ghosts.machine(ghosts.committed.last_index)
+    if ghosts.wiped:  # committed entries may be lost with the disks, so only the members know what is left
+        members = cluster.world.servers.values()
+        machine = max(members, key=lambda member: (member.is_leader, member.last_applied)).machine
+    store: Store = machine.data
     return store
 
 
