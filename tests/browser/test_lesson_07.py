@@ -6,7 +6,6 @@ import pytest
 
 from browser.driver import Locator, Page, expect
 from browser.jupyter import Jupyter
-from browser.key_steps import follow_key_steps
 from browser.walking import Lesson
 from view.fit import await_fit
 
@@ -55,6 +54,7 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
 
     picture.get_by_role("button", name="Undo").click()  # takes back the crash
     expect(picture.get_by_role("group", name=before, exact=True)).to_contain_text("works")
+    expect_fit_on_a_laptop(picture)
 
     lesson.hand_in("l7-foundation-story", "without=[]", 'without=["election restriction"]')
     story = lesson.cell("l7-foundation-story").locator(".rl-stack")
@@ -63,23 +63,19 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
         story.get_by_role("button", name=move).click()
     expect(story).to_contain_text("SOLD TWICE")
 
-    paused = lesson.cell("l7-one-lab").locator(".rl-electors")
-    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a is paused, and pod-c has taken over.")
-    expect(paused.locator(".re-lanes")).not_to_contain_text("2 pods work")
-    assert buttons(paused) == ["Find out"]
-    paused.get_by_role("radio", name="A few milliseconds").check()
-    expect(paused.locator(".rl-ask-verdict")).to_be_empty()
-    paused.get_by_role("button", name="Find out").click()
-    follow_key_steps(paused)
-    expect(paused.locator(".rl-ask-verdict")).to_contain_text("Not quite.", timeout=30_000)
-    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("gave up only at RenewDeadline")
-    expect(paused.get_by_role("img", name="Ben and Cleo both have seat 14.")).to_be_visible()
-    expect(paused.get_by_role("group", name="pod-a", exact=True)).to_contain_text("✕ exited")
-    expect(paused.locator(".re-head", has_text="pod-b").locator(".re-lines")).to_have_text("waits")
-    paused.locator(".re-lanes").click(position={"x": 190, "y": 60})  # back into the pause
-    paused.get_by_role("button", name="Resume").click()
-    expect(paused.locator(".rl-caption [aria-live]")).to_contain_text("pod-a leads, and works.")
-    expect_fit_on_a_laptop(paused)
+    loop = lesson.cell("l7-elector-loop").locator(".plain-chart")
+    expect(loop).to_contain_text("the two pods never work at once")
+    lesson.hand_in("l7-elector-loop", "[unchanged]", "[]")
+    expect(loop).to_contain_text("Two pods lead: both work for 12 s.")
+
+    cut_off = lesson.cell("l7-gap-lab")
+    for move in ("Show RetryPeriod", "At 12 s", "Show LeaseDuration"):
+        cut_off.get_by_role("button", name=move).click()
+    expect(cut_off).to_contain_text("2 + 10 is less than 15")
+
+    paused = lesson.cell("l7-one-lab")
+    paused.get_by_role("slider", name="The pause").press("End")
+    expect(paused).to_contain_text("Both pods print for")
 
     fenced = lesson.cell("l7-fence-lab").locator(".rl-electors")
     expect(fenced.locator(".rl-headline")).to_have_text("10 seats are sold twice.")  # with the draft
@@ -90,22 +86,6 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
     )
     expect(fenced.locator(".rl-headline")).to_have_text("No seat is sold twice.")
     expect(fenced).not_to_contain_text("SOLD TWICE")
-
-    lesson.run_cell("l7-friday-lab")
-    friday = lesson.cell("l7-friday-lab").locator(".rl-electors")
-    expect(friday.locator(".rl-title")).to_contain_text("your own fence")
-    expect(friday.locator(".rl-headline")).to_have_text("pod-a leads, and works.")
-    for paused_pods in (1, 2):
-        friday.locator(".re-pod[data-state=works]").get_by_role("button", name="Pause").click()
-        expect(friday.get_by_role("button", name="Resume")).to_have_count(paused_pods)
-        friday.get_by_role("button", name="Next leader").click()
-        expect(friday.locator(".re-progress")).to_have_text("working: 1")
-    for workers in (2, 3):
-        friday.get_by_role("button", name="Resume").first.click()
-        expect(friday.locator(".re-progress")).to_contain_text(f"working: {workers}")
-    friday.get_by_role("button", name="Run 1 s").click()
-    expect(friday.locator(".re-progress")).to_have_text("✓ You did it!")
-    expect(friday.locator(".rl-headline")).to_have_text("No seat is sold twice.")
 
     first = lesson.cell("l7-build-answer").locator(".jp-OutputArea-output:visible").first
     expect(first).to_contain_text("and its clock is 3,600 s behind yours")

@@ -1,0 +1,75 @@
+"""Draw what the reader's elector has done: when each pod worked, and whom the Lease in etcd named."""
+
+from raft_lab.course.scenes.stack.own_elector import CUT_AT_S, CUT_POD, RUN_S, Elector, ElectorRun, Period
+from raft_lab.view import palette
+from raft_lab.view.plain_charts import PlainChart, Span, spans_in_rows
+
+_HUES = {"pod-a": palette.hue_of(3), "pod-b": palette.hue_of(4)}  # as in the other pictures of pods
+_BAR = 0.65  # of a row's height
+_LINE = 0.02
+_MAX_NAME_CHARS = 30
+
+
+def two_pods_run(elector: Elector) -> PlainChart:
+    """Run your elector in two pods for 45 s, and draw who works. After 15 s, pod-a is cut off from etcd.
+
+    Args:
+        elector: a function that takes a pod, and yields requests to etcd and pauses. The pod has a `name`, a `clock()`
+            and `work_until(deadline)`. At first, the key "lease" is empty.
+
+    Raises:
+        HandlerError: the elector raises an error, or loops without waiting.
+
+    Example:
+        >>> from raft_lab.course.scenes import kubernetes
+        >>> from raft_lab.kv import Pause
+        >>> def asks_nobody(pod):
+        ...     pod.work_until(pod.clock() + 5)
+        ...     yield Pause(5_000_000)
+        >>> str(kubernetes.two_pods_run(asks_nobody)).splitlines()[0]
+        'Two pods lead: both work for 5 s.'
+    """
+    run = ElectorRun(elector)
+    spans = [*_rows_of_pods(run), *_row_of_etcd(run)]
+    spans += [_bar("both", period, "work", palette.ALARM, palette.PAPER) for period in run.overlaps()]
+    key = f"The row “etcd” shows the name in the Lease. From {CUT_AT_S} s on, {CUT_POD} cannot reach etcd."
+    return spans_in_rows(_verdict(run), key, spans, "seconds")
+
+
+def _verdict(run: ElectorRun) -> str:
+    if overlaps := run.overlaps():
+        together_s = sum(period.end_s - period.begin_s for period in overlaps)
+        return f"Two pods lead: both work for {together_s:.2g} s."
+    workers = [name for name, periods in run.work.items() if periods]
+    if not workers:
+        return "No pod ever works."
+    if len(workers) == 1:
+        return f"Only {workers[0]} ever works."
+    return "In this run, the two pods never work at once."
+
+
+def _rows_of_pods(run: ElectorRun) -> list[Span]:
+    spans = []
+    for name, periods in run.work.items():
+        line = _bar(name, Period(0, RUN_S), "", palette.WIRE, palette.INK)  # an idle pod has a row, too
+        spans.append(line._replace(thickness=_LINE, words=f"The row of {name}"))
+        spans += [_bar(name, period, "works", _HUES[name].colour, _HUES[name].text) for period in periods]
+    return spans
+
+
+def _row_of_etcd(run: ElectorRun) -> list[Span]:
+    spans = []
+    for name, period in run.holders:
+        fill = _HUES[name].tint if name in _HUES else palette.OFF
+        bar = _bar("etcd", period, name[:_MAX_NAME_CHARS] or "nobody", fill, palette.INK)
+        spans.append(bar._replace(outline=palette.SOFT, words=f"The Lease names {bar.label} {_from_to(period)}"))
+    return spans
+
+
+def _bar(row: str, period: Period, label: str, fill: str, ink: str) -> Span:
+    words = f"{row} {label} {_from_to(period)}"
+    return Span(row, period.begin_s, period.end_s, _BAR, fill, ink, fill, is_dashed=False, label=label, words=words)
+
+
+def _from_to(period: Period) -> str:
+    return f"from {period.begin_s:.1f} to {period.end_s:.1f} s"

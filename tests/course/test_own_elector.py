@@ -1,0 +1,63 @@
+"""The elector of lesson 07 really runs, and its chart follows the reader's changes."""
+
+import pytest
+
+from lessons.cells import changed, run_alone, source_of
+from raft_lab import RaftLabError
+
+pytestmark = pytest.mark.tools
+WAIT = "yield Pause(retry_period * 1_000_000)"
+
+
+def chart_after(old, new):
+    return str(run_alone(changed(source_of("l7-elector-loop"), old, new)))
+
+
+def test_one_pod_wins_and_stops_before_its_successor_starts():
+    chart = str(run_alone(source_of("l7-elector-loop")))
+
+    assert chart.startswith("In this run, the two pods never work at once.")
+    assert "pod-a works from 0.0 to 26.3 s" in chart
+    assert "pod-b works from 32.3 to 45.0 s" in chart
+
+
+def test_without_compare_and_swap_both_pods_work_although_etcd_names_one():
+    chart = chart_after("[unchanged]", "[]")
+
+    assert chart.startswith("Two pods lead: both work for 12 s.")
+    assert "The Lease names pod-b from 0.0 to 45.0 s" in chart
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "verdict"),
+    [
+        ("2, 10, 15", "2, 20, 15", "Two pods lead"),
+        ("pass  #", "pod.work_until(deadline := pod.clock() + 12)  #", "Two pods lead"),
+        (" or now - seen_at > lease_duration", "", "Only pod-a ever works."),
+        ("pod.work_until(deadline)", "pass", "No pod ever works."),
+    ],
+)
+def test_the_verdict_follows_the_code(old, new, verdict):
+    assert chart_after(old, new).startswith(verdict)
+
+
+def test_the_work_ends_when_the_elector_returns():
+    assert "pod-a works from 0.0 to 2.0 s" in chart_after(WAIT, f"{WAIT}; return")
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "words"),
+    [
+        (WAIT, "yield Pause(2)", "Let it wait in every round"),
+        (WAIT, "while True: pass", "Which loop never ends"),
+        (WAIT, "yield 2", "yields 2. Yield a request"),
+        ("[unchanged]", "[unchange]", "pod-a fails: NameError.*line"),
+        ("(EtcdError, Unknown)", "KeyError", "catch EtcdError and Unknown"),
+        ("work_until(deadline)", "work_until(None)", "takes a time in seconds"),
+        ("elector(pod)", "elector()", "takes one argument"),
+        ("run(elector)", "run(elector(None))", "Pass its name"),
+    ],
+)
+def test_a_mistake_is_explained(old, new, words):
+    with pytest.raises(RaftLabError, match=words):
+        chart_after(old, new)

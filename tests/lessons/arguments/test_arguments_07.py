@@ -1,0 +1,155 @@
+"""Run the examples with which lesson 07 earns its rules. `course/test_own_elector.py` runs its loop."""
+
+import pytest
+
+from lessons.cells import changed, run_alone, source_of
+from raft_lab.kube import scenarios
+from raft_lab.kube.api.requests import Delete
+from raft_lab.kube.election.elector import SECOND, BadConfig
+from raft_lab.view.elections.fence import Fence
+from raft_lab.view.elections.sales import Sales
+
+pytestmark = pytest.mark.tools
+
+
+def just_renewed(**settings):
+    """Return three pods whose leader, pod-a, has renewed 0.1 s ago, and the time of that renewal."""
+    electors = scenarios.three_pods(**{"servers": 1, "work_every": 0, "restart_after": None, **settings})
+    versions = len(electors.leases)
+    electors.run_until(lambda: len(electors.leases) > versions)
+    electors.run(0.1)
+    return electors, electors.leases[-1].us / SECOND
+
+
+def stop_and_start(electors, renewed_s):
+    """Return how long after the renewal pod-a stops, and its successor starts."""
+    electors.run(50)
+    work = electors.timeline.intervals("works")
+    *_, old = (interval for interval in work if interval.who == "pod-a")  # a pause splits its work
+    [new] = (interval for interval in work if interval.who != "pod-a")
+    return old.end_s - renewed_s, new.begin_s - renewed_s
+
+
+def test_the_last_surviving_pod_leads():
+    electors, _ = just_renewed()
+    electors.crash("pod-a")
+    electors.crash("pod-b")
+    electors.run(25)
+
+    assert electors.leader == "pod-c"
+
+
+def test_the_annotation_names_a_dead_pod_until_a_successor_changes_four_of_its_five_fields():
+    source = source_of("l7-drive-pods")
+    early, late = run_alone(source), run_alone(changed(source, "run(10)", "run(25)"))
+
+    assert list(early) == ["holderIdentity", "leaseDurationSeconds", "acquireTime", "renewTime", "leaderTransitions"]
+    assert early["holderIdentity"] == "pod-a"
+    assert [field for field in early if early[field] == late[field]] == ["leaseDurationSeconds"]
+
+
+@pytest.mark.parametrize("jitter", [0, None, 1])
+def test_a_cut_off_leader_stops_at_12_s_and_its_successor_starts_between_15_and_24_s(jitter):
+    electors, renewed_s = just_renewed(jitter=jitter)
+    electors.cut("pod-a")
+    stop_s, start_s = stop_and_start(electors, renewed_s)
+
+    assert round(stop_s) == 12
+    assert 15 < start_s < 24
+
+
+def test_a_new_pod_waits_15_s_however_old_the_record_is():
+    electors, _ = just_renewed()
+    for pod in scenarios.PODS:
+        electors.crash(pod)
+    electors.run(30)
+    electors.start("pod-d", offset=3600)
+    electors.run(15)
+
+    assert not electors.workers
+
+
+def test_client_go_checks_the_order_of_the_durations_but_not_the_sum():
+    for refused in (2.4, 15):
+        with pytest.raises(BadConfig):
+            just_renewed(renew_deadline=refused)
+    electors, renewed_s = just_renewed(renew_deadline=14)
+    electors.cut("pod-a")
+    stop_s, _ = stop_and_start(electors, renewed_s)
+
+    assert round(stop_s) == 16
+
+
+@pytest.mark.parametrize(("speed", "expected_s"), [(0.5, 24), (1 / 1.25, 15)])
+def test_a_leader_with_a_slow_clock_stops_late(speed, expected_s):
+    electors, renewed_s = just_renewed()
+    electors.set_clock("pod-a", speed=speed)
+    electors.cut("pod-a")
+    stop_s, _ = stop_and_start(electors, renewed_s)
+
+    assert round(stop_s) == expected_s
+
+
+def test_two_pods_with_one_name_both_work():
+    electors, _ = just_renewed()
+    electors.start("twin", identity="pod-a")
+    electors.run(20)
+
+    assert set(electors.workers) == {"pod-a", "twin"}
+
+
+@pytest.mark.parametrize(("time_to_stop", "workers"), [(0, 1), (6, 2)])
+def test_a_released_lease_is_taken_at_the_next_read_even_beside_unfinished_work(time_to_stop, workers):
+    electors, _ = just_renewed(release_on_cancel=True, time_to_stop=time_to_stop)
+    electors.stop("pod-a")
+    electors.run(4.4)
+
+    assert len(electors.workers) == workers
+
+
+@pytest.mark.parametrize(("lease", "pause"), [(15, 8), (30, 28)])
+def test_a_pause_uses_up_the_gap_of_any_lease(lease, pause):
+    electors, renewed_s = just_renewed(lease_duration=lease)
+    electors.cut("pod-a")
+    electors.run(1.85)
+    electors.pause("pod-a", pause)
+    stop_s, start_s = stop_and_start(electors, renewed_s)
+
+    assert round(stop_s) == 2 + pause + 10
+    assert start_s < stop_s
+
+
+def test_a_leader_that_wakes_up_works_for_10_s_but_the_fence_refuses_it():
+    electors, _ = just_renewed(work_every=1, fencing="resourceVersion")
+    electors.pause("pod-a", 30)
+    electors.run(45)
+    [overlap] = electors.overlaps()
+
+    assert round(overlap.end_s - overlap.begin_s) == 10
+    assert electors.guarded.rejected
+    assert not electors.guarded.interleaved
+
+
+def test_leaders_that_count_by_themselves_sell_the_same_seats():
+    sales = Sales()
+    sellers = ["pod-a"] * 13 + ["pod-b"] * 3 + ["pod-a"] * 3
+    seats = [sales.sell(pod, is_accepted=True)["seat"] for pod in sellers]
+
+    assert seats[13:] == [14, 15, 16, 14, 15, 16]
+
+
+def test_a_fence_accepts_the_old_token_until_it_has_seen_the_new_one():
+    fence = Fence(lambda seen, token: (token >= (seen or 0), max(seen or 0, token)))
+
+    assert [token for token in (5, 5, 9, 5, 9) if not fence.refusal(token)] == [5, 5, 9, 9]
+
+
+def test_deleting_the_lease_lets_two_pods_work_but_the_fence_holds():
+    electors, _ = just_renewed(work_every=1, fencing="resourceVersion")
+    electors.ask(Delete("leases", "default", "demo"))
+    electors.start("pod-d")
+    electors.run(5)
+
+    assert len(electors.workers) == 2
+    assert electors.lease.leader_transitions == 0
+    assert {write.who for write in electors.guarded.rejected} == {"pod-a"}
