@@ -122,7 +122,7 @@ def test_wires_clicks_and_the_remote_work_in_full_screen(lab_apart: LabPage) -> 
     assert fit_problems(root) == []
 
     wire_end = page.locator(".re-wire:not([data-state])").first.evaluate("wire => wire.getBoundingClientRect().right")
-    assert wire_end == pytest.approx(page.locator(".re-record").bounding_box()["x"], abs=2)
+    assert wire_end == pytest.approx(page.locator(".re-api").bounding_box()["x"], abs=2)
     picture.look(4)
     assert int(root.get_attribute("data-shown")) / SECOND == pytest.approx(4, abs=0.1)
 

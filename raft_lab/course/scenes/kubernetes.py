@@ -1,9 +1,8 @@
 """The scenes of lesson 07: three pods elect the one that prints Ada's tickets."""
 
-from raft_lab.course.lessons.lesson_07 import MAY_WRITE
-from raft_lab.course.progress.answers import passed_answer
-from raft_lab.course.questions import question
 from raft_lab.course.scenes.stack import leases
+from raft_lab.course.scenes.stack.elector_chart import two_pods_run as two_pods_run
+from raft_lab.course.scenes.stack.handover import handover_picture
 from raft_lab.course.scenes.stack.own_night import MAX_STORY_STEPS, own_night
 from raft_lab.earlier.names import earlier_scenes
 from raft_lab.kube import Electors, scenarios
@@ -12,7 +11,7 @@ from raft_lab.kv import KVServer
 from raft_lab.raft import Server
 from raft_lab.view.demo import Demo
 from raft_lab.view.elections.fence import MayWrite
-from raft_lab.view.elections.focus import Focus, KeyMoment
+from raft_lab.view.elections.focus import Focus
 from raft_lab.view.elections.widget import ElectorsLab
 from raft_lab.view.stack.film import stack_picture
 from raft_lab.view.widget import Picture
@@ -20,7 +19,6 @@ from raft_lab.view.widget import Picture
 __getattr__ = earlier_scenes(__name__)
 
 _PAUSE_S = 30
-_UNTIL_FIRST_TICKET_US = SECOND // 10
 
 
 def two_elections() -> Picture:
@@ -71,7 +69,7 @@ def three_pods_and_a_printer() -> ElectorsLab:
     """Show three pods, of which one has been printing tickets for a while."""
     electors = scenarios.three_pods()
     electors.run(13)  # until Ben has seat 14
-    focus = Focus(("Crash", "Restart", "Next leader", "Next request"))
+    focus = Focus(("Crash", "Restart", "Pause", "Resume", "Next leader", "Next request"))
     return ElectorsLab(electors, sells_tickets=True, focus=focus)
 
 
@@ -80,50 +78,22 @@ def the_demo_of_the_talk() -> Demo:
     return Demo(scenarios.demo_of_2019())
 
 
-def the_leader_freezes() -> ElectorsLab:
-    """Pause the leader just before it sells seat 14, and ask what it does when it wakes up."""
-    electors = scenarios.three_pods()
-    _pause_before_seat_14(electors)
-    electors.run(_PAUSE_S + 12)
-    focus = Focus(("Resume", "Run 10 s", "Try your own lease settings"), key_steps=_key_steps_of_the_pause(electors))
-    asked_at = focus.key_steps[0].at_us / SECOND  # the question says that another pod has the Lease
-    return ElectorsLab(electors, sells_tickets=True, question=question("07-wakes"), asked_at=asked_at, focus=focus)
+def the_leader_is_cut_off() -> Picture:
+    """Show the elector's three durations one at a time, and ask when a leader that is cut off stops."""
+    return handover_picture(has_pause=False)
 
 
-def _key_steps_of_the_pause(electors: Electors) -> tuple[KeyMoment, ...]:
-    [overlap] = electors.overlaps()
-    successor = electors.leader
-    taken_us = next(version.us for version in electors.leases if version.writer == successor)
-    return (
-        KeyMoment(
-            taken_us + _UNTIL_FIRST_TICKET_US,
-            f"pod-a is paused, and {successor} has taken over.",
-            f"pod-a froze just before seat 14. Its Lease ran out, so {successor} took it, and sold that seat to Ben.",
-        ),
-        KeyMoment(
-            overlap.begin_us + _UNTIL_FIRST_TICKET_US,
-            "pod-a wakes up, and sells seat 14 again.",
-            f"It goes on where it stopped, and does not know that {successor} has sold that seat to Ben.",
-        ),
-        KeyMoment(
-            (overlap.begin_us + overlap.end_us) // 2,
-            f"pod-a has read {successor}’s name, but keeps printing.",
-            "To its elector, that is only a failed renewal. It tries again every 2 s, and lets the work go on.",
-        ),
-        KeyMoment(
-            electors.now_us,
-            f"{len(electors.guarded.interleaved)} seats are sold twice.",
-            "pod-a’s elector gave up only at RenewDeadline, 10 s after it woke up. Until then, both pods printed.",
-        ),
-    )
+def a_pause_uses_up_the_gap() -> Picture:
+    """Let you drag the leader's pause open until two pods print, and then again with a longer LeaseDuration."""
+    return handover_picture(has_pause=True)
 
 
 def your_fence(may_write: MayWrite) -> ElectorsLab:
-    """Repeat the pause with your function in front of the printer."""
+    """Pause the leader just before it sells seat 14, with your function in front of the printer."""
     electors = scenarios.three_pods()
     _pause_before_seat_14(electors)
     electors.run(_PAUSE_S + 9)
-    title = "The same pause, behind your may_write"
+    title = f"A pause of {_PAUSE_S} s, behind your may_write"
     return ElectorsLab(electors, title=title, sells_tickets=True, may_write=may_write, focus=Focus())
 
 
@@ -134,14 +104,3 @@ def _pause_before_seat_14(electors: Electors) -> float:
     electors.pause(str(electors.leader), _PAUSE_S)
     electors.run(0.5)
     return electors.now_us / SECOND
-
-
-def friday() -> ElectorsLab:
-    """Challenge the reader to make three pods work. The fence is the reader's own if that has passed its check."""
-    may_write = passed_answer(MAY_WRITE)
-    electors = scenarios.three_pods(fencing="none" if may_write else "resourceVersion")
-    electors.run(8)
-    title = "Friday's sale, behind your own fence" if may_write else "Friday's sale, behind Ada's fence"
-    controls = ("Pause", "Resume", "Cut", "Mend", "Next leader", "Run 1 s")
-    focus = Focus(controls, pause_seconds=600, wanted_workers=3)
-    return ElectorsLab(electors, title=title, sells_tickets=True, may_write=may_write, focus=focus)

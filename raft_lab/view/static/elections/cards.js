@@ -55,11 +55,11 @@ function podHat(state, hasStopwatch) {
 /** @typedef {{name: string, value: string | number, meaning?: string}} RecordField */
 
 /**
- * Describe the API server with the election record.
+ * Describe the election record.
  * @param {{title: string, fields: RecordField[], hue: string, isHeld: boolean}} record
  * @param {Value} [footer]
  */
-export function apiServerPart({ title, fields, hue, isHeld }, footer) {
+export function recordPart({ title, fields, hue, isHeld }, footer) {
   const rows = fields.map(({ name, value, meaning }) =>
     markup`
       <tr title=${meaning} data-field=${name}>
@@ -68,15 +68,30 @@ export function apiServerPart({ title, fields, hue, isHeld }, footer) {
       </tr>`
   );
   return markup`
-    <section class="re-card re-record" data-at="api" data-hue="none" aria-label="API server">
-      <div class="re-card-head"><strong>API server</strong></div>
-      <div class="re-lease" data-hue=${hue} data-valid=${isHeld}>
-        <strong>${title}</strong>
+    <section class="re-card re-record" data-hue=${hue} aria-label="The record in etcd">
+      <div class="re-card-head"><strong>${title}</strong></div>
+      <div class="re-lease" data-valid=${isHeld}>
         <table class="re-facts" aria-label="The record" hidden=${!fields.length}><tbody>${rows}</tbody></table>
         <p class="rl-quiet" hidden=${fields.length > 0}>There is no record yet.</p>
         ${footer}
       </div>
     </section>`;
+}
+
+/**
+ * Describe the API server, which stores nothing, and behind it etcd's floor with the record.
+ * @param {Value} record
+ * @param {Value} servers without them, the floor has only etcd's name
+ */
+export function storagePart(record, servers) {
+  return markup`
+    <div class="re-api" data-at="api" data-hue="none">API server</div>
+    <div class="re-store" data-at="etcd">${servers || etcdNamePart(true)}${record}</div>`;
+}
+
+/** @param {boolean} hasLeader */
+function etcdNamePart(hasLeader) {
+  return markup`<p class="re-etcd-name"><strong>etcd</strong> on Raft${!hasLeader && ": no leader"}</p>`;
 }
 
 /**
@@ -88,7 +103,7 @@ export function etcdPart(servers, buttons) {
   const hasLeader = servers.some(({ what }) => what === "leads");
   return markup`
     <section class="re-etcd" aria-label="The servers of etcd" style="--followers:${Math.max(1, servers.length - 1)}">
-      <p class="re-etcd-name"><strong>etcd</strong> on Raft${!hasLeader && ": no leader"}</p>
+      ${etcdNamePart(hasLeader)}
       <div class="re-servers" data-led=${hasLeader}>${servers.map(serverCard)}</div>
       <div class="re-acts">${buttons}</div>
     </section>`;

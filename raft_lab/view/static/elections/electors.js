@@ -10,6 +10,7 @@ import { initialize } from "../common/saved_widget.js";
 import { WidgetFrame } from "../frame/frame.js";
 import { Drawer } from "../lab/drawer.js";
 import { AnswerBar } from "../pictures/answer_bar.js";
+import { storagePart } from "./cards.js";
 import { ElectionSession } from "./election_session.js";
 import { challengePart, isChallengeMet, nextButtonAt, Parts } from "./focus.js";
 import { stationHue } from "./hues.js";
@@ -127,7 +128,7 @@ class ElectorsView {
     for (const drawer of this.drawers) drawer.update();
     // A newly marked question stretches the scene until the frame fits it, and the wires would miss their stations.
     if (wasAsking && !isAsking) frame.measure();
-    this.#paintWires([showsMore, isAsking, isLow, hasAside]);
+    this.#paintWires(parts, [showsMore, isAsking, isLow, hasAside]);
   }
 
   /**
@@ -175,8 +176,11 @@ class ElectorsView {
     return this.question?.keyStep ?? { headline, reason: remark || reason };
   }
 
-  /** @param {boolean[]} look all that decides how the cards look */
-  #paintWires(look) {
+  /**
+   * @param {Parts} parts
+   * @param {boolean[]} look all that decides how the cards look
+   */
+  #paintWires({ showsEtcd }, look) {
     const { history, shownUs, travel } = this.session;
     const causes = [
       look,
@@ -185,7 +189,7 @@ class ElectorsView {
       history.version(shownUs)?.fields.length,
     ];
     const hueOf = (/** @type {string} */ station) => stationHue(station, history, shownUs);
-    this.wires.update(wiresAt(history, shownUs), causes, travel && { ...travel, hueOf });
+    this.wires.update(wiresAt(history, shownUs, showsEtcd), causes, travel && { ...travel, hueOf });
   }
 
   /**
@@ -203,6 +207,7 @@ class ElectorsView {
       suggested: this.#nextButton,
       shows: (label) => parts.shows(label),
     };
+    const servers = parts.showsEtcd && serversCard(history, shownUs, controls);
     const client = history.otherClient(shownUs);
     return markup`
       <div class="re-scene">
@@ -212,8 +217,7 @@ class ElectorsView {
             ${history.picture.pods.map((pod) => podCard(pod, history, shownUs, controls))}
             <div class="re-client" data-at="client" hidden=${!client}>${client}</div>
           </div>
-          ${recordCard(history, shownUs)}
-          ${parts.showsEtcd && serversCard(history, shownUs, controls)}
+          ${storagePart(recordCard(history, shownUs, parts.isBrief), servers)}
         </div>
         ${this.wires.element}
       </div>`;

@@ -1,24 +1,27 @@
 /**
- * The election record: its main fields at the API server and, after a click, all fields and the same record in etcd.
+ * The election record: its main fields on a card and, in a drawer, all fields and the value that etcd stores.
  */
 
 import { markup } from "../common/dom.js";
 import { counted, secondsText } from "../common/words.js";
-import { apiServerPart } from "./cards.js";
+import { recordPart } from "./cards.js";
 import { podHue } from "./hues.js";
 
 /** The main fields. In the records of 2016, the number of transitions has another name. */
 const MAIN_FIELDS = ["holderIdentity", "renewTime", "leaseDurationSeconds", "leaseTransitions", "leaderTransitions"];
+const BRIEF_FIELDS = ["holderIdentity", "renewTime"];
 
 /**
  * Describe the record at a time.
  * @param {ElectionHistory} history
  * @param {number} timeUs
+ * @param {boolean} isBrief
  */
-export function recordCard(history, timeUs) {
+export function recordCard(history, timeUs, isBrief) {
+  const names = isBrief ? BRIEF_FIELDS : MAIN_FIELDS;
   const version = history.version(timeUs);
   const fields = (version?.fields ?? [])
-    .filter(([name]) => MAIN_FIELDS.includes(name))
+    .filter(([name]) => names.includes(name))
     .map(([name, value, meaning]) => ({ name, value: readableValue(name, value, history, timeUs), meaning }));
   if (version && fields.length && history.picture.sells_tickets) {
     const meaning = "etcd's revision at the last write of this record";
@@ -33,8 +36,8 @@ export function recordCard(history, timeUs) {
       <span />
     </div>
     <div>${flash}</div>`;
-  const title = history.picture.focus ? "Lease" : history.picture.object;
-  return apiServerPart({ title, fields, hue: podHue(version?.holder ?? "", history), isHeld: leftUs > 0 }, footer);
+  const title = history.picture.focus ? "Lease: who may print?" : history.picture.object;
+  return recordPart({ title, fields, hue: podHue(version?.holder ?? "", history), isHeld: leftUs > 0 }, footer);
 }
 
 /**

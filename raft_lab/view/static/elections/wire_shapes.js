@@ -8,6 +8,8 @@ import { clamp } from "../common/numbers.js";
 const CORNER_DISTANCE = 18;
 /** An arrow stops this many pixels before its station. */
 const ARROW_GAP = 5;
+/** An arrow passes this many pixels above a station, which clears its hat. */
+const HAT_CLEARANCE = 27;
 
 /**
  * Return the ends of a wire between two stations. It runs downwards or to the right.
@@ -39,14 +41,28 @@ export function curveBetween(first, second) {
 }
 
 /**
- * Return the SVG path of a straight line between two stations, with room for an arrow's tip at the first.
+ * Return the SVG path of a line between two stations, with room for an arrow's tip at the first.
  * @param {Edges} first
  * @param {Edges} second
+ * @param {Edges[]} [others] the line is straight, unless one of these stations is in its way
  */
-export function arrowBetween(first, second) {
+export function arrowBetween(first, second, others = []) {
+  if (others.some(({ left, right }) => first.right < left && right < second.left)) return detourBetween(first, second);
   const { start, end, isDownward } = endsBetween(first, second);
   const tip = isDownward ? `${start.x} ${start.y + ARROW_GAP}` : `${start.x + ARROW_GAP} ${start.y}`;
   return `M${tip}L${end.x} ${end.y}`;
+}
+
+/**
+ * Return the SVG path of a line that passes above a row of stations, and comes down on the second one.
+ * @param {Edges} first
+ * @param {Edges} second
+ */
+function detourBetween(first, second) {
+  const y = second.top - HAT_CLEARANCE;
+  const tipY = Math.max(y, first.top + CORNER_DISTANCE);
+  const rise = y - tipY;
+  return `M${first.right + ARROW_GAP} ${tipY}c20 0 10 ${rise} 30 ${rise}H${second.left}q12 0 12 12V${second.top}`;
 }
 
 /**

@@ -68,11 +68,12 @@ export class Wires {
   /** @param {Wire[]} wires */
   #measure(wires) {
     this.#paths.clear();
+    const clients = wires.filter(({ to }) => to === "api").flatMap(({ from }) => this.#boxOf(from) ?? []);
     for (const { from, to, state } of wires) {
       const first = this.#boxOf(from);
       const second = this.#boxOf(to);
       if (!first || !second) continue;
-      const shape = state === "writes" ? arrowBetween(first, second) : curveBetween(first, second);
+      const shape = state === "writes" ? arrowBetween(first, second, clients) : curveBetween(first, second);
       this.#paths.set(wireKey(from, to), makeSvg("path", { d: shape }));
     }
   }
@@ -163,9 +164,12 @@ function arrowTipPart(path) {
  * Return all wires of an election at a time.
  * @param {ElectionHistory} history
  * @param {number} timeUs
+ * @param {boolean} showsServers
+ * @returns {Wire[]}
  */
-export function wiresAt(history, timeUs) {
-  return [...resourceWires(history, timeUs), ...clientWires(history, timeUs), ...serverWires(history.servers(timeUs))];
+export function wiresAt(history, timeUs, showsServers) {
+  const toEtcd = showsServers ? serverWires(history.servers(timeUs)) : [{ from: "api", to: "etcd", state: null }];
+  return [...resourceWires(history, timeUs), ...clientWires(history, timeUs), ...toEtcd];
 }
 
 /**

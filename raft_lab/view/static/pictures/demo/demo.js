@@ -7,7 +7,7 @@ import { fill, make, markup } from "../../common/dom.js";
 import { isDisconnected } from "../../common/model.js";
 import { initialize } from "../../common/saved_widget.js";
 import { secondsText } from "../../common/words.js";
-import { apiServerPart, etcdPart, podPart } from "../../elections/cards.js";
+import { etcdPart, podPart, recordPart, storagePart } from "../../elections/cards.js";
 import { hueOfPodAt } from "../../elections/hues.js";
 import { serverWires, Wires } from "../../elections/wires.js";
 import { buttonPart } from "../../frame/buttons.js";
@@ -90,8 +90,7 @@ class Demo {
       <div class="re-scene">
         <div class="re-floor">
           <div class="re-pods">${state.pods.map((pod) => podCard(pod, hueOfPod(pod.name, state), send))}</div>
-          ${recordCard(state)}
-          ${etcdPart(servers, send && serversButton(state.servers, send))}
+          ${storagePart(recordCard(state), etcdPart(servers, send && serversButton(state.servers, send)))}
         </div>
         ${this.#wires.element}
       </div>`;
@@ -269,7 +268,7 @@ function podButtons(pod, send) {
 function recordCard(state) {
   const fields = state.record.map(([name, value]) => ({ name, value: value.replaceAll('"', "") || "nobody" }));
   const hue = hueOfPod(fields.find(({ name }) => name === "holderIdentity")?.value ?? "", state);
-  return apiServerPart({ title: `${state.kind} ${state.name}`, fields, hue, isHeld: hue !== "none" });
+  return recordPart({ title: `${state.kind} ${state.name}`, fields, hue, isHeld: hue !== "none" });
 }
 
 /**

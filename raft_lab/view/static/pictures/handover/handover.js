@@ -1,0 +1,125 @@
+/** A leader that is cut off, and the pod that takes over. Dragging the pause chooses another run. */
+
+import { isSecondClick } from "../../common/clicks.js";
+import { fill, make, markup, setData } from "../../common/dom.js";
+import { recall, remember } from "../../common/memory.js";
+import { initialize } from "../../common/saved_widget.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { showStrip } from "../../lab/tour_strip.js";
+import { followPointer, HANDLE_WIDTH } from "../drawn_slider.js";
+import { rendererOf } from "../picture.js";
+import { Drawing } from "./drawing.js";
+import { Layout } from "./layout.js";
+import { CutOffStory, gapOf, PauseStory } from "./stories.js";
+
+/** @import { Facts, Moment, Place, Run, Story } from "./types.d.ts" */
+
+/** The axis goes on for at least this long after pod-b's start, and after pod-a's stop. */
+const SECONDS_AFTER = { start: 3, stop: 2 };
+const START = { position: 0 };
+
+class HandoverPicture {
+  #strip = make("section", { class: "rl-tour", "aria-label": "Task" });
+
+  /**
+   * @param {HTMLElement} container
+   * @param {Facts} facts
+   * @param {Model} model
+   */
+  constructor(container, facts, model) {
+    this.facts = facts;
+    this.model = model;
+    this.hasPause = facts.runs.length > 1;
+    /** @type {Story} */
+    this.story = this.hasPause ? new PauseStory(facts) : new CutOffStory(facts);
+    const { stops } = this.story;
+    const saved = recall(model, "place");
+    /** @type {Place} */
+    this.place = saved?.position <= Math.max(...stops) ? saved : START;
+    this.frame = new WidgetFrame(container, {
+      label: this.hasPause ? "A leader that is paused" : "A leader that is cut off",
+      onRoom: () => this.#paint(),
+      remote: {
+        back: () => this.#stopAt(stops.findLast((stop) => stop < this.place.position)),
+        forward: () => this.#stopAt(stops.find((stop) => stop > this.place.position)),
+      },
+    });
+    this.frame.head.append(this.#strip);
+    this.#strip.addEventListener("click", (event) => {
+      if (isSecondClick(event)) event.stopPropagation(); // it would skip a step, or make a guess
+    }, true);
+  }
+
+  /**
+   * @param {number | undefined} position
+   * @returns {boolean} whether there is such a stop
+   */
+  #stopAt(position) {
+    if (position === undefined) return false;
+    this.#goTo({ position });
+    return true;
+  }
+
+  /** @param {Place} place */
+  #goTo(place) {
+    this.place = place;
+    remember(this.model, { place });
+    if (!this.story.momentAt(place).choices.length) remember(this.model, { is_solved: true });
+    this.#paint();
+  }
+
+  #paint() {
+    const { frame, facts, hasPause } = this;
+    const moment = this.story.momentAt(this.place);
+    const runs = facts.runs.filter(({ lease }) => lease === moment.run.lease);
+    const { starts_at, stops_at } = runs[runs.length - 1];
+    const seconds = Math.max(starts_at + SECONDS_AFTER.start, stops_at + SECONDS_AFTER.stop);
+    const layout = new Layout(frame.room.width, seconds);
+    fill(frame.picture)`
+      <div class="pic-handover">
+        ${new Drawing(facts, moment, layout).part(hasPause)}
+        ${hasPause && this.#sliderPart(moment.run, runs, layout)}
+      </div>`;
+    frame.caption.show({ headline: moment.headline, reason: moment.reason });
+    frame.showDisaster(gapOf(moment.run) < 0);
+    this.#paintStrip(moment);
+  }
+
+  /** @param {Moment} moment */
+  #paintStrip({ progress, words, choices }) {
+    const isAtEnd = choices.length === 0;
+    const offered = isAtEnd ? [{ label: "Start again", place: START }] : choices;
+    setData(this.#strip, { ended: isAtEnd });
+    showStrip(this.#strip, this.story.title, {
+      progress,
+      words,
+      choices: offered.map(({ label, place }) => ({ label, press: () => this.#goTo(place) })),
+    });
+  }
+
+  /**
+   * Describe an invisible slider that lies on pod-a's lane, with its handle on the drawn one.
+   * @param {Run} run
+   * @param {Run[]} runs those with the same LeaseDuration, whose pauses are evenly spaced
+   * @param {Layout} layout
+   */
+  #sliderPart(run, runs, layout) {
+    const { retry_period } = this.facts;
+    const { x, width } = layout.span(retry_period, retry_period + runs[runs.length - 1].pause);
+    const place = `left: ${x - HANDLE_WIDTH / 2}px; top: ${layout.leader.durationY}px; width: ${
+      width + HANDLE_WIDTH
+    }px`;
+    /** @param {Event} event */
+    const drag = ({ target }) => {
+      const chosen = runs[/** @type {HTMLInputElement} */ (target).valueAsNumber];
+      this.#goTo({ position: this.facts.runs.indexOf(chosen) });
+    };
+    return markup`
+      <div class="pic-slider" style=${place} pointerdown=${followPointer} pointermove=${followPointer}>
+        <input type="range" min="0" max=${runs.length - 1} value=${runs.indexOf(run)} aria-label="The pause"
+          aria-valuetext=${`${run.pause} s`} input=${drag}/>
+      </div>`;
+  }
+}
+
+export default { initialize, render: rendererOf(HandoverPicture) };
