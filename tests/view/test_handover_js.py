@@ -1,5 +1,8 @@
 """The pictures of lesson 07: the gap between two leaders, the pause that uses it up, and the place of the Lease."""
 
+from collections.abc import Iterator
+from typing import Any
+
 import pytest
 
 from browser.driver import Page, expect
@@ -7,6 +10,13 @@ from raft_lab.course.scenes import kubernetes
 from view.gallery import Shown
 
 pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def new_page(browser: Any) -> Iterator[Page]:
+    """A page for dragging. After a second `set_content`, Chromium no longer lets a slider capture the pointer."""
+    with browser.new_context(reduced_motion="reduce") as context:
+        yield context.new_page()
 
 
 def press(shown: Shown, label: str) -> None:
@@ -34,20 +44,20 @@ def test_the_deadline_is_hidden_until_the_guess_even_after_a_double_click(blank_
     expect(shown.root).not_to_contain_text("You guessed")
 
 
-def test_a_pause_beats_both_leases_and_the_place_is_remembered(blank_page: Page) -> None:
+def test_a_pause_beats_both_leases_and_the_place_is_remembered(new_page: Page) -> None:
     picture = kubernetes.a_pause_uses_up_the_gap()
-    shown = Shown(blank_page, picture)
+    shown = Shown(new_page, picture)
     pause = shown.root.get_by_role("slider", name="The pause")
     gap = shown.root.locator(".pic-gap")
 
     shown.root.locator(".pic-handle circle").hover(force=True)
-    blank_page.mouse.down()
+    new_page.mouse.down()
     box = pause.bounding_box()
-    blank_page.mouse.move(box["x"] + box["width"] / 2, box["y"], steps=5)
-    blank_page.mouse.up()
+    new_page.mouse.move(box["x"] + box["width"] / 2, box["y"], steps=5)
+    new_page.mouse.up()
     expect(gap).to_contain_text("gap: 0.3 s")
 
-    blank_page.keyboard.press("ArrowRight")
+    new_page.keyboard.press("ArrowRight")
     expect(shown.root).to_contain_text("Both pods print for 0.7 s.")
 
     press(shown, "Try a Lease of 30 s")
@@ -57,9 +67,9 @@ def test_a_pause_beats_both_leases_and_the_place_is_remembered(blank_page: Page)
     expect(pause).to_have_attribute("aria-valuetext", "8 s")
 
     pause.press("End")
-    picture._memory = blank_page.evaluate("model.get('_memory')")
+    picture._memory = new_page.evaluate("model.get('_memory')")
     assert picture._memory["is_solved"]
-    expect(Shown(blank_page, picture).root).to_contain_text("The pause of 24 s is longer than the gap of 19.5 s")
+    expect(Shown(new_page, picture).root).to_contain_text("The pause of 24 s is longer than the gap of 19.5 s")
 
 
 def test_the_three_pods_reach_the_lease_in_etcd_through_the_api_server(blank_page: Page) -> None:

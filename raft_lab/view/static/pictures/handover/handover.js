@@ -6,7 +6,6 @@ import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { showStrip } from "../../lab/tour_strip.js";
-import { followPointer, HANDLE_WIDTH } from "../drawn_slider.js";
 import { rendererOf } from "../picture.js";
 import { Drawing } from "./drawing.js";
 import { Layout } from "./layout.js";
@@ -14,6 +13,8 @@ import { CutOffStory, gapOf, PauseStory } from "./stories.js";
 
 /** @import { Facts, Moment, Place, Run, Story } from "./types.d.ts" */
 
+/** As in slider.css */
+const HANDLE_WIDTH = 28;
 /** The axis goes on for at least this long after pod-b's start, and after pod-a's stop. */
 const SECONDS_AFTER = { start: 3, stop: 2 };
 const START = { position: 0 };
@@ -115,7 +116,7 @@ class HandoverPicture {
       this.#goTo({ position: this.facts.runs.indexOf(chosen) });
     };
     return markup`
-      <div class="pic-slider" style=${place} pointerdown=${followPointer} pointermove=${followPointer}>
+      <div class="pic-slider" style=${place}>
         <input type="range" min="0" max=${runs.length - 1} value=${runs.indexOf(run)} aria-label="The pause"
           aria-valuetext=${`${run.pause} s`} input=${drag}/>
       </div>`;
