@@ -37,7 +37,7 @@ def of_an_old_leader() -> list[TimelineStep]:
             "What S1 can see",
             waiting,
             "S2's reply arrives while Mia waits.",
-            "S1 leads term 1, and its table says that seat 14 is free.",
+            "S1 and S2 are a majority, and the reply has S1's term. S1's table says that seat 14 is free.",
             hidden=(hasty.election, hasty.ben),
         ),
         TimelineStep(

@@ -41,6 +41,16 @@ def test_the_verdict_follows_the_code(old, new, verdict):
     assert chart_after(old, new).startswith(verdict)
 
 
+def test_a_leader_whose_renewal_succeeds_too_late_exits():
+    read = 'lease = (yield Range("lease"))'
+    freeze_once = "yield Pause(10_500_000 if 1 < pod.clock() < 3 else 1)"
+
+    chart = chart_after(read, f"{freeze_once}; {read}")
+
+    assert "pod-a works from 0.0 to 12.0 s" in chart
+    assert chart.count("pod-a works") == 1
+
+
 def test_the_work_ends_when_the_elector_returns():
     assert "pod-a works from 0.0 to 2.0 s" in chart_after(WAIT, f"{WAIT}; return")
 

@@ -2,7 +2,7 @@
 
 The comparison leaves out only what etcd leaves undefined: the order between watchers, and the order of a lease's keys.
 The time that a lease has left is compared as exactly as a client can know when it was granted.
-An etcd before 3.4.34 or 3.5.16 loses the deletions of the compacted revision. To match it, the pair removes ours.
+An etcd before 3.4.36 or 3.5.18 can lose the deletions of the compacted revision. To match it, the pair removes ours.
 """
 
 from dataclasses import fields, replace

@@ -10,7 +10,7 @@ from raft_lab.course.questions import question
 from raft_lab.game import LEVELS
 
 LAB = re.compile(
-    r"\.lab\(|\b(?:Lab|story_with_tick|(?:box_office|disk|put_route|log_reading|mailer|stack)_picture|"
+    r"\.lab\(|\b(?:Lab|story_with_tick|(?:box_office|disk|handover|put_route|log_reading|mailer|stack|timeline)_picture|"
     r"ElectorsLab|Demo|side_by_side)\("
 )
 WORDS_A_MINUTE = 180
@@ -28,6 +28,7 @@ MINUTES_OF_WORK = {  # in the cells whose content does not show it; a stage incl
     "tour-one-list-lab": 3,
     "l4-first-lab": 2,
     "l4-joint-lab": 3,
+    "l6-drive-store": 3,
     "l9-second-picture": 3,
     "l13-practice-mixed": 2 * PRACTICE_MINUTES,
     "l13-tricks-picture": 15,

@@ -45,7 +45,7 @@ def picture_scripts() -> set[str]:
 
 def every_widget() -> list[Widget]:
     quiz_code = PuzzleCode(1, "quiz", "ada", "seal", content_of(PersonalPuzzle.read("old-leader||ticket:Ben:S2")))
-    _, _, shop_page = etcd.shop_page()
+    _, store, shop_page = etcd.shop_page()
     widgets = [
         Cluster(3).lab(),
         side_by_side({"one": Cluster(3), "other": Cluster(3)}),
@@ -67,15 +67,18 @@ def every_widget() -> list[Widget]:
         compaction.ada_cuts_the_log(),
         membership.ada_adds_a_step(),
         clients.monday(),
+        clients.a_reply_reaches_s1(),
         shop_page,
         etcd.the_demo_of_the_talk(),
         etcd.a_page_on_raft(),
+        etcd.the_past_of(store),
         etcd.follow_one_put(),
         etcd.the_last_rehearsal(),
         incident.checkout_hangs(),
         incident.the_mailer_reconnects(),
         kubernetes.the_demo_of_the_talk(),
         kubernetes.three_pods_and_a_printer(),
+        kubernetes.a_pause_uses_up_the_gap(),
         pictures.ravis_bugs(),
         pictures.ravis_test(),
         proof.nine_tricks(),

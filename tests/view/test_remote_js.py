@@ -9,7 +9,7 @@ from raft_lab import Cluster, examine, play
 from raft_lab.course import practice
 from raft_lab.course.examining.examination import picture_for
 from raft_lab.course.quorum_grid import quorum_grid
-from raft_lab.course.scenes import etcd, incident, kubernetes, tour
+from raft_lab.course.scenes import clients, etcd, incident, kubernetes, tour
 from raft_lab.earlier.timeouts import timeout_slider
 from raft_lab.view.pair import side_by_side
 from raft_lab.view.widget import Widget
@@ -74,6 +74,8 @@ def projector(blank_page: Page) -> Iterator[Page]:
         (tour.get_then_put, "Two tickets. One seat."),
         (tour.one_transaction, "These workers never sell the seat twice."),
         (tour.three_pods, "Its lease starts over."),
+        (kubernetes.the_leader_is_cut_off, "2 + 10 is less than 15."),
+        (kubernetes.a_pause_uses_up_the_gap, "a pause that is too long."),
         (tour.a_frozen_pod, "is sold twice."),
         (lambda: play(3), "no customer is cheated."),
     ],
@@ -98,6 +100,7 @@ def test_each_press_tells_something_new_and_can_be_taken_back(projector: Page, s
         lambda: practice(seed=1),
         lambda: picture_for(examine("5 6 7 / 5 8 / 5 8")),
         timeout_slider,
+        clients.a_reply_reaches_s1,
         etcd.follow_one_put,
         incident.checkout_hangs,
         incident.the_mailer_reconnects,

@@ -211,7 +211,7 @@ def compact(store: Store, op: etcd.Compaction) -> tuple[Store, etcd.CompactionRe
     """Return the store without its history before a revision, and the response. This creates no new revision.
 
     Keys that existed at that revision stay. So do the revision's deletions, for a watch that begins there. etcd lost
-    those until 3.4.34 and 3.5.16 (etcd issue 18089).
+    those until 3.4.36 and 3.5.18 (etcd issue 18089).
 
     Args:
         store: the store before the compaction.

@@ -1,5 +1,7 @@
 """The examples of lesson 05. `raft/test_leases.py` has a lease's restart and transfer of leadership."""
 
+from dataclasses import replace
+
 import pytest
 
 from lessons.cells import changed, run_alone, source_of
@@ -101,3 +103,67 @@ def test_a_retry_after_the_end_of_its_session_is_refused():
 
     assert cluster.world.customers.latest("Dan").answer == EXPIRED
     assert owners(cluster["S1"].machine.data) == {"14": "Dan"}
+
+
+def test_a_follower_is_stale_by_itself_but_not_with_a_read_index():
+    cluster = Cluster(3, server=Shop, rules=["follower reads"])
+    cluster.elect("S1")
+    cluster.run(100)
+    cluster.run_until(cluster.order("Ben", seat=14))
+
+    cluster.ask("Cleo", seat=14, server="S1", how="local")
+    cluster.ask("Mia", seat=14, server="S2", how="local")
+    cluster.run_until(cluster.ask("Noor", seat=14, server="S2"))
+
+    assert [heard_by(name, cluster) for name in ("Cleo", "Mia", "Noor")] == ["sold", "free", "sold"]
+
+
+class _ExpiresByItsOwnClock(Shop):
+    session_timeout_us = 1_000_000
+
+    def apply_command(self, command):
+        return super().apply_command(replace(command, time_us=self.now))
+
+
+def test_servers_that_end_sessions_by_their_own_clocks_disagree():
+    cluster = Cluster(3, server=_ExpiresByItsOwnClock)
+    cluster.elect("S1")
+    cluster.propose("hello", client="Dan", seq=0)
+    cluster.run(900)
+    cluster.partition({"S3"})
+    cluster.order("Dan", seat="any", client="Dan", seq=1)
+    cluster.run(300)
+    cluster.heal()
+    cluster.run(1000)
+
+    assert cluster["S2"].last_applied == cluster["S3"].last_applied
+    assert [owners(cluster[name].machine.data) for name in ("S2", "S3")] == [{"14": "Dan"}, {}]
+
+
+def test_a_server_that_is_cut_off_cannot_tell_two_evenings_apart():
+    with_a_sale, without_a_sale = led(3, Shop), led(3, Shop)
+    for cluster in (with_a_sale, without_a_sale):
+        cluster.partition({"S1"})
+        cluster.elect("S2")
+    with_a_sale.order("Ben", seat=14, server="S2")
+    for cluster in (with_a_sale, without_a_sale):
+        cluster.run(100)
+        cluster.ask("Mia", seat=14, server="S1", how="local")
+
+    assert with_a_sale["S1"] == without_a_sale["S1"]
+    assert check_linearizable(without_a_sale).linearizable
+    assert not check_linearizable(with_a_sale).linearizable
+
+
+def test_an_old_order_runs_again_in_a_new_session_with_the_same_name():
+    cluster = led(1, Shop)
+    for _ in range(2):
+        cluster.propose("hello", client="Dan", seq=0)
+        cluster.order("Dan", seat="any", client="Dan", seq=1)
+        cluster.run(seconds=61)
+
+    assert owners(cluster["S1"].machine.data) == {"14": "Dan", "15": "Dan"}
+
+
+def heard_by(customer, cluster):
+    return str(cluster.world.customers.latest(customer).answer)

@@ -107,6 +107,14 @@ def test_a_released_lease_is_taken_at_the_next_read_even_beside_unfinished_work(
     assert len(electors.workers) == workers
 
 
+def test_a_cut_off_leader_works_on_while_it_tries_to_release_the_lease():
+    electors, renewed_s = just_renewed(release_on_cancel=True)
+    electors.cut("pod-a")
+    stop_s, _ = stop_and_start(electors, renewed_s)
+
+    assert round(stop_s) == 12 + 5  # a request times out after 5 s
+
+
 @pytest.mark.parametrize(("lease", "pause"), [(15, 8), (30, 28)])
 def test_a_pause_uses_up_the_gap_of_any_lease(lease, pause):
     electors, renewed_s = just_renewed(lease_duration=lease)

@@ -20,7 +20,7 @@ MEASURED = {
     "04": "wait_ms",
     "05": "after_ms",
     "06": "retries",
-    "07": "takeover_s",
+    "07": "outage",
 }
 NO_CRASH = "crashed = []"
 RANGES = "[(150, 160), (150, 200), (150, 300), (150, 1000)]"
@@ -146,12 +146,12 @@ CHARTS = {
         never(ALL),
     ),
     "06 clients with sessions": (("06", ", member=cluster.leader", "", BUYERS, "[1]"), each(ALL, "retries == 0")),
-    "07 a long lease": (("07", LEASES, "[137]"), each(ALL, "130 < takeover_s < 145 and leader == 'kept working'")),
-    "07 long outages": (("07", "1 + seed % 12", "30 + seed"), each(ALL, "leader == 'gave up'")),
-    "07 rare retries": (("07", LEASES, "[30]", 'period": 2', 'period": 12'), each(ALL, "leader == 'kept working'")),
+    "07 a long lease": (("07", LEASES, "[137]"), each("lease == 137", "leader == 'kept working'")),
+    "07 long outages": (("07", "range(1, 13)", "range(30, 42)"), each("outage > 0", "leader == 'gave up'")),
+    "07 rare retries": (("07", LEASES, "[30]", 'period": 2', 'period": 12'), each("lease > 0", "leader == 'kept working'")),
     "07 frequent retries": (
         ("07", LEASES, "[3]", 'period": 2', 'period": 0.5'),
-        each("outage >= 3", "leader == 'gave up' and takeover_s < 5"),
+        each("outage >= 3", "leader == 'gave up'"),
     ),
 }
 
@@ -175,7 +175,7 @@ IMPOSSIBLE = {
     "07 a short lease": (("07", LEASES, "(3, 15)"), "a lease of 3 s .* leaves no time for a retry"),
     "07 no lease": (("07", LEASES, "[0]"), "the lease duration must be more than 0 s"),
     "07 a fixed deadline": (("07", "lease * 2 / 3", "10"), "a lease of 6 s needs a renew deadline of less"),
-    "07 no outage": (("07", "1 + seed % 12", "seed"), "an outage must last for more than 0 seconds"),
+    "07 no outage": (("07", "range(1, 13)", "range(13)"), "an outage must last for more than 0 seconds"),
 }
 
 
