@@ -18,6 +18,13 @@ def blank_page(browser: Any) -> Iterator[Any]:
         yield context.new_page()
 
 
+@pytest.fixture
+def new_page(browser: Any) -> Iterator[Any]:
+    """A page for dragging. After a second `set_content`, Chromium no longer lets a slider capture the pointer."""
+    with browser.new_context(viewport={"width": 1240, "height": 900}, reduced_motion="reduce") as context:
+        yield context.new_page()
+
+
 @pytest.fixture(scope="module")
 def fast_animations(blank_page: Any) -> None:
     """Let runs on the shared page play faster, in a module whose tests wait for their ends."""

@@ -9,21 +9,21 @@ from view.gallery import Shown
 pytestmark = pytest.mark.slow
 
 
-def test_a_dragged_cut_stops_at_the_last_applied_entry_and_the_keys_move_it_back(blank_page: Page) -> None:
-    root = Shown(blank_page, compaction.ada_cuts_the_log()).root
+def test_a_dragged_cut_stops_at_the_last_applied_entry_and_the_keys_move_it_back(new_page: Page) -> None:
+    root = Shown(new_page, compaction.ada_cuts_the_log()).root
     cut = root.get_by_role("slider", name="The cut")
 
     root.locator(".pic-cut circle").hover(force=True)
-    blank_page.mouse.down()
+    new_page.mouse.down()
     box = cut.bounding_box()
-    blank_page.mouse.move(box["x"] + box["width"], box["y"], steps=5)
-    blank_page.mouse.up()
+    new_page.mouse.move(box["x"] + box["width"], box["y"], steps=5)
+    new_page.mouse.up()
 
     expect(cut).to_have_value("4")
     expect(root).to_contain_text("The cut goes no further")
     expect(root.locator(".pic-snapshot [data-owner]")).to_have_count(2)
 
-    blank_page.keyboard.press("ArrowLeft")
+    new_page.keyboard.press("ArrowLeft")
 
     expect(root.get_by_role("img", name="a snapshot up to entry 3 of term 1, with Ben in seat 14;")).to_be_visible()
 

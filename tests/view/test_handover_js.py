@@ -1,8 +1,5 @@
 """The pictures of lesson 07: the gap between two leaders, the pause that uses it up, and the place of the Lease."""
 
-from collections.abc import Iterator
-from typing import Any
-
 import pytest
 
 from browser.driver import Page, expect
@@ -10,13 +7,6 @@ from raft_lab.course.scenes import kubernetes
 from view.gallery import Shown
 
 pytestmark = pytest.mark.slow
-
-
-@pytest.fixture
-def new_page(browser: Any) -> Iterator[Page]:
-    """A page for dragging. After a second `set_content`, Chromium no longer lets a slider capture the pointer."""
-    with browser.new_context(reduced_motion="reduce") as context:
-        yield context.new_page()
 
 
 def press(shown: Shown, label: str) -> None:
@@ -60,7 +50,7 @@ def test_a_pause_beats_both_leases_and_the_place_is_remembered(new_page: Page) -
     new_page.keyboard.press("ArrowRight")
     expect(shown.root).to_contain_text("Both pods print for 0.7 s.")
 
-    press(shown, "Try a Lease of 30 s")
+    press(shown, "Make it 30 s")
     expect(gap).to_contain_text("gap: 13.5 s")
 
     pause.press("ArrowRight")

@@ -20,26 +20,26 @@ def drag_to(page: Page, heading: str) -> None:
     page.mouse.up()
 
 
-def test_the_reader_drags_a_read_and_then_the_cut_and_keeps_the_place(blank_page: Page) -> None:
+def test_the_reader_drags_a_read_and_then_the_cut_and_keeps_the_place(new_page: Page) -> None:
     picture = run_alone(source_of("l6-drive-store"))
-    root = Shown(blank_page, picture).root
+    root = Shown(new_page, picture).root
 
-    drag_to(blank_page, "5")
+    drag_to(new_page, "5")
     expect(root.locator("[data-card='at revision 5'] [data-owner]")).to_have_attribute("data-owner", "Dan")
 
     root.get_by_role("button", name="Show the numbers").dblclick()
     expect(root.get_by_role("row", name="seat7").get_by_role("cell")).to_have_text(["3", "4", "2"])
 
     root.get_by_role("button", name="Add a watch").click()
-    drag_to(blank_page, "6 · now")
+    drag_to(new_page, "6 · now")
     expect(root).to_contain_text("can no longer say that Ben left")
     expect(root.locator("[data-forgotten=true]")).to_have_count(4)
 
-    blank_page.keyboard.press("ArrowLeft")
+    new_page.keyboard.press("ArrowLeft")
     expect(root).to_contain_text("The page can catch up")
 
-    picture._memory = blank_page.evaluate("model.get('_memory')")
-    expect(Shown(blank_page, picture).root.get_by_role("slider", name="The cut")).to_have_value("5")
+    picture._memory = new_page.evaluate("model.get('_memory')")
+    expect(Shown(new_page, picture).root.get_by_role("slider", name="The cut")).to_have_value("5")
 
 
 def test_later_puts_appear_and_a_real_compaction_ends_the_trial(blank_page: Page) -> None:

@@ -148,7 +148,10 @@ CHARTS = {
     "06 clients with sessions": (("06", ", member=cluster.leader", "", BUYERS, "[1]"), each(ALL, "retries == 0")),
     "07 a long lease": (("07", LEASES, "[137]"), each("lease == 137", "leader == 'kept working'")),
     "07 long outages": (("07", "range(1, 13)", "range(30, 42)"), each("outage > 0", "leader == 'gave up'")),
-    "07 rare retries": (("07", LEASES, "[30]", 'period": 2', 'period": 12'), each("lease > 0", "leader == 'kept working'")),
+    "07 rare retries": (
+        ("07", LEASES, "[30]", 'period": 2', 'period": 12'),
+        each("lease > 0", "leader == 'kept working'"),
+    ),
     "07 frequent retries": (
         ("07", LEASES, "[3]", 'period": 2', 'period": 0.5'),
         each("outage >= 3", "leader == 'gave up'"),

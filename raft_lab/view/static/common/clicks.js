@@ -8,3 +8,13 @@ export function isSecondClick(click) {
   const isByFinger = click instanceof PointerEvent && click.pointerType === "touch";
   return click.detail > 1 && !isByFinger;
 }
+
+/**
+ * Let a double click count once, in an element whose buttons change with each press. It would do two different things.
+ * @param {HTMLElement} element
+ */
+export function ignoreSecondClicks(element) {
+  element.addEventListener("click", (event) => {
+    if (isSecondClick(event)) event.stopPropagation();
+  }, true);
+}

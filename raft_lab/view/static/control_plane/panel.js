@@ -1,6 +1,6 @@
 /** The real control plane of Kubernetes above Raft's servers, beside a line for kubectl and a search of the logs. */
 
-import { isSecondClick } from "../common/clicks.js";
+import { ignoreSecondClicks } from "../common/clicks.js";
 import { withTermChips } from "../common/controls.js";
 import { fill, make, markup, setData } from "../common/dom.js";
 import { isDisconnected } from "../common/model.js";
@@ -43,8 +43,7 @@ class Panel {
     this.send = send;
     this.frame = new WidgetFrame(container, { label: "Real Kubernetes", kind: "rl-control-plane" });
     this.frame.head.append(this.#strip);
-    // A button changes with each press, so a double click would do two different things.
-    this.frame.root.addEventListener("click", (event) => isSecondClick(event) && event.stopPropagation(), true);
+    ignoreSecondClicks(this.frame.root);
   }
 
   /**

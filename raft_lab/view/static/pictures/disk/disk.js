@@ -3,20 +3,19 @@
  * Dragging the cut chooses another run, in which the server took its snapshot at another time.
  */
 
-import { isSecondClick } from "../../common/clicks.js";
-import { fill, make, markup, setData } from "../../common/dom.js";
+import { ignoreSecondClicks } from "../../common/clicks.js";
+import { fill, make, setData } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { SimpleQuestion } from "../../frame/simple_question.js";
 import { showStrip } from "../../lab/tour_strip.js";
 import { AnswerBar } from "../answer_bar.js";
+import { drawnSliderPart } from "../drawn_slider.js";
 import { rendererOf } from "../picture.js";
 import { Drawing } from "./drawing.js";
 import { Layout } from "./layout.js";
 
-/** As in slider.css */
-const HANDLE_WIDTH = 28;
 /** The position of the first moment that has the snapshot. */
 const AFTER_THE_CUT = 1;
 
@@ -47,9 +46,7 @@ class DiskPicture {
     this.question = story.question && new SimpleQuestion(story.question, { model, onFindOut: () => this.#goTo(1) });
     if (this.question) this.frame.aside.append(this.question.element);
     else this.frame.head.append(this.#strip);
-    this.#strip.addEventListener("click", (event) => {
-      if (isSecondClick(event)) event.stopPropagation(); // it would skip a moment
-    }, true);
+    ignoreSecondClicks(this.#strip);
     this.#cut = this.lastCut;
     const saved = recall(model, "place");
     if (saved && story.runs[saved.cut]?.[saved.position]) {
@@ -103,7 +100,7 @@ class DiskPicture {
     const layout = new Layout(frame.room.width, story.last_index);
     const hasCut = this.lastCut > 0 && moment.memory !== null;
     fill(frame.picture)`
-      <div class="pic-disk">
+      <div class="pic-disk pic-dragged">
         ${new Drawing(story, moment, layout).part(hasCut)}
         ${hasCut && this.#sliderPart(layout)}
       </div>`;
@@ -136,15 +133,14 @@ class DiskPicture {
   #sliderPart({ logLeft, columnWidth, disk }) {
     const { last_index } = this.story;
     const { index } = this.#moment.snapshot;
-    const width = last_index * columnWidth + HANDLE_WIDTH;
-    const place = `left: ${logLeft - HANDLE_WIDTH / 2}px; top: ${disk.y - HANDLE_WIDTH / 2}px; width: ${width}px`;
-    /** @param {Event} event */
-    const drag = ({ target }) => this.#dragTo(/** @type {HTMLInputElement} */ (target).valueAsNumber);
-    return markup`
-      <div class="pic-slider" style=${place}>
-        <input type="range" min="0" max=${last_index} value=${index} aria-label="The cut"
-          aria-valuetext=${index ? `after entry ${index}` : "before entry 1"} input=${drag}/>
-      </div>`;
+    return drawnSliderPart({
+      label: "The cut",
+      track: { x: logLeft, y: disk.y - 14, width: last_index * columnWidth, height: 156 },
+      max: last_index,
+      value: index,
+      valueText: index ? `after entry ${index}` : "before entry 1",
+      onDrag: (chosen) => this.#dragTo(chosen),
+    });
   }
 }
 

@@ -1,11 +1,12 @@
 /** A leader that is cut off, and the pod that takes over. Dragging the pause chooses another run. */
 
-import { isSecondClick } from "../../common/clicks.js";
-import { fill, make, markup, setData } from "../../common/dom.js";
+import { ignoreSecondClicks } from "../../common/clicks.js";
+import { fill, make, setData } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { showStrip } from "../../lab/tour_strip.js";
+import { drawnSliderPart } from "../drawn_slider.js";
 import { rendererOf } from "../picture.js";
 import { Drawing } from "./drawing.js";
 import { Layout } from "./layout.js";
@@ -13,8 +14,6 @@ import { CutOffStory, gapOf, PauseStory } from "./stories.js";
 
 /** @import { Facts, Moment, Place, Run, Story } from "./types.d.ts" */
 
-/** As in slider.css */
-const HANDLE_WIDTH = 28;
 /** The axis goes on for at least this long after pod-b's start, and after pod-a's stop. */
 const SECONDS_AFTER = { start: 3, stop: 2 };
 const START = { position: 0 };
@@ -46,9 +45,7 @@ class HandoverPicture {
       },
     });
     this.frame.head.append(this.#strip);
-    this.#strip.addEventListener("click", (event) => {
-      if (isSecondClick(event)) event.stopPropagation(); // it would skip a step, or make a guess
-    }, true);
+    ignoreSecondClicks(this.#strip);
   }
 
   /**
@@ -77,7 +74,7 @@ class HandoverPicture {
     const seconds = Math.max(starts_at + SECONDS_AFTER.start, stops_at + SECONDS_AFTER.stop);
     const layout = new Layout(frame.room.width, seconds);
     fill(frame.picture)`
-      <div class="pic-handover">
+      <div class="pic-handover pic-dragged">
         ${new Drawing(facts, moment, layout).part(hasPause)}
         ${hasPause && this.#sliderPart(moment.run, runs, layout)}
       </div>`;
@@ -107,19 +104,14 @@ class HandoverPicture {
   #sliderPart(run, runs, layout) {
     const { retry_period } = this.facts;
     const { x, width } = layout.span(retry_period, retry_period + runs[runs.length - 1].pause);
-    const place = `left: ${x - HANDLE_WIDTH / 2}px; top: ${layout.leader.durationY}px; width: ${
-      width + HANDLE_WIDTH
-    }px`;
-    /** @param {Event} event */
-    const drag = ({ target }) => {
-      const chosen = runs[/** @type {HTMLInputElement} */ (target).valueAsNumber];
-      this.#goTo({ position: this.facts.runs.indexOf(chosen) });
-    };
-    return markup`
-      <div class="pic-slider" style=${place}>
-        <input type="range" min="0" max=${runs.length - 1} value=${runs.indexOf(run)} aria-label="The pause"
-          aria-valuetext=${`${run.pause} s`} input=${drag}/>
-      </div>`;
+    return drawnSliderPart({
+      label: "The pause",
+      track: { x, y: layout.leader.durationY, width, height: 84 },
+      max: runs.length - 1,
+      value: runs.indexOf(run),
+      valueText: `${run.pause} s`,
+      onDrag: (chosen) => this.#goTo({ position: this.facts.runs.indexOf(runs[chosen]) }),
+    });
   }
 }
 

@@ -132,7 +132,7 @@ export class PauseStory {
       words: "Both pods followed their rules. *Would a longer LeaseDuration help?*",
       headline: `Both pods print for ${overlap} s.`,
       reason: `${sum}. It delays pod-a’s deadline, but not pod-b’s.`,
-      choices: [{ label: `Try a Lease of ${this.longLease} s`, place: { position: this.#withLongLease(run) } }],
+      choices: [{ label: `Make it ${this.longLease} s`, place: { position: this.#withLongLease(run) } }],
     };
   }
 }

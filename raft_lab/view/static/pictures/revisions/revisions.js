@@ -3,13 +3,14 @@
  * Both only show what would happen: the store gets no request.
  */
 
-import { isSecondClick } from "../../common/clicks.js";
-import { fill, make, markup, setData } from "../../common/dom.js";
+import { ignoreSecondClicks } from "../../common/clicks.js";
+import { fill, make, setData } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { listenTo } from "../../common/model.js";
 import { initialize } from "../../common/saved_widget.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { showStrip } from "../../lab/tour_strip.js";
+import { drawnSliderPart } from "../drawn_slider.js";
 import { handlePart, lanesPart } from "./lanes.js";
 import { Layout } from "./layout.js";
 import { hasCut, INSTRUCTIONS, movesOf, settled } from "./moves.js";
@@ -40,9 +41,7 @@ class RevisionsPicture {
       remote: { back: () => this.#goTo(this.#position - 1), forward: () => this.#goTo(this.#position + 1) },
     });
     this.frame.head.append(this.#strip);
-    this.#strip.addEventListener("click", (event) => {
-      if (isSecondClick(event)) event.stopPropagation(); // it would skip a move
-    }, true);
+    ignoreSecondClicks(this.#strip);
   }
 
   /** @returns {Past} */
@@ -90,7 +89,7 @@ class RevisionsPicture {
     const layout = new Layout(this.frame.room.width, past);
     const results = new Results(past, place, layout);
     fill(this.frame.picture)`
-      <div class="pic-disk pic-revisions" style="--pic-column: ${layout.columnWidth}px; --pic-cut-height: ${layout.cardsTop}px">
+      <div class="pic-revisions pic-dragged">
         <svg class="rl-art" viewBox="0 0 ${layout.width} ${layout.height}" height=${layout.height} role="img"
           aria-label=${inWords(past)}>
           <g>${lanesPart(past, place, layout)}</g>
@@ -132,19 +131,21 @@ class RevisionsPicture {
    * Describe an invisible slider that lies on the lanes, with its handle on the frame or around the cut.
    * @param {Layout} layout
    */
-  #sliderPart({ left, right, columnWidth }) {
+  #sliderPart({ left, columnWidth, cardsTop }) {
     const { first, latest } = this.#past;
     const { revision } = this.#place;
     const isCut = hasCut(this.#place);
-    /** @param {Event} event */
-    const drag = ({ target }) => this.#dragTo(/** @type {HTMLInputElement} */ (target).valueAsNumber);
-    return markup`
-      <div class="pic-slider" style="left: ${isCut ? left - columnWidth / 2 : left}px; top: 0; width: ${
-      right - left
-    }px">
-        <input type="range" min=${first} max=${latest} value=${revision} aria-label=${isCut ? "The cut" : "The frame"}
-          aria-valuetext="at revision ${revision}" input=${drag}/>
-      </div>`;
+    const x = isCut ? left : left + columnWidth / 2;
+    return drawnSliderPart({
+      label: isCut ? "The cut" : "The frame",
+      track: { x, y: 0, width: (latest - first) * columnWidth, height: cardsTop },
+      handleWidth: columnWidth,
+      min: first,
+      max: latest,
+      value: revision,
+      valueText: `at revision ${revision}`,
+      onDrag: (chosen) => this.#dragTo(chosen),
+    });
   }
 }
 

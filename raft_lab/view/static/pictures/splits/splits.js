@@ -1,6 +1,6 @@
 /** A puzzle: split the servers during a change of members, so that both sides sell. Python has played every split. */
 
-import { isSecondClick } from "../../common/clicks.js";
+import { ignoreSecondClicks } from "../../common/clicks.js";
 import { fill, markup } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
@@ -44,9 +44,7 @@ class Splits {
       onRoom: () => this.#paint(),
       remote: { back: () => this.#goBy(-1), forward: () => this.#goBy(1) },
     });
-    this.frame.buttons.addEventListener("click", (event) => {
-      if (isSecondClick(event)) event.stopPropagation(); // it would skip a stage
-    }, true);
+    ignoreSecondClicks(this.frame.buttons);
   }
 
   get #split() {

@@ -3,7 +3,7 @@
  * then sums them up.
  */
 
-import { isSecondClick } from "../../common/clicks.js";
+import { ignoreSecondClicks } from "../../common/clicks.js";
 import { fill, make, makeSvg, markup, setAttribute, setData } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { readingMs } from "../../common/reading.js";
@@ -50,8 +50,7 @@ class Stack {
       onRoom: () => this.#paint(),
       remote: { back: () => this.#goBack(), forward: () => this.#goOn() },
     });
-    // The button changes with each press, so a double click would skip a move, or the ending.
-    this.#strip.addEventListener("click", (event) => isSecondClick(event) && event.stopPropagation(), true);
+    ignoreSecondClicks(this.#strip);
     this.frame.head.append(this.#strip);
     this.frame.picture.append(this.#picture);
     this.#paintWords();
