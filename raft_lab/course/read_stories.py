@@ -50,7 +50,7 @@ def of_an_old_leader() -> list[TimelineStep]:
             "Run 1: S1 trusts any reply",
             hasty,
             "A stale read: Mia hears “free”.",
-            "Ben had his ticket before she asked. S2's reply was older than both.",
+            "Ben had his ticket before she asked, as the hatched band shows. S2's reply was older than both.",
             stale=(hasty.ben, hasty.mia),
         ),
         TimelineStep(
@@ -112,10 +112,10 @@ def of_a_new_leader() -> list[TimelineStep]:
             hidden=(no_op,),
         ),
         TimelineStep(
-            "Run 1: S2 answers at once",
+            "Run 1: S2 makes only the first check",
             _with_ben_first(hasty, hasty_no_op),
             "A stale read, from the real leader.",
-            "S1 never told S2 of the commit, so S2 has not applied Ben's order.",
+            "S1 crashed before it told S2 of the commit, so S2 has not applied Ben's order.",
             stale=(hasty.ben, hasty.mia),
         ),
         TimelineStep(

@@ -75,7 +75,7 @@ def test_a_student_crashes_pauses_and_fences_pods_and_says_when_one_may_lead(pag
 
     paused = lesson.cell("l7-one-lab")
     paused.get_by_role("slider", name="The pause").press("End")
-    expect(paused).to_contain_text("Both pods print for")
+    expect(paused).to_contain_text("both pods print for")
 
     fenced = lesson.cell("l7-fence-lab").locator(".rl-electors")
     expect(fenced.locator(".rl-headline")).to_have_text("10 seats are sold twice.")  # with the draft

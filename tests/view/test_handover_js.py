@@ -48,7 +48,7 @@ def test_a_pause_beats_both_leases_and_the_place_is_remembered(new_page: Page) -
     expect(gap).to_contain_text("gap: 0.3 s")
 
     new_page.keyboard.press("ArrowRight")
-    expect(shown.root).to_contain_text("Both pods print for 0.7 s.")
+    expect(shown.root).to_contain_text("both pods print for 0.7 s.")
 
     press(shown, "Make it 30 s")
     expect(gap).to_contain_text("gap: 13.5 s")

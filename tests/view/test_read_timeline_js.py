@@ -27,3 +27,6 @@ def test_the_story_hides_the_sale_at_first_and_keeps_its_place_after_a_reload(bl
     expect(shown.root.locator(".pic-gap")).to_have_count(0)
     expect(shown.root.locator(".rl-question[data-marked]")).to_be_visible()
     assert blank_page.evaluate("model.get('_memory').is_solved")
+
+    shown.click(shown.root.get_by_role("button", name="Previous"))
+    expect(shown.root).to_contain_text("step 3 of 4")

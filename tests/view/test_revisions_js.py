@@ -42,6 +42,16 @@ def test_the_reader_drags_a_read_and_then_the_cut_and_keeps_the_place(new_page: 
     expect(Shown(new_page, picture).root.get_by_role("slider", name="The cut")).to_have_value("5")
 
 
+def test_the_numbers_are_those_of_the_revision_that_the_reader_has_chosen(blank_page: Page) -> None:
+    root = Shown(blank_page, run_alone(source_of("l6-drive-store"))).root
+    root.get_by_role("button", name="Read at 5").click()
+    root.get_by_role("slider").press("End")
+
+    root.get_by_role("button", name="Show the numbers").click()
+
+    expect(root.get_by_role("row", name="seat7").get_by_role("cell")).to_have_text(["3", "6", "3"])
+
+
 def test_later_puts_appear_and_a_real_compaction_ends_the_trial(blank_page: Page) -> None:
     store = KV(1)
     shown = Shown(blank_page, etcd.the_past_of(store))
@@ -51,13 +61,13 @@ def test_later_puts_appear_and_a_real_compaction_ends_the_trial(blank_page: Page
     expect(shown.root).to_contain_text("Now: colour = <b>red</b>.")
     expect(shown.root.get_by_role("slider")).to_have_value("4")
 
-    for move in ("Read at 2", "Show the numbers", "Add a watch", "Compact at 4"):
+    for move in ("Read at 3", "Show the numbers", "Add a watch", "Compact at 4"):
         shown.click(shown.root.get_by_role("button", name=move))
     assert store.get("colour", revision=2).kvs[0].value == b"pink"
 
     store.compact(4)
     shown.settle()
-    expect(shown.root).to_contain_text("There is no earlier change")
+    expect(shown.root).to_contain_text("There is no earlier revision")
     expect(shown.root).not_to_contain_text("cancel")
 
 

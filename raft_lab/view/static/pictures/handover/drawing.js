@@ -126,11 +126,13 @@ export class Drawing {
     const names = ["LeaseDuration: it sees no renewal, then may take over", "LeaseDuration"];
     const x = layout.x(seen_at);
     const words = layout.isNarrow ? "pod-b reads it" : "pod-b reads it a little later";
+    const beforeItsWork = { x: layout.x(starts_at) - 8, y: workY + WORK_HEIGHT / 2 + 5 };
     return [
       arrowDownPart(x, layout.holderY + HOLDER_HEIGHT, durationY),
       textPart({ x: x + 10, y: durationY - 20 }, words, { size, colour: SOFT }),
       this.#durationPart(seen_at, lease, durationY, names),
       this.#workPart(starts_at, layout.seconds, workY),
+      textPart(beforeItsWork, "at its next read →", { size, colour: SOFT, anchor: "end" }),
     ];
   }
 
@@ -148,7 +150,7 @@ export class Drawing {
       </g>
       <g data-hue=${hueOfPodAt(1)}>${this.showsAll && this.#holderPart(starts_at, layout.seconds, "pod-b")}</g>
       ${arrowDownPart(left, leader.workY + WORK_HEIGHT, holderY)}
-      ${textPart({ x: left + 10, y: holderY - 7 }, "last renewal", { size, colour: SOFT })}`;
+      ${textPart({ x: left + 10, y: holderY - 7 }, "last renewal", { size, weight: BOLD })}`;
   }
 
   /**

@@ -119,10 +119,9 @@ export class PauseStory {
   #tellOverlap(run) {
     const overlap = -gapOf(run);
     const wholeGap = (run.pause - overlap).toFixed(1);
-    const sum = `The pause of ${run.pause} s is longer than the gap of ${wholeGap} s`;
     if (run.lease === this.longLease) {
       return {
-        words: `${sum}, *so both print again, for ${overlap} s.*`,
+        words: `Without a pause, the gap is ${wholeGap} s. This pause is longer, *so both print again.*`,
         headline: "For every LeaseDuration, there is a pause that is too long.",
         reason: "pod-b must stop waiting at some time, because pod-a may be dead. But a pause has no limit.",
         choices: [],
@@ -130,8 +129,8 @@ export class PauseStory {
     }
     return {
       words: "Both pods followed their rules. *Would a longer LeaseDuration help?*",
-      headline: `Both pods print for ${overlap} s.`,
-      reason: `${sum}. It delays pod-a’s deadline, but not pod-b’s.`,
+      headline: `The pause is longer than the gap, so both pods print for ${overlap} s.`,
+      reason: "RenewDeadline begins only when pod-a wakes up and tries to renew. But pod-b has kept counting.",
       choices: [{ label: `Make it ${this.longLease} s`, place: { position: this.#withLongLease(run) } }],
     };
   }

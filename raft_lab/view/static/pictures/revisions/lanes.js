@@ -113,12 +113,14 @@ function barPart({ seat }, { value, version, mod_revision, last_revision }, cut,
     const hasFace = Boolean(seat) && layout.columnWidth - 2 * gap >= LEAST_WIDTH_FOR_A_FACE;
     const indent = hasFace ? 48 : 2 * gap;
     const [x, room] = [indent - width / 2, width - indent - 3];
-    const count = room > 48 ? `version ${version}` : `v. ${version}`;
-    const origin = mod_revision < layout.first && room > 180 ? `, since revision ${mod_revision}` : "";
+    let details = room > 48 ? `version ${version}` : `v. ${version}`;
+    if (mod_revision < layout.first) {
+      details = room > 180 ? `${details}, since revision ${mod_revision}` : `since ${mod_revision}`;
+    }
     drawing = [
       slipPaperPart(width, height, true),
       textPart({ x, y: -2 }, value, { size, weight: BOLD, room }),
-      textPart({ x, y: isLarge ? 16 : 12 }, count + origin, { size: isLarge ? 14 : 12, room }),
+      textPart({ x, y: isLarge ? 16 : 12 }, details, { size: isLarge ? 14 : 12, room }),
       hasFace && placedPart({ x: 24 - width / 2, y: 2, scale: isLarge ? 0.52 : 0.38 }, facePart(value)),
     ];
   }

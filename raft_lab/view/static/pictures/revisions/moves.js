@@ -17,13 +17,11 @@ export const INSTRUCTIONS = {
  * @param {Past} past
  */
 export function movesOf({ first, latest, lanes, watch }) {
-  const earlier = Math.max(first, latest - 3);
+  const earlier = Math.max(first, latest - 1);
   /** @type {(Place & {label: string})[]} */
   const moves = [{ stage: "now", revision: latest, label: "Start again" }];
   if (earlier < latest) moves.push({ stage: "past", revision: earlier, label: `Read at ${earlier}` });
-  if (lanes.length) {
-    moves.push({ stage: "numbers", revision: Math.min(earlier + 1, latest), label: "Show the numbers" });
-  }
+  if (lanes.length) moves.push({ stage: "numbers", revision: earlier, label: "Show the numbers" });
   if (watch) {
     const cut = watch.start + 1;
     moves.push(
@@ -53,6 +51,6 @@ export function settled({ first, latest, lanes, watch }, place) {
     return { stage: place.stage === "recovered" ? "recovered" : "cancelled", revision };
   }
   if (place.stage === "numbers" && lanes.length) return { stage: "numbers", revision };
-  if (place.stage === "past" && revision < latest) return { stage: "past", revision };
+  if (place.stage === "past" && first < latest) return { stage: "past", revision };
   return { stage: "now", revision: latest };
 }

@@ -7,11 +7,22 @@ import { BOLD, textPart } from "../../art/text.js";
 import { markup } from "../../common/dom.js";
 import { seatWithOwnerPart } from "../disk/things.js";
 import { SEAT_PITCH } from "./layout.js";
+import { hasCut } from "./moves.js";
 
 /** @import { Lane, Past, Place } from "./types.d.ts" */
 
 const PILL_HEIGHT = 38;
 const WIDEST_PILL = 124;
+const MOST_LETTERS_ON_A_CARD = 14;
+
+/**
+ * Shorten a key to its end, because long keys often begin alike.
+ * @param {string} key
+ */
+function endOf(key) {
+  const letters = [...key];
+  return letters.length > MOST_LETTERS_ON_A_CARD ? `…${letters.slice(-MOST_LETTERS_ON_A_CARD).join("")}` : key;
+}
 
 /**
  * Return what a read at this revision finds.
@@ -44,11 +55,12 @@ export class Results {
 
   part() {
     const { past: { latest }, place: { stage, revision }, layout, nowX } = this;
-    const now = this.#cardPart("the keys now", latest, nowX, stage === "now");
+    const now = this.#cardPart("the keys now", latest, nowX, revision === latest && !hasCut(this.place));
     switch (stage) {
       case "now":
         return now;
       case "past":
+        if (revision === latest) return now;
         return [
           now,
           this.#cardPart(`at revision ${revision}`, revision, layout.cardX(revision, this.nowLeft - 8), true),
@@ -114,7 +126,7 @@ export class Results {
       const y = offset * 18 + 4;
       const style = { size: isWide ? 14 : 12, room: card.width / 2 - 10 };
       return [
-        textPart({ x: -4, y }, lane.key, { ...style, anchor: "end" }),
+        textPart({ x: -4, y }, endOf(lane.key), { ...style, anchor: "end" }),
         textPart({ x: 4, y }, value ?? "(no key)", value ? { ...style, weight: BOLD } : { ...style, colour: SOFT }),
       ];
     });

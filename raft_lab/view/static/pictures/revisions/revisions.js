@@ -66,7 +66,8 @@ class RevisionsPicture {
     if (!move) return false;
     const { stage, revision } = move;
     const isSolved = stage === "recovered";
-    this.#choose({ stage, revision: isSolved ? this.#place.revision : revision });
+    const keepsHandle = isSolved || (stage === "numbers" && !hasCut(this.#place));
+    this.#choose({ stage, revision: keepsHandle ? this.#place.revision : revision });
     if (isSolved) remember(this.model, { is_solved: true });
     return true;
   }
@@ -117,7 +118,7 @@ class RevisionsPicture {
     const next = (this.#position + 1) % moves.length;
     const isAtEnd = next === 0;
     let words = INSTRUCTIONS[this.#place.stage];
-    if (first === latest) words = "There is no earlier change to look at. *Put a key in your code.*";
+    if (first === latest) words = "There is no earlier revision to look at. *Put a key in your code, to make one.*";
     else if (isAtEnd && !watch) words = "To try a watch here, you need one more revision. *Put a key in your code.*";
     setData(this.#strip, { ended: isAtEnd });
     showStrip(this.#strip, "Look into the past", {
@@ -131,14 +132,15 @@ class RevisionsPicture {
    * Describe an invisible slider that lies on the lanes, with its handle on the frame or around the cut.
    * @param {Layout} layout
    */
-  #sliderPart({ left, columnWidth, cardsTop }) {
+  #sliderPart({ left, columnWidth, cardsTop, card }) {
     const { first, latest } = this.#past;
-    const { revision } = this.#place;
+    const { stage, revision } = this.#place;
     const isCut = hasCut(this.#place);
     const x = isCut ? left : left + columnWidth / 2;
+    const carriesCard = stage === "now" || stage === "past";
     return drawnSliderPart({
       label: isCut ? "The cut" : "The frame",
-      track: { x, y: 0, width: (latest - first) * columnWidth, height: cardsTop },
+      track: { x, y: 0, width: (latest - first) * columnWidth, height: cardsTop + (carriesCard ? card.height : 0) },
       handleWidth: columnWidth,
       min: first,
       max: latest,

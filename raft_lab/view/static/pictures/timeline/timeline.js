@@ -3,6 +3,7 @@
 import { fill, markup } from "../../common/dom.js";
 import { recall, remember } from "../../common/memory.js";
 import { initialize } from "../../common/saved_widget.js";
+import { buttonPart } from "../../frame/buttons.js";
 import { WidgetFrame } from "../../frame/frame.js";
 import { SimpleQuestion } from "../../frame/simple_question.js";
 import { AnswerBar } from "../answer_bar.js";
@@ -84,7 +85,8 @@ class TimelinePicture {
     frame.caption.show({ headline, reason });
     frame.showDisaster(Boolean(gap));
     const isTelling = this.#position > 0 && this.#position < this.lastPosition;
-    this.bar.show(isTelling ? { step: this.#position, steps: this.lastPosition } : undefined, "");
+    const wayBack = this.#position > 0 && buttonPart("Previous", () => this.#goTo(this.#position - 1));
+    this.bar.show(isTelling ? { step: this.#position, steps: this.lastPosition } : undefined, wayBack);
   }
 }
 
