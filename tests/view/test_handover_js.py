@@ -59,7 +59,7 @@ def test_a_pause_beats_both_leases_and_the_place_is_remembered(new_page: Page) -
     pause.press("End")
     picture._memory = new_page.evaluate("model.get('_memory')")
     assert picture._memory["is_solved"]
-    expect(Shown(new_page, picture).root).to_contain_text("The pause of 24 s is longer than the gap of 19.5 s")
+    expect(Shown(new_page, picture).root).to_contain_text("Without a pause, the gap is 19.5 s. This pause is longer")
 
 
 def test_the_three_pods_reach_the_lease_in_etcd_through_the_api_server(blank_page: Page) -> None:
