@@ -33,8 +33,8 @@ def test_without_compare_and_swap_both_pods_work_although_etcd_names_one():
     [
         ("2, 10, 15", "2, 20, 15", "Two pods lead"),
         ("pass  #", "pod.work_until(deadline := pod.clock() + 12)  #", "Two pods lead"),
-        (" or now - seen_at > lease_duration", "", "Only pod-a ever works."),
-        ("pod.work_until(deadline)", "pass", "No pod ever works."),
+        (" or now - seen_at > lease_duration", "", "In these 45 s, only pod-a works."),
+        ("pod.work_until(deadline)", "pass", "In these 45 s, no pod works."),
     ],
 )
 def test_the_verdict_follows_the_code(old, new, verdict):
@@ -58,7 +58,8 @@ def test_the_work_ends_when_the_elector_returns():
 @pytest.mark.parametrize(
     ("old", "new", "words"),
     [
-        (WAIT, "yield Pause(2)", "Let it wait in every round"),
+        (WAIT, "yield Pause(2)", "counts microseconds"),
+        (WAIT, "import time; time.sleep(2)", "does not move the pods' simulated clocks"),
         (WAIT, "while True: pass", "Which loop never ends"),
         (WAIT, "yield 2", "yields 2. Yield a request"),
         ("[unchanged]", "[unchange]", "pod-a fails: NameError.*line"),

@@ -69,3 +69,14 @@ def test_the_three_pods_reach_the_lease_in_etcd_through_the_api_server(blank_pag
     expect(api).to_have_text("API server")
     expect(etcd.locator("[data-field=holderIdentity]")).to_contain_text("pod-a")
     assert pod.bounding_box()["y"] < api.bounding_box()["y"] < etcd.bounding_box()["y"]
+
+
+def test_the_second_half_of_a_double_click_does_not_restart_a_crashed_pod(blank_page: Page) -> None:
+    shown = Shown(blank_page, kubernetes.three_pods_and_a_printer())
+    pod = shown.root.locator("[data-at=pod-a]")
+    shown.click(pod.get_by_role("button", name="Crash"))
+
+    pod.get_by_role("button", name="Restart").dispatch_event("click", {"detail": 2})
+    shown.settle()
+
+    expect(pod).to_contain_text("down")

@@ -3,6 +3,7 @@
 import pytest
 
 from lessons.cells import changed, run_alone, source_of
+from raft_lab.course.scenes import kubernetes
 from raft_lab.kube import scenarios
 from raft_lab.kube.api.requests import Delete
 from raft_lab.kube.election.elector import SECOND, BadConfig
@@ -149,7 +150,21 @@ def test_leaders_that_count_by_themselves_sell_the_same_seats():
 def test_a_fence_accepts_the_old_token_until_it_has_seen_the_new_one():
     fence = Fence(lambda seen, token: (token >= (seen or 0), max(seen or 0, token)))
 
-    assert [token for token in (5, 5, 9, 5, 9) if not fence.refusal(token)] == [5, 5, 9, 9]
+    assert [token for token in (2, 2, 23, 2, 23) if not fence.refusal(token)] == [2, 2, 23, 23]
+
+
+def test_the_text_has_the_tokens_of_the_picture_and_a_fence_that_forgets_accepts_the_older_one():
+    tokens = []
+
+    def forgets(seen, token):
+        tokens.append(token)
+        return token >= (seen or 0), None
+
+    lab = kubernetes.your_fence(forgets)
+    fence = Fence(forgets)
+
+    assert (set(tokens), lab.electors.leader) == ({2, 23}, "pod-c")
+    assert [fence.refusal(token) for token in (23, 2)] == ["", ""]
 
 
 def test_deleting_the_lease_lets_two_pods_work_but_the_fence_holds():

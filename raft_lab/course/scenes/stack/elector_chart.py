@@ -33,6 +33,8 @@ def two_pods_run(elector: Elector) -> PlainChart:
     spans = [*_rows_of_pods(run), *_row_of_etcd(run)]
     spans += [_bar("both", period, "work", palette.ALARM, palette.PAPER) for period in run.overlaps()]
     key = f"The row “etcd” shows the name in the Lease. From {CUT_AT_S} s on, {CUT_POD} cannot reach etcd."
+    if not run.overlaps():
+        key += " One run does not prove that an elector is safe: a pod might read the Lease at another moment."
     return spans_in_rows(_verdict(run), key, spans, "seconds")
 
 
@@ -42,9 +44,9 @@ def _verdict(run: ElectorRun) -> str:
         return f"Two pods lead: both work for {together_s:.2g} s."
     workers = [name for name, periods in run.work.items() if periods]
     if not workers:
-        return "No pod ever works."
+        return f"In these {RUN_S} s, no pod works."
     if len(workers) == 1:
-        return f"Only {workers[0]} ever works."
+        return f"In these {RUN_S} s, only {workers[0]} works."
     return "In this run, the two pods never work at once."
 
 

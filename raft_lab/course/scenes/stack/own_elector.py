@@ -23,6 +23,7 @@ CUT_AT_S = 15
 _CLOCKS_AT_START_S = {"pod-a": 0, "pod-b": 3600}  # they differ, so an elector that compares two clocks fails
 _TIMEOUT_US = 5 * SECOND
 _MAX_YIELDS = 600  # of one pod; the lesson's elector needs fewer than 70
+_HOW_TO_WAIT = "`yield Pause(2_000_000)` waits for 2 s, because a Pause counts microseconds."
 
 
 @dataclass
@@ -80,8 +81,10 @@ class ElectorRun:
     """
 
     def __init__(self, elector: Elector) -> None:
-        if not inspect.isgeneratorfunction(elector):
+        if not (inspect.isfunction(elector) and inspect.isgeneratorfunction(elector)):
             raise HandlerError("An elector is a function that uses `yield`. Pass its name: two_pods_run(elector).")
+        if "sleep" in elector.__code__.co_names:  # the limit on its work would stop it only after days
+            raise HandlerError(f"`sleep` does not move the pods' simulated clocks. {_HOW_TO_WAIT}")
         self._elector: Elector = elector
         self.work: dict[str, list[Period]] = {name: [] for name in _CLOCKS_AT_START_S}
         self.holders = [Holder("", Period(0, RUN_S))]
@@ -136,7 +139,7 @@ class ElectorRun:
                 limited(self._elector, name, program.close)
         raise HandlerError(
             f"The elector of {name} has yielded {_MAX_YIELDS} times in {self._time_s():.1f} s. "
-            "Let it wait in every round: `yield Pause(2_000_000)` waits for 2 s."
+            f"Let it wait longer in every round. {_HOW_TO_WAIT}"
         )
 
     def _resume(self, name: str, program: Program, outcome: Any) -> Any:
@@ -155,7 +158,7 @@ class ElectorRun:
         if isinstance(instruction, Pause):
             return (yield instruction)
         if not isinstance(instruction, REQUESTS):
-            advice = 'Yield a request such as Range("lease"), or a Pause.'
+            advice = 'Yield a request such as Range("lease"), or a Pause. `pod.work_until` needs no `yield`.'
             raise HandlerError(f"The elector of {name} yields {instruction!r:.60}. {advice}")
         request: Any = instruction
         if name == CUT_POD and self._time_s() >= CUT_AT_S:

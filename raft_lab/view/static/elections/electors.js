@@ -3,6 +3,7 @@
  * headline and the controls, and a timeline of what happened.
  */
 
+import { ignoreSecondClicks } from "../common/clicks.js";
 import { fill, markup, setData } from "../common/dom.js";
 import { recall, remember } from "../common/memory.js";
 import { isDisconnected } from "../common/model.js";
@@ -70,6 +71,7 @@ class ElectorsView {
         forward: () => this.question?.next() || this.remote.forward(),
       },
     });
+    ignoreSecondClicks(this.frame.picture);
     this.answerBar = new AnswerBar(this.frame, {
       next: () => this.question?.next(),
       back: () => this.question?.back(),

@@ -3,6 +3,7 @@
  * answered, and shows the pods.
  */
 
+import { ignoreSecondClicks } from "../../common/clicks.js";
 import { fill, make, markup } from "../../common/dom.js";
 import { isDisconnected } from "../../common/model.js";
 import { initialize } from "../../common/saved_widget.js";
@@ -74,6 +75,7 @@ class Demo {
     this.send = send;
     const remote = { back: () => this.#autoReload.checked && this.stopReloading(), forward: () => this.#turnForward() };
     this.frame = new WidgetFrame(container, { label: "Ask the pods who leads", kind: "rl-demo", remote });
+    ignoreSecondClicks(this.frame.picture);
     this.#autoReload.addEventListener("change", () => {
       if (this.#autoReload.checked) this.#startReloading();
       else this.stopReloading();
