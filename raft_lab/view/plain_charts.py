@@ -85,7 +85,7 @@ class PlainChart:
             f'<figure class="plain-chart" style="max-width:820px;margin:0 auto;font:13px/1.4 {palette.FONT}">'
             f'<figcaption style="font-size:15px;font-weight:700">{escape(self._title)}</figcaption>'
             f'<div style="display:flex;flex-wrap:wrap;gap:2px 16px;margin:4px 0 14px">{self._key}</div>'
-            f'<div style="margin:0 16px 0 42px"><svg width="100%" height="{self._height + _BELOW}" role="img" '
+            f'<div style="margin:0 16px 0 48px"><svg width="100%" height="{self._height + _BELOW}" role="img" '
             f'aria-label="{escape(self._description)}" fill="currentColor" style="overflow:visible">'
             f"{self._drawing}</svg></div></figure>"
         )

@@ -231,6 +231,8 @@ export class Drawing {
     if (textWidth(words, style) < width - 4) {
       return [band, textPart({ x: middle, y }, words, { ...style, anchor: "middle" })];
     }
+    const fitsOnTheRight = x + width + 6 + textWidth(short, style) < layout.right;
+    if (fitsOnTheRight) return [band, textPart({ x: x + width + 6, y }, short, style)];
     return [band, textPart({ x: x - 6, y }, short, { ...style, anchor: "end" })];
   }
 

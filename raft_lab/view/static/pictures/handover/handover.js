@@ -15,7 +15,7 @@ import { CutOffStory, gapOf, PauseStory } from "./stories.js";
 /** @import { Facts, Moment, Place, Run, Story } from "./types.d.ts" */
 
 /** The axis goes on for at least this long after pod-b's start, and after pod-a's stop. */
-const SECONDS_AFTER = { start: 3, stop: 2 };
+const SECONDS_AFTER = 3;
 const START = { position: 0 };
 
 class HandoverPicture {
@@ -71,7 +71,7 @@ class HandoverPicture {
     const moment = this.story.momentAt(this.place);
     const runs = facts.runs.filter(({ lease }) => lease === moment.run.lease);
     const { starts_at, stops_at } = runs[runs.length - 1];
-    const seconds = Math.max(starts_at + SECONDS_AFTER.start, stops_at + SECONDS_AFTER.stop);
+    const seconds = Math.max(starts_at, stops_at) + SECONDS_AFTER;
     const layout = new Layout(frame.room.width, seconds);
     fill(frame.picture)`
       <div class="pic-handover pic-dragged">

@@ -131,7 +131,7 @@ export class PauseStory {
       words: "Both pods followed their rules. *Would a longer LeaseDuration help?*",
       headline: `The pause is longer than the gap, so both pods print for ${overlap} s.`,
       reason: "RenewDeadline begins only when pod-a wakes up and tries to renew. But pod-b has kept counting.",
-      choices: [{ label: `Make it ${this.longLease} s`, place: { position: this.#withLongLease(run) } }],
+      choices: [{ label: `Make it ${this.longLease}\u00a0s`, place: { position: this.#withLongLease(run) } }],
     };
   }
 }

@@ -146,7 +146,7 @@ export class Results {
     const place = { x, y: cardsTop + card.height + 20 };
     const style = { size: isWide ? 14 : 12, weight: BOLD, room: card.width + 20 };
     return [
-      this.#cardPart("the watching page", seen, x),
+      this.#cardPart(isWide ? "the watching page" : "the page", seen, x),
       textPart(place, `has seen revision ${seen}`, { ...style, anchor: "middle" }),
     ];
   }
