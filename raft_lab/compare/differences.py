@@ -245,6 +245,11 @@ def difference(server: type[Server], situation: Situation, raft: MaybeRaft = Non
     return _compare_step(server, situation, raft).difference
 
 
+def differs_like(known: Difference, server: type[Server], situation: Situation) -> bool:
+    """Return whether the class `server` differs from Raft in a `situation` of the same kind as the `known` one."""
+    return kind_of(situation) == known.kind and difference(server, situation, alike(server)) is not None
+
+
 def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -> Comparison:
     standard = Shop if ServerTraits(server).sells_tickets else Server
     reference = raft or plain_raft(server.rules_on, server.compact_above, standard)

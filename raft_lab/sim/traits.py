@@ -103,7 +103,7 @@ class ServerTraits:
 
     @property
     def reads_its_clock(self) -> bool:
-        """Whether a user's code for these servers mentions `now`. Its runs mean nothing unless time passes in them."""
+        """Whether a user's code mentions `now` or the lease. Its runs mean nothing unless time passes in them."""
         if self.is_page or is_all_ours(self.server):  # a page has no clock
             return False
         from raft_lab.guard.student_code import student_code  # only a user's code needs the guard
@@ -253,4 +253,5 @@ class ServerTraits:
 
 def _mentions_now(code: CodeType) -> bool:
     inner = (constant for constant in code.co_consts if isinstance(constant, CodeType))
-    return "now" in (*code.co_names, *code.co_consts) or any(map(_mentions_now, inner))
+    mentioned = (*code.co_names, *code.co_consts)
+    return any(name in mentioned for name in ("now", "has_lease", "may_use_lease")) or any(map(_mentions_now, inner))

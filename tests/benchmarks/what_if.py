@@ -1,12 +1,10 @@
 """How well and how soon `fuzz` answers "Is it still safe?", here and in another checkout.
 
     python -m benchmarks.what_if                     # the answers to all changes of check/changes.toml
-    git worktree add ../before 6ffd0607
-    python -m benchmarks.what_if ../../before        # the processor time until a report shows harm, in both
+    git worktree add ../before 1a327280
+    python -m benchmarks.what_if ../../before        # the processor time of an answer without harm, in both
 
-Each question is asked in a new process, and the two checkouts take turns. The comparison has the necessary rules and
-every fourth unsafe change. The other checkout's `fuzz` stops at inner rules, so it is told to count only harm, and to
-stop at the first. If it finds none, its time counts all the same.
+Each question is asked in a new process, and the two checkouts take turns. The comparison has every tenth safe change.
 """
 
 import argparse
@@ -18,27 +16,24 @@ from pathlib import Path
 from statistics import median
 
 from check.changes import CHANGES, RIGHT_ANSWERS
-from raft_lab import RULES
 
 HERE = Path(__file__).parents[2]
 PROGRAM = """\
 import sys, time
-from check.changes import CHANGES, changed
-from raft_lab import Server, fuzz, without
-name, is_earlier = sys.argv[1], sys.argv[2] == "earlier"
-server = changed(name) if name in CHANGES else without(Server, name)
-harms = ["Election Safety", "Leader Completeness", "State Machine Safety", "Fresh Reads", "Linearizability"]
+from check.changes import changed
+from raft_lab import fuzz
+server = changed(sys.argv[1])
 start = time.process_time()
-report = fuzz(server, progress=False, **({"invariants": harms, "findings": 1} if is_earlier else {}))
+report = fuzz(server, progress=False)
 print(time.process_time() - start)
 print(len(report.counterexample.actions) if report.counterexample else 0)
-print(("Not safe" if report.findings else "No harm found") if is_earlier else str(report).splitlines()[0])
+print(str(report).splitlines()[0])
 """
 
 
 def ask(checkout: Path, name: str) -> tuple[float, int, str]:
     """Return the processor time, the length of the run, and the answer."""
-    command = [sys.executable, "-c", PROGRAM, name, "this" if checkout == HERE else "earlier"]
+    command = [sys.executable, "-c", PROGRAM, name]
     environment = os.environ | {"PYTHONPATH": os.pathsep.join([str(checkout), str(HERE / "tests")]), "PYTHONUTF8": "1"}
     done = subprocess.run(command, cwd=checkout, env=environment, capture_output=True, encoding="utf-8", check=False)
     if done.returncode:
@@ -67,14 +62,13 @@ def answers(part: slice) -> None:
 
 def compare(other: Path, part: slice) -> None:
     """Print the times of both checkouts, and their medians."""
-    unsafe = [name for name, change in CHANGES.items() if change["label"] == "unsafe"]
+    safe = [name for name, change in CHANGES.items() if change["label"] == "safe"]
     pairs = []
-    for name in [*(rule.name for rule in RULES if rule.protects), *unsafe[::4]][part]:
+    for name in safe[::10][part]:
         pairs.append((ask(other, name), ask(HERE, name)))
         print(*(f"{seconds:5.1f} s {answer[:8]:8}" for seconds, _, answer in pairs[-1]), name, flush=True)
     for title, results in zip(("other", "this"), zip(*pairs, strict=True), strict=True):
-        shown = sum(answer.startswith("Not safe") for _, _, answer in results)
-        print(f"{title}: harm for {shown} of {len(results)}; median {median(result[0] for result in results):.1f} s")
+        print(f"{title}: median {median(result[0] for result in results):.1f} s")
 
 
 if __name__ == "__main__":

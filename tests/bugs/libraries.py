@@ -1,10 +1,10 @@
-"""Kinds of mistakes that Raft libraries have had. Each is our approximation, as one changed method."""
+"""Kinds of mistakes that Raft libraries have had. Each is our approximation."""
 
 from dataclasses import replace
 
 from raft_lab import Server
 from raft_lab.raft.messages import PreVote
-from raft_lab.raft.state import Follower, Leader
+from raft_lab.raft.state import Follower, Leader, ReadDone
 
 
 class LeaseWithoutPromise(Server):
@@ -63,3 +63,54 @@ class ForgetsVoteWithinTerm(Server):
     def follow(self, leader):
         self.voted_for = None
         super().follow(leader)
+
+
+class OnlyVoterReadsAtOnce(Server):
+    """The only voter answers reads at once, even right after a restart (etcd-io/raft pull 105)."""
+
+    def on_read_request(self, read):
+        members = self.configuration
+        if isinstance(self.role, Leader) and members.voters == {self.id} and not members.is_joint:
+            self.answer(ReadDone(read.id, self.last_applied, self.machine.data))
+        else:
+            super().on_read_request(read)
+
+
+class RestartForgetsLease(Server):
+    """A restarted follower votes at once (etcd-io/etcd pull 5451)."""
+
+    def on_restart(self):
+        pass
+
+
+class LearnerReadUnanswered(Server):
+    """The only voter never answers a learner's read (etcd-io/etcd issue 10589)."""
+
+    def on_read_index(self, m):
+        if len(self.configuration.voters) > 1:
+            super().on_read_index(m)
+
+
+class RestartForgetsConfig(Server):
+    """A restarted server uses the last list that it knew to be committed (camunda issue 57389)."""
+
+    durable = {"saved": 0}
+    volatile = {"hidden": 0}
+
+    def apply_committed(self):
+        super().apply_committed()
+        self.saved = max(self.saved, self.commit_index)
+
+    def on_restart(self):
+        super().on_restart()
+        self.hidden = self.log.configuration_index
+
+    @property
+    def configuration(self):
+        if self.hidden == self.log.configuration_index > self.saved and not isinstance(self.role, Leader):
+            return self.log.configuration_at(self.saved)
+        return self.log.configuration
+
+    def become_leader(self):
+        self.hidden = 0
+        super().become_leader()

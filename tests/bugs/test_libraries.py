@@ -6,27 +6,32 @@ from bugs import libraries
 from raft_lab import Cluster, Server, fuzz, with_rules
 from raft_lab.check.fuzz.arguments import make_plan
 from raft_lab.check.fuzz.playing import play
+from raft_lab.check.stories import beyond, directed
 from raft_lab.compare.differences import differences
 from raft_lab.raft.state import Rejected
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("server", "seed", "invariant"),
+    ("server", "story"),
     [
-        (libraries.LeaseWithoutPromise, 0, "Fresh Reads"),
-        (libraries.CommitsTail, 37, "State Machine Safety"),
-        (libraries.LearnerCampaigns, 94, "Only Voters Lead"),
-        (libraries.ForgetsVoteWithinTerm, 49, "Election Safety"),
+        (libraries.LeaseWithoutPromise, beyond.expired_lease),
+        (libraries.CommitsTail, directed.stray_tail),
+        (libraries.ForgetsVoteWithinTerm, directed.second_campaign),
     ],
-    ids=lambda value: getattr(value, "__name__", ""),
 )
-def test_a_run_that_follows_the_lead_shows_the_harm(server, seed, invariant):
-    plan = make_plan(server, 400, "lead", None)
-    assert play(plan, seed).violation.invariant == invariant
+def test_a_story_shows_the_harm(server, story, only_stories):
+    only_stories(story)
+    assert str(fuzz(server, 1, 0, progress=False)).startswith("Not safe")
 
 
-def test_a_compacted_entry_that_counts_as_a_conflict_is_found_without_a_lead():
+@pytest.mark.nightly
+def test_a_learner_that_campaigns_breaks_an_inner_rule():
+    report = fuzz(libraries.LearnerCampaigns, progress=False)
+    assert "Only Voters Lead" in [finding.violation.invariant for finding in report.findings]
+
+
+def test_a_compacted_entry_that_counts_as_a_conflict_is_found_by_a_random_run():
     plan = make_plan(libraries.CompactedIsConflict, 400, None, None)
     assert play(plan, 15).violation.invariant == "Commit Rule"
 

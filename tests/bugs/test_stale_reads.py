@@ -2,15 +2,10 @@
 
 import pytest
 
-from raft_lab import Server, with_rules
-from raft_lab.check.fuzz.arguments import make_plan
-from raft_lab.check.fuzz.generation.random_run import RandomRun
-from raft_lab.check.fuzz.mixes import MIXES
-from raft_lab.check.fuzz.playing import play
-from raft_lab.check.fuzz.recovery.overtaking import overtake_aside
+from raft_lab import Server, fuzz, with_rules
+from raft_lab.check.stories import beyond
 from raft_lab.compare.differences import differences
 from raft_lab.raft.state import Leader
-from raft_lab.sim.actions import Read
 
 
 class LeaseAfterTransfer(Server):
@@ -57,24 +52,11 @@ def test_a_single_step_shows_that_learners_confirm_reads():
     assert "Learners do not count" in difference.rule
 
 
-@pytest.mark.parametrize(
-    ("server", "seed"), [(with_rules(LeaseAfterTransfer, "leader stickiness"), 6), (LearnersConfirmReads, 33)]
-)
-def test_a_run_that_follows_the_lead_shows_a_stale_read(server, seed):
-    assert play(make_plan(server, 400, "lead", None), seed).violation.invariant == "Fresh Reads"
-
-
 @pytest.mark.slow
-@pytest.mark.parametrize("mix", ["members", "leases and changes"])
-def test_rafts_leader_answers_no_stale_read_after_it_was_replaced(mix):
-    reads = 0
-    for seed in range(4):
-        run = RandomRun(seed, Server, MIXES[mix])
-        while run.number < 200:
-            run.note_answers(run.stepper.perform(run.next_action()))
-            leaders = [state.id for state in run.world.servers.values() if state.is_leader]
-            if leaders and run.number % 5 == 0:
-                actions, violation = overtake_aside(run.stepper, leaders[0])
-                assert violation is None
-                reads += sum(isinstance(action, Read) for action in actions)
-    assert reads
+@pytest.mark.parametrize(
+    ("server", "story"),
+    [(LeaseAfterFailedTransfer, beyond.late_successor), (LearnersConfirmReads, beyond.new_members_take_over)],
+)
+def test_a_story_shows_a_stale_read(server, story, only_stories):
+    only_stories(story)
+    assert fuzz(server, 1, 0, progress=False).counterexample.violation.invariant == "Fresh Reads"

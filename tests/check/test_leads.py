@@ -1,41 +1,55 @@
-"""After a difference in a single step, `fuzz` spends its runs where that difference can do harm."""
+"""An all-clear must have met the step in which a class differs from Raft."""
 
 from concurrent.futures import ProcessPoolExecutor
 
 import pytest
 
-from bugs.libraries import LeaseWithoutPromise
 from raft_lab import Server, fuzz
-from raft_lab.check.fuzz.generation import leads
 from raft_lab.check.fuzz.generation.random_run import RandomRun
+from raft_lab.check.fuzz.mixes import MIXES
 from raft_lab.check.fuzz.recovery.continuation import continue_aside
+from raft_lab.check.stories import troubles
 
 pytestmark = pytest.mark.slow
 
-FOCI = [focus for focus in vars(leads).values() if isinstance(focus, leads.Focus)]
+
+class NeverCompacts(Server):
+    def on_compact(self):
+        pass
 
 
-def test_the_lead_is_named_and_is_the_same_for_any_number_of_workers(only_stories):
-    only_stories()
-    report = fuzz(LeaseWithoutPromise, 4, 100, findings=9, progress=False)
-    assert "To find out whether the differing step does harm, 3 runs concentrated on lease reads." in report.summary()
-    with ProcessPoolExecutor(2) as pool:
-        assert fuzz(LeaseWithoutPromise, 4, 100, findings=9, executor=pool, progress=False) == report
+def test_without_a_run_that_takes_the_differing_step_the_answer_is_undecided(only_stories):
+    only_stories(troubles.at_work)
+    report = fuzz(NeverCompacts, 1, 0, progress=False)
+
+    assert str(report).startswith("Undecided: the class differs from Raft in a step that no run took.")
+    assert str(report.difference) in report.lead in str(report)
 
 
-def test_a_mix_that_the_user_has_chosen_is_kept():
-    report = fuzz(LeaseWithoutPromise, 2, 100, mix="plain", progress=False)
+def test_a_story_can_take_that_step(only_stories):
+    only_stories(troubles.all_compacted)
+    report = fuzz(NeverCompacts, 1, 0, progress=False)
+
+    assert str(report).startswith("No harm found.")
     assert not report.lead
-    assert "lease read answered at once" not in report.seen
+
+
+def test_a_random_run_can_take_it_with_any_number_of_workers(only_stories):
+    only_stories()
+    report = fuzz(NeverCompacts, 6, progress=False)
+
+    assert str(report).startswith("No harm found.")
+    with ProcessPoolExecutor(2) as pool:
+        assert fuzz(NeverCompacts, 6, executor=pool, progress=False) == report
 
 
 def test_a_class_without_a_difference_has_no_lead():
     assert not fuzz(Server, 1, 20, mix="lead", progress=False).lead
 
 
-@pytest.mark.parametrize("focus", FOCI, ids=lambda focus: focus.subject)
-def test_raft_breaks_nothing_under_any_focus_or_in_its_continuations(focus):
-    run = RandomRun(focus.subject, Server, leads._combined([focus], rules_on=()))
+@pytest.mark.parametrize("mix", MIXES)
+def test_raft_can_go_on_from_the_middle_of_a_run(mix):
+    run = RandomRun(0, Server, MIXES[mix])
     for loses_messages in (True, False):
         for _ in range(80):
             done, broken = run.stepper.check(run.next_action())

@@ -30,7 +30,7 @@ from raft_lab.check.fuzz.generation import stories
 from raft_lab.check.fuzz.generation.random_run import scenario
 from raft_lab.check.fuzz.pace import worst_delay
 from raft_lab.check.harm import HARMS, HarmCheck
-from raft_lab.check.stories import beyond, directed, troubles
+from raft_lab.check.stories import beyond, directed, restarts, troubles
 from raft_lab.one_page import Raft
 from raft_lab.raft.state import Rejected
 
@@ -253,7 +253,7 @@ def test_a_mistake_that_our_no_op_hides_is_found_without_it(only_stories):
 
 @pytest.mark.slow
 def test_a_run_keeps_only_the_optional_rules_that_it_needs(only_stories):
-    only_stories(beyond.vote_before_the_disk)
+    only_stories(restarts.takeover)
     report = fuzz(without(Server, "disk before answer"), progress=False)
     assert first_line(report) == "Not safe: one term has two leaders, in a run with the optional rule “slow disk”."
 

@@ -51,7 +51,8 @@ def answer_in_words(report: "FuzzReport") -> str:
     if is_all_clear(report):
         return "\n".join([*_all_clear(report), *report._slips, _tried(report, verdict)])
     if verdict == UNDECIDED and not _has_telling_run(report):
-        return "\n".join([f"{UNDECIDED}: {_why_undecided(report)}.", *report._slips, _tried(report, verdict)])
+        lines = [f"{UNDECIDED}: {_why_undecided(report)}.", report.lead, *report._slips, _tried(report, verdict)]
+        return "\n".join(filter(None, lines))
     assert worst is not None
     what = _why_undecided(report) if verdict == UNDECIDED else _what_happens(worst)
     lines = [f"{verdict}: {what}{_conditions(worst)}.", *report._slips, ""]
@@ -107,7 +108,7 @@ def _run_in_lines(run: Counterexample) -> list[str]:
 
 def _without_repeats(lines: list[str]) -> Iterator[str]:
     """Yield the numbered lines of a run, but several equal steps in a row as one line."""
-    steps = [line.strip().split(". ", 1) for line in lines]
+    steps = [line.lstrip().split(". ", 1) for line in lines]
     for sentence, equal in groupby(steps, key=lambda step: step[1]):
         first, *others = (number for number, _ in equal)
         yield f"  {first} to {others[-1]}. {sentence}" if others else f"  {first}. {sentence}"

@@ -3,11 +3,13 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from math import ceil
+from typing import TypeVar
 
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.generation.stories import Performance, performances
 from raft_lab.check.fuzz.plan import Plan
-from raft_lab.check.fuzz.recovery.liveness import ANSWERS, recover
+from raft_lab.check.fuzz.recovery.liveness import ANSWERS, is_enough_for_raft, recover
 from raft_lab.check.fuzz.replaying import Replay, after_trouble
 from raft_lab.check.fuzz.run_result import RunResult
 from raft_lab.check.fuzz.severity import Severity, severity_of_lead
@@ -17,14 +19,19 @@ from raft_lab.check.stories.continuation import Harmed, harm_after
 from raft_lab.check.stories.harm_trial import IN_DANGER, HarmTrial, as_actions
 from raft_lab.check.stories.moves import press_on
 from raft_lab.check.stories.server_step import ServerStep
-from raft_lab.check.stories.trial import Broken
+from raft_lab.check.stories.trial import Broken, event_of
+from raft_lab.compare.differences import Difference, differs_like
+from raft_lab.compare.situations import situation
 from raft_lab.raft import Server
 from raft_lab.sim import World
+from raft_lab.sim.actions import Crash
 
 SEARCHES = 8  # each variant of a class gets 8 searches for harm after broken rules, and 8 after commits in danger
-STALLS = 2  # how many of a story's stalls to try with real timers
+STALLS = 4  # how many of a story's stalls to try with real timers
+SUSPECTS = 12  # how many of its suspects to repeat in the lab
 _OFF_SCRIPT = (StopIteration, LookupError)  # a story expects a leader, a message or an entry, and there is none
 
+T = TypeVar("T")
 Found = Iterator[tuple[Counterexample, Severity]]
 
 
@@ -46,7 +53,18 @@ class StoryPlayer:
 
     @property
     def _different_steps(self) -> int:
-        return sum(start.different_steps for start in self._starts.values())
+        return sum(len(start.taken) for start in self._starts.values())
+
+    def has_met(self, known: Difference) -> bool:
+        """Return whether a story has taken a step like this one, in which the class differs from Raft."""
+        for (server, _), start in self._starts.items():
+            if lacks_no_op_of(server, self._server):  # that alone makes steps differ
+                continue
+            for state, action, now_us in start.taken:
+                event = situation.Crash() if isinstance(action, Crash) else event_of(action)
+                if differs_like(known, server, situation.Situation(state, event, now_us)):
+                    return True
+        return False
 
     def play(self, seed: int) -> RunResult:
         """Play the story with this seed, and return the worst that it has led to."""
@@ -77,12 +95,15 @@ class StoryPlayer:
         except Broken as broken:
             if is_as_given:
                 yield from _replayed(start.world, broken.steps)
+        for steps in _spread(run.suspects, SUSPECTS):
+            yield from _replayed(start.world, steps)
         for rule, steps in run.leads.items():
             yield from self._after_lead(rule, start, steps)
         if performance.is_trouble:
             yield from self._recovery(start.world, run, run.names)
         if is_as_given:
-            for stalled, group in run.stalls[:STALLS]:
+            stalls = [(stalled, group) for stalled, group in run.stalls if is_enough_for_raft(stalled.world, group)]
+            for stalled, group in _spread(stalls, STALLS):
                 yield from self._recovery(start.world, stalled, group)
 
     def _after_lead(self, rule: str, start: HarmTrial, steps: Sequence[ServerStep]) -> Found:
@@ -110,6 +131,11 @@ class StoryPlayer:
         if not recovery.missed_its_goal:
             replay.actions += recovery.actions
         yield replay.as_run(recovery.violation), Severity.of(recovery.violation, only_harm=True)
+
+
+def _spread(items: list[T], count: int) -> list[T]:
+    """Return at most `count` items from all parts of a list, because neighbours usually have the same cause."""
+    return items[:: ceil(len(items) / count) or 1]
 
 
 def _harm_after(lead: HarmTrial) -> Harmed | None:

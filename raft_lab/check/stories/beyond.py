@@ -6,8 +6,8 @@ Wherever something may have gone wrong, they try at once to make it do harm.
 from raft_lab.check.stories.harm_trial import HarmTrial
 from raft_lab.check.stories.moves import change, overthrow, read, read_everywhere
 from raft_lab.check.stories.story import S1, S2, S3, S4, S5
-from raft_lab.raft.messages import AppendEntries, InstallSnapshot
-from raft_lab.sim.actions import CheckQuorum, Compact, Deliver, Propose, TransferLeadership, WriteDisk
+from raft_lab.raft.messages import InstallSnapshot
+from raft_lab.sim.actions import CheckQuorum, Compact, Deliver, Propose, TransferLeadership
 from raft_lab.sim.traits import ServerTraits
 
 _CLIENT = "alice"
@@ -245,12 +245,13 @@ def expired_lease(run: HarmTrial) -> None:
 
 
 def late_successor(run: HarmTrial) -> None:
-    """Let a leader ask S3 to take over. S3 does so at once, or only after the leader has given up and gone on."""
+    """Let a leader ask S3 to take over. S3 does so at once, after the leader has given up, or in a later term."""
     run.elect(S1, S2).sell(S1, S2, S3).lose().do(TransferLeadership(S1, S3))
     late = run.fork()
     late.do(CheckQuorum(S1))
     requests = list(run.pending)
-    for asked in (run, late.fork(), late.sell(S1, S2)):
+    reelected = late.fork().reboot(S1).elect(S1, S2).sell(S1, S2, S3)
+    for asked in (run, late.fork(), late.sell(S1, S2), reelected):
         for request in requests:
             asked.do(Deliver(request))
         read(asked.settle((S2, S3)).sell(S3, S2), S1, "lease")
@@ -296,30 +297,3 @@ def _request(run: HarmTrial, name: str, seq: int) -> HarmTrial:
     op = ServerTraits(run.world.behaviour).command_like(f"add y {seq}" if seq else "hello", seq)
     run.do(Propose(name, op, _CLIENT, seq))
     return run
-
-
-# Slow disks
-
-
-def vote_before_the_disk(run: HarmTrial) -> None:
-    """Crash a voter before its disk has the vote, and let a rival ask it."""
-    run.timeout(S1, S3)
-    run.writes_disk = False
-    run.ask(S1, S2).reboot(S2)
-    run.writes_disk = True
-    run.ask(S3, S2)
-
-
-def entry_before_the_disk(run: HarmTrial) -> None:
-    """Crash a follower or the leader before its disk has an entry that the other one has stored."""
-    run.elect(S1, S2).sell(S1, S2, S3).lose()
-    run.writes_disk = False
-    run.order(S1)
-    request = next(m for m in run.pending if isinstance(m, AppendEntries) and m.dst == S2)
-    run.do(Deliver(request))
-    for written, crashed in ((S1, S2), (S2, S1)):
-        fork = run.fork()
-        fork.do(WriteDisk(written))
-        fork.tell(S2, S1).reboot(crashed)
-        fork.writes_disk = True
-        overthrow(fork)

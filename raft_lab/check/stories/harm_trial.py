@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import partial
 from typing import Self
@@ -13,7 +13,7 @@ from raft_lab.check.harm import HarmCheck
 from raft_lab.check.stories.continuation import Harmed
 from raft_lab.check.stories.promises.every_step import mistakes_in
 from raft_lab.check.stories.server_step import ServerStep, useful_actions
-from raft_lab.check.stories.trial import Trial, event_of
+from raft_lab.check.stories.trial import Broken, Trial, event_of
 from raft_lab.raft import Message, Noop, Outcome, Server, State
 from raft_lab.raft.messages import PreVote, RequestVote
 from raft_lab.raft.state import Follower
@@ -80,6 +80,8 @@ class HarmTrial(Trial):
         writes_disk: whether a slow disk finishes its write after each step.
         leads: for each inner rule that has broken, the first run that broke it. All forks share them.
         stalls: the runs in which a leader got no further, each with the servers that it could reach. Forks share them.
+        suspects: the runs that have done harm or failed in an `aside`. Forks share them.
+        taken: the different steps that the servers have taken, by state, action and time. Forks share them.
     """
 
     def __init__(self, server: type[Server], size: int) -> None:
@@ -89,6 +91,8 @@ class HarmTrial(Trial):
         self.writes_disk = True
         self.leads: dict[str, Steps] = {}
         self.stalls: list[tuple[HarmTrial, tuple[str, ...]]] = []
+        self.suspects: list[Steps] = []
+        self.taken: dict[tuple[State, Action, int], Outcome] = {}
         self.watch = self.watch_for_harm
         self._harm = HarmCheck(server)
 
@@ -104,9 +108,19 @@ class HarmTrial(Trial):
     def begin(self, leads_in: LeadsIn) -> Self:
         """Return a fork for a new story, which reuses the steps that earlier stories have computed."""
         run = self.fork()
-        run.leads, run.stalls = {}, []
+        run.leads, run.stalls, run.suspects = {}, [], []
         run.watch = partial(run._watch_for_harm_and_leads, leads_in)
         return run
+
+    @contextmanager
+    def aside(self) -> Iterator[Self]:
+        """Yield a fork whose harm is only noted. The story goes on, because the lab's clocks may prevent that harm."""
+        fork = self.fork()
+        fork.watch = self.watch_for_harm
+        try:
+            yield fork
+        except (Harmed, Broken) as ended:
+            self.suspects.append(ended.steps)
 
     # Watching
 
@@ -161,9 +175,13 @@ class HarmTrial(Trial):
         return action.refusal(self.world) is None
 
     def _outcome(self, state: State, action: Action) -> Outcome:
-        if self.now_us == 0 or isinstance(action, Crash):
-            return super()._outcome(state, action)
-        return self.world.behaviour.step(state, event_of(action), self.now_us)  # the remembered steps are of time 0
+        key, server = (state, action, self.now_us), self.world.behaviour
+        outcome = self.taken.get(key)
+        if outcome is None:
+            is_crash = isinstance(action, Crash)
+            outcome = Outcome(server.crashed(state)) if is_crash else server.step(state, event_of(action), self.now_us)
+            self.taken[key] = outcome
+        return outcome
 
     def settle(self, group: Collection[str], copies: int = 1) -> Self:
         """Deliver the messages within a group. If servers keep answering each other, lose the rest after a while."""

@@ -71,6 +71,7 @@ def press_on(run: HarmTrial) -> Harmed | None:
                 _move(fork, random, topics=())
             overthrow(fork)
             read_everywhere(fork)
+            try_rivals(fork.reboot(*fork.names))
         except Harmed as harmed:
             return harmed
         except Broken:  # after a broken rule, a handler may fail, too

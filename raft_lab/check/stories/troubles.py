@@ -127,6 +127,11 @@ def removed_leader_restarts(run: HarmTrial) -> None:
     run.lose().reboot(S1)
 
 
+def only_voter(run: HarmTrial) -> None:
+    """All servers but the leader become learners."""
+    run.elect(S1, S2).sync(S1, S2).do(Reconfigure(S1, frozenset({S1}), frozenset(run.others(S1))))
+
+
 def interrupted_change(run: HarmTrial) -> None:
     """The leader crashes in the middle of a change of members."""
     run.elect(S1, S2, S3).sync(S1, *run.others(S1)).do(Reconfigure(S1, frozenset({S2, S3, S4})))

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from raft_lab.check.fuzz.generation.relatives import applicable
 from raft_lab.check.fuzz.variants import without_no_op
-from raft_lab.check.stories import beyond, directed, troubles
+from raft_lab.check.stories import beyond, directed, restarts, troubles
 from raft_lab.check.stories.harm_trial import HarmTrial, LeadsIn, broken_invariants, broken_promises
 from raft_lab.check.stories.moves import MEMBERS, READS, SNAPSHOTS, random_moves
 from raft_lab.check.stories.story import MANY, Story
@@ -63,9 +63,15 @@ _BEYOND_FIGURE_2 = (
     (beyond.snapshot_over_a_newer_tail, 3),
     (beyond.stray_tail_returns, 5),
 )
+_WITH_RESTARTS = (
+    (restarts.first_reign, 1, ("slow disk",)),
+    (restarts.first_reign, 2, ("slow disk",)),
+    (restarts.first_reign, 3, ("slow disk", "leader stickiness")),
+    (restarts.takeover, 3, ("slow disk",)),
+    (restarts.repairs, 3, ("slow disk",)),
+    (restarts.growth, 3, ("slow disk",)),
+)
 _WITH_OPTIONAL_RULES = (
-    (beyond.vote_before_the_disk, 3, ("slow disk",)),
-    (beyond.entry_before_the_disk, 3, ("slow disk",)),
     (beyond.deposed_reader, 3, ("follower reads",)),
     (beyond.new_reader, 3, ("follower reads",)),
     (beyond.expired_lease, 3, ("leader stickiness",)),
@@ -121,6 +127,7 @@ def _all_performances(server: type[Server]) -> Iterator[Performance]:
     yield from (Performance(play, server, size) for play, size in _WITHIN_FIGURE_2)
     if has_more_than_figure_2:
         yield from (Performance(play, server, size) for play, size in _BEYOND_FIGURE_2)
+    yield from (_with_rules(play, size, rules, server) for play, size, rules in _WITH_RESTARTS)
     yield from of_the_capstone[_FIRST_STORIES:]
     if no_op_less:
         yield from (_in_figure_2(story, no_op_less) for story in directed.STORIES)
@@ -160,6 +167,8 @@ def _troubles(server: type[Server]) -> Iterator[Performance]:
         yield from (Performance(trouble, server, size) for trouble, size in troubles.BEYOND_FIGURE_2)
         for trouble in (troubles.leader_down, troubles.split_vote, troubles.high_term, troubles.blackout):
             yield _with_rules(trouble, 3, _CALM_ELECTIONS, server)
+        for trouble in (troubles.leader_down, troubles.needs_snapshot, troubles.only_voter):
+            yield _with_rules(trouble, 3, ("follower reads", "slow disk"), server)
 
 
 def _rules_for(entries_per_message: int) -> tuple[str, ...]:

@@ -3,7 +3,7 @@
 This is how TigerBeetle does it. If everything were healed, a cluster that needs all its servers would go unnoticed.
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from itertools import product
 from typing import NamedTuple, cast
@@ -136,14 +136,25 @@ def _just_enough_servers(world: World, key: tuple[object, ...]) -> frozenset[str
     return frozenset(servers)
 
 
-def _healthy_for_raft(stepper: Stepper) -> frozenset[str]:
-    """Return the servers that Raft could go on with, if the question is what a change costs.
+def is_enough_for_raft(world: World, group: Collection[str]) -> bool:
+    """Return whether Raft could go on with these servers. Their logs say who the members are, and not their class."""
+    committed = world.ghosts.committed.configuration
+    if not ServerTraits(world.behaviour).uses_latest_configuration and not committed.has_quorum(group):
+        return False  # a design may wait until a change is committed
+    return can_make_progress(replace(world, behaviour=Server), frozenset(group))
 
-    Otherwise, a class whose servers refuse to campaign would be excused for having no candidate.
+
+def servers_that_owe_progress(stepper: Stepper) -> frozenset[str]:
+    """Return the healthy servers. If the question is what a change costs, Raft decides which ones are.
+
+    Otherwise, a class would be excused if its servers refuse to campaign, or are wrong about their members.
     """
-    traits = ServerTraits(stepper.world.behaviour)
-    is_comparable = stepper.harm is not None and traits.is_changed_raft and traits.uses_latest_configuration
-    return healthy_servers(replace(stepper.world, behaviour=Server)) if is_comparable else frozenset()
+    world = stepper.world
+    if stepper.harm is not None and ServerTraits(world.behaviour).is_changed_raft:
+        group = healthy_servers(replace(world, behaviour=Server))
+        if is_enough_for_raft(world, group):
+            return group
+    return healthy_servers(world)
 
 
 class _Leadership(NamedTuple):
@@ -188,7 +199,7 @@ class _QuietPeriod:
     """
 
     def __init__(self, stepper: Stepper, patience: int, seed: int) -> None:
-        self.healthy = healthy_servers(stepper.world) or _healthy_for_raft(stepper)
+        self.healthy = servers_that_owe_progress(stepper)
         self.actions: list[Action] = []
         self.has_run_out = False
         self._stepper = stepper
@@ -199,7 +210,9 @@ class _QuietPeriod:
         self._asked: _Leadership | None = None  # whom the client has asked for its present command
         self._entry: Accepted | None = None  # the entry that the client's latest command became
         self._entries: list[Accepted] = []  # those of all its commands
-        self._was_rejected = False  # whether the leader has refused its latest request
+        self._refusal: Rejected | None = None  # the answer to its latest request, if that was refused
+        self._reader = ""  # the member at which the client reads, or "" for the leader
+        self._first_request = 0  # the number of its first request with the present command
         self._is_put_off = False  # whether the leader has neither accepted nor refused that command
 
     @property
@@ -217,6 +230,17 @@ class _QuietPeriod:
         for stage, command in stages:
             if violation := self._wait_for(stage, command):
                 return violation
+        return self._read_at_followers() if (ANSWERS, _READ) in stages else None
+
+    def _read_at_followers(self) -> Violation | None:
+        """Wait for a read at each healthy member that answers reads without leading."""
+        world = self._stepper.world
+        server = ServerTraits(world.behaviour).server
+        for name in sorted(self.healthy.intersection(world.ghosts.committed.configuration.members)):
+            if not world.servers[name].is_leader and server(world.servers[name]).passes_reads_on():
+                self._reader = name
+                if violation := self._wait_for(ANSWERS, _READ):
+                    return violation
         return None
 
     def _requests(self) -> tuple[str, ...]:
@@ -228,7 +252,7 @@ class _QuietPeriod:
 
     def _wait_for(self, goal: str, command: str | None) -> Violation | None:
         """Let time pass until `goal` is reached, while the client sends `command`. `{step}` in it becomes a number."""
-        self._asked = None
+        self._asked, self._first_request = None, len(self._stepper.clients.requests)
         timers_left = self._allowed_timers()
         for step in range(self._patience):
             due = self._schedule.next(self._stepper.world)
@@ -299,7 +323,7 @@ class _QuietPeriod:
             self._entry = done.reply
             self._entries.append(done.reply)
         if isinstance(action, Propose | Read):
-            self._was_rejected = isinstance(done.reply, Rejected)
+            self._refusal = done.reply if isinstance(done.reply, Rejected) else None
         if isinstance(action, Propose):
             self._is_put_off = not isinstance(done.reply, Accepted | Rejected)
         return None
@@ -313,14 +337,14 @@ class _QuietPeriod:
         is_new_leader = leadership != self._asked
         was_refused = self._entry is None
         is_timed = self._stepper.harm is not None  # then the client's patience must not count as the servers' delay
-        is_time_to_retry = was_refused and (step % RETRY_STEPS == 0 or (is_timed and self._was_rejected))
+        is_time_to_retry = was_refused and (step % RETRY_STEPS == 0 or (is_timed and self._refusal is not None))
         if not (is_new_leader or is_time_to_retry):
             return None
         self._asked = leadership
         self._entry = None
         if command == _READ:
             name = f"after {len(self._stepper.world.ghosts.reads)}"
-            return self._perform(Read(leader.id, name), self._schedule.now_us)
+            return self._perform(Read(self._reader or leader.id, name), self._schedule.now_us)
         op = ServerTraits(self._stepper.world.behaviour).command_like(command.format(step=step), step)
         return self._perform(Propose(leader.id, op), self._schedule.now_us)
 
@@ -335,10 +359,10 @@ class _QuietPeriod:
         if goal == ANSWERS:
             if self._asked is None:  # the latest request is not yet that of the present command
                 return False
-            latest_request = self._stepper.clients.requests[-1]
+            requests = self._stepper.clients.requests
             if ServerTraits(self._stepper.world.behaviour).program:
-                return latest_request.result is not None
-            return latest_request.returned is not None and not latest_request.failed  # a state machine may reply None
+                return requests[-1].result is not None
+            return any(sent.returned is not None and not sent.failed for sent in requests[self._first_request :])
         return any(map(self._is_everywhere, self._entries_that_count()))
 
     def _entries_that_count(self) -> list[Accepted]:
@@ -377,10 +401,17 @@ class _QuietPeriod:
             return Violation(ELECTION, f"{opening}{why}.", kind=kind)
         if goal == ANSWERS and self._asked is not None:
             request = command if command == _READ else f'"{command}"'
-            problem = f"a client that asks the leader, {self._asked.leader}, for {request} never gets a result"
+            asked = self._reader or f"the leader, {self._asked.leader},"
+            problem = f"a client that asks {asked} for {request} never gets a result{self._refusal_in_words()}"
             return Violation(ANSWERS, f"{opening}{problem}.")
         # If the client has found no leader to ask, progress is missing, and not only answers.
         return Violation(PROGRESS, f"{opening}{why}.", kind=kind)
+
+    def _refusal_in_words(self) -> str:
+        """Return the end of a sentence that quotes why the latest request was refused, or ''."""
+        if self._refusal is None or ServerTraits(self._stepper.world.behaviour).program:
+            return ""
+        return f": it is refused with “{self._refusal.reason}”"
 
     def _why_no_progress(self) -> tuple[ViolationKind, str]:
         """Return where the servers are stuck, and the same as the end of a sentence."""
@@ -395,6 +426,8 @@ class _QuietPeriod:
         if self._asked is not None and self._is_put_off and ServerTraits(self._stepper.world.behaviour).program:
             rule = "The lab's protocol requires the entry in the `done` that follows the request"
             return ViolationKind.NOT_APPENDED, f"{self._asked.leader} did not append a write at once. {rule}"
+        if self._asked is not None and not self._entries and (refusal := self._refusal_in_words()):
+            return ViolationKind.NOT_APPENDED, f"the leader, {self._asked.leader}, takes no write{refusal}"
         if self._asked is not None:
             return ViolationKind.NO_COMMIT, f"the leader, {self._asked.leader}, commits nothing new"
         return ViolationKind.NO_LEADER, "no leader is elected"

@@ -9,7 +9,7 @@ from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.check.fuzz.generation.relatives import has_own_quorums
 from raft_lab.check.fuzz.mixes import Mix
 from raft_lab.check.fuzz.recovery.continuation import continue_aside
-from raft_lab.check.fuzz.recovery.liveness import healthy_servers, recover
+from raft_lab.check.fuzz.recovery.liveness import AFTER_THE_RUN, recover, servers_that_owe_progress
 from raft_lab.check.fuzz.shrink import Shrinker, replay
 from raft_lab.check.fuzz.stepper import Stepper
 from raft_lab.compare.wording import log_in_words, role_in_words
@@ -42,15 +42,15 @@ def explain_standstill(found: Counterexample, server: type[Server], only_harm: b
     """
     run = _smaller(found if only_harm else _with_three_servers(found, server), server, only_harm)
     stepper = _after(run, only_harm)
-    world = stepper.world
+    world, healthy = stepper.world, servers_that_owe_progress(stepper)
     waiting = recover(stepper, run.violation.invariant).actions
-    healthy = healthy_servers(world)
     settling = _until_settled(run, waiting, healthy)
     if run.actions and 0 < len(settling) <= MAX_SETTLING_ACTIONS:
         longer = replay(run, run.start, (*run.actions, *settling), only_harm=only_harm)
         run = run if longer is None else replace(longer, minimal=False)
     if only_harm:
-        return replace(run, ending=_outline_in_words(world, stepper.world, healthy))
+        problem = run.violation.reason.partition(AFTER_THE_RUN)[2]
+        return replace(run, ending=f"{_outline_in_words(world, stepper.world, healthy)}\nAnd {problem}")
     return replace(run, ending=_describe(stepper.world, healthy, waiting))
 
 

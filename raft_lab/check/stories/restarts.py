@@ -1,0 +1,169 @@
+"""Ordinary runs that are interrupted after every step: a server restarts, or an old message arrives again.
+
+Each bare majority must then go on alone. Disks write as late as they can, so that a restart loses the most.
+"""
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import replace
+from functools import wraps
+from itertools import combinations, product
+
+from raft_lab.check.stories.harm_trial import HarmTrial
+from raft_lab.check.stories.moves import change, read
+from raft_lab.check.stories.story import S1, S2, S3
+from raft_lab.raft.state import Follower, Leader
+from raft_lab.sim.actions import Action, Compact, Deliver, Silence, WriteDisk
+
+_PROMISE_US = 150_000  # the minimum election timeout, for which a follower refuses other candidates
+_MAX_STEPS = 30  # after one request. A changed Raft may never fall silent.
+
+Moments = Iterator[None]  # a run that yields after each step
+
+
+def _interrupted_everywhere(ordinary_run: Callable[[HarmTrial], Moments]) -> Callable[[HarmTrial], None]:
+    """Return the story that plays a run, and tries each interruption after each of its steps."""
+
+    @wraps(ordinary_run)
+    def story(run: HarmTrial) -> None:
+        run.writes_disk = False
+        tried: set[object] = set()
+        for _ in ordinary_run(run):
+            for fork, restarted in _interruptions(run):
+                for group in _bare_majorities(fork):
+                    facts = _facts(fork, group)
+                    if facts not in tried:
+                        tried.add(facts)
+                        _go_on_alone(fork, group, restarted)
+
+    return story
+
+
+@_interrupted_everywhere
+def first_reign(run: HarmTrial) -> Moments:
+    """Let S1 win, commit two commands, and remove itself. A third server hears only of the no-op."""
+    pair = run.names[:2]
+    yield from _slowly(run.timeout(S1), pair)
+    yield from _slowly(run, run.names)
+    run.wait(_PROMISE_US)
+    for name in run.names[2:]:
+        run.do(Silence(name))
+    yield from _slowly(run.heartbeat(S1), pair)
+    yield from _slowly(run.order(S1).order(S1), pair)
+    yield from _compact(run, pair)
+    yield from _slowly(change(run, S1, run.others(S1), single=True), pair)
+
+
+@_interrupted_everywhere
+def takeover(run: HarmTrial) -> Moments:
+    """Let S1 learn of S2's term from a reply, and vote for S2 only afterwards. S3 hears nothing of it."""
+    _finish(run.timeout(S1), run.names).timeout(S2)
+    requests = run.do(WriteDisk(S2)) or tuple(run.pending)
+    yield from _slowly(run.lose().heartbeat(S1), (S1, S2))
+    run.pending = dict.fromkeys(requests)
+    yield from _slowly(run, (S1, S2))
+
+
+@_interrupted_everywhere
+def repairs(run: HarmTrial) -> Moments:
+    """Let S2 overwrite the former leader's entries, and then send a snapshot to S3, which has missed a command."""
+    _finish(run.timeout(S1), run.names).order(S1, 2).do(WriteDisk(S1))
+    yield from _slowly(run.lose().timeout(S2), (S2, S3))
+    yield from _slowly(run.lose().order(S2), (S1, S2))
+    yield from _compact(run, [S2])
+    yield from _slowly(run.lose().order(S2), (S2, S3))
+
+
+@_interrupted_everywhere
+def growth(run: HarmTrial) -> Moments:
+    """Let S1 become the only voter, restart, and then hand over to all others. It takes snapshots on the way."""
+    _finish(run.timeout(S1), run.names)
+    yield from _slowly(change(run, S1, {S1}), run.names[:-1])
+    yield from _slowly(run.lose().order(S1), [S1])
+    yield from _compact(run, [S1])
+    yield from _slowly(run.lose().heartbeat(S1), run.names)
+    yield from _slowly(run.reboot(S1).timeout(S1).order(S1), run.names[:2])
+    _finish(run.lose().heartbeat(S1), run.names)
+    yield from _compact(change(run, S1, run.others(S1)), [S1])
+    yield from _slowly(run, run.names)
+
+
+def _slowly(run: HarmTrial, group: Sequence[str]) -> Moments:
+    """Deliver the messages within a group. A disk writes only when no message is left, and a leader's disk last."""
+    for _ in range(_MAX_STEPS):
+        yield
+        due: list[Action] = [Deliver(m) for m in run.pending if m.src in group and m.dst in group]
+        due += [WriteDisk(name) for name in sorted(group, key=lambda name: run[name].is_leader) if run[name].disk]
+        if not due:
+            return
+        run.do(due[0])
+
+
+def _finish(run: HarmTrial, group: Sequence[str]) -> HarmTrial:
+    for _ in _slowly(run, group):
+        pass
+    return run
+
+
+def _compact(run: HarmTrial, names: Sequence[str]) -> Moments:
+    for name in names:
+        run.do(Compact(name))
+        yield from _slowly(run, [name])
+
+
+def _interruptions(run: HarmTrial) -> Iterator[tuple[HarmTrial, Collection[str]]]:
+    """Yield a fork for each thing that can happen now, with the servers that have restarted in it."""
+    actor = run.steps[-1].new.id
+    for restarted in (*combinations(run.names, 1), run.names):
+        yield run.fork().reboot(*restarted), restarted
+    for message in [m for m in run.sent if m.dst == actor]:
+        late = run.fork()
+        replies = late.do(Deliver(message))
+        if late[actor].disk and replies:  # it may have promised something that its disk lacks
+            for reply in replies:
+                late.do(WriteDisk(reply.dst))
+                late.do(Deliver(reply))
+            yield late.reboot(actor), [actor]
+        elif message not in run.pending and replace(late[actor], waiting=run[actor].waiting) != run[actor]:
+            yield late, ()
+
+
+def _bare_majorities(run: HarmTrial) -> Iterator[tuple[str, ...]]:
+    """Yield each single server, which may take itself for a majority, and each majority of all servers."""
+    for size in dict.fromkeys((1, len(run.names) // 2 + 1)):
+        yield from combinations(run.names, size)
+
+
+def _facts(run: HarmTrial, group: Sequence[str]) -> object:
+    """Return what decides how a group goes on, and whether that does harm. Many moments are alike in this."""
+    ghosts = run.world.ghosts
+    leaders = [role for name in run.names if isinstance(role := run[name].role, Leader)]
+    lease_start = max((known.acked_at for role in leaders for known in role.progress.values()), default=0)
+    return tuple(run[name] for name in group), ghosts.leader_of, ghosts.committed, max(lease_start, 0)
+
+
+def _go_on_alone(run: HarmTrial, group: tuple[str, ...], restarted: Collection[str]) -> None:
+    """Let each server of a group try to lead it, and to commit a command. Before and after that, clients read."""
+    has_promised = any(isinstance(role := run[name].role, Follower) and role.in_touch for name in group)
+    has_served = False
+    for candidate in group:
+        with run.aside() as fork:
+            if has_promised or candidate in restarted:
+                fork.wait(_PROMISE_US)
+            fork.writes_disk = len(group) > 1  # a single server is asked before its no-op is on disk
+            voters = [name for name in group if name != candidate]
+            fork.elect(candidate, *voters)
+            if not fork[candidate].is_leader:
+                fork.do(WriteDisk(candidate))
+            if fork[candidate].is_leader:
+                _read_at(fork.ask(candidate, *voters), [candidate])
+                fork.writes_disk = True
+                fork.lose().order(candidate).settle(group).heartbeat(candidate).tell(candidate, *voters)
+                has_served |= fork[candidate].commit_index == fork[candidate].log.last_index
+                _read_at(fork, [name for name in run.others(candidate) if fork[name].is_leader])
+    if not has_served:
+        run.stalls.append((run.fork().lose(), group))
+
+
+def _read_at(run: HarmTrial, names: Sequence[str]) -> None:
+    for name, how in product(names, ("read-index", "lease")):
+        read(run.fork(), name, how)

@@ -1,0 +1,62 @@
+"""`fuzz` finds mistakes that need a restart at one moment, and standstills that only some clients notice."""
+
+import pytest
+
+from bugs import libraries
+from check.changes import changed
+from raft_lab import Leader, Server, fuzz
+from raft_lab.check.fuzz import what_if
+from raft_lab.check.stories import restarts, troubles
+from raft_lab.raft.state import Rejected
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def answer(only_stories, monkeypatch):
+    """Return a function that gives the report of one story."""
+    monkeypatch.setattr(what_if, "single_step_difference", lambda _server: None)  # it takes seconds
+
+    def of_story(server, story):
+        only_stories(story)
+        return str(fuzz(server, 1, 0, progress=False))
+
+    return of_story
+
+
+@pytest.mark.parametrize("server", [libraries.OnlyVoterReadsAtOnce, libraries.RestartForgetsLease])
+def test_a_restart_at_one_moment_gives_a_stale_read(server, answer):
+    assert answer(server, restarts.first_reign).startswith("Not safe: a client reads stale data")
+
+
+@pytest.mark.parametrize(
+    ("change", "story"),
+    [
+        ("a vote waits for the disk only if the term is new, too", restarts.takeover),
+        ("a follower confirms repeated entries at once, because it has nothing new to write", restarts.first_reign),
+    ],
+)
+def test_a_promise_that_is_not_on_disk_does_harm(change, story, answer):
+    assert answer(changed(change), story).startswith("Not safe")
+
+
+def test_a_class_does_not_decide_which_servers_owe_progress(answer):
+    report = answer(libraries.RestartForgetsConfig, restarts.first_reign)
+
+    assert report.startswith("Gets stuck: enough servers are running, but they elect no leader")
+
+
+def test_a_learner_that_should_answer_reads_is_asked(answer):
+    report = answer(libraries.LearnerReadUnanswered, troubles.only_voter)
+
+    assert report.startswith("Gets stuck: a client never gets its answer")
+    assert "a client that asks S2 for a read" in report
+
+
+def test_a_standstill_quotes_the_refusal(answer):
+    class Busy(Server):
+        def on_client_request(self, request):
+            if isinstance(self.role, Leader):
+                self.answer(Rejected(self.id, "a transfer is under way"))
+
+    assert "takes no write: it is refused with “a transfer is under way”" in answer(Busy, troubles.alone)
