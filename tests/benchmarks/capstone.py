@@ -1,11 +1,12 @@
 """How long each stage of the capstone takes to pass, beside the tick of `append-entries`.
 
-    python -m benchmarks.capstone [--rounds 3] [--slips OTHER_CHECKOUT]
+    python -m benchmarks.capstone [--rounds 3] [--slips OTHER_CHECKOUT] [--ticks OTHER_CHECKOUT]
 
 Each check is the first in a new IPython shell, so it also records its answer and rehearses the grader. The table has
 the median processor time in seconds. The command fails if a stage takes more than three times as long as the tick.
 
 With `--slips`, the table has the time until the ✗ for a typo in each handler, here and in another checkout.
+With `--ticks`, it has the time until the ✓ of each stage, here and in another checkout.
 """
 
 import argparse
@@ -51,10 +52,19 @@ def compare_slips(other: Path, rounds: int) -> None:
     print(f"{'':26}{'there':>8}{'here':>8}{'ratio':>8}")
     for stage in STAGES[:-1]:
         for handler in stage.needs:
-            cell = cell_with_a_typo(stage.number, handler)
-            pairs = [[seconds_for(cell, one, "verdict.failed_stage") for one in (other, HERE)] for _ in range(rounds)]
-            there, here = map(median, zip(*pairs, strict=True))
-            print(f"{handler:26}{there:8.2f}{here:8.2f}{here / there:8.2f}")
+            compare(handler, cell_with_a_typo(stage.number, handler), "verdict.failed_stage", other, rounds)
+
+
+def compare_ticks(other: Path, rounds: int) -> None:
+    print(f"{'':26}{'there':>8}{'here':>8}{'ratio':>8}")
+    for stage in STAGES:
+        compare(stage.name, cell_up_to(stage.number), PASSES, other, rounds)
+
+
+def compare(name: str, cell: tuple[str, str], expected: str, other: Path, rounds: int) -> None:
+    pairs = [[seconds_for(cell, one, expected) for one in (other, HERE)] for _ in range(rounds)]
+    there, here = map(median, zip(*pairs, strict=True))
+    print(f"{name:26}{there:8.2f}{here:8.2f}{here / there:8.2f}", flush=True)
 
 
 def main() -> None:
@@ -62,7 +72,11 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--slips", type=Path, metavar="OTHER_CHECKOUT")
+    parser.add_argument("--ticks", type=Path, metavar="OTHER_CHECKOUT")
     options = parser.parse_args()
+    if options.ticks:
+        compare_ticks(options.ticks.resolve(), options.rounds)
+        return
     if options.slips:
         compare_slips(options.slips.resolve(), options.rounds)
         return

@@ -195,7 +195,9 @@ def many_terms(run: Trial) -> None:
 
 def rush(run: Trial) -> None:
     """Let more orders arrive at once than fit into a message. After a crash, the follower applies them all again."""
-    run.elect(S1, S2).sell(S1, S2, count=MANY + 10).reboot(S2).sell(S1, S2)
+    run.elect(S1, S2).order(S1, MANY + 10)
+    _everyone_campaigns(run.fork().elect(S3, S2))
+    run.sync(S1, S2).reboot(S2).sell(S1, S2)
 
 
 def long_outage(run: Trial) -> None:
@@ -269,6 +271,35 @@ def older_term_wins(run: Trial) -> None:
             _everyone_campaigns(run)
 
 
+def one_by_one(run: Trial) -> None:
+    """Let votes and copies arrive one by one in a large cluster. With ten servers, one name contains another."""
+    *voters, leader = run.others(S1)
+    run.timeout(leader, S1).ask(leader, S2).ask(S1, S2).ask(leader, *voters[1 : len(run.names) // 2])
+    run.order(leader).sync(leader, *voters[: len(run.names) // 2])
+
+
+def figure_8_with_more_copies(run: Trial) -> None:
+    """Let an entry of an older term reach everyone but the rival, which can still overwrite it."""
+    *voters, rival = run.others(S1)
+    run.elect(S1, S2, S3).order(S1, 3).elect(rival, S2, S3).order(rival).elect(S1, S2, S3)
+    for _ in range(run[S1].log.last_index + 1):
+        run.heartbeat(S1).ask(S1, *voters)
+
+
+def far_apart(run: Trial) -> None:
+    """Hold elections among logs that end in equal entries, after many terms, and with a short log that is newer."""
+    run.elect(S1, S2)
+    run.fork().order(S1, 3).reboot(S1).elect(S1, S2).elect(S3, S2).reboot(S3).timeout(S3).tell(S3, S1)
+    run.order(S1, command="buy any Ben").sync(S1, S2, S3).order(S1, command="buy any Ben").sync(S1, S2)
+    for _ in range(12):
+        run.timeout(S3).fork().tell(S3, S2)
+
+
+def crossed_terms(run: Trial) -> None:
+    """Replace a follower's entries with one message, in which some have an older term, and some a newer one."""
+    run.elect(S1, S2).elect(S3, S2).order(S3).elect(S1, S2).sync(S1, S2, S3).sell(S1, S3)
+
+
 def _everyone_campaigns(run: Trial) -> None:
     """Let each server ask all others for their votes, in a fork. Each request arrives twice."""
     highest = max(run[name].current_term for name in run.names)
@@ -320,7 +351,12 @@ LONG_STORIES = (
     Story(long_log, 3),
     Story(long_outage, 3),
     Story(long_conflict, 3, first_stage=FOLLOWER),
-    Story(rush, 2, first_stage=FOLLOWER),
+    Story(rush, 3, first_stage=FOLLOWER),
+    Story(one_by_one, 7, first_stage=LEADER),
+    Story(one_by_one, 10),
+    Story(figure_8_with_more_copies, 5, 1, first_stage=LEADER),
+    Story(far_apart, 3),
+    Story(crossed_terms, 3, first_stage=FOLLOWER),
 )
 """They show limits that depend on a number, such as the size of a message or a count of attempts."""
 

@@ -6,7 +6,7 @@ from typing import Any
 from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import names
 from raft_lab.check.stories.directed import LONG_STORIES, STORIES, WITH_A_BACKLOG
-from raft_lab.check.stories.story import CANDIDATE
+from raft_lab.check.stories.story import CANDIDATE, Story
 from raft_lab.check.stories.wandering import random_stories
 from raft_lab.course.capstone.evidence import Evidence, evidence_for
 from raft_lab.course.capstone.explanation import explained, failed_at
@@ -65,7 +65,7 @@ class Capstone:
     def _judge(self, page: PageAnswer, seed: int, is_at_once: bool) -> CapstoneVerdict:
         defined = page.defines()
         written, obstacle = _runnable_stages(page, stages_written(defined))
-        stories = [*STORIES, *LONG_STORIES, *random_stories(seed)]
+        stories = all_stories(seed)
         if without_term_test := list(missing_term_test(page, written)):
             stories.append(WITH_A_BACKLOG)
         search = MistakeSearch(page, stories[:1] if is_brief() else stories)
@@ -91,6 +91,13 @@ class Capstone:
         if written:
             summary = f"Your Raft passes {written} of {len(STAGES)} stages. {summary}"
         return replace(verdict, summary=summary, unwritten=unwritten, is_reminder=True)
+
+
+def all_stories(seed: int) -> list[Story]:
+    """Return the runs of a check. The seed's own run comes last, so that it changes none of the surprises."""
+    common = random_stories(0)
+    plain = [*STORIES, *LONG_STORIES, *common]
+    return [*plain, *(story._replace(with_surprises=True) for story in plain), *random_stories(seed)[len(common) :]]
 
 
 def _slip(page: PageAnswer, search: MistakeSearch, written: int, obstacle: str) -> CapstoneVerdict | None:

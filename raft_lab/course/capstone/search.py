@@ -16,6 +16,7 @@ from raft_lab.check.stories.server_step import ServerStep, sending_step
 from raft_lab.check.stories.story import CANDIDATE, CRASH, FOLLOWER, LEADER, VOTER, Story
 from raft_lab.check.stories.trial import Broken, Trial, event_of
 from raft_lab.course.capstone.page_answer import PageAnswer
+from raft_lab.course.capstone.surprises import Surprises
 from raft_lab.course.exercises.feedback.lines import CodeLine
 from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, RequestVote, RequestVoteReply
 from raft_lab.raft.state import Leader, State
@@ -105,6 +106,11 @@ class MistakeSearch:
         self._stories = stories
         self._starts: dict[tuple[int, int, int], Trial] = {}
         self._findings: dict[tuple[Story, int], FoundMistake | None] = {}
+        self._passed: dict[tuple[Story, int], Sequence[ServerStep]] = {}
+        self._surprises = {
+            playing: Surprises({kind for kind, stage in _STAGE_OF.items() if stage <= playing})
+            for playing in range(VOTER, CRASH + 1)
+        }
 
     @property
     def different_steps(self) -> int:
@@ -155,7 +161,7 @@ class MistakeSearch:
     def _unsafe_with_engine(self) -> FoundMistake | None:
         """Return an unsafe answer to one of the engine's requests, unless an added field may be the cause."""
         for story in self._stories:
-            finding = self._play(story, FOLLOWER) if story.also_with_engine else None
+            finding = self._play(story, FOLLOWER) if story.also_with_engine and not story.with_surprises else None
             if finding is None or not finding.broken.mistake.kind.is_unsafe:
                 continue
             is_request = isinstance(finding.broken.steps[-1].message, RequestVote | AppendEntries)
@@ -180,7 +186,18 @@ class MistakeSearch:
             self.runs += 1
             self._findings[story, playing] = None
             try:
-                story.play(self.start_of(story, playing))
+                self._direct(story, playing)
             except Broken as broken:
                 self._findings[story, playing] = FoundMistake(broken, story, playing)
         return self._findings[story, playing]
+
+    def _direct(self, story: Story, playing: int) -> None:
+        """Play a story, and raise `Broken` at a mistake. Surprises reuse the steps of the plain run."""
+        plain = (story._replace(with_surprises=False), playing)
+        if plain not in self._passed:
+            run = self.start_of(story, playing)
+            story.play(run)
+            self._passed[plain] = run.steps
+            self._surprises[playing].note(run.steps)
+        if story.with_surprises:
+            self._surprises[playing].try_along(self.start_of(story, playing), self._passed[plain])

@@ -1,0 +1,153 @@
+"""Every known mistake and right answer goes to the other judges, too: the lessons' checks, the capstone, and `fuzz`.
+
+A lesson demands Raft's own steps, the capstone its promises, and `fuzz` only that no harm is done. judges.toml lists
+where their verdicts may differ.
+"""
+
+import inspect
+import tomllib
+
+import pytest
+
+from bugs.catalogue import CATALOGUE
+from check.changes import CHANGES, changed
+from course import answer_cells
+from course.judges import HERE, PAGE_EDITS, mistake_in_stories, our_page_with
+from course.pages import DESIGNS, FINISHED, HABITS, WRONG, edited, page_of
+from course.test_bank import ALL_RIGHT, ALL_WRONG, NEARLY_RIGHT, each
+from raft_lab import Server, as_server, fuzz
+from raft_lab.course import TALLY, YOUR_RAFT
+from raft_lab.course.lessons.graded import GRADED
+
+pytestmark = pytest.mark.slow
+
+EXCEPTIONS = tomllib.loads((HERE / "judges.toml").read_text(encoding="utf-8"))
+FIGURE_2 = ("up-to-date", "request-vote", "tally", "commit-rule", "append-entries")  # "back-up" is only about speed
+METHODS = {name: set(task.exercise.missing) for name, task in GRADED.items() if getattr(task.exercise, "missing", ())}
+WRONG_ANSWERS = {name: ALL_WRONG[name] | NEARLY_RIGHT[name] for name in FIGURE_2}
+RIGHT_PAGES = FINISHED | {name: edited(DESIGNS.get(name, [name])) for name in (*DESIGNS, *HABITS)}
+LAST_BUG_OF_FIGURE_2 = 39  # the later ones need snapshots, changes of members, sessions or reads
+
+
+def answer_to(name, title, bank):
+    return answer_cells.handed_in(GRADED[name], bank[name][title])
+
+
+# The capstone
+
+
+@pytest.mark.sample(1, per="name")
+@each(WRONG_ANSWERS)
+def test_the_stories_catch_a_wrong_answer_to_a_lesson(name, title):
+    is_caught = bool(mistake_in_stories(answer_to(name, title, WRONG_ANSWERS)))
+    assert is_caught == (title not in EXCEPTIONS["pass the stories"])
+
+
+@pytest.mark.sample(1)
+@each({name: ALL_RIGHT[name] for name in (*FIGURE_2, "back-up")})
+def test_the_stories_pass_a_right_answer_to_a_lesson(name, title):
+    assert not mistake_in_stories(answer_to(name, title, ALL_RIGHT))
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize("bug", [bug for bug in CATALOGUE if bug.number <= LAST_BUG_OF_FIGURE_2], ids=repr)
+def test_the_stories_catch_a_known_bug(bug):
+    assert bool(mistake_in_stories(bug.server)) == (bug.name not in EXCEPTIONS["pass the stories"])
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize("name", [name for name, change in PAGE_EDITS.items() if change["label"] != "safe"])
+def test_a_harmful_edit_of_our_page_loses_points(name):
+    verdict = YOUR_RAFT.check(our_page_with(PAGE_EDITS[name]["edits"]))
+    assert verdict.points < YOUR_RAFT.points
+    assert verdict.counterexample.cluster().history
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("name", [name for name, change in PAGE_EDITS.items() if change["label"] == "safe"])
+def test_a_safe_edit_of_our_page_keeps_its_points(name):
+    verdict = YOUR_RAFT.check(our_page_with(PAGE_EDITS[name]["edits"]))
+    assert verdict.points == EXCEPTIONS["safe, but lose points"].get(name, YOUR_RAFT.points), verdict.mistake
+
+
+def test_a_voter_that_frees_its_vote_for_a_known_leader_fails_the_first_stage():
+    page = our_page_with(PAGE_EDITS["frees its vote once it knows the leader"]["edits"])
+    assert YOUR_RAFT.check(page).failed_stage == 1
+
+
+# fuzz
+
+
+def answer_of_fuzz(server):
+    return str(fuzz(server, progress=False))
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", RIGHT_PAGES)
+def test_fuzz_does_not_accuse_a_right_page(name):
+    assert not answer_of_fuzz(as_server(page_of(RIGHT_PAGES[name]))).startswith("Not safe")
+
+
+@pytest.mark.nightly
+@each({name: ALL_RIGHT[name] for name in METHODS if name in ALL_RIGHT})
+def test_fuzz_does_not_accuse_a_right_answer(name, title):
+    assert not answer_of_fuzz(answer_to(name, title, ALL_RIGHT)).startswith("Not safe")
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", WRONG)
+def test_fuzz_does_not_clear_a_page_in_which_the_capstone_shows_harm(name):
+    page = page_of(edited(WRONG[name][1]))
+    verdict = YOUR_RAFT.check(page)
+    harms = ("Election Safety", "Leader Completeness", "State Machine Safety")
+    if verdict.passed or verdict.counterexample.violation.invariant not in harms:
+        pytest.skip("The capstone shows no harm.")
+    assert not answer_of_fuzz(as_server(page)).startswith(("No harm found", "Slower"))
+
+
+@pytest.mark.nightly
+@each(WRONG_ANSWERS)
+def test_fuzz_proves_no_answer_unsafe_that_passes_the_stories(name, title):
+    server = answer_to(name, title, WRONG_ANSWERS)
+    if title in EXCEPTIONS["beyond a page"] or mistake_in_stories(server):
+        pytest.skip("No page gets full points with this mistake.")
+    assert not answer_of_fuzz(server).startswith("Not safe")
+
+
+# The lessons
+
+
+def changed_members(server):
+    """Return what a direct subclass of `Server` defines differently."""
+    members = {name: value for name, value in vars(server).items() if not name.startswith("_")}
+    return {name: value for name, value in members.items() if value != getattr(Server, name, None)}
+
+
+def mistakes_in_a_lessons_methods():
+    servers = {repr(bug): bug.server for bug in CATALOGUE if bug.layer != "difference"}
+    servers |= {name: changed(name) for name, one in CHANGES.items() if "code" in one and one["label"] != "safe"}
+    for title, server in servers.items():
+        members = changed_members(server) if server.__bases__ == (Server,) else {}
+        for name, methods in METHODS.items():
+            if members and methods.issuperset(members):
+                yield pytest.param(name, title, server, id=f"{name}: {title}")
+
+
+@pytest.fixture
+def verdict_of_lesson(monkeypatch):
+    """Judge a subclass of `Server` like a student's answer, although it inherits some of the methods."""
+    monkeypatch.setattr(inspect.getmodule(type(TALLY)), "replaces_only", lambda *_: True)
+    return lambda name, server: GRADED[name].exercise._judge(server, seed=0)
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize(("name", "title", "server"), list(mistakes_in_a_lessons_methods()))
+def test_a_lesson_catches_a_mistake_in_its_methods(name, title, server, verdict_of_lesson):
+    verdict = verdict_of_lesson(name, server)
+    assert verdict.passed == (title in EXCEPTIONS["pass a lesson"]), verdict
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("name", sorted({case.values[0] for case in mistakes_in_a_lessons_methods()}))
+def test_a_lesson_passes_a_subclass_without_a_mistake(name, verdict_of_lesson):
+    assert verdict_of_lesson(name, type("Unchanged", (Server,), {})).passed
