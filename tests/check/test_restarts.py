@@ -6,7 +6,8 @@ from bugs import libraries
 from check.changes import changed
 from raft_lab import Leader, Server, fuzz
 from raft_lab.check.fuzz import what_if
-from raft_lab.check.stories import restarts, troubles
+from raft_lab.check.stories import beyond, restarts, troubles
+from raft_lab.check.stories.harm_trial import HarmTrial
 from raft_lab.raft.state import Rejected
 
 pytestmark = pytest.mark.slow
@@ -40,6 +41,31 @@ def test_a_promise_that_is_not_on_disk_does_harm(change, story, answer):
     assert answer(changed(change), story).startswith("Not safe")
 
 
+def test_a_late_confirmation_meets_a_later_read(answer):
+    server = changed("a follower answers all its forwarded reads when the leader confirms one")
+
+    assert answer(server, beyond.readers_everywhere).startswith("Not safe: a client reads stale data")
+
+
+def test_a_log_that_feeds_itself_grows_by_a_limited_number_of_entries_in_each_move():
+    class Restless(Server):
+        def after_commit(self):
+            self.append_configuration(self.configuration)
+            self.replicate()
+
+    run = HarmTrial(Restless, 2).elect("S1", "S2")
+    for _ in range(4):
+        run.heartbeat("S1").settle(run.names)
+
+    assert 10 < run["S1"].log.last_index < 300
+
+
+def test_the_lab_repeats_a_story_with_the_reply_of_the_right_time(answer):
+    assert answer(changed("a reply from any one follower renews the lease"), beyond.loyal_minority).startswith(
+        "Not safe"
+    )
+
+
 def test_a_class_does_not_decide_which_servers_owe_progress(answer):
     report = answer(libraries.RestartForgetsConfig, restarts.first_reign)
 
@@ -51,6 +77,14 @@ def test_a_learner_that_should_answer_reads_is_asked(answer):
 
     assert report.startswith("Gets stuck: a client never gets its answer")
     assert "a client that asks S2 for a read" in report
+
+
+def test_a_slip_in_who_answers_reads_is_reported_as_an_error_in_the_code(answer):
+    class Misspelled(Server):
+        def passes_reads_on(self):
+            return self.leader_idd is not None
+
+    assert answer(Misspelled, troubles.at_work).startswith("Undecided: the code fails")
 
 
 def test_a_standstill_quotes_the_refusal(answer):

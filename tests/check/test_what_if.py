@@ -343,7 +343,8 @@ def test_a_page_without_as_server_is_refused_with_that_advice():
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", [name for name, change in CHANGES.items() if change["label"] == "unsafe"])
 def test_an_unsafe_change_is_not_safe(name):
-    assert first_line(fuzz(changed(name), progress=False)).startswith(RIGHT_ANSWERS["unsafe"])
+    expected = "Undecided" if CHANGES[name].get("is_undecided") else RIGHT_ANSWERS["unsafe"]
+    assert first_line(fuzz(changed(name), progress=False)).startswith(expected)
 
 
 @pytest.mark.nightly

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Self
 
+from raft_lab.base.values import NEVER
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.severity import severity_of_lead
 from raft_lab.check.fuzz.stepper import Stepper
@@ -28,6 +29,7 @@ class Replay:
         self.stepper = stepper
         self.actions: list[Action] = []
         self._start = stepper.world
+        self._after_waits: dict[int, int] = {}  # the lab's time after each wait of the story, by the story's time
 
     @classmethod
     def for_story(cls, start: World, steps: Sequence[ServerStep], only_harm: bool = True) -> Self:
@@ -45,6 +47,8 @@ class Replay:
                     self.actions.append(possible)
                     if broken := self.stepper.check(possible)[1]:
                         return min(broken, key=severity_of_lead)
+            if isinstance(planned, Stall):
+                self._after_waits[max(self._after_waits, default=0) + planned.us] = self.stepper.now_us
         return None
 
     def _with_times(self, action: Action) -> Action:
@@ -53,7 +57,9 @@ class Replay:
             return action
         wanted = _without_times(action.message)
         same = (message for message in self.stepper.world.network if _without_times(message) == wanted)
-        return replace(action, message=next(same, action.message))
+        earliest = self._after_waits.get(getattr(action.message, "sent_at", 0), NEVER)
+        recent = (message for message in same if getattr(message, "sent_at", 0) >= earliest)
+        return replace(action, message=next(recent, action.message))
 
     def as_run(self, violation: Violation) -> Counterexample:
         """Return what has happened as a run that ends with this violation."""

@@ -3,11 +3,13 @@
 Wherever something may have gone wrong, they try at once to make it do harm.
 """
 
+from itertools import product
+
 from raft_lab.check.stories.harm_trial import HarmTrial
-from raft_lab.check.stories.moves import change, overthrow, read, read_everywhere
+from raft_lab.check.stories.moves import PROMISE_US, change, overthrow, read, read_everywhere
 from raft_lab.check.stories.story import S1, S2, S3, S4, S5
 from raft_lab.raft.messages import InstallSnapshot
-from raft_lab.sim.actions import CheckQuorum, Compact, Deliver, Propose, TransferLeadership
+from raft_lab.sim.actions import CheckQuorum, Compact, Crash, Deliver, Propose, TransferLeadership
 from raft_lab.sim.traits import ServerTraits
 
 _CLIENT = "alice"
@@ -202,6 +204,8 @@ def new_members_take_over(run: HarmTrial) -> None:
     overthrow(run.fork().sell(S1, S4, S5))
     overthrow(run.fork().elect(S2, S4, S5))
     read_everywhere(run.fork().elect(S2, S3).sell(S2, S3))
+    for voters, single in product(({S1, S2, S4}, run.names), (True, False)):  # these need joint consensus
+        overthrow(change(run.fork(), S1, voters, single).sell(S1, S4, S5))
     change(run, S1, {S1, S4, S5})
     overthrow(run.fork().sell(S1, S4, S5))
     overthrow(run.fork().sell(S1, S2, S3))
@@ -234,6 +238,19 @@ def new_reader(run: HarmTrial) -> None:
     read_everywhere(run.elect(S2, S3))
 
 
+def readers_everywhere(run: HarmTrial) -> None:
+    """Leave a read unfinished at each follower. Then read everywhere after each exchange of a commit and a takeover."""
+    majority, others = run.names[1 : len(run.names) // 2 + 1], run.others(S1)
+    run.elect(S1, *others).sell(S1, *others)
+    for name in others:
+        read(run.lose(), name).tell(name, S1).settle(run.others(name))
+    read_everywhere(run.lose().order(S1).ask(S1, *majority))
+    read_everywhere(run.elect(S2, *others[1:]).fork().sell(S2, *others[1:]))
+    run.do(Crash(S1))
+    for follower in others[1:]:
+        read_everywhere(run.ask(S2, follower))
+
+
 def expired_lease(run: HarmTrial) -> None:
     """Replace a leader as soon as the timers allow it. It then gets its followers' last replies, and a read."""
     run.elect(S1, S2).sell(S1, S2, S3).heartbeat(S1).tell(S1, S2, S3)
@@ -242,6 +259,19 @@ def expired_lease(run: HarmTrial) -> None:
     for reply in replies:
         run.do(Deliver(reply))
     read(run, S1, "lease")
+
+
+def loyal_minority(run: HarmTrial) -> None:
+    """Replace a leader that still hears from some servers: a voter, learners, or one list of a joint configuration."""
+    run.elect(S1, S2, S3).sell(S1, *run.others(S1))
+    with_learners = change(run.fork(), S1, {S1, S3, S4}).sell(S1, *run.others(S1))
+    with_new_list = change(run.fork(), S1, {S1, S2})
+    for split, loyal in ((run, [S2]), (with_learners, [S2, S5]), (with_new_list, [S2])):
+        voters = [name for name in (S4, S5) if name not in loyal]
+        split.wait(PROMISE_US)
+        split.elect(S3, *voters).sell(S3, *voters).sync(S1, *loyal)
+        read(split.fork(), S1, "lease")
+        read_everywhere(split)
 
 
 def late_successor(run: HarmTrial) -> None:

@@ -35,6 +35,7 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.violations import broken_by
 
 _DELIVERIES = 4  # that Raft needs at most for each entry and server, with some to spare
+_OWN_ENTRIES = 12  # that leaders add unasked. More earn no deliveries, or a log that feeds itself would explode.
 IN_DANGER = "a commit is in danger"  # the name of a lead
 
 Steps = tuple[ServerStep, ...]
@@ -186,7 +187,8 @@ class HarmTrial(Trial):
     def settle(self, group: Collection[str], copies: int = 1) -> Self:
         """Deliver the messages within a group. If servers keep answering each other, lose the rest after a while."""
         running = set(group) - self.world.crashed
-        entries = max(self[name].log.last_index for name in group)
+        orders = sum(isinstance(step.action, Propose) for step in self.steps)
+        entries = min(max(self[name].log.last_index for name in group), orders + _OWN_ENTRIES)
         for _ in range(_DELIVERIES * len(group) * (entries + _DELIVERIES)):
             message = next((m for m in self.pending if m.src in running and m.dst in running), None)
             if message is None:

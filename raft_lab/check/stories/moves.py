@@ -12,6 +12,7 @@ from raft_lab.sim.choices import Choices
 from raft_lab.sim.traits import ServerTraits
 
 SNAPSHOTS, MEMBERS, READS = "snapshots", "members", "reads"
+PROMISE_US = 150_000  # the minimum election timeout, for which a follower refuses other candidates
 
 _MOVES = 15  # in a random story
 _MOVES_PER_TEST = 3
@@ -25,8 +26,9 @@ def change(run: HarmTrial, leader: str, voters: Collection[str], single: bool = 
 
 
 def read(run: HarmTrial, name: str, how: str = "read-index") -> HarmTrial:
-    """Let a client read at this server."""
-    run.do(Read(name, f"r{len(run.world.ghosts.reads) + 1}", how))
+    """Let a client read at this server, unless its class leaves strong reads out."""
+    if not ServerTraits(run.world.behaviour).why_without(STRONG_READS):
+        run.do(Read(name, f"r{len(run.world.ghosts.reads) + 1}", how))
     return run
 
 
@@ -44,7 +46,13 @@ def read_everywhere(run: HarmTrial) -> None:
         for peer in run.others(name):
             asked.fork().settle((name, peer))
         unaware = [other for other in run.names if run[other].current_term <= run[name].current_term]
-        asked.settle(unaware)
+        if not run[name].is_leader:  # the leader has restarted, or its confirmation overtakes its entries
+            others = run.others(name)
+            asked.fork().reboot(*others).tell(name, *others)
+            overtaken = asked.fork().tell(name, *others).settle(others)
+            for other in others:
+                overtaken.tell(other, name)
+        asked.settle(unaware).heartbeat(name).settle(unaware)
 
 
 def overthrow(run: HarmTrial) -> None:

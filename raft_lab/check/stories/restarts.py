@@ -9,12 +9,11 @@ from functools import wraps
 from itertools import combinations, product
 
 from raft_lab.check.stories.harm_trial import HarmTrial
-from raft_lab.check.stories.moves import change, read
+from raft_lab.check.stories.moves import PROMISE_US, change, read
 from raft_lab.check.stories.story import S1, S2, S3
 from raft_lab.raft.state import Follower, Leader
 from raft_lab.sim.actions import Action, Compact, Deliver, Silence, WriteDisk
 
-_PROMISE_US = 150_000  # the minimum election timeout, for which a follower refuses other candidates
 _MAX_STEPS = 30  # after one request. A changed Raft may never fall silent.
 
 Moments = Iterator[None]  # a run that yields after each step
@@ -44,7 +43,7 @@ def first_reign(run: HarmTrial) -> Moments:
     pair = run.names[:2]
     yield from _slowly(run.timeout(S1), pair)
     yield from _slowly(run, run.names)
-    run.wait(_PROMISE_US)
+    run.wait(PROMISE_US)
     for name in run.names[2:]:
         run.do(Silence(name))
     yield from _slowly(run.heartbeat(S1), pair)
@@ -148,7 +147,7 @@ def _go_on_alone(run: HarmTrial, group: tuple[str, ...], restarted: Collection[s
     for candidate in group:
         with run.aside() as fork:
             if has_promised or candidate in restarted:
-                fork.wait(_PROMISE_US)
+                fork.wait(PROMISE_US)
             fork.writes_disk = len(group) > 1  # a single server is asked before its no-op is on disk
             voters = [name for name in group if name != candidate]
             fork.elect(candidate, *voters)

@@ -2,7 +2,7 @@
 
 from raft_lab.check.stories.harm_trial import HarmTrial
 from raft_lab.check.stories.story import S1, S2, S3, S4, S5
-from raft_lab.sim.actions import Compact, Crash, Reconfigure
+from raft_lab.sim.actions import Compact, Crash, Reconfigure, TransferLeadership
 
 
 def calm(run: HarmTrial) -> None:
@@ -63,6 +63,12 @@ def stray_tail(run: HarmTrial) -> None:
 def high_term(run: HarmTrial) -> None:
     """A server returns with a high term and an old log, and the leader crashes."""
     run.timeout(S3, S3, S3, S3).elect(S1, S2).sell(S1, S2).lose().do(Crash(S1))
+
+
+def high_term_beside_a_leader(run: HarmTrial) -> None:
+    """A server returns with a high term and an old log."""
+    run.timeout(S3, S3).lose().do(Crash(S3))
+    run.elect(S1, S2).sell(S1, S2).lose().reboot(S3)
 
 
 def blackout(run: HarmTrial) -> None:
@@ -127,6 +133,12 @@ def removed_leader_restarts(run: HarmTrial) -> None:
     run.lose().reboot(S1)
 
 
+def successor_down(run: HarmTrial) -> None:
+    """The leader is asked to hand over to a server that has crashed."""
+    run.elect(S1, S2).sell(S1, S2, S3).do(Crash(S3))
+    run.do(TransferLeadership(S1, S3))
+
+
 def only_voter(run: HarmTrial) -> None:
     """All servers but the leader become learners."""
     run.elect(S1, S2).sync(S1, S2).do(Reconfigure(S1, frozenset({S1}), frozenset(run.others(S1))))
@@ -154,4 +166,5 @@ BEYOND_FIGURE_2 = (
     (leader_leaves, 3),
     (removed_leader_restarts, 2),
     (interrupted_change, 5),
+    (successor_down, 3),
 )

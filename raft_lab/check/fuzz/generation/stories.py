@@ -74,8 +74,11 @@ _WITH_RESTARTS = (
 _WITH_OPTIONAL_RULES = (
     (beyond.deposed_reader, 3, ("follower reads",)),
     (beyond.new_reader, 3, ("follower reads",)),
+    (beyond.readers_everywhere, 3, ("follower reads",)),
+    (beyond.readers_everywhere, 5, ("follower reads",)),
     (beyond.expired_lease, 3, ("leader stickiness",)),
     (beyond.late_successor, 3, ("leader stickiness",)),
+    (beyond.loyal_minority, 5, ("leader stickiness", "follower reads")),
     (directed.rivals, 3, _CALM_ELECTIONS),
     (directed.second_campaign, 5, _CALM_ELECTIONS),
     (directed.old_leader, 3, _CALM_ELECTIONS),
@@ -167,6 +170,7 @@ def _troubles(server: type[Server]) -> Iterator[Performance]:
         yield from (Performance(trouble, server, size) for trouble, size in troubles.BEYOND_FIGURE_2)
         for trouble in (troubles.leader_down, troubles.split_vote, troubles.high_term, troubles.blackout):
             yield _with_rules(trouble, 3, _CALM_ELECTIONS, server)
+        yield _with_rules(troubles.high_term_beside_a_leader, 3, _CALM_ELECTIONS, server)
         for trouble in (troubles.leader_down, troubles.needs_snapshot, troubles.only_voter):
             yield _with_rules(trouble, 3, ("follower reads", "slow disk"), server)
 

@@ -8,8 +8,10 @@ from dataclasses import replace
 from itertools import product
 from typing import NamedTuple, cast
 
+from raft_lab.base.errors import HandlerError
 from raft_lab.base.words import inflected, names
 from raft_lab.check.fuzz.stepper import Stepper
+from raft_lab.guard.explaining import explained
 from raft_lab.raft import Accepted, Candidate, Configuration, Leader, Server, State
 from raft_lab.raft.messages import AppendEntries, InstallSnapshot
 from raft_lab.raft.omissions import STRONG_READS
@@ -234,14 +236,20 @@ class _QuietPeriod:
 
     def _read_at_followers(self) -> Violation | None:
         """Wait for a read at each healthy member that answers reads without leading."""
-        world = self._stepper.world
-        server = ServerTraits(world.behaviour).server
-        for name in sorted(self.healthy.intersection(world.ghosts.committed.configuration.members)):
-            if not world.servers[name].is_leader and server(world.servers[name]).passes_reads_on():
+        for name in sorted(self.healthy.intersection(self._stepper.world.ghosts.committed.configuration.members)):
+            if self._passes_reads_on(name):
                 self._reader = name
                 if violation := self._wait_for(ANSWERS, _READ):
                     return violation
         return None
+
+    def _passes_reads_on(self, name: str) -> bool:
+        world = self._stepper.world
+        server = ServerTraits(world.behaviour).server(world.servers[name])
+        try:
+            return not world.servers[name].is_leader and explained("passes_reads_on fails", server.passes_reads_on)
+        except HandlerError:  # the read will show this error in a run
+            return True
 
     def _requests(self) -> tuple[str, ...]:
         """Return what must be answered. A program has its own code for each kind of command, but a class does not."""
@@ -344,7 +352,8 @@ class _QuietPeriod:
         self._entry = None
         if command == _READ:
             name = f"after {len(self._stepper.world.ghosts.reads)}"
-            return self._perform(Read(self._reader or leader.id, name), self._schedule.now_us)
+            reader = self._reader if self._reader and self._passes_reads_on(self._reader) else leader.id
+            return self._perform(Read(reader, name), self._schedule.now_us)
         op = ServerTraits(self._stepper.world.behaviour).command_like(command.format(step=step), step)
         return self._perform(Propose(leader.id, op), self._schedule.now_us)
 

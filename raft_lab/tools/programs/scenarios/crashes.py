@@ -8,7 +8,7 @@ from raft_lab.tools.programs.scenarios.expectations import expect_progress
 from raft_lab.tools.programs.scenarios.scenario import Playbook
 from raft_lab.tools.programs.scenarios.stage import S1, S2, S3, S4, S5, WentWrong
 
-PLAYBOOK = Playbook(PROGRESS)
+PLAYBOOK: Playbook = Playbook(PROGRESS)
 
 
 def try_crashes(director: Director) -> None:

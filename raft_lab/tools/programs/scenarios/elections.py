@@ -8,7 +8,7 @@ from raft_lab.tools.programs.scenarios.expectations import expect_leader, insist
 from raft_lab.tools.programs.scenarios.scenario import Playbook
 from raft_lab.tools.programs.scenarios.stage import S1, S2, S3, S4, S5, WentWrong
 
-PLAYBOOK = Playbook(ELECTION)
+PLAYBOOK: Playbook = Playbook(ELECTION)
 STAYS_IN_OFFICE = "A Leader Stays in Office"
 
 

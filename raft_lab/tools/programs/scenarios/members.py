@@ -20,7 +20,7 @@ from raft_lab.tools.programs.scenarios.expectations import (
 from raft_lab.tools.programs.scenarios.scenario import Playbook
 from raft_lab.tools.programs.scenarios.stage import S1, S2, S3, S4, S5
 
-PLAYBOOK = Playbook(ANSWERS)
+PLAYBOOK: Playbook = Playbook(ANSWERS)
 MEMBERS_CHANGE = "Members Change"
 WITH_SNAPSHOTS = ("snapshots",)
 

@@ -7,7 +7,7 @@ from raft_lab.tools.programs.scenarios.expectations import expect_leader, expect
 from raft_lab.tools.programs.scenarios.scenario import Playbook
 from raft_lab.tools.programs.scenarios.stage import S1, S2, S3, S4, S5
 
-PLAYBOOK = Playbook(PROGRESS)
+PLAYBOOK: Playbook = Playbook(PROGRESS)
 
 
 @PLAYBOOK.add("Entries replicate")

@@ -21,7 +21,7 @@ from raft_lab.tools.programs.scenarios.scenario import Playbook
 from raft_lab.tools.programs.scenarios.snapshots import expect_snapshot
 from raft_lab.tools.programs.scenarios.stage import S1, S2, S3
 
-PLAYBOOK = Playbook(ANSWERS)
+PLAYBOOK: Playbook = Playbook(ANSWERS)
 HEARTBEATS_PER_COPY = 5  # how long a client waits before it sends its request again
 
 

@@ -17,7 +17,7 @@ from raft_lab.tools.programs.scenarios.expectations import (
 from raft_lab.tools.programs.scenarios.scenario import Playbook
 from raft_lab.tools.programs.scenarios.stage import S1, S2, S3, S4, S5, WentWrong
 
-PLAYBOOK = Playbook(ANSWERS)
+PLAYBOOK: Playbook = Playbook(ANSWERS)
 SNAPSHOTS_ARE_TAKEN = "Snapshots Are Taken"
 SNAPSHOTS_ARE_INSTALLED = "Snapshots Are Installed"
 LONG_GAP = 30  # a leader may keep fewer entries than this behind its snapshot, without reporting them
