@@ -25,7 +25,12 @@ def answer(only_stories, monkeypatch):
     return of_story
 
 
-@pytest.mark.parametrize("server", [libraries.OnlyVoterReadsAtOnce, libraries.RestartForgetsLease])
+class BreaksItsPromise(Server):
+    def ignores(self, m):
+        return False
+
+
+@pytest.mark.parametrize("server", [libraries.OnlyVoterReadsAtOnce, libraries.RestartForgetsLease, BreaksItsPromise])
 def test_a_restart_at_one_moment_gives_a_stale_read(server, answer):
     assert answer(server, restarts.first_reign).startswith("Not safe: a client reads stale data")
 

@@ -79,6 +79,7 @@ class HarmTrial(Trial):
         compacts_after: the kinds of actions after which a server takes a snapshot, if it can.
         now_us: what all clocks show. It is 0 until the story waits.
         writes_disk: whether a slow disk finishes its write after each step.
+        awaits_silence: whether a follower's promise to its leader runs out before a candidate asks it.
         leads: for each inner rule that has broken, the first run that broke it. All forks share them.
         stalls: the runs in which a leader got no further, each with the servers that it could reach. Forks share them.
         suspects: the runs that have done harm or failed in an `aside`. Forks share them.
@@ -90,6 +91,7 @@ class HarmTrial(Trial):
         self.compacts_after: tuple[type[Action], ...] = ()
         self.now_us = 0
         self.writes_disk = True
+        self.awaits_silence = True
         self.leads: dict[str, Steps] = {}
         self.stalls: list[tuple[HarmTrial, tuple[str, ...]]] = []
         self.suspects: list[Steps] = []
@@ -149,7 +151,7 @@ class HarmTrial(Trial):
         role = self[actor].role
         m = action.message if isinstance(action, Deliver) else None
         is_asked = isinstance(m, PreVote) or (isinstance(m, RequestVote) and not m.disrupt)
-        if is_asked and isinstance(role, Follower) and role.in_touch:
+        if is_asked and self.awaits_silence and isinstance(role, Follower) and role.in_touch:
             super()._take(Silence(actor))
         if isinstance(action, Read) and action.how != "local":
             self.world = replace(self.world, ghosts=self.world.ghosts.begin_read(action.id))

@@ -142,17 +142,11 @@ def _facts(run: HarmTrial, group: Sequence[str]) -> object:
 
 def _go_on_alone(run: HarmTrial, group: tuple[str, ...], restarted: Collection[str]) -> None:
     """Let each server of a group try to lead it, and to commit a command. Before and after that, clients read."""
-    has_promised = any(isinstance(role := run[name].role, Follower) and role.in_touch for name in group)
     has_served = False
     for candidate in group:
         with run.aside() as fork:
-            if has_promised or candidate in restarted:
-                fork.wait(PROMISE_US)
-            fork.writes_disk = len(group) > 1  # a single server is asked before its no-op is on disk
             voters = [name for name in group if name != candidate]
-            fork.elect(candidate, *voters)
-            if not fork[candidate].is_leader:
-                fork.do(WriteDisk(candidate))
+            _elect_soon(fork, candidate, voters, has_restarted=candidate in restarted)
             if fork[candidate].is_leader:
                 _read_at(fork.ask(candidate, *voters), [candidate])
                 fork.writes_disk = True
@@ -161,6 +155,26 @@ def _go_on_alone(run: HarmTrial, group: tuple[str, ...], restarted: Collection[s
                 _read_at(fork, [name for name in run.others(candidate) if fork[name].is_leader])
     if not has_served:
         run.stalls.append((run.fork().lose(), group))
+
+
+def _elect_soon(run: HarmTrial, candidate: str, voters: Sequence[str], has_restarted: bool) -> None:
+    """Hold an election as soon as the candidate's timer allows it, and if that fails, after the voters' promises."""
+    run.writes_disk = bool(voters)  # a single server is asked before its no-op is on disk
+    if not has_restarted and not _has_promised(run, candidate):
+        run.awaits_silence = False
+        if run.elect(candidate, *voters)[candidate].is_leader:
+            return
+    if has_restarted or any(_has_promised(run, name) for name in (candidate, *voters)):
+        run.awaits_silence = True
+        run.wait(PROMISE_US)
+        run.elect(candidate, *voters)
+    if not run[candidate].is_leader:
+        run.do(WriteDisk(candidate))
+
+
+def _has_promised(run: HarmTrial, name: str) -> bool:
+    role = run[name].role
+    return isinstance(role, Follower) and role.in_touch
 
 
 def _read_at(run: HarmTrial, names: Sequence[str]) -> None:

@@ -130,8 +130,8 @@ def _all_performances(server: type[Server]) -> Iterator[Performance]:
     yield from (Performance(play, server, size) for play, size in _WITHIN_FIGURE_2)
     if has_more_than_figure_2:
         yield from (Performance(play, server, size) for play, size in _BEYOND_FIGURE_2)
-    yield from (_with_rules(play, size, rules, server) for play, size, rules in _WITH_RESTARTS)
     yield from of_the_capstone[_FIRST_STORIES:]
+    yield from (_with_rules(play, size, rules, server) for play, size, rules in _WITH_RESTARTS)
     if no_op_less:
         yield from (_in_figure_2(story, no_op_less) for story in directed.STORIES)
     if has_more_than_figure_2:
