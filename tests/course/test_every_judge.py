@@ -75,6 +75,20 @@ def test_a_voter_that_frees_its_vote_for_a_known_leader_fails_the_first_stage():
     assert YOUR_RAFT.check(page).failed_stage == 1
 
 
+@pytest.mark.parametrize(
+    "name",
+    [
+        "a follower keeps early entries for later, even across terms",
+        "a leader clears its matches only if it has followed another leader",
+        "a leader commits by counting any entry as new as the last leader that it heard",
+    ],
+)
+def test_a_field_that_does_harm_only_terms_later_loses_points(name):
+    verdict = YOUR_RAFT.check(our_page_with(PAGE_EDITS[name]["edits"]))
+    assert verdict.points < YOUR_RAFT.points
+    assert verdict.counterexample.cluster().history
+
+
 # fuzz
 
 

@@ -18,7 +18,7 @@ def random_stories(seed: int) -> list[Story]:
     """Return the runs of the students' seed, 0. Another seed adds one, so what fails in a notebook fails everywhere."""
     stories = [Story(partial(_wander, 0, number), *cluster) for number, cluster in enumerate(_CLUSTERS)]
     for number, (size, entries_per_message) in enumerate(_UNSTABLE_CLUSTERS):
-        stories.append(Story(partial(_short_reigns, number), size, entries_per_message, first_stage=FOLLOWER))
+        stories.append(Story(partial(short_reigns, number), size, entries_per_message, first_stage=FOLLOWER))
     if seed:
         stories.append(Story(partial(_wander, seed, 0), *_CLUSTERS[seed % len(_CLUSTERS)]))
     return stories
@@ -32,7 +32,7 @@ def _wander(seed: int, number: int, run: Trial) -> None:
     run.recover()
 
 
-def _short_reigns(number: int, run: Trial) -> None:
+def short_reigns(number: int, run: Trial) -> None:
     """Replace each leader in the middle of its work, so that the logs and the servers' memories drift far apart."""
     random = Choices("reigns", number)
     for _ in range(_REIGNS):

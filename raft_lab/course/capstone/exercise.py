@@ -10,6 +10,7 @@ from raft_lab.check.stories.story import CANDIDATE, Story
 from raft_lab.check.stories.wandering import random_stories
 from raft_lab.course.capstone.evidence import Evidence, evidence_for
 from raft_lab.course.capstone.explanation import explained, failed_at
+from raft_lab.course.capstone.further_runs import further_runs
 from raft_lab.course.capstone.page_answer import PageAnswer
 from raft_lab.course.capstone.remarks import missing_term_test, remarks_on
 from raft_lab.course.capstone.search import FoundMistake, MistakeSearch
@@ -68,6 +69,8 @@ class Capstone:
         stories = all_stories(seed)
         if without_term_test := list(missing_term_test(page, written)):
             stories.append(WITH_A_BACKLOG)
+        if written == len(STAGES) and page.own_fields():
+            stories += further_runs()
         search = MistakeSearch(page, stories[:1] if is_brief() else stories)
         if is_at_once and (slip := _slip(page, search, written, obstacle)):
             return replace(slip, points=0.0, stages_passed=0, looked=_UNCHECKED if slip.stages_passed else "")
