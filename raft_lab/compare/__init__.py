@@ -5,6 +5,7 @@ situations/        the situations that are tried
 case.py            one situation, with both outcomes
 claims.py          what must be true of an outcome; the checks are in state_claims.py and message_claims.py
 allowances.py      steps that differ from Raft's and are still right
+shortcuts.py       steps in which a class dares more than Raft
 designs.py         Raft with the choices of the class
 reasons.py         the rule behind a difference
 wording.py         situations in words

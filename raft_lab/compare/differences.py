@@ -205,15 +205,20 @@ def single_step_difference(server: Any) -> Difference | None:
         server: the class. Raft itself, and classes with another state machine, are not compared. Nor are Paxos and
             classes with other quorums, which differ from Raft on purpose, or pages, which may have any safe design.
     """
-    if not _is_server_class(server) or base(server) is Server or server.another_machine or server.example_commands:
-        return None
-    if ServerTraits(server).is_relative or ServerTraits(server).is_page:
+    if not is_compared(server):
         return None
     try:
         server.initial("S1", Log(Snapshot(THREE)))
     except Exception:  # the class has no first state; the runs that follow say why
         return None
-    return _with_and_without_rules(server)  # type: ignore[arg-type]  # classes are hashable
+    return _with_and_without_rules(server)
+
+
+def is_compared(server: Any) -> bool:
+    """Return whether the class `server` is a user's change to the engine's own handlers."""
+    if not _is_server_class(server) or base(server) is Server or server.another_machine or server.example_commands:
+        return False
+    return not (ServerTraits(server).is_relative or ServerTraits(server).is_page)
 
 
 def _is_server_class(behaviour: object) -> TypeGuard[type[Server]]:

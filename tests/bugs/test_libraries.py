@@ -6,7 +6,7 @@ from bugs import libraries
 from raft_lab import Cluster, Server, fuzz, with_rules
 from raft_lab.check.fuzz.arguments import make_plan
 from raft_lab.check.fuzz.playing import play
-from raft_lab.check.stories import beyond, directed
+from raft_lab.check.stories import directed, restarts
 from raft_lab.compare.differences import differences
 from raft_lab.raft.state import Rejected
 
@@ -15,7 +15,7 @@ from raft_lab.raft.state import Rejected
 @pytest.mark.parametrize(
     ("server", "story"),
     [
-        (libraries.LeaseWithoutPromise, beyond.expired_lease),
+        (libraries.LeaseWithoutPromise, restarts.busy_readers),
         (libraries.CommitsTail, directed.stray_tail),
         (libraries.ForgetsVoteWithinTerm, directed.second_campaign),
     ],

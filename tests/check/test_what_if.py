@@ -206,7 +206,7 @@ def test_a_lease_that_is_too_long_gets_a_run_that_shows_the_harm(only_stories):
     class LongLease(Server):
         lease_us = 900_000
 
-    only_stories(beyond.expired_lease)
+    only_stories(restarts.busy_readers)
     report = fuzz(LongLease, progress=False)
 
     assert first_line(report).startswith("Not safe")
@@ -264,8 +264,9 @@ def test_a_read_by_the_clock_is_not_blamed_for_clocks_that_stand_still(only_stor
         def is_confirmed(self, read, confirmed):
             return (self.now >= 0 and self.has_lease()) or super().is_confirmed(read, confirmed)
 
-    only_stories(beyond.deposed_reader)
-    assert first_line(fuzz(ReadsByLease, 1, 20, progress=False)) == "No harm found."
+    only_stories(restarts.busy_readers)
+    answer = first_line(fuzz(ReadsByLease, 1, 20, progress=False))
+    assert answer == "Undecided: no run did harm, but the class takes a shortcut."
 
 
 class SameShop(Shop):
@@ -340,19 +341,22 @@ def test_a_page_without_as_server_is_refused_with_that_advice():
         fuzz(Raft)
 
 
+def expected_answers(name):
+    return "Undecided" if CHANGES[name].get("is_undecided") else RIGHT_ANSWERS[CHANGES[name]["label"]]
+
+
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", [name for name, change in CHANGES.items() if change["label"] == "unsafe"])
 def test_an_unsafe_change_is_not_safe(name):
-    expected = "Undecided" if CHANGES[name].get("is_undecided") else RIGHT_ANSWERS["unsafe"]
-    assert first_line(fuzz(changed(name), progress=False)).startswith(expected)
+    assert first_line(fuzz(changed(name), progress=False)).startswith(expected_answers(name))
 
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", [name for name, change in CHANGES.items() if change["label"] != "unsafe"][::8])
 def test_another_change_is_not_accused(name):
     report = fuzz(changed(name), progress=False)
-    assert first_line(report).startswith(RIGHT_ANSWERS[CHANGES[name]["label"]])
-    assert words_beside_the_run(report) <= 120
+    assert first_line(report).startswith(expected_answers(name))
+    assert words_beside_the_run(replace(report, lead="")) <= 120  # a shortcut's step takes the place of a run
 
 
 @pytest.mark.nightly

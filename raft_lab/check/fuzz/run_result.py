@@ -2,9 +2,11 @@
 
 from collections.abc import Mapping
 
-from raft_lab.base.values import Value
+from raft_lab.base.values import FrozenMap, Value
 from raft_lab.check.counterexample import Counterexample
 from raft_lab.check.fuzz.severity import Severity
+from raft_lab.compare.shortcuts import Shortcut
+from raft_lab.compare.situations.situation import Situation
 from raft_lab.sim import Violation
 
 
@@ -24,6 +26,7 @@ class RunResult(Value):
     seen: Mapping[str, int]
     found: Counterexample | None = None
     severity: Severity | None = None
+    _shortcuts: Mapping[Shortcut, Situation] = FrozenMap()  # where the class has dared more than Raft
 
     @property
     def violation(self) -> Violation | None:

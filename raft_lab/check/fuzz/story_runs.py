@@ -20,9 +20,8 @@ from raft_lab.check.stories.harm_trial import IN_DANGER, HarmTrial, as_actions
 from raft_lab.check.stories.moves import press_on
 from raft_lab.check.stories.server_step import ServerStep
 from raft_lab.check.stories.trial import Broken, event_of
-from raft_lab.compare.differences import Difference, differs_like
 from raft_lab.compare.situations import situation
-from raft_lab.raft import Server
+from raft_lab.raft import Outcome, Server
 from raft_lab.sim import World
 from raft_lab.sim.actions import Crash
 
@@ -55,16 +54,14 @@ class StoryPlayer:
     def _different_steps(self) -> int:
         return sum(len(start.taken) for start in self._starts.values())
 
-    def has_met(self, known: Difference) -> bool:
-        """Return whether a story has taken a step like this one, in which the class differs from Raft."""
+    def steps(self) -> Iterator[tuple[type[Server], situation.Situation, Outcome]]:
+        """Yield each different step of the stories, to compare it with Raft's."""
         for (server, _), start in self._starts.items():
             if lacks_no_op_of(server, self._server):  # that alone makes steps differ
                 continue
-            for state, action, now_us in start.taken:
+            for (state, action, now_us), outcome in start.taken.items():
                 event = situation.Crash() if isinstance(action, Crash) else event_of(action)
-                if differs_like(known, server, situation.Situation(state, event, now_us)):
-                    return True
-        return False
+                yield server, situation.Situation(state, event, now_us), outcome
 
     def play(self, seed: int) -> RunResult:
         """Play the story with this seed, and return the worst that it has led to."""

@@ -15,32 +15,7 @@ from raft_lab.sim.traits import ServerTraits
 _CLIENT = "alice"
 _IN_VAIN = 25  # heartbeats or elections
 
-# Figure 2, straight to the harm
-
-
-def restless_voter(run: HarmTrial) -> None:
-    """Let S3 help S1 to win. Whatever happens to either of them next, the loser's request then reaches it."""
-    run.timeout(S1, S2).ask(S1, S3)
-    for voter in (S3, S1):
-        for later in (run.fork(), run.fork().heartbeat(S1).ask(S1, S3), run.fork().reboot(voter)):
-            for _ in range(3):
-                later.fork().ask(S2, voter)
-                later.timeout(voter)
-
-
-def persistent_leader(run: HarmTrial) -> None:
-    """Let S1 go on leading after S3 has helped S2 to win. Whatever happens to S3 next, S1's new entry reaches it."""
-    run.elect(S1, S2).sell(S1, S2, S3).elect(S2, S3).order(S1)
-    for later in (run.fork(), run.fork().timeout(S3), run.fork().reboot(S3)):
-        overthrow(later.heartbeat(S1).ask(S1, S3))
-
-
-def unaware_heir(run: HarmTrial) -> None:
-    """Let a server lead that has a committed entry without knowing it. It reaches nobody before rivals campaign."""
-    run.elect(S1, S2).sell(S1, S2, S3).order(S1).heartbeat(S1).ask(S1, S2)
-    overthrow(run.fork().elect(S2, S3))
-    overthrow(run.fork().reboot(S1).elect(S1, S3))
-    overthrow(run.order(S1).reboot(S1).elect(S1, S3).tell(S1, S2))
+# Within Figure 2
 
 
 def figure_8_of_no_ops(run: HarmTrial) -> None:
@@ -50,9 +25,6 @@ def figure_8_of_no_ops(run: HarmTrial) -> None:
     for _ in range(2):
         run.heartbeat(S3).ask(S3, S2, S4)
     run.elect(S1, S2, S5).sell(S1, S2, S5)
-
-
-# Missing answers
 
 
 def impatience(run: HarmTrial) -> None:
@@ -85,20 +57,6 @@ def unheard_follower(run: HarmTrial) -> None:
 # Snapshots
 
 
-def snapshot_for_a_straggler(run: HarmTrial) -> None:
-    """Let S3 need a snapshot. It arrives again after S3 has confirmed later entries, and after a crash."""
-    run.elect(S1, S2).sell(S1, S2, count=2).do(Compact(S1))
-    run.lose().heartbeat(S1).ask(S1, S3).ask(S1, S3)
-    overthrow(run.fork().reboot(S3))
-    run.sync(S1, S3).order(S1).heartbeat(S1).ask(S1, S3)
-    for rebooted in (run.fork(), run.fork().reboot(S3)):
-        _late_snapshots(rebooted)
-        overthrow(rebooted)
-    run.sync(S1, S3).do(Compact(S3))
-    overthrow(run.haunt(S3).reboot(S3))
-    run.recover().reboot(*run.names).recover()
-
-
 def snapshot_over_a_stray_tail(run: HarmTrial) -> None:
     """Send a snapshot to an old leader whose log is longer, but conflicts with it. Then let that server lead."""
     run.elect(S1, S2).sync(S1, S2, S3).order(S1, 5)
@@ -119,27 +77,14 @@ def snapshot_over_a_newer_tail(run: HarmTrial) -> None:
     run.sell(S1, S3)
 
 
-def stray_tail_returns(run: HarmTrial) -> None:
-    """Give S1 a snapshot in the middle of its stray entries. Later, a leader sends it those that follow its own."""
-    run.elect(S1, S2, S3).sync(S1, S2, S3, S4, S5).order(S1, 5).heartbeat(S1).ask(S1, S2)
-    run.elect(S3, S4, S5).sell(S3, S4, S5).do(Compact(S3))
-    run.lose().heartbeat(S3).ask(S3, S1).ask(S3, S1)
-    overthrow(run)
-    run.sell(S3, S1, S2)
-
-
 def snapshot_overtaken(run: HarmTrial) -> None:
     """Delay a snapshot that S3 turns out not to need, until S3 has helped to commit a later entry."""
     run.elect(S1, S2).sync(S1, S2, S3).order(S1).heartbeat(S1).tell(S1, S3).ask(S1, S2).do(Compact(S1))
     run.heartbeat(S1).tell(S3, S1).order(S1).heartbeat(S1).ask(S1, S3)
     for follower in (run.fork(), run.fork().reboot(S3)):
-        _late_snapshots(follower)
+        for message in [m for m in run.sent if isinstance(m, InstallSnapshot)]:
+            follower.do(Deliver(message))
         overthrow(follower)
-
-
-def _late_snapshots(run: HarmTrial) -> None:
-    for message in [m for m in run.sent if isinstance(m, InstallSnapshot)]:
-        run.do(Deliver(message))
 
 
 # Members
@@ -156,8 +101,9 @@ def two_leaders_change_one(run: HarmTrial) -> None:
 def hasty_changes(run: HarmTrial) -> None:
     """Let a leader remove one server after another, while it reaches only S2."""
     run.elect(S1, S2, S3).sync(S1, *run.others(S1))
-    for voters in ({S1, S2, S3, S4}, {S1, S2, S3}, {S1, S2}):
-        overthrow(change(run, S1, voters, single=True).sell(S1, S2))
+    for hasty, single in ((run.fork(), True), (run, False)):
+        for voters in ({S1, S2, S3, S4}, {S1, S2, S3}, {S1, S2}):
+            overthrow(change(hasty, S1, voters, single).sell(S1, S2))
 
 
 def changes_cut_short(run: HarmTrial) -> None:
@@ -218,14 +164,6 @@ def new_members_take_over(run: HarmTrial) -> None:
 # Reads
 
 
-def deposed_reader(run: HarmTrial) -> None:
-    """Replace a leader that has a read under way, and whose followers' replies are still in the network."""
-    run.elect(S1, S2).sell(S1, S2, S3)
-    read(run, S1).tell(S1, S2, S3).heartbeat(S1).tell(S1, S2, S3)
-    read_everywhere(run.elect(S2, S3).sell(S2, S3))
-    read_everywhere(run.sell(S2, S1).reboot(S1).elect(S1, S2).sell(S1, S2).elect(S3, S2).sell(S3, S2))
-
-
 def new_reader(run: HarmTrial) -> None:
     """Let a new leader have a committed entry without knowing it, while S3 lacks that entry."""
     run.elect(S1, S2).sell(S1, S2, S3).sell(S1, S2, S3).order(S1).heartbeat(S1).ask(S1, S2)
@@ -249,16 +187,6 @@ def readers_everywhere(run: HarmTrial) -> None:
     run.do(Crash(S1))
     for follower in others[1:]:
         read_everywhere(run.ask(S2, follower))
-
-
-def expired_lease(run: HarmTrial) -> None:
-    """Replace a leader as soon as the timers allow it. It then gets its followers' last replies, and a read."""
-    run.elect(S1, S2).sell(S1, S2, S3).heartbeat(S1).tell(S1, S2, S3)
-    replies = list(run.pending)
-    run.elect(S2, S3).sell(S2, S3)
-    for reply in replies:
-        run.do(Deliver(reply))
-    read(run, S1, "lease")
 
 
 def loyal_minority(run: HarmTrial) -> None:

@@ -1,22 +1,18 @@
-"""The longer moves of the stories that only `fuzz` plays, and stories that make such moves at random."""
+"""The longer moves of the stories that only `fuzz` plays."""
 
 from collections.abc import Collection
+from contextlib import suppress
+from itertools import combinations
 
 from raft_lab.check.stories.continuation import Harmed, try_rivals
 from raft_lab.check.stories.harm_trial import HarmTrial
-from raft_lab.check.stories.story import S1
 from raft_lab.check.stories.trial import Broken
 from raft_lab.raft.omissions import STRONG_READS
-from raft_lab.sim.actions import Compact, Deliver, Read, Reconfigure
-from raft_lab.sim.choices import Choices
+from raft_lab.sim.actions import Deliver, Read, Reconfigure
 from raft_lab.sim.traits import ServerTraits
 
-SNAPSHOTS, MEMBERS, READS = "snapshots", "members", "reads"
 PROMISE_US = 150_000  # the minimum election timeout, for which a follower refuses other candidates
-
-_MOVES = 15  # in a random story
-_MOVES_PER_TEST = 3
-_ATTEMPTS = 6  # to press on after a broken rule
+_FEW = 2  # servers
 
 
 def change(run: HarmTrial, leader: str, voters: Collection[str], single: bool = False) -> HarmTrial:
@@ -70,73 +66,18 @@ def overthrow(run: HarmTrial) -> None:
 
 
 def press_on(run: HarmTrial) -> Harmed | None:
-    """Search for harm after a broken rule: let the leaders go on for a while, and then try to overthrow them."""
-    random = Choices("press on")
-    for attempt in range(_ATTEMPTS):
-        fork = run.fork()
-        try:
-            for _ in range(min(attempt, random.between(1, 3))):
-                _move(fork, random, topics=())
-            overthrow(fork)
-            read_everywhere(fork)
-            try_rivals(fork.reboot(*fork.names))
-        except Harmed as harmed:
-            return harmed
-        except Broken:  # after a broken rule, a handler may fail, too
-            pass
-    return None
-
-
-def random_moves(topics: tuple[str, ...], number: int, run: HarmTrial) -> None:
-    """Make random moves, also about these topics. From time to time, test safety, and progress with few servers."""
-    random = Choices(*topics, number)
-    run.elect(S1, *run.others(S1)).sync(S1, *run.others(S1))
-    for count in range(1, _MOVES + 1):
-        _move(run, random, topics)
-        newest = max(run.names, key=lambda name: run[name].current_term)
-        if run[newest].is_leader and MEMBERS not in topics:
-            run.fork().sell(newest, *random.shuffled(run.others(newest))[: len(run.names) // 2])
-        if count % _MOVES_PER_TEST == 0:
+    """Search for harm after a broken rule: let each leader go on with a few servers, and then try every rival."""
+    try:
+        with suppress(Broken):  # after a broken rule, a handler may fail, too
             overthrow(run)
-        if count % _MOVES_PER_TEST == 0 and READS in topics:
             read_everywhere(run)
-
-
-def _move(run: HarmTrial, random: Choices, topics: tuple[str, ...]) -> None:
-    """Let a leader work with some of the other servers, or replace it."""
-    leaders = [name for name in run.names if run[name].is_leader]
-    if not leaders or random.happens(0.2):
-        candidate, *voters = random.shuffled(run.names)
-        run.elect(candidate, *voters[: random.between(len(voters) // 2, len(voters))])
-        return
-    leader = random.one_of(leaders)
-    peers = random.shuffled(run.others(leader))[: random.between(1, len(run.names) - 1)]
-    for topic in topics:
-        if random.happens(0.5):
-            _move_on_topic(run, random, topic, leader)
-    match random.one_of(("sell", "sell", "ask", "ask", "tell", "tell", "order", "haunt", "reboot")):
-        case "sell":
-            run.sell(leader, *peers)
-        case "ask":
-            run.order(leader).heartbeat(leader).ask(leader, *peers)
-        case "tell":
-            run.heartbeat(leader).tell(leader, *peers)
-        case "order":
-            run.order(leader, 2)
-        case "haunt":
-            run.haunt(random.one_of(run.names))
-        case _:
-            run.reboot(random.one_of(run.names))
-
-
-def _move_on_topic(run: HarmTrial, random: Choices, topic: str, leader: str) -> None:
-    anyone = random.one_of(run.names)
-    if topic == SNAPSHOTS:
-        run.do(Compact(leader))
-        run.do(Compact(anyone))
-    elif topic == READS:
-        read(run, leader)
-    elif random.happens(0.5):
-        change(run, leader, run[leader].configuration.voters ^ {anyone} or {leader}, single=True)
-    else:
-        change(run, leader, random.shuffled(run.names)[: random.between(1, len(run.names))])
+            try_rivals(run.fork().reboot(*run.names))
+        for leader in [name for name in run.names if run[name].is_leader] or run.names[:_FEW]:
+            others = run.others(leader)
+            for peers in (*combinations(others, 1), *combinations(others, _FEW)):
+                with suppress(Broken):
+                    fork = run.fork() if run[leader].is_leader else run.fork().elect(leader, *others)
+                    try_rivals(fork.order(leader).settle((leader, *peers)))
+    except Harmed as harmed:
+        return harmed
+    return None

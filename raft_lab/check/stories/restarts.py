@@ -1,4 +1,4 @@
-"""Ordinary runs that are interrupted after every step: a server restarts, or an old message arrives again.
+"""Ordinary runs that are interrupted after every step: a server restarts or times out, or an old message arrives again.
 
 Each bare majority must then go on alone. Disks write as late as they can, so that a restart loses the most.
 """
@@ -9,8 +9,9 @@ from functools import wraps
 from itertools import combinations, product
 
 from raft_lab.check.stories.harm_trial import HarmTrial
-from raft_lab.check.stories.moves import PROMISE_US, change, read
+from raft_lab.check.stories.moves import PROMISE_US, change, read, read_everywhere
 from raft_lab.check.stories.story import S1, S2, S3
+from raft_lab.raft.messages import ANSWERS, RequestVoteReply
 from raft_lab.raft.state import Follower, Leader
 from raft_lab.sim.actions import Action, Compact, Deliver, Silence, WriteDisk
 
@@ -65,8 +66,9 @@ def takeover(run: HarmTrial) -> Moments:
 @_interrupted_everywhere
 def repairs(run: HarmTrial) -> Moments:
     """Let S2 overwrite the former leader's entries, and then send a snapshot to S3, which has missed a command."""
-    _finish(run.timeout(S1), run.names).order(S1, 2).do(WriteDisk(S1))
+    _finish(run.timeout(S1), run.names).sync(S1, S2, S3).order(S1, 2).do(WriteDisk(S1))
     yield from _slowly(run.lose().timeout(S2), (S2, S3))
+    run.lose().depose(S1).do(WriteDisk(S1))  # or it would wait for its disk anyway, because of the new term
     yield from _slowly(run.lose().order(S2), (S1, S2))
     yield from _compact(run, [S2])
     yield from _slowly(run.lose().order(S2), (S2, S3))
@@ -86,12 +88,37 @@ def growth(run: HarmTrial) -> Moments:
     yield from _slowly(run, run.names)
 
 
+def busy_readers(run: HarmTrial) -> None:
+    """Let clients read after every step of two reigns, at once and after S2 and S3 have gone on alone."""
+    for _ in _reads_in_two_reigns(run):
+        read_everywhere(run)
+        with run.aside() as fork:
+            fork.haunt(S2).haunt(S3)  # their replies to old requests may pass for new ones
+            _elect_soon(fork, S2, [S3], has_restarted=False)
+            read_everywhere(fork.sell(S2, S3))
+            _read_at(fork, [S1])
+            for reply in [m for m in fork.heartbeat(S1).sent if m.dst == S1 and m.term <= run[S1].current_term]:
+                fork.do(Deliver(reply))
+            _read_at(fork, [S1])
+
+
+def _reads_in_two_reigns(run: HarmTrial) -> Moments:
+    """Let reads overlap with each other, with a write, with a snapshot for S3, and with a new election of S1."""
+    yield from _slowly(read(read(run.elect(S1, S2).order(S1), S1), S1), (S1, S2))
+    run.lose().do(Compact(S1))
+    yield from _slowly(read(run, S1), (S1, S3))
+    yield from _slowly(read(run.lose().order(S1), S3), (S1, S2))
+    run.settle(run.names).timeout(S2).depose(S1).wait(PROMISE_US)
+    yield from _slowly(run.lose().elect(S1, S2), (S1, S2))
+
+
 def _slowly(run: HarmTrial, group: Sequence[str]) -> Moments:
-    """Deliver the messages within a group. A disk writes only when no message is left, and a leader's disk last."""
+    """Deliver the messages within a group. A disk writes only when no message is left, and the followers' first."""
     for _ in range(_MAX_STEPS):
         yield
         due: list[Action] = [Deliver(m) for m in run.pending if m.src in group and m.dst in group]
-        due += [WriteDisk(name) for name in sorted(group, key=lambda name: run[name].is_leader) if run[name].disk]
+        followers_first = sorted(group, key=lambda name: not isinstance(run[name].role, Follower))
+        due += [WriteDisk(name) for name in followers_first if run[name].disk]
         if not due:
             return
         run.do(due[0])
@@ -113,17 +140,29 @@ def _interruptions(run: HarmTrial) -> Iterator[tuple[HarmTrial, Collection[str]]
     """Yield a fork for each thing that can happen now, with the servers that have restarted in it."""
     actor = run.steps[-1].new.id
     for restarted in (*combinations(run.names, 1), run.names):
-        yield run.fork().reboot(*restarted), restarted
+        yield _after_restart(run.fork(), restarted), restarted
+    compacted = run.fork()
+    compacted.do(Compact(actor))
+    yield _after_restart(_finish(compacted, [actor]), [actor]), [actor]
+    if any(isinstance(m, RequestVoteReply) for m in run.steps[-1].outcome.messages):  # a voter loses its patience
+        impatient = run.fork().tell(actor, *run.others(actor))
+        yield from ((impatient.timeout(actor).lose().fork(), ()) for _ in range(2))
     for message in [m for m in run.sent if m.dst == actor]:
         late = run.fork()
         replies = late.do(Deliver(message))
         if late[actor].disk and replies:  # it may have promised something that its disk lacks
-            for reply in replies:
-                late.do(WriteDisk(reply.dst))
-                late.do(Deliver(reply))
-            yield late.reboot(actor), [actor]
+            yield _after_restart(late, [actor]), [actor]
         elif message not in run.pending and replace(late[actor], waiting=run[actor].waiting) != run[actor]:
             yield late, ()
+
+
+def _after_restart(run: HarmTrial, restarted: Collection[str]) -> HarmTrial:
+    """Restart these servers. The others then act on their last replies, which the restart may have made false."""
+    for reply in [m for m in run.reboot(*restarted).pending if m.src in restarted and isinstance(m, ANSWERS)]:
+        run.do(Deliver(reply))
+    for name in run.names:
+        run.do(WriteDisk(name))
+    return run
 
 
 def _bare_majorities(run: HarmTrial) -> Iterator[tuple[str, ...]]:
@@ -142,18 +181,22 @@ def _facts(run: HarmTrial, group: Sequence[str]) -> object:
 
 def _go_on_alone(run: HarmTrial, group: tuple[str, ...], restarted: Collection[str]) -> None:
     """Let each server of a group try to lead it, and to commit a command. Before and after that, clients read."""
-    has_served = False
+    has_leader = False
     for candidate in group:
         with run.aside() as fork:
             voters = [name for name in group if name != candidate]
-            _elect_soon(fork, candidate, voters, has_restarted=candidate in restarted)
+            if not fork[candidate].is_leader:
+                _elect_soon(fork, candidate, voters, has_restarted=candidate in restarted)
+            fork.writes_disk = bool(voters)
             if fork[candidate].is_leader:
                 _read_at(fork.ask(candidate, *voters), [candidate])
                 fork.writes_disk = True
                 fork.lose().order(candidate).settle(group).heartbeat(candidate).tell(candidate, *voters)
-                has_served |= fork[candidate].commit_index == fork[candidate].log.last_index
+                has_leader |= fork[candidate].is_leader
+                if fork[candidate].is_leader and fork[candidate].commit_index < fork[candidate].log.last_index:
+                    run.stalls.insert(0, (fork.fork().lose(), group))  # the surest sign, so it is tried first
                 _read_at(fork, [name for name in run.others(candidate) if fork[name].is_leader])
-    if not has_served:
+    if not has_leader:
         run.stalls.append((run.fork().lose(), group))
 
 

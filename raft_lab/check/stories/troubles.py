@@ -1,6 +1,7 @@
 """Short stories, after which a cluster must recover by its own timers. Reports quote their docstrings."""
 
 from raft_lab.check.stories.harm_trial import HarmTrial
+from raft_lab.check.stories.moves import read
 from raft_lab.check.stories.story import S1, S2, S3, S4, S5
 from raft_lab.sim.actions import Compact, Crash, Reconfigure, TransferLeadership
 
@@ -76,11 +77,6 @@ def blackout(run: HarmTrial) -> None:
     run.elect(S1, S2, S3).sell(S1, S2, S3).order(S1).lose().reboot(*run.names)
 
 
-def restarted_follower(run: HarmTrial) -> None:
-    """One follower restarts, and the other one crashes."""
-    run.elect(S1, S2, S3).sell(S1, S2, S3).lose().reboot(S2).do(Crash(S3))
-
-
 def far_behind(run: HarmTrial) -> None:
     """A follower has missed thirty entries."""
     run.elect(S1, S2, S3).sync(S1, S2, S3).sell(S1, S2, count=30).lose()
@@ -94,7 +90,13 @@ def far_behind_a_new_leader(run: HarmTrial) -> None:
 def needs_snapshot(run: HarmTrial) -> None:
     """A follower needs a snapshot, and the first one is lost."""
     run.elect(S1, S2).sell(S1, S2, count=2).do(Compact(S1))
-    run.heartbeat(S1).ask(S1, S3).lose().do(Crash(S2))
+    read(run.heartbeat(S1).ask(S1, S3), S3).lose().do(Crash(S2))
+
+
+def inherited_snapshot(run: HarmTrial) -> None:
+    """A new leader must pass on the snapshot that it has just received."""
+    run.elect(S1, S2, S3).sell(S1, S2, S3).do(Compact(S1))
+    run.sync(S1, S4).elect(S4, S2, S3).lose().do(Crash(S1))
 
 
 def all_compacted(run: HarmTrial) -> None:
@@ -127,6 +129,11 @@ def leader_leaves(run: HarmTrial) -> None:
     run.elect(S1, S2, S3).sync(S1, S2, S3).do(Reconfigure(S1, frozenset({S2, S3})))
 
 
+def followers_leave(run: HarmTrial) -> None:
+    """The leader removes both of its followers."""
+    run.elect(S1, S2, S3).sync(S1, S2, S3).do(Reconfigure(S1, frozenset({S1})))
+
+
 def removed_leader_restarts(run: HarmTrial) -> None:
     """One of two servers removes itself, and restarts before the other one hears of it."""
     run.elect(S1, S2).sync(S1, S2).do(Reconfigure(S1, frozenset({S2}), single=True))
@@ -152,7 +159,7 @@ def interrupted_change(run: HarmTrial) -> None:
 
 _OF_THREE_SERVERS = (
     calm, at_work, one_down, leader_down, split_vote, loser, half_copied, stray_tail, high_term, blackout,
-    restarted_follower, far_behind, far_behind_a_new_leader,
+    far_behind, far_behind_a_new_leader,
 )  # fmt: skip
 
 IN_FIGURE_2 = (*((trouble, 3) for trouble in _OF_THREE_SERVERS), (one_of_four_down, 4), (two_down, 5), (alone, 1))
@@ -160,10 +167,12 @@ IN_FIGURE_2 = (*((trouble, 3) for trouble in _OF_THREE_SERVERS), (one_of_four_do
 
 BEYOND_FIGURE_2 = (
     (needs_snapshot, 3),
+    (inherited_snapshot, 5),
     (all_compacted, 3),
     (missed_change, 5),
     (missed_promotion, 3),
     (leader_leaves, 3),
+    (followers_leave, 3),
     (removed_leader_restarts, 2),
     (interrupted_change, 5),
     (successor_down, 3),

@@ -5,14 +5,12 @@ The order is part of what a seed means: the first story has the seed -1, the sec
 
 import functools
 from collections.abc import Callable, Iterator
-from functools import partial
 from typing import NamedTuple
 
 from raft_lab.check.fuzz.generation.relatives import applicable
 from raft_lab.check.fuzz.variants import without_no_op
 from raft_lab.check.stories import beyond, directed, restarts, troubles
 from raft_lab.check.stories.harm_trial import HarmTrial, LeadsIn, broken_invariants, broken_promises
-from raft_lab.check.stories.moves import MEMBERS, READS, SNAPSHOTS, random_moves
 from raft_lab.check.stories.story import MANY, Story
 from raft_lab.check.stories.wandering import random_stories
 from raft_lab.raft import Server, with_rules
@@ -23,22 +21,11 @@ SMALL_MESSAGES = "one entry a message"
 _CALM_ELECTIONS = ("pre-vote", "leader stickiness", "check-quorum")
 _FIRST_STORIES = 6  # those of Figure 2 that come before the others. They show most mistakes.
 _COMPACTING_STORIES = 18  # those that are played again with snapshots
-_RANDOM_STORIES = 8
 
 _EARLY = (Action,)  # a server takes a snapshot as soon as it can,
 _LATE = (Timeout, Propose, Reconfigure)  # or only when it has a term or an entry that is not committed
-_TOPICS = (
-    ((SNAPSHOTS,), 3), ((MEMBERS,), 4), ((READS,), 3), ((MEMBERS, READS), 3), ((MEMBERS, SNAPSHOTS), 5),
-)  # fmt: skip
 
-_WITHIN_FIGURE_2 = (
-    (beyond.restless_voter, 3),
-    (beyond.persistent_leader, 3),
-    (beyond.unaware_heir, 3),
-    (beyond.figure_8_of_no_ops, 5),
-    (beyond.impatience, 3),
-    (beyond.unheard_follower, 3),
-)
+_WITHIN_FIGURE_2 = ((beyond.figure_8_of_no_ops, 5), (beyond.impatience, 3), (beyond.unheard_follower, 3))
 _CHANGES = (
     (beyond.two_leaders_change_one, 4),
     (beyond.hasty_changes, 5),
@@ -47,9 +34,7 @@ _CHANGES = (
     (beyond.changes_cut_short, 4),
 )
 _BEYOND_FIGURE_2 = (
-    (beyond.deposed_reader, 3),
     (beyond.new_reader, 3),
-    (beyond.expired_lease, 3),
     (beyond.late_successor, 3),
     (beyond.retries, 3),
     (beyond.lost_request, 3),
@@ -57,11 +42,9 @@ _BEYOND_FIGURE_2 = (
     *_CHANGES,
     (beyond.changes_cut_short, 3),
     (beyond.inherited_change, 5),
-    (beyond.snapshot_for_a_straggler, 3),
     (beyond.snapshot_overtaken, 3),
     (beyond.snapshot_over_a_stray_tail, 3),
     (beyond.snapshot_over_a_newer_tail, 3),
-    (beyond.stray_tail_returns, 5),
 )
 _WITH_RESTARTS = (
     (restarts.first_reign, 1, ("slow disk",)),
@@ -72,13 +55,12 @@ _WITH_RESTARTS = (
     (restarts.growth, 3, ("slow disk",)),
 )
 _WITH_OPTIONAL_RULES = (
-    (beyond.deposed_reader, 3, ("follower reads",)),
     (beyond.new_reader, 3, ("follower reads",)),
     (beyond.readers_everywhere, 3, ("follower reads",)),
     (beyond.readers_everywhere, 5, ("follower reads",)),
-    (beyond.expired_lease, 3, ("leader stickiness",)),
     (beyond.late_successor, 3, ("leader stickiness",)),
     (beyond.loyal_minority, 5, ("leader stickiness", "follower reads")),
+    (restarts.busy_readers, 3, ("leader stickiness", "check-quorum")),
     (directed.rivals, 3, _CALM_ELECTIONS),
     (directed.second_campaign, 5, _CALM_ELECTIONS),
     (directed.old_leader, 3, _CALM_ELECTIONS),
@@ -130,6 +112,7 @@ def _all_performances(server: type[Server]) -> Iterator[Performance]:
     yield from (Performance(play, server, size) for play, size in _WITHIN_FIGURE_2)
     if has_more_than_figure_2:
         yield from (Performance(play, server, size) for play, size in _BEYOND_FIGURE_2)
+        yield _with_rules(restarts.busy_readers, 3, ("follower reads",), server)
     yield from of_the_capstone[_FIRST_STORIES:]
     yield from (_with_rules(play, size, rules, server) for play, size, rules in _WITH_RESTARTS)
     if no_op_less:
@@ -137,31 +120,17 @@ def _all_performances(server: type[Server]) -> Iterator[Performance]:
     if has_more_than_figure_2:
         yield from (_with_rules(play, size, rules, server) for play, size, rules in _WITH_OPTIONAL_RULES)
         yield from _with_snapshots(server)
-    yield from _at_random(server, no_op_less or server)
-    if has_more_than_figure_2:
-        for number in range(_RANDOM_STORIES // 2):
-            yield from (Performance(partial(random_moves, topics, number), server, size) for topics, size in _TOPICS)
     yield from (performance._replace(is_trouble=True) for performance in _troubles(server))
 
 
 def _with_snapshots(server: type[Server]) -> Iterator[Performance]:
     """Yield stories about other things, in which the servers also take snapshots."""
     yield from (Performance(play, server, size, compacts_after=_LATE) for play, size in _CHANGES)
-    for play in (beyond.unheard_follower, beyond.retries, beyond.deposed_reader, beyond.new_reader):
+    for play in (beyond.unheard_follower, beyond.retries, beyond.new_reader):
         yield Performance(play, server, 3, compacts_after=_EARLY)
     for story in (story for story in directed.STORIES[:_COMPACTING_STORIES] if story.size == 3):
         for moments in (_EARLY, _LATE):
             yield _in_figure_2(story, server)._replace(compacts_after=moments, leads_in=broken_invariants)
-
-
-def _at_random(*variants: type[Server]) -> Iterator[Performance]:
-    """Yield random stories within Figure 2."""
-    for number in range(_RANDOM_STORIES):
-        size = 5 if number % 4 == 3 else 3
-        entries_per_message = 1 if number % 2 else MANY
-        for variant in dict.fromkeys(variants):
-            story = _with_rules(partial(random_moves, (), number), size, _rules_for(entries_per_message), variant)
-            yield story._replace(leads_in=broken_promises)
 
 
 def _troubles(server: type[Server]) -> Iterator[Performance]:
@@ -175,12 +144,8 @@ def _troubles(server: type[Server]) -> Iterator[Performance]:
             yield _with_rules(trouble, 3, ("follower reads", "slow disk"), server)
 
 
-def _rules_for(entries_per_message: int) -> tuple[str, ...]:
-    return (SMALL_MESSAGES,) if entries_per_message < MANY else ()
-
-
 def _in_figure_2(story: Story, server: type[Server]) -> Performance:
-    rules = _rules_for(story.entries_per_message)
+    rules = (SMALL_MESSAGES,) if story.entries_per_message < MANY else ()
     return _with_rules(story.play, story.size, rules, server)._replace(leads_in=broken_promises)
 
 

@@ -1,0 +1,103 @@
+"""A class that dares more than Raft beyond Figure 2 gets no all-clear, even if no run does harm."""
+
+import pytest
+
+from check.changes import changed
+from raft_lab import Server, fuzz, with_rules
+from raft_lab.check.fuzz import what_if
+from raft_lab.check.stories import beyond, restarts, troubles
+from raft_lab.compare.shortcuts import shortcuts_in
+from raft_lab.compare.situations.situation import Situation, make_state
+from raft_lab.raft.messages import InstallSnapshot, TimeoutNow
+from raft_lab.raft.state import ElectionTimeout, Receive
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture(autouse=True)
+def _without_single_steps(monkeypatch):
+    monkeypatch.setattr(what_if, "single_step_difference", lambda _server: None)  # it takes seconds
+
+
+def test_the_report_describes_the_step(only_stories):
+    only_stories(beyond.new_members_take_over, beyond.inherited_change)
+    report = fuzz(changed("a learner grants votes without recording them"), 1, 0, progress=False)
+
+    assert str(report).startswith("Undecided: no run did harm, but the class takes a shortcut.")
+    assert "does not remember its vote" in report.lead in str(report)
+    assert report.is_wrong
+
+
+def test_a_class_that_only_waits_longer_is_cleared(only_stories):
+    class Patient(Server):
+        def waits_for_disk(self, message):
+            return True
+
+        def may_use_lease(self):
+            return False
+
+    only_stories(restarts.takeover, restarts.busy_readers)
+
+    assert str(fuzz(Patient, 2, progress=False)).startswith("No harm found")
+
+
+def test_a_shortcut_within_figure_2_is_left_to_the_search(only_stories):
+    class CountsTheLeadersCopy(Server):
+        def store_entries(self, m):
+            super().store_entries(m)
+            if m.entries and m.entries[-1].term == m.term and self.has_quorum({self.id, m.src}):
+                self.commit_index = max(self.commit_index, self.known_match(m))
+
+    only_stories(troubles.at_work, troubles.all_compacted)
+
+    assert str(fuzz(CountsTheLeadersCopy, 1, 0, progress=False)).startswith("No harm found")
+
+
+class IgnoresSnapshots(Server):
+    def on_install_snapshot(self, m):
+        pass
+
+
+class WritesAtOnce(Server):
+    def on_install_snapshot(self, m):
+        super().on_install_snapshot(m)
+        self.on_disk_written()
+
+
+class KeepsItsTimer(Server):
+    def reset_election_timer(self):
+        pass
+
+
+class AlwaysDisrupts(Server):
+    def campaign(self, disrupt=False):
+        super().campaign(disrupt=True)
+
+
+class Hello(TimeoutNow):
+    pass
+
+
+class Greeted(Server):
+    def on_hello(self, m):
+        pass
+
+
+SNAPSHOT = Receive(InstallSnapshot("S2", "S1", 2, make_state(2, (1, 2), commit=2, snapshot=2).log.snapshot))
+
+
+@pytest.mark.parametrize(
+    ("server", "event", "deeds"),
+    [
+        (IgnoresSnapshots, SNAPSHOT, []),
+        (with_rules(WritesAtOnce, "slow disk"), SNAPSHOT, []),
+        (Greeted, Receive(Hello("S2", "S1", 2)), []),
+        (with_rules(KeepsItsTimer, "leader stickiness"), SNAPSHOT, ["does not reset its election timer"]),
+        (AlwaysDisrupts, ElectionTimeout(), ["asks for votes with disrupt=True"]),
+    ],
+)
+def test_only_a_daring_step_is_a_shortcut(server, event, deeds):
+    follower = make_state(2, (1, 1))
+    shortcuts = shortcuts_in(server, Situation(follower, event), server.step(follower, event))
+
+    assert [shortcut.deed.partition(",")[0] for shortcut in shortcuts] == deeds
