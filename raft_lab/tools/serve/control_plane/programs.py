@@ -1,11 +1,14 @@
 """Find the programs of Kubernetes, and run them apart from the user's own settings."""
 
+import contextlib
 import os
 import platform
 import shutil
 import subprocess
 import sys
+import time
 import weakref
+from collections.abc import Callable
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
@@ -15,6 +18,7 @@ PROGRAMS = ("kube-apiserver", "kube-scheduler", "kubectl")
 INSTALL = "conda install -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34"
 KUBECONFIG = "kubeconfig"
 MAX_OUTPUT_BYTES = 100_000
+_POLL_S = 0.2
 
 
 _leashes: "weakref.WeakSet[subprocess.Popen[bytes]]" = weakref.WeakSet()
@@ -111,11 +115,21 @@ class Program:
         """Return the last line that it has printed."""
         return self._log.read_bytes().strip().rpartition(b"\n")[2].decode(errors="replace")[:500]
 
-    def wait(self, seconds: float) -> int | None:
-        """Wait for its end, and return its exit code. If it takes longer, kill it, and return None."""
+    def wait(self, seconds: float, on_output: Callable[[str], None] | None = None) -> int | None:
+        """Wait for its end, and return its exit code. If it takes longer, kill it, and return None.
+
+        Whenever it has printed more in the meantime, `on_output` gets the whole text so far.
+        """
+        deadline_s = time.monotonic() + seconds
+        reported = ""
         try:
-            return self._leash.wait(seconds)
-        except subprocess.TimeoutExpired:
+            while time.monotonic() < deadline_s:
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    return self._leash.wait(_POLL_S)
+                text = self.output()
+                if on_output is not None and len(text) > len(reported):
+                    reported = text
+                    on_output(text)
             return None
         finally:
             self.kill()

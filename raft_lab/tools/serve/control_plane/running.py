@@ -35,10 +35,11 @@ SchedulerState = Literal["leads", "on standby", "killed", "exited"]
 
 
 class KubectlAnswer(NamedTuple):
-    """What kubectl has printed, and whether it has succeeded."""
+    """What kubectl has printed, and whether it has succeeded. `note` is our own explanation of that, or ''."""
 
     text: str
     succeeded: bool
+    note: str = ""
 
 
 class ControlPlane:
@@ -63,6 +64,7 @@ class ControlPlane:
 
         self._serve_etcd = etcd
         self._paths = find_programs()
+        self.has_controllers = "kube-controller-manager" in self._paths
         self.cluster = Cluster(3, server=server, timing=AS_ETCD)
         self._closing = contextlib.ExitStack()
         self._lock = threading.Lock()  # so that no program starts while they are closed
@@ -219,7 +221,7 @@ class ControlPlane:
 
     # kubectl
 
-    def kubectl(self, line: str) -> KubectlAnswer:
+    def kubectl(self, line: str, on_output: Callable[[str], None] | None = None) -> KubectlAnswer:
         """Run the real kubectl with the words of this line. No shell reads them."""
         try:
             words = shlex.split(line)
@@ -231,13 +233,20 @@ class ControlPlane:
             command = shell_command(self._paths["kubectl"], "--kubeconfig", self.kubeconfig)
             return KubectlAnswer(f"There is no shell and no editor here. In a terminal, begin with:\n{command}", False)
         program = self._start(f"kubectl-{next(self._numbers)}", "kubectl", words)
-        code = program.wait(MAX_KUBECTL_S)
+        code = program.wait(MAX_KUBECTL_S, on_output)
         with self._lock:
             del self._programs[program.name]
             text = program.output().rstrip() if self.is_open else ""
         if code is None:
             text += f"\nkubectl was stopped, because a command may take only {MAX_KUBECTL_S} seconds here."
         return KubectlAnswer(text.lstrip("\n"), code == 0)
+
+    def interrupt_kubectl(self) -> None:
+        """End the commands that are running."""
+        with self._lock:
+            for name, program in self._programs.items():
+                if name.startswith("kubectl-"):
+                    program.kill()
 
 
 def _check_is_etcd(server: object) -> None:
