@@ -152,10 +152,7 @@ class EtcdLayer:
         longest = max(other.log.last_index for other in self._world.servers.values())
         entries = [(index, entry) for index, entry in state.log if index > max(self._last_folded, longest - _COLUMNS)]
         return {
-            "name": state.id,
-            "term": state.current_term,
-            "role": self._world.role(state.id).replace("precandidate", "pre-candidate"),
-            "trouble": _trouble_of(state.id, self._world),
+            **encode_server_card(self._world, state),
             "entries": [self._encode_entry(index, entry) for index, entry in entries],
             "vote": self._votes.get(state.id, ""),
             "erased": self._erased.get(state.id),
@@ -177,6 +174,16 @@ class EtcdLayer:
                 "has_failed": self._has_failed.get(entry_id, False),
             }
         return slip
+
+
+def encode_server_card(world: World, state: State) -> Json:
+    """Return the fields of a `StackServer` that its card shows."""
+    return {
+        "name": state.id,
+        "term": state.current_term,
+        "role": world.role(state.id).replace("precandidate", "pre-candidate"),
+        "trouble": _trouble_of(state.id, world),
+    }
 
 
 def _trouble_of(server: str, world: World) -> str:

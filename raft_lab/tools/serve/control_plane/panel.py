@@ -1,17 +1,17 @@
-"""The widget of a running control plane: who leads, a line for kubectl, and a search of Raft's logs."""
+"""The widget of a running control plane: the sale of seat 14, a line for kubectl, and buttons that break things."""
 
-import contextlib
+import dataclasses
 import threading
 from pathlib import Path
 from typing import Any
 
 import traitlets
 
-from raft_lab import Cluster, RaftLabError
-from raft_lab.sim import World
+from raft_lab import Cluster, HandlerError, RaftLabError
+from raft_lab.tools.serve.control_plane.picture import frame_of
 from raft_lab.tools.serve.control_plane.running import SCHEDULERS, ControlPlane
-from raft_lab.tools.serve.control_plane.search import Write, find_writes
-from raft_lab.tools.serve.control_plane.story import READ, Story
+from raft_lab.tools.serve.control_plane.sale import KubectlCall
+from raft_lab.tools.serve.control_plane.story import Story
 from raft_lab.view.assets import Script
 from raft_lab.view.lab.encoding.badge import is_the_readers
 from raft_lab.view.payload import Json
@@ -27,7 +27,7 @@ class KubernetesPanel(Widget):
 
     Args:
         control_plane: the programs, which have started.
-        warning: a sentence to show all the time.
+        warning: a sentence to show until Ben orders.
 
     Attributes:
         cluster: etcd's three servers. `cluster.lab()` shows their messages, and can cut the network.
@@ -44,10 +44,7 @@ class KubernetesPanel(Widget):
         self._plane = control_plane
         self._story = Story(control_plane)
         self._numbers = RequestNumbers()
-        self._console = {"command": "", "output": "", "is_running": False}
-        self._search = ""
-        self._found: list[Write] = []
-        self._searched: object = None  # the words and the logs from which that result came
+        self._console: KubectlCall | None = None  # the latest command that the reader has typed
         self._refreshing = threading.RLock()
         self._stopped = threading.Event()
         super().__init__()
@@ -59,7 +56,7 @@ class KubernetesPanel(Widget):
         with self._refreshing:
             self._stopped.set()
             self._plane.close()
-            self._seen = {**self._seen, "is_stopped": True, "console": {**self._console, "is_running": False}}
+            self._seen = {**self._seen, "is_stopped": True}
 
     def close(self) -> None:
         """End all programs, delete their files, and remove the panel from the notebook."""
@@ -76,42 +73,69 @@ class KubernetesPanel(Widget):
             super()._handle_custom_msg(content, buffers)
             return
         request = self._numbers.read(content)
-        with self._refreshing, contextlib.suppress(RaftLabError):  # such as a second click on Crash
-            if not self._stopped.is_set():
-                self._carry_out(request)
+        with self._refreshing:
+            try:
+                if not self._stopped.is_set():
+                    self._story.look()
+                    self._carry_out(request)
+            except HandlerError as error:
+                self._plane.live.pause()
+                self._plane.live.trouble = error
+            except RaftLabError:
+                pass  # such as a second click on Crash
         self._refresh()
         self.send(self._numbers.stamped({}))
 
     def _carry_out(self, request: Json) -> None:
         match request:
-            case {"do": "kubectl", "text": str(line)} if not self._console["is_running"]:
-                self._console = {"command": line, "output": "", "is_running": True}
-                threading.Thread(target=self._run_kubectl, args=[line], daemon=True).start()  # it may take seconds
-            case {"do": "find", "text": str(words)}:
-                self._search = words.strip()
+            case {"do": "kubectl", "text": str(line)} if not (self._console and self._console.is_running):
+                self._console = self._start_kubectl(line)
+            case {"do": "play", "text": str(line)} if not self._story.sale.is_waiting:
+                self._start_kubectl(line)
+            case {"do": "interrupt"}:
+                self._plane.interrupt_kubectl()
+            case {"do": "cut the power"}:
+                self._story.cut_the_power()
+            case {"do": "stop"}:
+                self._stop()
+            case _:
+                self._break_or_repair(request)
+
+    def _break_or_repair(self, request: Json) -> None:
+        match request:
             case {"do": "crash", "name": str(server)}:
                 self.cluster.crash(server)
             case {"do": "restart", "name": str(server)}:
                 self.cluster.restart(server)
             case {"do": "heal"}:
                 self.cluster.heal()
+            case {"do": "resume", "name": str(server)}:
+                self.cluster.resume(server)
             case {"do": "resume"}:
                 self._plane.live.resume()
             case {"do": "kill", "name": scheduler} if scheduler in SCHEDULERS:
                 self._plane.kill_scheduler(scheduler)
             case {"do": "start", "name": scheduler} if scheduler in SCHEDULERS:
                 self._plane.start_scheduler(scheduler)
-            case {"do": "stop"}:
-                self._stop()
 
-    def _run_kubectl(self, line: str) -> None:
+    def _start_kubectl(self, line: str) -> KubectlCall:
+        call = KubectlCall(line.strip().removeprefix("kubectl "))
+        self._story.sale.note(call)
+        threading.Thread(target=self._run_kubectl, args=[call], daemon=True).start()  # it may take seconds
+        return call
+
+    def _run_kubectl(self, call: KubectlCall) -> None:
+        def show(output: str) -> None:
+            call.output = output
+
         try:
-            output = self._plane.kubectl(line).text
-            self._story.has_asked = line == READ
+            answer = self._plane.kubectl(call.line, on_output=show)
+            call.output, call.note, call.succeeded = answer.text, answer.note, answer.succeeded
         except (RaftLabError, OSError, ValueError) as error:
-            output = str(error)
-        self._console = {"command": line, "output": output, "is_running": False}
-        self._refresh()
+            call.note = str(error)
+        with self._refreshing:  # so that no picture has this answer beside older logs
+            call.is_running = False
+            self._refresh()
 
     # What the script shows
 
@@ -125,23 +149,17 @@ class KubernetesPanel(Widget):
                 self._seen = self._content()
 
     def _content(self) -> Json:
-        with self.cluster.lock:
-            world, leader = self.cluster.world, self.cluster.leader
-        searching = (self._search, [state.log for state in world.servers.values()])
-        if searching != self._searched:
-            self._searched = searching
-            self._found = find_writes(world, self._search) if self._search else []
+        story = self._story
+        story.look()
         return {
-            "raft": "your Raft" if is_the_readers(world.behaviour) else "our Raft",
-            "move": self._story.strip(world, leader, self._found),
+            "raft": "your Raft" if is_the_readers(story.world.behaviour) else "our Raft",
+            "move": story.strip(),
+            "frame": frame_of(story),
             "schedulers": [{"name": name, "state": self._plane.state_of(name)} for name in SCHEDULERS],
-            "servers": [_encode_server(world, name) for name in world.servers],
-            "console": self._console,
-            "search": self._search,
-            "found": [write._asdict() for write in self._found],
+            "console": dataclasses.asdict(self._console) if self._console else None,
             "error": self._error(),
-            "violation": self._plane.violation(),
-            "warning": self._warning,
+            "violation": "" if story.seat.lost_by else self._plane.violation(),  # the caption explains a lost seat
+            "warning": "" if story.sale.orders else self._warning,
             "is_stopped": False,
         }
 
@@ -151,8 +169,3 @@ class KubernetesPanel(Widget):
         except Exception as error:  # whatever has paused the cluster
             return str(error)
         return ""
-
-
-def _encode_server(world: World, name: str) -> Json:
-    state = world.servers[name]
-    return {"name": name, "role": world.role(name), "term": state.current_term, "entries": state.log.last_index}

@@ -1,132 +1,154 @@
-"""Lead the reader through the real control plane. A move counts as done however the reader has got there."""
+"""Lead the reader through an attempt to sell seat 14 twice. The next move follows from the facts, in any order.
 
-from typing import NamedTuple
+A follower crashes, and Ben orders. After a power cut, that follower asks for votes first. Then Cleo orders.
+"""
 
 from raft_lab import State
-from raft_lab.sim import World
-from raft_lab.tools.serve.control_plane.running import SCHEDULERS, ControlPlane
-from raft_lab.tools.serve.control_plane.search import Write
+from raft_lab.sim.traits import ServerTraits
+from raft_lab.tools.serve.control_plane.advice import Move, advice_on_raft, advice_on_schedulers, restart
+from raft_lab.tools.serve.control_plane.power_cut import cut_the_power
+from raft_lab.tools.serve.control_plane.running import ControlPlane
+from raft_lab.tools.serve.control_plane.sale import ASK, FREE, ORDERS, Sale
+from raft_lab.tools.serve.control_plane.seat import Seat
 from raft_lab.view.payload import Json
 
-SEAT = "seat-14"
-CREATE = f"create configmap {SEAT} --from-literal=owner=Ben"
-READ = f"get configmap {SEAT} -o yaml"
-_SEAT_KEY = f"/registry/configmaps/default/{SEAT}"
-_MOVES = 4
-
-
-class Move(NamedTuple):
-    """What the strip above the picture says.
-
-    Attributes:
-        words: the instruction. Stars mark its most important words.
-        label: the words on the button, or '' if the reader can only wait.
-        request: what the button asks of the panel.
-    """
-
-    words: str
-    label: str = ""
-    request: Json | None = None
-
-
-_WAITING_FOR_THE_LEASE = Move("No scheduler leads. *One takes the Lease when it has seen no renewal for 15 s.*")
+_MOVES = 5
+_LONGEST_LOG_IN_AN_OUTAGE = 20_000  # some hours of Kubernetes
+_RULE = "election restriction"
 
 
 class Story:
-    """Notes what has happened to a control plane, and says what to do next.
+    """Notes what has happened to a control plane, and says what to do next. Use it in one thread at a time.
 
     Attributes:
-        has_asked: whether the latest command of kubectl has read Ben's seat.
+        world: the cluster at the latest `look`.
+        leader: Raft's leader at that time.
+        seat: what the logs say.
+        sale: what kubectl and the voters have said.
     """
 
     def __init__(self, control_plane: ControlPlane) -> None:
         self._plane = control_plane
-        self._has_written = False
-        self._has_found_it = False
-        self.has_asked = False
-        self._raft_leader = control_plane.cluster.leader
-        self._crashed_term = 0  # of the latest leader of Raft that has crashed
-        self._has_elected_again = False
-        self._schedulers_that_led = set(control_plane.leading_schedulers())
+        self._usual_longest_log = control_plane.live.compact_above
+        self.seat = Seat()
+        self.sale = Sale()
+        self.look()
 
-    def strip(self, world: World, leader: str | None, found: list[Write]) -> Json:
-        """Note the state of Raft and the result of the reader's search. Return the next move, for the script."""
-        leading = self._plane.leading_schedulers()
-        self._note(world, leader, found, leading)
-        has_taken_over = len(self._schedulers_that_led) == len(SCHEDULERS)
-        number = (self._has_written, self._has_found_it, self._has_elected_again, has_taken_over, False).index(False)
-        move = self._obstacle(world, leader) or self._move(number, world.servers[str(leader)], leading)
-        return {**move._asdict(), "progress": f"move {number + 1} of {_MOVES}" if number < _MOVES else "the end"}
+    def look(self) -> None:
+        """Note the present state of the cluster. If the seat has been deleted, the story begins again."""
+        cluster = self._plane.cluster
+        with cluster.lock:
+            self.world = cluster.world
+            self.leader: State | None = self.world.servers.get(cluster.leader)
+        freed_index = self.seat.freed_index
+        self.seat.follow(self.world, self.leader)
+        if self.seat.freed_index != freed_index:
+            self.sale = Sale()
+        # No leader can erase an order that is in a snapshot, so a slow reader would get another story.
+        self._plane.live.compact_above = _LONGEST_LOG_IN_AN_OUTAGE if self.world.crashed else self._usual_longest_log
 
-    def _note(self, world: World, leader: str | None, found: list[Write], leading: list[str]) -> None:
-        self._has_written |= any(map(_has_the_seat, world.servers.values()))
-        self._has_found_it |= any(write.key == _SEAT_KEY for write in found)
-        if self._raft_leader in world.crashed:
-            self._crashed_term = world.servers[self._raft_leader].current_term
-        self._raft_leader = leader
-        self._has_elected_again |= leader is not None and 0 < self._crashed_term < world.servers[leader].current_term
-        self._schedulers_that_led.update(leading)
+    @property
+    def sleeper(self) -> str:
+        """The crashed server that alone has missed the sale, or ''."""
+        entry = self.seat.sale
+        lacking = [name for name, state in self.world.servers.items() if entry and not entry.is_in(state.log)]
+        return lacking[0] if len(lacking) == 1 and lacking[0] in self.world.crashed else ""
 
-    def _obstacle(self, world: World, leader: str | None) -> Move | None:
-        """Return what keeps Kubernetes from working well, if anything does."""
-        if self._plane.live.paused:
-            return Move("*Raft’s clock is paused*, but the clock of Kubernetes runs on.", "Resume", {"do": "resume"})
-        if 2 * len(world.crashed) > len(world.servers):
-            server = min(world.crashed)
-            words = "*Raft has no majority*, so Kubernetes can change nothing, and no scheduler can renew its Lease."
-            return Move(words, f"Restart {server}", {"do": "restart", "name": server})
-        if world.cuts:
-            words = (
-                "*Cables are cut.* The API server keeps asking all three servers, so it can stall even with a majority."
-            )
-            return Move(words, "Mend the cables", {"do": "heal"})
-        if leader is None:
-            return Move("*Raft has no leader.* Kubernetes must wait until it has elected one.")
-        if self._plane.violation():
-            words = "*Raft has broken a promise*, so Kubernetes may have lost data. Who has seat 14 now?"
-            return Move(words, "Ask kubectl", {"do": "kubectl", "text": READ})
-        if all(self._plane.state_of(name) in ("killed", "exited") for name in SCHEDULERS):
-            return _start(SCHEDULERS[0], "*No scheduler is running.* One that cannot renew its Lease exits by itself.")
-        return None
+    def cut_the_power(self) -> None:
+        """Make the third move, unless it would no longer test the voters."""
+        with self._plane.cluster.lock:
+            self.look()
+            if self._number() == 3 and self.sleeper and not self.sale.is_waiting:
+                self.sale.campaign = cut_the_power(self._plane.cluster, self.sleeper)
+                self.sale.orders.pop("Cleo", None)  # an earlier refusal says nothing about this election
+                self.sale.question = None
+                self.look()
 
-    def _move(self, number: int, raft_leader: State, leading: list[str]) -> Move:
+    def strip(self) -> Json:
+        """Return the next move, for the script."""
+        number = self._number()
+        move = advice_on_raft(self._plane, self.world, self.leader) or self._move(number)
+        return {**move._asdict(), "progress": f"move {number} of {_MOVES}" if number <= _MOVES else "the end"}
+
+    def _number(self) -> int:
+        sale = self.sale
+        if sale.outcome("Ben") != "created":
+            return 2 if self.world.crashed else 1
+        if not (sale.campaign or self.seat.lost_by or sale.is_sold_twice):
+            return 3
+        if not sale.has_answered_cleo:
+            return 4
+        return 5 if sale.named_owner is None else _MOVES + 1
+
+    def _move(self, number: int) -> Move:
+        if self.sale.is_waiting:
+            return Move("*kubectl is waiting* for the API server’s answer.")
         match number:
-            case 0:
-                words = "*Store Ben’s seat in Kubernetes,* in a small record called a ConfigMap."
-                return Move(words, "Run kubectl", {"do": "kubectl", "text": CREATE})
-            case 1:
-                words = "Kubernetes has no database of its own. *So your write must be in Raft’s log.*"
-                return Move(words, "Find it", {"do": "find", "text": SEAT})
-            case 2:
-                question = f" Does {leading[0]} lose its job?" if leading else ""
-                words = f"Your write is an entry like any other. *Now crash Raft’s leader, {raft_leader.id}.*{question}"
-                return Move(words, f"Crash {raft_leader.id}", {"do": "crash", "name": raft_leader.id})
+            case 1 | 2:
+                return self._preparation() or self._opening()
             case 3:
-                return self._takeover(leading)
-        if not leading:
-            return _WAITING_FOR_THE_LEASE
-        if self.has_asked and _has_the_seat(raft_leader):
-            return Move("*Seat 14 is still sold.* Kubernetes has survived the death of both leaders.")
-        if self.has_asked:
-            return Move("Seat 14 is not in Kubernetes now.", "Store it again", {"do": "kubectl", "text": CREATE})
-        words = "*Raft and the schedulers have each lost a leader, and elected one.* Who has seat 14 now?"
-        return Move(words, "Ask kubectl", {"do": "kubectl", "text": READ})
+                return advice_on_schedulers(self._plane) or self._power_cut()
+            case 4:
+                return self._order("Cleo", "*Now Cleo orders the same seat.* Does Kubernetes still know of Ben?")
+            case 5:
+                return _kubectl("Ben arrives with his ticket. *Whose seat is it now?*", "Ask kubectl", ASK)
+        if self.world.crashed:
+            return restart(self.world, "*Two servers are a majority,* but one more crash would stop Kubernetes.")
+        return self._bad_ending() or advice_on_schedulers(self._plane) or self._good_ending()
 
-    def _takeover(self, leading: list[str]) -> Move:
-        successor = min(set(SCHEDULERS) - self._schedulers_that_led)
-        if self._plane.state_of(successor) in ("killed", "exited"):
-            return _start(successor, f"*{successor} is not running*, so it cannot take over.")
-        if leading:
+    def _preparation(self) -> Move | None:
+        """Return what must happen before Ben can order, if anything."""
+        if self.seat.lost_by:
+            return self._bad_ending()
+        if self.seat.owner:
+            return _kubectl("*Seat 14 is taken,* but Ben has no ticket. Begin with a free seat.", "Free the seat", FREE)
+        for name, state in self.world.servers.items():
+            if state.log.last_index < self.seat.freed_index:
+                words = f"*{name} must catch up first,* so that every server knows that the seat is free."
+                return restart(self.world, words) if name in self.world.crashed else Move(words)
+        return advice_on_schedulers(self._plane)
+
+    def _opening(self) -> Move:
+        if self.world.crashed:
+            return self._order("Ben", "*Ben orders seat 14.* Two servers are a majority, so they can commit his order.")
+        follower = max(name for name, state in self.world.servers.items() if state is not self.leader)
+        words = f"Can you sell one seat twice? *First crash {follower},* so that it misses Ben’s order."
+        return Move(words, f"Crash {follower}", {"do": "crash", "name": follower})
+
+    def _order(self, customer: str, words: str) -> Move:
+        if self.sale.outcome(customer) == "unknown":
+            words = f"*{customer} got no clear answer,* and tries again."
+        return _kubectl(words, f"Order for {customer}", ORDERS[customer])
+
+    def _power_cut(self) -> Move:
+        if not self.sleeper:
+            words = "*No crashed server lacks Ben’s order,* so an election would test nothing. Begin again."
+            return _kubectl(words, "Free the seat", FREE)
+        words = f"*Cut the power.* All three restart, and {self.sleeper} asks for votes first, without Ben’s order."
+        return Move(words, "Cut the power", {"do": "cut the power"})
+
+    def _bad_ending(self) -> Move | None:
+        behaviour = self.world.behaviour
+        has_careless_voters = self.sale.campaign and self.sale.campaign.supporters
+        if not (has_careless_voters or self.seat.lost_by or self.sale.is_sold_twice or self._plane.violation()):
+            return None
+        if has_careless_voters and ServerTraits(behaviour).is_page:
+            words = "*Put the comparison of logs back* into on_request_vote, check your page, and run this cell again."
+        elif _RULE in getattr(behaviour, "rules_off", ()):
+            words = f"Kubernetes is only as safe as its Raft. *Turn the {_RULE} back on,* and run this cell again."
+        else:
+            words = "*Raft has broken a promise.* Repair it, and run this cell again."
+        return Move(words, is_ending=True)
+
+    def _good_ending(self) -> Move:
+        if ServerTraits(self.world.behaviour).is_page:
             words = (
-                f"Raft has elected a leader again, and *{leading[0]} leads the schedulers*. What if {leading[0]} dies?"
+                "Now *take the comparison of logs out* of on_request_vote, check your page, and run this cell again."
             )
-            return Move(words, f"Kill {leading[0]}", {"do": "kill", "name": leading[0]})
-        return _WAITING_FOR_THE_LEASE
+        else:
+            words = f'Now turn a rule off: give real_kubernetes *without(KVServer, "{_RULE}")*.'
+        return _kubectl(words, "Play again", FREE)._replace(is_ending=True)
 
 
-def _has_the_seat(server: State) -> bool:
-    return server.machine.data.at(0).get(_SEAT_KEY.encode()) is not None
-
-
-def _start(scheduler: str, words: str) -> Move:
-    return Move(words, f"Start {scheduler}", {"do": "start", "name": scheduler})
+def _kubectl(words: str, label: str, line: str) -> Move:
+    return Move(words, label, {"do": "play", "text": line})
