@@ -25,6 +25,7 @@ HOW_TO_GET = {
     "jar": "apt install default-jdk-headless",
     "javac": "apt install default-jdk-headless",
     "kube-apiserver": "conda-forge's kubernetes-server",
+    "kube-controller-manager": "conda-forge's kubernetes-server",
     "kubectl": "version 1.29 or newer, from https://kubernetes.io/docs/tasks/tools/",
     "pwsh": "PowerShell",
 }

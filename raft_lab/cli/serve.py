@@ -51,7 +51,13 @@ def add_command(commands: Commands) -> None:
         help="the file to write for kubectl; it must be new, empty or from raft-lab",
     )
 
-    protocols.add_parser("real-kubernetes", help="run kube-apiserver and two kube-schedulers on a cluster")
+    real = protocols.add_parser("real-kubernetes", help="run kube-apiserver and two kube-schedulers on a cluster")
+    real.add_argument(
+        "--etcd-port",
+        type=_PORT,
+        metavar="N",
+        help="open etcd to all users of this machine, from this port on (default: private sockets only; 0: any)",
+    )
 
 
 def _add_common_arguments(parser: argparse.ArgumentParser, default_port: int, port_help: str) -> None:
@@ -72,7 +78,7 @@ def run(options: argparse.Namespace) -> int:
         elif options.protocol == "kubernetes":
             _serve_kubernetes(options)
         else:
-            _run_real_kubernetes()
+            _run_real_kubernetes(options)
     return 0
 
 
@@ -139,18 +145,21 @@ def _serve_kubernetes_on_etcd(options: argparse.Namespace) -> None:
         wait(stop, live=None)
 
 
-def _run_real_kubernetes() -> None:
+def _run_real_kubernetes(options: argparse.Namespace) -> None:
     from raft_lab.kv.server import KVServer
+    from raft_lab.tools.serve.control_plane.programs import how_to_get_them
     from raft_lab.tools.serve.control_plane.running import ControlPlane
 
-    control_plane = ControlPlane(KVServer)
+    control_plane = ControlPlane(KVServer, options.etcd_port)
+    if not control_plane.has_controllers:
+        say(f"kube-controller-manager is missing, so a deployment will get no pods.\n{how_to_get_them()}\n")
     say_once = functools.cache(lambda step: say(f"Waiting while {step}…"))
     control_plane.start(say_once)
     with _orderly_stop() as stop, contextlib.closing(control_plane):
         say(f"\nReal Kubernetes is running on a Raft cluster of 3 servers. No container runs. {_IN_ANOTHER_TERMINAL}")
-        kubeconfig = control_plane.kubeconfig
-        command = shell_command("kubectl", "--kubeconfig", kubeconfig, "get", "leases", "--all-namespaces")
-        _suggest(command, "KUBECONFIG", str(kubeconfig))
+        kubectl = control_plane.kubectl_command("get", "leases", "--all-namespaces")
+        etcdctl = control_plane.etcdctl_command("get", "/registry/leases", "--prefix", "--keys-only")
+        _suggest(f"{kubectl}\n\nTo see their keys in etcd:\n\n{etcdctl}", "KUBECONFIG", str(control_plane.kubeconfig))
         while not stop.wait(_POLL_INTERVAL_S):
             control_plane.check()
 

@@ -3,8 +3,10 @@
 `browser/test_lesson_14.py` plays its panel on a student's page, with both failures.
 """
 
+import contextlib
 import multiprocessing
 import os
+import shlex
 import signal
 import ssl
 import subprocess
@@ -20,12 +22,13 @@ import pytest
 import needs
 from course.pages import PLAIN, page_of
 from raft_lab import Cluster, HandlerError, RaftLabError, Shop, as_server
-from raft_lab.kv import DeleteRange, KVServer, Put
+from raft_lab.kv import KV, KVServer, Put
 from raft_lab.kv.clients.process import one_request
 from raft_lab.kv.protocol import wire
 from raft_lab.one_page import Raft
 from raft_lab.tools import serve
 from raft_lab.tools.serve.control_plane import programs
+from raft_lab.tools.serve.control_plane.kubectl_notes import NO_NODE, note_on
 from raft_lab.tools.serve.control_plane.running import ControlPlane
 from raft_lab.tools.serve.journal import Journal
 from serve.clusters import FAST, output_of, wait_until
@@ -42,7 +45,7 @@ STAND_INS = {
 
 @pytest.fixture
 def install(tmp_path, monkeypatch):
-    """Return a function that puts scripts in place of the three programs. None leaves one out."""
+    """Return a function that puts scripts in place of the programs. None leaves one out."""
     monkeypatch.setattr("raft_lab.tools.serve.control_plane.running.AS_ETCD", FAST)
     monkeypatch.setattr("raft_lab.tools.serve.control_plane.running._POLL_S", 0.02)
     monkeypatch.setattr(programs, "_places", lambda: str(tmp_path))
@@ -56,6 +59,17 @@ def install(tmp_path, monkeypatch):
     return write
 
 
+@contextlib.contextmanager
+def started(**options):
+    with contextlib.closing(ControlPlane(KVServer, **options)) as control_plane:
+        control_plane.start(lambda step: None)
+        yield control_plane
+
+
+def tcp_ports(process):
+    return {f"{each.laddr.ip}:{each.laddr.port}" for each in process.net_connections() if each.status == "LISTEN"}
+
+
 def running(name):
     return [child for child in psutil.Process().children(recursive=True) if child.name() == name]
 
@@ -67,13 +81,13 @@ def is_gone(process):
         return True
 
 
-def test_a_missing_program_gets_two_lines_and_no_error(install, capsys):
+def test_a_missing_program_gets_advice_and_no_error(install, capsys):
     install(kube_scheduler=None)
     assert serve.real_kubernetes() is None
 
-    what, advice = capsys.readouterr().out.splitlines()
+    what, advice = capsys.readouterr().out.split("\n", 1)
     assert ("kube-scheduler" in what, "kubectl" in what) == (True, False)
-    assert "kubernetes-server" in advice
+    assert advice.strip() == programs.how_to_get_them()
 
 
 def test_the_engine_does_not_stand_in_for_an_unfinished_page(install, capsys):
@@ -131,12 +145,11 @@ def test_a_program_that_fails_is_quoted(install):
         serve.real_kubernetes()
 
 
-def test_an_error_in_the_page_names_its_line_and_its_prints_stay_hidden(install, capsys):
+def test_an_error_in_the_page_names_its_line(install):
     install()
-    page = page_of(PLAIN.replace("self.append(None)", "print('I lead'); self.apend(None)"))
+    page = page_of(PLAIN.replace("self.append(None)", "self.apend(None)"))
     with pytest.raises(HandlerError, match=r"line \d+ of become_leader"):
         serve.real_kubernetes(as_server(page, KVServer))
-    assert "I lead" not in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
@@ -151,33 +164,99 @@ def test_a_raft_that_does_not_work_is_named_before_kubernetes_starts(line, lack,
         control_plane.start(print)
 
 
-def test_the_panel_says_what_is_true_in_any_order(install):
+def test_output_arrives_while_a_command_runs_until_it_is_interrupted(install):
+    install(kubectl='echo "$1"; if [ "$1" = watch ]; then exec sleep 600; fi')
+    seen = []
+
+    def run_another_and_interrupt(text):
+        seen.extend([text, control_plane.kubectl("get").text])
+        control_plane.interrupt_kubectl()
+
+    with started() as control_plane:
+        answer = control_plane.kubectl("watch", run_another_and_interrupt)
+        control_plane.check()
+    assert (seen, answer.text, answer.succeeded) == (["watch\n", "get"], "watch", False)
+
+
+def test_a_controller_manager_that_has_ended_comes_back(install, monkeypatch):
+    monkeypatch.setattr("raft_lab.tools.serve.control_plane.running._REVIVE_S", 0.02)
+    install(kube_controller_manager='if mkdir "$HOME/first-start"; then exit 1; fi; exec tail -f /dev/null')
+    with started() as control_plane:
+        assert control_plane.has_controllers
+        wait_until(lambda: control_plane._programs["kube-controller-manager"].has_printed(b"first-start"))
+        wait_until(lambda: running("tail"))
+    assert running("tail") == []
+
+
+def test_without_a_controller_manager_a_deployment_gets_advice(install):
+    install(kubectl="echo deployment.apps/web created")
+    with started() as control_plane:
+        assert not control_plane.has_controllers
+        assert programs.how_to_get_them() in control_plane.kubectl("create deployment web --image=nginx").note
+
+
+@pytest.mark.parametrize(
+    ("output", "note"),
+    [
+        ("deployment.apps/web created", NO_NODE),
+        ("web-64c966cf88-bjqk9   0/1     Pending   0          13s", NO_NODE),
+        ("my-volume-claim   Pending   ", ""),
+        ("configmap/seat-14 created", ""),
+        ('namespace "shop" deleted', ""),
+    ],
+)
+def test_only_pods_that_wait_get_a_note(output, note):
+    assert note_on(output, why_no_controllers="") == note
+
+
+def test_etcd_has_no_tcp_port_by_default(install):
     install()
-    panel = serve.real_kubernetes(as_server(Raft, KVServer))
-    key = b"/registry/configmaps/default/seat-14"
+    before = tcp_ports(psutil.Process())
+    with started():
+        assert tcp_ports(psutil.Process()) - before == set()
 
-    def after(**request):
-        panel._handle_custom_msg({**request, "n": 1}, [])
-        return panel._seen["move"]["label"]
 
-    panel._plane.live.run(one_request(Put(b"/registry/leases/one", "ÄRGER".encode())))
-    assert (after(do="find", text="ärger"), len(panel._seen["found"])) == ("Run kubectl", 1)
-    panel._plane.live.run(one_request(Put(key, b"Ben")))
-    assert after(do="look") == "Find it"
-    assert after(do="find", text="SEAT").startswith("Crash S")
-    panel._plane.live.run(one_request(DeleteRange(key)))
-    after(do="look")
-    assert [write["verb"] for write in panel._seen["found"]] == ["puts", "deletes"]
+def test_the_owner_can_ask_for_ports_and_gets_no_hidden_ones(install):
+    install()
+    before = tcp_ports(psutil.Process())
+    with started(etcd_port=0) as control_plane:
+        addresses = shlex.split(control_plane.etcdctl_command())[2].split(",")
+        assert tcp_ports(psutil.Process()) - before == set(addresses)
+        control_plane.live.run(one_request(Put(b"seat", b"Ben")))
+        with contextlib.closing(KV.connect(*addresses, timeout=60)) as client:
+            assert client.get("seat").kvs[0].value == b"Ben"
+    with pytest.raises(ValueError, match="port"):
+        serve.real_kubernetes(etcd_port=True)
 
-    after(do="kill", name="scheduler-a")
-    assert after(do="kill", name="scheduler-b") == "Start scheduler-a"
-    panel.cluster.partition({"S1"})
-    assert after(do="look") == "Mend the cables"
-    after(do="crash", name="S1")
-    assert after(do="crash", name="S2") == "Restart S1"
-    panel._plane.live.pause()
-    assert after(do="look") == "Resume"
-    panel.close()
+
+@pytest.mark.external
+def test_etcdctl_works_in_the_line_for_kubectl_and_in_a_terminal(install, tmp_path):
+    install()
+    with started() as control_plane:
+        assert "not installed" in control_plane.kubectl("etcdctl get seat").text
+        (tmp_path / "etcdctl").symlink_to(needs.program("etcdctl"))
+        assert control_plane.kubectl("etcdctl put seat Ben").succeeded
+        command = shlex.split(control_plane.etcdctl_command("get", "seat"))
+        assert subprocess.check_output(command, text=True).split() == ["seat", "Ben"]
+
+
+@pytest.mark.external
+def test_after_a_lost_majority_a_deployment_gets_pods_and_its_namespace_can_be_deleted():
+    needs.program("kube-controller-manager")
+    with started() as control_plane:
+        kubectl, cluster = control_plane.kubectl, control_plane.cluster
+        assert kubectl("create namespace shop").succeeded
+        cluster.crash("S1")
+        cluster.crash("S2")
+        assert not kubectl("get namespace shop --request-timeout=1s").succeeded
+        cluster.restart("S1")
+        wait_until(lambda: kubectl("get namespace shop").succeeded)
+
+        assert kubectl("create deployment web -n shop --image=nginx --replicas=3").succeeded
+        wait_until(lambda: kubectl("get pods -n shop").text.count("Pending") == 3)
+        assert kubectl("get pods -n shop").note == NO_NODE
+        kubectl("delete namespace shop")
+        wait_until(lambda: "NotFound" in kubectl("get namespace shop").text)
 
 
 def test_a_served_page_refuses_what_it_cannot_do():
@@ -205,19 +284,18 @@ def test_the_command_serves_kubectl_until_it_is_killed(how, tmp_path):
     process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     with output_of(process) as lines:
         wait_until(lambda: any("export KUBECONFIG=" in line for line in lines))
-        [kubeconfig] = [Path(line.partition("=")[2].strip()) for line in lines if "export" in line]
+        [kubeconfig] = [Path(line.partition("=")[2].strip()) for line in lines if "export KUBECONFIG=" in line]
         kubectl = [needs.program("kubectl"), f"--kubeconfig={kubeconfig}", "get", "leases", "-n", "kube-system"]
         assert "kube-scheduler" in subprocess.check_output(kubectl, env=os.environ | {"HOME": str(tmp_path)}, text=True)
 
         family = [psutil.Process(process.pid), *psutil.Process(process.pid).children(recursive=True)]
-        listening = {member: [c.laddr for c in member.net_connections() if c.status == "LISTEN"] for member in family}
-        assert {ip.removeprefix("::ffff:") for each in listening.values() for ip, _ in each} == {"127.0.0.1"}
-        [[(_, port)]] = [each for member, each in listening.items() if member.name() == "kube-apiserver"]
+        [(listener, address)] = [(member.name(), address) for member in family for address in tcp_ports(member)]
+        assert (listener, address.rpartition(":")[0]) == ("kube-apiserver", "127.0.0.1")
         without_token = urllib.request.build_opener(
             urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=ssl._create_unverified_context())
         )
         with pytest.raises(urllib.error.HTTPError, match="401") as refusal:
-            without_token.open(f"https://127.0.0.1:{port}/api/v1/secrets")
+            without_token.open(f"https://{address}/api/v1/secrets")
         refusal.value.close()
 
         process.send_signal(signal.Signals[how])

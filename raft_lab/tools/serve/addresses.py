@@ -2,13 +2,17 @@
 
 import errno
 import ipaddress
+import re
 import socket
+import tempfile
 from urllib.parse import urlsplit
 
 from raft_lab.base.errors import RaftLabError
 
 HERE = "127.0.0.1"
 _LOOPBACK_FOR_WILDCARD = {"0.0.0.0": HERE, "::": "::1"}  # noqa: S104  this table opens no port
+# A socket's whole path may have only 103 bytes on macOS. It also becomes part of a URL, and of lists with commas.
+_FIT_FOR_SOCKETS = re.compile(r"[\w/.-]{1,60}", re.ASCII)
 
 
 def is_loopback(host: str) -> bool:
@@ -52,6 +56,13 @@ def listen(host: str, port: int) -> socket.socket:
             reason = str(error.strerror).partition(" (while")[0]  # without the address that Python has added
             raise OSError(f"port {port} on {host} is not available: {reason}; is it in use? Try port=0") from None
         raise RaftLabError(f"cannot listen on {host}: {error}. Is it an address of this machine?") from None
+
+
+def private_folder() -> tempfile.TemporaryDirectory[str]:
+    """Return a new temporary folder that only this user may open, and whose path is fit for Unix sockets."""
+    usual = tempfile.gettempdir()
+    parent = usual if _FIT_FOR_SOCKETS.fullmatch(usual) else "/tmp"  # noqa: S108  the new folder gets a random name
+    return tempfile.TemporaryDirectory(prefix="raft-lab-", dir=parent, ignore_cleanup_errors=True)
 
 
 def is_from_other_site(host: str, origin: str | None, allowed: frozenset[str] | None) -> bool:

@@ -12,13 +12,21 @@ from collections.abc import Callable
 from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.terminal import shell_command
 from raft_lab.base.words import names
 
 PROGRAMS = ("kube-apiserver", "kube-scheduler", "kubectl")
-INSTALL = "conda install -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34"
+CONTROLLER_MANAGER = "kube-controller-manager"  # Kubernetes also starts without it
+PACKAGES = ("kubernetes-server=1.34", "kubernetes-client=1.34")
 KUBECONFIG = "kubeconfig"
 MAX_OUTPUT_BYTES = 100_000
 _POLL_S = 0.2
+_CONDA_PLATFORMS = {
+    ("Linux", "x86_64"): "linux-64",
+    ("Linux", "aarch64"): "linux-aarch64",
+    ("Darwin", "arm64"): "osx-arm64",
+}
+_TESTED_PLATFORM = "linux-64"
 
 
 _leashes: "weakref.WeakSet[subprocess.Popen[bytes]]" = weakref.WeakSet()
@@ -40,28 +48,58 @@ class CannotStart(RaftLabError):
 
 
 def find_programs() -> dict[str, str]:
-    """Return the path of each program. They may be on PATH, or in the environment of this Python.
+    """Return the path of each of the `PROGRAMS`, and that of the controller manager if it is installed.
 
     Raises:
-        CannotStart: one is missing.
+        CannotStart: one of the `PROGRAMS` is missing.
     """
-    found = {name: path for name in PROGRAMS if (path := shutil.which(name, path=_places()))}
-    missing = [name for name in PROGRAMS if name not in found]
-    if not missing:
-        return {name: str(Path(path).absolute()) for name, path in found.items()}
-    raise CannotStart(f"Real Kubernetes needs {names(missing)}, which this machine lacks.\n{_how_to_get_them()}")
+    found = {name: path for name in (*PROGRAMS, CONTROLLER_MANAGER) if (path := find_program(name))}
+    if missing := [name for name in PROGRAMS if name not in found]:
+        raise CannotStart(f"Real Kubernetes needs {names(missing)}, which this machine lacks.\n{how_to_get_them()}")
+    return found
 
 
-def _how_to_get_them() -> str:
-    system = platform.system()
-    if system == "Linux" or (system, platform.machine()) == ("Darwin", "arm64"):
-        return f"Run `{INSTALL}`, and start again from that environment. Or use Binder, which has them."
-    own_linux = "WSL" if system == "Windows" else "a virtual machine with Linux"
-    return f"conda-forge has them only for Linux and Apple silicon. Use Binder, which has them, or {own_linux}."
+def find_program(name: str) -> str | None:
+    """Return the path of a program that is beside this Python, or on PATH."""
+    path = shutil.which(name, path=_places())
+    return str(Path(path).absolute()) if path else None
 
 
 def _places() -> str:
-    return os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", "")])
+    return os.pathsep.join([str(pythons_folder()), os.environ.get("PATH", "")])
+
+
+def pythons_folder() -> Path:
+    """Return the folder with the programs of this Python's environment, such as `.venv/bin`."""
+    return Path(sys.executable).parent
+
+
+def conda_platform() -> str | None:
+    """Return conda-forge's name for this kind of machine, or None if we know of no Kubernetes for it."""
+    return _CONDA_PLATFORMS.get((platform.system(), platform.machine()))
+
+
+def can_download() -> bool:
+    """Return whether the programs exist for this machine, and this user may put them beside Python."""
+    return conda_platform() is not None and os.access(pythons_folder(), os.W_OK)
+
+
+def how_to_get_them() -> str:
+    """Return advice that fits this machine. A command in it has a line of its own."""
+    if conda_platform() is None:
+        own_linux = {"Windows": ", or WSL", "Darwin": ", or a virtual machine with Linux"}.get(platform.system(), "")
+        return f"We know of no download for this kind of machine. Use Binder, which has the programs{own_linux}."
+    if not can_download():
+        return (
+            f"You may not add programs to {pythons_folder()}. Ask its owner for conda-forge's {names(PACKAGES)}. "
+            "Or use Binder, which has the programs."
+        )
+    caveat = "" if conda_platform() == _TESTED_PLATFORM else "This is untested on your kind of machine. "
+    return (
+        "To download the programs from conda-forge into this Python's environment, run this in a terminal:\n"
+        f"    {shell_command(sys.executable, '-m', 'raft_lab.tools.serve.control_plane.download')}\n"
+        f"Then run your cell or command again. {caveat}Or use Binder, which has the programs."
+    )
 
 
 class Program:
@@ -81,6 +119,7 @@ class Program:
             "HOME": str(folder),
             "KUBECONFIG": str(folder / KUBECONFIG),
             "KUBE_EDITOR": "false",  # there is no terminal for an editor
+            "ETCDCTL_API": "3",  # before version 3.4, this was not the default
             "GOMAXPROCS": "2",  # a hub's machine may have a hundred cores, and Go would take memory for each
             **{name: os.environ[name] for name in ("PATH", "SYSTEMROOT", "LD_LIBRARY_PATH") if name in os.environ},
         }
@@ -102,10 +141,11 @@ class Program:
         return self._leash.poll() is None
 
     def output(self) -> str:
-        """Return the beginning of what it has printed."""
-        with self._log.open("rb") as log:
+        """Return the beginning of what it has printed, or '' if the folder has been deleted."""
+        with contextlib.suppress(FileNotFoundError), self._log.open("rb") as log:
             text = log.read(MAX_OUTPUT_BYTES).decode(errors="replace")
             return f"{text}\n… and more, after these {MAX_OUTPUT_BYTES:,} bytes." if log.read(1) else text
+        return ""
 
     def has_printed(self, words: bytes) -> bool:
         """Return whether these words, in lower case, are anywhere in its output."""

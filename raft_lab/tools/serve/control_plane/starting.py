@@ -16,16 +16,17 @@ _FAILED_ITS_CHECK = "Your Raft has failed its last check. If you have taken a li
 _panels: list[KubernetesPanel] = []  # the one that runs, if any
 
 
-def real_kubernetes(server: type[Server] = KVServer) -> KubernetesPanel | None:
+def real_kubernetes(server: type[Server] = KVServer, *, etcd_port: int | None = None) -> KubernetesPanel | None:
     """Start the unmodified kube-apiserver and two kube-schedulers, with three of the lab's servers as their etcd.
 
-    Make this the last line of a cell. Its panel runs kubectl, searches Raft's logs, and kills servers and schedulers.
-    No container runs, because there is no node. The programs and kubectl must be installed, for example from
-    conda-forge's `kubernetes-server` and `kubernetes-client`. They listen only on loopback, never see your own
-    kubeconfig, and end with Python. A second call stops them, and starts new ones.
+    Make this the last line of a cell. Its panel runs kubectl and etcdctl, crashes servers, and kills schedulers. If
+    kube-controller-manager is installed, it starts, too. No container runs, because there is no node. The programs
+    never see your own kubeconfig, and end with Python. A second call stops them, and starts new ones.
 
     Args:
         server: the class of etcd's servers. For a Raft of your own, give `as_server(Raft, KVServer)`.
+        etcd_port: also serve etcd on 127.0.0.1, at this port and the next two; 0 means any free ports. Every user of
+            this machine can then read and change the data. By default, etcd has only sockets in a private folder.
 
     Returns:
         The panel. Its `cluster` has etcd's servers, its `kubeconfig` is a file for other clients, and `close()` stops
@@ -33,12 +34,14 @@ def real_kubernetes(server: type[Server] = KVServer) -> KubernetesPanel | None:
 
     Raises:
         TypeError: `server` is not a class of etcd's servers.
+        ValueError: `etcd_port` is out of range.
+        PortTaken: another program uses one of those ports.
         HandlerError: a handler has failed during the start. The message has its line.
         RaftLabError: a program has ended during the start, or that takes too long.
     """
     refuse_in_browser("start other programs", "Install raft_lab on your machine for this, or open it on Binder.")
     try:
-        control_plane = ControlPlane(server)
+        control_plane = ControlPlane(server, etcd_port)
     except (CannotStart, MissingLibrary) as refusal:
         print(refusal)  # noqa: T201  an error would stop Run All
         return None

@@ -66,6 +66,9 @@ class Endpoints(Sequence[str]):
     def _address_of(self, port: ClientPort) -> str:
         return written(reached_at(self.host), port.port)
 
+    def _url_of(self, port: ClientPort) -> str:
+        return f"http://{self._address_of(port)}"
+
     def __getitem__(self, index: Any) -> Any:
         return list(self.by_server.values())[index]
 
@@ -130,7 +133,7 @@ class Endpoints(Sequence[str]):
             if name not in self._ports:
                 port = await self._open_new_port(name)
                 self._ports[name] = port
-                self.directory.client_urls[name] = f"http://{self._address_of(port)}"
+                self.directory.client_urls[name] = self._url_of(port)
 
     async def _follow_crashes_and_restarts(self, world: World) -> None:
         """Close the ports of crashed servers. Open those of restarted servers again, with their old numbers."""
@@ -179,8 +182,12 @@ def _allow_many_open_files() -> None:
 
 
 @contextlib.contextmanager
-def _rare_garbage_collection() -> Iterator[None]:
-    """Collect garbage less often. A full collection stops all servers for up to a second, and finds hardly anything."""
+def tuned_for_serving() -> Iterator[None]:
+    """Allow many open files, and collect garbage less often.
+
+    A full collection stops all servers for up to a second, and finds hardly anything.
+    """
+    _allow_many_open_files()
     usual = gc.get_threshold()
     _, middle_threshold, _ = usual
     gc.set_threshold(NEW_OBJECTS_PER_COLLECTION, middle_threshold, COLLECTIONS_PER_FULL_ONE)
@@ -188,6 +195,12 @@ def _rare_garbage_collection() -> Iterator[None]:
         yield
     finally:
         gc.set_threshold(*usual)
+
+
+def check_port(port: object) -> None:
+    """Raise a `ValueError` unless this is the number of a port, or 0."""
+    if isinstance(port, bool) or not isinstance(port, int) or not 0 <= port <= HIGHEST_PORT:
+        raise ValueError(f"port must be a number from 1 to {HIGHEST_PORT}, or 0 for any free port, not {port!r}")
 
 
 def _refuse_a_page(cluster: object) -> None:
@@ -242,13 +255,11 @@ def etcd(
         ['S1', 'S2', 'S3']
         2
     """
-    if isinstance(port, bool) or not isinstance(port, int) or not 0 <= port <= HIGHEST_PORT:
-        raise ValueError(f"port must be a number from 1 to {HIGHEST_PORT}, or 0 for any free port, not {port!r}")
+    check_port(port)
     if journal is not None:
         _refuse_a_page(cluster.cluster if isinstance(cluster, Live) else cluster)
         options.setdefault("compact_above", SNAPSHOT_EVERY)
-    _allow_many_open_files()
-    with _rare_garbage_collection(), living(cluster, **options) as live:
+    with tuned_for_serving(), living(cluster, **options) as live:
         endpoints = Endpoints(live, host, port, name)
         if journal is not None:
             peer_urls = endpoints.directory.peer_urls

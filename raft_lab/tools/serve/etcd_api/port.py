@@ -1,11 +1,15 @@
 """The client port of a member. As in etcd, it answers gRPC and HTTP/1.1.
 
 The first bytes of a connection tell which of the two it is. gRPC's library cannot take over a connection, so it
-listens at a private port on loopback, and we relay the bytes in both directions.
+listens at a Unix socket in a private folder, and we relay the bytes in both directions. Where there can be no such
+socket, as on Windows, it listens at a second port on loopback.
 """
 
 import asyncio
+import contextlib
+import sys
 import weakref
+from pathlib import Path
 from typing import Any
 
 import grpc
@@ -13,7 +17,7 @@ from aiohttp import web
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.store.watch_stream import MAX_MESSAGE_BYTES
-from raft_lab.tools.serve.addresses import HERE, listen, local_names, written
+from raft_lab.tools.serve.addresses import HERE, listen, local_names, private_folder, written
 from raft_lab.tools.serve.etcd_api.auth import AuthService
 from raft_lab.tools.serve.etcd_api.grpc_api import Methods
 from raft_lab.tools.serve.etcd_api.json_api import JsonApi
@@ -57,7 +61,7 @@ class ClientPort:
     Attributes:
         port: its number, once it has been opened.
         connections: the connections of clients, which end when the port is closed.
-        grpc_port: the private port of the gRPC server, while this port is open.
+        grpc_address: the path of the gRPC server's socket, or the number of its port, while this port is open.
         http: the HTTP server, while this port is open.
     """
 
@@ -68,6 +72,7 @@ class ClientPort:
         self.is_open = False
         self.connections: weakref.WeakSet[asyncio.BaseTransport] = weakref.WeakSet()
         self.metrics = Metrics(member)
+        self._closing = contextlib.ExitStack()
 
     async def open(self, port: int) -> None:
         """Begin to answer at this port, or raise `PortTaken`."""
@@ -78,18 +83,36 @@ class ClientPort:
                 f"{written(self.host, port)} is in use by another program, perhaps a real etcd. "
                 "Stop it, or choose another port"
             ) from None
+        await self._start_services()
+        server = await asyncio.get_running_loop().create_server(lambda: NewConnection(self), sock=listening)
+        self._closing.callback(server.close)
+        self.port = port
+        self.is_open = True
+
+    async def _start_services(self) -> None:
         services = {service.name: service(self.member) for service in SERVICES}
         await self._start_grpc(services)
         await self._start_http(services)
-        self._server = await asyncio.get_running_loop().create_server(lambda: _NewConnection(self), sock=listening)
-        self.port = port
-        self.is_open = True
 
     async def _start_grpc(self, services: dict[str, Service]) -> None:
         self._grpc = grpc.aio.server(options=GRPC_OPTIONS)
         self._grpc.add_generic_rpc_handlers([Methods(services)])
-        self.grpc_port = self._grpc.add_insecure_port(f"{HERE}:0")
+        self.grpc_address = self._bind_grpc()
         await self._grpc.start()
+
+    def _bind_grpc(self) -> Path | int:
+        folder = self._folder_for_grpc()
+        if folder is None:
+            return int(self._grpc.add_insecure_port(f"{HERE}:0"))
+        path = folder / f"{self.member.directory.id_of(self.member.name):x}"  # a server's name could be too long
+        self._grpc.add_insecure_port(f"unix://{path}")
+        return path
+
+    def _folder_for_grpc(self) -> Path | None:
+        if sys.platform != "win32":
+            with contextlib.suppress(OSError):  # a container may have no folder to write to
+                return Path(self._closing.enter_context(private_folder()))
+        return None
 
     async def _start_http(self, services: dict[str, Service]) -> None:
         json_api = JsonApi(self.metrics, services, local_names(self.host))
@@ -105,14 +128,14 @@ class ClientPort:
         if not self.is_open:
             return
         self.is_open = False
-        self._server.close()
+        self._closing.close()
         for connection in list(self.connections):
             connection.abort()  # type: ignore[attr-defined]  # asyncio's class for both directions has no name
         await self.http.cleanup()
         await self._grpc.stop(None)
 
 
-class _NewConnection(asyncio.Protocol):
+class NewConnection(asyncio.Protocol):
     """A connection whose protocol is not known yet."""
 
     def __init__(self, port: ClientPort) -> None:
@@ -152,8 +175,12 @@ class _NewConnection(asyncio.Protocol):
         """Connect to the gRPC server, and give each of the two connections a `_Relay` to the other one."""
         client = self._client
         loop = asyncio.get_running_loop()
+        address = self._port.grpc_address
         try:
-            server, _ = await loop.create_connection(lambda: _Relay(client), HERE, self._port.grpc_port)
+            if isinstance(address, Path):
+                server, _ = await loop.create_unix_connection(lambda: _Relay(client), str(address))
+            else:
+                server, _ = await loop.create_connection(lambda: _Relay(client), HERE, address)
         except OSError:  # the port is closing
             client.abort()
             return
