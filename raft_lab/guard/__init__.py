@@ -5,7 +5,7 @@ Running
     step.py           runs one step of a student's class
     work_limit.py     stops endless loops
     own_program.py    runs a user's state machine on a copy of its data
-    printing.py       shortens what an answer prints while it is checked
+    printing.py       shortens what an answer prints while it is checked, and what a page prints anywhere
     numpy_values.py   turns numpy's values into Python's own
 
 Checking

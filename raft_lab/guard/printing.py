@@ -1,10 +1,12 @@
-"""Keep back what an answer prints and logs while it is checked: a check may call it thousands of times."""
+"""Shorten what a student's code prints: a check or a cluster may call it thousands of times."""
 
 import contextlib
 import io
 import logging
 import sys
 import threading
+import time
+from collections import deque
 from collections.abc import Iterator
 from typing import Any, TextIO
 
@@ -12,25 +14,61 @@ from raft_lab.guard.work_limit import is_students_file
 
 SHOWN = 10  # the number of lines that are shown
 AND_SO_ON = "… and so on. A check calls your code thousands of times.\n"
+SHOWN_OF_A_PAGE = 20  # lines, outside a check
+REST_OF_A_PAGE = "… Your page's later prints are left out. To see more, pause, and then take a few steps at a time.\n"
+PAUSE_S = 3  # after this long without a step, a page may print again
+_LONGEST_LINE = 2_000  # characters. Without this, `print(…, end=" ")` would never reach the limit.
 
 
 class FirstLines(io.TextIOBase):
-    """A stream that passes the first `shown` lines on to `out`, and then says that there are more."""
+    """A stream that passes the first `shown` lines on to `out`. If more follow, it writes the `notice` once."""
 
-    def __init__(self, out: TextIO, shown: int = SHOWN) -> None:
+    def __init__(self, out: TextIO, shown: int = SHOWN, notice: str = AND_SO_ON) -> None:
         self._out = out
         self._lines_left = shown
+        self._notice = notice
+        self._column = 0
 
     def write(self, text: str) -> int:
         for line in text.splitlines(keepends=True):
-            if self._lines_left <= 0:
-                break
+            if self._column >= _LONGEST_LINE and line != "\n":
+                self._pass_on("\n")
+            self._pass_on(line)
+        return len(text)
+
+    def _pass_on(self, line: str) -> None:
+        if self._lines_left > 0:
             self._out.write(line)
+            self._column += len(line)
             if line.endswith("\n"):
                 self._lines_left -= 1
-            if self._lines_left == 0:
-                self._out.write(AND_SO_ON)
-        return len(text)
+                self._column = 0
+        elif self._notice:
+            self._out.write(self._notice)
+            self._notice = ""
+
+
+class _ThisThread(threading.local):
+    """What the student's code has printed in one thread.
+
+    Attributes:
+        is_diverted: whether `printing_to` takes all of it.
+        outputs: by the `id` of a stream, the part of it that pages may use.
+        cell: the number of the notebook's cell in which a page took its last step.
+        last_step_s: when that step ended.
+    """
+
+    def __init__(self) -> None:
+        self.is_diverted = False
+        self.outputs: dict[int, FirstLines] = {}
+        self.cell = 0
+        self.last_step_s = 0.0
+
+
+_this_thread = _ThisThread()
+
+
+# In a check
 
 
 class _Diverted:
@@ -76,9 +114,11 @@ def printing_to(stream: io.TextIOBase) -> Iterator[None]:
     usual_hook, sys.breakpointhook = sys.breakpointhook, skip_breakpoint
     sys.stdout, sys.stderr = out, errors
     logging.Logger.callHandlers = divert  # type: ignore[method-assign, assignment]
+    was_diverted, _this_thread.is_diverted = _this_thread.is_diverted, True
     try:
         yield
     finally:
+        _this_thread.is_diverted = was_diverted
         sys.breakpointhook = usual_hook
         logging.Logger.callHandlers = call_handlers  # type: ignore[method-assign]
         sys.stdout, sys.stderr = out.target, errors.target = out.usual, errors.usual
@@ -88,28 +128,88 @@ def skip_breakpoint(*_: object, **__: object) -> None:
     """Do nothing. As `sys.breakpointhook`, this lets an answer go on at a `breakpoint()`."""
 
 
-class _MutedInThread(_Diverted):
-    """Stands in for `sys.stdout`, and drops what one thread prints."""
-
-    def __init__(self, usual: TextIO, thread: threading.Thread) -> None:
-        super().__init__(usual, usual)
-        self._thread = thread
-
-    def write(self, text: str) -> int:
-        return len(text) if threading.current_thread() is self._thread else super().write(text)
-
-
-@contextlib.contextmanager
-def silenced_in(thread: threading.Thread) -> Iterator[None]:
-    """Hide what another thread prints, such as the one that runs a student's servers in real time."""
-    sys.stdout = muted = _MutedInThread(sys.stdout, thread)
-    try:
-        yield
-    finally:
-        if sys.stdout is muted:
-            sys.stdout = muted.usual
-
-
 def silence() -> contextlib.AbstractContextManager[None]:
     """Hide what an answer prints and logs."""
     return printing_to(FirstLines(io.StringIO()))
+
+
+# In a page's step
+
+
+class _Limited:
+    """Stands in for `sys.stdout` or `sys.stderr`, and limits only the threads that are in a page's step."""
+
+    def __init__(self, usual: TextIO) -> None:
+        self.usual = usual
+
+    def write(self, text: str) -> int:
+        if threading.get_ident() not in _threads_in_a_step or not isinstance(text, str):
+            return self.usual.write(text)
+        stream: Any = self.usual
+        while isinstance(stream, _Diverted | _Limited):  # a check in the main thread does not renew this one's limit
+            stream = stream.usual
+        if id(stream) not in _this_thread.outputs:
+            _this_thread.outputs[id(stream)] = FirstLines(stream, SHOWN_OF_A_PAGE, REST_OF_A_PAGE)
+        return _this_thread.outputs[id(stream)].write(text)
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self.usual, name)
+
+
+_threads_in_a_step: set[int] = set()
+_stand_ins: deque[_Limited] = deque(maxlen=16)
+"""The latest stand-ins. Older Pythons crash if a stream is freed while another thread's `print` still uses it."""
+
+
+@contextlib.contextmanager
+def few_prints() -> Iterator[None]:
+    """Limit what a page prints in a step. All steps of a thread share the limit, until a new cell or a pause."""
+    if _this_thread.is_diverted:
+        yield
+        return
+    cell = _running_cell()
+    if cell != _this_thread.cell or time.monotonic() - _this_thread.last_step_s >= PAUSE_S:
+        _this_thread.cell = cell
+        _this_thread.outputs.clear()
+    try:
+        _threads_in_a_step.add(threading.get_ident())
+        _limit_streams()
+        yield
+    finally:
+        _threads_in_a_step.discard(threading.get_ident())
+        _restore_streams()
+        _this_thread.last_step_s = time.monotonic()
+
+
+def _running_cell() -> int:
+    """Return the number of the notebook's cell that this thread runs, or 0."""
+    if threading.current_thread() is not threading.main_thread() or "IPython" not in sys.modules:
+        return 0
+    return getattr(sys.modules["IPython"].get_ipython(), "execution_count", 0)
+
+
+def _limit_streams() -> None:
+    streams = vars(sys)
+    for name in ("stdout", "stderr"):
+        usual = streams[name]
+        if usual is not None and not isinstance(usual, _Limited):
+            stand_in = _stand_in_for(usual)
+            if streams[name] is usual:  # another thread may have redirected it meanwhile
+                streams[name] = stand_in
+
+
+def _stand_in_for(usual: TextIO) -> _Limited:
+    for known in tuple(_stand_ins):
+        if known.usual is usual:
+            return known
+    stand_in = _Limited(usual)
+    _stand_ins.appendleft(stand_in)
+    return stand_in
+
+
+def _restore_streams() -> None:
+    streams = vars(sys)
+    for name in ("stdout", "stderr"):
+        stream = streams[name]
+        if isinstance(stream, _Limited) and not _threads_in_a_step and streams[name] is stream:
+            streams[name] = stream.usual

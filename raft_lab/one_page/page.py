@@ -17,7 +17,7 @@ from raft_lab.raft import Entry, Noop
 ATOMS = frozenset({type(None), bool, int, float, str, bytes})
 MESSAGES = ("RequestVote", "RequestVoteReply", "AppendEntries", "AppendEntriesReply")
 MUTABLE = (list, dict, set, deque)
-_MAX_TWINS = 4_000
+_SPARE_TWINS = 4_000  # beyond the two that each entry of the longest log needs
 
 
 @functools.lru_cache(maxsize=256)
@@ -62,13 +62,15 @@ class Page:
         namespaces: all its code, each with its global names.
         read: the names that its code reads as attributes, or mentions in strings.
         written: the names of the attributes that its code assigns.
-        keys: by `id`, the key of each constant: a class, code or another object that belongs to no single server.
+        constants: by key, each class, code or other object that belongs to no single server. The copy of a page is
+            given those that its servers' states may already name.
+        keys: by `id`, the key of each constant.
         twins: by `id`, the page's entry for one of the lab's, and the reverse. Only tuples can be reused like this.
         first_fields: the frozen fields of each new server so far, by its name, its peers and its entries per message.
         old_entries: by a server's name, the `OldEntries` from its latest step.
     """
 
-    def __init__(self, cls: type) -> None:
+    def __init__(self, cls: type, constants: Mapping[str, Any] | None = None) -> None:
         self.cls: Any = cls
         code = student_code(cls)
         self._functions = code.functions
@@ -85,8 +87,9 @@ class Page:
         self.old_entries: dict[str, Any] = {}
 
         self.twins: dict[int, Any] = {}
-        self.keys: dict[int, str] = {}
-        self._constants: dict[str, Any] = {}
+        self._highest_index = 0
+        self.constants: dict[str, Any] = dict(constants or {})
+        self.keys = {id(constant): key for key, constant in self.constants.items()}
         self._shared: dict[str, Any] = {}
         forms = [form.cls for form in (self.entry, *self.messages.values())]
         for constant in (int, bool, *MUTABLE, Counter, *forms, *self.namespaces, *code.functions):
@@ -139,7 +142,8 @@ class Page:
         if not self.entry.own_fields:
             plain = self.entry.cls(term=entry.term, command=command)
             if isinstance(plain, tuple):
-                if len(self.twins) > _MAX_TWINS:
+                self._highest_index = max(self._highest_index, index)
+                if len(self.twins) > 2 * self._highest_index + _SPARE_TWINS:
                     self.twins = {}
                 self.twins |= {id(entry): plain, id(plain): entry}  # each keeps the other's `id` in use
             return plain
@@ -166,17 +170,17 @@ class Page:
                 key = f"{type(constant).__name__}.{constant.name}"
             else:
                 key = constant.co_qualname if isinstance(constant, CodeType) else getattr(constant, "__name__", name)
-            while key in self._constants:
+            while key in self.constants:
                 key += "'"
-            self._constants[key] = constant
+            self.constants[key] = constant
             self.keys[id(constant)] = key
         return self.keys[id(constant)]
 
     def constant(self, key: str) -> Any:
         """Return the constant with this key. A saved state can name nothing but what the page itself uses."""
-        if key not in self._constants:
+        if key not in self.constants:
             raise PageMistake("unknown value", key=key)
-        return self._constants[key]
+        return self.constants[key]
 
     # What servers share
 

@@ -14,15 +14,18 @@ _WEIGHTS = {"read": 0, "check": 0, "session": 0.5, "campaign": 2, "lose": 3, "re
 _STORMY = Mix("stormy", weights=_WEIGHTS, options=("one entry a message",), sizes=(1, 2, 3, 3, 3, 3, 5))
 
 
-def page_with(*changes):
-    """Return the page in which the first text is replaced with the second, the third with the fourth, and so on."""
+def page_with(*changes, notebook=None):
+    """Return the page in which the first text is replaced with the second, the third with the fourth, and so on.
+
+    Its cell runs with the global names in `notebook`, or else with new ones.
+    """
     source = SOURCE
     for old, new in zip(changes[::2], changes[1::2], strict=True):
         assert old in source, old
         source = source.replace(old, new)
     file = f"cell-{next(_CELLS)}"
     linecache.cache[file] = (len(source), None, source.splitlines(keepends=True), file)
-    names = {"__name__": __name__}
+    names = notebook or {"__name__": __name__}
     exec(compile(source, file, "exec"), names)
     return names["Raft"]
 
