@@ -12,16 +12,17 @@ from raft_lab.tools.serve.control_plane.panel import KubernetesPanel
 from raft_lab.tools.serve.control_plane.programs import CannotStart
 from raft_lab.tools.serve.control_plane.running import ControlPlane
 
-_FAILED_ITS_CHECK = "Your Raft has failed its last check. If you have taken a line out, put it back."
+_FAILED_ITS_CHECK = "Your Raft has failed its last check."
 _panels: list[KubernetesPanel] = []  # the one that runs, if any
 
 
 def real_kubernetes(server: type[Server] = KVServer, *, etcd_port: int | None = None) -> KubernetesPanel | None:
     """Start the unmodified kube-apiserver and two kube-schedulers, with three of the lab's servers as their etcd.
 
-    Make this the last line of a cell. Its panel runs kubectl and etcdctl, crashes servers, and kills schedulers. If
-    kube-controller-manager is installed, it starts, too. No container runs, because there is no node. The programs
-    never see your own kubeconfig, and end with Python. A second call stops them, and starts new ones.
+    Make this the last line of a cell. Its panel tries to sell seat 14 twice. It also runs kubectl and etcdctl, crashes
+    servers, and kills schedulers. If kube-controller-manager is installed, it starts, too. No container runs, because
+    there is no node. The programs never see your own kubeconfig, and end with Python. A second call stops them, and
+    starts new ones.
 
     Args:
         server: the class of etcd's servers. For a Raft of your own, give `as_server(Raft, KVServer)`.
