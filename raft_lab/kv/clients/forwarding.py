@@ -17,7 +17,6 @@ from raft_lab.kv.protocol.requests import LeaseKeepAlive, Range, Request, Txn, o
 from raft_lab.kv.rebuilding import is_rebuilt
 from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Action, Propose, Read
-from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
 PATIENCE = Patience(pause_us=10_000)
@@ -179,9 +178,10 @@ class ForwardingCaller(Caller):
 
 
 def _applied_entry(world: World, server: str, index: int) -> _EntryId:
-    """Return the entry that a server has applied. A faulty page may apply what is not committed, or not there."""
-    is_page = ServerTraits(world.behaviour).is_page
-    log = world.servers[server].log if is_page else world.ghosts.committed
+    """Return the entry that a server has applied. A faulty Raft may apply what is not committed, or not there."""
+    log = world.servers[server].log
+    if index < log.snapshot.last_included_index:
+        log = world.ghosts.committed
     return _EntryId(index, log.term(index) if 0 <= index <= log.last_index else -1)
 
 
