@@ -38,7 +38,7 @@ _ON_PYPI = {
 }
 _EMPTY_MAMBA = """#!/bin/sh
 while [ "$1" != --prefix ]; do shift; done
-mkdir -p "$2/bin" && cd "$2/bin" && touch kubectl kube-apiserver kube-scheduler
+mkdir -p "$2/bin" && cd "$2/bin" && touch kubectl kube-apiserver kube-scheduler kube-controller-manager
 """
 _MAMBA_WITH_CACHE = f"""#!/bin/sh
 unset CONDA_PKGS_DIRS

@@ -21,6 +21,7 @@ from browser.jupyter import Jupyter, running_jupyter
 from browser.moments import PICTURES
 from browser.notebook import Notebook, close_notebooks, write_notebook
 from course.answer_cells import filled_in
+from course.pages import PLAIN
 from course.wrong import WRONG
 from grading.handed_in import cell, notebook
 from manual.examples import examples_of
@@ -165,16 +166,18 @@ def kubernetes(studio: Studio) -> Image.Image:
 
 
 def real_kubernetes(studio: Studio) -> Image.Image:
-    """The real control plane on the one-page Raft, after Raft's leader and a scheduler have been killed."""
+    """The real control plane has sold seat 14 twice, on a page that does not compare the logs."""
     cells = studio.run(
         "real-kubernetes",
-        "from raft_lab import as_server, one_page\nfrom raft_lab.kv import KVServer\nfrom raft_lab.tools import serve\n"
-        "serve.real_kubernetes(as_server(one_page.Raft, KVServer))",
+        PLAIN.replace(" and is_up_to_date", ""),
+        "from raft_lab import as_server\nfrom raft_lab.kv import KVServer\nfrom raft_lab.tools import serve\n"
+        "serve.real_kubernetes(as_server(Raft, KVServer))",
     )
+    studio.page.add_style_tag(content=".jp-Notebook .jp-Cell { width: 1044px; } .jp-InputArea { display: none; }")
     panel = cells.locator(".rl-control-plane")
-    for label in ("Run kubectl", "Find it", "Crash S", "Kill scheduler", "Ask kubectl"):
+    for label in ("Crash S", "Order for Ben", "Cut the power", "Order for Cleo", "Ask kubectl"):
         panel.locator(".rl-tour-button", has_text=label).click()
-    panel.get_by_text("Seat 14 is still sold.").first.wait_for()
+    panel.locator(".rl-tour[data-ended]").wait_for()
     return studio.shoot(panel)
 
 

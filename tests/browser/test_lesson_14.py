@@ -45,35 +45,40 @@ def test_a_student_writes_raft_and_runs_kubernetes_on_it(page: Page, jupyter: Ju
 def play_real_kubernetes(lesson: Lesson) -> None:
     lesson.run_cell(REAL)
     panel = lesson.cell(REAL).locator(".rl-control-plane")
-    says = panel.get_by_role("log")
 
-    def press(label: str) -> str:
-        button = panel.locator(".rl-tour-button", has_text=label)
-        name = button.inner_text(timeout=TAKEOVER_MS).split()[-1]
-        button.click()
-        return name
+    def press(label: str) -> None:
+        panel.locator(".rl-tour-button", has_text=label).click(timeout=TAKEOVER_MS)
 
-    press("Run kubectl")
-    expect(says).to_contain_text("configmap/seat-14 created")
-    press("Find it")
-    expect(panel.locator(".cp-found")).to_contain_text("on S1, S2, S3, puts /registry/configmaps/default/seat-14")
-    await_fit(panel, REAL)
-    crashed = press("Crash S")
-    killed = press("Kill scheduler")
+    for label in ("Crash S", "Order for Ben", "Cut the power", "Order for Cleo"):
+        press(label)
+    expect(panel).to_contain_text("Kubernetes refuses Cleo", timeout=TAKEOVER_MS)
+    expect(panel.locator(".st-terminal").first).to_contain_text("created")
+    expect(panel.locator(".rl-ticket")).to_have_count(1)
+
+    schedulers = panel.locator(".cp-scheduler")
+    schedulers.filter(has_text="leads").get_by_role("button", name="Kill").click()
+    expect(schedulers.filter(has_text="killed")).to_have_count(1)
     press("Ask kubectl")
-    expect(says).to_contain_text("owner: Ben", timeout=TAKEOVER_MS)
+    expect(panel).to_contain_text("The owner is Ben.", timeout=TAKEOVER_MS)
+    await_fit(panel, REAL)
 
-    expect(panel).to_contain_text("Seat 14 is still sold.")
-    [successor] = {"scheduler-a", "scheduler-b"} - {killed}
-    expect(panel.get_by_role("group", name=successor)).to_contain_text("leads")
-    expect(panel.get_by_role("group", name=crashed)).to_contain_text("crashed")
+    panel.get_by_role("textbox", name="kubectl").fill("get configmaps --watch")
+    panel.get_by_role("textbox", name="kubectl").press("Enter")
+    expect(panel.get_by_role("log")).to_contain_text("seat-14")
+    panel.get_by_role("button", name="Stop the command").click()
+    expect(panel.get_by_role("button", name="Run", exact=True)).to_be_visible()
+
+    press("Play again")  # it comes when the other scheduler has taken over
+    expect(schedulers.filter(has_text="leads")).to_have_count(1)
+    expect(panel.locator(".rl-ticket")).to_have_count(0)
     assert lesson.value("len(k8s.cluster.violations)") == 0
 
 
 def kill_the_kernel(lesson: Lesson) -> None:
     kernel = psutil.Process(lesson.value("__import__('os').getpid()"))
     programs = [child for child in kernel.children(recursive=True) if child.name().startswith("kube-")]
-    assert sorted(program.name() for program in programs) == ["kube-apiserver", "kube-scheduler"]
+    names = sorted(program.name() for program in programs)
+    assert names == ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
     kernel.kill()
     wait_until(lambda: not any(program.is_running() for program in programs), "the end of Kubernetes")
 

@@ -44,7 +44,8 @@ def advice_on_raft(plane: ControlPlane, world: World, leader: State | None) -> M
         return Move("*Raft has no leader.* Kubernetes must wait until it has elected one.")
     for name, follower in world.servers.items():
         if name not in world.crashed and (words := _catching_up(follower, leader)):
-            return restart(world, words) if world.crashed else Move(words)
+            would_help = any(world.servers[down].log.last_index > follower.log.last_index for down in world.crashed)
+            return restart(world, words) if would_help else Move(words)
     return None
 
 

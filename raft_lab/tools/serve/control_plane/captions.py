@@ -32,6 +32,8 @@ def _of_order(story: Story, customer: str) -> News | None:
             return News(f"kubectl says “created”: {customer} has a ticket.", _copies(story))
         case "exists":
             reason = _sentences(_votes(story), _loss(story) or _survival(story), _owner(story))
+            if story.seat.owner == customer:
+                return News(f"kubectl says “already exists”: {customer}’s earlier order was stored.", reason)
             return News(f"Kubernetes refuses {customer}: seat 14 already exists.", reason)
         case "unknown":
             return News(f"{customer} cannot tell whether the order was stored.", story.sale.orders[customer].last_line)
@@ -85,7 +87,7 @@ def _survival(story: Story) -> str:
 def _owner(story: Story) -> str:
     question, owner = story.sale.question, story.sale.named_owner
     if owner is not None:
-        return f"kubectl says that {owner} has the seat."
+        return f"The owner is {owner}."
     if question and not question.is_running:
         return f"kubectl could not say who has the seat: {question.last_line}"
     return ""

@@ -133,7 +133,7 @@ class Story:
         if not (has_careless_voters or self.seat.lost_by or self.sale.is_sold_twice or self._plane.violation()):
             return None
         if has_careless_voters and ServerTraits(behaviour).is_page:
-            words = "*Put the comparison of logs back* into on_request_vote, check your page, and run this cell again."
+            words = "Kubernetes is only as safe as your Raft. *Put the comparison of logs back,* and check your page."
         elif _RULE in getattr(behaviour, "rules_off", ()):
             words = f"Kubernetes is only as safe as its Raft. *Turn the {_RULE} back on,* and run this cell again."
         else:

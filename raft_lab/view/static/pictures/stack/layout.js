@@ -16,21 +16,61 @@ const WIDE = {
   heights: { least: 366, most: 430 },
   programTop: 29,
   programHeight: 58,
+  programWidth: 220,
+  besidePrograms: 220,
+  toPerson: 142,
+  stampY: -10,
+  seatBottom: 70,
+  hasLargeSlips: true,
+  afterLogs: 0,
   rowPitch: 56,
   aboveRows: 26,
   server: { width: 104, height: 48 },
   columns: { earlier: 22, write: 188, renewal: 84, empty: 60, erased: 136, gap: 6 },
 };
 const NARROW = {
+  ...WIDE,
   margin: 6,
   padding: 6,
   heights: { least: 448, most: 470 },
   programTop: 97,
   programHeight: 64,
+  besidePrograms: 6,
+  toPerson: 30,
+  hasLargeSlips: false,
   rowPitch: 39,
   aboveRows: 92,
   server: { width: 62, height: 35 },
   columns: { earlier: 0, write: 160, renewal: 72, empty: 58, erased: 132, gap: 4 },
+};
+/** Terminals are larger than pods. In a wide picture, each log leaves room for a button. */
+const WIDE_WITH_TERMINALS = {
+  ...WIDE,
+  heights: { least: 390, most: 400 },
+  programTop: 32,
+  programHeight: 104,
+  programWidth: 280,
+  besidePrograms: 184,
+  toPerson: 131,
+  stampY: 3,
+  seatBottom: 104,
+  afterLogs: 72,
+  columns: { ...WIDE.columns, write: 182 },
+};
+const LOW_WITH_TERMINALS = {
+  ...WIDE_WITH_TERMINALS,
+  heights: { least: 338, most: 360 },
+  programTop: 20,
+  programHeight: 102,
+  rowPitch: 45,
+  server: { width: 104, height: 41 },
+  hasLargeSlips: false,
+};
+const NARROW_WITH_TERMINALS = {
+  ...NARROW,
+  heights: { least: 484, most: 484 },
+  programHeight: 104,
+  programWidth: 280,
 };
 const RECORD_WIDTH = 188;
 const API_HEIGHT = 26;
@@ -39,10 +79,11 @@ const BELOW_API = 12;
 /**
  * @param {Room} room
  * @param {boolean} showsLogs without them, the key lies alone in the middle
+ * @param {boolean} [hasTerminals]
  */
-export function stackLayout({ width, height: roomHeight }, showsLogs) {
+export function stackLayout({ width, height: roomHeight }, showsLogs, hasTerminals = false) {
   const isWide = width >= NARROWEST_WIDE;
-  const sizes = isWide ? WIDE : NARROW;
+  const sizes = sizesFor(isWide, roomHeight, hasTerminals);
   const { margin, padding, rowPitch, aboveRows } = sizes;
   const height = clamp(roomHeight, sizes.heights.least, sizes.heights.most);
   const middle = width / 2;
@@ -51,8 +92,9 @@ export function stackLayout({ width, height: roomHeight }, showsLogs) {
   const floor = { x: margin, y: height - floorHeight - 7, width: width - 2 * margin, height: floorHeight };
   const inside = { left: floor.x + padding, right: floor.x + floor.width - padding };
 
-  const programWidth = isWide ? clamp(middle - 266, 170, 220) : Math.min(220, middle - margin - 6);
-  const fromMiddle = programWidth / 2 + (isWide ? 46 : 6);
+  const halfGap = isWide ? 46 : 6;
+  const programWidth = clamp(middle - halfGap - sizes.besidePrograms, isWide ? 170 : 0, sizes.programWidth);
+  const fromMiddle = programWidth / 2 + halfGap;
   const y = sizes.programTop + (height - sizes.heights.least) / 2;
   const programs = [-1, 1].map((side) => {
     return { x: middle + side * fromMiddle - programWidth / 2, y, width: programWidth, height: sizes.programHeight };
@@ -66,11 +108,22 @@ export function stackLayout({ width, height: roomHeight }, showsLogs) {
   const alone = { x: middle - fromMiddle - 40, y: floor.y + 20, width: 2 * fromMiddle + 80, height: floor.height - 40 };
   const logs = {
     left: inside.left,
-    right: isWide ? withLogs.x - 22 : inside.right,
+    right: isWide ? withLogs.x - 22 - sizes.afterLogs : inside.right,
     rowYs: [0, 1, 2].map((row) => floor.y + aboveRows + (row + 0.5) * rowPitch),
   };
   const record = showsLogs ? withLogs : alone;
   return { width, height, isWide, sizes, programs, api, floor, logs, record, wiresEnd: showsLogs ? floor.y : alone.y };
+}
+
+/**
+ * @param {boolean} isWide
+ * @param {number} height of the room
+ * @param {boolean} hasTerminals
+ */
+function sizesFor(isWide, height, hasTerminals) {
+  if (!hasTerminals) return isWide ? WIDE : NARROW;
+  if (!isWide) return NARROW_WITH_TERMINALS;
+  return height < WIDE_WITH_TERMINALS.heights.least ? LOW_WITH_TERMINALS : WIDE_WITH_TERMINALS;
 }
 
 /** @param {Area} area */

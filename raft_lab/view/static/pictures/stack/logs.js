@@ -27,6 +27,7 @@ import { middleOf, stackColumns } from "./layout.js";
 /** @typedef {import("../../art/text.js").TextStyle} TextStyle */
 
 const NARROWEST_FULL_SLIP = 100;
+export const VOTE_WIDTH = 126;
 const ALARM_INK = "var(--rl-alarm-ink)";
 
 /**
@@ -88,9 +89,12 @@ function rowPart(server, columns, { logs, sizes, isWide }) {
     { name, term: isWide || !trouble ? `term ${term}` : "", role: trouble || role, look, hasAwning: false, vote: "" },
     { width, height, hasHat: isWide, ballotWidth: 0 },
   );
-  const shelfHeight = slipSize(isWide).height + 2;
-  const shelf = { x: logs.left + 20, y: -shelfHeight / 2, width: logs.right - logs.left - 20, height: shelfHeight };
-  const slips = columns.map((column) => placedPart({ x: column.x, y: 0 }, slipPart(server, column, isWide)));
+  const shelfHeight = Math.max(height, slipSize(sizes.hasLargeSlips).height + 2);
+  const shelfWidth = logs.right + sizes.afterLogs - logs.left - 20;
+  const shelf = { x: logs.left + 20, y: -shelfHeight / 2, width: shelfWidth, height: shelfHeight };
+  const slips = columns.map((column) =>
+    placedPart({ x: column.x, y: 0 }, slipPart(server, column, sizes.hasLargeSlips))
+  );
   return markup`
     <g class="st-log" data-server=${name} data-role=${role}>
       <path d=${roundedPath(shelf, 8)} fill=${PAPER} opacity="0.5" />
@@ -107,7 +111,7 @@ function rowPart(server, columns, { logs, sizes, isWide }) {
  * @param {number} right the end of the shelf
  */
 function votePart(words, lastColumn, right) {
-  const width = 126;
+  const width = VOTE_WIDTH;
   const afterLog = lastColumn ? lastColumn.x + lastColumn.width / 2 + 12 : right;
   const sign = markup`
     ${shapePart(centredPath(width, 26, 13), INK, "none")}
@@ -123,13 +127,14 @@ function votePart(words, lastColumn, right) {
  * @param {StackColumn} column
  * @param {boolean} isLarge
  */
-function slipPart({ entries, erased }, { kind, index, width }, isLarge) {
+function slipPart({ entries, erased, missed }, { kind, index, width }, isLarge) {
   if (kind === "earlier") return textPart({ x: 0, y: 2 }, "…", { size: 16, anchor: "middle", colour: SOFT });
-  if (kind === "erased") {
-    return erased && placedPart({ x: 0, y: 4 }, tornSlipPart({ ...erased, lines: ["Lease", erased.writer ?? ""] }));
+  if (kind === "erased" && erased) {
+    const lines = erased.customer ? erased.lines : ["Lease", erased.writer ?? ""];
+    return placedPart({ x: 0, y: 4 }, tornSlipPart({ ...erased, lines }));
   }
-  const entry = entries.find((one) => one.index === index);
-  if (!entry) return null;
+  const entry = kind === "entry" && entries.find((one) => one.index === index);
+  if (!entry) return missed?.includes(index) && gapPart(width, isLarge);
   const state = { isCommitted: entry.is_committed, isOnDisk: true, hasFailed: entry.has_failed };
   const isCrowded = entry.customer && !isLarge;
   const shown = entry.has_failed ? { ...entry, outcome: isCrowded ? "failed" : "check failed" } : entry;
@@ -138,6 +143,18 @@ function slipPart({ entries, erased }, { kind, index, width }, isLarge) {
   return markup`
     <g class="st-slip" data-index=${index} data-hue=${hueOf(entry.term)} data-committed=${entry.is_committed}
       data-failed=${entry.has_failed}>${entrySlipPart(shown, state, { width, isLarge, form }, false)}</g>`;
+}
+
+/**
+ * Describe the place of an entry that a server has never had.
+ * @param {number} width
+ * @param {boolean} isLarge
+ */
+function gapPart(width, isLarge) {
+  const outline = centredPath(width - 2, slipSize(isLarge).height - 2, 7);
+  return markup`
+    <path class="st-gap" d=${outline} fill="none" stroke=${SOFT} stroke-dasharray="2 4" />
+    ${textPart({ x: 0, y: 4.5 }, "not received", { size: 13, anchor: "middle", room: width - 10 })}`;
 }
 
 /**

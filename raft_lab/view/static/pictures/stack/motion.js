@@ -43,7 +43,8 @@ function moveNewSlips(picture, before, { servers, cards }, layout) {
     for (const { index, term, writer } of servers[row].entries) {
       const column = columns.find((one) => one.kind === "entry" && one.index === index);
       if (!column || leaderRow < 0 || old.entries.some((one) => one.index === index && one.term === term)) continue;
-      const program = row === leaderRow && layout.programs[cards.findIndex(({ name }) => name === writer)];
+      const program = row === leaderRow &&
+        layout.programs[cards.findIndex(({ name, person }) => writer === name || writer === person)];
       const origin = program ? middleOf(program) : { x: column.x, y: rowYs[leaderRow] };
       flyFrom(log.querySelector(`[data-index="${index}"]`), { x: origin.x - column.x, y: origin.y - rowYs[row] });
     }

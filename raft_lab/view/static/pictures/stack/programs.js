@@ -25,6 +25,7 @@ import { BOLD, linesOf, textPart, textWidth } from "../../art/text.js";
 import { markup } from "../../common/dom.js";
 import { hueOfPodAt } from "../../elections/hues.js";
 import { middleOf } from "./layout.js";
+import { terminalPart } from "./terminal.js";
 
 /** @typedef {import("./layout.js").StackLayout} StackLayout */
 /** @typedef {import("./layout.js").Area} Area */
@@ -60,7 +61,7 @@ export function programsPart(cards, layout, showsApi) {
       </g>`;
   });
   const hasSeat = layout.isWide && cards.every(({ person }) => person);
-  const seatPlace = { x: layout.width / 2, y: layout.programs[0].y + 70 };
+  const seatPlace = { x: layout.width / 2, y: layout.programs[0].y + layout.sizes.seatBottom };
   return markup`
     ${programs}
     <g>${showsApi && apiPart(layout.api)}</g>
@@ -69,8 +70,8 @@ export function programsPart(cards, layout, showsApi) {
 }
 
 /** @param {StackLayout} layout */
-function stampPlace({ width, isWide, programs: [{ y }], api }) {
-  return isWide ? { x: width / 2, y: y - 10 } : { x: width / 2, y: api.y - 15, scale: 0.7 };
+function stampPlace({ width, isWide, programs: [{ y }], api, sizes }) {
+  return isWide ? { x: width / 2, y: y + sizes.stampY } : { x: width / 2, y: api.y - 15, scale: 0.7 };
 }
 
 /**
@@ -78,7 +79,9 @@ function stampPlace({ width, isWide, programs: [{ y }], api }) {
  * @param {Area} area
  * @param {number} position
  */
-function cardPart({ name, says, look }, area, position) {
+function cardPart(card, area, position) {
+  const { name, says, look } = card;
+  if (look === "terminal") return placedPart(middleOf(area), terminalPart(card, area));
   const { width, height } = area;
   const isOff = look === "down" || look === "frozen";
   /** @type {TextStyle} */
@@ -172,17 +175,17 @@ function apiPart(area) {
  * @param {boolean} isDisaster
  * @param {StackLayout} layout
  */
-function personPart(card, position, isDisaster, { isWide, programs, floor }) {
+function personPart(card, position, isDisaster, { isWide, programs, floor, sizes }) {
   const facing = position === 0 ? 1 : -1;
   const area = programs[position];
   const edge = middleOf(area).x - facing * area.width / 2;
   const mood = isDisaster ? "shocked" : moodOf(card);
   const seat = card.seat ? String(card.seat) : "";
   if (isWide) {
-    const feet = { x: edge - facing * 142, y: floor.y - 22, scale: 0.94 };
+    const feet = { x: edge - facing * sizes.toPerson, y: floor.y - 22, scale: 0.94 };
     return placedPart(feet, customerPart(card.person, mood, facing, seat));
   }
-  const [x, y] = [edge + facing * 30, area.y - 62];
+  const [x, y] = [edge + facing * sizes.toPerson, area.y - 62];
   return markup`
     ${placedPart({ x, y, scale: 0.66 }, facePart(card.person, mood, facing))}
     ${textPart({ x, y: y + 35 }, card.person, { size: 13, weight: BOLD, anchor: "middle" })}

@@ -12,6 +12,7 @@ export function stackWords({ cards, record, servers }, showsLogs) {
 
 /** @param {StackCard} card */
 function cardWords({ name, says, look, person, seat }) {
+  if (look === "terminal" && !says) return `${name} shows no answer.`;
   const words = look === "frozen" ? `${name} is frozen.` : `${name}: “${says}”`;
   return seat ? `${words} ${person} has a ticket for seat ${seat}.` : words;
 }

@@ -32,7 +32,9 @@ interface StackFrame {
 interface StackCard {
   name: string;
   says: string;
-  look: "plain" | "leads" | "frozen" | "down" | "page";
+  look: "plain" | "leads" | "frozen" | "down" | "page" | "terminal";
+  /** What was typed into a terminal. `says` is the answer. */
+  command?: string;
   label: { words: string; kind: "request" | "answer" | "refusal" } | null;
   person: string;
   seat: number;
@@ -50,6 +52,8 @@ interface StackServer {
   vote: string;
   /** The end of its log. */
   entries: StackEntry[];
+  /** The indexes of committed entries that it has never had. */
+  missed?: number[];
   /** The first committed write that it has erased. */
   erased: StackEntry | null;
 }
