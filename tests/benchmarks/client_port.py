@@ -25,7 +25,7 @@ with serve.etcd(cluster) as endpoints:
     while cluster.leader is None:
         time.sleep(0.1)
     listener = endpoints._listeners[cluster.leader]
-    print(endpoints.by_server[cluster.leader], f"127.0.0.1:{listener.grpc_port}", flush=True)
+    print(endpoints.by_server[cluster.leader], f"unix://{listener.grpc_address}", flush=True)
     time.sleep(3600)
 """
 CONTENT = {
