@@ -105,6 +105,10 @@ def test_the_engine_without_the_rule_sells_twice_even_if_the_candidate_has_misse
     seen = play_story(panel)
     assert (tickets(seen), votes(seen), seen["move"]["label"]) == (["Ben", "Cleo"], "✓✓", "")
 
+    panel.cluster.compact(panel.cluster.leader)  # a snapshot does not bring Ben's order back
+    servers = send(panel, do="look")["frame"]["servers"]
+    assert {entry["customer"] for server in servers for entry in server["entries"]} == {"Cleo"}
+
 
 def test_an_order_that_no_server_has_missed_tests_nothing(start):
     panel = start(etcd_on(CARELESS))

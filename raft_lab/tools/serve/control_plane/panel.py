@@ -8,6 +8,7 @@ from typing import Any
 import traitlets
 
 from raft_lab import Cluster, HandlerError, RaftLabError
+from raft_lab.tools.serve.control_plane.kubectl_notes import note_on
 from raft_lab.tools.serve.control_plane.picture import frame_of
 from raft_lab.tools.serve.control_plane.running import SCHEDULERS, ControlPlane
 from raft_lab.tools.serve.control_plane.sale import KubectlCall
@@ -126,7 +127,7 @@ class KubernetesPanel(Widget):
 
     def _run_kubectl(self, call: KubectlCall) -> None:
         def show(output: str) -> None:
-            call.output = output
+            call.output, call.note = output, note_on(output, "")
 
         try:
             answer = self._plane.kubectl(call.line, on_output=show)

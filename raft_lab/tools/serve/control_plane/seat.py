@@ -24,6 +24,7 @@ class SeatEntry:
         owner: whom it names.
         has_failed: whether its transaction has left the seat as it was.
         seen_on: the servers that have had it at some time.
+        is_lost: whether a later leader has lacked it.
     """
 
     index: int
@@ -31,9 +32,12 @@ class SeatEntry:
     owner: str
     has_failed: bool
     seen_on: set[str] = field(default_factory=set)
+    is_lost: bool = False
 
     def is_in(self, log: Log) -> bool:
-        """Return whether a log has this entry, or a snapshot in its place."""
+        """Return whether a log has this entry, or a snapshot that includes it."""
+        if self.index < log.first_index:
+            return not self.is_lost
         return log.matches(self.index, self.term)
 
 
@@ -69,6 +73,7 @@ class Seat:
         newest_term = self._leader.current_term if self._leader else 0
         if leader and leader.current_term >= newest_term:
             if self.sale and not self.sale.is_in(leader.log):
+                self.sale.is_lost = True
                 self.lost_by = self.lost_by or leader.id
             # Until a leader has applied an entry of its own term, its store may be out of date.
             if leader.last_applied and leader.log.matches(leader.last_applied, leader.current_term):
