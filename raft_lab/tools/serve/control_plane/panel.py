@@ -111,7 +111,7 @@ class KubernetesPanel(Widget):
             case {"do": "heal"}:
                 self.cluster.heal()
             case {"do": "resume", "name": str(server)}:
-                self.cluster.resume(server)
+                self.cluster.wake(server)
             case {"do": "resume"}:
                 self._plane.live.resume()
             case {"do": "kill", "name": scheduler} if scheduler in SCHEDULERS:
