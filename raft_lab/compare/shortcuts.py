@@ -108,10 +108,13 @@ def _decisions(old: State, own: State, usual: State) -> Iterator[str]:
         yield "commits further entries"
     if own.is_leader and not (usual.is_leader or old.is_leader):
         yield "becomes the leader"
-    if own.log.configuration not in (old.log.configuration, usual.log.configuration):
+    stores_fewer = own.log.snapshot == usual.log.snapshot and usual.log.same_prefix(own.log, own.log.last_index)
+    if own.log.configuration not in (old.log.configuration, usual.log.configuration) and not stores_fewer:
         yield "takes another list of members"
-    if isinstance(own.role, Candidate) and isinstance(usual.role, Candidate) and own.role.votes > usual.role.votes:
-        yield "counts a further vote"
+    if isinstance(own.role, Candidate) and isinstance(usual.role, Candidate):
+        own_saved_vote = {own.id} if own.disk is None else set()
+        if own.role.votes - usual.role.votes - own_saved_vote:
+            yield "counts a further vote"
     if _credits_more(own, usual, "match_index"):
         yield "counts further entries as copied"
 

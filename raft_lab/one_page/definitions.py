@@ -1,8 +1,9 @@
 """Let running servers keep the definitions with which they started, even if the page's cell runs again.
 
 A page's methods look names such as `Role` up in the notebook. After the cell has run again, they would compare the old
-`Role.LEADER` in their fields with the new one. So as soon as such a name has another value, the servers go on with a
-copy of the page that sees the earlier values. Until then, they run the student's own class.
+`Role.LEADER` in their fields with the new one. So as soon as the page or one of its classes is defined again, the
+servers go on with a copy of the page that sees the earlier values. Until then, they run the student's own class. A
+function or constant that is repaired in another cell therefore counts at once, as anywhere in Python.
 """
 
 from collections.abc import Callable
@@ -34,6 +35,11 @@ class Definitions:
             if id(binding.namespace) in namespaces and binding.name not in assigned
         }
         self._bindings = tuple(distinct.values())
+        own_name = page.cls.__name__
+        self._classes = [(names, name, value) for names, name, value in self._bindings if isinstance(value, type)]
+        self._classes += [
+            (names, own_name, page.cls) for names in namespaces.values() if names.get(own_name) is page.cls
+        ]
 
     def are_current(self) -> bool:
         """Return whether the notebook still has these definitions, and the servers still run the original class."""
@@ -44,17 +50,21 @@ class Definitions:
 
         The cell may run in the middle of another thread's step. A step only returns a new state, so it is repeated.
         """
-        if self.are_current():
+        if self._can_run_the_original():
             try:
                 result = step(self._page)
-                if self.are_current():
+                if self._can_run_the_original():
                     return result
             except HandlerError:
-                if self.are_current():
+                if self._can_run_the_original():
                     raise
         if self._kept is None:
             self._kept = self._copy_of_page()
         return step(self._kept)
+
+    def _can_run_the_original(self) -> bool:
+        has_its_classes = all(names.get(name) is value for names, name, value in self._classes)
+        return self._kept is None and (has_its_classes or self.are_current())
 
     def _changed_namespaces(self) -> list[int]:
         return [id(names) for names, name, value in self._bindings if names.get(name) is not value]

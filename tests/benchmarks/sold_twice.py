@@ -1,9 +1,9 @@
 """The ending of real Kubernetes on five right pages, with and without their comparison of logs.
 
     python -m benchmarks.sold_twice [--runs 20] [--page beginner]
-    python -m benchmarks.sold_twice --outage 15 --page beginner
+    python -m benchmarks.sold_twice --outage 15 --page figure-2
 
-A right page plays all its runs on one Kubernetes, with "Play again". The page without the comparison plays once.
+A right page plays four runs on each Kubernetes, with "Play again". The page without the comparison plays once.
 With `--outage`, a follower is down for that many minutes, and then the leader crashes, too. A reader who presses what
 the panel offers must get Kubernetes back. The command fails at a wrong ending, or if all processes take 1 GB.
 """
@@ -21,6 +21,7 @@ from raft_lab.tools import serve
 from serve.story_player import next_offer, play_story, send, tickets
 
 COMPARISON_OF_LOGS = re.compile(r"(\(m\.last_log_term, m\.last_log_index\)|m\.freshness|args\.last_log_term) >.*\)")
+RUNS_PER_START = 4  # each power cut makes the servers apply their whole logs again, so later runs take longer
 WITHOUT_MAJORITY_S = 30  # by then, the leading scheduler has exited
 
 
@@ -36,11 +37,14 @@ def refuses_cleo(seen):
 def both_endings(name, runs):
     """Print how a page's runs end, and return whether all of them end as they should."""
     refusals, peak_mb = 0, 0
-    with started(FINISHED[name]) as panel:
-        while refusals < runs and refuses_cleo(seen := play_story(panel)):
-            refusals += 1
-            peak_mb = max(peak_mb, megabytes())
-            send(panel, **seen["move"]["request"])
+    for done in range(0, runs, RUNS_PER_START):
+        with started(FINISHED[name]) as panel:
+            for _ in range(min(RUNS_PER_START, runs - done)):
+                if not refuses_cleo(seen := play_story(panel)):
+                    break
+                refusals += 1
+                peak_mb = max(peak_mb, megabytes())
+                send(panel, **seen["move"]["request"])
     print(f"{name}: Cleo is refused in {refusals} of {runs} runs, in at most {peak_mb:.0f} MB.", flush=True)
 
     with started(COMPARISON_OF_LOGS.sub("True", FINISHED[name])) as panel:

@@ -63,6 +63,10 @@ class WritesAtOnce(Server):
         super().on_install_snapshot(m)
         self.on_disk_written()
 
+    def on_election_timeout(self):
+        super().on_election_timeout()
+        self.on_disk_written()
+
 
 class KeepsItsTimer(Server):
     def reset_election_timer(self):
@@ -91,6 +95,7 @@ SNAPSHOT = Receive(InstallSnapshot("S2", "S1", 2, make_state(2, (1, 2), commit=2
     [
         (IgnoresSnapshots, SNAPSHOT, []),
         (with_rules(WritesAtOnce, "slow disk"), SNAPSHOT, []),
+        (with_rules(WritesAtOnce, "slow disk"), ElectionTimeout(), []),
         (Greeted, Receive(Hello("S2", "S1", 2)), []),
         (with_rules(KeepsItsTimer, "leader stickiness"), SNAPSHOT, ["does not reset its election timer"]),
         (AlwaysDisrupts, ElectionTimeout(), ["asks for votes with disrupt=True"]),

@@ -91,7 +91,7 @@ def test_the_cell_may_run_in_the_middle_of_a_step(notebook):
 def test_only_new_servers_see_a_new_constant(notebook):
     page = page_with(*before_class("STEP = 1"), "current_term += 1", "current_term += STEP", notebook=notebook)
     old = started(page)
-    notebook["STEP"] = 10
+    page = page_with(*before_class("STEP = 10"), "current_term += 1", "current_term += STEP", notebook=notebook)
     assert started(page)["S1"].current_term == 10
     assert elect(old, "S2")["S2"].current_term == 2
     assert as_server(page) is as_server(page)
@@ -107,3 +107,13 @@ def test_a_mistake_is_explained_as_before(mistake, notebook):
     with pytest.raises(HandlerError) as after:
         elect(cluster, "S2")
     assert str(after.value) == str(before.value)
+
+
+def test_a_helper_that_is_repaired_in_another_cell_counts_at_once():
+    notebook = {"__name__": "__main__", "step": lambda: 1 // 0}
+    server = as_server(page_with("current_term += 1", "current_term += step()", notebook=notebook))
+    notebook["step"] = lambda: 1
+
+    cluster = Cluster(3, server=server)
+    cluster.timeout("S1")
+    assert cluster["S1"].current_term == 1

@@ -2,7 +2,7 @@
 
 import time
 
-PATIENCE_S = 300
+PATIENCE_S = 600
 
 
 def send(panel, **request):

@@ -9,7 +9,7 @@ import sys
 import pytest
 
 import needs
-from course.pages import PLAIN, page_of
+from course.pages import FINISHED, PLAIN, page_of
 from raft_lab import as_server, without
 from raft_lab.kv import DeleteRange, KVServer, Put, Range
 from raft_lab.kv.clients.process import one_request
@@ -31,7 +31,8 @@ def etcd_on(source):
     return as_server(page_of(source), KVServer)
 
 
-def imitated_kubectl(line):
+def imitated_kubectl(full_line):
+    line = full_line.removesuffix(" --namespace=default")
     stored = (yield Range(KEY)).kvs
     if line == ASK:
         return KubectlAnswer(stored[0].value.removeprefix(OWNER_FIELD)[1:].decode(), True)
@@ -77,6 +78,7 @@ def write_other_keys(panel, count):
 def test_without_one_line_real_kubernetes_sells_the_seat_twice():
     needs.program("kube-apiserver")
     with contextlib.closing(serve.real_kubernetes(etcd_on(CARELESS))) as panel:
+        assert panel._plane.kubectl("config set-context --current --namespace=kube-public").succeeded
         frame = play_story(panel)["frame"]
 
     assert [card["says"] for card in frame["cards"]] == ["configmap/seat-14 created"] * 2
@@ -108,6 +110,33 @@ def test_the_engine_without_the_rule_sells_twice_even_if_the_candidate_has_misse
     panel.cluster.compact(panel.cluster.leader)  # a snapshot does not bring Ben's order back
     servers = send(panel, do="look")["frame"]["servers"]
     assert {entry["customer"] for server in servers for entry in server["entries"]} == {"Cleo"}
+
+
+def test_a_page_that_does_not_save_its_log_is_not_blamed_for_its_votes(start):
+    seen = play_story(start(etcd_on(PLAIN.replace(', "log"', ""))))
+
+    assert "The log must survive a crash" in seen["move"]["words"]
+    assert seen["frame"]["reason"].startswith("The power cut erased")
+
+
+def test_a_page_that_applies_slowly_shows_its_progress(start):
+    panel = start(etcd_on(FINISHED["figure-2"]))
+    write_other_keys(panel, 40)
+    follower = min(set(panel.cluster.servers) - {panel.cluster.leader})
+    with panel._refreshing, panel.cluster.lock:
+        send(panel, do="crash", name=follower)
+        move = send(panel, do="restart", name=follower)["move"]
+
+    assert "is building its data from its log.* It has applied 0 of" in move["words"]
+    assert next_offer(panel)["move"]["label"].startswith("Crash")
+
+
+def test_the_advice_wakes_a_paused_server(start):
+    panel = start()
+    panel.cluster.pause("S2")
+
+    assert tickets(play_story(panel)) == ["Ben"]
+    assert not panel.cluster.world.paused
 
 
 def test_an_order_that_no_server_has_missed_tests_nothing(start):

@@ -10,6 +10,7 @@ from raft_lab.tools.serve.control_plane.seat import matching_index
 from raft_lab.view.payload import Json
 
 _USUAL_LAG = 10  # this many entries can be on their way to a healthy follower
+_USUAL_BACKLOG = 30  # and this many can wait to be applied while Kubernetes is busy
 
 
 class Move(NamedTuple):
@@ -46,7 +47,17 @@ def advice_on_raft(plane: ControlPlane, world: World, leader: State | None) -> M
         if name not in world.crashed and (words := _catching_up(follower, leader)):
             would_help = any(world.servers[down].log.last_index > follower.log.last_index for down in world.crashed)
             return restart(world, words) if would_help else Move(words)
-    return None
+    return _rebuilding(world)
+
+
+def _rebuilding(world: World) -> Move | None:
+    """Say how far the slowest server has got with applying its log. A right page may apply only one entry a step."""
+    running = [state for state in world.servers.values() if state.id not in world.crashed]
+    slowest = min(running, key=lambda state: state.last_applied)
+    if slowest.log.last_index - slowest.last_applied <= _USUAL_BACKLOG:
+        return None
+    progress = f"It has applied {slowest.last_applied} of {slowest.log.last_index} entries."
+    return Move(f"*{slowest.id} is building its data from its log.* {progress} Kubernetes may have to wait.")
 
 
 def restart(world: World, words: str) -> Move:

@@ -59,7 +59,7 @@ def _copies(story: Story) -> str:
 
 def _votes(story: Story) -> str:
     campaign = story.sale.campaign
-    if campaign is None or not campaign.votes:
+    if campaign is None or campaign.has_lost_logs or not campaign.votes:
         return ""
     if campaign.supporters:
         return f"{' and '.join(campaign.supporters)} voted for {campaign.candidate}, although it lacked Ben’s order."
@@ -70,6 +70,8 @@ def _loss(story: Story) -> str:
     entry, leader = story.seat.sale, story.seat.lost_by
     if not (entry and leader):
         return ""
+    if story.sale.campaign and story.sale.campaign.has_lost_logs:
+        return f"The power cut erased the committed entry {entry.index}."
     if any(entry.is_in(state.log) for state in story.world.servers.values()):
         return f"{leader} became leader without the committed entry {entry.index}."
     return f"{leader}’s log then erased the committed entry {entry.index}."

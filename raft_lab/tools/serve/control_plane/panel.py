@@ -130,7 +130,7 @@ class KubernetesPanel(Widget):
             call.output, call.note = output, note_on(output, "")
 
         try:
-            answer = self._plane.kubectl(call.line, on_output=show)
+            answer = self._plane.kubectl(call.full_line, on_output=show)
             call.output, call.note, call.succeeded = answer.text, answer.note, answer.succeeded
         except (RaftLabError, OSError, ValueError) as error:
             call.note = str(error)

@@ -13,6 +13,7 @@ class Campaign(NamedTuple):
 
     candidate: str
     votes: dict[str, bool]
+    has_lost_logs: bool = False  # whether the power cut itself has erased entries
 
     @property
     def supporters(self) -> list[str]:
@@ -26,6 +27,7 @@ def cut_the_power(cluster: Cluster, candidate: str) -> Campaign:
     No time passes, so no other timer can run out first. All three servers come back, so that a majority does not have
     to wait until the candidate has caught up.
     """
+    before = cluster.world.servers
     for server in cluster.servers:
         if server not in cluster.world.crashed:
             cluster.crash(server)
@@ -33,7 +35,11 @@ def cut_the_power(cluster: Cluster, candidate: str) -> Campaign:
         cluster.drop(message)
     for server in cluster.servers:
         cluster.restart(server)
+    has_lost_logs = any(cluster[server].log.last_index < state.commit_index for server, state in before.items())
+    return _first_election(cluster, candidate)._replace(has_lost_logs=has_lost_logs)
 
+
+def _first_election(cluster: Cluster, candidate: str) -> Campaign:
     # A candidate that has missed a term is refused for that alone. It learns the term from this refusal.
     if cluster[candidate].current_term < max(cluster[server].current_term for server in cluster.servers):
         campaign = _campaign(cluster, candidate)

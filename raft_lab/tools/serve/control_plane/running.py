@@ -77,10 +77,12 @@ class ControlPlane:
 
     def __init__(self, server: type[Server], etcd_port: int | None = None) -> None:
         _check_is_etcd(server)
-        from raft_lab.tools.serve.etcd_api.endpoints import check_port  # it needs the extra `serve`
+        from raft_lab.tools.serve.etcd_api.endpoints import HIGHEST_PORT, check_port  # it needs the extra `serve`
 
         if etcd_port is not None:
             check_port(etcd_port)
+            if etcd_port > HIGHEST_PORT - 2:
+                raise CannotStart(f"etcd needs three ports in a row, so the first must be at most {HIGHEST_PORT - 2}.")
         self._etcd_port = etcd_port
         self._paths = find_programs()
         self.has_controllers = CONTROLLER_MANAGER in self._paths

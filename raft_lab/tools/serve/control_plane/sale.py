@@ -31,6 +31,12 @@ class KubectlCall:
     succeeded: bool = False
 
     @property
+    def full_line(self) -> str:
+        """The line to run. The story's seat stays in its namespace, even if the reader has switched to another."""
+        is_of_the_story = " ".join(self.line.split()) in (*ORDERS.values(), ASK, FREE)
+        return f"{self.line} --namespace=default" if is_of_the_story else self.line
+
+    @property
     def last_line(self) -> str:
         """The answer, without the warnings before it."""
         return self.output.strip().rpartition("\n")[2]

@@ -49,9 +49,9 @@ def real_kubernetes(server: type[Server] = KVServer, *, etcd_port: int | None = 
     warning = _FAILED_ITS_CHECK if _has_failed_its_check(getattr(server, "page", None)) else ""
     progress = _Progress(control_plane)
     try:
-        if _panels:
+        if any(panel._plane.is_open for panel in _panels):
             progress.say("Stopping the Kubernetes that is still running…")
-            _stop_running_panel()
+        _stop_running_panel()
         control_plane.start(progress.show)
         _panels.append(KubernetesPanel(control_plane, warning))
     except BaseException as error:

@@ -132,7 +132,11 @@ class Story:
         has_careless_voters = self.sale.campaign and self.sale.campaign.supporters
         if not (has_careless_voters or self.seat.lost_by or self.sale.is_sold_twice or self._plane.violation()):
             return None
-        if has_careless_voters and ServerTraits(behaviour).is_page:
+        if self.sale.campaign and self.sale.campaign.has_lost_logs:
+            words = (
+                "Kubernetes is only as safe as its Raft. *The log must survive a crash.* Repair that, and try again."
+            )
+        elif has_careless_voters and ServerTraits(behaviour).is_page:
             words = "Kubernetes is only as safe as your Raft. *Put the comparison of logs back,* and check your page."
         elif _RULE in getattr(behaviour, "rules_off", ()):
             words = f"Kubernetes is only as safe as its Raft. *Turn the {_RULE} back on,* and run this cell again."
