@@ -15,7 +15,7 @@ from raft_lab.guard.work_limit import is_students_file
 SHOWN = 10  # the number of lines that are shown
 AND_SO_ON = "… and so on. A check calls your code thousands of times.\n"
 SHOWN_OF_A_PAGE = 20  # lines, outside a check
-REST_OF_A_PAGE = "… Your page's later prints are left out. To see more, pause, and then take a few steps at a time.\n"
+REST_OF_A_PAGE = "… Your page's later prints are left out. To see each one, step through a Cluster by hand.\n"
 PAUSE_S = 3  # after this long without a step, a page may print again
 _LONGEST_LINE = 2_000  # characters. Without this, `print(…, end=" ")` would never reach the limit.
 

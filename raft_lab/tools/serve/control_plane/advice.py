@@ -34,7 +34,9 @@ def advice_on_raft(plane: ControlPlane, world: World, leader: State | None) -> M
     if plane.live.paused:
         return Move("*Raft’s clock is paused*, but the clock of Kubernetes runs on.", "Resume", {"do": "resume"})
     if 2 * len(world.crashed) > len(world.servers):
-        return restart(world, "*Raft has no majority*, so Kubernetes can change nothing. Bring back the newest log.")
+        return restart(
+            world, "*Raft has no majority*, so Kubernetes can change nothing. It needs two of the three servers."
+        )
     if world.cuts:
         words = "*Cables are cut.* The API server keeps asking all three servers, so it can stall even with a majority."
         return Move(words, "Mend the cables", {"do": "heal"})
@@ -88,7 +90,7 @@ def advice_on_schedulers(plane: ControlPlane) -> Move | None:
     if set(states.values()) == {"killed"}:
         return _start(SCHEDULERS[0], "*No scheduler is running.*")
     if "leads" not in states.values():
-        return Move("No scheduler leads. *One takes the Lease when it has seen no renewal for 15 s.*")
+        return Move("*No scheduler leads.* A waiting scheduler takes over after the Lease has been unchanged for 15 s.")
     return None
 
 

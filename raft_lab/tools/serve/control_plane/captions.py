@@ -25,9 +25,7 @@ def _of_opening(story: Story) -> News:
 def _of_order(story: Story, customer: str) -> News | None:
     match story.sale.outcome(customer):
         case "waiting":
-            return News(
-                f"{customer} orders seat 14.", "The API server can confirm it only after Raft has committed it."
-            )
+            return News(f"{customer} orders seat 14.", "")  # this is often gone within a second
         case "created":
             return News(f"kubectl says “created”: {customer} has a ticket.", _copies(story))
         case "exists":

@@ -48,14 +48,16 @@ def _encode_server(story: Story, state: State) -> Json:
         "entries": [_encode_entry(entry) for entry in shown if entry not in absent],
         "missed": [entry.index for entry in absent if entry not in erased],
         "erased": _encode_entry(erased[0]) if erased else None,
-        "vote": _vote_of(story.sale, state.id),
+        "vote": _vote_of(story, state.id),
     }
 
 
-def _vote_of(sale: Sale, server: str) -> str:
-    campaign = sale.campaign
+def _vote_of(story: Story, server: str) -> str:
+    campaign = story.sale.campaign
     if campaign is None or server not in campaign.votes:
         return ""
+    if not campaign.supporters and story.world.servers[campaign.candidate].is_leader:
+        return ""  # it has caught up and won a later election, so the old refusals would look false
     return f"✓ voted for {campaign.candidate}" if campaign.votes[server] else f"✕ no vote for {campaign.candidate}"
 
 

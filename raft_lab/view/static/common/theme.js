@@ -22,7 +22,7 @@ export function prefersReducedMotion() {
  *
  * Notebooks reveal their theme only through their colours, so we read the element's background. The style sheet makes
  * every change of that colour a transition, which gives us an event. A cell that is out of view gets no transition, so
- * we also look when the element comes into view.
+ * we also look when the element comes into view, and when JupyterLab notes a new theme in the page's body.
  * @param {HTMLElement} element
  * @returns {() => void} a function that stops this
  */
@@ -32,12 +32,16 @@ export function followTheme(element) {
     setAttribute(element, "data-theme", isDark ? "dark" : "light");
   };
   element.addEventListener("transitionend", update);
+  element.addEventListener("transitioncancel", update);
   update();
   const arrivals = new IntersectionObserver(update);
   arrivals.observe(element);
+  const switches = new MutationObserver(update);
+  switches.observe(document.body, { attributeFilter: ["data-jp-theme-name"] });
   const stopFollowingWidth = followWidth(element, update); // the element may not be on the page yet
   return () => {
     arrivals.disconnect();
+    switches.disconnect();
     stopFollowingWidth();
   };
 }

@@ -21,6 +21,7 @@ export class KubectlLine {
     this.hideAnswer();
     this.#input.addEventListener("keydown", (event) => {
       if (event.key === "Enter" && !event.shiftKey) this.#run();
+      if (event.key === "c" && event.ctrlKey && this.#isRunning) this.send({ do: "interrupt" });
     });
   }
 
@@ -59,7 +60,8 @@ export class KubectlLine {
   /** @param {KubectlCall} call */
   #showOutput({ line, output }) {
     const command = /^etcdctl\b/.test(line) ? line : `kubectl ${line}`;
-    const text = `$ ${command}\n${this.#isRunning && !output ? "Waiting for the answer…" : output}`;
+    const status = output ? "… still running. Press Stop to end it." : "Waiting for the answer…";
+    const text = [`$ ${command}`, output.trimEnd(), this.#isRunning && status].filter(Boolean).join("\n");
     if (text === this.#output.textContent) return;
     this.#output.textContent = text;
     if (this.#isRunning) this.#output.scrollTop = this.#output.scrollHeight;

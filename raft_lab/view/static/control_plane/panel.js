@@ -94,7 +94,7 @@ class Panel {
       return;
     }
     const press = () => {
-      this.kubectl.hideAnswer();
+      if (move.request.do === "play") this.kubectl.hideAnswer(); // it covers the customers' terminals
       this.send(move.request);
       this.frame.sheet.scrollIntoView({ block: "nearest" }); // the reader may have scrolled during the long start
     };
