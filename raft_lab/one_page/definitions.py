@@ -36,10 +36,9 @@ class Definitions:
         }
         self._bindings = tuple(distinct.values())
         own_name = page.cls.__name__
-        self._classes = [(names, name, value) for names, name, value in self._bindings if isinstance(value, type)]
-        self._classes += [
-            (names, own_name, page.cls) for names in namespaces.values() if names.get(own_name) is page.cls
-        ]
+        of_the_page = [(names, own_name, names.get(own_name)) for names in namespaces.values()]
+        watched = [*self._bindings, *of_the_page]
+        self._classes = [(names, name, value) for names, name, value in watched if isinstance(value, type)]
 
     def are_current(self) -> bool:
         """Return whether the notebook still has these definitions, and the servers still run the original class."""
