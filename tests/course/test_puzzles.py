@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 import pytest
 
 from raft_lab import Cluster, Server
-from raft_lab.course import FIGURE_8_RUN, tasks
+from raft_lab.course import FIGURE_8_RUN, TWO_LEADERS, tasks
 from raft_lab.course.exercises.puzzle import Puzzle, RunExercise
 from raft_lab.sim.scenarios import Director
 
@@ -203,3 +204,26 @@ def test_a_line_that_solves_nothing_is_told_why(line: Any, said: str) -> None:
     assert not verdict.passed
     assert verdict.points == 0
     assert said in verdict.summary
+
+
+@pytest.mark.parametrize(
+    ("field", "is_by_hand", "is_allowed"),
+    [
+        ("forbidden_by_hand", False, True),
+        ("forbidden_by_hand", True, False),
+        ("forbidden", False, False),
+        ("forbidden", True, False),
+    ],
+)
+def test_a_timeout_can_be_forbidden_by_hand_or_altogether(field: str, is_by_hand: bool, is_allowed: bool) -> None:
+    rule: dict[str, Any] = {field: frozenset({"timeout"})}
+    puzzle = replace(TWO_LEADERS, **rule)
+    cluster = puzzle.begin()
+    cluster.partition({"S1", "S2"})
+    if is_by_hand:
+        cluster.timeout("S3")
+    cluster.run_until(leader=True)
+
+    assert TWO_LEADERS.check(cluster).solved
+    assert puzzle.check(cluster).solved == is_allowed
+    assert RunExercise(puzzle).check(cluster.share_way()).passed == is_allowed

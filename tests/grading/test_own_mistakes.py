@@ -82,6 +82,8 @@ MISTAKES = {
     "a typo that no answer reaches": ("{call}, which", "{cal}, which", "{cal}", "uses cal, which is not defined"),
     "an unknown action": ("budget=4", "budget=4, forbidden={'crashes'}", "HOMEWORK.puzzle(", "did you mean 'crash'?"),
     "a text as actions": ("budget=4", "budget=4, forbidden='crash'", "HOMEWORK.puzzle(", "must be a set"),
+    "a misspelling by hand": ("budget=4", "budget=4, forbidden_by_hand={'timout'}", "HOMEWORK.puzzle(", "'timeout'?"),
+    "a text as actions by hand": ("budget=4", "budget=4, forbidden_by_hand='timeout'", "HOMEWORK.puzzle(", "be a set"),
     "a start after step 0": ("Cluster.at(cluster.world)", "cluster", "HOMEWORK.puzzle(", "at step 0"),
     "a cluster as begin": ("begin=s1_leads", "begin=s1_leads()", "HOMEWORK.puzzle(", "must be a function"),
     "a milestone without ever": ("ever(s3_leads)", "s3_leads", "HOMEWORK.puzzle(", "Put it into ever"),

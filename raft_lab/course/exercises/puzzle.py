@@ -145,9 +145,12 @@ class Puzzle(Value):
             gets the steps of the run so far. The last milestone is the goal.
         budget: how many actions the run may take. Letting the clock run is free.
         hint: help for students who are stuck.
-        forbidden: the verbs of the actions that must not be used. No puzzle allows changing the rules.
+        forbidden: the verbs of the actions that must not happen at all. With "timeout", no election timer may run out,
+            even by itself. No puzzle allows changing the rules.
         points: how many points a solution earns.
         is_practice: whether nobody hands it in. Its lab then offers no line to copy.
+        forbidden_by_hand: the verbs of the actions that students must not take, but that may happen while the clock
+            runs. With "timeout", students must wait until an election timer runs out.
 
     Example:
         >>> from raft_lab.course import TWO_LEADERS
@@ -167,6 +170,7 @@ class Puzzle(Value):
     forbidden: frozenset[str] = frozenset({"wipe"})
     points: float = 3.0
     is_practice: bool = False
+    forbidden_by_hand: frozenset[str] = frozenset()
 
     def play(self, cluster: Cluster, **options: Unpack[PlayOptions]) -> "Lab":
         """Return a lab that shows the task and how much of it is solved.
@@ -231,8 +235,13 @@ class Puzzle(Value):
         for number, step in enumerate(cluster.history):
             if isinstance(step.action, Swap):
                 return f"Step {number} changes the rules of Raft. Solve this puzzle with all rules on."
-            if step.action is not None and step.action.verb in self.forbidden:
+            if step.action is None:
+                continue
+            if step.action.verb in self.forbidden:
                 return f"Go back to step {number - 1}. This puzzle does not allow what comes next: {step.sentence}"
+            # A client's timed request counts as made by hand, because the grader replays it that way.
+            if step.action.verb in self.forbidden_by_hand and not step.is_by_servers:
+                return f"Go back to step {number - 1}. In this puzzle, you may not do this by hand: {step.sentence}"
         return ""
 
     def _up_to_the_solution(self, run: Run) -> Run:

@@ -19,15 +19,21 @@ def advice_on(name: object, known: Collection[str], kind: str) -> str:
     return f"did you mean {similar[0]!r}?" if similar else f"the {kind} are {', '.join(known)}"
 
 
-def refuse_odd_puzzle(puzzle: Puzzle) -> None:
-    """Check what a puzzle forbids, where it begins, and that its milestones take a run."""
+def _refuse_odd_verbs(puzzle: Puzzle) -> None:
     if isinstance(puzzle.forbidden, str):
         raise RaftLabError(f"forbidden must be a set, such as frozenset({{'wipe', {puzzle.forbidden!r}}})")
+    if isinstance(puzzle.forbidden_by_hand, str):
+        raise RaftLabError(f"forbidden_by_hand must be a set, such as frozenset({{{puzzle.forbidden_by_hand!r}}})")
     verbs = sorted({verb for verb in _verbs_of(Action) if hasattr(Cluster, verb)})
-    for verb in puzzle.forbidden:
+    for verb in (*puzzle.forbidden, *puzzle.forbidden_by_hand):
         if verb not in verbs:
             advice = advice_on(verb, verbs, "actions")
             raise RaftLabError(f"the puzzle forbids {verb!r}, but there is no such action; {advice}")
+
+
+def refuse_odd_puzzle(puzzle: Puzzle) -> None:
+    """Check what a puzzle forbids, where it begins, and that its milestones take a run."""
+    _refuse_odd_verbs(puzzle)
     cluster = puzzle.begin() if callable(puzzle.begin) else None
     if not isinstance(cluster, Cluster):
         raise RaftLabError("begin must be a function that returns a Cluster")
