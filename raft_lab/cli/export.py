@@ -20,7 +20,7 @@ def add_command(commands: Commands) -> None:
     parser.set_defaults(run=run)
     parser.add_argument("file", type=Path, metavar="FILE", help="the saved run")
     parser.add_argument(
-        "-o", "--output", type=Path, metavar="PAGE.html", help="the page to write (default: next to FILE)"
+        "-o", "--output", type=Path, metavar="PAGE.html", help="the web page to write (default: next to FILE)"
     )
     parser.add_argument("--title", default="", help="a title above the picture")
 
@@ -33,5 +33,5 @@ def run(options: argparse.Namespace) -> int:
     output = options.output or options.file.with_suffix(".html")
     refuse_to_overwrite(options.file, output)
     written = page.save(output, Cluster.load(options.file), title=options.title)
-    say(f"The page is {written}.")
+    say(f"The web page is {written}.")
     return 0

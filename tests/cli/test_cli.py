@@ -292,7 +292,7 @@ def test_a_saved_run_becomes_a_page_beside_it(tmp_path: Path, capsys: pytest.Cap
     cluster.step(5)
     cluster.save(tmp_path / "run.json")
     assert cli.main(["export", str(tmp_path / "run.json"), "--title", "Five steps"]) == 0
-    assert capsys.readouterr().out == f"The page is {tmp_path / 'run.html'}.\n"
+    assert capsys.readouterr().out == f"The web page is {tmp_path / 'run.html'}.\n"
     assert "<title>Five steps</title>" in (tmp_path / "run.html").read_text(encoding="utf-8")
 
 

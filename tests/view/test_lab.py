@@ -20,6 +20,7 @@ from raft_lab.view.lab.ask import QUESTIONS
 from raft_lab.view.lab.encoding import frames
 from raft_lab.view.lab.encoding.marks import EVENTS, marks
 from raft_lab.view.lab.parts import PARTS
+from raft_lab.view.picture.logs import logs
 
 
 class Mine(Server):
@@ -239,6 +240,25 @@ def test_every_picture_of_a_modified_run_says_so(tmp_path):
     assert "modified Raft: without durable vote" in svg
     assert "modified Raft: without durable vote" in picture.text(cluster)
     assert "modified Raft" not in picture.text(Cluster(3))
+
+
+@pytest.mark.filterwarnings("error")
+@pytest.mark.parametrize(("show", "has_logs"), [(None, True), ("logs", True), ("ring", False), ("network", False)])
+def test_a_saved_picture_has_the_logs_if_the_lab_shows_them(tmp_path, show, has_logs):
+    cluster = Cluster(3)
+    cluster.run_until(leader=True)
+    cluster.propose("set x 1")
+    svg = cluster.lab(show=show).save_svg(tmp_path / "now.svg").read_text(encoding="utf-8")
+    assert (logs(frames.frame(cluster.now)).drawing in svg) == has_logs
+
+
+@pytest.mark.parametrize("part", ["space-time", "large-logs", "everything"])
+def test_saving_a_part_that_cannot_be_drawn_warns_and_gives_the_usual_picture(tmp_path, part):
+    cluster = Cluster(3)
+    cluster.run_until(leader=True)
+    with pytest.warns(UserWarning, match=f"{part}.*save_html"):
+        file = cluster.lab(show=part).save_svg(tmp_path / "now.svg")
+    assert file.read_text(encoding="utf-8").strip() == picture.svg(cluster)
 
 
 def test_a_page_that_cannot_be_written_is_one_error_and_no_half_file(tmp_path):

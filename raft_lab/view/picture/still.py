@@ -42,14 +42,14 @@ def mimebundle(cluster: Cluster) -> dict[str, str]:
     return {"text/plain": words, "image/svg+xml": picture, "text/html": image_with_text(picture, words)}
 
 
-def svg(cluster: Cluster) -> str:
+def svg(cluster: Cluster, *, with_logs: bool = True) -> str:
     """Draw the current step: the servers on their floor, the clients, what has happened, and the logs."""
     step = cluster.now
     frame = frames.frame(step)
     is_loud = "disaster" in frame
     ground = ALARM_WASH if is_loud else PAPER
     stage = stacked(floor(frame, ground), _stamp(frame), clients(frame), gap=10, padding=MARGIN)
-    whole = stacked(stage, _band(step, frame), logs(frame))
+    whole = stacked(stage, _band(step, frame), logs(frame) if with_logs else Block())
     height = whole.height + _INSET
     paper = box(1, 1, WIDTH - 2, height - 2, 14, fill=ground, stroke=ALARM if is_loud else LINE)
     return element(
