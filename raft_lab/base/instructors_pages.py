@@ -19,6 +19,7 @@ ABOUT_TEACHING = (
     "fair-grades.md",
     "exams.md",
     "hosting.md",
+    "your-own-lesson.md",
 )
 """The names of the manual's other pages for instructors. They are public, but no assignment needs them."""
 

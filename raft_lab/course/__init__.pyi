@@ -69,3 +69,4 @@ from .sweeps import (
     until_led as until_led,
     until_led_again as until_led_again,
 )
+from .tours import Move as Move, Tour as Tour

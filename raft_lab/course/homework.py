@@ -47,7 +47,7 @@ class Homework:
     """A lesson of your own, with its tasks. Write it into a file, and give that to `--tasks`.
 
     `raft-lab assign` makes a notebook of it, and `raft-lab grade` grades that. Students get neither your file nor its
-    solutions. The page lessons/manual/your-own-tasks.md has a complete example.
+    solutions. The guide lessons/manual/your-own-lesson.md has a complete example.
 
     Args:
         name: the name of the students' notebook, and of the lesson in `--lessons`, such as "homework-1".

@@ -136,6 +136,7 @@ def ask(name: str | Question, cluster: Cluster | None = None) -> Quiz:
 
     Args:
         name: the question's name, which begins with the number of its lesson; or a `Question` of your own.
+            Import yours from a module, so that the cell does not show its answer.
         cluster: the cluster that the question is about. Answers can then show on it the runs that they lead to.
 
     Raises:

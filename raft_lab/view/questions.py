@@ -46,7 +46,7 @@ class Decision(Value):
 
     Example:
         >>> from raft_lab import Cluster
-        >>> from raft_lab.view.questions import Decision, Option, Question
+        >>> from raft_lab.view.questions import Decision, Option, Question  # in a module, not in a cell
         >>> options = (Option("Yes", True, "A majority is running."), Option("No", False, "Count again."))
         >>> election = Decision(lambda cluster: cluster.run_until(leader=True))
         >>> lab = Cluster(3).lab(ask=Question("Will there be a leader?", options, election))
@@ -77,6 +77,10 @@ class Decision(Value):
 class Question(Value):
     """A question with its possible answers. Show it with `cluster.lab(ask=question)` or `ask(question)`.
 
+    Write it in a module beside your notebook, and import it there. In a cell, students would see `right=True` above the
+    question. They can still open the module, so use `Homework.question` for a question with points. The guide
+    lessons/manual/your-own-lesson.md has a complete example.
+
     Attributes:
         text: the question as the reader sees it.
         options: the possible answers, in the order in which they are shown.
@@ -88,7 +92,7 @@ class Question(Value):
         ValueError: if none of the answers is right.
 
     Example:
-        >>> from raft_lab.course import Option, Question
+        >>> from raft_lab.course import Option, Question  # in a module, not in a cell
         >>> yes = Option("Yes", right=True, because="Two of three are a majority.")
         >>> no = Option("No", right=False, because="Count the servers that still run.")
         >>> Question("Can two of three servers elect a leader?", (yes, no)).options[0].text

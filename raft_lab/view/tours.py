@@ -37,7 +37,8 @@ class Move(Value):
         text: what to do now, and why. It may begin with what the previous move has led to. Words between
             asterisks are stressed.
         label: the words on the move's button.
-        run: a function that makes the move on a cluster, and lets it run as far as the reader should watch.
+        run: a function that makes the move on a cluster, and lets it run as far as the reader should watch. It must
+            take at least one step. The lab first tries it on a copy, so it must change only the cluster that it gets.
         at: what to click in the picture: the name of a server or a customer, or "scissors" for the cable between two
             servers. With "", there is only the button.
         watch: what to look at while the move plays.
@@ -45,6 +46,13 @@ class Move(Value):
 
     Raises:
         TypeError: if `run` is not a function, if `detours` is not a tuple of detours, or if a text is not a string.
+
+    Example:
+        >>> from raft_lab.course import Move
+        >>> def replace_s1(cluster):
+        ...     cluster.crash("S1")
+        ...     cluster.run_until(leader=True)
+        >>> move = Move("*Click S1* to crash it.", "Crash S1", replace_s1, at="S1", watch="Watch the timers.")
     """
 
     text: str
@@ -67,7 +75,7 @@ class Tour(Value):
 
     The lab says what to do next, and marks where to click. The reader can leave the story at any time. The lab then
     shows none of the story's texts, which may no longer be true, and offers a button that leads back. A tour also plays
-    in a saved notebook, without a kernel.
+    in a saved notebook, without a kernel. The guide lessons/manual/your-own-lesson.md has a complete example.
 
     Attributes:
         task: what the reader is trying to do.
@@ -83,8 +91,8 @@ class Tour(Value):
         TypeError: if `moves` is not a tuple or list of moves, or if `on_end` or `outcome` is not a function.
 
     Example:
+        >>> from raft_lab.course import Move, Tour
         >>> from raft_lab.sim import scenarios
-        >>> from raft_lab.view.tours import Move, Tour
         >>> crash = Move("Click S1 to crash it.", "Crash S1", lambda cluster: cluster.crash("S1"), at="S1")
         >>> wait = Move("Who notices?", "Wait", lambda cluster: cluster.run_until(leader=True))
         >>> def s1_is_replaced(world):

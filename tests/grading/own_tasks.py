@@ -19,6 +19,7 @@ def blocks(language: str) -> list[str]:
 
 
 EXAMPLE = "\n\n".join(blocks("python"))
+OWN_CELL = 'display("One of three servers crashes. Can the others elect a leader?")'
 
 
 def write_example(folder: Path, code: str = EXAMPLE) -> Path:
@@ -27,7 +28,7 @@ def write_example(folder: Path, code: str = EXAMPLE) -> Path:
     cells = [
         {"cell_type": "markdown", "metadata": {}, "source": "# Elections"},
         {"cell_type": "markdown", "metadata": {}, "source": blocks("text")[0]},
-        {"cell_type": "code", "metadata": {}, "source": blocks("py")[0], "execution_count": 1, "outputs": [output]},
+        {"cell_type": "code", "metadata": {}, "source": OWN_CELL, "execution_count": 1, "outputs": [output]},
     ]
     (folder / "my-elections.ipynb").write_text(notebook(cells), encoding="utf-8")
     (folder / "my_tasks.py").write_text(code, encoding="utf-8")
