@@ -3,6 +3,7 @@
     OUT/students/01-leader-election.ipynb             the lesson with its drafts, and the pages that it links to
     OUT/students/manual/                              the pages of the manual that these lessons need
     OUT/students/checks_homework_1.py                 the checks of an instructor's own lesson; also in its source
+    OUT/students/my_labs.py, ring.png                 the modules and pictures that a lesson uses; also in its source
     OUT/source/01-leader-election/….ipynb             for nbgrader, with solutions and hidden seeds
     OUT/nbgrader_config.py
 
@@ -13,7 +14,7 @@ copy the draft is a comment in front of the solution.
 
 import json
 import re
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from os import PathLike
 from pathlib import Path
 from typing import Any
@@ -23,6 +24,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named, refuse_unwritable, write_whole
 from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, LINK
 from raft_lab.course.copies.notebook_files import Json, text_of
+from raft_lab.course.copies.shipped import shipped_lessons
 from raft_lab.course.copies.unused import is_named_like_a_lesson, notebook_to_hand_out, notebooks_to_hand_out
 from raft_lab.course.exercises.choice import Choice
 from raft_lab.course.lessons.answer_cells import BEGIN as BEGIN, END as END, solved as solved, split as split
@@ -30,8 +32,10 @@ from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.lessons.nbgrader_cells import with_nbgrader_cells
 from raft_lab.course.progress.folder import NAME as PROGRESS
 from raft_lab.tools.grading.marks.choices import right_letters
-from raft_lab.tools.grading.own.loading import read_tasks
+from raft_lab.tools.grading.own.loading import OwnCourse, read_tasks
+from raft_lab.tools.grading.own.solutions import files_for, files_for_own
 from raft_lab.tools.grading.own.trial import try_out
+from raft_lab.tools.grading.own.used_files import UsedFiles
 from raft_lab.tools.grading.register import OURS, Course
 from raft_lab.tools.grading.students_pages import pages_for_students
 from raft_lab.tools.grading.written.questions import with_questions
@@ -60,7 +64,8 @@ def assign(
     """Write the students' and the instructors' copies of lessons into a course folder.
 
     Only missing files are written. So one folder can serve for a whole term, no edit is ever lost, and repeating an
-    interrupted call completes it.
+    interrupted call completes it. Students also get the modules and pictures that the notebooks use, except for
+    modules with solutions.
 
         assign(Path("lessons"), Path("course"), ["01"], seed=20260901)
 
@@ -92,7 +97,7 @@ def assign(
         raise RaftLabError(f"{tasks} has your solutions, and students get that folder. Move the file out of it")
     own = None if tasks is None else read_tasks(tasks)
     course = own.course if own else OURS
-    texts = _texts_by_path(lessons, out, wanted, seed, page, course, say)
+    texts = _texts_by_path(lessons, out, wanted, seed, page, own, say)
     for lesson, questions in (written or {}).items():
         copy = out / "students" / f"{lesson}.ipynb"
         if copy not in texts:
@@ -173,10 +178,11 @@ def _texts_by_path(
     wanted: Collection[str],
     seed: int,
     page: bool,
-    course: Course,
+    own: OwnCourse | None,
     say: Callable[[str], object],
 ) -> dict[Path, str | bytes]:
     """Return all files of an assignment. The arguments are those of `assign`."""
+    course = own.course if own else OURS
     names = _graded(lessons, wanted, course)
     ours = [name for name in names if name not in course.handouts]
     ours += without_exercises(lessons, wanted).values()
@@ -196,7 +202,37 @@ def _texts_by_path(
         else:
             notebook = notebooks.get(name) or notebook_to_hand_out(lessons / source.name, say)
         texts[source] = text_of(for_instructors(notebook, name, seed, course))
+
+    used = {name: files_for(name, notebook, lessons, own) for name, notebook in notebooks.items()}
+    used |= {name: files_for_own(name, own) for name in names if own and name in course.handouts}
+    for name, used_files in used.items():
+        for remark in _about_files(name, used_files, [file.relative_to(out).as_posix() for file in texts]):
+            say(remark)
+        _add_files(used_files, out / "students", texts)
+        if name in names:
+            _add_files(used_files, _source_of(name, out).parent, texts)
     return texts
+
+
+def _add_files(used: UsedFiles, target: Path, texts: dict[Path, str | bytes]) -> None:
+    for name, content in used.given.items():
+        if texts.setdefault(target / name, content) != content:
+            raise RaftLabError(f"students get another file with the name {name}, so rename {used.folder / name}")
+
+
+def _about_files(lesson: str, used: UsedFiles, planned: Collection[str]) -> Iterator[str]:
+    """Say which files come with a lesson, and which do not. The `planned` ones are in the assignment anyway."""
+    if added := [name for name in used.given if f"students/{name}" not in planned]:
+        yield f"With {lesson}, students get these files, and can read them: {', '.join(added)}."
+    reasons = dict(used.left_out)
+    others = used.others
+    if lesson in shipped_lessons():  # these link to other lessons, and to pages for instructors
+        others = {name for name in others if not name.endswith((".ipynb", ".md"))}
+    reasons |= dict.fromkeys(sorted(others), "it is neither a picture nor imported. If they need it, copy it yourself")
+    reasons |= dict.fromkeys(sorted(used.unknown), f"there is no such module in {used.folder.absolute()}")
+    for name, reason in reasons.items():
+        if f"students/{name}" not in planned:
+            yield f"{lesson} uses {name}, but students do not get it, because {reason}."
 
 
 def _write_if_missing(path: Path, content: str | bytes) -> None:

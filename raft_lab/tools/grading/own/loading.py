@@ -42,12 +42,14 @@ class OwnCourse(Value):
         path: the file of tasks.
         declarations: what that file says about each task, by name.
         checks: the names that each lesson's module defines, with their values.
+        folders: where each lesson's modules and pictures are: beside its notebook, or else beside the file of tasks.
     """
 
     course: Course
     path: str
     declarations: Mapping[str, Declaration]
     checks: Mapping[str, Mapping[str, object]]
+    folders: Mapping[str, Path]
 
 
 def course_of(tasks: str | PathLike[str] | Course | None) -> Course:
@@ -113,7 +115,8 @@ def _course_from(files: _Files, declared: Declared) -> OwnCourse:
     version = hashlib.sha256(repr((files.code, handouts, solutions, declared.points)).encode()).hexdigest()
     course = Course(tasks, level_points, handouts, version, recipe=functools.partial(_made_again, files))
     declarations = {task.name: task for homework in declared.lessons for task in homework.declarations}
-    return OwnCourse(course, files.path, declarations, checks)
+    folders = {lesson.name: Path(files.path).parent / Path(lesson.notebook).parent for lesson in declared.lessons}
+    return OwnCourse(course, files.path, declarations, checks, folders)
 
 
 def _handout(homework: Homework, declared: Declared, files: _Files) -> Handout:

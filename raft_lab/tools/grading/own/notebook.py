@@ -23,7 +23,7 @@ from raft_lab.tools.grading.plain_text import (
 
 ANSWER_CELL = re.compile(r"own-(?P<task>.+)-answer")
 _PLACE_OF_A_TASK = re.compile(r"(?:#\s*)?TASK:\s*(?P<task>\S+)", re.IGNORECASE)
-_SECRET = re.compile(r"BEGIN (SOLUTION|HIDDEN TESTS|MARK SCHEME)")  # nbgrader's marks
+SECRET = re.compile(r"BEGIN (SOLUTION|HIDDEN TESTS|MARK SCHEME)")  # nbgrader's marks
 
 
 def answer_cell_of(task: str) -> str:
@@ -67,7 +67,7 @@ def _cleaned_cells(written: str) -> list[Json]:
     except (ValueError, LookupError, TypeError, AttributeError):
         raise RaftLabError("it is not a Jupyter notebook, or it is damaged") from None
     for number, cell in enumerate(cells, 1):
-        if secret := _SECRET.search("".join(cell["source"])):
+        if secret := SECRET.search("".join(cell["source"])):
             raise RaftLabError(f"cell {number} has {secret[0]!r}, but students get every cell as it is")
     return cells
 

@@ -26,6 +26,7 @@ from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.own.declared import blaming
 from raft_lab.tools.grading.own.loading import OwnCourse, read_tasks
 from raft_lab.tools.grading.own.mutants import Mutant, mutants_of, passes
+from raft_lab.tools.grading.own.solutions import has_solution
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Mark
 from raft_lab.tools.grading.submissions.forms import Cell
@@ -33,7 +34,6 @@ from raft_lab.tools.grading.submissions.notebooks import Notebook
 from raft_lab.tools.grading.submissions.submission import Submission
 
 _STEPS_OF_PLAY = 300  # how long the clock runs, to see whether it solves a puzzle by itself
-_SHORTEST_SECRET = 25  # characters; shorter code, such as `return True`, is in a check by chance
 _MAX_MUTANTS = 200  # the most changes that are tried for one solution
 _PATIENCE_S = 10.0  # how long to wait for one reply from a mutant
 _MAX_SURVIVORS = 10  # each needs a whole check
@@ -196,11 +196,8 @@ def _answer_in(cell: str, task: Task, kind: str) -> Any:
 def _refuse_leak(task: Task, own: OwnCourse) -> None:
     """Check that no module for students has the solution's code, and that its own has no other right answer."""
     advice = "Let the check test what the result must be like, or compare it with examples"
-    secret = ast.unparse(ast.parse(task.solution))
-    if isinstance(task.exercise, RunExercise):
-        secret = secret.partition(" = ")[2]
     for handout in own.course.handouts.values():
-        if len(secret) >= _SHORTEST_SECRET and "".join(secret.split()) in "".join(handout.checks.split()):
+        if has_solution(handout.checks, task):
             raise RaftLabError(f"a check contains the solution, so students would get it. {advice}")
     for name, value in own.checks[task.lesson].items():
         is_own_code = isinstance(value, FunctionType | type) and value.__module__ == task.module

@@ -10,6 +10,7 @@ from raft_lab.base.files import read_whole, relative_path
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.own.declared import declared_in
 from raft_lab.tools.grading.own.loading import read_tasks
+from raft_lab.tools.grading.own.solutions import files_for_own
 
 COPY = "tasks.py"
 FORMAT = JsonFormat("raft_lab originals", version=1)
@@ -28,12 +29,23 @@ def copied_tasks(tasks: Path, folder: Path) -> tuple[str, dict[Path, bytes]]:
         return original, {}
     lessons = declared_in(str(tasks), read_whole(tasks)).lessons
     sources = {COPY: tasks} | {str(own.notebook): tasks.parent / own.notebook for own in lessons if own.notebook}
+    used = _modules_and_pictures(tasks)
+    if COPY in used:
+        return original, {}
+    sources |= used
     contents = {name: source.read_bytes() for name, source in sources.items()}
     if not all(_has_room(folder, name, source) for name, source in sources.items()) or not _work_alone(contents):
         return original, {}
     originals = {name: [_relative(source, folder), _digest(source)] for name, source in sources.items()}
     contents[_RECORD] = FORMAT.text({"originals": originals}).encode()
     return COPY, {folder / name: content for name, content in contents.items()}
+
+
+def _modules_and_pictures(tasks: Path) -> dict[str, Path]:
+    """Return the files that students get with the lessons, by their paths from the file of tasks."""
+    own = read_tasks(tasks)
+    files = [folder / name for lesson, folder in own.folders.items() for name in files_for_own(lesson, own).given]
+    return {relative_path(file.absolute(), tasks.parent.absolute()): file for file in files}
 
 
 def edited_originals(folder: Path) -> Iterator[str]:
