@@ -1,4 +1,4 @@
-// Your own Raft, in Java. ../manual/write-your-own-raft.md describes the messages.
+// Your own Raft, in Java. ../manual/reference/protocol.md describes the messages.
 //
 // Build it with: javac -d classes Raft.java && jar cfe raft.jar Raft -C classes .
 // Test it with:  raft-lab fuzz --server raft.jar

@@ -1,4 +1,4 @@
-// Your own Raft, in Go. ../manual/write-your-own-raft.md describes the messages.
+// Your own Raft, in Go. ../manual/reference/protocol.md describes the messages.
 //
 // Build it with: go build -o my-raft raft.go
 // Test it with:  raft-lab fuzz --server ./my-raft

@@ -1,4 +1,4 @@
-"""Your own Raft, in Python. ../manual/write-your-own-raft.md describes the messages.
+"""Your own Raft, in Python. ../manual/reference/protocol.md describes the messages.
 
 Test it with: raft-lab fuzz --server raft.py
 """

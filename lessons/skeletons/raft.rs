@@ -1,4 +1,4 @@
-//! Your own Raft, in Rust. ../manual/write-your-own-raft.md describes the messages.
+//! Your own Raft, in Rust. ../manual/reference/protocol.md describes the messages.
 //!
 //! Build it with: rustc --edition 2021 -O -o my-raft raft.rs
 //! Test it with:  raft-lab fuzz --server ./my-raft

@@ -18,7 +18,7 @@ from raft_lab.tools.serve import journal
 
 pytestmark = pytest.mark.slow
 
-PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "file-formats.md").read_text(encoding="utf-8")
+PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "reference" / "file-formats.md").read_text(encoding="utf-8")
 
 
 def test_the_table_has_the_versions_of_the_code() -> None:

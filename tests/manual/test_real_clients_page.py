@@ -1,4 +1,4 @@
-"""The page on real clients lists exactly what the servers support, and its commands work."""
+"""The reference lists exactly what the servers support, and the commands in the guide to real clients work."""
 
 import contextlib
 import os
@@ -27,14 +27,16 @@ from serve.served import MAIN
 
 pytestmark = pytest.mark.slow
 
-PAGE = (Path(__file__).parents[2] / "lessons" / "manual" / "real-clients.md").read_text(encoding="utf-8")
+MANUAL = Path(__file__).parents[2] / "lessons" / "manual"
+PAGE = (MANUAL / "real-clients.md").read_text(encoding="utf-8")
+REFERENCE = (MANUAL / "reference" / "served-apis.md").read_text(encoding="utf-8")
 ADDRESS_ON_THE_PAGE = "127.0.0.1:23790"
 EXPORT = re.compile(r" +export (ETCDCTL_ENDPOINTS|KUBECONFIG)=")
 
 
 def table(heading: str) -> list[list[str]]:
     """Return the cells of the table that has this heading over one of its columns."""
-    [text] = [part for part in PAGE.split("\n\n") if f"| {heading} |" in part.partition("\n")[0]]
+    [text] = [part for part in REFERENCE.split("\n\n") if f"| {heading} |" in part.partition("\n")[0]]
     return [[cell.strip() for cell in row.strip("|").split("|")] for row in text.splitlines()[2:]]
 
 
@@ -70,7 +72,7 @@ def test_the_calls_about_users_end_as_listed():
 def test_the_resources_and_verbs_are_those_of_the_api():
     listed = [tuple(in_backticks(" ".join(row))) for row in table("keys in etcd")]
     assert sorted(listed) == sorted((kind.plural, kind.api_version, kind.prefix) for kind in KINDS.values())
-    [sentence] = re.findall(r"these verbs: .*", PAGE)
+    [sentence] = re.findall(r"these verbs: .*", REFERENCE)
     assert in_backticks(sentence) == list(VERBS)
 
 

@@ -1,4 +1,4 @@
-"""Servers that are programs in any language. `lessons/manual/write-your-own-raft.md` describes what a program must do.
+"""Servers that are programs in any language. `lessons/manual/reference/protocol.md` describes what a program must do.
 
     cluster = Cluster(3, server=program("./my-raft"))
 

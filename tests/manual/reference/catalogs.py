@@ -199,7 +199,7 @@ def scenarios_page() -> list[str]:
     return [
         *blocks,
         "## Scenarios for programs",
-        "Each level of [your own Raft](../write-your-own-raft.md#scenarios) plays these before its random runs.",
+        "Each level of [your own Raft](../write-your-own-raft.md#the-levels) plays these before its random runs.",
         md.table(["Level", "Scenarios"], of_levels),
     ]
 

@@ -1,4 +1,4 @@
-"""Read lines of JSON that any Raft program can write. `lessons/manual/your-own-raft.md` describes them."""
+"""Read lines of JSON that any Raft program can write. `lessons/manual/reference/log-format.md` describes them."""
 
 import re
 import tomllib
