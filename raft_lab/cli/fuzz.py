@@ -416,7 +416,7 @@ def _has_options_for_classes(options: argparse.Namespace) -> bool:
 def _save_run_of_program(failed_run: "Counterexample", server: type[Server], file: Path) -> None:
     if file.suffix.lower() == ".html":
         page = failed_run.lab(title=str(failed_run.violation)).save_html(file)
-        say(f"The page that plays this run is {page}.")
+        say(f"The web page that plays this run is {page}.")
     else:
         failed_run.cluster().save(file)
         say(f"Open this run with Cluster.load({str(file)!r}, {server.__name__}).")

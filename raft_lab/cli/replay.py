@@ -35,7 +35,7 @@ exit codes:
   {_NO_RULE_BROKEN}    no line proves a broken rule; there may be other problems
   {_RULE_BROKEN}    a rule of Raft is broken
   {_UNREADABLE}    no line proves a broken rule, but some of the input is unreadable
-  {_OWN_FAILURE}    raft-lab failed, for example because it could not write the page
+  {_OWN_FAILURE}    raft-lab failed, for example because it could not write the web page
   {_NOT_CLEAR}    with --strict: as {_NO_RULE_BROKEN}, but the report gives no all-clear
   {INTERRUPTED}  you pressed Ctrl-C"""
 
@@ -100,7 +100,7 @@ def _report(options: argparse.Namespace) -> "Replay":
             say(f"\nNot quoted in the report:\n{others}")
     if options.output:
         page = result.lab().save_html(options.output)
-        say(f"The page is {page}.")
+        say(f"The web page is {page}.")
     return result
 
 

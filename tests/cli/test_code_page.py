@@ -58,8 +58,8 @@ def folder(tmp_path: Path) -> Path:
     ("command", "said"),
     [
         ("fuzz --seeds 4 --workers 2 --actions 50", "4 random runs"),
-        ("export run.json", "The page is run.html."),
-        ("replay S1.log -o run.html", "The page is run.html."),
+        ("export run.json", "The web page is run.html."),
+        ("replay S1.log -o run.html", "The web page is run.html."),
         ("check-history history.edn --picture history.html", "Linearizable"),
         ("lessons mine -- --version", "Your lessons are in"),
     ],

@@ -16,7 +16,7 @@ ROW = re.compile(r"(?m)^\| (.+?) \| (.+?) \|$")
 INTRODUCTION = """\
 # All rules of the course
 
-This page collects the rules of lessons 01 to 07, so it gives their answers away. To revise, read a rule, and explain \
+This list collects the rules of lessons 01 to 07, so it gives their answers away. To revise, read a rule, and explain \
 what goes wrong without each of its parts. Its lesson has the whole argument. A sign such as §5.2 names a section of \
 [the Raft paper](https://raft.github.io/raft.pdf)."""
 

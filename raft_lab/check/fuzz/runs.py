@@ -46,7 +46,7 @@ def fuzz(
 ) -> FuzzReport:
     """Test a class in runs with many faults, and answer whether it is still safe, and still makes progress.
 
-    A changed Raft first plays stories: directed runs that lead to where a rule matters, with and without the no-op.
+    A changed Raft first plays directed runs, which lead to where a rule matters, with and without the no-op.
     Some of them try a restart after every step. Random runs follow. Only harm ends this search. If one of Raft's inner
     rules breaks, `fuzz` searches for harm from there. At last, it compares how long the class and Raft need to recover
     from faults.
@@ -65,11 +65,11 @@ def fuzz(
     Args:
         server: the class of the servers: `Server`, a subclass, or a `program`. If it has an `apply` of its own, the
             clients send its `example_commands`.
-        seeds: the random runs' seeds, or how many: 100 means the seeds 0 to 99. After the stories, the default
+        seeds: the random runs' seeds, or how many: 100 means the seeds 0 to 99. After directed runs, the default
             is 32 runs, or 12 for a page. Your own class is also compared with Raft in single steps.
         actions: how many actions each run has before it is healed.
         mix: the kind of runs, such as "plain" or "members"; if None, each seed chooses one. With "lead", they
-            are the runs of a search for harm, and negative seeds are its stories.
+            are the runs of a search for harm, and negative seeds are its directed runs.
         invariants: names of the invariants that count; all of them if None. You can also name "Progress",
             "Linearizability" and "No Handler Fails".
         findings: stop when this many runs have gone wrong. By default, a search for harm stops at the first harm.

@@ -70,7 +70,7 @@ def _promise_data(promise: Promise) -> Json:
 def _as_text(card: CardContents, found: Collection[int]) -> str:
     lines = [
         "Raft on one card",
-        f"You have found {len(found)} of {len(card.rules)} rules. The page figure-2.md has them all.",
+        f"You have found {len(found)} of {len(card.rules)} rules. The file figure-2.md has them all.",
         "",
         f"What may go wrong: {card.may_go_wrong}",
         f"What may not: {card.may_not}",

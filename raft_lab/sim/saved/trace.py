@@ -84,7 +84,7 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
             Or the file cannot be written.
     """
     if _was_read_from_logs(tape):
-        raise TraceError("this run was read from logs; keep those, or save a page with save_html(path) of its lab")
+        raise TraceError("this run was read from logs; keep those, or save a web page with save_html(path) of its lab")
     kept = [step for step in tape.steps if with_clients or not isinstance(step.action, Instruct)]
     numbers = _numbers_in_file(tape, kept)
     write = Writer()

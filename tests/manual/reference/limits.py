@@ -13,7 +13,7 @@ SOURCE_AND_UNIT = re.compile(r"\{(.*?)\}( [KMG]iB|)")
 OPENING = """\
 # Table of limits
 
-This page says how large each thing may be, and what happens beyond that. [Limits](../limits.md) says what raft_lab
+These tables say how large each thing may be, and what happens beyond that. [Limits](../limits.md) says what raft_lab
 does not do."""
 
 

@@ -20,7 +20,7 @@ def pages() -> dict[str, list[str]]:
 
 def _index() -> list[str]:
     topics = [(f"[{page.title}]({page.file})", _topic(page)) for page in python_pages()]
-    blocks = ["# Python reference", CONTENTS["text"].strip(), md.table(["Page", "Topic"], topics)]
+    blocks = ["# Python reference", CONTENTS["text"].strip(), md.table(["Part", "Topic"], topics)]
     for package in CONTENTS["packages"]:
         exported = [entry for entry in all_entries() if entry.module == package and not entry.owner]
         exported.sort(key=lambda entry: (entry.name.lower(), entry.name))

@@ -76,7 +76,7 @@ class StagedCluster:
         if refusal := self.stepper.refusal(action):
             raise NotReached(refusal)
         if len(self.actions) >= MAX_ACTIONS and not self.is_waiting:
-            raise NotReached(f"the story takes more than {MAX_ACTIONS} steps")
+            raise NotReached(f"the scenario takes more than {MAX_ACTIONS} steps")
         before = self.world
         self.actions.append(action)
         done, broken = self.stepper.check(action)
