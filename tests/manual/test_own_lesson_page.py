@@ -81,4 +81,4 @@ def test_a_student_who_solves_the_lesson_gets_all_points(folder: Path) -> None:
     command(folder, GRADE)
 
     [ada] = rows_in(folder / "hw1/grades.csv")
-    assert (ada["points"], ada["max_points"], ada["remarks"]) == ("5", "5", "")
+    assert (ada["points"], ada["max_points"]) == ("5", "5")

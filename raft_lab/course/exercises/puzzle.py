@@ -318,9 +318,7 @@ class RunExercise:
     def _ask_for_the_line(self) -> Verdict:
         """Return the verdict on an empty cell. It earns nothing, since nbgrader sees only what is pasted there."""
         if line := self.saved_solution():
-            summary = (
-                "You have solved this puzzle. Only if your course asks for it, paste this line between the quotes."
-            )
+            summary = "You have solved this puzzle. Paste this line between the quotes."
             return Verdict(False, summary, line=line, is_reminder=True)
         here, again = ("here", "press Check again") if on_a_page() else ("in this cell", "run the cell again")
         summary = f"No run yet {here}. Once you have solved the puzzle, {again} to get a line to paste."
