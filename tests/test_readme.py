@@ -57,13 +57,10 @@ def test_no_command_is_cut_off() -> None:
     assert max(map(len, lines)) <= CHARACTERS_ON_GITHUB
 
 
-def test_the_second_example_commits_stores_and_elects() -> None:
-    names = {}
-    exec(block_after("pods work alike:"), names)
-
-    assert names["write"].status == "committed"
-    assert names["store"].get("color").kvs[0].value == b"blue"
-    assert names["electors"].annotation["leaderTransitions"] == 1
+@pytest.mark.parametrize("subject", ["election", "replication", "compaction", "membership", "store", "pods"])
+def test_each_subject_has_its_picture_beside_the_link_to_its_guide(subject: str) -> None:
+    [cell] = [cell for cell in section("The lessons").split("|") if f"(lessons/manual/{subject}.md)" in cell]
+    assert f"lessons/images/lesson-{subject}.png" in cell
 
 
 @pytest.mark.slow

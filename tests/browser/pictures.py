@@ -11,6 +11,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 
 from PIL import Image, ImageOps
@@ -31,6 +32,23 @@ TESTS = Path(__file__).parents[1]
 WIDTH = 838  # of a README on GitHub
 SHARPNESS = 2
 COLOURS = 256
+TILE = (780, 360)  # a lesson's picture in the README, in which two stand side by side
+GUIDES = ("stepping", "election", "replication", "compaction", "membership", "clients", "store", "pods")
+SCENES = {
+    "election": "election.the_network_heals()",
+    "replication": 'course.FIGURE_8_RUN.play(show="large-logs")',
+    "compaction": "compaction.ada_cuts_the_log()",
+    "membership": "membership.ada_adds_a_step()",
+    "store": """\
+store = KV(3)
+store.put("seat14", "Ben")
+store.put("seat7", "Mia")
+store.put("seat7", "Dan")
+store.delete("seat14")
+store.put("seat7", "Cleo")
+etcd.the_past_of(store)""",
+    "pods": "kubernetes.three_pods_and_a_printer()",
+}
 
 _SCREEN = {"device_scale_factor": SHARPNESS, "reduced_motion": "reduce"}
 _ONLY_CELLS = f"""
@@ -193,10 +211,40 @@ def grading(studio: Studio) -> Image.Image:
     return studio.shoot_page("reports/Dara.html", down_to="text=A server votes only once per term")
 
 
+def guide(name: str, studio: Studio) -> Image.Image:
+    """What the code of a guide shows, at the place where the guide has its picture."""
+    text = (PICTURES.parent / "manual" / f"{name}.md").read_text(encoding="utf-8")
+    examples = examples_of(text[: text.index(f"../images/guide-{name}.png")])
+    cell = studio.run(f"guide-{name}", "\n".join(example.code for example in examples))
+    shown = cell.locator(".rl-sheet, .jp-RenderedHTML > div").first
+    shown.wait_for()
+    return studio.shoot(shown)
+
+
+def lesson(name: str, studio: Studio) -> Image.Image:
+    """A scene of a lesson for the README, without the caption and the buttons below it."""
+    cells = studio.run(
+        f"lesson-{name}",
+        "from raft_lab import KV, course\n"
+        "from raft_lab.course.scenes import compaction, election, etcd, kubernetes, membership",
+        SCENES[name],
+    )
+    style = studio.page.add_style_tag(content=".jp-Notebook .jp-Cell { width: 1000px; }")
+    sheet = cells.locator(".rl-sheet")
+    sheet.wait_for()
+    picture = studio.shoot(sheet)
+    height = sheet.locator(".rl-band").bounding_box()["y"] - sheet.bounding_box()["y"]
+    style.evaluate("style => style.remove()")
+    scene = picture.crop((0, 0, picture.width, int(height) * SHARPNESS))
+    return ImageOps.pad(scene, TILE, Image.Resampling.LANCZOS, color="white")
+
+
 SUBJECTS: dict[str, Callable[[Studio], Image.Image]] = {
     take.__name__.replace("_", "-"): take
     for take in (python, shortest_run, game, any_language, incident, kubernetes, real_kubernetes, grading)
 }
+SUBJECTS |= {f"guide-{name}": partial(guide, name) for name in GUIDES}
+SUBJECTS |= {f"lesson-{name}": partial(lesson, name) for name in SCENES}
 
 
 def main() -> None:

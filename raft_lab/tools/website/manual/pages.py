@@ -19,7 +19,7 @@ _MOVED_SECTIONS = {
         "look-something-up": "glossary.md",
         "test-your-own-raft": "manual/write-your-own-raft.md",
         "install-raft_lab": "manual/installing.md",
-        "use-it-in-python": "manual/clusters.md",
+        "use-it-in-python": "manual/stepping.md",
         "share-a-run": "manual/clusters.md",
     },
     INSTRUCTORS_PAGE: {
