@@ -1,5 +1,6 @@
 """Where the lessons and the manual of this raft_lab are."""
 
+import os
 from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parents[1]
@@ -17,16 +18,17 @@ LEDGER = ".raft-lab-copy.json"
 
 def is_checkout() -> bool:
     """Return whether raft_lab runs from its repository."""
-    return _is_repository(PACKAGE.parent)
+    return is_repository(PACKAGE.parent)
 
 
-def _is_repository(folder: Path) -> bool:
-    return all((folder / name).exists() for name in ("lessons", "raft_lab", "pyproject.toml"))
+def is_repository(folder: Path) -> bool:
+    """Return whether a folder is a checkout of raft_lab."""
+    return all(os.path.exists(folder / name) for name in ("lessons", "raft_lab", "pyproject.toml"))  # noqa: PTH110  raises no error
 
 
 def checkout_in_use() -> Path | None:
     """Return the checkout from which raft_lab runs. After `pip install .`, return the one that the user is in."""
-    return next(filter(_is_repository, (PACKAGE.parent, Path.cwd(), Path.cwd().parent)), None)
+    return next(filter(is_repository, (PACKAGE.parent, Path.cwd(), Path.cwd().parent)), None)
 
 
 def original_lessons() -> Path:
@@ -37,7 +39,7 @@ def original_lessons() -> Path:
 def has_the_originals(folder: Path) -> bool:
     """Return whether a folder has the lessons of this raft_lab, or those of another checkout."""
     folder = folder.resolve()
-    return folder == original_lessons().resolve() or (folder.name == "lessons" and _is_repository(folder.parent))
+    return folder == original_lessons().resolve() or (folder.name == "lessons" and is_repository(folder.parent))
 
 
 def default_copy() -> Path:

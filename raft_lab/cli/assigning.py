@@ -2,21 +2,21 @@
 
 import argparse
 import os
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named
-from raft_lab.base.lessons_folder import LEDGER, default_copy, original_lessons
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, in_points, inflected, names
 from raft_lab.cli.argument_types import NO_SEED, comma_separated
 from raft_lab.cli.output import refuse_to_overwrite, say
-from raft_lab.course.copies.working_copy import WorkingCopy
+from raft_lab.course.copies.edited import about_rewording_in_the_copy, lessons_to_hand_out
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_program, seed_in_sources, without_exercises
 from raft_lab.tools.grading.assignment.commands.creating import Plan, lessons_of, plan_for
+from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, level_numbers
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
@@ -47,7 +47,7 @@ def run(options: argparse.Namespace) -> None:
     graded = [lesson for lesson in options.lessons if lesson not in ungraded]
     if ungraded and not (graded or options.exercises):
         _refuse(options, _FOR_GRADING, "these lessons have nothing to grade")
-        assign(original_lessons(), options.out, options.lessons, tasks=options.tasks, say=say)
+        _write_notebooks(options.out, options.lessons, options.tasks)
     else:
         plan = plan_for(
             options.out, _settings_in(options, graded), options.roster, options.tasks, options.written or ()
@@ -56,6 +56,9 @@ def run(options: argparse.Namespace) -> None:
             _add_notebooks(plan, options, graded)
         else:
             _carry_out(plan, options)
+    if not options.tasks:
+        for remark in edited_originals(options.out):
+            say(remark)
     if ungraded:
         say(f"Students get {', '.join(ungraded.values())} in {options.out / 'students'}, with nothing to hand in.")
 
@@ -85,7 +88,7 @@ def _lessons_without_tasks(options: argparse.Namespace) -> dict[str, str]:
     """Return the names of the chosen lessons that have nothing to grade, by what --lessons calls them."""
     course = course_of(options.tasks)
     own = {name: name for name in options.lessons if name in course.handouts and not course.tasks_of(name)}
-    return without_exercises(original_lessons(), options.lessons) | own
+    return without_exercises(lessons_to_hand_out(say=lambda _: None), options.lessons) | own
 
 
 def _settings_in(options: argparse.Namespace, lessons: list[str]) -> dict[str, Any]:
@@ -129,16 +132,19 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     wanted = [*options.lessons, *settings.lessons, *lessons] if settings.lessons or settings.exercises else []
     seed = _seed_for_nbgrader(plan, options, lessons)
     written = questions_by_lesson(settings.written, lessons)
-    assign(original_lessons(), plan.folder, wanted, seed, tasks=plan.tasks, say=say, written=written)
+    _write_notebooks(plan.folder, wanted, plan.tasks, seed, written)
 
-    lines = [*_about_rewording_in_the_copy(lessons), _what_to_give(plan)]
+    lines = [_what_to_give(plan)]
     for lesson, questions in written.items():
         notebook = plan.folder / "students" / f"{lesson}.ipynb"
         for name, text in questions.items():
             if is_asked_in(notebook, name, text):
                 lines.append(f"Lesson {course.short_name(lesson)} ends with the question {name}: {text}")
             else:
-                lines.append(f"{notebook} lacks the question {name}. Delete that file, and run this command again.")
+                lines.append(
+                    f"{notebook} lacks the question {name} as {SETTINGS_FILE} words it. "
+                    "Unless you have reworded it in that notebook, delete the notebook, and run this command again."
+                )
     if not wanted:
         lines.append("Students get the capstone, too. It counts only if you assign it with --lessons 14.")
     counting = settings.max_points(course)
@@ -151,10 +157,24 @@ def _hand_out_notebooks(plan: Plan, options: argparse.Namespace) -> list[str]:
     return lines
 
 
+def _write_notebooks(
+    out: Path,
+    wanted: Collection[str],
+    tasks: Path | None,
+    seed: int = 0,
+    written: Mapping[str, Mapping[str, str]] | None = None,
+) -> None:
+    originals = lessons_to_hand_out(say)
+    files = assign(originals, out, wanted, seed, tasks=tasks, say=say, written=written)
+    notebooks = sorted({file.name for file in files if file.suffix == ".ipynb"})
+    for remark in about_rewording_in_the_copy(originals, notebooks):
+        say(remark)
+
+
 def _add_notebooks(plan: Plan, options: argparse.Namespace, graded: list[str]) -> None:
     """Add notebooks to the folder of another assignment, as a course directory of nbgrader needs it."""
     seed = _seed_for_nbgrader(plan, options, course_of(plan.tasks).chosen(graded or plan.settings.lessons))
-    assign(original_lessons(), plan.folder, options.lessons or plan.settings.lessons, seed, tasks=plan.tasks, say=say)
+    _write_notebooks(plan.folder, options.lessons or plan.settings.lessons, plan.tasks, seed)
     say(f"The students' copies are in {plan.folder / 'students'}, and nbgrader's in {plan.folder / 'source'}.")
     say(
         f"{plan.folder / SETTINGS_FILE} was not changed, and differs from this command in: {', '.join(plan.unsaved)}. "
@@ -174,7 +194,7 @@ def _seed_for_nbgrader(plan: Plan, options: argparse.Namespace, lessons: list[st
 
 
 def _hand_out_program(plan: Plan) -> list[str]:
-    assign_program(original_lessons(), plan.folder)
+    assign_program(lessons_to_hand_out(say), plan.folder)
     file = " or ".join(plan.settings.program)
     return [_what_to_give(plan), f"Tell students to start with {PAGE_ON_PROGRAMS}, and to hand in {file}."]
 
@@ -229,17 +249,6 @@ def _overview(plan: Plan) -> Iterator[str]:
             yield from about_the_column(plan.class_list, settings.title, total)
         except NoGradebook as why:
             yield f"Before you grade: {why}"
-
-
-def _about_rewording_in_the_copy(lessons: list[str]) -> Iterator[str]:
-    """Warn an instructor who has edited the notebooks that the first command opens."""
-    folder, originals = default_copy(), original_lessons()
-    if not (folder / LEDGER).is_file():
-        return
-    copy = WorkingCopy(folder, originals)
-    for name in (f"{lesson}.ipynb" for lesson in lessons):
-        if (originals / name).is_file() and copy.is_reworded(name):
-            yield f"Students get {originals / name}. Your copy in {folder} has other text, which they do not get."
 
 
 def _what_to_give(plan: Plan) -> str:

@@ -8,7 +8,7 @@ from raft_lab.base.words import printable
 from raft_lab.cli.argument_types import Commands
 
 _DESCRIPTION = """\
-Change one student's points for one task, and update the tables and pages. These points are final: no late penalty
+Change one student's points for one task, and update the tables and reports. These points are final: no late penalty
 changes them. They replace an earlier correction for the same student and task. For a written answer, they count
 instead of those in written.csv.
 
@@ -36,7 +36,9 @@ def add_command(commands: Commands) -> None:
     parser.add_argument("student", metavar="STUDENT", help="a name, a first name, an ID or an email address")
     parser.add_argument("task", metavar="TASK", help="the task's name, as in grades.csv")
     parser.add_argument("points", metavar="POINTS", help="the new points for this task")
-    parser.add_argument("reason", nargs="*", default=(), metavar="REASON", help="what the student reads on their page")
+    parser.add_argument(
+        "reason", nargs="*", default=(), metavar="REASON", help="what the student reads in their report"
+    )
 
 
 def run(options: argparse.Namespace) -> int:

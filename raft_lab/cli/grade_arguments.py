@@ -81,7 +81,7 @@ def add_command(commands: Commands) -> None:
 def _add_settings_and_outputs(parser: argparse._ArgumentGroup) -> None:
     parser.add_argument("--out", type=Path, metavar="GRADES.csv", help="write the points, one line per student")
     parser.add_argument(
-        "--reports", type=Path, metavar="FOLDER", help="write a web page for each student, and one for the class"
+        "--reports", type=Path, metavar="FOLDER", help="write a report for each student, and one for the class"
     )
     parser.add_argument("--failures", type=Path, metavar="TABLE.csv", help="write a table of who broke which rule")
     parser.add_argument(
@@ -95,7 +95,7 @@ def _add_settings_and_outputs(parser: argparse._ArgumentGroup) -> None:
         type=Path,
         metavar="FOLDER",
         help=(
-            "write the students' pages in the form that Moodle takes as feedback files; needs its grading "
+            "write the students' reports in the form that Moodle takes as feedback files; needs its grading "
             "worksheet as --roster"
         ),
     )

@@ -68,7 +68,7 @@ def about_student(update: Update, student: str) -> list[str]:
         grade = f"{student} has {score}, as before."
     else:
         grade = f"{student} has handed in nothing."
-    lines = [f"{grade} The page is {update.facts.home / REPORTS / page_name(student)}.", *result.remarks]
+    lines = [f"{grade} The report is {update.facts.home / REPORTS / page_name(student)}.", *result.remarks]
     if any(one.has_uncounted_files for one in update.results.results if one.student == student):
         lines.append(_how_to_count_late_files(update))
     lines += _needing_a_look(update, list(_looks([result])), _MAX_LINES)
@@ -96,7 +96,7 @@ def about_correction(update: Update, student: str, task: str) -> list[str]:
         if change.student != student or any(one.task != task for one in change.tasks)
     ]
     effect = f"{student}: {task} {old_points} -> {points:g}, in total {old_total} -> {result.points:g}."
-    return [f"{effect} The table and the student's page are up to date.", *_side_effects(update, others)]
+    return [f"{effect} The table and the student's report are up to date.", *_side_effects(update, others)]
 
 
 def changed_grades(changes: Sequence[StudentChange], log: Path, max_lines: int = _MAX_CHANGES) -> Iterator[str]:
@@ -272,11 +272,11 @@ def _about_feedback(update: Update) -> Iterator[str]:
         reason = "have no .ipynb or .html file of their own in Canvas"
     else:
         lacking = without_page_in_moodle(results, roster)
-        reason = "cannot share a page with their group. Delete any older page of theirs in Moodle"
+        reason = "cannot share a report with their group. Delete any older report of theirs in Moodle"
     if lacking:
         yield (
             f"{outputs.feedback_zip.name} lacks these students, who {reason}. "
-            f"Send them their pages from {outputs.reports}: {listed(lacking, _MAX_NAMES)}."
+            f"Send them their reports from {outputs.reports}: {listed(lacking, _MAX_NAMES)}."
         )
 
 
@@ -287,12 +287,12 @@ def _next_step(update: Update) -> Iterator[str]:
         yield f"Next, fill in the points for {answers} in {folder / WRITTEN}, and run: {own_command('grade', folder)}"
         return
     if not (roster and outputs.gradebook):
-        yield f"Next, return the points in {outputs.table}, and the students' pages in {outputs.reports}."
+        yield f"Next, return the points in {outputs.table}, and the students' reports in {outputs.reports}."
         return
     feedback = {
         Platform.CANVAS: f"give {outputs.feedback_zip} to Re-Upload Submissions",
         Platform.MOODLE: f"upload {outputs.feedback_zip} as feedback files",
-        Platform.UNKNOWN: f"send the students their pages from {outputs.reports}",
+        Platform.UNKNOWN: f"send the students their reports from {outputs.reports}",
     }[roster.platform]
     if roster.platform and not (update.changes.is_first or update.has_new_class_list):
         command = own_command("grade", folder, "--roster", "FILE")

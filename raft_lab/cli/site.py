@@ -4,7 +4,6 @@ import argparse
 import sys
 from pathlib import Path
 
-from raft_lab.base.lessons_folder import original_lessons
 from raft_lab.base.terminal import shell_command
 from raft_lab.base.words import inflected
 from raft_lab.cli.argument_types import Commands, lesson_numbers
@@ -49,10 +48,11 @@ def add_command(commands: Commands) -> None:
 
 def run(options: argparse.Namespace) -> int:
     """Build the site, and say how to view it."""
+    from raft_lab.course.copies.edited import lessons_to_hand_out
     from raft_lab.tools.website.publishing import publish
     from raft_lab.tools.website.python.pyodide import version_warning
 
-    source = options.notebooks or original_lessons()
+    source = options.notebooks or lessons_to_hand_out(say)
     notebooks = publish(source, options.folder, options.lessons, options.pyodide, options.repository)
     if options.pyodide and (warning := version_warning(options.pyodide)):
         complain(warning)

@@ -109,7 +109,8 @@ def test_the_first_summary_says_what_to_look_at_and_what_to_import():
         "  Noor   0 of 3   07.pdf could not be read: it is a PDF; hand in the notebook itself (.ipynb).",
         "No readable submission matches these students, so the import gives them no grade, not even 0: Cleo, Noor.",
         "",
-        "Next, import hw1/gradebook.csv into your gradebook, and then send the students their pages from hw1/reports.",
+        "Next, import hw1/gradebook.csv into your gradebook, and then send the students their reports "
+        "from hw1/reports.",
     ]
 
 
@@ -121,7 +122,7 @@ def test_a_correction_runs_no_answer_and_replaces_the_earlier_one(monkeypatch):
     assert "In class" not in Path("hw1/assignment.toml").read_text(encoding="utf-8")
     assert "In office hours" in Path("hw1/reports/Ben.html").read_text(encoding="utf-8")
     assert run("grade hw1 --seed 738104562 --deadline 2026-10-05") == "Nothing has changed.\n"
-    assert run("grade hw1 --student ben") == "Ben has 1.5 of 3 points, as before. The page is hw1/reports/Ben.html.\n"
+    assert run("grade hw1 --student ben") == "Ben has 1.5 of 3 points, as before. The report is hw1/reports/Ben.html.\n"
     assert points() == {"Ada": "3", "Ben": "1.5", "Cleo": "0", "Noor": "0"}
 
 

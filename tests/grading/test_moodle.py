@@ -200,7 +200,7 @@ class TestTheCommand:
 
         said = succeed("correct", "hw", "Member Two", "may-write", 0, "Did not take part")
         assert feedback() == {}
-        assert "Send them their pages from hw/reports: Member One, Member Two." in said
+        assert "Send them their reports from hw/reports: Member One, Member Two." in said
 
         succeed("grade", "hw", "--roster", edited("moodle-4.3-groups.csv", Path("new.csv"), "Team 1", "Dragons"))
         assert feedback() == {}  # Moodle would give a page with Member Two's number to the group with that number

@@ -35,15 +35,17 @@ def reasons_on_class_page():
     return dict(summary.split("</b>: ") for summary in summaries)
 
 
-def test_a_missing_notebook_an_empty_answer_and_a_skipped_file_need_a_look(tmp_path, monkeypatch):
+def test_a_missing_or_untouched_notebook_an_empty_answer_and_a_skipped_file_need_a_look(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     succeed("assign", "hw", "--exercises=revisions,may-write", "--written=why-07")
     draft, complete = Path("hw/students", ETCD).read_text(encoding="utf-8"), filled_in(RIGHT["may-write"], "A fence.")
+    solved = Path("hw/source/06-etcd", ETCD).read_text(encoding="utf-8")
     files = {
-        "ada": {ETCD: draft, NOTEBOOK: complete, "glossary.md": "The whole folder was handed in."},
-        "ben": {ETCD: draft, NOTEBOOK: filled_in(WRONG["may-write"], "No idea.")},
-        "cleo": {ETCD: draft, NOTEBOOK: filled_in(RIGHT["may-write"], "")},
+        "ada": {ETCD: solved, NOTEBOOK: complete, "glossary.md": "The whole folder was handed in."},
+        "ben": {ETCD: solved, NOTEBOOK: filled_in(WRONG["may-write"], "No idea.")},
+        "cleo": {ETCD: solved, NOTEBOOK: filled_in(RIGHT["may-write"], "")},
         "dan": {ETCD: draft, NOTEBOOK: complete, "answers.txt": "A revision counts writes."},
+        "eve": {ETCD: draft, NOTEBOOK: complete},
         **{f"forgetful-{letter}": {NOTEBOOK: complete} for letter in "abcdefghijklmnop"},
     }
     with zipfile.ZipFile("all.zip", "w") as archive:
@@ -56,14 +58,15 @@ def test_a_missing_notebook_an_empty_answer_and_a_skipped_file_need_a_look(tmp_p
     assert reasons_on_class_page() == {
         "cleo": "There is no text below the question why-07.",
         "dan": "Some answers are missing, and these files were not graded: answers.txt.",
+        "eve": "The notebook 06-etcd has no answer to revisions.",
         **{student: "The notebook 06-etcd is missing." for student in files if "-" in student},
     }
     printed = said[said.index("Homework: ") :].splitlines()
-    assert printed[2] == "18 grades need a look (hw/reports/index.html#look), such as:"
+    assert printed[2] == "19 grades need a look (hw/reports/index.html#look), such as:"
     assert len(printed) == 14  # and the progress bar
     assert [(line["exercise"], line["who"]) for line in lines_of(Path("hw/mistakes.csv"))] == [("may-write", "ben")]
 
-    for student, task in {"cleo": "why-07", "dan": "revisions", "forgetful-a": "revisions"}.items():
+    for student, task in {"cleo": "why-07", "dan": "revisions", "eve": "revisions", "forgetful-a": "revisions"}.items():
         succeed("correct", "hw", student, task, 0)
     assert min(reasons_on_class_page()) == "forgetful-b"
 

@@ -9,10 +9,12 @@ from grading.handed_in import notebook
 from grading.own_tasks import filled_in, hand_in, kernel_in
 from grading.term_files import succeed
 from lessons.originals import LESSONS
-from raft_lab.course.copies.notebook_files import code_cell, markdown_cell
+from raft_lab.course.copies.notebook_files import code_cell, markdown_cell, source_of, versions_in
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.own.loading import read_tasks
 from raft_lab.tools.grading.own.solutions import files_for_own
+from raft_lab.tools.grading.submissions.folders import Folders
+from raft_lab.tools.website import publishing
 from systems import needs_a_sandbox
 
 SOLUTION = "return number_of_servers // 2 + 1"
@@ -107,10 +109,26 @@ def test_all_that_is_left_out_is_named():
 
 
 @pytest.mark.slow
-def test_our_lessons_lack_nothing():
+def test_our_lessons_lack_nothing_and_do_not_mention_nbgrader():
     remarks = []
     assign(LESSONS, Path("hw"), say=remarks.append)
     assert remarks == []
+    for file in Path("hw/students").glob("*.ipynb"):
+        assert not any("nbgrader" in source_of(cell) for cell in versions_in(file)[0]["cells"])
+
+
+def test_a_module_that_is_handed_back_is_no_student():
+    module = write_lesson({"week_miller.py": ""}, "import week_miller").given["week_miller.py"]
+    hand_in(Path("in/ada/week_lovelace.ipynb"), {})
+    Path("in/ada/week_miller.py").write_text(module, encoding="utf-8")
+    assert list(Folders(Path("in"), ["week"]).students) == ["ada"]
+
+
+def test_the_site_gets_only_modules_that_were_handed_out():
+    used = write_lesson({"labs.py": ""}, "import labs, my_tasks")
+    Path("labs.py").write_text(used.given["labs.py"], encoding="utf-8")
+    publishing._copy_lessons(Path(), [Path("mine.ipynb")], Path("site"))
+    assert [file.name for file in Path("site").glob("*.py")] == ["labs.py"]
 
 
 @pytest.mark.slow

@@ -7,8 +7,10 @@ import shutil
 import pytest
 
 from course.student import copy_lessons
+from grading.term_files import succeed
 from lessons.using import cell_in, editing, reword, solve
 from raft_lab import RaftLabError
+from raft_lab.course.copies import edited, shipped
 from raft_lab.course.copies.notebook_files import STILL, code_cell, markdown_cell, source_of
 from raft_lab.course.copies.unused import notebook_to_hand_out, notebooks_to_hand_out, unused
 from raft_lab.tools.grading.assign import assign
@@ -75,6 +77,44 @@ def test_her_text_and_her_tagged_code_are_handed_out_and_she_hears_of_the_rest(o
     assert f"do not get your code “{SECRET}”" in left_out
     assert "Due on Monday." in text
     assert "print('demo')" in code
+
+
+@pytest.mark.parametrize(
+    ("tags", "mark", "arrives"),
+    [([], "YOUR CODE", False), (["hand-out"], "YOUR CODE", True), (["hand-out"], "CODE", False)],
+)
+def test_a_translated_comment_is_no_answer(originals, tags, mark, arrives):
+    with editing(originals / LESSON) as notebook:
+        cell = exercise(notebook)
+        cell["source"] = source_of(cell).replace("YOUR CODE", mark) + "  # Stimmt's?"
+        cell["metadata"]["tags"] = tags
+    remarks = []
+    assert ("Stimmt's?" in source_of(exercise(notebook_to_hand_out(originals / LESSON, remarks.append)))) == arrives
+    assert ["your comments in tally" in remark for remark in remarks] == ([] if arrives else [True])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("is_inside", "is_this_version"), [(True, True), (True, False), (False, True)])
+def test_a_checkouts_edits_are_handed_out_or_named(originals, tmp_path, monkeypatch, is_inside, is_this_version):
+    reword(originals / LESSON, "Willkommen.")
+    if is_this_version:
+        shutil.copytree(shipped.FILE.parent, tmp_path / "raft_lab/course/copies")
+    monkeypatch.chdir(tmp_path if is_inside else tmp_path.parent)
+    monkeypatch.setattr(edited, "_installed_from", lambda: tmp_path)
+
+    said = succeed("assign", tmp_path / "hw", "--lessons", "01")
+
+    arrives = "Willkommen." in (tmp_path / "hw/students" / LESSON).read_text(encoding="utf-8")
+    assert arrives == (is_inside and is_this_version)
+    assert ("Students get the installed lessons" in said) != arrives
+
+
+def test_the_checkout_from_which_pip_has_installed_is_found(originals, tmp_path, monkeypatch):
+    record = tmp_path / "site-packages/raft_lab-1.7.0.dist-info/direct_url.json"
+    record.parent.mkdir(parents=True)
+    record.write_text(json.dumps({"url": originals.parent.as_uri(), "dir_info": {}}), encoding="utf-8")
+    monkeypatch.setattr(edited, "PACKAGE", tmp_path / "site-packages/raft_lab")
+    assert edited._installed_from() == originals.parent
 
 
 def test_the_tour_keeps_its_other_stills_and_gets_its_line_to_repair_back(originals):

@@ -194,7 +194,7 @@ def test_the_best_answer_of_a_group_counts_and_no_member_gets_the_page_of_anothe
     table = folder / "written.csv"
     text = table.read_text(encoding="utf-8").replace('fence.”",""', 'fence.”","3"').replace('”",""', '”","1"')
     table.write_text(text, encoding="utf-8")
-    assert "Send them their pages" in succeed("grade", folder)
+    assert "Send them their reports" in succeed("grade", folder)
 
     assert [line["why-07"] for line in lines_of(folder / "grades.csv")] == ["3", "3", "1"]
     assert "A fence." in page(folder, "Ben")

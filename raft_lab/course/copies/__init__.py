@@ -4,6 +4,7 @@
       earlier_work.py  finds the work that was done in a checkout's originals
       committed.py     asks Git how those originals were published
       fingerprints.py  tells an untouched file from a changed one
+    edited.py          chooses the originals to hand out, and names edits that students do not get
     unused.py          takes answers and outputs out of a notebook, and keeps a teacher's words
       shipped.py       has the code of each lesson as we ship it
     notebook_files.py  reads and writes a notebook, even one in which Git has left a conflict

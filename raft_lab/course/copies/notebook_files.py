@@ -17,6 +17,7 @@ _END_OF_A_MERGE = re.compile(r"^>{7} \S+\r?$", re.MULTILINE)
 _CONFLICT = re.compile(
     r"^<{7} [^\n]*\n(?P<ours>.*?)(?:^\|{7} .*?)?^={7}\n(?P<theirs>.*?)^>{7} [^\n]*\n", re.MULTILINE | re.DOTALL
 )
+_STRING_OR_COMMENT = re.compile(r"""("[^"]*"?|'[^']*'?)|#.*""")
 
 
 class DamagedNotebook(RaftLabError):
@@ -71,6 +72,11 @@ def text_of(notebook: Json) -> str:
 def source_of(cell: Json) -> str:
     """Return a cell's code or text. A file can have it in one piece, or as a list of lines."""
     return "".join(cell["source"])
+
+
+def without_comment(line: str) -> str:
+    """Return a line of code without its comment. The code need not be valid."""
+    return _STRING_OR_COMMENT.sub(r"\1", line).rstrip()
 
 
 def stills_of(cell: Json) -> list[Json]:

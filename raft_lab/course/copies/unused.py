@@ -1,7 +1,8 @@
 """Return a notebook as it was before anyone ran or solved it.
 
 In an original lesson, the text belongs to the teacher, and the code to us. An answer can hide in any code cell, so
-changed and added code is kept only if its cell has the tag `hand-out`. An exercise always gets its draft back.
+changed and added code is kept only if its cell has the tag `hand-out`. An exercise always gets its draft back,
+and with that tag it keeps the teacher's comments.
 """
 
 import json
@@ -11,11 +12,20 @@ from pathlib import Path
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.lessons_folder import has_the_originals
 from raft_lab.course.copies.committed import committed_content
-from raft_lab.course.copies.notebook_files import Json, new_notebook, notebook_in, source_of, stills_of, versions_in
+from raft_lab.course.copies.notebook_files import (
+    Json,
+    new_notebook,
+    notebook_in,
+    source_of,
+    stills_of,
+    versions_in,
+    without_comment,
+)
 from raft_lab.course.copies.shipped import order_of_cells, shipped_code, shipped_lessons
 from raft_lab.course.exercises.record import records_in
 
 HAND_OUT = "hand-out"
+_MARK = "YOUR CODE"  # is in both comments between which students write
 _QUOTED_CHARS = 40
 _TRACES_IN_A_NOTEBOOK = ("widgets", "raft_lab_place")
 _TRACES_IN_A_CELL = ("trusted", "execution", "ExecuteTime", "collapsed", "scrolled")
@@ -70,8 +80,14 @@ def _with_committed_stills(notebook: Json, file: Path) -> Json:
 def _describe_changes(original: Json, file: Path, say: Callable[[str], object]) -> None:
     handed_out = unused(original, file.stem)["cells"]
     changed = _readers_code(original, file.stem)
-    if _exercises_in(changed):
+    drafts = [_code_in(cell) for cell in shipped_code(file.stem).values()]
+    if _exercises_in([cell for cell in changed if _code_in(cell) not in drafts]):
         say(f"{file.name} has your answers. Students get the drafts instead.")
+    if reworded := _exercises_in([cell for cell in changed if _code_in(cell) in drafts]):
+        say(
+            f"Students do not get your comments in {', '.join(sorted(reworded))} of {file.name}, unless you tag "
+            f"each cell {HAND_OUT}, and leave its two lines with {_MARK} as they were."
+        )
     if _exercises_in(handed_out) - _exercises_in(original["cells"]):
         say(f"{file.name} lacks an exercise, which was put back. To grade only some, name them with --exercises.")
     for cell in changed:
@@ -81,6 +97,12 @@ def _describe_changes(original: Json, file: Path, say: Callable[[str], object]) 
     for cell in handed_out:
         if cell["id"] not in known and source_of(cell).strip():
             say(f"Students get the cell {_beginning(cell)}, which you added to {file.name}.")
+
+
+def _code_in(cell: Json, with_marks: bool = False) -> list[str]:
+    """Return a cell's lines without comments. The marks around an answer are comments, too."""
+    lines = source_of(cell).splitlines()
+    return list(filter(None, (line if with_marks and _MARK in line else without_comment(line) for line in lines)))
 
 
 def _exercises_in(cells: list[Json]) -> set[str]:
@@ -123,6 +145,8 @@ def unused(notebook: Json, lesson: str) -> Json:
             cells.append({"id": f"cell-{number}", **cell})  # some editors save no ids
             if ours and stills_of(cell) and source_of(cell) != source_of(ours):
                 cells[-1]["outputs"] = []  # the picture shows what our code does
+        elif ours and is_tagged and _code_in(cell, with_marks=True) == _code_in(ours, with_marks=True):
+            cells.append({**ours, "source": cell["source"], "outputs": stills_of(cell)})
         elif ours:
             cells.append({**ours, "outputs": stills_of(cell)})
     for cell in missing.values():

@@ -5,6 +5,7 @@
     NAME-points    locked; its value is the number of points
 
 These are the cells' `grade_id`s. nbgrader keeps them in its database, so they must never change.
+Students need not know which grader their course uses, so the cells ask everyone to do what works with both.
 """
 
 import ast
@@ -23,8 +24,8 @@ NOT_IN_ASSIGNMENTS = "not-in-assignments"
 """The tag of a cell that gives an answer away."""
 
 _HOW_TO_HAND_IN = (
-    "**Does your course grade with nbgrader?** Then solve the puzzle and run the cell with `{name}` below. It shows "
-    "your solution as one line: paste that between the quotes. In other courses, just save the notebook."
+    "**Hand in your solution.** Solve the puzzle, and run the cell with `{name}` below. It shows your solution as one "
+    "line. Paste that between the quotes, and save the notebook."
 )
 
 
@@ -71,7 +72,7 @@ def _add_cell_for_the_line(task: Task, cells: list[Json]) -> None:
         text = _HOW_TO_HAND_IN.format(name=task.defines)
         on_page = {  # see tools/website/content/wording.py
             f"run the cell with `{task.defines}` below": "press **Check** below",
-            "just save the notebook": "just download your work",
+            "save the notebook": "download your work",
         }
         cells.insert(place, markdown_cell(_id_of(task, "task"), text) | {"metadata": {"on_page": on_page}})
 
@@ -86,19 +87,17 @@ def _add_locked_cells(task: Task, cells: list[Json]) -> None:
         cells.insert(place + 1, points)
     if _place_of(_id_of(task, "setup"), cells) is None:
         imports = _imports_in(source_of(cells[place])) or [f"from {task.module} import {task.called}"]
-        cells.insert(
-            place, _locked_cell(task, "setup", "\n".join(["# For courses that grade with nbgrader", *imports]))
-        )
+        cells.insert(place, _locked_cell(task, "setup", "\n".join(["# For grading", *imports])))
 
 
 def _code_for_the_points(task: Task) -> str:
     """Return the code whose value is an answer's points. A question has only a hidden test, which `assign` adds."""
     if isinstance(task.exercise, Choice):
-        return "# For courses that grade with nbgrader"
+        return "# For grading"
     points = f"{task.called}.check({task.defines}).points"
     if task.other_points is not None:
         points += f" / {_whole(task.exercise.points)} * {_whole(task.points)}"
-    return f"{points}  # for courses that grade with nbgrader"
+    return f"{points}  # for grading"
 
 
 def _locked_cell(task: Task, part: str, code: str, **grading: object) -> Json:

@@ -182,4 +182,4 @@ def _about_places(outputs: Outputs) -> Iterator[str]:
     if outputs.gradebook:
         yield f"The file to import into Canvas or Moodle is {outputs.gradebook}."
     if outputs.feedback:
-        yield f"To return the students' pages, zip {outputs.feedback} and upload it to Moodle as feedback files."
+        yield f"To return the students' reports, zip {outputs.feedback} and upload it to Moodle as feedback files."

@@ -49,15 +49,17 @@ class WrittenAnswer(Value):
 
     Attributes:
         sender: the student or group that handed it in.
-        text: the answer.
+        text: the answer, from which its id is made.
         days_late: for how many days there is a penalty.
         percent_off: that penalty.
+        own_words: the text without a question that the instructor has reworded in the notebook.
     """
 
     sender: str
     text: str
     days_late: int = 0
     percent_off: float = 0.0
+    own_words: str = ""
 
 
 class ScoredMark(Mark):

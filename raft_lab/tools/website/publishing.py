@@ -16,9 +16,11 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import Unreadable, read_whole, refuse_unwritable
 from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, INSTRUCTORS_PAGE, NOT_FOR_STUDENTS
 from raft_lab.base.terminal import pip_install
-from raft_lab.course.copies.notebook_files import text_of
+from raft_lab.course.copies.notebook_files import Json, text_of
 from raft_lab.course.copies.unused import notebook_to_hand_out, notebooks_to_hand_out
 from raft_lab.course.exercises.withholding import NO_ANSWERS_FILE, are_turned_off, is_assigned
+from raft_lab.tools.grading.own.used_files import UsedFiles
+from raft_lab.tools.grading.submissions.forms import MADE_BY_ASSIGN
 from raft_lab.tools.website.content.page_names import published_names, with_published_links
 from raft_lab.tools.website.errors import CannotPublish
 from raft_lab.tools.website.manual.copying import copy_manual
@@ -116,6 +118,23 @@ def _chosen_notebooks(lessons: Path, wanted: Collection[str]) -> list[Path]:
     return [by_number[number] for number in sorted(wanted)]
 
 
+def _copy_modules(notebook: Json, lessons: Path, target: Path) -> None:
+    """Copy the modules that `assign` has handed out with a notebook. Only that command can tell them from solutions."""
+
+    def why_private(name: str, code: str) -> str:
+        if "/" in name:
+            return "it is in a package"
+        return "" if code.startswith(MADE_BY_ASSIGN) else "it does not come from `raft-lab assign`"
+
+    used = UsedFiles(notebook, lessons, why_private)
+    for name in used.given:
+        if name.endswith(".py"):
+            shutil.copy(lessons / name, target)
+    for name, reason in used.left_out.items():
+        if name.endswith(".py"):
+            _remark(f"The site does not get {name}, because {reason}.")
+
+
 def _copy_lessons(lessons: Path, notebooks: list[Path], target: Path, repository: str = "") -> None:
     """Copy what readers may see into a new folder: the chosen notebooks, their checks, all pages and skeletons."""
     target.mkdir()
@@ -134,6 +153,7 @@ def _copy_lessons(lessons: Path, notebooks: list[Path], target: Path, repository
             notebook = notebook_to_hand_out(path, _remark)
         except RaftLabError as error:
             raise CannotPublish(str(error)) from None
+        _copy_modules(notebook, lessons, target)
         notebook["metadata"]["kernelspec"] = _KERNEL
         (target / names[path.name]).write_text(_with_public_links(text_of(notebook), names), encoding="utf-8")
     if are_turned_off(lessons) or any(is_assigned(path) for path in notebooks):

@@ -11,7 +11,7 @@ from functools import cache, lru_cache
 from typing import NamedTuple
 
 from raft_lab.base.lessons_folder import PACKAGE
-from raft_lab.course.copies.notebook_files import new_notebook, text_of
+from raft_lab.course.copies.notebook_files import new_notebook, text_of, without_comment
 from raft_lab.course.copies.shipped import shipped_code
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.answer_cells import BEGIN, between, split
@@ -140,6 +140,6 @@ def _earlier_cells() -> dict[str, dict[str, list[str]]]:
 
 def _bare_code(source: str) -> str:
     """Return a cell without comments, blank lines and imports from this package or from a lesson's checks."""
-    lines = (line.rstrip() for line in source.split("\n"))
-    left_out = ("#", "from raft_lab", f"from {OWN_MODULES}")
+    lines = map(without_comment, source.split("\n"))
+    left_out = ("from raft_lab", f"from {OWN_MODULES}")
     return "\n".join(line for line in lines if line and not line.lstrip(" \t").startswith(left_out))

@@ -17,7 +17,7 @@ from raft_lab.course.lessons.declaration import OWN_MODULES
 from raft_lab.tools.grading.own.declared import Declared, MistakeInTasks, OwnTask
 from raft_lab.tools.grading.own.notebook import answer_cell_of
 from raft_lab.tools.grading.sandbox.slicing import Slicer
-from raft_lab.tools.grading.submissions.notebooks import FIRST_LINE_OF_CHECKS
+from raft_lab.tools.grading.submissions.forms import MADE_BY_ASSIGN
 
 _IMPORTS = """\
 from raft_lab.course.exercises.choice import Choice as _Choice
@@ -40,12 +40,7 @@ def checks_of(homework: Homework, declared: Declared, path: str, code: str) -> s
     statements = _needed_by([task.variable for task in tasks if task.variable], _without_declarations(code, declared))
     _refuse_other_libraries(statements, path)
     _refuse_solutions_of_puzzles(statements, declared, path)
-    paragraphs = [
-        FIRST_LINE_OF_CHECKS,
-        *map(_without_notes, statements),
-        _IMPORTS,
-        "\n".join(_list_of(homework, tasks)),
-    ]
+    paragraphs = [MADE_BY_ASSIGN, *map(_without_notes, statements), _IMPORTS, "\n".join(_list_of(homework, tasks))]
     return "\n\n".join(paragraphs) + "\n"
 
 

@@ -19,7 +19,7 @@ from raft_lab.course.copies.notebook_files import Json, source_of
 from raft_lab.course.exercises.allowed import LIBRARIES
 from raft_lab.course.lessons.declaration import OWN_MODULES
 from raft_lab.tools.grading.sandbox.parsing import parse_cell
-from raft_lab.tools.grading.submissions.notebooks import FIRST_LINE_OF_CHECKS
+from raft_lab.tools.grading.submissions.forms import MADE_BY_ASSIGN
 
 _PICTURES = (".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".avif", ".bmp")
 _NOT_RENDERED = re.compile(r"<!--.*?-->|```.*?```|`[^`\n]*`", re.DOTALL)
@@ -96,13 +96,13 @@ class UsedFiles:
         except (OSError, SyntaxError, ValueError) as error:
             self.left_out[name] = f"it cannot be read: {error}"
             return
-        if name.startswith(OWN_MODULES) and code.startswith(FIRST_LINE_OF_CHECKS):
+        if name.startswith(OWN_MODULES) and code.startswith(MADE_BY_ASSIGN):
             return  # `assign` writes the checks itself
         if reason := self._why_private(name, code):
             self.left_out[name] = reason
             return
         # If a student hands the module back, this line tells the grader that it is no answer.
-        self.given[name] = f"{FIRST_LINE_OF_CHECKS}\n\n{code}"
+        self.given[name] = f"{MADE_BY_ASSIGN}\n\n{code}"
         self._read_code(tree, PurePosixPath(name).parent.parts)
 
     def _add_file(self, path: str) -> None:

@@ -8,11 +8,12 @@ from pathlib import Path
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import Unreadable
 from raft_lab.course.lessons.declaration import OWN_MODULES
 from raft_lab.tools.grading.classroom.roster import Roster
 from raft_lab.tools.grading.register import OURS
 from raft_lab.tools.grading.submissions.downloads import Zipped
-from raft_lab.tools.grading.submissions.forms import READ, stem_of
+from raft_lab.tools.grading.submissions.forms import MADE_BY_ASSIGN, READ, stem_of
 from raft_lab.tools.grading.submissions.listing import Parts, files_of_a_class
 from raft_lab.tools.grading.submissions.names import (
     is_from_blackboard,
@@ -23,6 +24,7 @@ from raft_lab.tools.grading.submissions.names import (
 )
 
 _MAX_COPIES = 4  # one student may have the same lesson under several names, such as "ada", "ada final" and "old"
+_LARGEST_MODULE_BYTES = 2**20
 _NO_NAME = ""  # the student of a file or folder whose name does not suggest a person
 _ROOT: Parts = ()  # the outermost folder, which is always that of a class
 _NAMES_NOBODY = (
@@ -114,7 +116,7 @@ class Folders:
         self.students: defaultdict[str, list[File]] = defaultdict(list)
         self.others: dict[str, str] = {}
         self._lessons = sorted(lessons or OURS.lessons, key=len, reverse=True)  # week-10 is not week-1
-        self._checks = {f"{OWN_MODULES}{lesson.replace('-', '_')}.py" for lesson in self._lessons}
+        self._modules = {f"{OWN_MODULES}{lesson.replace('-', '_')}.py" for lesson in self._lessons}
         self._roster = roster
         # `functools.cache` would make a cycle that keeps the zip file open, and Windows cannot move an open file.
         self._guesses: dict[str, _Guess] = {}
@@ -123,6 +125,7 @@ class Folders:
         self._found_in: defaultdict[str, set[Parts | None]] = defaultdict(set)
 
         files = files_of_a_class(root)
+        self._modules |= {parts[-1] for parts, path in files.items() if self._is_module_like_a_student(parts, path)}
         doubtful_folders = self._doubtful_folders(files)
         class_folders = {folder for folder, contents in doubtful_folders.items() if contents.are_of_a_class()}
         class_folders.add(_ROOT)
@@ -155,7 +158,7 @@ class Folders:
 
     def _guess_student(self, name: str) -> _Guess:
         """Return the student after whom a file or folder may be named."""
-        if name in self._checks:  # students may hand back the module that came with an instructor's lesson
+        if name in self._modules:  # students may hand back a module that came with an instructor's lesson
             return _Guess(_NO_NAME, is_certain=False)
         stem = stem_of(name)
         by_platform = student_of(stem, lessons=())  # differs from the stem only if a platform has made the name
@@ -166,6 +169,18 @@ class Folders:
             return _Guess(numbered, is_certain=True)
         student = student_of(stem, self._lessons)
         return _Guess(student if is_person(student) else _NO_NAME, is_certain=False)
+
+    def _is_module_like_a_student(self, parts: Parts, path: Path | Zipped) -> bool:
+        """Return whether a file such as week_labs.py came with the lesson "week", and is not the work of a Ms Labs."""
+        name = parts[-1]
+        may_name_a_student = len(parts) == 1 or self._lesson_in(name.casefold())
+        if not (name.endswith(".py") and may_name_a_student) or self._guess_student(name).is_certain:
+            return False
+        try:
+            size = path.size if isinstance(path, Zipped) else path.stat().st_size  # a pipe has the size 0
+            return 0 < size <= _LARGEST_MODULE_BYTES and path.read_bytes().startswith(MADE_BY_ASSIGN.encode())
+        except (OSError, Unreadable):
+            return False
 
     def _is_listed(self, name: str) -> bool:
         return self._roster is not None and bool(self._roster.students_called(name))
@@ -191,7 +206,7 @@ class Folders:
         """Return what the names directly inside each folder suggest."""
         folders: defaultdict[Parts, _Contents] = defaultdict(_Contents)
         for parts in files:
-            lesson = "" if parts[-1] in self._checks else self._lesson_in(parts[-1].casefold())
+            lesson = "" if parts[-1] in self._modules else self._lesson_in(parts[-1].casefold())
             for depth, name in enumerate(parts):
                 contents = folders[parts[:depth]]
                 guess = self._guess(name)
@@ -240,7 +255,7 @@ class Folders:
         if not student:
             self.others["/".join(parts[: depth + 1])] = _NAMES_NOBODY.format(name)
             return
-        if not is_folder and (name in self._checks or _is_no_homework(name, student)):
+        if not is_folder and (name in self._modules or _is_no_homework(name, student)):
             self.others["/".join(parts)] = ""
             return
 

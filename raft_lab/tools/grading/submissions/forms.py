@@ -22,6 +22,8 @@ from raft_lab.course.exercises.record import Record, records_in
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of, written_answers
 
 MAX_CODE_CHARS = 400_000  # of all code in a notebook; a lesson has about ten thousand
+MADE_BY_ASSIGN = "# Made by `raft-lab assign`. Keep this file beside the notebook, and do not change it."
+"""The first line of each module that students get."""
 
 # The endings of files that may contain answers, and of others that students hand in. A .txt may be a renamed notebook.
 READ = re.compile(r"\.(ipynb(\.txt|\.json)?|json|py|html?|zip|tar|tgz|tar\.(gz|bz2|xz))$", re.IGNORECASE)

@@ -12,13 +12,12 @@ from raft_lab.base.values import Value
 from raft_lab.tools.grading.submissions.archives import NamedBytes, unpacked
 from raft_lab.tools.grading.submissions.downloads import Zipped
 from raft_lab.tools.grading.submissions.folders import File
-from raft_lab.tools.grading.submissions.forms import CONFLICT, DOCUMENT, READ, Cell, code_cells, stem_of
+from raft_lab.tools.grading.submissions.forms import CONFLICT, DOCUMENT, MADE_BY_ASSIGN, READ, Cell, code_cells, stem_of
 from raft_lab.tools.grading.submissions.names import students_named_in
 
 MAX_NOTEBOOKS = 200  # the most notebooks that are read for one student
 TOO_MANY_FILES = f"the submission has more than {MAX_NOTEBOOKS} files, so this one and any later ones were skipped"
 MAX_FILE_BYTES = 64 * 2**20  # larger files are not graded
-FIRST_LINE_OF_CHECKS = "# Made by `raft-lab assign`. Keep this file beside the notebook, and do not change it."
 _MAY_BE_AN_EXTRA = re.compile(r"\.(py|html?|json)$", re.IGNORECASE)
 
 AnyFile = TypeVar("AnyFile", File, NamedBytes)
@@ -86,7 +85,7 @@ def read_notebooks(files: Sequence[File]) -> list[Notebook]:
 
 
 def _only_homework(notebooks: list[Notebook]) -> list[Notebook]:
-    without_notes = [notebook for notebook in notebooks if not (_is_a_note(notebook) or _has_our_checks(notebook))]
+    without_notes = [notebook for notebook in notebooks if not (_is_a_note(notebook) or _was_handed_out(notebook))]
     if without_notes:  # a student who handed in only notes must learn why they could not be read
         notebooks = without_notes
     readable_stems = {stem_of(notebook.name) for notebook in notebooks if notebook.cells}
@@ -99,9 +98,9 @@ def _is_a_note(file: Notebook) -> bool:
     return _ends_with(file.name, ".txt") and not file.cells
 
 
-def _has_our_checks(file: Notebook) -> bool:
-    """Return whether this is the module that came with an instructor's own lesson, and was handed back with it."""
-    return bool(file.cells) and file.cells[0].source.startswith(FIRST_LINE_OF_CHECKS)
+def _was_handed_out(file: Notebook) -> bool:
+    """Return whether this is a module that came with an instructor's own lesson, and was handed back with it."""
+    return bool(file.cells) and file.cells[0].source.startswith(MADE_BY_ASSIGN)
 
 
 def _is_an_extra(file: Notebook, readable_stems: set[str]) -> bool:

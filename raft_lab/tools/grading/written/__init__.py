@@ -3,6 +3,7 @@
 The files:
 
     questions.py   our questions with their model answers, and the cells that put a question into a lesson
+    wording.py     keeps a reworded question out of the answers
     answers.py     the mark for a written answer, whose text submissions/written_cells.py has found
     table.py       which points and comments written.csv gives to which answer
     sheet.py       that file, as spreadsheets save it

@@ -5,7 +5,7 @@ another text.
 """
 
 import json
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple, Self
@@ -18,6 +18,7 @@ from raft_lab.tools.grading.results import BY_HAND, NOT_READ_YET, Mark
 from raft_lab.tools.grading.submissions.forms import Cell, code_cells
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.submissions.written_cells import answer_cell_of
+from raft_lab.tools.grading.written.wording import own_words
 
 UNMARKED_VERSION = "The answer was marked, but another version of it has no points yet."
 _NO_ANSWER = "The notebook has no text below this question."
@@ -49,7 +50,13 @@ class Given(NamedTuple):
 
 
 def written_mark(
-    hand_in: Submission, sender: str, name: str, question: str, max_points: float, given: Mapping[AnswerId, Given]
+    hand_in: Submission,
+    sender: str,
+    name: str,
+    question: str,
+    max_points: float,
+    given: Mapping[AnswerId, Given],
+    wording: Sequence[str],
 ) -> Mark:
     """Return a hand-in's mark for a written question, before any late penalty.
 
@@ -60,11 +67,14 @@ def written_mark(
         question: its text.
         max_points: what it is worth.
         given: the instructor's points for all answers.
+        wording: the lines that the instructor has written into the question's cells.
     """
     mark = replace(_unread_mark(hand_in, name, question), max_points=max_points)
     if not mark.started:
         return mark
     answer = AnswerId.of(name, sender, mark.source)
+    if answer not in given and not own_words(mark.source, wording):
+        return replace(mark, summary=_NO_ANSWER, source="", started=False)
     if answer not in given:
         has_changed = any(other.of_sender == answer.of_sender for other in given)
         return replace(mark, shown=UNMARKED_VERSION if has_changed else "")

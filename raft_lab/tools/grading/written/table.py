@@ -187,7 +187,7 @@ class WrittenTable:
             lines[answer] = {
                 "student": written.sender,
                 "question": mark.exercise,
-                "answer": as_text_cell(written.text),
+                "answer": as_text_cell(written.own_words),
                 "out of": f"{mark.max_points:g}",
                 "note": " ".join(notes),
             }

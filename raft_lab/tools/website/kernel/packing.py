@@ -123,6 +123,7 @@ LOADED_LATER = (
     "one_page/",
     "course/copies/committed.py",
     "course/copies/earlier_work.py",
+    "course/copies/edited.py",
     "course/copies/fingerprints.py",
     "course/copies/shipped.py",
     "course/copies/shipped.toml",

@@ -24,6 +24,7 @@ from raft_lab.tools.grading.results import NOTHING_HANDED_IN, Result, waits_for_
 from raft_lab.tools.grading.scores import ScoredMark, ScoredResult, ScoredResults
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.written.answers import AnswerId, Given, written_mark
+from raft_lab.tools.grading.written.wording import with_own_words
 
 _UNKNOWN = "Counted, although the time is not known"
 
@@ -35,6 +36,7 @@ def scored(
     roster: Roster | None,
     course: Course,
     given: Mapping[AnswerId, Given] = FrozenMap(),
+    wording: Mapping[str, Sequence[str]] = FrozenMap(),
 ) -> ScoredResults:
     """Return the grade of each student on the class list, followed by those of unknown students.
 
@@ -45,6 +47,7 @@ def scored(
         roster: the class list, from `Roster.among` for these hand-ins.
         course: the tasks, with their usual points.
         given: the instructor's points for written answers.
+        wording: the instructor's words in the written questions that students got.
 
     Raises:
         RaftLabError: an extension or a correction names no single student, or a correction has too many points.
@@ -58,7 +61,10 @@ def scored(
     for hand_in, checked in zip(hand_ins, marked, strict=True):
         sender = sender_of(hand_in, roster)
         result = with_partial_credit(checked) if settings.partial_credit else checked
-        written = (written_mark(hand_in, sender, name, text, weights[name], given) for name, text in questions.items())
+        written = (
+            written_mark(hand_in, sender, name, text, weights[name], given, wording.get(name, ()))
+            for name, text in questions.items()
+        )
         result = replace(result, marks=(*result.marks, *written))
         dated.append(Dated(hand_in, hand_in.digest(), sender, deadlines.lateness(hand_in), result))
     for one in sorted(dated, key=lambda one: (order_of_arrival(one.files), one.digest)):
@@ -71,7 +77,8 @@ def scored(
         has_chosen_tasks=bool(settings.lessons or settings.exercises),
     )
     results = corrected(results, settings, roster)
-    return replace(results, results=tuple(map(_with_what_is_missing, results.results)))
+    final = (with_own_words(_with_what_is_missing(result), wording) for result in results.results)
+    return replace(results, results=tuple(final))
 
 
 def _with_what_is_missing(result: ScoredResult) -> ScoredResult:

@@ -30,18 +30,31 @@ def with_surprises(results: ScoredResults, skipped: Mapping[str, Sequence[str]])
         found = list(_about_skipped_files(marks, skipped.get(result.student, ())))
         if result.has_submission and not result.is_empty:  # an empty hand-in has its own sentence
             found = [*_about_missing_notebooks(marks, results.course), *_about_empty_answers(marks), *found]
+            if not (result.has_uncounted_files or result.unread):  # such files are reported, and may have the answers
+                found += _about_untouched_notebooks(marks, results.course)
         return replace(result, surprises=(*result.surprises, *found))
 
     return replace(results, results=tuple(map(of_student, results.results)))
 
 
-def _about_missing_notebooks(marks: Sequence[Mark], course: Course) -> Iterator[str]:
-    """Yield a sentence for each lesson with a task that is in none of the files, not even as a draft."""
+def _by_lesson(marks: Sequence[Mark], course: Course) -> dict[str, list[Mark]]:
     by_lesson: dict[str, list[Mark]] = {}
     for mark in marks:
         if task := course.tasks.get(mark.exercise):
             by_lesson.setdefault(task.lesson, []).append(mark)
-    for lesson, own in by_lesson.items():
+    return by_lesson
+
+
+def _about_untouched_notebooks(marks: Sequence[Mark], course: Course) -> Iterator[str]:
+    """Yield a sentence for each lesson that has only its drafts. The student may have sent an unsaved or wrong copy."""
+    for lesson, own in _by_lesson(marks, course).items():
+        if all(mark.notebook and not (mark.started or mark.corrected) for mark in own):
+            yield f"The notebook {lesson} has no answer to {names([mark.exercise for mark in own])}."
+
+
+def _about_missing_notebooks(marks: Sequence[Mark], course: Course) -> Iterator[str]:
+    """Yield a sentence for each lesson with a task that is in none of the files, not even as a draft."""
+    for lesson, own in _by_lesson(marks, course).items():
         missing = [mark.exercise for mark in own if not (mark.started or mark.notebook)]
         if not missing or any(mark.corrected for mark in own):
             continue

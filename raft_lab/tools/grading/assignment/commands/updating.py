@@ -37,6 +37,7 @@ from raft_lab.tools.grading.submissions.names import plain
 from raft_lab.tools.grading.submissions.submission import Submission
 from raft_lab.tools.grading.workers import start_workers
 from raft_lab.tools.grading.written.answers import AnswerId, Given, texts_in
+from raft_lab.tools.grading.written.wording import wording_in
 
 SAVED = ".saved"
 CHANGES = "changes.csv"
@@ -89,7 +90,8 @@ class Facts(NamedTuple):
 
     def scored(self, marked: Sequence[Result]) -> ScoredResults:
         """Return the grades that follow from the result of each hand-in."""
-        results = scored(self.hand_ins, marked, self.settings, self.roster, self.course, self.given)
+        wording = wording_in(self.home / STUDENTS, self.settings.written) if self.settings.written else {}
+        results = scored(self.hand_ins, marked, self.settings, self.roster, self.course, self.given, wording)
         return with_surprises(results, self._skipped_by_student())
 
     def _skipped_by_student(self) -> dict[str, list[str]]:
