@@ -16,7 +16,7 @@ from raft_lab.cli.output import refuse_to_overwrite, say
 from raft_lab.course.copies.edited import about_rewording_in_the_copy, lessons_to_hand_out
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_program, seed_in_sources, without_exercises
 from raft_lab.tools.grading.assignment.commands.creating import Plan, lessons_of, plan_for
-from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
+from raft_lab.tools.grading.assignment.commands.own_copy import edited_copies, edited_originals
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, level_numbers
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
@@ -58,6 +58,9 @@ def run(options: argparse.Namespace) -> None:
             _carry_out(plan, options)
     if not options.tasks:
         for remark in edited_originals(options.out):
+            say(remark)
+    elif not options.tasks.resolve().is_relative_to(options.out.resolve()):
+        for remark in edited_copies(options.out):
             say(remark)
     if ungraded:
         say(f"Students get {', '.join(ungraded.values())} in {options.out / 'students'}, with nothing to hand in.")

@@ -106,6 +106,17 @@ def test_all_that_is_left_out_is_named():
     for name in (*files, "lost_module", "../up.png", "lost.png"):
         assert f"uses {name}, but students do not get it" in said
         assert not Path("hw/students", name).exists()
+    assert "Warning: week uses my_tasks.py" in said
+
+
+@pytest.mark.slow
+def test_an_edited_copy_is_not_ignored_in_silence():
+    write_lesson({"labs.py": "TITLE = 'old'"}, "import labs")
+    command = ("assign", "hw", "--tasks", "my_tasks.py", "--lessons", "week")
+    assert "Warning" not in succeed(*command)
+
+    Path("hw/labs.py").write_text("TITLE = 'new'", encoding="utf-8")
+    assert "labs.py, but this command has not used it" in succeed(*command)
 
 
 @pytest.mark.slow

@@ -232,7 +232,8 @@ def _about_files(lesson: str, used: UsedFiles, planned: Collection[str]) -> Iter
     reasons |= dict.fromkeys(sorted(used.unknown), f"there is no such module in {used.folder.absolute()}")
     for name, reason in reasons.items():
         if f"students/{name}" not in planned:
-            yield f"{lesson} uses {name}, but students do not get it, because {reason}."
+            sentence = f"{lesson} uses {name}, but students do not get it, because {reason}."
+            yield f"Warning: {sentence} The cells that need it will not work." if name in used.left_out else sentence
 
 
 def _write_if_missing(path: Path, content: str | bytes) -> None:

@@ -150,7 +150,7 @@ class Story:
                 "Now *take the comparison of logs out* of on_request_vote, check your page, and run this cell again."
             )
         else:
-            words = f'Now turn a rule off: give real_kubernetes *without(KVServer, "{_RULE}")*.'
+            words = f"Now *turn the {_RULE} off,* and play again. Lesson 07 has the code, under “Try it”."
         return _kubectl(words, "Play again", FREE)._replace(is_ending=True)
 
 

@@ -56,6 +56,14 @@ def edited_originals(folder: Path) -> Iterator[str]:
             yield f"You have edited {original}, but grading uses its copy {copy}. If the edit should count, copy it."
 
 
+def edited_copies(folder: Path) -> Iterator[str]:
+    """Yield a remark for each edited copy, for an instructor who has named the originals again."""
+    for name, (path, digest) in _originals(folder).items():
+        original, copy = (folder / path).resolve(), folder / name
+        if original.is_file() and copy.is_file() and _digest(copy) not in (digest, _digest(original)):
+            yield f"Warning: you have edited {copy}, but this command has not used it. To use it, leave out --tasks."
+
+
 def _has_room(folder: Path, name: str, source: Path) -> bool:
     """Return whether a copy can have this name in the private part of the folder, without replacing anyone's work."""
     parts = Path(name).parts
