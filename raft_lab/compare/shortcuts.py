@@ -1,7 +1,7 @@
 """Find the steps in which a class dares more than Raft: it decides or promises sooner, or forgets a promise.
 
 A class that waits longer, refuses more, or repeats a message does little that a slow network could not do, too. A
-shortcut needs an argument of its own. With snapshots, members, reads or disks, its harm often takes so many
+shortcut is not covered by that reasoning. With snapshots, members, reads or disks, its harm often takes so many
 coincidences that a search misses it. So `fuzz` gives no all-clear for such a shortcut.
 """
 

@@ -6,8 +6,8 @@ The capstone's check judges each of their steps. `fuzz` plays them first, and co
     directed.py       the stories about elections and logs; start here
     wandering.py      random ones, for what no story has foreseen
     beyond.py         those that only `fuzz` plays: about snapshots, members, reads and sessions
-    moves.py          their longer moves, and random stories made of these
-    restarts.py       ordinary runs, with a restart or an old message after every step
+    moves.py          their longer moves
+    restarts.py       ordinary runs, with a restart, an old message or a read after every step
     troubles.py       short ones, after which a cluster must recover by its own timers
     trial.py          the run that a story directs
     harm_trial.py     the same for `fuzz`, in which only harm counts

@@ -1,7 +1,7 @@
 """The unmodified control plane of Kubernetes, on an etcd of the lab.
 
 starting.py   `real_kubernetes`, for notebooks; start here
-running.py    the API server and two schedulers, with their flags and their kubeconfig
+running.py    the API server, two schedulers and the controller manager, with their flags and their kubeconfig
 programs.py   finds the programs, and starts each on a leash
 download.py   fetches the programs, if the reader runs it
 leash.py      ends a program when Python has ended, even if Python was killed
