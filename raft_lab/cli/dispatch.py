@@ -8,6 +8,7 @@ from pathlib import Path
 
 from raft_lab import __version__
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.lessons_folder import CONTENTS, original_lessons
 from raft_lab.base.terminal import own_name
 from raft_lab.cli import (
     assign,
@@ -33,7 +34,11 @@ def build_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog=own_name(),
         description="Learn distributed consensus by running it.",
-        epilog=f"To run the tests, type `{in_a_checkout} test` in a checkout.",
+        epilog=(
+            f"To run the tests, type `{in_a_checkout} test` in a checkout.\n"
+            f"The manual, which our messages call lessons/manual, begins at:\n  {original_lessons() / CONTENTS}"
+        ),
+        formatter_class=argparse.RawDescriptionHelpFormatter,  # it keeps the path in one piece
     )
     parser.add_argument("--version", action="version", version=f"raft-lab {__version__}")
     commands = parser.add_subparsers(dest="command", required=True)

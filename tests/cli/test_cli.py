@@ -321,3 +321,8 @@ def test_the_help_imports_none_of_the_heavy_folders() -> None:
     folders = {module.split(".")[1] for module in done.stdout.split() if module.startswith("raft_lab.")}
     assert "cli" in folders
     assert folders.isdisjoint({"kv", "kube", "view", "course", "tools"})
+
+
+def test_the_help_ends_with_the_place_of_the_manual():
+    place = cli.build_parser().format_help().splitlines()[-1].strip()
+    assert Path(place).read_text(encoding="utf-8").startswith("# The manual")

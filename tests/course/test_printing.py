@@ -5,7 +5,7 @@ import logging
 
 import pytest
 
-from raft_lab.course import MAY_WRITE, REQUEST_VOTE
+from raft_lab.course import MAY_WRITE, REQUEST_VOTE, FunctionExercise
 from raft_lab.course.exercises.feedback.lines import lines_run
 from raft_lab.guard.printing import SHOWN, FirstLines
 
@@ -80,3 +80,19 @@ def test_the_values_of_a_loop_line_up_and_a_lambda_has_its_own_names():
         "number = 0, then 1, then 2 → is_last = False, then False, then True",
         "is_last = True → returns True",
     ]
+
+
+def test_a_verdict_lists_the_students_lines_and_none_of_a_lecturers_check():
+    def lecturers_case(votes_needed):
+        right = 5 // 2 + 1
+        return "" if votes_needed(5) == right else "That is not a majority of five."
+
+    def half(size):
+        return size // 2
+
+    def votes_needed(size):
+        return half(size)
+
+    exercise = FunctionExercise("votes_needed", lambda _seed: iter([lecturers_case]), right="That is a majority.")
+
+    assert [line.function for line in exercise.check(votes_needed).code] == ["votes_needed", "half"]

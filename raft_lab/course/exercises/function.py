@@ -106,8 +106,13 @@ class FunctionExercise:
                 harm = "" if isinstance(mistake, CaseFailure) else self._harm  # an error needs no such reason
                 if kind not in (None, FailureKind.STEP_LIMIT) or is_ours(answer):  # the grader's proxy has no lines
                     return replace(verdict, harm=harm)
-                again = functools.partial(case, watched.function)
-                code = lines_run(again, last_call=True, times=self._times, may_not_end=kind is not None)
+                code = lines_run(
+                    functools.partial(case, watched.function),
+                    last_call=True,
+                    times=self._times,
+                    may_not_end=kind is not None,
+                    within=watched.function.__code__,
+                )
                 return replace(verdict, harm=harm, code=tuple(code))
         return Verdict(True, self.right, looked=evidence(self._cases_text(tried)), points=self.points)
 

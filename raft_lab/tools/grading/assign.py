@@ -115,7 +115,7 @@ def assign(
     _write_if_missing(out / "nbgrader_config.py", CONFIG)
     if kept:
         say(
-            f"These files differ from raft_lab's and were kept as they are: {', '.join(kept)}. "
+            f"These files differ from what `assign` would write now, and were kept as they are: {', '.join(kept)}. "
             "To get a new copy of one, move it away and run this command again."
         )
     _warn_about_leftovers(out, say)

@@ -8,6 +8,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from traceback import walk_stack
 from types import CodeType, FrameType
 from typing import Any, NamedTuple
 
@@ -68,6 +69,7 @@ def lines_run(
     last_call: bool = False,
     times: Iterable[str] = (),
     may_not_end: bool = False,
+    within: CodeType | None = None,
 ) -> list[CodeLine]:
     """Call `step`, and return the student's lines that it runs, each once, function by function.
 
@@ -78,10 +80,11 @@ def lines_run(
         times: the names whose values are microseconds. They are also shown in seconds.
         may_not_end: whether the step may have an endless loop. Then only the first rounds are listed, and on Python
             3.11 nothing is.
+        within: only calls made while this code runs count. That keeps the lines of a lecturer's own check out.
     """
     if may_not_end and not HOLDS_WHILE_TRACING:
         return []
-    tracer = _Tracer(handlers, may_not_end)
+    tracer = _Tracer(handlers, may_not_end, within)
     earlier = sys.gettrace()
     with printing_to(tracer), suppress(Exception, SystemExit):  # the verdict already has the error
         sys.settrace(tracer.on_call)
@@ -186,10 +189,11 @@ def _in_words(names: Iterable[str], rounds: Sequence[Mapping[str, str]]) -> str:
 class _Tracer(io.TextIOBase):
     """Notes each line that runs. It is also the stream to which these lines print."""
 
-    def __init__(self, handlers: tuple[str, ...], may_not_end: bool) -> None:
+    def __init__(self, handlers: tuple[str, ...], may_not_end: bool, within: CodeType | None) -> None:
         self.visits: list[_Visit] = []
         self._handlers = handlers
         self._may_not_end = may_not_end
+        self._within = within
         self._running: dict[FrameType, _Visit | None] = {}  # the current line of each call that has not returned yet
         self._server: object = None
         self._fields: dict[str, str] = {}
@@ -215,6 +219,8 @@ class _Tracer(io.TextIOBase):
             return self._on_inner_line if self._current else None
         if not self._running:
             if not code.co_name.startswith(self._handlers):
+                return None
+            if self._within and not any(caller.f_code is self._within for caller, _ in walk_stack(frame)):
                 return None
             self._looks.clear()
             self._server = frame.f_locals.get(code.co_varnames[0]) if code.co_argcount else None
