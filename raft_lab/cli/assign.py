@@ -90,7 +90,7 @@ def add_command(commands: Commands) -> None:
         help="instead of lessons, make a sheet to print with this many questions about logs, and its key",
     )
     parser.add_argument(
-        "--no-instructors-page", action="store_true", help="not needed: students never get the pages for instructors"
+        "--no-instructors-page", action="store_true", help="not needed: students never get the guides for instructors"
     )
 
 

@@ -7,7 +7,8 @@ import pytest
 
 from manual.examples import examples_of
 from manual.prepared import logs
-from raft_lab import Cluster, replay
+from raft_lab import KV, Cluster, Electors, RaftLabError, check_linearizable, kv, replay
+from raft_lab.sim import scenarios
 from raft_lab.view.tables import Tables
 
 MANUAL = Path(__file__).parents[2] / "lessons" / "manual"
@@ -52,3 +53,44 @@ def test_entries_lost_in_a_restart_lead_to_a_question_before_they_do_harm_as_the
     (tmp_path / "run.log").write_text("\n".join(log.splitlines()[:-2]), encoding="utf-8")
 
     assert replay(tmp_path).verdict == "question"
+
+
+def test_a_lost_snapshot_is_sent_again() -> None:
+    cluster = scenarios.led(3)
+    cluster.crash("S3")
+    cluster.run_until(cluster.propose("set x 1"))
+    cluster.compact("S1")
+    cluster.run(ms=100)
+    cluster.restart("S3")
+    cluster.heartbeat("S1")
+    cluster.drop("S1", "S3", "InstallSnapshot")
+    cluster.run(ms=100)
+
+    assert cluster["S3"].log.snapshot.machine.data == {"x": "1"}
+
+
+def test_a_voter_can_become_a_learner() -> None:
+    cluster = scenarios.led(3)
+    cluster.run_until(cluster.reconfigure({"S1", "S2"}, learners={"S3"}))
+
+    assert str(cluster["S1"].configuration) == "{S1, S2}, learners {S3}"
+
+
+def test_a_stores_history_without_a_model_is_refused_with_the_model_that_it_needs() -> None:
+    store = KV(3)
+    store.put("seat7", "Ada")
+
+    with pytest.raises(RaftLabError, match=r"raft_lab\.kv\.etcd\(\)"):
+        check_linearizable(store.history())
+    assert check_linearizable(store.history(), kv.etcd()).linearizable
+
+
+@pytest.mark.slow
+def test_two_elections_share_one_etcd_despite_a_slow_api_server() -> None:
+    electors = Electors(3, latency=(0.5, 2))
+    others = Electors(electors.cluster, election="other")
+    others.start("pod-x")
+    others.run_until(leader=True)
+
+    assert electors.leader in electors.pods
+    assert others.leader == "pod-x"

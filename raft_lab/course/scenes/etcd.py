@@ -47,7 +47,7 @@ def a_page_on_raft(*, server: type[Server] = KVServer) -> Picture:
     if is_the_engine:
         ending = "With a majority back, the entry was committed after all. *A put that times out may still happen.*"
     film = keys.colours(loses_majority=is_the_engine, server=server)
-    return stack_picture(film, "Colour the page", ending, unfolds=is_the_engine)
+    return stack_picture(film, "Colour the web page", ending, unfolds=is_the_engine)
 
 
 def shop_page() -> tuple[Cluster, KV, Site]:

@@ -54,6 +54,8 @@ def _first_model_that_knows(kinds: set[str]) -> str:
     for name, make_model in MODELS.items():
         if kinds <= make_model().kinds:
             return name
+    if kinds == {"etcdctl"}:  # that model needs the store, which is built on this package
+        raise HistoryError("a store's history needs etcd's model: check_linearizable(history, raft_lab.kv.etcd())")
     raise HistoryError(
         f"no model supports all of {', '.join(sorted(kinds))}. Use check_linearizable(history, model) with a Model of "
         "your own: an initial state and a function step(state, operation) -> (fits, state after)"

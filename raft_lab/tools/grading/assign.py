@@ -76,7 +76,7 @@ def assign(
         wanted: numbers ("01") or names. If it is empty, students get all lessons, even those without exercises.
             The capstone gets a source for nbgrader only if it is named.
         seed: chooses the random cases of the checks in the instructors' copies. Students' copies use 0.
-        page: whether students also get the manual's pages on teaching and grading, except those with answers.
+        page: whether students also get the manual's guides on teaching and grading, except those with answers.
         tasks: a Python file with your own lessons, and with other points for ours; see `raft_lab.course.Homework`.
         say: is called with each remark about your tasks, your changes, and files that were there already.
         written: questions that students answer in words, such as `{"01-leader-election": {"why": "Why vote only

@@ -411,7 +411,7 @@ class Results(Value):
         names = ", ".join(result.student for result in self.results if any(map(Mark.needs_a_look, result.marks)))
         if not names:
             return []
-        return [f"Look at the sheets of these students. The table and the class page say why: {names}."]
+        return [f"Look at the sheets of these students. The table and the class report say why: {names}."]
 
     def _reason_to_check(self, mark: Mark) -> str:
         if mark.doubt:

@@ -11,7 +11,7 @@ __getattr__ = earlier_scenes("raft_lab.course.scenes.tour")
 def a_put() -> Picture:
     """Lead you through a put, from Raft's log to a page that watches its key, and through a crash of the leader."""
     ending = "The page missed nothing. *Every put is an entry in Raft’s log*, so etcd survives whatever Raft survives."
-    return stack_picture(keys.colours(), "Colour the page", ending)
+    return stack_picture(keys.colours(), "Colour the web page", ending)
 
 
 def two_transactions() -> Picture:

@@ -61,6 +61,6 @@ def refuse_other_than_log(beginning: bytes) -> None:
     kind, advice = kind_of(text)
     is_web_page = text.lstrip().startswith("<")
     if is_web_page and _OUR_PAGE in text:
-        raise Obstacle("it is a page that raft_lab wrote", is_harmless=True)
+        raise Obstacle("it is a web page that raft_lab wrote", is_harmless=True)
     if kind and not is_web_page:  # the web page of a test run may contain its log
         raise Obstacle(f"it is {kind}, not a log", f"{advice}.")

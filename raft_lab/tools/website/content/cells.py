@@ -144,7 +144,7 @@ def check_recorded_cells(cells: Sequence[Any], lesson: str) -> None:
         if lacking := missing & _borrowed_names(cell):
             raise CannotPublish(
                 f"in {lesson}, the cell {cell.id} takes `{min(lacking)}` from a cell with the tag {NEEDS_NOTEBOOK}, "
-                "which a page never runs. Give it that tag, too, or let it define that name itself"
+                "which a web page never runs. Give it that tag, too, or let it define that name itself"
             )
         imported_on_page |= _imports_of(cell)
         missing -= _variables_of(cell) | _imports_of(cell)
