@@ -9,10 +9,11 @@ from grading.handed_in import notebook
 from grading.own_tasks import filled_in, hand_in, kernel_in
 from grading.term_files import succeed
 from lessons.originals import LESSONS
+from lessons.using import editing
 from raft_lab.course.copies.notebook_files import code_cell, markdown_cell, source_of, versions_in
 from raft_lab.tools.grading.assign import assign
 from raft_lab.tools.grading.own.loading import read_tasks
-from raft_lab.tools.grading.own.solutions import files_for_own
+from raft_lab.tools.grading.own.solutions import files_for_own, revealing_cells
 from raft_lab.tools.grading.submissions.folders import Folders
 from raft_lab.tools.website import publishing
 from systems import needs_a_sandbox
@@ -53,7 +54,9 @@ def write_lesson(files, code="", text=""):
     return files_for_own("week", read_tasks("my_tasks.py"))
 
 
-@pytest.mark.parametrize("code", ["import labs", "%pip list\nfrom labs import *", "import labs\nx = <your guess>"])
+@pytest.mark.parametrize(
+    "code", ["import labs", "%pip list\nfrom labs import *", "import labs\nx = <your guess>", "%aimport labs"]
+)
 def test_imports_are_followed_through_modules_and_packages(code):
     files = {
         "labs.py": "def show():\n    from parts import ring",
@@ -78,6 +81,11 @@ def test_only_the_pictures_that_are_shown_are_handed_out(text):
     others = "<!-- ![](key.png) --> `![](key.png)` ![](attachment:key.png) ![](https://example.org/key.png)"
     used = write_lesson({"art/a ring.png": "", "key.png": ""}, text=f"{text}\n\n{others}")
     assert (list(used.given), used.left_out) == (["art/a ring.png"], {})
+
+
+def test_a_star_brings_the_modules_that_a_package_lists():
+    files = {"parts/__init__.py": "__all__ = ['ring']", "parts/ring.py": ""}
+    assert write_lesson(files | {"parts/unused.py": ""}, "from parts import *").given.keys() == files.keys()
 
 
 PRIVATE = {
@@ -109,11 +117,35 @@ def test_all_that_is_left_out_is_named():
     assert "Warning: week uses my_tasks.py" in said
 
 
+@pytest.mark.parametrize("kind", ["renamed", "rewritten", "of_a_later_puzzle"])
+def test_a_cell_of_her_notebook_that_has_a_solution_is_named(kind):
+    write_lesson({}, f"%pip list\n{PRIVATE[kind]}")
+    assert [number for number, _ in revealing_cells("week", read_tasks("my_tasks.py"))] == [2]
+
+
 @pytest.mark.slow
-def test_an_edited_copy_is_not_ignored_in_silence():
-    write_lesson({"labs.py": "TITLE = 'old'"}, "import labs")
+@pytest.mark.parametrize("wanted", [[], ["01"]])
+def test_her_markdown_file_is_handed_out_with_its_picture_only_if_a_lesson_links_to_it(wanted):
+    lessons = Path(shutil.copytree(LESSONS, "mine"))
+    (lessons / "answers.md").write_text("It steps down.", encoding="utf-8")
+    (lessons / "notes.md").write_text("Übung ![A ring](ring.png)", encoding="cp1252")
+    (lessons / "ring.png").write_bytes(b"\x89PNG")
+    with editing(lessons / "01-leader-election.ipynb") as lesson:
+        lesson["cells"].append(markdown_cell("mine", "Read [my notes](notes.md)."))
+
+    assign(lessons, Path("hw"), wanted)
+
+    assert Path("hw/students/notes.md").read_text(encoding="utf-8") == "Übung ![A ring](ring.png)"
+    assert Path("hw/students/ring.png").read_bytes() == b"\x89PNG"
+    assert not Path("hw/students/answers.md").exists()
+
+
+@pytest.mark.slow
+def test_neither_a_data_file_nor_an_edited_copy_is_ignored_in_silence():
+    write_lesson({"labs.py": "TITLE = 'old'", "times.csv": ""}, "import labs\nopen('times.csv')")
     command = ("assign", "hw", "--tasks", "my_tasks.py", "--lessons", "week")
     assert "Warning" not in succeed(*command)
+    assert "uses times.csv, but students do not get it" in succeed("assign", "hw")
 
     Path("hw/labs.py").write_text("TITLE = 'new'", encoding="utf-8")
     assert "labs.py, but this command has not used it" in succeed(*command)

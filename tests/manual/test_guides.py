@@ -76,6 +76,14 @@ def test_a_voter_can_become_a_learner() -> None:
     assert str(cluster["S1"].configuration) == "{S1, S2}, learners {S3}"
 
 
+def test_a_removed_server_can_come_back() -> None:
+    cluster = scenarios.led(3)
+    for change in ("remove", "learners", "add"):
+        cluster.run_until(cluster.reconfigure(**{change: {"S3"}}))
+
+    assert str(cluster[cluster.leader].configuration) == "{S1, S2, S3}"
+
+
 def test_a_stores_history_without_a_model_is_refused_with_the_model_that_it_needs() -> None:
     store = KV(3)
     store.put("seat7", "Ada")

@@ -23,6 +23,7 @@ from raft_lab.base.decoding import decode_text
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import file_named, refuse_unwritable, write_whole
 from raft_lab.base.instructors_pages import FORMER_INSTRUCTORS_PAGE, LINK
+from raft_lab.base.lessons_folder import MANUAL
 from raft_lab.course.copies.notebook_files import Json, text_of
 from raft_lab.course.copies.shipped import shipped_lessons
 from raft_lab.course.copies.unused import is_named_like_a_lesson, notebook_to_hand_out, notebooks_to_hand_out
@@ -37,7 +38,7 @@ from raft_lab.tools.grading.own.solutions import files_for, files_for_own
 from raft_lab.tools.grading.own.trial import try_out
 from raft_lab.tools.grading.own.used_files import UsedFiles
 from raft_lab.tools.grading.register import OURS, Course
-from raft_lab.tools.grading.students_pages import pages_for_students
+from raft_lab.tools.grading.students_pages import OUR_PAGES, pages_for_students
 from raft_lab.tools.grading.written.questions import with_questions
 
 _HIDDEN_SEED = re.compile(r'# BEGIN HIDDEN TESTS\\n[\s",]*seed = (\d+)')  # as it is written below, in JSON
@@ -188,8 +189,10 @@ def _texts_by_path(
     ours += without_exercises(lessons, wanted).values()
     files = [lessons / f"{name}.ipynb" for name in ours] if wanted else notebooks_to_hand_out(lessons, say)
     notebooks = {file.stem: notebook_to_hand_out(file, say) for file in dict.fromkeys(files)}
-    pages = [] if wanted else [file.name for file in sorted(lessons.glob("*.md"))]
-    for_students = _for_students(lessons, notebooks, pages, page, course)
+    for_students = _for_students(lessons, notebooks, () if wanted else OUR_PAGES, page, course)
+    unlinked = {file.name for file in lessons.glob("*.md")} - {*OUR_PAGES, *for_students}
+    if unlinked and not wanted:
+        say(f"These files are left out, because no lesson links to them: {', '.join(sorted(unlinked))}.")
     texts = {out / "students" / name: text for name, text in for_students.items()}
     for name in names:
         source = _source_of(name, out)
@@ -227,7 +230,8 @@ def _about_files(lesson: str, used: UsedFiles, planned: Collection[str]) -> Iter
     reasons = dict(used.left_out)
     others = used.others
     if lesson in shipped_lessons():  # these link to other lessons, and to pages for instructors
-        others = {name for name in others if not name.endswith((".ipynb", ".md"))}
+        ours = {*OUR_PAGES, *(f"{name}.ipynb" for name in shipped_lessons())}
+        others = {name for name in others - ours if not name.startswith(f"{MANUAL}/")}
     reasons |= dict.fromkeys(sorted(others), "it is neither a picture nor imported. If they need it, copy it yourself")
     reasons |= dict.fromkeys(sorted(used.unknown), f"there is no such module in {used.folder.absolute()}")
     for name, reason in reasons.items():

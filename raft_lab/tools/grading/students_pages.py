@@ -4,9 +4,14 @@ import re
 from collections.abc import Collection, Iterable
 from pathlib import Path, PurePosixPath
 
-from raft_lab.base.instructors_pages import ABOUT_TEACHING, LINK, NOT_FOR_STUDENTS
+from raft_lab.base.decoding import decode_text
+from raft_lab.base.instructors_pages import ABOUT_TEACHING, FORMER_INSTRUCTORS_PAGE, LINK, NOT_FOR_STUDENTS
 from raft_lab.base.lessons_folder import CONTENTS, MANUAL
 from raft_lab.base.page_links import links_in, without_dead_entries, without_dead_links
+from raft_lab.tools.grading.own.used_files import PICTURES
+
+OUR_PAGES = ("figure-2.md", FORMER_INSTRUCTORS_PAGE, "glossary.md", "write-your-own-raft.md", "your-own-raft.md")
+"""The pages beside our lessons. Any other is an instructor's, and may have her answers."""
 
 _WITH_EVERY_LESSON = ("glossary.md", "figure-2.md", f"{MANUAL}/course.md")
 _LINKED_IN_A_NOTEBOOK = re.compile(r"\]\(([\w/-]+\.md|(?:skeletons|images)/[\w.-]+)[#)]")
@@ -37,7 +42,8 @@ def pages_for_students(
 
     def is_given(file: str) -> bool:
         """A page is written once for the whole term, so it can count only on what every assignment has."""
-        return may_be_given(file) and (is_whole_manual or file in _WITH_EVERY_LESSON or file.startswith("images/"))
+        is_picture = file.startswith("images/") or file.lower().endswith(PICTURES)
+        return may_be_given(file) and (is_whole_manual or file in _WITH_EVERY_LESSON or is_picture)
 
     waiting = [*_WITH_EVERY_LESSON, *linked, *pages, *([CONTENTS] if is_whole_manual else [])]
     copies: dict[str, str | bytes] = {}
@@ -45,10 +51,10 @@ def pages_for_students(
         file = waiting.pop(0)
         if file in copies or not may_be_given(file):
             continue
-        if file.startswith("images/"):
+        if not (file.endswith(".md") or file.startswith("skeletons/")):
             copies[file] = (lessons / file).read_bytes()
             continue
-        text = (lessons / file).read_text(encoding="utf-8")
+        text = decode_text((lessons / file).read_bytes(), if_invalid="cp1252")
         if file == CONTENTS:
             text = without_dead_entries(text, file, is_given)
         if file.startswith(f"{MANUAL}/") or (file.endswith(".md") and not is_whole_manual):

@@ -22,6 +22,7 @@ from raft_lab.tools.grading.plain_text import (
 )
 
 ANSWER_CELL = re.compile(r"own-(?P<task>.+)-answer")
+WRITTEN_CELL = re.compile(r"cell-(?P<number>\d+)")  # the id of a cell that the instructor has written
 _PLACE_OF_A_TASK = re.compile(r"(?:#\s*)?TASK:\s*(?P<task>\S+)", re.IGNORECASE)
 SECRET = re.compile(r"BEGIN (SOLUTION|HIDDEN TESTS|MARK SCHEME)")  # nbgrader's marks
 

@@ -10,13 +10,13 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from raft_lab.base.files import read_whole
-from raft_lab.course.copies.notebook_files import Json
+from raft_lab.course.copies.notebook_files import Json, source_of
 from raft_lab.course.exercises.puzzle import RunExercise
 from raft_lab.course.lessons.declaration import Task
 from raft_lab.course.progress.folder import NAME as PROGRESS
 from raft_lab.tools.grading.own.loading import OwnCourse
-from raft_lab.tools.grading.own.notebook import SECRET
-from raft_lab.tools.grading.own.used_files import UsedFiles, files_of, imported_by, texts_in
+from raft_lab.tools.grading.own.notebook import SECRET, WRITTEN_CELL
+from raft_lab.tools.grading.own.used_files import UsedFiles, files_of, imported_by, readable_parts, texts_in
 from raft_lab.tools.grading.register import OURS
 
 _SHORTEST_SECRET = 25  # characters; shorter code, such as `return True`, is in a module by chance
@@ -30,6 +30,17 @@ def files_for(lesson: str, notebook: Json, folder: Path, own: OwnCourse | None) 
 def files_for_own(lesson: str, own: OwnCourse) -> UsedFiles:
     """Return the files that one of the instructor's own lessons uses."""
     return files_for(lesson, json.loads(own.course.handouts[lesson].notebook), own.folders[lesson], own)
+
+
+def revealing_cells(lesson: str, own: OwnCourse) -> Iterator[tuple[int, str]]:
+    """Yield the number of each code cell in the instructor's notebook that may give an answer away, with the reason."""
+    solutions = _Solutions(lesson, own)
+    for cell in json.loads(own.course.handouts[lesson].notebook)["cells"]:
+        written = WRITTEN_CELL.fullmatch(cell["id"])
+        if written and cell["cell_type"] == "code":
+            code = "\n".join(map(ast.unparse, readable_parts(source_of(cell))))
+            if reason := solutions.why_revealing(code):
+                yield int(written["number"]), reason
 
 
 def has_solution(code: str, task: Task) -> bool:
@@ -67,6 +78,11 @@ class _Solutions:
             return "your file of tasks uses it, so it may have solutions"
         if mark := SECRET.search(code):
             return f"it has the mark {mark[0]}"
+        return self.why_revealing(code)
+
+    def why_revealing(self, code: str) -> str:
+        """Return why this code may be the answer to a task, or ''."""
+        tree = ast.parse(code)
         bodies = {body for _, body in _functions_in(tree)}
         defined = {node.name for node in tree.body if isinstance(node, ast.FunctionDef | ast.ClassDef)}
         for task in self._tasks:

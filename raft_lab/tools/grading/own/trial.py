@@ -26,7 +26,7 @@ from raft_lab.tools.grading.marks.marking import grade_answer
 from raft_lab.tools.grading.own.declared import blaming
 from raft_lab.tools.grading.own.loading import OwnCourse, read_tasks
 from raft_lab.tools.grading.own.mutants import Mutant, mutants_of, passes
-from raft_lab.tools.grading.own.solutions import has_solution
+from raft_lab.tools.grading.own.solutions import has_solution, revealing_cells
 from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Mark
 from raft_lab.tools.grading.submissions.forms import Cell
@@ -57,6 +57,9 @@ def try_out(own: OwnCourse, lessons: Collection[str], seed: int, say: Callable[[
             if isinstance(task.exercise, RunExercise) and _is_solved_by_the_clock(task.exercise):
                 line = own.declarations[task.name].line
                 say(f"{own.path}, line {line}: students can solve {task.name} by pressing Play.")
+    for lesson in sorted(course.handouts.keys() & set(lessons)):
+        for number, reason in revealing_cells(lesson, own):
+            say(f"Warning: students get cell {number} of your notebook for {lesson}, although {reason}.")
     if os.name == "posix":  # last, because the sandbox is slow to start
         for task in checked:
             with blaming(own.path, own.declarations[task.name].line, f"{task.name}: "):

@@ -21,12 +21,12 @@ from raft_lab.course.lessons.declaration import OWN_MODULES
 from raft_lab.tools.grading.sandbox.parsing import parse_cell
 from raft_lab.tools.grading.submissions.forms import MADE_BY_ASSIGN
 
-_PICTURES = (".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".avif", ".bmp")
+PICTURES = (".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".avif", ".bmp")
 _NOT_RENDERED = re.compile(r"<!--.*?-->|```.*?```|`[^`\n]*`", re.DOTALL)
 _LINKS = (
     re.compile(r"\]\(\s*(?:<([^>\n]+)>|((?:[^\s()]|\([^\s()]*\))+))"),  # ![A ring](ring.png)
     re.compile(r"^ {0,3}\[[^\]\n]+\]:\s*(?:<([^>\n]+)>|(\S+))", re.MULTILINE),  # [ring]: ring.png
-    re.compile(r"""<\w[^<>]*?\s(?:src|href)\s*=\s*(?:"([^"]+)"|'([^']+)'|([^\s>"']+))""", re.IGNORECASE),
+    re.compile(r"""<\w[^<>]*?\s(?:src|href|data)\s*=\s*(?:"([^"]+)"|'([^']+)'|([^\s>"']+))""", re.IGNORECASE),
 )
 _ADDRESS = re.compile(r"[a-zA-Z][\w+.-]+:|//")  # such as https: or attachment:, but not the drive C:
 _SCRIPT = re.compile(r"^\s*%(?:run|load)\s+(?:-\w\s+)*(\S+)", re.MULTILINE)
@@ -64,10 +64,11 @@ class UsedFiles:
         self.others -= {*self.given, *self.left_out}
 
     def _read_code_cell(self, source: str) -> None:
-        is_markup = source.startswith(("%%html", "%%markdown"))
+        is_markup = source.lower().startswith(("%%html", "%%markdown"))
         for name in _linked_in(source) if is_markup else _SCRIPT.findall(source):
             self._add_file(name)
-        for tree in _readable_parts(source):
+            self._add_file(f"{name}.py")  # %run needs no ending
+        for tree in readable_parts(source.replace("%aimport ", "import ")):
             self._read_code(tree, package=())
 
     def _read_code(self, tree: ast.AST, package: tuple[str, ...]) -> None:
@@ -107,7 +108,7 @@ class UsedFiles:
 
     def _add_file(self, path: str) -> None:
         name = posixpath.normpath(path.replace("\\", "/"))
-        if not name.lower().endswith(_PICTURES):
+        if not name.lower().endswith(PICTURES):
             if self._has(name):
                 self.others.add(name)
         elif Path(name).anchor or name.startswith("../"):
@@ -134,6 +135,8 @@ def imported_by(tree: ast.AST, package: tuple[str, ...] = ()) -> Iterator[str]:
                 above = package[: len(package) + 1 - node.level] if node.level else ()
                 for alias in node.names:
                     yield ".".join(filter(None, [*above, node.module, alias.name]))
+            case ast.Assign(targets=[ast.Name(id="__all__")]) if package:  # `import *` loads the modules in this list
+                yield from (".".join([*package, name]) for name in texts_in(node))
             case ast.Call(args=[ast.Constant(value=str(module))]) if ast.unparse(node.func).endswith("import_module"):
                 yield module
 
@@ -151,7 +154,7 @@ def texts_in(tree: ast.AST) -> list[str]:
     return [node.value for node in ast.walk(tree) if isinstance(node, ast.Constant) and isinstance(node.value, str)]
 
 
-def _readable_parts(source: str) -> Iterator[ast.Module]:
+def readable_parts(source: str) -> Iterator[ast.Module]:
     """Yield a cell's code. If it has a gap for students to fill, yield the lines that are valid by themselves."""
     try:
         yield parse_cell(source, "<cell>")

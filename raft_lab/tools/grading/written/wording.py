@@ -58,7 +58,8 @@ def own_words(answer: str, wording: Sequence[str]) -> str:
 
 def _without_lines(text: str, lines: Sequence[str]) -> str:
     for line in lines:
-        text = re.sub(rf"(?m)^[ \t]*{re.escape(line)}", "", text, count=1)
+        end_of_word = r"\b" if line[-1].isalnum() else ""  # her "No" is not the beginning of a student's "Nobody"
+        text = re.sub(rf"(?m)^[ \t]*{re.escape(line)}{end_of_word}", "", text, count=1)
     return text.strip()
 
 

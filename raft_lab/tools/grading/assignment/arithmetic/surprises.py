@@ -4,7 +4,7 @@ The doubts about one answer are in its mark. Those here need the whole result. E
 corrected one of the tasks that it is about, even to 0.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from raft_lab.base.words import inflected, names
@@ -16,12 +16,15 @@ from raft_lab.tools.grading.scores import NO_ANSWERS, ScoredMark, ScoredResult, 
 _MAX_FILES_NAMED = 3
 
 
-def with_surprises(results: ScoredResults, skipped: Mapping[str, Sequence[str]]) -> ScoredResults:
+def with_surprises(
+    results: ScoredResults, skipped: Mapping[str, Sequence[str]], unchanged: Mapping[str, Collection[str]]
+) -> ScoredResults:
     """Add sentences to the `surprises` of each result.
 
     Args:
         results: the final grades.
         skipped: the names of each student's files that were not graded.
+        unchanged: the names of each student's notebooks whose code is just as it was handed out.
     """
     counting = results.handed_in().exercises
 
@@ -31,7 +34,7 @@ def with_surprises(results: ScoredResults, skipped: Mapping[str, Sequence[str]])
         if result.has_submission and not result.is_empty:  # an empty hand-in has its own sentence
             found = [*_about_missing_notebooks(marks, results.course), *_about_empty_answers(marks), *found]
             if not (result.has_uncounted_files or result.unread):  # such files are reported, and may have the answers
-                found += _about_untouched_notebooks(marks, results.course)
+                found += _about_untouched_notebooks(marks, results.course, unchanged.get(result.student, ()))
         return replace(result, surprises=(*result.surprises, *found))
 
     return replace(results, results=tuple(map(of_student, results.results)))
@@ -45,10 +48,15 @@ def _by_lesson(marks: Sequence[Mark], course: Course) -> dict[str, list[Mark]]:
     return by_lesson
 
 
-def _about_untouched_notebooks(marks: Sequence[Mark], course: Course) -> Iterator[str]:
+def _about_untouched_notebooks(marks: Sequence[Mark], course: Course, unchanged: Collection[str]) -> Iterator[str]:
     """Yield a sentence for each lesson that has only its drafts. The student may have sent an unsaved or wrong copy."""
+
+    def is_answered(mark: Mark) -> bool:
+        """In an unchanged notebook, what looks like an attempt is the instructor's edit. Only its outputs can count."""
+        return bool(mark.points) if mark.notebook in unchanged else mark.started
+
     for lesson, own in _by_lesson(marks, course).items():
-        if all(mark.notebook and not (mark.started or mark.corrected) for mark in own):
+        if all(mark.notebook and not (is_answered(mark) or mark.corrected) for mark in own):
             yield f"The notebook {lesson} has no answer to {names([mark.exercise for mark in own])}."
 
 

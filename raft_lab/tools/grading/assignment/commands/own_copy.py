@@ -29,7 +29,7 @@ def copied_tasks(tasks: Path, folder: Path) -> tuple[str, dict[Path, bytes]]:
         return original, {}
     lessons = declared_in(str(tasks), read_whole(tasks)).lessons
     sources = {COPY: tasks} | {str(own.notebook): tasks.parent / own.notebook for own in lessons if own.notebook}
-    used = _modules_and_pictures(tasks)
+    used = _files_of_the_lessons(tasks)
     if COPY in used:
         return original, {}
     sources |= used
@@ -41,10 +41,15 @@ def copied_tasks(tasks: Path, folder: Path) -> tuple[str, dict[Path, bytes]]:
     return COPY, {folder / name: content for name, content in contents.items()}
 
 
-def _modules_and_pictures(tasks: Path) -> dict[str, Path]:
-    """Return the files that students get with the lessons, by their paths from the file of tasks."""
+def _files_of_the_lessons(tasks: Path) -> dict[str, Path]:
+    """Return the files that the lessons use in their folders, by their paths from the file of tasks."""
     own = read_tasks(tasks)
-    files = [folder / name for lesson, folder in own.folders.items() for name in files_for_own(lesson, own).given]
+    files = []
+    for lesson, folder in own.folders.items():
+        used = files_for_own(lesson, own)
+        # Students do not get the others. But without a copy, the next `assign` could not remind the instructor of them.
+        others = [name for name in sorted(used.others) if not (Path(name).anchor or name.startswith("../"))]
+        files += [folder / name for name in (*used.given, *others)]
     return {relative_path(file.absolute(), tasks.parent.absolute()): file for file in files}
 
 

@@ -5,9 +5,11 @@ answers that have no saved mark. The rest is arithmetic.
 """
 
 import os
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from itertools import product
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
@@ -32,6 +34,7 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Result
 from raft_lab.tools.grading.sandbox.fork_server import NOT_HERE
 from raft_lab.tools.grading.scores import ScoredResults
+from raft_lab.tools.grading.submissions.forms import Unreadable, code_cells
 from raft_lab.tools.grading.submissions.left_out import Reason
 from raft_lab.tools.grading.submissions.names import plain
 from raft_lab.tools.grading.submissions.submission import Submission
@@ -92,7 +95,22 @@ class Facts(NamedTuple):
         """Return the grades that follow from the result of each hand-in."""
         wording = wording_in(self.home / STUDENTS, self.settings.written) if self.settings.written else {}
         results = scored(self.hand_ins, marked, self.settings, self.roster, self.course, self.given, wording)
-        return with_surprises(results, self._skipped_by_student())
+        return with_surprises(results, self._skipped_by_student(), self._unchanged_by_student())
+
+    def _unchanged_by_student(self) -> dict[str, set[str]]:
+        """Return the names of the notebooks that have only the code of `students/`, in all of a student's hand-ins."""
+        handed_out = []
+        for file in (self.home / STUDENTS).glob("*.ipynb"):
+            with suppress(Unreadable, OSError):
+                handed_out.append([cell.source for cell in code_cells(file.name, file.read_bytes())])
+        unchanged: dict[str, set[str]] = defaultdict(set)
+        changed: dict[str, set[str]] = defaultdict(set)
+        owners = self.owners()
+        for hand_in in self.hand_ins:
+            for notebook, student in product(hand_in.notebooks, owners[hand_in.student]):
+                names = unchanged if [cell.source for cell in notebook.cells] in handed_out else changed
+                names[student].add(notebook.name)
+        return {student: names - changed[student] for student, names in unchanged.items()}
 
     def _skipped_by_student(self) -> dict[str, list[str]]:
         """Return the skipped files that students have made. Many hand in the whole folder that they were given."""
