@@ -93,6 +93,7 @@ PRIVATE = {
     "an_older_copy": TASKS.replace(SOLUTION, "return 2").replace("S1", "S2"),
     "renamed": "def needed(number_of_servers):\n    return (number_of_servers//2) + 1  # a majority",
     "rewritten": "def quorum(n):\n    return 1 + n // 2",
+    "commented_out": "# def quorum(n):\n#     return 1 + n // 2",
     "in_a_comment": f"# {SOLUTION}",
     "of_a_later_puzzle": "def demo(cluster):\n    cluster.crash('S1')",
     "marked": "# BEGIN SOLUTION",
@@ -117,7 +118,7 @@ def test_all_that_is_left_out_is_named():
     assert "Warning: week uses my_tasks.py" in said
 
 
-@pytest.mark.parametrize("kind", ["renamed", "rewritten", "of_a_later_puzzle"])
+@pytest.mark.parametrize("kind", ["renamed", "rewritten", "commented_out", "in_a_comment", "of_a_later_puzzle"])
 def test_a_cell_of_her_notebook_that_has_a_solution_is_named(kind):
     write_lesson({}, f"%pip list\n{PRIVATE[kind]}")
     assert [number for number, _ in revealing_cells("week", read_tasks("my_tasks.py"))] == [2]
@@ -131,7 +132,7 @@ def test_her_markdown_file_is_handed_out_with_its_picture_only_if_a_lesson_links
     (lessons / "notes.md").write_text("Übung ![A ring](ring.png)", encoding="cp1252")
     (lessons / "ring.png").write_bytes(b"\x89PNG")
     with editing(lessons / "01-leader-election.ipynb") as lesson:
-        lesson["cells"].append(markdown_cell("mine", "Read [my notes](notes.md)."))
+        lesson["cells"].append(markdown_cell("mine", "Read [my notes](./notes.md). <!-- [Later](answers.md) -->"))
 
     assign(lessons, Path("hw"), wanted)
 

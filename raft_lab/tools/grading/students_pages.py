@@ -1,20 +1,21 @@
 """Choose the pages, pictures and skeletons that students get with their notebooks."""
 
-import re
-from collections.abc import Collection, Iterable
+import json
+import posixpath
+from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path, PurePosixPath
 
 from raft_lab.base.decoding import decode_text
 from raft_lab.base.instructors_pages import ABOUT_TEACHING, FORMER_INSTRUCTORS_PAGE, LINK, NOT_FOR_STUDENTS
 from raft_lab.base.lessons_folder import CONTENTS, MANUAL
-from raft_lab.base.page_links import links_in, without_dead_entries, without_dead_links
-from raft_lab.tools.grading.own.used_files import PICTURES
+from raft_lab.base.page_links import without_dead_entries, without_dead_links
+from raft_lab.course.copies.notebook_files import source_of
+from raft_lab.tools.grading.own.used_files import PICTURES, linked_in
 
 OUR_PAGES = ("figure-2.md", FORMER_INSTRUCTORS_PAGE, "glossary.md", "write-your-own-raft.md", "your-own-raft.md")
 """The pages beside our lessons. Any other is an instructor's, and may have her answers."""
 
 _WITH_EVERY_LESSON = ("glossary.md", "figure-2.md", f"{MANUAL}/course.md")
-_LINKED_IN_A_NOTEBOOK = re.compile(r"\]\(([\w/-]+\.md|(?:skeletons|images)/[\w.-]+)[#)]")
 
 
 def pages_for_students(
@@ -33,11 +34,12 @@ def pages_for_students(
     """
     withheld = NOT_FOR_STUDENTS if about_teaching else (*NOT_FOR_STUDENTS, *ABOUT_TEACHING)
 
-    linked = [file for text in notebooks for file in _LINKED_IN_A_NOTEBOOK.findall(text)]
+    linked = [file for text in notebooks for file in _linked_in_notebook(text)]
     is_whole_manual = bool(pages) or about_teaching
 
     def may_be_given(file: str) -> bool:
-        is_left_out = file.startswith("..") or file.endswith(".ipynb") or PurePosixPath(file).name in withheld
+        is_outside = file.startswith("..") or bool(Path(file).anchor)
+        is_left_out = is_outside or file.endswith(".ipynb") or PurePosixPath(file).name in withheld
         return not is_left_out and (lessons / file).is_file()
 
     def is_given(file: str) -> bool:
@@ -63,5 +65,19 @@ def pages_for_students(
             text = LINK.sub("", text)
         copies[file] = text
         if file.endswith(".md"):
-            waiting += [link.file for link in links_in(text, file)]
+            waiting += _targets_in(text, posixpath.dirname(file))
     return copies
+
+
+def _linked_in_notebook(text: str) -> Iterator[str]:
+    """Yield the pages, skeletons and pictures among the lessons that a notebook's text cells link to."""
+    for cell in json.loads(text)["cells"]:
+        if cell["cell_type"] == "markdown":
+            for file in _targets_in(source_of(cell), folder=""):
+                if file.endswith(".md") or file.startswith(("skeletons/", "images/")):
+                    yield file
+
+
+def _targets_in(markdown: str, folder: str) -> list[str]:
+    """Return the files that a text in this folder links to. A link in a comment may be a secret, and does not count."""
+    return [posixpath.normpath(posixpath.join(folder, target)) for target in linked_in(markdown)]

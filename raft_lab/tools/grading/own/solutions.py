@@ -6,6 +6,8 @@ and another name cannot be recognized.
 
 import ast
 import json
+import re
+import textwrap
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -19,6 +21,7 @@ from raft_lab.tools.grading.own.notebook import SECRET, WRITTEN_CELL
 from raft_lab.tools.grading.own.used_files import UsedFiles, files_of, imported_by, readable_parts, texts_in
 from raft_lab.tools.grading.register import OURS
 
+_DEFINITION = re.compile(r"^(?:# ?)*(?:def|class) +(\w+)", re.MULTILINE)  # at the top level, or commented out
 _SHORTEST_SECRET = 25  # characters; shorter code, such as `return True`, is in a module by chance
 
 
@@ -38,7 +41,9 @@ def revealing_cells(lesson: str, own: OwnCourse) -> Iterator[tuple[int, str]]:
     for cell in json.loads(own.course.handouts[lesson].notebook)["cells"]:
         written = WRITTEN_CELL.fullmatch(cell["id"])
         if written and cell["cell_type"] == "code":
-            code = "\n".join(map(ast.unparse, readable_parts(source_of(cell))))
+            source = source_of(cell)
+            # Python may not be able to read all of a cell, but students can. So its whole text follows as a comment.
+            code = "\n".join([*map(ast.unparse, readable_parts(source)), textwrap.indent(source, "# ")])
             if reason := solutions.why_revealing(code):
                 yield int(written["number"]), reason
 
@@ -82,9 +87,8 @@ class _Solutions:
 
     def why_revealing(self, code: str) -> str:
         """Return why this code may be the answer to a task, or ''."""
-        tree = ast.parse(code)
-        bodies = {body for _, body in _functions_in(tree)}
-        defined = {node.name for node in tree.body if isinstance(node, ast.FunctionDef | ast.ClassDef)}
+        bodies = {body for _, body in _functions_in(ast.parse(code))}
+        defined = _DEFINITION.findall(code)
         for task in self._tasks:
             if has_solution(code, task) or self._moves_by_puzzle.get(task.name) in bodies:
                 return f"it has the solution of {task.name}"

@@ -59,13 +59,13 @@ class UsedFiles:
             if cell["cell_type"] == "code":
                 self._read_code_cell(source_of(cell))
             elif cell["cell_type"] == "markdown":
-                for name in _linked_in(source_of(cell)):
+                for name in linked_in(source_of(cell)):
                     self._add_file(name)
         self.others -= {*self.given, *self.left_out}
 
     def _read_code_cell(self, source: str) -> None:
         is_markup = source.lower().startswith(("%%html", "%%markdown"))
-        for name in _linked_in(source) if is_markup else _SCRIPT.findall(source):
+        for name in linked_in(source) if is_markup else _SCRIPT.findall(source):
             self._add_file(name)
             self._add_file(f"{name}.py")  # %run needs no ending
         for tree in readable_parts(source.replace("%aimport ", "import ")):
@@ -75,7 +75,7 @@ class UsedFiles:
         for module in imported_by(tree, package):
             self._add_import(module)
         for text in texts_in(tree):
-            for name in (text, posixpath.join(*package, text), *_linked_in(text)):
+            for name in (text, posixpath.join(*package, text), *linked_in(text)):
                 if self._has(name):
                     self._add_file(name)
 
@@ -164,7 +164,7 @@ def readable_parts(source: str) -> Iterator[ast.Module]:
                 yield ast.parse(line.strip())
 
 
-def _linked_in(text: str) -> Iterator[str]:
+def linked_in(text: str) -> Iterator[str]:
     """Yield the paths that Markdown or HTML shows or links to."""
     rendered = _NOT_RENDERED.sub("", text)
     for pattern in _LINKS:

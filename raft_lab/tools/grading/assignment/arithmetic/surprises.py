@@ -40,27 +40,29 @@ def with_surprises(
     return replace(results, results=tuple(map(of_student, results.results)))
 
 
-def _by_lesson(marks: Sequence[Mark], course: Course) -> dict[str, list[Mark]]:
-    by_lesson: dict[str, list[Mark]] = {}
+def _by_lesson(marks: Sequence[ScoredMark], course: Course) -> dict[str, list[ScoredMark]]:
+    by_lesson: dict[str, list[ScoredMark]] = {}
     for mark in marks:
         if task := course.tasks.get(mark.exercise):
             by_lesson.setdefault(task.lesson, []).append(mark)
     return by_lesson
 
 
-def _about_untouched_notebooks(marks: Sequence[Mark], course: Course, unchanged: Collection[str]) -> Iterator[str]:
+def _about_untouched_notebooks(
+    marks: Sequence[ScoredMark], course: Course, unchanged: Collection[str]
+) -> Iterator[str]:
     """Yield a sentence for each lesson that has only its drafts. The student may have sent an unsaved or wrong copy."""
 
-    def is_answered(mark: Mark) -> bool:
+    def is_answered(mark: ScoredMark) -> bool:
         """In an unchanged notebook, what looks like an attempt is the instructor's edit. Only its outputs can count."""
-        return bool(mark.points) if mark.notebook in unchanged else mark.started
+        return bool(mark.account.share) if mark.notebook in unchanged else mark.started
 
     for lesson, own in _by_lesson(marks, course).items():
         if all(mark.notebook and not (is_answered(mark) or mark.corrected) for mark in own):
             yield f"The notebook {lesson} has no answer to {names([mark.exercise for mark in own])}."
 
 
-def _about_missing_notebooks(marks: Sequence[Mark], course: Course) -> Iterator[str]:
+def _about_missing_notebooks(marks: Sequence[ScoredMark], course: Course) -> Iterator[str]:
     """Yield a sentence for each lesson with a task that is in none of the files, not even as a draft."""
     for lesson, own in _by_lesson(marks, course).items():
         missing = [mark.exercise for mark in own if not (mark.started or mark.notebook)]
