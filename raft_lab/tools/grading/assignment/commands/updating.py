@@ -14,6 +14,7 @@ from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from raft_lab.base.errors import RaftLabError
+from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
 from raft_lab.tools.grading.assignment.arithmetic.remarks import remarks_before_grading
 from raft_lab.tools.grading.assignment.arithmetic.scoring import owners_of, scored, sender_of, students_in_table
@@ -34,7 +35,7 @@ from raft_lab.tools.grading.register import Course
 from raft_lab.tools.grading.results import Result
 from raft_lab.tools.grading.sandbox.fork_server import NOT_HERE
 from raft_lab.tools.grading.scores import ScoredResults
-from raft_lab.tools.grading.submissions.forms import Unreadable, code_cells
+from raft_lab.tools.grading.submissions.forms import code_cells
 from raft_lab.tools.grading.submissions.left_out import Reason
 from raft_lab.tools.grading.submissions.names import plain
 from raft_lab.tools.grading.submissions.submission import Submission
