@@ -91,14 +91,14 @@ class RandomRun:
             with suppress(ActionRefused, ApiError):  # the pod has ended, or the Lease is gone
                 getattr(self, self.faults.pop(0))()
         if pick.random() < 0.3:
-            electors.run(pick.random() * settings.retry_period * self.slowdown + 0.001)
+            electors.run(seconds=pick.random() * settings.retry_period * self.slowdown + 0.001)
             with suppress(ActionRefused):
                 electors.stop(VICTIM)
 
         longest_s = self.slowdown * (settings.retry_period + 2 * settings.renew_deadline + settings.time_to_stop + 1)
         with suppress(ActionRefused):
             electors.run_until(lambda: not electors[VICTIM].lives or len(electors.workers) > 1, longest_s)
-        electors.run(2.2 * settings.retry_period)  # its last act may have been to release another pod's lease
+        electors.run(seconds=2.2 * settings.retry_period)  # its last act may have been to release another pod's lease
         return bool(electors.overlaps())
 
     # Moments and lengths
@@ -113,9 +113,9 @@ class RandomRun:
             case "write":
                 self.wait_for_a_write()
             case "soon":
-                self.electors.run(0.01)
+                self.electors.run(seconds=0.01)
             case "later":
-                self.electors.run(self.pick.uniform(0.01, max(1, self.settings.retry_period)))
+                self.electors.run(seconds=self.pick.uniform(0.01, max(1, self.settings.retry_period)))
 
     def length(self) -> float:
         settings = self.settings
@@ -132,15 +132,15 @@ class RandomRun:
         pod = VICTIM if self.pick.random() < 0.9 else "pod-b"
         self.electors.cut(pod, way=self.pick.choice(["both", "both", "there", "back"]))
         if not is_last or self.pick.random() < 0.4:
-            self.electors.run(self.length())
+            self.electors.run(seconds=self.length())
             self.electors.mend(pod)
             if self.pick.random() < 0.5:
-                self.electors.run(0.01)  # long enough for the messages that were held
+                self.electors.run(seconds=0.01)  # long enough for the messages that were held
 
     def pauses(self) -> None:
         seconds = self.pick.uniform(0.5, 3) * self.settings.lease_duration
-        self.electors.pause(VICTIM, seconds)
-        self.electors.run(seconds)
+        self.electors.pause(VICTIM, seconds=seconds)
+        self.electors.run(seconds=seconds)
 
     def slow_clocks(self) -> None:
         self.electors.set_clock(VICTIM, speed=0.5)
