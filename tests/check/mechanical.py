@@ -1,6 +1,7 @@
 """Mechanical changes to the engine and to our page: empty each small method, and drop or widen each condition."""
 
 import ast
+import copy
 import inspect
 import textwrap
 import tomllib
@@ -9,7 +10,6 @@ from pathlib import Path
 from check.changes import _run_as_cell
 from raft_lab import Server, as_server
 from raft_lab.one_page import raft
-from raft_lab.tools.grading.own.mutants import _replaced
 
 SMALL = 3  # statements
 WIDER = {ast.Lt: ast.LtE, ast.Gt: ast.GtE}
@@ -63,7 +63,8 @@ SAFE = [name for reason in _REASONS for name in reason["changes"]]
 def mechanically_changed(name):
     """Return the servers with this change. In the engine, the method keeps its place among those of the same name."""
     part, method, old, new = MECHANICAL[name]
-    code = textwrap.indent(ast.unparse(_replaced(method, old, new)), "    ").replace("super()", "super(Part, self)")
+    changed = copy.deepcopy(method, {id(old): new})  # it takes `new` for a copy that it has already made
+    code = textwrap.indent(ast.unparse(changed), "    ").replace("super()", "super(Part, self)")
     known = {**vars(inspect.getmodule(part)), "__name__": "__main__", "Part": part, "Server": Server}
     source = f"class ChangedPart(Part):\n{code}\n"
     if part is raft.Raft:

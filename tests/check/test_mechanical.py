@@ -5,8 +5,6 @@ import pytest
 from check.mechanical import MECHANICAL, SAFE, mechanically_changed
 from raft_lab import fuzz
 
-pytestmark = pytest.mark.tools
-
 
 def test_each_reason_belongs_to_a_change():
     assert set(SAFE) <= set(MECHANICAL)
