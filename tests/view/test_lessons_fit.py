@@ -56,7 +56,7 @@ def test_each_widget_fits_a_laptop_and_larger_screens(lab, lesson):
 
 
 @pytest.mark.usefixtures("fast_animations")
-@pytest.mark.parametrize("lesson", ["00", *repetitions("01", "02", "07")])
+@pytest.mark.parametrize("lesson", ["00", "01", *repetitions("02", "07")])
 def test_on_a_phone_a_press_and_its_effect_are_on_one_screen(lab, lesson):
     lab.page.set_viewport_size({**PHONE, "width": PHONE["width"] - SITE_MARGINS})
     problems = {}

@@ -384,7 +384,9 @@ export class Lab {
 
   /** Paint the band again, unless the next step is about to bring its own caption. */
   #refreshBand() {
-    if (this.#unfolding.isExplained) this.#paintBand();
+    if (!this.#unfolding.isExplained) return;
+    this.#paintBand();
+    this.narrator.update();
   }
 
   #paintBand() {
@@ -396,6 +398,7 @@ export class Lab {
     const aside = { hasGoal, verdict, clock, showsSingleSteps: this.parts.showsSingleSteps };
     const texts = captionOfStep(this.session, this.#shownStep, this.#alarm, aside);
     this.widgetFrame.caption.show(this.#pace.readablePart(this.#shownStep, texts));
+    this.narrator.caption = texts;
     this.transport.showDisaster(isAnnouncing);
   }
 

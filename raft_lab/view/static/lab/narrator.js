@@ -12,6 +12,11 @@ export class Narrator {
    * @type {(() => void) | undefined}
    */
   leave;
+  /**
+   * The caption on screen. With a disaster's words or the clock, it needs more room than its key step alone.
+   * @type {import("../frame/caption.js").CaptionTexts}
+   */
+  caption = { headline: "" };
 
   /**
    * @param {import("./lab.js").Lab} lab
@@ -125,8 +130,8 @@ export class Narrator {
     const { root, widgetFrame: { band, room } } = this.lab;
     const { isFollowed, run } = this.#telling;
     setData(root, { told: isFollowed && this.leadsOn, "invites-to-past": this.invitesToPast });
-    const stops = isFollowed && room.width ? run.stops : [];
-    const heights = stops.map((stop) => leastCaptionHeight(stop, room.width - BESIDE_CAPTION));
+    const captions = isFollowed && room.width ? [...run.stops, { ...this.caption, isLoud: false }] : [];
+    const heights = captions.map((texts) => leastCaptionHeight(texts, room.width - BESIDE_CAPTION));
     band.style.setProperty("--rl-key-caption-height", `${Math.max(0, ...heights)}px`);
   }
 
