@@ -193,7 +193,9 @@ def _credits_more(own: State, usual: State, field: str) -> bool:
 
 
 def _disrupts(outcome: Outcome) -> bool:
-    return any(isinstance(m, RequestVote) and m.disrupt for m in (*outcome.messages, *outcome.state.waiting))
+    """Return whether a voter is asked to vote at once. A learner's vote lets nobody win."""
+    requests = [m for m in (*outcome.messages, *outcome.state.waiting) if isinstance(m, RequestVote)]
+    return any(m.disrupt and outcome.state.log.configuration.is_voter(m.dst) for m in requests)
 
 
 def _has_asked_over(state: State) -> bool:

@@ -3,7 +3,7 @@
 import pytest
 
 from check.changes import changed
-from raft_lab import Server, fuzz, with_rules
+from raft_lab import Cluster, Server, fuzz, with_rules
 from raft_lab.check.fuzz import what_if
 from raft_lab.check.stories import beyond, restarts, troubles
 from raft_lab.compare.shortcuts import shortcuts_in
@@ -106,3 +106,14 @@ def test_only_a_daring_step_is_a_shortcut(server, event, deeds):
     shortcuts = shortcuts_in(server, Situation(follower, event), server.step(follower, event))
 
     assert [shortcut.deed.partition(",")[0] for shortcut in shortcuts] == deeds
+
+
+def test_hurrying_only_a_learner_is_no_shortcut():
+    cluster = Cluster(1)
+    cluster.timeout("S1")
+    cluster.reconfigure(learners=["S2"])
+    server = with_rules(changed("a candidate asks learners for votes too, but counts only voters"), "slow disk")
+    only_voter = server.crashed(cluster.world.servers["S1"])
+    event = Receive(TimeoutNow("S2", "S1", 1))
+
+    assert shortcuts_in(server, Situation(only_voter, event), server.step(only_voter, event)) == {}
