@@ -12,7 +12,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04 # it has etcd 3.4, with which the tests compare our store
-    timeout-minutes: 180
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v7
       - uses: mamba-org/setup-micromamba@v3
