@@ -23,6 +23,9 @@ _STANDSTILLS: dict[ViolationKind | None, str] = {
     ViolationKind.STAYS_JOINT: "a change of members never ends",
     None: "a client never gets its answer",
 }
+_NO_OP_TAKEN_AWAY = (
+    "fuzz took the no-op away, because it can hide mistakes. This run does not show whether your code is safe with it."
+)
 
 
 def verdict_of(report: "FuzzReport") -> str:
@@ -57,7 +60,8 @@ def answer_in_words(report: "FuzzReport") -> str:
     what = _why_undecided(report) if verdict == UNDECIDED else _what_happens(worst)
     lines = [f"{verdict}: {what}{_conditions(worst)}.", *report._slips, ""]
     lines += _run_in_lines(worst.counterexample) if worst.counterexample else [str(worst)]
-    return "\n".join([*lines, "", _tried(report, verdict)])
+    caveats = [_NO_OP_TAKEN_AWAY] if worst._lacks_no_op else []
+    return "\n".join([*lines, "", *caveats, _tried(report, verdict)])
 
 
 def _has_telling_run(report: "FuzzReport") -> bool:
