@@ -249,7 +249,7 @@ def test_a_mistake_that_our_no_op_hides_is_found_without_it(only_stories):
     only_stories(*(story.play for story in directed.STORIES[:5]))
     report = fuzz(edited_page((LOG_CHECK, f"m.entries and {LOG_CHECK}")), 1, progress=False)
     assert first_line(report).endswith("in a run without the no-op, as in Figure 2.")
-    assert "does not show whether your code is safe with it" in str(report)
+    assert "does not show whether your code is safe with the no-op" in str(report)
 
 
 @pytest.mark.slow
@@ -257,7 +257,7 @@ def test_a_run_keeps_only_the_optional_rules_that_it_needs(only_stories):
     only_stories(restarts.takeover)
     report = fuzz(without(Server, "disk before answer"), progress=False)
     assert first_line(report) == "Not safe: one term has two leaders, in a run with the optional rule “slow disk”."
-    assert "took the no-op away" not in str(report)
+    assert "safe with the no-op" not in str(report)
 
 
 @pytest.mark.slow

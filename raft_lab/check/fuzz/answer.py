@@ -24,7 +24,8 @@ _STANDSTILLS: dict[ViolationKind | None, str] = {
     None: "a client never gets its answer",
 }
 _NO_OP_TAKEN_AWAY = (
-    "fuzz took the no-op away, because it can hide mistakes. This run does not show whether your code is safe with it."
+    "A new leader's no-op can hide mistakes, so fuzz also tries your code without it. "
+    "This run does not show whether your code is safe with the no-op."
 )
 
 

@@ -8,6 +8,6 @@ replication.py  followers and leaders
 stalls.py       which step is to blame when a cluster makes no progress
 
 The functions yield mistakes, and the first one that is no mere remark ends the run. So the code after such a `yield`
-runs only if that check has passed. Raft's own invariants would be too strict here. For example, it is safe if
+runs only if that check has passed. Raft's own invariants would be too strict here. For example, a page is safe if
 commit_index or match_index goes back, or if a follower notes the leader of its term as its vote.
 """
