@@ -96,16 +96,25 @@ def answer_of_fuzz(server):
     return str(fuzz(server, progress=False))
 
 
+def assert_unsafe_only_as_listed(title, server):
+    answer = answer_of_fuzz(server)
+    if condition := EXCEPTIONS["unsafe only with"].get(title):
+        assert answer.startswith("Not safe")
+        assert condition in answer
+    else:
+        assert not answer.startswith("Not safe")
+
+
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", RIGHT_PAGES)
 def test_fuzz_does_not_accuse_a_right_page(name):
-    assert not answer_of_fuzz(as_server(page_of(RIGHT_PAGES[name]))).startswith("Not safe")
+    assert_unsafe_only_as_listed(name, as_server(page_of(RIGHT_PAGES[name])))
 
 
 @pytest.mark.nightly
 @each({name: ALL_RIGHT[name] for name in METHODS if name in ALL_RIGHT})
 def test_fuzz_does_not_accuse_a_right_answer(name, title):
-    assert not answer_of_fuzz(answer_to(name, title, ALL_RIGHT)).startswith("Not safe")
+    assert_unsafe_only_as_listed(title, answer_to(name, title, ALL_RIGHT))
 
 
 @pytest.mark.nightly
@@ -116,7 +125,17 @@ def test_fuzz_does_not_clear_a_page_in_which_the_capstone_shows_harm(name):
     harms = ("Election Safety", "Leader Completeness", "State Machine Safety")
     if verdict.passed or verdict.counterexample.violation.invariant not in harms:
         pytest.skip("The capstone shows no harm.")
-    assert not answer_of_fuzz(as_server(page)).startswith(("No harm found", "Slower"))
+    is_cleared = answer_of_fuzz(as_server(page)).startswith(("No harm found", "Slower"))
+    assert is_cleared == (name in EXCEPTIONS["saved by their own leader"])
+    if is_cleared:
+        assert "the engine takes over from stage 3 on" in str(verdict)
+
+
+@pytest.mark.nightly
+def test_fuzz_accuses_a_follower_that_commits_its_whole_log_if_its_leader_can_go_back_too_far():
+    """On our page, the leader can mistake the refusal of an old term's request for that of its latest one."""
+    page = our_page_with([("min(m.leader_commit, match)", "min(m.leader_commit, self.last_index)")])
+    assert answer_of_fuzz(as_server(page)).startswith("Not safe: servers commit different entries")
 
 
 @pytest.mark.nightly
@@ -125,7 +144,7 @@ def test_fuzz_proves_no_answer_unsafe_that_passes_the_stories(name, title):
     server = answer_to(name, title, WRONG_ANSWERS)
     if title in EXCEPTIONS["beyond a page"] or mistake_in_stories(server):
         pytest.skip("No page gets full points with this mistake.")
-    assert not answer_of_fuzz(server).startswith("Not safe")
+    assert_unsafe_only_as_listed(title, server)
 
 
 # The lessons
