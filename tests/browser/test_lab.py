@@ -11,13 +11,21 @@ from typing import Any
 import pytest
 
 from browser.driver import Page, expect
-from browser.notebook import Notebook, waiting_cell
+from browser.notebook import Notebook, close_notebooks, waiting_cell
 from sim.told import About
 
 pytestmark = pytest.mark.browser
 
 CLUSTER = "from raft_lab import Cluster\ncluster = Cluster(5, seed=7)"
 LAB = "cluster.lab()"
+WITHHOLD_SUBSHELLS = """() => {
+  const { kernel } = jupyterapp.shell.currentWidget.sessionContext.session;
+  const send = kernel._sendMessage.bind(kernel);
+  kernel._sendMessage = (message, ...rest) => {
+    if (message.header.msg_type === "create_subshell_request") window.awaitsSubshell = true;
+    else send(message, ...rest);
+  };
+}"""
 SLOW_SCRIPTS = """
 const create = URL.createObjectURL;
 URL.createObjectURL = (blob) => {
@@ -174,6 +182,19 @@ def test_a_click_is_answered_while_a_cell_runs(open_notebook: OpenNotebook) -> N
     lab.expect_step(before + 1)
 
     assert notebook.finish_in_kernel() == "it came"
+
+
+def test_a_lab_that_still_waits_for_its_subshell_steps_and_closes_without_an_error(
+    open_notebook: OpenNotebook, page: Page
+) -> None:
+    notebook = open_notebook(CLUSTER, "")
+    page.evaluate(WITHHOLD_SUBSHELLS)
+    notebook.rewrite("cell-1", LAB)
+    page.wait_for_function("() => window.awaitsSubshell")
+
+    assert notebook.lab().press_step() == 1
+    with page.expect_console_message(lambda said: "clicks wait while a cell runs" in said.text):
+        close_notebooks(page)
 
 
 @pytest.mark.nightly

@@ -80,7 +80,12 @@ function countSuccesses(
  */
 function allowMessagesWhileCellsRun(widget) {
   const comm = widget.comm?.jsServicesComm;
-  if (comm) comm.commsOverSubshells = "perCommTarget";
+  if (!comm) return;
+  comm.commsOverSubshells = "perCommTarget";
+  // The request fails if the notebook closes or the kernel restarts before the answer comes.
+  comm.subshellStarted?.catch((/** @type {unknown} */ reason) => {
+    console.debug("raft_lab got no subshell, so clicks wait while a cell runs:", reason);
+  });
 }
 
 /**
