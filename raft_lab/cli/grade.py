@@ -14,7 +14,8 @@ from raft_lab.cli.argument_types import NO_SEED, comma_separated
 from raft_lab.cli.grade_news import about_class, about_student, about_upload
 from raft_lab.cli.output import say
 from raft_lab.tools.grading.assignment.commands.autograder import facts_of_upload, grade_upload
-from raft_lab.tools.grading.assignment.commands.folder import FEEDBACK, GRADEBOOK, GRADES, MISTAKES, REPORTS, Assignment
+from raft_lab.tools.grading.assignment.commands.file_names import FEEDBACK, GRADEBOOK, GRADES, MISTAKES, REPORTS
+from raft_lab.tools.grading.assignment.commands.folder import Assignment
 from raft_lab.tools.grading.assignment.commands.updating import SAVED, Machines
 from raft_lab.tools.grading.assignment.commands.wrong_folder import (
     is_handed_out,

@@ -10,7 +10,8 @@ from pathlib import Path
 
 from raft_lab.base.terminal import own_command
 from raft_lab.base.words import counted, in_points, inflected
-from raft_lab.tools.grading.assignment.commands.folder import REMARKS, REPORTS, Update
+from raft_lab.tools.grading.assignment.commands.file_names import REMARKS, REPORTS
+from raft_lab.tools.grading.assignment.commands.folder import Update
 from raft_lab.tools.grading.assignment.commands.updating import CHANGES, SKIPPED
 from raft_lab.tools.grading.assignment.publishing.causes import FIRST_MARK
 from raft_lab.tools.grading.assignment.publishing.changes import StudentChange

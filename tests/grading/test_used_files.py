@@ -153,6 +153,16 @@ def test_neither_a_data_file_nor_an_edited_copy_is_ignored_in_silence():
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("name", ["grades.csv", "Lecture.html", "class.csv", "reports/ring.png"])
+def test_her_originals_are_used_if_grading_needs_the_name_of_a_file(name):
+    write_lesson({name: "hers"}, text=f"[Look]({name})")
+    succeed("assign", "hw", "--tasks", "my_tasks.py", "--lessons", "week")
+
+    assert not Path("hw", name).exists()
+    assert 'own_tasks = "../my_tasks.py"' in Path("hw/assignment.toml").read_text(encoding="utf-8")
+
+
+@pytest.mark.slow
 def test_our_lessons_lack_nothing_and_do_not_mention_nbgrader():
     remarks = []
     assign(LESSONS, Path("hw"), say=remarks.append)

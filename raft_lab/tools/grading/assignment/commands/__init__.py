@@ -4,6 +4,7 @@ The files:
 
     creating.py          `assign`: which settings and copies it writes
     own_copy.py          the copy of an instructor's own tasks
+    file_names.py        the names that the commands use in the folder
     folder.py            `grade` and `correct` in an assignment's folder
     autograder.py        `grade` for one upload in Gradescope
     wrong_folder.py      which folders are not taken for an assignment

@@ -13,6 +13,16 @@ from typing import NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.terminal import own_command, own_name
 from raft_lab.tools.grading.assignment.arithmetic.correcting import corrections_by_mark
+from raft_lab.tools.grading.assignment.commands.file_names import (
+    FEEDBACK,
+    GRADEBOOK,
+    GRADES,
+    LECTURE,
+    MISTAKES,
+    REMARKS,
+    REPORTS,
+    RESULT_TABLES,
+)
 from raft_lab.tools.grading.assignment.commands.own_copy import edited_originals
 from raft_lab.tools.grading.assignment.commands.updating import (
     CHANGES,
@@ -48,14 +58,6 @@ from raft_lab.tools.grading.reporting import gradebook
 from raft_lab.tools.grading.reporting.gradebook_column import NoGradebook, column_for
 from raft_lab.tools.grading.scores import ScoredResults
 from raft_lab.tools.grading.written.table import WRITTEN, WrittenTable
-
-GRADES = "grades.csv"
-GRADEBOOK = "gradebook.csv"
-MISTAKES = "mistakes.csv"
-REPORTS = "reports"
-FEEDBACK = "feedback.zip"
-LECTURE = "lecture.html"
-REMARKS = "remarks.txt"
 
 _OUR_COPY = re.compile(r"class(-\d+)?\.csv")  # as `free_name_for_class_list` names it
 _MAX_NAMES = 10  # in a remark about the class list
@@ -123,7 +125,7 @@ class Assignment:
     def replace_class_list(self, file: Path) -> None:
         """Use a newer class list from now on. Students whom it lacks keep their rows."""
         is_in_an_assignment = (file.parent / SAVED / SAVED_TABLE).exists()
-        if is_in_an_assignment and file.name in (GRADES, GRADEBOOK, MISTAKES, CHANGES, SKIPPED, WRITTEN):
+        if is_in_an_assignment and file.name in RESULT_TABLES:
             raise RaftLabError(f"{file} is a result of grading. --roster needs the class list from your platform.")
         name = self.settings.class_list
         if not _OUR_COPY.fullmatch(name):  # other assignments may share that file, so it stays as it is

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.files import read_whole, relative_path
+from raft_lab.tools.grading.assignment.commands.file_names import is_reserved
 from raft_lab.tools.grading.json_format import DAMAGE, JsonFormat
 from raft_lab.tools.grading.own.declared import declared_in
 from raft_lab.tools.grading.own.loading import read_tasks
@@ -22,7 +23,7 @@ def copied_tasks(tasks: Path, folder: Path) -> tuple[str, dict[Path, bytes]]:
     """Return the setting `own_tasks` for a file of tasks, and the files to write into the assignment's `folder`.
 
     The setting names the original if that is in the folder already, if a copy would replace a file that the
-    instructor has written, or if the tasks need more than the notebooks beside them.
+    instructor has written, if grading would replace a copy, or if the tasks need more than the notebooks beside them.
     """
     original = _relative(tasks, folder)
     if tasks.resolve().is_relative_to(folder.resolve()):
@@ -72,7 +73,7 @@ def edited_copies(folder: Path) -> Iterator[str]:
 def _has_room(folder: Path, name: str, source: Path) -> bool:
     """Return whether a copy can have this name in the private part of the folder, without replacing anyone's work."""
     parts = Path(name).parts
-    if Path(name).anchor or ".." in parts or parts[0].lower() in ("students", "source", "downloads"):
+    if Path(name).anchor or ".." in parts or is_reserved(parts[0]):
         return False
     copy = folder / name
     if not copy.exists() or _digest(copy) == _digest(source):
