@@ -196,9 +196,9 @@ class Requests(Simulation):
         Args:
             voters: the new voters. By default, these are the current ones, with `add` and without `remove`.
             add: voters to add. They must have caught up as learners first.
-            remove: members to remove.
+            remove: members to remove, even if another argument names them, too.
             learners: all members that receive entries but do not vote. By default, they stay the same.
-                Servers that do not exist yet are started.
+                Servers that do not exist yet are started, even if the leader then rejects the change.
             single: change one voter without joint consensus (dissertation 4.1).
             server: the server to ask instead of the leader.
 
