@@ -15,8 +15,6 @@ from browser.notebook import Notebook, close_notebooks, write_notebook
 
 _TALL_WINDOW = {"width": 1400, "height": 1600}
 _LOOPBACK = {"127.0.0.1", "localhost", "::1", None}
-_CLOSED = "Cannot send"
-"""The reason if a lab saves its latest steps after its notebook was closed."""
 _NO_JUPYTERLITE = "Shared module @jupyterlite/services doesn't exist"
 """From Python 3.12 on, the extra `site` installs JupyterLite's kernel. JupyterLab tries to load it, and fails."""
 _HARMLESS = (
@@ -58,7 +56,7 @@ def page(request: pytest.FixtureRequest, jupyter: Jupyter) -> Iterator[Page]:
     """A page on which any error, and any request that would leave this machine, fails the test."""
     troubles: list[str] = []
     hear: dict[str, Callable[..., None]] = {
-        "pageerror": lambda error: troubles.extend([] if str(error) == _CLOSED else [f"error on the page: {error}"]),
+        "pageerror": lambda error: troubles.append(f"error on the page: {error}"),
         "console": lambda said: troubles.extend(_errors(said)),
         "request": lambda asked: troubles.extend(_leaves_the_machine(asked.url)),
     }

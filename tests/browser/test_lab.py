@@ -197,6 +197,13 @@ def test_a_lab_that_still_waits_for_its_subshell_steps_and_closes_without_an_err
         close_notebooks(page)
 
 
+def test_a_lab_that_is_closed_right_after_a_step_asks_for_no_picture(open_notebook: OpenNotebook, page: Page) -> None:
+    assert open_notebook(CLUSTER, LAB).lab().press_step() == 1
+    close_notebooks(page)
+    # This timer ends after the lab's own. If the lab still sends its request, the fixture `page` reports the error.
+    page.evaluate("new Promise((resolve) => setTimeout(resolve, 1000))")
+
+
 @pytest.mark.nightly
 def test_a_reloaded_page_gets_the_whole_lab_back_from_the_living_kernel(open_notebook: OpenNotebook) -> None:
     notebook = open_notebook(CLUSTER, LAB)

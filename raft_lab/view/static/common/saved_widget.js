@@ -25,7 +25,7 @@ export async function initialize({ model }) {
   allowMessagesWhileCellsRun(widget);
   repairConnection(widget);
   widget.on("change:_memory", () => { // after a reload, the widget gets its state from the kernel
-    if (widget.comm_live) widget.send({ do: "remember", memory: widget.get("_memory") });
+    if (canSend(widget)) widget.send({ do: "remember", memory: widget.get("_memory") });
   });
 
   const isJupyterLabOrNotebook = Boolean(manager.context?.model?.setMetadata);
@@ -38,6 +38,19 @@ export async function initialize({ model }) {
   });
   reportSuccesses(widget, manager.context);
   widgetsSavedBy(manager).set(id, widget);
+}
+
+/**
+ * Return whether JupyterLab has closed the widget's connection. `comm_live` stays true when a notebook is closed.
+ * @param {any} widget
+ */
+function isClosed(widget) {
+  return Boolean(widget.comm?.jsServicesComm?.isDisposed);
+}
+
+/** @param {any} widget */
+function canSend(widget) {
+  return widget.comm_live && !isClosed(widget);
 }
 
 /**
@@ -80,7 +93,7 @@ function countSuccesses(
  */
 function allowMessagesWhileCellsRun(widget) {
   const comm = widget.comm?.jsServicesComm;
-  if (!comm) return;
+  if (!comm || isClosed(widget)) return;
   comm.commsOverSubshells = "perCommTarget";
   // The request fails if the notebook closes or the kernel restarts before the answer comes.
   comm.subshellStarted?.catch((/** @type {unknown} */ reason) => {
@@ -97,6 +110,7 @@ async function repairConnection(widget) {
   try {
     await widget._handle_comm_msg?.({ content: { data: {} } }); // fails if anywidget has given up on this widget
   } catch {
+    if (isClosed(widget)) return;
     const baseClass = Object.getPrototypeOf(widget.constructor.prototype);
     widget.comm?.on_msg(baseClass._handle_comm_msg.bind(widget));
     widget.comm?.send({ method: "request_state" }, {}); // ask for what we missed
@@ -111,7 +125,7 @@ function keepStillPictureFresh(widget) {
   let timer = 0;
   const requestPicture = () => {
     timer = 0;
-    if (widget.comm_live) widget.send({ do: "draw" });
+    if (canSend(widget)) widget.send({ do: "draw" });
   };
   widget.on("change msg:custom", () => {
     if (!timer) timer = setTimeout(requestPicture, REDRAW_AFTER_MS);
