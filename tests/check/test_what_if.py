@@ -248,8 +248,8 @@ def test_each_necessary_rule_gets_a_run_with_real_harm(rule):
 def test_a_mistake_that_our_no_op_hides_is_found_without_it(only_stories):
     only_stories(*(story.play for story in directed.STORIES[:5]))
     report = fuzz(edited_page((LOG_CHECK, f"m.entries and {LOG_CHECK}")), 1, progress=False)
-    assert first_line(report).endswith("in a run without the no-op, as in Figure 2.")
-    assert "does not show whether your code is safe with the no-op" in str(report)
+    assert first_line(report).endswith("in a run without the no-op.")
+    assert "does not show whether your code is safe with the no-op" in str(report).splitlines()[1]
 
 
 @pytest.mark.slow

@@ -24,7 +24,8 @@ _STANDSTILLS: dict[ViolationKind | None, str] = {
     None: "a client never gets its answer",
 }
 _NO_OP_TAKEN_AWAY = (
-    "A new leader's no-op can hide mistakes, so fuzz also tries your code without it. "
+    "The no-op is the empty entry with which a new leader begins. "
+    "It can hide mistakes, and Figure 2 of the Raft paper has none, so fuzz also tries your code without it. "
     "This run does not show whether your code is safe with the no-op."
 )
 
@@ -59,10 +60,10 @@ def answer_in_words(report: "FuzzReport") -> str:
         return "\n".join(filter(None, lines))
     assert worst is not None
     what = _why_undecided(report) if verdict == UNDECIDED else _what_happens(worst)
-    lines = [f"{verdict}: {what}{_conditions(worst)}.", *report._slips, ""]
-    lines += _run_in_lines(worst.counterexample) if worst.counterexample else [str(worst)]
     caveats = [_NO_OP_TAKEN_AWAY] if worst._lacks_no_op else []
-    return "\n".join([*lines, "", *caveats, _tried(report, verdict)])
+    lines = [f"{verdict}: {what}{_conditions(worst)}.", *caveats, *report._slips, ""]
+    lines += _run_in_lines(worst.counterexample) if worst.counterexample else [str(worst)]
+    return "\n".join([*lines, "", _tried(report, verdict)])
 
 
 def _has_telling_run(report: "FuzzReport") -> bool:
@@ -100,7 +101,7 @@ def _conditions(finding: "Finding") -> str:
     if rules := [f"“{rule}”" for rule in finding._added_rules]:
         conditions.append(f"with the optional {inflected(len(rules), 'rule')} {names(rules)}")
     if finding._lacks_no_op:
-        conditions.append("without the no-op, as in Figure 2")
+        conditions.append("without the no-op")
     return f", in a run {', and '.join(conditions)}" if conditions else ""
 
 
