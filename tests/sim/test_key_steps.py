@@ -6,6 +6,7 @@ from contextlib import suppress
 import pytest
 
 from bugs.catalogue import CATALOGUE
+from bugs.replication import HeartbeatsAlwaysSucceed
 from raft_lab import Cluster, HandlerError, Server, Shop, explore, without
 from raft_lab.check.fuzz.generation.random_run import RandomRun
 from raft_lab.sim import ActionRefused, actions, scenarios
@@ -159,6 +160,33 @@ def test_a_step_of_which_no_concerned_server_hears_is_no_cause():
 
     assert actions.Timeout("S1") in causes
     assert actions.Timeout("S5") not in causes
+
+
+def test_of_four_wrong_votes_those_that_the_winner_counts_are_told():
+    cluster = scenarios.led(5, without(Server, "election restriction"))
+    cluster.crash("S5")
+    cluster.propose("set x 1")
+    cluster.deliver_all()
+    Director(cluster).lose_all()
+    cluster.restart("S5")
+    cluster.timeout("S5")
+    votes = {voter: cluster.deliver("S5", voter) for voter in ("S1", "S2", "S3", "S4")}
+    cluster.deliver("S1", "S5")
+    cluster.deliver("S2", "S5")
+
+    assert [voter for voter, vote in votes.items() if vote in stops(cluster)] == ["S1", "S2"]
+
+
+def test_both_false_confirmations_behind_a_commit_are_told():
+    cluster = scenarios.led(5, HeartbeatsAlwaysSucceed)
+    cluster.propose("set x 1")
+    Director(cluster).lose_all()
+    cluster.heartbeat("S1")
+    confirmations = {cluster.deliver("S1", "S2"), cluster.deliver("S1", "S3")}
+    cluster.deliver("S2", "S1")
+    cluster.deliver("S3", "S1")
+
+    assert confirmations <= set(stops(cluster))
 
 
 def test_a_found_run_stops_where_the_rule_was_missed():

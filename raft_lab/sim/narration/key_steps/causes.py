@@ -41,7 +41,10 @@ def turns_of(run: Sequence[Step]) -> set[Step]:
     if not harmful:
         return set()
     departures = [step for step in run if departs_from_raft(step)]
-    return {harmful[0], harmful[-1], *departures[:1], *departures[-_LATEST_DEPARTURES:]}
+    until_harm = run[: run.index(harmful[0]) + 1]
+    without_effect = set(until_harm) - influences(until_harm)  # such as a wrong vote that the winner has not counted
+    effective_last = sorted(departures, key=lambda step: step not in without_effect)
+    return {harmful[0], harmful[-1], *departures[:1], *effective_last[-_LATEST_DEPARTURES:]}
 
 
 def departs_from_raft(step: Step) -> bool:
