@@ -24,8 +24,8 @@ _STANDSTILLS: dict[ViolationKind | None, str] = {
     None: "a client never gets its answer",
 }
 _NO_OP_TAKEN_AWAY = (
-    "The no-op is the empty entry with which a new leader begins. "
-    "It can hide mistakes, and Figure 2 of the Raft paper has none, so fuzz also tries your code without it. "
+    "A new leader first appends an empty entry, the no-op, which can hide mistakes. "
+    "Figure 2 of the Raft paper is safe without that entry, so fuzz also tries your code without it. "
     "This run does not show whether your code is safe with the no-op."
 )
 
