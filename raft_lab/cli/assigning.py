@@ -16,7 +16,7 @@ from raft_lab.cli.output import refuse_to_overwrite, say
 from raft_lab.course.copies.edited import about_rewording_in_the_copy, lessons_to_hand_out
 from raft_lab.tools.grading.assign import PAGE_ON_PROGRAMS, assign, assign_program, seed_in_sources, without_exercises
 from raft_lab.tools.grading.assignment.commands.creating import Plan, lessons_of, plan_for
-from raft_lab.tools.grading.assignment.commands.own_copy import edited_copies, edited_originals
+from raft_lab.tools.grading.assignment.commands.own_copy import clashing_files, edited_copies, edited_originals
 from raft_lab.tools.grading.assignment.settings.settings import SETTINGS_FILE, level_numbers
 from raft_lab.tools.grading.classroom.dates import in_words, read_deadline
 from raft_lab.tools.grading.classroom.deadlines import MOODLES_TIME
@@ -264,6 +264,7 @@ def _what_to_give(plan: Plan) -> str:
 def _next_steps(plan: Plan) -> Iterator[str]:
     if plan.tasks:
         yield _about_own_tasks(plan.tasks, plan.folder / plan.settings.own_tasks)
+        yield from clashing_files(plan.tasks, plan.folder)
     yield f"To set a late penalty or other points, edit {plan.folder / SETTINGS_FILE}."
     if plan.settings.deadline and plan.settings.deadline < datetime.now(UTC):
         yield "The deadline has already passed. If that is a mistake, change it in that file."

@@ -163,6 +163,15 @@ def test_her_originals_are_used_if_grading_needs_the_name_of_a_file(name):
 
 
 @pytest.mark.slow
+def test_she_is_warned_if_she_later_adds_such_a_file_to_the_copy():
+    write_lesson({}, text="[Look](grades.csv)")
+    assert "Warning" not in succeed("assign", "hw", "--tasks", "my_tasks.py", "--lessons", "week")
+
+    Path("hw/grades.csv").write_text("hers", encoding="utf-8")
+    assert "grades.csv, but grading needs that place" in succeed("assign", "hw")
+
+
+@pytest.mark.slow
 def test_our_lessons_lack_nothing_and_do_not_mention_nbgrader():
     remarks = []
     assign(LESSONS, Path("hw"), say=remarks.append)

@@ -70,6 +70,16 @@ def edited_copies(folder: Path) -> Iterator[str]:
             yield f"Warning: you have edited {copy}, but this command has not used it. To use it, leave out --tasks."
 
 
+def clashing_files(tasks: Path, folder: Path) -> Iterator[str]:
+    """Yield a warning for each file of a lesson that is in the assignment's folder, under a name that we need."""
+    for file in _files_of_the_lessons(tasks).values():
+        if is_reserved(Path(_relative(file, folder)).parts[0]):
+            yield (
+                f"Warning: a lesson uses {file}, but grading needs that place, and may write private data there. "
+                "Do not hand out this file. Give the lesson's file another name or folder."
+            )
+
+
 def _has_room(folder: Path, name: str, source: Path) -> bool:
     """Return whether a copy can have this name in the private part of the folder, without replacing anyone's work."""
     parts = Path(name).parts
