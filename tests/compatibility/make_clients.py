@@ -97,6 +97,56 @@ def elections() -> Cluster:
     return cluster
 
 
+def cut_off() -> Cluster:
+    """A follower is cut off, with a watch that began there, and one whose client asks only that member."""
+    cluster = etcd(8)
+    store = KV(cluster)
+    store.wait(1)
+    follower = next(name for name in cluster.servers if name != cluster.leader)
+    store.watch("seat14", member=follower)
+    KV(cluster, member=follower).watch("seat14")
+    cluster.partition({follower})
+    store.put("seat14", "Ben")
+    store.wait(4)
+    return cluster
+
+
+def outage() -> Cluster:
+    """A lease is kept alive while all members are down for longer than its TTL."""
+    cluster = etcd(9)
+    store = KV(cluster)
+    store.put("worker", "alive", lease=store.lease(3).keep_alive())
+    for name in cluster.servers:
+        cluster.crash(name)
+    store.wait(4)
+    for name in cluster.servers:
+        cluster.restart(name)
+    store.wait(9)
+    store.get("worker")
+    return cluster
+
+
+def clocks() -> Cluster:
+    """A renewal comes just too late. Then a leader with a fast clock crashes, and the next one grants a lease."""
+    timing = Timing(heartbeat_us=400_000, election_timeout_us=(1_000_000, 2_000_000), speeds={"S1": 2})
+    cluster = Cluster(3, server=KVServer, seed=10, timing=timing)
+    cluster.elect("S1")
+    store = KV(cluster)
+    late = store.lease(2)
+    store.put("late", "yes", lease=late)
+    late.time_to_live()
+    ends_ms = cluster["S1"].machine.data.leases[late.id].deadline_us / 2000
+    store.wait(ms=ends_ms - cluster.time_ms + 1)
+    late.keep_alive_once()
+    store.wait(4)
+    store.put("other", "yes")
+    cluster.crash("S1")
+    store.put("worker", "alive", lease=store.lease(2))
+    store.wait(4)
+    store.get("worker")
+    return cluster
+
+
 def two_pods(seed: int, **options: object) -> Electors:
     pods = Electors(etcd(seed), lease_duration=4, renew_deadline=3, retry_period=1, **options)
     pods.start("a")
@@ -150,10 +200,9 @@ def save(folder: Path, cluster: Cluster, facts: Iterable[str], with_clients: boo
 
 if __name__ == "__main__":
     saved = Path(sys.argv[1])
-    for make in (leases, failover, watches, locks, elections):
+    for make in (leases, failover, watches, locks, elections, cut_off, outage, clocks):
         run = make()
         save(saved / "stores" / make.__name__, run, store_facts(run), with_clients=False)
-        if make not in (locks, elections):  # their programs cannot be saved
-            save(saved / "clients" / make.__name__, run, client_facts(run), with_clients=True)
+        save(saved / "clients" / make.__name__, run, client_facts(run), with_clients=True)
     for name, pods in {"unfenced": paused("none"), "fenced": paused("resourceVersion"), "troubled": troubled()}.items():
         save(saved / "electors" / name, pods.cluster, pod_facts(pods), with_clients=True)

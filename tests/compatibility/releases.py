@@ -12,7 +12,18 @@ import tempfile
 from pathlib import Path
 
 FROZEN = Path(__file__).with_name("frozen")
-RELEASES = ("97d94f2", "96031e0", "fb2dd5f", "72fde016", "1.0.0", "d5bcf69a", "c3f801fa", "6ffd0607", "1a327280")
+RELEASES = (
+    "97d94f2",
+    "96031e0",
+    "fb2dd5f",
+    "72fde016",
+    "1.0.0",
+    "d5bcf69a",
+    "c3f801fa",
+    "6ffd0607",
+    "1a327280",
+    "e51caf33",
+)
 """The oldest comes first."""
 
 

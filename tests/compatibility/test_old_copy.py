@@ -1,4 +1,4 @@
-"""A student has used `my-lessons` with version 1.5, and loses nothing by an update. `make_copy.py` made the folder."""
+"""A student has used `my-lessons` with an earlier version, and loses nothing by an update. See `make_copy.py`."""
 
 import json
 import shutil
@@ -6,30 +6,33 @@ import shutil
 import pytest
 
 from compatibility.coursework import progress_in
-from compatibility.releases import release
+from compatibility.releases import release, releases_with
 from lessons.originals import LESSONS
 from lessons.using import reword
 from raft_lab.course.copies.working_copy import WorkingCopy
 
-SAVED = release("1a327280") / "saved"
-OLD = SAVED / "my-lessons"
-TOUR, SOLVED, ANNOTATED, *UNTOUCHED = sorted(file.name for file in OLD.glob("*.ipynb"))
+TOUR, SOLVED, ANNOTATED, *UNTOUCHED = sorted(file.name for file in LESSONS.glob("*.ipynb"))
 USED = [TOUR, SOLVED, ANNOTATED]
 NEW = "This sentence is new."
 
 
 @pytest.fixture(scope="module")
 def originals(tmp_path_factory):
-    """Today's lessons, each of which differs from that of version 1.5."""
+    """Today's lessons, each of which differs from its earlier editions."""
     folder = shutil.copytree(LESSONS, tmp_path_factory.mktemp("today") / "lessons")
     for file in folder.glob("*.ipynb"):
         reword(file, NEW)
     return folder
 
 
+@pytest.fixture(params=releases_with("saved/my-lessons/*"))
+def old(request):
+    return release(request.param) / "saved" / "my-lessons"
+
+
 @pytest.fixture
-def copy(originals, tmp_path):
-    return WorkingCopy(shutil.copytree(OLD, tmp_path / "copy"), originals)
+def copy(old, originals, tmp_path):
+    return WorkingCopy(shutil.copytree(old, tmp_path / "copy"), originals)
 
 
 def work_in(folder):
@@ -37,38 +40,38 @@ def work_in(folder):
     return {file.relative_to(folder): file.read_bytes() for file in files}
 
 
-def assert_same_progress(folder):
-    then = json.loads((SAVED / "my-lessons.json").read_bytes())
+def assert_same_progress(folder, old):
+    then = json.loads(old.with_suffix(".json").read_bytes())
     assert progress_in(folder, list(then["answers"])) == then
 
 
-def test_the_ledger_still_tells_used_files_from_untouched_ones():
-    copy = WorkingCopy(OLD, LESSONS)
-    names = sorted(file.name for pattern in ("*.ipynb", "*.md") for file in OLD.glob(pattern))
+def test_the_ledger_still_tells_used_files_from_untouched_ones(old):
+    copy = WorkingCopy(old, LESSONS)
+    names = sorted(file.name for pattern in ("*.ipynb", "*.md") for file in old.glob(pattern))
     assert list(filter(copy.has_work_in, names)) == [*USED, "notes.md"]
 
 
 @pytest.mark.slow
-def test_an_update_renews_untouched_lessons_and_keeps_all_work(copy):
+def test_an_update_renews_untouched_lessons_and_keeps_all_work(copy, old):
     news = copy.update()
 
     assert (news.renewed, news.outdated, news.damaged) == (UNTOUCHED, USED, [])
     assert all(NEW.encode() in (copy.folder / name).read_bytes() for name in UNTOUCHED)
-    assert work_in(copy.folder) == work_in(OLD)
+    assert work_in(copy.folder) == work_in(old)
 
 
 @pytest.mark.slow
-def test_starting_over_keeps_the_old_notebooks_and_the_progress(copy):
+def test_starting_over_keeps_the_old_notebooks_and_the_progress(copy, old):
     copy.update()
     for name in USED:
         kept_as = copy.start_over(name)
-        assert (copy.folder / kept_as).read_bytes() == (OLD / name).read_bytes()
+        assert (copy.folder / kept_as).read_bytes() == (old / name).read_bytes()
         assert NEW.encode() in (copy.folder / name).read_bytes()
-    assert_same_progress(copy.folder)
+    assert_same_progress(copy.folder, old)
 
 
 @pytest.mark.slow
-def test_saved_labs_and_outputs_alone_give_the_same_progress(copy):
+def test_saved_labs_and_outputs_alone_give_the_same_progress(copy, old):
     shutil.rmtree(copy.folder / "my_raft")
     copy.update()
-    assert_same_progress(copy.folder)
+    assert_same_progress(copy.folder, old)

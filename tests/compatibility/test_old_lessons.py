@@ -35,7 +35,7 @@ def test_an_old_lesson_runs_and_its_answers_earn_their_points(path: Path, tmp_pa
     run_and_count_points(book, tmp_path)
 
 
-@pytest.mark.parametrize("version", ["d5bcf69a", "c3f801fa", "6ffd0607", "1a327280"])
+@pytest.mark.parametrize("version", ["d5bcf69a", "c3f801fa", "6ffd0607", "1a327280", "e51caf33"])
 def test_no_cell_of_an_old_lesson_counts_as_the_students_own(version: str) -> None:
     """Otherwise, an untouched draft would be listed as a mistake. Add such a cell to earlier/cells.toml."""
     for name, task in GRADED.items():
@@ -46,10 +46,11 @@ def test_no_cell_of_an_old_lesson_counts_as_the_students_own(version: str) -> No
             assert not begun(name, Notebook(file.name, (draft, *others))), name
 
 
-def test_no_draft_of_version_1_5_counts_as_an_attempt() -> None:
+@pytest.mark.parametrize("version", ["1a327280", "e51caf33"])
+def test_no_draft_of_an_old_lesson_counts_as_an_attempt(version: str) -> None:
     """Students keep the lessons that they have used, so they hand in these drafts even after an update."""
     for name, task in GRADED.items():
-        for file in release("1a327280").glob(f"originals/{task.lesson}.ipynb"):
+        for file in release(version).glob(f"originals/{task.lesson}.ipynb"):
             assert not begun(name, Notebook(file.name, tuple(code_cells(file.name, file.read_bytes())))), name
 
 
