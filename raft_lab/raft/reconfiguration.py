@@ -4,14 +4,18 @@ from dataclasses import replace
 
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft.leadership import Leadership
-from raft_lab.raft.log import Entry
+from raft_lab.raft.log import Command, Entry
 from raft_lab.raft.membership import Configuration
-from raft_lab.raft.messages import TimeoutNow
+from raft_lab.raft.messages import AppendEntriesReply, InstallSnapshotReply, TimeoutNow
 from raft_lab.raft.state import Accepted, ChangeConfiguration, Follower, Leader, Progress, Rejected
 
 # Refusals that callers recognize by comparing `Rejected.reason` with these names
 CHANGE_IN_PROGRESS = "the previous change is not committed yet"
 NO_COMMIT_IN_TERM = "the leader has not committed an entry of its own term yet"
+
+# How far a learner may be behind the majority, and still become a voter
+_MAX_LAG_US = 150_000  # the usual minimum election timeout
+_MAX_LAG_ENTRIES = 10  # if the leader cannot tell the time
 
 
 class Reconfiguration(Leadership):
@@ -65,9 +69,36 @@ class Reconfiguration(Leadership):
         return self.log.matches(self.commit_index, self.current_term)
 
     def has_caught_up(self, server: str) -> bool:
-        """Return whether the learner `server` has finished a catch-up round (4.2.1), however long that took."""
+        """Return whether the learner `server` has finished a catch-up round, and has not fallen behind since (4.2.1).
+
+        While clients write, even a healthy learner lacks the newest entries. So it may be up to 150 ms behind the
+        majority. If no time has passed, or a snapshot has replaced what it lacks, it may lack 10 committed entries.
+        """
         known = self.role.progress.get(server) if isinstance(self.role, Leader) else None
-        return known is not None and known.rounds > 0
+        if known is None or known.rounds == 0:
+            return False
+        lag_us = self._next_command_us(self.commit_index) - self._next_command_us(known.match_index)
+        is_lag_known = lag_us > 0 and known.match_index >= self.log.snapshot.last_included_index
+        return lag_us <= _MAX_LAG_US and (is_lag_known or self.commit_index - known.match_index <= _MAX_LAG_ENTRIES)
+
+    def _next_command_us(self, index: int) -> int:
+        """Return when the first command after `index` arrived, or `now`. Of a snapshot, only the last one is known."""
+        if index < self.log.snapshot.last_included_index:
+            return self.log.snapshot.machine.clock_us
+        values = (entry.value for entry in self.log.after(index))
+        return next((value.time_us for value in values if isinstance(value, Command)), self.now)
+
+    def hear(self, m: AppendEntriesReply | InstallSnapshotReply) -> Progress | None:
+        """Leaders: record that the sender of `m` has answered, for reads, leases and check-quorum (6.2, 6.4).
+
+        Return its updated `Progress`, or None if the reply must be ignored. If a learner has lost its log, its
+        catch-up rounds no longer count.
+        """
+        known = super().hear(m)
+        if known and isinstance(m, AppendEntriesReply) and not m.success and m.prev_log_index == known.match_index:
+            known = replace(known, rounds=0)  # it lacks the very entry that it has confirmed
+            self.note_progress(m.src, known)
+        return known
 
     def note_match(self, peer: str, match_index: int) -> None:
         """Leaders: when `peer` has stored the log up to `match_index`, also count its catch-up rounds (4.2.1).

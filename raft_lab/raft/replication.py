@@ -15,7 +15,7 @@ from typing import ClassVar
 from raft_lab.base.values import NEVER
 from raft_lab.raft.election import Election
 from raft_lab.raft.log import Command, Entry
-from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, InstallSnapshot, InstallSnapshotReply, Message
+from raft_lab.raft.messages import AppendEntries, AppendEntriesReply, InstallSnapshot, InstallSnapshotReply
 from raft_lab.raft.state import Applied, Follower, Leader, Progress, ReadDone
 
 
@@ -57,9 +57,7 @@ class Replication(Election):
         prev = self.role.progress[peer].next_index - 1
         self.send(self._entries_message(peer, prev, self._entries_to_send(prev)))
 
-    def _entries_message(
-        self, peer: str, prev: int, entries: tuple[Entry, ...], reads: tuple[str, ...] = ()
-    ) -> Message:
+    def _entries_message(self, peer: str, prev: int, entries: tuple[Entry, ...]) -> AppendEntries:
         """Return the message that sends the entries that follow `prev`."""
         assert isinstance(self.role, Leader)
         return AppendEntries(
@@ -72,7 +70,6 @@ class Replication(Election):
             leader_commit=self.commit_index,
             round=self.role.round,
             sent_at=self.now,
-            reads=reads,
         )
 
     def _entries_to_send(self, prev: int) -> tuple[Entry, ...]:

@@ -589,9 +589,9 @@ def test_a_passed_on_read_is_ignored_unless_a_member_sends_it_to_the_leader_of_i
 
 @pytest.mark.parametrize(
     ("snapshot_index", "match", "is_confirmed"),
-    [(0, 6, False), (0, 7, True), (0, 9, True), (8, 7, False), (8, 8, True)],
+    [(0, 6, False), (0, 7, True), (0, 9, True), (8, 6, False), (8, 7, True), (8, 8, True)],
 )
-def test_a_follower_may_answer_once_it_has_the_read_index_and_the_leaders_snapshot(snapshot_index, match, is_confirmed):
+def test_a_follower_may_answer_once_it_has_the_read_index(snapshot_index, match, is_confirmed):
     state = with_progress(committed_in_term_7(), "S2", match_index=match)
     if snapshot_index:
         state = Server.step(state, Compact()).state

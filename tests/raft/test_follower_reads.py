@@ -2,7 +2,8 @@
 
 import pytest
 
-from raft_lab import Cluster, ReadIndex, check_linearizable, explore
+from raft_lab import Cluster, ReadIndex, Server, check_linearizable, explore, with_rules
+from raft_lab.kv import KVServer
 
 
 def a_cluster(servers=3, **options):
@@ -98,10 +99,10 @@ def test_a_follower_that_needs_a_snapshot_gets_it_first():
     cluster = a_cluster()
     cluster.propose("set x new")
     cluster.deliver("S1", "S3")
+    cluster.deliver("S3", "S1")  # so the readIndex is that of x = new, which S2 lacks
     read = cluster.read("S2")
     cluster.deliver("S2", "S1")
     cluster.cut("S1", "S2")
-    cluster.deliver("S3", "S1")
     cluster.compact("S1")
     cluster.deliver_all()
     assert read.status == "pending", "a majority has confirmed that S1 leads, but S2 needs its snapshot"
@@ -111,6 +112,54 @@ def test_a_follower_that_needs_a_snapshot_gets_it_first():
     cluster.heartbeat("S1")
     cluster.deliver_all()
     assert read.data == {"x": "new"}
+
+
+@pytest.mark.parametrize("s2_compacts", [False, True])
+def test_a_follower_that_has_the_read_index_does_not_wait_for_a_newer_snapshot(s2_compacts):
+    cluster = a_cluster()
+    if s2_compacts:
+        cluster.compact("S2")
+    read = cluster.read("S2")
+    cluster.deliver("S2", "S1")
+    cluster.propose("set x new")
+    cluster.deliver([m for m in cluster.messages if m.dst == "S3"][-1])
+    for message in [m for m in cluster.messages if m.src == "S1"]:
+        cluster.drop(message)
+    # S1 commits and compacts in the very step that confirms the read.
+    cluster.swap(with_rules(type("Tidy", (Server,), {"compact_above": 0}), "follower reads"))
+    cluster.deliver("S3", "S1")
+    cluster.deliver(until_s2_may_answer(cluster))
+    assert cluster["S1"].log.snapshot.last_included_index > cluster["S2"].log.last_index
+    assert read.data == {"x": "old"}
+    assert not cluster.violations
+    assert check_linearizable(cluster).linearizable
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("was_cut_off", [False, True])
+@pytest.mark.parametrize("limit", [None, 0, 3])
+@pytest.mark.parametrize(("server", "write"), [(Server, "set"), (KVServer, "put")])
+def test_a_distant_follower_answers_while_writes_and_snapshots_go_on(server, write, limit, was_cut_off):
+    cluster = Cluster(3, server=type("Tidy", (server,), {"compact_above": limit}), rules=["follower reads"])
+    cluster.elect("S1")
+    cluster.run(100)
+    if was_cut_off:
+        cluster.cut("S1", "S3")
+        for number in range(5):
+            cluster.propose(f"{write} y {number}")
+        cluster.run(30)
+        cluster.heal()
+    cluster.set_latency("S1", "S3", ms=60)
+    cluster.set_latency("S3", "S1", ms=60)
+    reads = []
+    for number in range(60):
+        if number < 20:
+            reads.append(cluster.read("S3"))
+        cluster.propose(f"{write} x {number}")
+        cluster.run(10)
+    assert {read.status for read in reads} == {"done"}
+    assert not cluster.violations
+    assert all(step.sentence.text for step in cluster.history)
 
 
 def test_a_server_that_was_removed_gets_no_answer():
