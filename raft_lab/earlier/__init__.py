@@ -3,6 +3,7 @@
 Students keep their notebooks, and instructors their scripts, so all of this must keep working.
 
     names.py         old import paths and old names of scenes
+    engine.py        the methods of version 1.7 with which old share lines are repeated
     scenes/, runs/   scenes and runs that no lesson shows any more, under the names of their modules in `course/`
     predictions/     questions that no lesson asks any more
     timeouts.py      the slider that lesson 01 once had

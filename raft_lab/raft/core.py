@@ -188,7 +188,10 @@ class Core:
     # Optional rules, off by default
 
     def is_sticky(self) -> bool:
-        """Return whether a server ignores candidates while it hears from a leader (leader stickiness, 4.2.3)."""
+        """Return whether a server ignores candidates while it hears from a leader (leader stickiness, 4.2.3).
+
+        Use it with `checks_quorum`. Otherwise, a leader without a quorum can keep its last followers from ever voting.
+        """
         return False
 
     def checks_quorum(self) -> bool:

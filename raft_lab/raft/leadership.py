@@ -1,7 +1,8 @@
 """Stable leadership: pre-vote, leader stickiness, check-quorum, and transfer (dissertation 3.10, 4.2.3, 6.2, 9.6).
 
 These rules are not needed for the safety of elections and the log. They keep the cluster available. Leases need
-stickiness to be safe.
+stickiness to be safe. Stickiness needs check-quorum: a leader that has lost its quorum must step down, or its last
+followers ignore every candidate, and the others may never win an election.
 """
 
 from collections.abc import Collection

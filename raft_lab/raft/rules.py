@@ -29,6 +29,8 @@ class Rule(Value):
         statement: the rule in one or two sentences.
         methods: the methods that replace a server's own when the rule is switched, by name.
         optional: whether the rule is off by default.
+        caveat: what else a run needs before the switch shows its harm, or ''.
+        shows_with: the names of other switches. If one of them is switched, too, the caveat no longer applies.
 
     Example:
         >>> from raft_lab.raft.rules import rule
@@ -42,6 +44,8 @@ class Rule(Value):
     statement: str
     methods: dict[str, Any] = field(repr=False)
     optional: bool = False
+    caveat: str = ""
+    shows_with: tuple[str, ...] = ()
 
     def holds(self, server: object) -> bool:
         """Return whether this rule is on. Only switches count, not methods that a class overrides.
@@ -89,7 +93,9 @@ def _is_at_least_as_long(server: Server, last_log_index: int, _last_log_term: in
 
 
 def _forgets_its_vote(cls: type[Server], state: State) -> State:
-    after_crash: State = Server.crashed.__func__(cls, state)  # type: ignore[attr-defined]
+    # Do what the class did before the switch, too. For example, a member of etcd must still rebuild its store.
+    switched: Any = next(each for each in reversed(cls.__mro__) if "durable vote" in vars(each).get("rules_off", ()))
+    after_crash: State = super(switched, cls).crashed(state)
     return replace(after_crash, voted_for=None)
 
 
@@ -181,6 +187,10 @@ RULES = (
         protects="Election Safety",
         statement="A leader or candidate that sees a higher term becomes a follower in that term.",
         methods=_replacing({Server.steps_down: _never}),
+        caveat=(
+            "Without this rule, an old leader adopts the higher term and goes on leading, but only until a heartbeat "
+            "of that term's leader arrives. So it does harm only if it first hears of the term in another message."
+        ),
     ),
     Rule(
         name="log consistency check",
@@ -209,6 +219,11 @@ RULES = (
             "A leader counts copies only of entries from its own term. Older entries are committed along with them."
         ),
         methods=_replacing({Server.may_commit: _always}),
+        caveat=(
+            "A new leader sends its no-op together with the older entries, so ordinary runs are the same without this "
+            "rule. To see a difference, also turn on “one entry a message”, or turn off “no-op”."
+        ),
+        shows_with=("one entry a message", "no-op"),
     ),
     Rule(
         name="a tail must fit the snapshot",
@@ -219,6 +234,7 @@ RULES = (
             "in the snapshot."
         ),
         methods=_replacing({Server.keeps_tail: _reaches_end_of_snapshot}),
+        caveat="This rule matters only if a leader has compacted its log, and sends its snapshot.",
     ),
     Rule(
         name="separate majorities",
@@ -243,6 +259,7 @@ RULES = (
         protects="Leader Completeness",
         statement="A leader adds or removes a single server only after it has committed an entry of its own term.",
         methods=_replacing({Server.may_change_one: _always}),
+        caveat="This rule matters only for changes of members that skip joint consensus, with single=True.",
     ),
     Rule(
         name="own-term commit before a read",
@@ -270,6 +287,7 @@ RULES = (
             "stored reply."
         ),
         methods=_replacing({Server.was_applied: _never}),
+        caveat="This rule matters only for commands that a client sends within a session.",
     ),
     Rule(
         name="disk before answer",
@@ -277,6 +295,8 @@ RULES = (
         protects="Election Safety",
         statement="A server answers only after everything that the answer depends on is on disk.",
         methods=_replacing({Server.waits_for_disk: _never}),
+        caveat="Disks write at once, so this rule matters only if you also turn on “slow disk”.",
+        shows_with=("slow disk",),
     ),
     Rule(
         name="refuse older terms",
@@ -311,7 +331,10 @@ RULES = (
         name="leader stickiness",
         section="§6, dissertation 4.2.3",
         protects="",
-        statement="A server that has heard from a leader within the minimum election timeout ignores vote requests.",
+        statement=(
+            "A server that has heard from a leader within the minimum election timeout ignores vote requests. Use it "
+            "with check-quorum, or a leader that can no longer commit may keep its last followers from ever voting."
+        ),
         methods=_replacing({Server.is_sticky: _always}),
         optional=True,
     ),
@@ -384,7 +407,10 @@ RULES = (
         optional=True,
     ),
 )
-"""All rules that can be switched: first those that Raft needs, then the optional ones."""
+"""All rules that can be switched: first those that Raft needs, then the optional ones.
+
+If two switches replace the same method, the stronger one must come first. It wins if both are switched.
+"""
 
 _BY_NAME = {rule.name: rule for rule in RULES}
 

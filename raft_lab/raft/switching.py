@@ -11,7 +11,7 @@ from typing import Any
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.errors import RaftLabError
 from raft_lab.raft.quorums import Quorums
-from raft_lab.raft.rules import rule
+from raft_lab.raft.rules import RULES, rule
 from raft_lab.raft.server import Server
 from raft_lab.raft.state import OWN_FIELDS
 
@@ -177,8 +177,11 @@ def derived(
 def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -> type[Server]:
     """Create the class with these switches. The same switches in the same order give the very same class."""
     methods: dict[str, Any] = {}
-    for name in (*on, *off):
-        methods |= rule(name).methods
+    for each in reversed(RULES):  # of two switches that replace one method, the stronger one comes first, and wins
+        if each.name in (*on, *off):
+            methods |= each.methods
+        elif each.name in (*server.rules_on, *server.rules_off):  # the class has inherited this switch
+            methods = {name: method for name, method in methods.items() if name not in each.methods}
     marks = {
         "rules_off": tuple(dict.fromkeys((*server.rules_off, *off))),
         "rules_on": tuple(dict.fromkeys((*server.rules_on, *on))),

@@ -130,7 +130,7 @@ class ServerTraits:
     @property
     def has_standard_commit_rule(self) -> bool:
         """Whether `Server.may_commit` decides what a leader commits."""
-        if self.is_page:
+        if self.is_page or self.copies_for_a_ticket:
             return False
         return self.program is None and getattr(self.server, "may_commit", None) is Server.may_commit
 

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from raft_lab.raft.log import Command, Noop
+from raft_lab.raft.rules import RULES
 from raft_lab.raft.state import Applied, Candidate, Follower, Leader, PreCandidate, ReadDone, Receive, Rejected
 from raft_lab.raft.switching import base
 from raft_lab.relatives.paxos import OwnTerms
@@ -626,6 +627,7 @@ CHECKS = {
         f["rule"] in s.done.world.behaviour.rules_off or f["rule"] not in s.done.world.behaviour.rules_on
     ),
     "may_break": lambda s, f: base(s.done.world.behaviour) is base(s.before.behaviour),
+    "caveat": lambda s, f: any(r.caveat == f["caveat"] and not r.holds(s.done.world.behaviour) for r in RULES),
     "unchanged": lambda s, f: s.old == s.new,
     "does_nothing": lambda s, f: s.old == s.new,
     # Programs

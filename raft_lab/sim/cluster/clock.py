@@ -114,7 +114,7 @@ class Clock(Simulation):
 
         Example:
             >>> from raft_lab import Cluster
-            >>> cluster = Cluster(3, rules=["leader stickiness"])
+            >>> cluster = Cluster(3, rules=["leader stickiness", "check-quorum"])
             >>> _ = cluster.timeout("S1")
             >>> _ = cluster.deliver_all()
             >>> cluster.silence("S2")

@@ -364,6 +364,8 @@ class Requests(Simulation):
     def switch(self, rule: str, on: bool) -> Step:
         """Turn one rule of the running servers on or off. All other rules stay as they are.
 
+        If the harm shows only with another setting, the step's sentence says which.
+
         Args:
             rule: the name of the rule; `RULES` lists them.
             on: True to turn it on, False to turn it off.

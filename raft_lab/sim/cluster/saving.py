@@ -1,6 +1,7 @@
 """Saving runs: as files, and as lines of text that people can paste."""
 
-from collections.abc import Sequence
+import contextlib
+from collections.abc import Callable, Iterator, Sequence
 from os import PathLike
 from typing import Any, Self
 
@@ -82,10 +83,47 @@ class Saving(Clock, TimeTravel):
             return cls.from_share(text, *servers)
         with trace.explained(path):
             content = trace.content_of(text)
-            cluster = cls.resume(*trace.start_of(content, known))
+            start = trace.start_of(content, known)
+            if content["version"] == 1:  # it has only the actions, like a share line
+                return cls._repeated(lambda: cls.resume(*start), lambda cluster: cluster._restore(content, known))
+            cluster = cls.resume(*start)
             cluster._keep_earlier_rules_in_code()
             cluster._restore(content, known)
         return cluster
+
+    @classmethod
+    def _repeated(cls, begin: Callable[[], Self], repeat: Callable[[Self], None]) -> Self:
+        """Return a new cluster that has repeated a saved run: with today's methods, unless only those of 1.7 fit."""
+        cluster = begin()
+        cluster._keep_earlier_rules_in_code()
+        try:
+            repeat(cluster)
+        except Unreadable:
+            if earlier := cluster._repeated_as_in_1_7(cluster.tape[0], repeat):
+                return earlier
+            raise
+        if cluster.differs:
+            return cluster._repeated_as_in_1_7(cluster.tape[0], repeat) or cluster
+        return cluster
+
+    def _repeated_as_in_1_7(self, start: Step, repeat: Callable[[Self], None]) -> Self | None:
+        """Return a new cluster that has repeated a run with the methods of version 1.7, or None if they do not fit."""
+        cluster = type(self).resume(start.world, start.schedule, self.origin)
+        try:
+            with cluster._as_in_1_7():
+                repeat(cluster)
+        except (RaftLabError, Unreadable):
+            return None
+        return None if cluster.differs else cluster
+
+    @contextlib.contextmanager
+    def _as_in_1_7(self) -> Iterator[None]:
+        """Let the steps within this block use the methods of version 1.7; see earlier/engine.py."""
+        self._acts_as_in_1_7 = True
+        try:
+            yield
+        finally:
+            self._acts_as_in_1_7 = False
 
     def _restore(self, content: dict[str, Any], known: dict[str, type[Server]]) -> None:
         """Add the steps and the names of a file, and go to the step at which it was saved.
@@ -210,13 +248,17 @@ class Saving(Clock, TimeTravel):
         with share.explained(text, is_link):
             line = links.read(text, limits).line if is_link else text
             start, parts, end = share.read(line, known, limits)
-            cluster = cls._prepared(start) if isinstance(start, PreparedStart) else cls(**start)
-            cluster._keep_earlier_rules_in_code()
             length = sum(move if isinstance(move, int) else 1 for _, move in parts)
-            cluster.step_limit = max(cluster.step_limit, length)  # `limits` has allowed this length
-            cluster._do_again(parts, limits)
-            cluster.differs = share.difference(cluster.now, end)
-        return cluster
+
+            def begin() -> Any:
+                return cls._prepared(start) if isinstance(start, PreparedStart) else cls(**start)
+
+            def repeat(cluster: Self) -> None:
+                cluster.step_limit = max(cluster.step_limit, length)  # `limits` has allowed this length
+                cluster._do_again(parts, limits)
+                cluster.differs = share.difference(cluster.now, end)
+
+            return cls._repeated(begin, repeat)
 
     @classmethod
     def _prepared(cls, start: PreparedStart) -> Self:
@@ -245,10 +287,22 @@ class Saving(Clock, TimeTravel):
             TraceError: the text is damaged, has a newer version, or leads to another state from here.
         """
         parts, end = share.read_way(text)
-        with share.explained(text):
-            self._do_again(parts, share.OF_WAYS)
-            if difference := share.difference(self.now, end):
+        start = self.now
+
+        def follow(cluster: Self) -> None:
+            cluster._do_again(parts, share.OF_WAYS)
+            if difference := share.difference(cluster.now, end):
                 raise TraceError(difference)
+
+        with share.explained(text):
+            try:
+                follow(self)
+            except (TraceError, Unreadable):
+                if not self._repeated_as_in_1_7(start, follow):
+                    raise
+                self.goto(start)
+                with self._as_in_1_7():
+                    follow(self)
 
     def _do_again(self, parts: Sequence[Part], limits: Limits) -> None:
         """Perform the parts of a share line. Each is a number of timed steps, or a function that gives an action."""

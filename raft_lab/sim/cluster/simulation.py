@@ -3,6 +3,7 @@
 import threading
 from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import AbstractContextManager
+from dataclasses import replace
 from functools import cached_property
 from typing import Any, Protocol, Self
 
@@ -27,7 +28,7 @@ from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
 from raft_lab.sim.traits import ServerTraits
-from raft_lab.sim.world import World
+from raft_lab.sim.world import Transition, World
 
 
 class Driver(Protocol):
@@ -76,6 +77,7 @@ class Simulation:
 
     checks_invariants: bool = True
     differs: str = ""
+    _acts_as_in_1_7: bool = False  # only while an old share line is repeated; see saving.py
 
     def __init__(self, world: World, schedule: Schedule, origin: str) -> None:
         collect_seldom_in_a_notebook()
@@ -336,7 +338,7 @@ class Simulation:
                 raise ActionRefused(refusal)
             if isinstance(action, actions.Instruct) and self.clients is None:
                 load_class("Clients")(self)  # they attach themselves to the cluster
-            if known := self.tape.visited(self.now, action, timed):
+            if not self._acts_as_in_1_7 and (known := self.tape.visited(self.now, action, timed)):
                 return self._enter(known)
             note_work("steps")
             step = self._after(self.now, action, timed, now_us, len(self.tape))
@@ -373,7 +375,8 @@ class Simulation:
     def _after(self, before: Step, action: Action, timed: bool, now_us: int, number: int) -> Step:
         """Compute the step that `action` leads to, without adding it to the tape."""
         world = before.world
-        done = action.perform(world, before.schedule.timing.local(action.actor, now_us))
+        local_us = before.schedule.timing.local(action.actor, now_us)
+        done = _perform_as_in_1_7(action, world, local_us) if self._acts_as_in_1_7 else action.perform(world, local_us)
         schedule = before.schedule.follow(world, action, done, now_us)
         violations = violations_now_or_later(before, action, done) if self.checks_invariants else ()
         return Step(number, before, action, timed, done, schedule, violations)  # type: ignore[arg-type]  # see `Step`
@@ -406,3 +409,12 @@ def _with_violations(
 
 def _with_swaps(found: tuple[Step, ...], steps: Iterable[Step]) -> tuple[Step, ...]:
     return found + tuple(step for step in steps if isinstance(step.action, actions.Swap))
+
+
+def _perform_as_in_1_7(action: Action, world: World, local_us: int) -> Transition:
+    """Do one action with the methods of version 1.7. The world keeps its own class, so later steps follow today's."""
+    server = world.behaviour
+    if isinstance(action, actions.Swap) or not (isinstance(server, type) and issubclass(server, Server)):
+        return action.perform(world, local_us)
+    done = action.perform(replace(world, behaviour=load_class("as_in_1_7")(server)), local_us)
+    return replace(done, world=replace(done.world, behaviour=server))

@@ -145,16 +145,19 @@ def _explain_swap(old: Behaviour, new: Behaviour) -> Sentence:
     switched = [rule for rule in RULES if rule.holds(old) != rule.holds(new)]
     if base(old) is not base(new) or not switched:
         return tell([Fact("new_handlers", data={"handlers": behaviour_name(new)})])
+    traits = ServerTraits(new)
+    switches = {*traits.rules_on, *traits.rules_off}
     facts = []
     for rule in switched:
         facts.append(Fact("rule_on" if rule.holds(new) else "rule_off", data={"rule": rule.name}))
         if rule.holds(old) and _is_promised(rule.protects, old):
             facts.append(Fact("may_break", data={"protects": rule.protects}))
+        if rule.holds(old) and rule.caveat and not switches.intersection(rule.shows_with):
+            facts.append(Fact("caveat", data={"caveat": rule.caveat}))
     sentence = tell(facts)
     if len(switched) > 1:
         return sentence
     [rule] = switched
-    traits = ServerTraits(new)
     if "majority" in rule.statement and not traits.quorums.are_majorities:
         return sentence
     return replace(sentence, rule=rule.statement, section=rule.section if traits.algorithm == "Raft" else "")

@@ -51,6 +51,7 @@ MODULES = {
     **SERVERS,
     "Clients": "raft_lab.kv.clients.clients",  # they repeat what users asked of the store
     "Electors": "raft_lab.kube.pods.electors",  # they repeat what users asked of pods
+    "as_in_1_7": "raft_lab.earlier.engine",  # it gives a class the methods that old share lines may need
     "Program": "raft_lab.tools.programs.server",  # it stands for a server that was a separate program
     "EXTENDED": "raft_lab.one_page.messages",  # the classes of messages to which a page has added fields, by name
     "KINDS": "raft_lab.tools.programs.lines.protocol",  # the classes of such a program's messages, by name

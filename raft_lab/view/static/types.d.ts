@@ -292,8 +292,8 @@ interface Store {
 
 type StoredKey = { value: string; create_revision: number; mod_revision: number; version: number; lease: string };
 
-/** A rule of Raft. `protects` names an invariant, or is "". */
-type Rule = { name: string; section: string; statement: string; protects: string; optional: boolean };
+/** A rule of Raft. `protects` names an invariant, or is "". Pictures that were saved earlier have no `caveat`. */
+type Rule = { name: string; section: string; statement: string; caveat?: string; protects: string; optional: boolean };
 
 // The tape
 

@@ -36,11 +36,12 @@ from raft_lab import Cluster, Server, with_rules, without
 
 cluster = Cluster(3, without=["durable vote"], rules=["pre-vote"])
 Forgetful = without(Server, "durable vote")  # for explore, fuzz and the scenarios
-Polite = with_rules(Server, "pre-vote", "leader stickiness")
+Polite = with_rules(Server, "pre-vote", "leader stickiness", "check-quorum")
 ```
 
 `raft-lab fuzz` takes the same names after `--without` and `--rules`. A switch replaces the method of `Server` that the
-table names."""
+table names. If two switches replace the same method, the stronger one wins, in whichever order you turn them. It comes
+first in the table."""
 
 INVARIANTS_OPENING = """\
 # Invariants
@@ -141,7 +142,7 @@ def _rule(rule: Rule) -> tuple[str, ...]:
     link = links_on("rules.md")
     methods = ", ".join(md.code(method, link(f"Server.{method}")) for method in rule.methods)
     name = md.anchor(md.slug("rule", rule.name)) + md.code(rule.name)
-    return name, md.inline(rule.statement), md.inline(rule.section), methods
+    return name, md.inline(f"{rule.statement} {rule.caveat}".strip()), md.inline(rule.section), methods
 
 
 def _why_not_in_paxos(rule: Rule) -> str:

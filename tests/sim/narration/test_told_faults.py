@@ -241,7 +241,7 @@ def test_other_handlers_are_told_by_their_name():
 def test_relatives_lose_only_guarantees_that_they_gave_and_cite_no_rule_that_does_not_fit():
     assert kinds(swapped(Paxos, without(Paxos, "log consistency check"))) == ["rule_off"]
     told = swapped(Paxos, without(Paxos, "step down on a higher term"))
-    assert (kinds(told), told.section) == (["rule_off", "may_break"], "")
+    assert (kinds(told), told.section) == (["rule_off", "may_break", "caveat"], "")
     flexible = with_quorums(Server, elect=2, commit=2)
     assert swapped(flexible, with_rules(flexible, "check-quorum")).rule == ""
     assert swapped(flexible, with_rules(flexible, "pre-vote", "batching")).rule == ""

@@ -33,9 +33,10 @@ class MosShop(Shop):
         super().note_match(peer, match_index)
         self._answer_early(after=answered)
 
-    def may_commit(self, index: int) -> bool:
-        """Return whether to commit entry `index`. A plan that needs more than a majority makes the commit wait."""
-        return super().may_commit(index) and index <= self._last_with_enough_copies()
+    def advance_commit_index(self) -> None:
+        """Commit what a majority stores. A plan that needs more than a majority makes the commit wait."""
+        if self.quorum_min(self.match_index) <= self._last_with_enough_copies():
+            super().advance_commit_index()
 
     def _last_with_enough_copies(self) -> int:
         known = sorted(map(self.match_index, (self.id, *self.peers)), reverse=True)

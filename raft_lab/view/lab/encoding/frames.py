@@ -221,6 +221,7 @@ def rule_book(world: World | None = None) -> list[Json]:
             "name": rule.name,
             "section": rule.section,
             "statement": rule.statement,
+            "caveat": rule.caveat,
             "protects": rule.protects,
             "optional": rule.optional,
         }

@@ -55,7 +55,7 @@ function ruleItem(rule, { frame, isReadOnly, readOnlyReason }, controls) {
         aria-disabled=${isReadOnly} title=${readOnlyReason || hint} click=${toggle}>
         <span class="rl-switch-knob" aria-hidden="true" />${rule.name}
       </button>
-      <p>${rule.statement}</p>
+      <p>${rule.statement}${rule.caveat ? ` ${rule.caveat}` : ""}</p>
       <p class="rl-quiet">${purposeText(rule)}</p>
     </li>`;
 }

@@ -29,7 +29,7 @@ export function showSwitches(element, { rules, frame, isReadOnly }, onSwitch) {
           <span class="rule-state" aria-hidden="true">${isOn(rule) ? "on" : "off"}</span>
           <span class="rule-knob" aria-hidden="true" />
         </button>
-        <p id=${id}>${rule.statement}</p>
+        <p id=${id}>${rule.statement}${rule.caveat ? ` ${rule.caveat}` : ""}</p>
       </li>`;
   };
 
