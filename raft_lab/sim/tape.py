@@ -32,6 +32,10 @@ class ViolationKind(StrEnum):
 
     APPLIED_WENT_BACK = auto()
     DELETED_UNKNOWINGLY = auto()  # a server deleted an entry without knowing that it was committed
+    VOTE_NOT_SAVED = auto()  # the vote that is missing was cast, but is not on the voter's disk
+    ANSWERED_EARLY = auto()  # the reply may be right, but its command is not committed
+    ONLY_SESSIONS_DIFFER = auto()  # the state machine's data is right
+    ONLY_REPLIES_DIFFER = auto()  # the servers have the same data
     NO_LEADER = auto()
     NO_COMMIT = auto()
     MEMBERS_BEHIND = auto()

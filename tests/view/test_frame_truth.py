@@ -62,7 +62,7 @@ def test_two_leaders_take_the_place_of_the_broken_vote_that_led_to_them():
 def test_every_invariant_of_raft_says_what_is_at_stake():
     world = Cluster(1).world
     for known in INVARIANTS:
-        disaster = _of_violation(Violation(known.name, "It happened."), world, answered=())
+        disaster = _of_violation(Violation(known.name, "It happened."), world)
         assert disaster.reason.removeprefix("It happened.").strip(), known.name
 
 

@@ -113,7 +113,7 @@ def test_a_rule_that_was_off_in_paxos_stays_on_the_badge() -> None:
 def test_every_promise_of_paxos_has_words_that_do_not_blame_raft(server: type) -> None:
     world = Cluster(3, server=server).world
     for known in promised_by(server):
-        disaster = _of_violation(Violation(known.name, "It happened."), world, answered=())
+        disaster = _of_violation(Violation(known.name, "It happened."), world)
         assert disaster.stamp != "PROMISE BROKEN", known.name
         assert "Raft" not in disaster.headline + disaster.reason, known.name
 

@@ -7,6 +7,7 @@ from raft_lab.raft.quorums import Quorums
 from raft_lab.raft.state import MEMBERS_IN_USE, State
 from raft_lab.sim.invariants.reading import commits
 from raft_lab.sim.invariants.registry import Change, Reason, Reasons
+from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
@@ -45,6 +46,8 @@ def too_few_votes(change: Change, after: World) -> Reasons:
     if any(quorums.can_elect(configuration, voters) for configuration in deciding):
         return
     listed = ", ".join(voters) or "nobody"
+    also_unsaved = [name for name in after.servers if after.ghosts.votes.get((name, term)) == leader.id]
+    kind = ViolationKind.VOTE_NOT_SAVED if quorums.can_elect(leader.configuration, also_unsaved) else None
     lacks_only_own_vote = quorums.can_elect(leader.configuration, {leader.id, *voters})
     if lacks_only_own_vote and ServerTraits(change.behaviour).reports_own_state:
         yield Reason(
@@ -54,12 +57,13 @@ def too_few_votes(change: Change, after: World) -> Reasons:
         )
     elif quorums.elect is None:
         yield Reason(
-            f"{leader.id} leads term {term} without a majority: it has votes from {listed}.", [leader.id, *voters]
+            f"{leader.id} leads term {term} without a majority: it has votes from {listed}.", [leader.id, *voters], kind
         )
     else:
         yield Reason(
             f"{leader.id} leads term {term} with votes from {listed}, but it needs {quorums.elect}.",
             [leader.id, *voters],
+            kind,
         )
 
 

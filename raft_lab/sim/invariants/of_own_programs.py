@@ -10,6 +10,7 @@ from raft_lab.base.values import ABSENT
 from raft_lab.raft import Applied, State
 from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.registry import Change, Invariant, Reason, Reasons, Scope, listed_in
+from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
@@ -17,6 +18,7 @@ RERUN_THE_PROGRAM = frozenset({"State Is the Fold", "Snapshot Is the Prefix", "S
 PROGRAM_INVARIANTS: list[Invariant] = []
 
 _MAX_VALUE_CHARS = 60
+_Drifts = Iterator[tuple[str, list[str], ViolationKind | None]]  # what differs in words, on which servers, and its kind
 
 
 def _applies_entries(change: Change) -> bool:
@@ -37,31 +39,32 @@ def same_data(change: Change, after: World) -> Reasons:
 
     if after.ghosts.wiped:  # then the servers may have applied different entries, which other invariants report
         return
-    for difference, servers in (*_between_servers(change.new, after), *_when_repeated(change, after)):
-        yield Reason(f"{difference}. {cause_of_drift(ServerTraits(change.behaviour).server)}", servers)
+    for difference, servers, kind in (*_between_servers(change.new, after), *_when_repeated(change, after)):
+        yield Reason(f"{difference}. {cause_of_drift(ServerTraits(change.behaviour).server)}", servers, kind)
 
 
-def _between_servers(latest: State, world: World) -> Iterator[tuple[str, list[str]]]:
+def _between_servers(latest: State, world: World) -> _Drifts:
     for other in world.servers.values():
         if other.last_applied == latest.last_applied and _differ(other.machine, latest.machine):
-            yield f"After entry {latest.last_applied}, {_difference(other, latest)}", [other.id, latest.id]
+            kind = None if _differ(other.machine.data, latest.machine.data) else ViolationKind.ONLY_REPLIES_DIFFER
+            yield f"After entry {latest.last_applied}, {_difference(other, latest)}", [other.id, latest.id], kind
 
 
-def _when_repeated(change: Change, world: World) -> Iterator[tuple[str, list[str]]]:
+def _when_repeated(change: Change, world: World) -> _Drifts:
     """Yield what no comparison of servers can show: a wrong reply, or the drift of a server that is alone."""
     state, ghosts = change.new, change.ghosts
     if not ghosts.committed.first_index <= state.last_applied <= ghosts.committed.last_index:
         return
     if _differ(state.machine.data, ghosts.machine(state.last_applied).data):
         if len(world.servers) == 1:
-            yield f"Applying {state.id}'s log up to entry {state.last_applied} again gives other data", [state.id]
+            yield f"Applying {state.id}'s log up to entry {state.last_applied} again gives other data", [state.id], None
         return
     for answer in change.answers:
         if not isinstance(answer, Applied) or answer.index < ghosts.committed.first_index:
             continue
         if _differ(answer.reply, ghosts.reply(answer.index, change.behaviour)):
             replied = f"{state.id} replied {_shown(answer.reply)} to the command in entry {answer.index}"
-            yield f"{replied}, but applying it again gives another reply", [state.id]
+            yield f"{replied}, but applying it again gives another reply", [state.id], ViolationKind.ONLY_REPLIES_DIFFER
 
 
 def _differ(one: object, other: object) -> bool:

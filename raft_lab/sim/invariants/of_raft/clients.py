@@ -8,6 +8,7 @@ from raft_lab.sim.ghosts import Ghosts
 from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
 from raft_lab.sim.shop.orders import Ticket
+from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
@@ -22,7 +23,12 @@ def state_is_the_fold(state: State, ghosts: Ghosts) -> Reasons:
     """A state machine is the result of the committed entries, in order, with each client's command applied once."""
     is_known = ghosts.committed.snapshot.last_included_index <= state.last_applied <= ghosts.committed.last_index
     if is_known and state.machine != ghosts.machine(state.last_applied):
-        yield f"{state.id} has applied the log up to entry {state.last_applied}, but its state does not match."
+        has_right_data = state.machine.data == ghosts.machine(state.last_applied).data
+        yield Reason(
+            f"{state.id} has applied the log up to entry {state.last_applied}, but its state does not match.",
+            [state.id],
+            ViolationKind.ONLY_SESSIONS_DIFFER if has_right_data else None,
+        )
 
 
 @raft_invariant(
@@ -58,7 +64,7 @@ def snapshot_is_the_prefix(state: State, ghosts: Ghosts) -> Reasons:
     "Fresh Reads",
     Scope.STEP,
     "§8; dissertation 6.4",
-    alarm=Alarm("STALE READ", "A read got an old answer.", risk="stale_read"),
+    alarm=Alarm("UNSAFE READ", "This read was not safe.", risk="stale_read"),
 )
 def fresh_reads(change: Change) -> Reasons:
     """A strong read returns the state at some entry, and includes everything committed before the read began."""
@@ -113,7 +119,11 @@ def stored_reply(change: Change) -> Reasons:
         if answer.index < committed.first_index:
             continue  # a program reports no index, or a long run no longer knows that entry
         if answer.index > committed.last_index:
-            yield f"{name} replied to the command in entry {answer.index}, which is not committed."
+            yield Reason(
+                f"{name} replied to the command in entry {answer.index}, which is not committed.",
+                [name],
+                ViolationKind.ANSWERED_EARLY,
+            )
         expected = change.ghosts.reply(answer.index, change.behaviour)
         if answer.reply != expected and expected != ANSWERED:  # any reply to an old, answered command is allowed
             verb = "replied with" if isinstance(answer.reply, Ticket) else "replied"

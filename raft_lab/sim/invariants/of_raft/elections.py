@@ -9,6 +9,7 @@ from raft_lab.sim.invariants.alarms import Alarm
 from raft_lab.sim.invariants.counting import has_durable_vote, too_few_votes
 from raft_lab.sim.invariants.reading import begins_to_lead
 from raft_lab.sim.invariants.registry import Change, Reason, Reasons, Scope, raft_invariant
+from raft_lab.sim.tape import ViolationKind
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
@@ -107,7 +108,11 @@ def votes_are_real(change: Change, after: World) -> Reasons:
         counted = f"{candidate.id} counts a vote from {voter} in term {term}"
         voted_for = after.ghosts.votes.get((voter, term))
         if voted_for == candidate.id:
-            yield Reason(f"{counted}, but {voter} has not saved it to disk yet.", [candidate.id, voter])
+            yield Reason(
+                f"{counted}, but {voter} has not saved it to disk yet.",
+                [candidate.id, voter],
+                ViolationKind.VOTE_NOT_SAVED,
+            )
         elif voted_for:
             yield Reason(
                 f"{counted}, but {voter} voted for {voted_for} in that term.", [candidate.id, voter, voted_for]

@@ -6,18 +6,19 @@ from enum import IntEnum, auto
 from pathlib import Path
 from typing import NamedTuple
 
-from raft_lab.raft.state import Answer, ReadDone
 from raft_lab.relatives.promises import NOTHING_LOST
 from raft_lab.sim import Step, World, actions
 from raft_lab.sim.invariants.alarms import Alarm, alarm_of, risk_of
 from raft_lab.sim.invariants.of_raft.order import SAFETY
 from raft_lab.sim.invariants.registry import INVARIANTS, Scope
 from raft_lab.sim.shop.harms import TOLD_FREE, TWO_TICKETS, Harm, harms
-from raft_lab.sim.tape import Violation
+from raft_lab.sim.tape import Violation, ViolationKind
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.view.lab.encoding.slips import shortened
+from raft_lab.view.lab.encoding.stores import holds_store
 from raft_lab.view.lab.story.requests import SentRequest
 from raft_lab.view.lab.story.tickets import Sale
+from raft_lab.view.lab.story.wrong_reads import AnsweredAt, is_linearizable, wrong_read
 from raft_lab.view.payload import cut
 
 _TEXTS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
@@ -35,7 +36,7 @@ class Gravity(IntEnum):
     SOLD_TWICE = auto()
 
 
-_ABOUT_ANSWERS = ("Fresh Reads", "Stored Reply")
+_FRESH_READS = "Fresh Reads"
 
 
 class Disaster(NamedTuple):
@@ -52,7 +53,12 @@ class Disaster(NamedTuple):
 
 
 def disaster_after(
-    earlier: Disaster | None, step: Step, sales: Sequence[Sale], answered: Sequence[SentRequest], has_crashed: bool
+    earlier: Disaster | None,
+    step: Step,
+    sales: Sequence[Sale],
+    answered: Sequence[SentRequest],
+    has_crashed: bool,
+    answered_at: AnsweredAt,
 ) -> Disaster | None:
     """Return the disaster that the picture shows after a step.
 
@@ -62,11 +68,18 @@ def disaster_after(
         sales: the valid tickets after it.
         answered: the requests that it has answered.
         has_crashed: whether a server has ever crashed in this run.
+        answered_at: returns the requests that an earlier step has answered.
     """
-    found = [earlier] if earlier else []
+    found = [_after_a_retry(earlier, step)] if earlier else []
     if step.violations:
-        violations = _most_telling_first(step.violations)
-        found += [_of_violation(violation, step.world, answered, step.transition.answers) for violation in violations]
+        is_worse_known = any(known.gravity >= Gravity.WRONG_ANSWER for known in found)
+        for violation in _most_telling_first(step.violations):
+            disaster = _of_violation(violation, step.world)
+            if violation.invariant == _FRESH_READS and not is_worse_known:
+                disaster = _with_proven_harm(disaster, violation, step, answered, answered_at)
+            found.append(disaster)
+        if earlier is None:
+            found = [_with_proven_luck(disaster, step) for disaster in found]
     if found and (cause := _first_of_the_worst(found)).gravity < Gravity.SALE_ERASED:
         found += [_erased(sale, cause) for sale in sales if _is_erased(sale, step.world)]
     if answered:
@@ -92,27 +105,24 @@ def _most_telling_first(violations: Sequence[Violation]) -> list[Violation]:
     return sorted(violations, key=lambda violation: positions.get(violation.invariant, len(positions)))
 
 
-def _gravity_of(name: str) -> Gravity:
+def _gravity_of(violation: Violation) -> Gravity:
+    name = violation.invariant
     if name in SAFETY or name in NOTHING_LOST:
         return Gravity.FIGURE_3
-    if name in _ABOUT_ANSWERS:
+    if name == "Stored Reply" and violation.kind is not ViolationKind.ANSWERED_EARLY:
         return Gravity.WRONG_ANSWER
     is_users_own = any(known.name == name and known.scope == Scope.WORLD for known in INVARIANTS)
     return Gravity.USERS_OWN if is_users_own else Gravity.HELPER
 
 
-def _of_violation(
-    violation: Violation, world: World, answered: Sequence[SentRequest], answers: Sequence[Answer] = ()
-) -> Disaster:
+def _of_violation(violation: Violation, world: World) -> Disaster:
     name, reason = violation.invariant, violation.reason
-    gravity = _gravity_of(name)
-    alarm = alarm_of(name)
-    if name == "Fresh Reads" and not any(_is_stale(answer, world) for answer in answers):
-        alarm = Alarm(**_TEXTS["wrong_read"])
-    reads = [request for request in answered if request.command is None]
-    victims = (reads[0].client,) if name == "Fresh Reads" and len(reads) == 1 else ()
+    gravity = _gravity_of(violation)
+    alarm = Alarm(**_TEXTS["cases"][violation.kind]) if violation.kind in _TEXTS["cases"] else alarm_of(name)
+    if name == "Lease" and _answers_without_lease(world):
+        alarm, reason = alarm_of(_FRESH_READS), _TEXTS["reasons"]["replaced"]
     algorithm = ServerTraits(world.behaviour).algorithm
-    risk = "" if victims or gravity is Gravity.USERS_OWN else _what_can_follow(name, algorithm)
+    risk = "" if gravity is Gravity.USERS_OWN else _what_can_follow(name, algorithm)
     if not violation.servers:  # the reason of a user's invariant begins in lowercase. Others may begin with a name.
         reason = reason[:1].upper() + reason[1:]
     return Disaster(
@@ -121,9 +131,50 @@ def _of_violation(
         alarm.stamp,
         headline=cut(alarm.headline.format(invariant=name, algorithm=algorithm)),
         reason=f"{reason} {risk}".strip(),
-        victims=victims,
         servers=tuple(server for server in world.servers if server in violation.servers),
     )
+
+
+def _with_proven_harm(
+    unsafe: Disaster, violation: Violation, step: Step, answered: Sequence[SentRequest], answered_at: AnsweredAt
+) -> Disaster:
+    """Return the disaster of a read that breaks "Fresh Reads". A linearizable answer has no victim."""
+    read = wrong_read(step, answered_at)
+    if read is None:
+        return unsafe
+    is_old = read.index < step.world.ghosts.reads[read.id]
+    readers = [request.client for request in answered if request.command is None]
+    return unsafe._replace(
+        gravity=Gravity.WRONG_ANSWER,
+        reason=violation.reason,
+        victims=tuple(readers) if len(readers) == 1 else (),
+        **_TEXTS["stale_read" if is_old else "wrong_read"],
+    )
+
+
+def _with_proven_luck(disaster: Disaster, step: Step) -> Disaster:
+    """Say so if an unsafe read has got a right answer. The checker judges a store by other operations, so skip that."""
+    is_unsafe_read = disaster.invariant == _FRESH_READS and disaster.gravity is Gravity.HELPER
+    if is_unsafe_read and not holds_store(step.world) and is_linearizable(step):
+        return disaster._replace(**_TEXTS["lucky_read"])
+    return disaster
+
+
+def _after_a_retry(earlier: Disaster, step: Step) -> Disaster:
+    """Take back a read's harm if the write that proved it is sent again: then its client has not heard the reply."""
+    action, ghosts = step.action, step.world.ghosts
+    is_wrong_read = earlier.invariant == _FRESH_READS and earlier.gravity is Gravity.WRONG_ANSWER
+    if not (is_wrong_read and isinstance(action, actions.Propose)):
+        return earlier
+    session = ghosts.machine(ghosts.committed.last_index).sessions.get(action.client)
+    if session is None or action.seq != session.seq or not is_linearizable(step):
+        return earlier
+    return _of_violation(Violation(_FRESH_READS, earlier.reason, earlier.servers), step.world)
+
+
+def _answers_without_lease(world: World) -> bool:
+    """Return whether leaders answer every read at once, so that a lease is not to blame."""
+    return "read-index round" in getattr(world.behaviour, "rules_off", ())
 
 
 def _what_can_follow(invariant: str, algorithm: str) -> str:
@@ -131,9 +182,8 @@ def _what_can_follow(invariant: str, algorithm: str) -> str:
     return risk.in_paxos if algorithm == "Paxos" and risk.in_paxos else risk.in_the_lab
 
 
-def _is_stale(answer: Answer, world: World) -> bool:
-    """Return whether this is the answer to a strong read, and misses an entry that was committed before the read."""
-    return isinstance(answer, ReadDone) and answer.index < world.ghosts.reads.get(answer.id, 0)
+def _trusts_a_lease(read: actions.Read, world: World) -> bool:
+    return read.how == "lease" and not _answers_without_lease(world)
 
 
 def _of_harm(harm: Harm, step: Step) -> Disaster:
@@ -142,7 +192,11 @@ def _of_harm(harm: Harm, step: Step) -> Disaster:
     alarm = alarm_of(harm.invariant)
     victims = tuple(shortened(victim) for victim in harm.victims)
     reason = next(reasons, harm.reason)
-    if harm.invariant == TOLD_FREE and isinstance(step.action, actions.Read) and step.action.how == "lease":
+    if (
+        harm.invariant == TOLD_FREE
+        and isinstance(step.action, actions.Read)
+        and _trusts_a_lease(step.action, step.world)
+    ):
         alarm = alarm._replace(headline=alarm_of("Lease").headline)
         reason = _TEXTS["reasons"]["lease"].format(server=step.action.server, seat=harm.seat, customer=victims[0])
     return Disaster(

@@ -92,6 +92,10 @@ def story_of(step: Step) -> ClientStory:
     return story
 
 
+def _answered_at(step: Step) -> tuple[SentRequest, ...]:
+    return story_of(step).answered
+
+
 def _beginning(step: Step) -> ClientStory:
     """Return the story of a first step. Its logs can have orders, and its diary can have customers."""
     world = step.world
@@ -103,7 +107,7 @@ def _beginning(step: Step) -> ClientStory:
     expected = world.customers.expected if world.is_shop else ()
     clients = dict.fromkeys((*regulars, *(request.client for request in in_diary), *expected))
     sales = with_new_sales((), in_diary, in_silence=False)
-    disaster = disaster_after(None, step, sales, answered=in_diary, has_crashed=True)
+    disaster = disaster_after(None, step, sales, answered=in_diary, has_crashed=True, answered_at=_answered_at)
     requests = remembered(in_diary, 0, _staying(sales, disaster))
     return ClientStory(
         requests=requests,
@@ -166,7 +170,7 @@ def _continued(story: ClientStory, before: World, step: Step) -> ClientStory:
         answered = tuple(requests[position] for position in positions if requests[position].status is Status.ANSWERED)
         sales = with_new_sales(sales, answered, in_silence=len(world.servers) == 2 and len(world.cuts) == 2)
     has_crashed = story.has_crashed or isinstance(step.action, actions.Crash)
-    disaster = disaster_after(story.disaster, step, sales, answered, has_crashed)
+    disaster = disaster_after(story.disaster, step, sales, answered, has_crashed, _answered_at)
     if requests != story.requests or any(has_lingered(request, number) for request in requests if request.is_nameless):
         requests = remembered(requests, number, _staying(sales, disaster))
         positions = open_positions(requests)
