@@ -142,3 +142,21 @@ def test_words_stay_in_their_bars_and_every_text_can_be_read(browser, stale, sch
     }""")
     tab.close()
     assert faint == []
+
+
+@pytest.mark.parametrize(
+    "operations",
+    [
+        [],
+        [Operation("a", "write", "x", 1, called=10), Operation("b", "read", "x", called=30)],
+        [Operation("a", "write", "x", 1, called=10, returned=20, failed=True)],
+    ],
+    ids=["empty", "unanswered", "refused"],
+)
+def test_a_history_without_results_shows_nothing(operations):
+    history = History(operations)
+    verdict = check_linearizable(history)
+    assert verdict.linearizable
+    assert str(verdict).startswith("This history shows nothing.")
+    assert "This history shows nothing." in page(history, verdict)
+    assert "✓ Linearizable" not in page(history, verdict)

@@ -221,6 +221,8 @@ def _headline(verdict: Linearizability | None) -> str:
             "not finished. Give it a larger budget or a shorter history."
         )
         return _verdict_paragraph("?", "Unknown within the budget", explanation)
+    if verdict._why_it_shows_nothing:
+        return _verdict_paragraph("?", "This history shows nothing", verdict._why_it_shows_nothing)
     if verdict.linearizable:
         return _verdict_paragraph("✓", "Linearizable", f"One sequence explains every answer of this {verdict.model}.")
     return _verdict_paragraph("✗", "Not linearizable", verdict.reason)
