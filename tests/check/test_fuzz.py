@@ -8,10 +8,10 @@ from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
 import pytest
 
 from check.broken import AnswersAtOnce, VotesTwice
-from raft_lab import Cluster, Leader, RaftLabError, Server, fuzz, with_rules, without
+from raft_lab import Candidate, Cluster, Follower, Leader, RaftLabError, Server, fuzz, with_rules, without
 from raft_lab.check.fuzz import campaign as fuzzing
 from raft_lab.check.fuzz.mixes import MIXES, Mix, RunSettings
-from raft_lab.check.fuzz.recovery.liveness import PROGRESS, can_make_progress
+from raft_lab.check.fuzz.recovery.liveness import ANSWERS, PROGRESS, can_make_progress, recover
 from raft_lab.check.fuzz.stepper import LINEARIZABILITY, NO_HANDLER_FAILS, Stepper
 from raft_lab.sim import scenarios
 from raft_lab.sim.actions import Propose, Silence, Stall, Timeout
@@ -338,3 +338,38 @@ def test_a_class_that_workers_cannot_find_is_refused_in_one_sentence():
 
     with ProcessPoolExecutor(1) as executor, pytest.raises(RaftLabError, match="workers cannot run InACell"):
         fuzz(InACell, 3, executor=executor, progress=False)
+
+
+# --- A cluster without a leader ----------------------------------------------------------------------------------
+
+
+class LearnersCountInElections(Server):
+    def tally(self):
+        members = self.configuration.voters | self.configuration.learners
+        if isinstance(self.role, Candidate) and len(self.role.votes) > len(members) / 2:
+            super().tally()
+
+
+@pytest.mark.parametrize("goal", [PROGRESS, ANSWERS])
+def test_a_leader_that_has_stepped_down_is_not_blamed_for_a_standstill(goal):
+    cluster = scenarios.led(2, LearnersCountInElections)
+    cluster.reconfigure({"S2"}, learners={"S1"})
+    cluster.deliver("S1", "S2")
+    cluster.deliver("S2", "S1")
+    violation = recover(Stepper(cluster.world), goal, patience=300).violation
+    assert violation.kind == "no_leader"
+    assert "the leader" not in violation.reason
+
+
+class LeadsBriefly(Server):
+    def on_append_entries_reply(self, m):
+        if isinstance(self.role, Leader):
+            self.role = Follower()
+
+
+@pytest.mark.parametrize("patience", range(300, 308))
+def test_a_gap_between_leaders_that_come_and_go_is_not_called_a_lack_of_leaders(patience):
+    stepper = Stepper(Cluster(3, server=LeadsBriefly).world)
+    violation = recover(stepper, PROGRESS, patience).violation
+    assert violation.kind == "no_commit"
+    assert ("the leader," in violation.reason) == any(state.is_leader for state in stepper.world.servers.values())

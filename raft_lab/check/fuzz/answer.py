@@ -17,7 +17,7 @@ NOT_SAFE, GETS_STUCK, SLOWER, NO_HARM, UNDECIDED = "Not safe", "Gets stuck", "Sl
 
 _STANDSTILLS: dict[ViolationKind | None, str] = {
     ViolationKind.NO_LEADER: "enough servers are running, but they elect no leader",
-    ViolationKind.NO_COMMIT: "enough servers are running, but the leader commits nothing",
+    ViolationKind.NO_COMMIT: "enough servers are running, but they commit nothing new",
     ViolationKind.NOT_APPENDED: "the leader does not take a command",
     ViolationKind.MEMBERS_BEHIND: "a running server never catches up",
     ViolationKind.STAYS_JOINT: "a change of members never ends",

@@ -209,6 +209,7 @@ class _QuietPeriod:
         self._schedule = Schedule.begin(stepper.world, seed, stepper.timing or Timing(), now_us=stepper.now_us)
         self._began_us = stepper.now_us
         self._elections = 0  # how many healthy servers have timed out while they had no leader
+        self._led_at: dict[_Leadership, int] = {}  # for each leader, after how many actions it was last seen to lead
         self._asked: _Leadership | None = None  # whom the client has asked for its present command
         self._entry: Accepted | None = None  # the entry that the client's latest command became
         self._entries: list[Accepted] = []  # those of all its commands
@@ -342,6 +343,7 @@ class _QuietPeriod:
         if leader is None:
             return None
         leadership = _Leadership(leader.id, leader.current_term)
+        self._led_at[leadership] = len(self.actions)
         is_new_leader = leadership != self._asked
         was_refused = self._entry is None
         is_timed = self._stepper.harm is not None  # then the client's patience must not count as the servers' delay
@@ -409,8 +411,10 @@ class _QuietPeriod:
         if goal == ELECTION:
             return Violation(ELECTION, f"{opening}{why}.", kind=kind)
         if goal == ANSWERS and self._asked is not None:
+            if kind is ViolationKind.NO_LEADER:
+                return Violation(ANSWERS, f"{opening}{why}.", kind=kind)
             request = command if command == _READ else f'"{command}"'
-            asked = self._reader or f"the leader, {self._asked.leader},"
+            asked = self._reader or self._leader_in_words()
             problem = f"a client that asks {asked} for {request} never gets a result{self._refusal_in_words()}"
             return Violation(ANSWERS, f"{opening}{problem}.")
         # If the client has found no leader to ask, progress is missing, and not only answers.
@@ -424,6 +428,10 @@ class _QuietPeriod:
 
     def _why_no_progress(self) -> tuple[ViolationKind, str]:
         """Return where the servers are stuck, and the same as the end of a sentence."""
+        if self._stays_without_leader():
+            last = next(reversed(self._led_at), None)
+            ended = f"{last.leader} stops leading, and then " if last else ""
+            return ViolationKind.NO_LEADER, f"{ended}no leader is elected"
         if entry := next(filter(self._is_committed, self._entries_that_count()), None):
             if self._stepper.world.ghosts.committed.configuration.is_joint:
                 return ViolationKind.STAYS_JOINT, "the joint configuration never ends"
@@ -435,8 +443,16 @@ class _QuietPeriod:
         if self._asked is not None and self._is_put_off and ServerTraits(self._stepper.world.behaviour).program:
             rule = "The lab's protocol requires the entry in the `done` that follows the request"
             return ViolationKind.NOT_APPENDED, f"{self._asked.leader} did not append a write at once. {rule}"
-        if self._asked is not None and not self._entries and (refusal := self._refusal_in_words()):
-            return ViolationKind.NOT_APPENDED, f"the leader, {self._asked.leader}, takes no write{refusal}"
-        if self._asked is not None:
-            return ViolationKind.NO_COMMIT, f"the leader, {self._asked.leader}, commits nothing new"
-        return ViolationKind.NO_LEADER, "no leader is elected"
+        if not self._entries and (refusal := self._refusal_in_words()):
+            return ViolationKind.NOT_APPENDED, f"{self._leader_in_words()} takes no write{refusal}"
+        return ViolationKind.NO_COMMIT, f"{self._leader_in_words()} commits nothing new"
+
+    def _stays_without_leader(self) -> bool:
+        """Return whether there is no leader, and not just a gap between leaders that come and go."""
+        recent = [count for count in self._led_at.values() if count > len(self.actions) // 2]
+        return self._leader() is None and len(recent) <= 1
+
+    def _leader_in_words(self) -> str:
+        """Name the leader as the subject of a sentence. Between two leaders, name none."""
+        leader = self._leader()
+        return "each of the changing leaders" if leader is None else f"the leader, {leader.id},"
