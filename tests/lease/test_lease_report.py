@@ -257,3 +257,24 @@ def test_names_cannot_inject_html_or_control_characters():
     report = lease_report(lease(15, name="<img src=x>", holder="\x1b[2J<b>"))
     assert "<img" not in report._repr_html_()
     assert "\x1b" not in str(report)
+
+
+OLD_ELECTOR = (
+    "E0504 10:12:30.100200       1 leaderelection.go:318] err: Operation cannot be fulfilled on endpoints "
+    '"billing": the object has been modified; please apply your changes to the latest version and try again\n'
+)
+LOCK = {"kind": "Lease", "metadata": {"name": "billing"}, "spec": {"holderIdentity": "a", "leaseDurationSeconds": 30}}
+
+
+@pytest.mark.parametrize("lines", [1, 20_000], ids=["short", "too long for a manifest"])
+@pytest.mark.parametrize("other", [LOCK, json.dumps(LOCK), 30], ids=["dict", "text", "duration"])
+def test_a_log_without_known_lines_is_named_and_the_rest_is_used(tmp_path, other, lines):
+    log = tmp_path / "old-elector.log"
+    log.write_text(OLD_ELECTOR * lines, encoding="utf-8")
+    for given in ([log, other], [other, log]):
+        sources = Sources()
+        sources.read(given)
+        assert sources.settle()[0].lease_duration == 30
+        assert any(log.name in remark for remark in sources.remarks)
+    with pytest.raises(BadRecord, match=r"old-elector\.log"):
+        lease_report(log, log)

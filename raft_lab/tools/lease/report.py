@@ -100,7 +100,7 @@ def lease_report(
 
     Raises:
         BadConfig: client-go refuses these durations, or the lease lasts for more than 10,000 retry periods.
-        BadRecord: a text has nothing about a lease, a Lease is malformed or not for an election, or `name` is needed.
+        BadRecord: no input is about a lease, a Lease is malformed or not for an election, or `name` is needed.
         ReplayError: a file cannot be read.
         ValueError: a duration is invalid.
 
@@ -113,8 +113,8 @@ def lease_report(
         False
     """
     sources = Sources(name)
-    sources.read(given)
     durations = dict(zip(NAMES, (lease_duration, renew_deadline, retry_period), strict=True))
+    sources.read(given, has_durations=any(duration is not None for duration in durations.values()))
     for setting, duration in (durations | {"request_timeout": request_timeout, "time_to_stop": time_to_stop}).items():
         if duration is not None:
             sources.add(setting, seconds_of(duration), Origin.GIVEN)

@@ -43,6 +43,10 @@ class Origin(StrEnum):
     ASSUMED = "assumed"
 
 
+class _TooLong(BadRecord):
+    """A text has no line of an elector, and is too long for anything else."""
+
+
 @dataclass
 class Sources:
     """What the user has passed so far.
@@ -61,19 +65,28 @@ class Sources:
     logs: list[ElectorLog] = field(default_factory=list)
     remarks: list[str] = field(default_factory=list)
 
-    def read(self, arguments: Iterable[object]) -> None:
-        """Read the positional arguments of `lease_report`."""
+    def read(self, arguments: Iterable[object], has_durations: bool = False) -> None:
+        """Read the positional arguments of `lease_report`. Refuse a useless text only if there is nothing else to use.
+
+        Args:
+            arguments: the durations, texts and files.
+            has_durations: whether a duration is also given by its name.
+        """
         listed: list[object] = []
-        for given in _flattened(arguments):
+        refusals: list[BadRecord] = []
+        given_all = _flattened(arguments)
+        for given in given_all:
             if isinstance(given, str) and (durations := listed_in(given)):
                 listed += durations
             elif isinstance(given, Mapping):
                 if not self._read_parts(PASTED, Pasted([given], [], [])):
                     self.locks += locks_in([given])  # it says why this is no Lease
             elif is_text(given):
-                self._read_texts(given)
+                refusals += self._read_texts(given)
             else:
                 listed.append(given)
+        if refusals and len(refusals) == len(given_all) and not has_durations:
+            raise refusals[0]
         self._add_listed(listed)
         if self.locks:
             self._use_locks()
@@ -117,18 +130,28 @@ class Sources:
         for setting, value in zip(NAMES, seconds, strict=False):
             self.add(setting, value, Origin.GIVEN)
 
-    def _read_texts(self, given: object) -> None:
+    def _read_texts(self, given: object) -> list[BadRecord]:
+        """Read a text, a file or a folder, and remark on what is not used. If nothing is, also return the error."""
         texts, unread = texts_in(given)
-        useless = [text for text in texts if not self._read_text(text)]
         problems = [f"Not read: {file}" for file in unread if not file.is_harmless]
+        useless, too_long = [], []
+        for text in texts:
+            try:
+                if not self._read_text(text):
+                    useless.append(text)
+            except _TooLong as error:
+                too_long.append(error)
         if useless:
             listed = _some([text.name for text in useless])
             problems.append(f"No settings, no Lease and no lines of a leader elector were recognized in {listed}.")
         throttling: list[str] = next(filter(None, map(about_throttling, useless)), [])
-        if len(useless) == len(texts):
-            refusal = " ".join([*problems, f"Pass durations such as 15 10 2, a log, or a Lease. {HOW_TO_PRINT}"])
-            raise BadRecord("\n\n".join([refusal, *throttling]))
-        self.remarks += problems + throttling
+        self.remarks += [*problems, *(f"Not used: {error}." for error in too_long), *throttling]
+        if len(useless) + len(too_long) < len(texts):
+            return []
+        if too_long:
+            return [BadRecord(str(too_long[0]))]
+        refusal = " ".join([*problems, f"Pass durations such as 15 10 2, a log, or a Lease. {HOW_TO_PRINT}"])
+        return [BadRecord("\n\n".join([refusal, *throttling]))]
 
     def _read_text(self, log: Log) -> bool:
         """Read a log, a manifest, flags or Kubernetes objects. Return whether anything in it matters."""
@@ -147,7 +170,7 @@ class Sources:
             self._add_listed(listed)
             return True
         if not lines and len(whole) > MAX_TEXT_CHARS:
-            raise BadRecord(
+            raise _TooLong(
                 f"no line about leader election was recognized in {printable(log.name)}, and it is too long for a "
                 f"Lease or a manifest: it has more than {MAX_TEXT_CHARS:,} characters"
             )
