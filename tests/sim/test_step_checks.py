@@ -120,3 +120,15 @@ def test_a_cluster_can_skip_the_checks():
         cluster.checks_invariants = checks
         scenarios.Director(cluster).elect("S1", "S2").elect("S3", "S2")
         assert bool(cluster.violations) == checks
+
+
+def test_a_violation_that_lasts_is_printed_once():
+    cluster = Cluster(3, rules=["check-quorum", "leader stickiness"])
+    cluster.elect("S1")
+    cluster.run(100)
+    cluster.crash("S2")
+    cluster.wipe("S2")
+    cluster.run(1500)
+    violations = [violation for _, violation in cluster.violations]
+    assert len(violations) > 10 * len(set(violations))
+    assert all(str(cluster.violations).count(repr(violation)) == 1 for violation in violations)

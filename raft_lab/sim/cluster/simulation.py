@@ -10,9 +10,10 @@ from typing import Any, Protocol, Self
 from raft_lab.base.cell_progress import note_work
 from raft_lab.base.errors import with_python
 from raft_lab.base.garbage import collect_seldom_in_a_notebook
-from raft_lab.base.showing import ShownList
+from raft_lab.base.showing import ShownList, print_lines
 from raft_lab.base.usage_warnings import is_called_by_user
 from raft_lab.base.values import T
+from raft_lab.base.words import counted
 from raft_lab.raft import Message, Server, State
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
@@ -213,8 +214,11 @@ class Simulation:
 
     @property
     def violations(self) -> list[tuple[Step, Violation]]:
-        """The invariants that were broken on the way to the present step."""
-        return list(self._findings(_with_violations))
+        """The invariants that were broken on the way to the present step, each with its step.
+
+        A violation can last for many steps. The list has all of them, but prints only the first, and counts the others.
+        """
+        return _Violations(self._findings(_with_violations))
 
     def enabled(self) -> list[Action]:
         """Return the simple actions that are possible now. `cluster.perform(action)` does one.
@@ -399,6 +403,25 @@ class Simulation:
             if not self._is_changing:
                 self.tell()
         return step
+
+
+class _Violations(list[tuple[Step, Violation]]):
+    """A list of steps and their violations that prints each violation only once."""
+
+    def __repr__(self) -> str:
+        return f"[{', '.join(self._texts())}]"
+
+    def _repr_pretty_(self, printer: Any, _is_cycle: bool) -> None:
+        print_lines(printer, ("[" + ",\n ".join(self._texts()) + "]").split("\n"))
+
+    def _texts(self) -> Iterator[str]:
+        steps_of: dict[Violation, list[Step]] = {}
+        for step, violation in self:
+            steps_of.setdefault(violation, []).append(step)
+        for violation, (first, *later) in steps_of.items():
+            yield repr((first, violation))
+            if later:
+                yield f"… the same {counted(len(later), 'more time')}, up to step {later[-1].id} …"
 
 
 def _with_violations(
