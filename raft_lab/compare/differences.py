@@ -31,7 +31,7 @@ from raft_lab.compare.situations.small import (
     situations_of,
     small_situations,
 )
-from raft_lab.compare.wording import situation_in_words
+from raft_lab.compare.wording import applying_in_words, situation_in_words
 from raft_lab.guard.checks import mistake
 from raft_lab.guard.explaining import explained
 from raft_lab.raft import AppendEntries, Log, Server, Snapshot, base, with_rules
@@ -48,6 +48,7 @@ OPTIONAL = (("leader stickiness", "pre-vote", "check-quorum"), ("slow disk",))
 _KINDS_WITH_OPTIONAL_RULES = tuple(  # fewer, to save time
     kind for kind in KINDS if kind not in ("AppendEntries", "InstallSnapshot", "PreVote")
 )
+_ABOUT_APPLYING = ("state machine", "clients")  # names of claims
 AHEAD = 50  # how many situations to announce at a time to a class that runs in another process
 
 
@@ -279,6 +280,9 @@ def _compare_step(server: type[Server], situation: Situation, raft: MaybeRaft) -
     for about, claim in CLAIMS.items():
         if failed := claim(case):
             described = _describe(server, situation, failed, rule(case, about), about)
+            if about in _ABOUT_APPLYING and actual.state.last_applied == expected.state.last_applied:
+                words = applying_in_words(situation.state, expected.state)  # how it came to commit is no part of this
+                described = replace(described, situation=words or described.situation)
             if not failed.is_habit:
                 return Comparison(described)
             habit = habit or described

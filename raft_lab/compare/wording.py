@@ -26,7 +26,7 @@ def situation_in_words(situation: Situation) -> str:
         sentences += _unusual_members(state)  # logs and indexes play no part in counting votes
     else:
         sentences.append(_state_in_words(state))
-        if isinstance(state.role, raft.Leader) and not is_deposed:
+        if isinstance(state.role, raft.Leader) and not is_deposed and not isinstance(event, raft.Compact):
             sentences += _leader_in_words(state.role)
             if isinstance(event, raft.Receive) and isinstance(event.message, rpc.AppendEntriesReply):
                 sentences += _waiting_read_in_words(state.role, event.message)
@@ -42,6 +42,19 @@ def situation_in_words(situation: Situation) -> str:
     if is_deposed:
         sentences.append(f"{state.id} first becomes a follower in that term.")
     return " ".join([*sentences, *_sessions_in_words(state, event)])
+
+
+def applying_in_words(before: raft.State, after: raft.State) -> str:
+    """Describe a step only by the sessions' commands that it applies. Return '' if it applies others, or none."""
+    indexes = range(before.last_applied + 1, after.last_applied + 1)
+    if not indexes or indexes[0] < after.log.first_index or len(indexes) > _MAX_ENTRIES:
+        return ""
+    commands = {index: value for index in indexes if isinstance(value := after.log.entry(index).value, Command)}
+    if not commands or not all(command.seq for command in commands.values()):
+        return ""
+    listed = [f"{command.client}'s command {command.seq} (entry {index})" for index, command in commands.items()]
+    role = f"{before.id} is {role_in_words(after.role)}."
+    return " ".join([role, *_last_commands_in_words(before), f"Now it is time to apply {names(listed)}."])
 
 
 def _hears_of_a_new_leader(state: raft.State, event: raft.Event | Crash) -> bool:
@@ -209,12 +222,14 @@ def _sessions_in_words(state: raft.State, event: raft.Event | Crash) -> list[str
         return []
     if len(waiting) > _MAX_ENTRIES:
         waiting[_MAX_ENTRIES:] = ["more"]
-    sessions = sorted(state.machine.sessions.items())
-    applied = [
+    return [*_last_commands_in_words(state), f"{state.id} has not yet applied {', '.join(waiting)}."]
+
+
+def _last_commands_in_words(state: raft.State) -> list[str]:
+    return [
         f"{client}'s last applied command is number {known.seq}." if known.seq else f"{client} has no applied command."
-        for client, known in sessions
+        for client, known in sorted(state.machine.sessions.items())
     ]
-    return [*applied, f"{state.id} has not yet applied {', '.join(waiting)}."]
 
 
 # Events

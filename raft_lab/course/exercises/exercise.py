@@ -127,7 +127,7 @@ _ELECTION = Goal(
 )
 
 
-class _Mistake(NamedTuple):
+class Mistake(NamedTuple):
     """The evidence that an answer is wrong. It has at least one of the last three fields."""
 
     layer: str  # the first layer that found something
@@ -274,22 +274,22 @@ class Exercise:
     def _explained(self, answer: type[Server], seed: int, difference: Difference) -> Verdict:
         """Return the verdict on an answer that breaks a rule. Look for a run that shows why the rule exists."""
         if is_brief():
-            return self._failed(_Mistake(SITUATIONS, difference.tried, difference))
+            return self._failed(Mistake(SITUATIONS, difference.tried, difference))
         if difference.about == "error":  # a search would only stop at the same error
             shown = difference if difference.failure_kind else self._easiest_to_read(answer, difference)
-            return self._failed(_Mistake(SITUATIONS, difference.tried, shown if shown.about == "error" else difference))
+            return self._failed(Mistake(SITUATIONS, difference.tried, shown if shown.about == "error" else difference))
         try:
             counterexample, _ = self._shortest_run(answer, has_failed=True)
             missed_goal = None if counterexample else self._missed_goal(answer)
         except HandlerError as error:
             return Verdict(False, str(error), layer=SITUATIONS, states=difference.tried, failure_kind=error.kind)
         except (TypeError, AttributeError):  # the answer has stored something that no run can go on with
-            return self._failed(_Mistake(SITUATIONS, difference.tried, difference))
+            return self._failed(Mistake(SITUATIONS, difference.tried, difference))
         if counterexample is None or self._departure_in(counterexample) is None:  # otherwise, the run's step is shown
             difference = self._easiest_to_read(answer, difference)
         if not (counterexample or missed_goal or difference.about in ("error", "purity") or needs_own_runs(answer)):
             counterexample = harm_after_a_mistake(answer, self._drawn(answer, seed), self.invariants)
-        return self._failed(_Mistake(SITUATIONS, difference.tried, difference, counterexample, missed_goal))
+        return self._failed(Mistake(SITUATIONS, difference.tried, difference, counterexample, missed_goal))
 
     def _easiest_to_read(self, answer: type[Server], found: Difference) -> Difference:
         """Return the difference to show. This check tries the small situations first, so `found` will do."""
@@ -303,7 +303,7 @@ class Exercise:
         except HandlerError as error:
             return Verdict(False, str(error), layer=EXPLORATION, failure_kind=error.kind)
         if counterexample or missed_goal:
-            return self._failed(_Mistake(EXPLORATION, states, None, counterexample, missed_goal))
+            return self._failed(Mistake(EXPLORATION, states, None, counterexample, missed_goal))
         return None
 
     def _failure_in_random_runs(self, answer: type[Server], seed: int) -> Verdict | None:
@@ -312,7 +312,7 @@ class Exercise:
             counterexample, actions = self.random_run(answer, seed)
         except HandlerError as error:
             return Verdict(False, str(error), layer=WALKS, failure_kind=error.kind)
-        return self._failed(_Mistake(WALKS, actions, counterexample=counterexample)) if counterexample else None
+        return self._failed(Mistake(WALKS, actions, counterexample=counterexample)) if counterexample else None
 
     def _known_to_pass(self, answer: type[Server], seed: int) -> Looked | None:
         """Return how much the searches would try, if the answer is known to pass them; otherwise None.
@@ -415,7 +415,7 @@ class Exercise:
             remark=f"{habit.situation} {habit.what_the_code_does()}\n{habit.rule}" if habit else "",
         )
 
-    def _failed(self, mistake: _Mistake) -> Verdict:
+    def _failed(self, mistake: Mistake) -> Verdict:
         difference, counterexample = mistake.difference, mistake.counterexample
         if difference and difference.about == "error" and not (counterexample or mistake.missed_goal):
             return on_an_error(Verdict(False, difference._error, layer=mistake.layer, states=mistake.tried), difference)

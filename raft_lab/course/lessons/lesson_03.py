@@ -1,15 +1,17 @@
 """Lesson 03: log compaction, and what must be on disk."""
 
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 from itertools import pairwise
 from typing import Any, cast
 
 from raft_lab import Bounds, Cluster, HandlerError, InstallSnapshot, Log, Server, Shop, Snapshot, State
-from raft_lab.compare.differences import difference
+from raft_lab.compare.differences import Difference, difference
 from raft_lab.compare.situations.situation import Crash, Situation, make_state
 from raft_lab.compare.situations.topics import Topic
-from raft_lab.course.exercises.exercise import opened_by_raft
+from raft_lab.course.exercises.check_modes import is_brief
+from raft_lab.course.exercises.exercise import Mistake, opened_by_raft
 from raft_lab.course.exercises.feedback.wrong_step import on_an_error
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever, leaders
@@ -103,7 +105,56 @@ def _more_than_applied(server: type[Server] = Server) -> Cluster:
 
 _in_a_session = opened_by_raft(scenarios.with_a_session)  # all have applied alice's command, but she has no reply yet
 
-COMPACT = LessonExercise(
+
+@opened_by_raft
+def _list_is_changing(server: type[Server] = Server) -> Cluster:
+    """S1 leads and has applied a command. Only its own log has the entry that removes S3."""
+    cluster = Director(scenarios.led(3, server)).order("Ben", 14, "S1", otherwise="add x 1").cluster
+    cluster.deliver_all()
+    cluster.reconfigure({"S1", "S2"}, single=True)
+    return Director(cluster).lose_all().cluster
+
+
+@opened_by_raft
+def _list_has_changed(server: type[Server] = Server) -> Cluster:
+    """S1 leads, and has applied the entry that removes S3."""
+    cluster = scenarios.led(3, server)
+    cluster.reconfigure({"S1", "S2"}, single=True)
+    cluster.deliver_all()
+    return cluster
+
+
+_WITH_PLAIN_LISTS = tuple(
+    (begin, Bounds(term=1, compactions=1, states=100)) for begin in (_list_is_changing, _list_has_changed)
+)
+
+
+class _Compact(LessonExercise):
+    """Take a snapshot. Learners and joint configurations come in lesson 04, so a verdict avoids them if it can."""
+
+    def _explained(self, answer: type[Server], seed: int, difference: Difference) -> Verdict:
+        """Return the verdict on a wrong answer, with a run in which each configuration is a plain list."""
+        verdict = super()._explained(answer, seed, difference)
+        if is_brief() or not _needs_lesson_04(verdict):
+            return verdict
+        with suppress(HandlerError):  # the answer may fail where it did not before
+            run, _ = replace(self, stages=_WITH_PLAIN_LISTS)._shortest_run(answer, has_failed=True)
+            if run is not None and self._departure_in(run) is not None:
+                return self._failed(Mistake(SITUATIONS, difference.tried, difference, run))
+        return verdict
+
+
+def _needs_lesson_04(verdict: Verdict) -> bool:
+    """Return whether a verdict shows a learner or a joint configuration."""
+    states = list(verdict.counterexample.cluster().world.servers.values()) if verdict.counterexample else []
+    if verdict.difference and verdict.difference.step:
+        states.append(verdict.difference.step.state)
+    logs = [state.log for state in states]
+    lists = (log.configuration_at(index) for log in logs for index in range(log.first_index - 1, log.last_index + 1))
+    return any(configuration.is_joint or configuration.learners for configuration in lists)
+
+
+COMPACT = _Compact(
     missing=("on_compact",),
     kinds=("Compact",),
     stages=(

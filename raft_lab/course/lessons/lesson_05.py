@@ -1,6 +1,7 @@
 """Lesson 05: client access."""
 
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 from statistics import median, median_low
 from typing import TYPE_CHECKING, NamedTuple
@@ -20,6 +21,7 @@ from raft_lab import (
     without,
 )
 from raft_lab.compare.situations.situation import THREE, make_leader, make_state
+from raft_lab.course.exercises.feedback.sessions import first_wrong_command
 from raft_lab.course.exercises.lesson_exercise import LessonExercise
 from raft_lab.course.exercises.puzzle import Puzzle, Run, RunExercise, ever
 from raft_lab.course.exercises.verdict import SITUATIONS, Verdict
@@ -140,6 +142,14 @@ def _asked_after_a_crash(server: type[Server]) -> Cluster:
     return cluster
 
 
+def _with_the_wrong_command(verdict: Verdict) -> Verdict:
+    """If a run only says that a state does not match, say which command has led to that."""
+    run = verdict.counterexample
+    if run is None or run.violation.invariant != "State Is the Fold" or not (mistake := first_wrong_command(run)):
+        return verdict
+    return replace(verdict, summary=f"With your handler, {mistake}")
+
+
 class _Sessions(LessonExercise):
     """Apply each command once. A repeat may keep its session alive, but then it must do so on every server."""
 
@@ -147,7 +157,7 @@ class _Sessions(LessonExercise):
         """Check the answer as in any exercise, and that a leader and a follower treat a repeat alike."""
         verdict = super()._judge(answer, seed)
         if not verdict.passed:
-            return verdict
+            return _with_the_wrong_command(verdict)
         commands = [Command("add tickets 1", "Dan", seq, time_us) for time_us, seq in enumerate((0, 1, 1))]
         log = Log(Snapshot(THREE), [Entry(1, Noop()), *(Entry(1, command) for command in commands)])
         stored = AppendEntriesReply("S2", "S1", term=1, success=True, match_index=log.last_index)

@@ -1,6 +1,17 @@
 /** Clients on their stands. In the shop, they are customers whose faces show how they fare; otherwise, terminals. */
 
-import { EDGE, PEN, placedPart, remembered, roundedPath, shapePart, SOFT, strokePart, WHITE } from "../art/pen.js";
+import {
+  discPart,
+  EDGE,
+  PEN,
+  placedPart,
+  remembered,
+  roundedPath,
+  shapePart,
+  SOFT,
+  strokePart,
+  WHITE,
+} from "../art/pen.js";
 import { facePart, PERSON_HEIGHT, personPart, RAISED_HAND } from "../art/people.js";
 import { SMALL_TICKET_PART, TICKET_SIZE, ticketPart } from "../art/props.js";
 import { ARROW_TIP } from "../art/signs.js";
@@ -124,23 +135,41 @@ function ticketsToShow({ tickets }, { disaster }) {
 function customerPart({ visitor, feet, scale, facing, showsTwoTickets, hasTicketsInRow }, seats) {
   const mood = visitor.isVictim ? "shocked" : MOODS[visitor.state];
   if (!scale) {
-    const besideFace = seats.slice(0, hasTicketsInRow ? 2 : 1).map((seat, index) => {
+    const besideFace = seats.slice(0, hasTicketsInRow ? 2 : 1).map((seat, index, shown) => {
       const x = feet.x + facing * (132 + index * TICKET_SIZE.width);
-      return placedPart({ x, y: feet.y - 22, scale: SMALLEST_TICKET_SCALE }, ticketPart(seat, -facing));
+      const ticket = countedTicketPart(seat, -facing, index === shown.length - 1 ? seats.length - shown.length : 0);
+      return placedPart({ x, y: feet.y - 22, scale: SMALLEST_TICKET_SCALE }, ticket);
     });
     return markup`
       ${placedPart({ x: feet.x, y: feet.y - 19, scale: 0.62 }, facePart(visitor.name, mood, facing))}
       ${besideFace}`;
   }
   const ticketScale = Math.max(SMALLEST_TICKET_SCALE, SMALLEST_TICKET_SCALE / scale);
-  const tickets = seats.slice(0, showsTwoTickets || hasTicketsInRow ? 2 : 1).map((seat, index) => {
+  const tickets = seats.slice(0, showsTwoTickets || hasTicketsInRow ? 2 : 1).map((seat, index, shown) => {
     const [column, row] = hasTicketsInRow ? [index, 0] : [0, index];
     const x = facing * (RAISED_HAND.x + TICKET_SIZE.width * (0.5 + column * 1.04) * ticketScale - STUB_IN_HAND);
     const y = RAISED_HAND.y - (scale > 0.8 ? 22 : 12) * ticketScale - row * (TICKET_SIZE.height + 7) * ticketScale;
-    return placedPart({ x, y, scale: ticketScale, turn: -facing * 6 }, ticketPart(seat, -facing));
+    const ticket = countedTicketPart(seat, -facing, index === shown.length - 1 ? seats.length - shown.length : 0);
+    return placedPart({ x, y, scale: ticketScale, turn: -facing * 6 }, ticket);
   });
   const held = tickets.length ? markup`${tickets}` : undefined;
   return placedPart({ ...feet, scale }, personPart(visitor.name, mood, facing, held));
+}
+
+/**
+ * Describe a ticket, whose stub says how many further tickets have no room.
+ * @param {string} seat
+ * @param {number} stubSide
+ * @param {number} further
+ */
+function countedTicketPart(seat, stubSide, further) {
+  const ticket = ticketPart(seat, stubSide);
+  if (!further) return ticket;
+  const centre = { x: 28 * stubSide, y: -9 };
+  const style = { size: 13, weight: BOLD, colour: PEN, room: 24, className: "rl-further-tickets" };
+  return markup`
+    ${ticket}${discPart(centre, 13, WHITE, PEN)}
+    ${textPart({ x: centre.x, y: centre.y + 4.5 }, `+${further}`, { ...style, anchor: "middle" })}`;
 }
 
 /**
