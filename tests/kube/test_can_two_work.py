@@ -54,7 +54,7 @@ def test_a_run_is_told_in_sentences_and_opens_in_the_lab():
         "   2 s  pod-b starts, and reads the Lease.",
         "   2 s  pod-a is paused for 20 s.",
         "  17 s  pod-b has seen no change for 15 s, takes the lease, and starts to work.",
-        "  22 s  pod-a continues its work. It does not know that its lease has expired.",
+        "  22 s  pod-a continues its work. It does not know that it has been replaced.",
         "  32 s  pod-a stops working.",
         "In this run of the lab's pods, both work for 10 s. To see the run, call .lab().",
         'No setting prevents this. A fence makes the old leader\'s writes harmless: ask with fence="resourceVersion".',

@@ -14,6 +14,7 @@ from raft_lab.kv import KVServer
 from raft_lab.sim.timing import Timing
 from raft_lab.view.elections import ElectorsLab
 from raft_lab.view.elections.frames import ElectionRecording
+from raft_lab.view.elections.still import svg
 
 pytestmark = pytest.mark.slow
 
@@ -364,7 +365,7 @@ def test_a_pod_whose_processes_have_names_of_their_own_has_one_row() -> None:
     assert electors.leases[-1].record is not None
     assert electors.leases[-1].record.holder_identity == f"{leader}_1"
     assert picture["versions"][-1]["holder"] == leader
-    assert len(spans(picture, leader, "may")) == 1
+    assert len(spans(picture, leader, "named")) == 1
 
 
 def test_one_can_come_back_to_the_present_and_go_on() -> None:
@@ -428,3 +429,21 @@ def test_own_settings_that_make_no_sense_are_refused_and_the_run_stays() -> None
     assert "must be greater" in shown.asks(do="try", **{**OWN, "renew_deadline": 9})["text"]
     assert shown.asks(do="try", **{**OWN, "pause": None})["text"] == "pause must be a number, such as 30"
     assert shown.lab.electors is electors
+
+
+def test_pictures_show_the_name_in_the_lease_until_a_pod_writes_another_however_old_it_is() -> None:
+    electors = elected(restart_after=None)
+    leader = str(electors.leader)
+    electors.crash(leader)
+    electors.run_until(leader=True)
+    *_, renewal = (version for version in electors.leases if version.writer == leader)
+    takeover = electors.leases[electors.leases.index(renewal) + 1]
+    assert takeover.us > renewal.us + 15 * SECOND
+
+    picture = ElectionRecording(electors).whole()
+    in_chart = electors.timeline().data[0]
+
+    assert [end_s for _, end_s in spans(picture, leader, "named")] == [takeover.us / SECOND]
+    assert not spans(picture, leader, "may")
+    assert in_chart.base[0] + in_chart.x[0] == pytest.approx(takeover.us / SECOND)
+    assert "valid" not in f"{in_chart} {svg(electors)}"

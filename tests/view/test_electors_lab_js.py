@@ -142,14 +142,14 @@ def test_a_fence_that_refuses_nothing_is_not_said_to_refuse(lab: LabPage) -> Non
 
 def test_without_a_majority_of_servers_it_says_that_no_pod_can_take_the_lease(lab: LabPage) -> None:
     electors = elected()
+    named = f"Nobody works. The record still names {electors.leader}."
     electors.crash(str(electors.leader))
     electors.run(16)
-    free = "Nobody leads. The lease is free"
     for server in electors.cluster.servers[:2]:
         electors.cluster.crash(server)
     electors.run(16)
     picture = Picture(lab, electors)
-    assert picture.sentence == f"{free}, but no pod can take it while etcd cannot store anything."
+    assert picture.sentence == f"{named} No pod can take over while etcd cannot store anything."
     waiting = [name for name, pod in electors.pods.items() if pod.lives]
     assert ["cannot take over" in picture.pod(name).inner_text() for name in waiting] == [True, True]
 
@@ -447,7 +447,7 @@ def test_the_chart_says_what_it_shows(lab: LabPage) -> None:
     assert chart.get_attribute("aria-valuetext").endswith(picture.sentence)
 
 
-def test_what_a_standby_sees_is_not_drawn_as_its_valid_lease(lab: LabPage) -> None:
+def test_what_a_standby_sees_is_drawn_in_the_row_of_the_api_server(lab: LabPage) -> None:
     electors = elected()
     electors.run(10)
     Picture(lab, electors)

@@ -23,7 +23,7 @@ _PAUSE_S = 30
 
 def two_elections() -> Picture:
     """Lead you through the race of two pods, the crash of Raft's leader, and the crash of the leading pod."""
-    ending = "pod-b waited until the Lease had run out. *The pods’ election rests on Raft, but it is a separate one.*"
+    ending = "pod-b took over after 15 s of silence. *The pods’ election rests on Raft, but it is a separate one.*"
     return stack_picture(leases.race(has_crashes=True), "Elect one pod", ending, has_api=True)
 
 

@@ -31,7 +31,7 @@ def _key_steps_of_the_pause(electors: Electors) -> tuple[KeyMoment, ...]:
         KeyMoment(
             taken_us + _UNTIL_FIRST_TICKET_US,
             f"pod-a is paused, and {successor} has taken over.",
-            f"pod-a froze just before seat 14. Its Lease ran out, so {successor} took it, and sold that seat to Ben.",
+            f"pod-a froze just before seat 14. {successor} saw no renewal, took the Lease, and sold that seat to Ben.",
         ),
         KeyMoment(
             overlap.begin_us + _UNTIL_FIRST_TICKET_US,

@@ -22,7 +22,7 @@ from raft_lab.view.values import pieces
 from raft_lab.view.widget import Picture
 
 _ANNOTATION = "control-plane.alpha.kubernetes.io/leader"
-_MEANINGS = ("who leads", "valid for", "since when", "last renewal", "takeovers")
+_MEANINGS = ("who leads", "others wait", "since when", "last renewal", "takeovers")
 _TIMESTAMP = re.compile(r'"[\d-]+T([\d:]+)[.\d]*Z"')
 
 

@@ -12,7 +12,7 @@ from raft_lab.kube.api.requests import Create, Object, Patch, Update
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.guarded import Guarded
 from raft_lab.kube.pods.pod import STORE, Call
-from raft_lab.kube.pods.timeline import MAY, Timeline
+from raft_lab.kube.pods.timeline import MAY, NAMED, Timeline
 from raft_lab.kube.records import ANNOTATION, BadRecord, LeaderElectionRecord, of_annotation, of_spec
 from raft_lab.kv.clients.clients import Clients
 from raft_lab.kv.clients.process import NOBODY, Process, Program
@@ -55,7 +55,7 @@ class Observer:
     election: str  # the name of the object that contains the record
     resource: str  # the plural of its kind: "leases", "endpoints" or "configmaps"
     guarded: Guarded
-    timeline: Timeline  # records who holds a valid lease
+    timeline: Timeline  # records whom the lease names
     clients: Clients
     leases: list[LeaseVersion] = field(default_factory=list)
 
@@ -98,12 +98,14 @@ class Observer:
         return bool(earlier) and record not in earlier
 
     def _mark_holder(self, record: LeaderElectionRecord | None, revision: int) -> None:
-        """Record on the timeline that only this record's holder has a valid lease, until that expires."""
+        """Record that the lease names only this holder, and later that it has grown older than its duration."""
         now_us = self.clients.now_us
-        for identity in self.timeline.now(MAY):
+        for identity in self.timeline.now(NAMED):
             if record is None or identity != record.holder_identity:
+                self.timeline.mark(now_us, identity, NAMED, False)
                 self.timeline.mark(now_us, identity, MAY, False)
         if record is not None and record.holder_identity:
+            self.timeline.mark(now_us, record.holder_identity, NAMED, True)
             self.timeline.mark(now_us, record.holder_identity, MAY, True)
             expires_us = now_us + record.lease_duration_seconds * SECOND
             self.clients.at(expires_us, lambda: self._lease_expired(revision, record.holder_identity))
@@ -116,7 +118,7 @@ class Observer:
         return ""
 
     def _lease_expired(self, revision: int, holder: str) -> None:
-        """Record that the lease of this revision has expired, unless a later write has replaced it."""
+        """Record that this revision is older than its duration, unless a later write has replaced it."""
         if self.leases[-1].revision == revision:
             self.timeline.mark(self.clients.now_us, holder, MAY, False)
 

@@ -60,7 +60,7 @@ class PodState(PodHistory):
         return max(acquired_at, key=lambda name: acquired_at[name], default=None)
 
     def _leads_undisturbed(self, name: str | None) -> bool:
-        """Return whether a pod works with a valid lease, which it has written since its last pause, cut or outage."""
+        """Return whether a pod works, and has renewed the lease lately and since its last pause, cut or outage."""
         if name is None or name not in self.workers:
             return False
         pod = self.pods[name]
@@ -104,8 +104,8 @@ class PodState(PodHistory):
         """Return the periods during which something was true for two pods.
 
         Args:
-            what: "works" (both did the leader's work), "believes" (both believed that they led), or "may" (both had a
-                valid lease).
+            what: "works" (both did the leader's work), "believes" (both believed that they led), or "may" (the record
+                named both, which never happens).
 
         Raises:
             ValueError: `what` is unknown.

@@ -1,4 +1,4 @@
-"""Intervals in which a pod believed that it led, had a valid lease or worked, and events."""
+"""Intervals in which a pod believed that it led, was named in the Lease or worked, and events."""
 
 from itertools import combinations
 from typing import TYPE_CHECKING, cast
@@ -11,12 +11,13 @@ if TYPE_CHECKING:
     from plotly.graph_objects import Figure
 
 BELIEVES = "believes"  # the process runs and says that it leads
-MAY = "may"  # the pod holds the lease in the API, and it has not expired
+MAY = "may"  # the record names the pod, and is younger than its duration; no elector can see that age
 WORKS = "works"  # the context of the pod's work has not been canceled
 PAUSED = "paused"  # the process is paused: by a garbage collection, SIGSTOP, or the migration of a virtual machine
 CUT = "cut"  # the pod is disconnected from the API server
 DOWN = "down"  # the pod has no process
 KINDS = (BELIEVES, MAY, WORKS, PAUSED, CUT, DOWN)
+NAMED = "named"  # the record names the pod, however old it is; pictures draw this in place of `MAY`
 
 
 class Interval(Value):
@@ -24,7 +25,8 @@ class Interval(Value):
 
     Attributes:
         who: the pod's name. For "may", the identity in the lease.
-        what: "believes", "may", "works", "paused", "cut" or "down".
+        what: "believes", "may", "works", "paused", "cut" or "down". "may" lasts while the record names the pod,
+            but at most one LeaseDuration after its last write. No elector acts on that: each counts on its own clock.
         begin_us: when it became true, in the cluster's time.
         end_us: when it became false; None if it is still true.
     """
@@ -135,7 +137,7 @@ class Timeline:
             >>> from raft_lab import Electors
             >>> figure = Electors(3).timeline()
             >>> [row.name for row in figure.data]
-            ['valid lease', 'pod-a', 'pod-b', 'pod-c']
+            ['named in the Lease', 'pod-a', 'pod-b', 'pod-c']
         """
         last_event_us = self.events[-1].us if self.events else 0
         now_us = self._cluster.schedule.now_us if self._cluster else last_event_us
@@ -171,11 +173,15 @@ class Timeline:
         """
         if what not in ("", *KINDS):
             raise ValueError(f"there are no intervals of the kind {what!r}; the kinds are {', '.join(KINDS)}")
-        intervals = self._closed + [Interval(pod, kind, begin_us) for (kind, pod), begin_us in self._open.items()]
+        intervals = [interval for interval in self._recorded() if interval.what != NAMED]
         if what:
             intervals = [interval for interval in intervals if interval.what == what]
         if who != "":
             intervals = [interval for interval in intervals if interval.who == who]
+        return intervals
+
+    def _recorded(self) -> list[Interval]:
+        intervals = self._closed + [Interval(pod, kind, begin_us) for (kind, pod), begin_us in self._open.items()]
         return sorted(intervals, key=lambda interval: (interval.begin_us, interval.who, interval.what))
 
     def overlaps(self, what: str, now_us: int) -> list[Overlap]:
@@ -189,3 +195,8 @@ class Timeline:
 
     def __repr__(self) -> str:
         return "\n".join(map(str, self.events)) or "<Timeline without events>"
+
+
+def drawn_intervals(timeline: Timeline) -> list[Interval]:
+    """Return the intervals that pictures draw. A Lease is plain data, so they show whom it names, and not its age."""
+    return [interval for interval in timeline._recorded() if interval.what != MAY]

@@ -163,7 +163,7 @@ def _pause(stage: StagedElection) -> None:
     stage.electors.pause(OLD, pause_s)
     stage.say(f"{OLD} is paused for {pause_s} s.")
     stage.wait_until_working(OLD)
-    stage.say(f"{OLD} continues its work. It does not know that its lease has expired.")
+    stage.say(f"{OLD} continues its work. It does not know that it has been replaced.")
 
 
 def _shut_down_and_release(stage: StagedElection) -> None:

@@ -6,7 +6,7 @@ from typing import Any
 
 from raft_lab.base.browser import on_a_page
 from raft_lab.kube.pods.pod import API
-from raft_lab.kube.pods.timeline import CUT, DOWN, MAY, PAUSED, WORKS, Overlap, Timeline
+from raft_lab.kube.pods.timeline import CUT, DOWN, NAMED, PAUSED, WORKS, Overlap, Timeline, drawn_intervals
 from raft_lab.view import palette
 from raft_lab.view.charts import on_any_page
 from raft_lab.view.plain_charts import Span, spans_in_rows
@@ -14,7 +14,7 @@ from raft_lab.view.plain_charts import Span, spans_in_rows
 _TITLE = "Who held the lease, and who worked"
 _KEY = "Thick: works. Pale: on standby. Striped: paused or cut off. Grey: down."
 _PLAIN_KEY = "Thick: works. Pale: on standby. Dashed: paused or cut off. Grey: down."
-_LEASE_ROW = "valid lease"
+_LEASE_ROW = "named in the Lease"
 _OVERLAP_ROW = "two at once"
 _THICK, _THIN = 0.8, 0.52  # as a share of a row's height
 _MAX_HEIGHT = 560  # pixels, so that many pods still fit on a laptop's screen
@@ -36,11 +36,11 @@ def timeline_chart(timeline: Timeline, now_us: int) -> object:
 
 
 def _lease_spans(timeline: Timeline, hues: dict[str, palette.Hue], now_us: int) -> Iterator[Span]:
-    for held in timeline.intervals(MAY):
+    for held in (interval for interval in drawn_intervals(timeline) if interval.what == NAMED):
         pod = held.who if held.who in hues else held.who.rpartition("_")[0]  # a unique identity ends with a number
         hue = hues.get(pod, palette.hue_of(0))
         begin, end = held.begin_s, held.until_us(now_us) / 1e6
-        words = f"{held.who} has a valid lease, from {begin:.2f} s to {end:.2f} s"
+        words = f"The Lease names {held.who}, from {begin:.2f} s to {end:.2f} s"
         yield Span(_LEASE_ROW, begin, end, _THIN, hue.colour, hue.text, hue.colour, False, held.who, words)
 
 

@@ -13,7 +13,7 @@ from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.electors import Electors
 from raft_lab.kube.pods.guarded import NONE
 from raft_lab.kube.pods.observer import LeaseVersion
-from raft_lab.kube.pods.timeline import CUT, DOWN, PAUSED, WORKS, Interval
+from raft_lab.kube.pods.timeline import CUT, DOWN, PAUSED, WORKS, Interval, drawn_intervals
 from raft_lab.kube.records import LeaderElectionRecord
 from raft_lab.sim import Step
 from raft_lab.sim.actions import Instruct
@@ -88,7 +88,7 @@ class ElectionRecording:
     def _present(self) -> Json:
         electors = self.electors
         driver = electors.cluster.driver
-        open_intervals = (interval for interval in electors.timeline.intervals() if interval.end_us is None)
+        open_intervals = (interval for interval in drawn_intervals(electors.timeline) if interval.end_us is None)
         return {
             "now_us": electors.now_us,
             "live": None if driver is None else {"paused": driver.paused},
@@ -143,7 +143,7 @@ class ElectionRecording:
 
     # --- Spans ---
     def _ended_pod_spans(self) -> Iterator[Json]:
-        for interval in self.electors.timeline.intervals():
+        for interval in drawn_intervals(self.electors.timeline):
             key = (interval.who, interval.what, interval.begin_us)
             if interval.end_us is not None and key not in self._sent_intervals:
                 self._sent_intervals.add(key)

@@ -1,11 +1,11 @@
-"""The static picture of an election, as text and as SVG: who held a valid lease, believed that it led, and worked."""
+"""The static picture of an election, as text and as SVG: who was in the Lease, believed that it led, and worked."""
 
 from collections.abc import Iterator
 from html import escape
 
 from raft_lab.kube.election.elector import SECOND
 from raft_lab.kube.pods.electors import Electors
-from raft_lab.kube.pods.timeline import BELIEVES, CUT, DOWN, MAY, PAUSED, WORKS, Timeline
+from raft_lab.kube.pods.timeline import BELIEVES, CUT, DOWN, NAMED, PAUSED, WORKS, Timeline, drawn_intervals
 from raft_lab.view import palette
 from raft_lab.view.alt_text import image_with_text
 
@@ -25,7 +25,7 @@ _LINE_HEIGHT = 16
 _BAR_HEIGHT = 11
 _LETTER_WIDTH = 7.5
 _TERM_OF_FIRST_POD = 3  # the pods take the colours of the terms from this one on, as in `hues.js`
-_BARS = {MAY: "lease valid", BELIEVES: "believes", WORKS: "works"}
+_BARS = {NAMED: "holder", BELIEVES: "believes", WORKS: "works"}
 _FAULTS = {PAUSED: "paused", CUT: "cut off", DOWN: "down"}
 _FLOOR = f"rx='10' fill='{palette.FLOOR}'"
 _DASHED = f"stroke='{palette.SOFT}' stroke-width='1.2' stroke-dasharray='4 3'"
@@ -81,7 +81,7 @@ def _signs(timeline: Timeline, pod: str, now_us: int) -> str:
 
 
 def svg(electors: Electors) -> str:
-    """Draw one row for each pod: a pale bar for a valid lease, a dashed one for believing, a solid one for working."""
+    """Draw one row for each pod: a pale bar for the holder, a dashed one for believing, a solid one for working."""
     now_us = max(electors.now_us, 1)
     height = TOP + ROW * len(electors.pods) + 24
     parts = [_box(MARGIN, TOP + row * ROW, WIDTH - MARGIN, ROW - ROW_GAP, _FLOOR) for row in range(len(electors.pods))]
@@ -132,14 +132,15 @@ def _draw_name(pod: str, top: int, hue: palette.Hue) -> Iterator[str]:
 
 def _draw_bars(timeline: Timeline, pod: str, top: int, now_us: int, hue: palette.Hue) -> Iterator[str]:
     looks = {
-        MAY: f"fill='{hue.tint}' stroke='{hue.colour}' stroke-width='1.5'",
+        NAMED: f"fill='{hue.tint}' stroke='{hue.colour}' stroke-width='1.5'",
         BELIEVES: f"fill='{palette.PAPER}' {_DASHED}",
         WORKS: f"fill='{hue.colour}'",
     }
+    intervals = [interval for interval in drawn_intervals(timeline) if interval.who == pod]
     for number, (what, label) in enumerate(_BARS.items()):
         bar_top = top + 6 + _LINE_HEIGHT * number
         yield _text(GUTTER - 8, bar_top + 10, label, "text-anchor='end'")
-        for interval in timeline.intervals(what, pod):
+        for interval in (interval for interval in intervals if interval.what == what):
             left, right = _x(interval.begin_us, now_us), _x(interval.end_us, now_us)
             yield _box(left, bar_top, right, _BAR_HEIGHT, f"rx='4' {looks[what]}")
 

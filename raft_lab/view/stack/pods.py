@@ -139,7 +139,7 @@ class TwoPods:
             return f"{pod.leader} has the Lease. I wait.", news
         duration_s = pod.elector.observed_record.lease_duration_seconds
         reason = f"After {duration_s} s, it may take the Lease."
-        recap = f"{name} saw no renewal for {silent_s} s, and the Lease lasts {duration_s} s."
+        recap = f"{name} saw no renewal for {silent_s} s, and had to wait for {duration_s} s."
         news = News(f"{name} has seen no renewal for {silent_s} s.", reason, recap, topic)
         return f"No renewal for {silent_s} s…", news
 

@@ -826,7 +826,7 @@ interface Version {
   by: string;
   revision: number;
   holder: string;
-  /** When its lease runs out. */
+  /** `at` plus its leaseDurationSeconds. Nothing happens then: each pod counts that long from when it saw the version. */
   until: number;
   /** Its value in etcd. */
   stored: string;

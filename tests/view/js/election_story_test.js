@@ -28,7 +28,7 @@ function mark(pod, what, details) {
 }
 
 /**
- * Return a run of 10 s. All the time, pod-a works, S1 leads etcd, and the holder's lease is valid until 15 s.
+ * Return a run of 10 s. All the time, pod-a works, S1 leads etcd, and the record has a duration of 15 s.
  * @param {Partial<Picture>} parts
  */
 function historyOf(parts, holder = "pod-a") {
@@ -62,9 +62,18 @@ Deno.test("without a fence, the resource accepts the writes of both pods", () =>
 Deno.test("a leader that is cut off still reaches the resource", () => {
   assert.equal(
     lastWords(historyOf({ spans: [span("pod-a", "believes"), span("pod-a", "cut", 2)] })),
-    "pod-a leads, and works. It is cut off from the API server, but can still reach the resource. " +
-      "Its lease is valid for another 5.0 s.",
+    "pod-a leads, and works. It is cut off from the API server, but can still reach the resource.",
   );
+});
+
+Deno.test("only the stopwatch of a pod on standby ends the wait, and not the age of the record", () => {
+  const marks = [mark("pod-b", "event", { at: 0 }), mark("pod-b", "saw", { at: 4 * SECOND })];
+  const history = historyOf({ now_us: 30 * SECOND, open: [span("S1", "leads")], marks, clocks: {} });
+  const reasonAt = (/** @type {number} */ seconds) => describeStatus(history, seconds * SECOND).reason;
+
+  assert.equal(reasonAt(14), "The record still names pod-a. pod-b counts down on its own clock.");
+  assert.equal(reasonAt(18), reasonAt(14));
+  assert.equal(reasonAt(19), "The record still names pod-a. pod-b has waited long enough to take over.");
 });
 
 Deno.test("a pod whose lease was taken away still works", () => {
@@ -83,7 +92,7 @@ Deno.test("in a shop, the disaster is the second ticket, not the second worker",
 });
 
 Deno.test("a takeover is one turning point, and a renewal or the future is none", () => {
-  const spans = [span("pod-b", "may", 4.99, 20), span("pod-b", "works", 5, 7)];
+  const spans = [span("pod-b", "named", 4.99, 20), span("pod-b", "works", 5, 7)];
   assert.deepEqual(historyOf({ spans, marks: [mark("pod-a", "update")] }).turningPoints(), [0, 5 * SECOND, 7 * SECOND]);
 });
 

@@ -228,7 +228,7 @@ def frozen_pod() -> Film:
         electors.run_until(lambda: isinstance(electors.network.calls[-1].request, Update))
         film.sum_up(
             "pod-b has seen no renewal for over 15 s.",
-            "pod-a froze just before it printed seat 14. It has sent nothing since, so its Lease has run out.",
+            "pod-a froze just before it printed seat 14. It has sent nothing since, so pod-b may take over.",
         )
     text = "To pod-b, *this silence looks just like a crash*. It has waited long enough to take the Lease."
     with film.move(text, "Let pod-b take over", "Its write goes through Raft’s log."):

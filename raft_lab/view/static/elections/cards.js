@@ -70,7 +70,7 @@ export function recordPart({ title, fields, hue, isHeld }, footer) {
   return markup`
     <section class="re-card re-record" data-hue=${hue} aria-label="The record in etcd">
       <div class="re-card-head"><strong>${title}</strong></div>
-      <div class="re-lease" data-valid=${isHeld}>
+      <div class="re-lease" data-named=${isHeld}>
         <table class="re-facts" aria-label="The record" hidden=${!fields.length}><tbody>${rows}</tbody></table>
         <p class="rl-quiet" hidden=${fields.length > 0}>There is no record yet.</p>
         ${footer}

@@ -101,7 +101,7 @@ export class ElectionHistory {
    */
   wait(pod, timeUs) {
     const { marks, clocks } = this.picture;
-    const sighting = marks.findLast(({ at, lane, what }) => at <= timeUs && lane === pod && what === "saw");
+    const sighting = this.#sighting(pod, timeUs);
     const version = sighting && this.version(sighting.at);
     if (!sighting || !version) return { leftUs: 0, fractionLeft: 0 };
     const hasClockChanged = marks.some((mark) => mark.what === "clock" && mark.pod === pod && mark.at > sighting.at);
@@ -110,6 +110,26 @@ export class ElectionHistory {
     const waitUs = leaseDurationUs / Number(clocks[pod] ?? 1);
     const leftUs = Math.max(0, sighting.at + waitUs - timeUs);
     return { leftUs, fractionLeft: leftUs && leftUs / waitUs };
+  }
+
+  /**
+   * Has a pod seen the present record, and then waited one lease duration by its own clock?
+   * @param {string} pod
+   * @param {number} timeUs
+   */
+  hasWaitedEnough(pod, timeUs) {
+    const sighting = this.#sighting(pod, timeUs);
+    if (!sighting || this.version(sighting.at) !== this.version(timeUs)) return false;
+    return this.wait(pod, timeUs)?.leftUs === 0;
+  }
+
+  /**
+   * Return the mark at which a pod last saw the record change.
+   * @param {string} pod
+   * @param {number} timeUs
+   */
+  #sighting(pod, timeUs) {
+    return this.picture.marks.findLast(({ at, lane, what }) => at <= timeUs && lane === pod && what === "saw");
   }
 
   /**
@@ -144,15 +164,6 @@ export class ElectionHistory {
    */
   versionsUpTo(timeUs) {
     return this.picture.versions.filter(({ at }) => at <= timeUs);
-  }
-
-  /**
-   * Return how much longer the lease in the record is valid, or 0 if nobody holds it.
-   * @param {number} timeUs
-   */
-  leaseLeftUs(timeUs) {
-    const version = this.version(timeUs);
-    return version?.holder ? Math.max(0, version.until - timeUs) : 0;
   }
 
   /**

@@ -30,18 +30,18 @@ export const ROW_GAP = 3;
  */
 const POD_ROWS = {
   brief: {
-    usual: { height: 44, bars: { may: { y: 3, height: 7 }, works: { y: 13, height: 15 } }, writesY: 34.5 },
-    low: { height: 33, bars: { may: { y: 1, height: 4 }, works: { y: 7, height: 14 } }, writesY: 25.5 },
+    usual: { height: 44, bars: { named: { y: 3, height: 7 }, works: { y: 13, height: 15 } }, writesY: 34.5 },
+    low: { height: 33, bars: { named: { y: 1, height: 4 }, works: { y: 7, height: 14 } }, writesY: 25.5 },
   },
   whole: {
     usual: {
       height: 59,
-      bars: { may: { y: 4, height: 8 }, believes: { y: 16, height: 8 }, works: { y: 27.5, height: 15 } },
+      bars: { named: { y: 4, height: 8 }, believes: { y: 16, height: 8 }, works: { y: 27.5, height: 15 } },
       writesY: 49.5,
     },
     low: {
       height: 39,
-      bars: { may: { y: 1, height: 4 }, believes: { y: 7.5, height: 4 }, works: { y: 13.5, height: 14 } },
+      bars: { named: { y: 1, height: 4 }, believes: { y: 7.5, height: 4 }, works: { y: 13.5, height: 14 } },
       writesY: 32,
     },
   },

@@ -27,17 +27,14 @@ export function recordCard(history, timeUs, isBrief) {
     const meaning = "etcd's revision at the last write of this record";
     fields.push({ name: "resourceVersion", value: String(version.revision), meaning });
   }
-  const leftUs = history.leaseLeftUs(timeUs);
-  const fractionLeft = version && leftUs ? leftUs / (version.until - version.at) : 0;
   // Each revision has another key and thus a new element, whose animation starts again.
   const flash = markup`<span class="re-flash" key=${version?.revision ?? 0} />`;
-  const footer = markup`
-    <div class="re-left" title="How much of the lease is left" style="--left:${(100 * fractionLeft).toFixed(1)}%">
-      <span />
-    </div>
-    <div>${flash}</div>`;
   const title = history.picture.focus ? "Lease: who may print?" : history.picture.object;
-  return recordPart({ title, fields, hue: podHue(version?.holder ?? "", history), isHeld: leftUs > 0 }, footer);
+  const isHeld = Boolean(version?.holder);
+  return recordPart(
+    { title, fields, hue: podHue(version?.holder ?? "", history), isHeld },
+    markup`<div>${flash}</div>`,
+  );
 }
 
 /**

@@ -45,7 +45,7 @@ const SMALLEST_SIZE = 0.4;
 
 /** What the bars mean, by kind. */
 const BAR_MEANINGS = {
-  may: "The record names the pod, and the lease is valid.",
+  named: "The record names the pod. The name stays until a client writes another.",
   believes: "The pod believes that it leads.",
   works: "The pod works.",
 };

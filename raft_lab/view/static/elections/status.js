@@ -152,10 +152,9 @@ function latestWrite(pod, history, timeUs) {
  */
 function describeVacancy(history, timeUs) {
   const version = history.version(timeUs);
-  const leftUs = history.leaseLeftUs(timeUs);
   if (!version) return { headline: "Nobody leads yet.", reason: "There is no record." };
-  if (leftUs) {
-    const reason = `The lease of ${version.holder} is valid for another ${secondsText(leftUs)}.`;
+  if (version.holder) {
+    const reason = sentences(`The record still names ${version.holder}.`, standbySentence(history, timeUs));
     return { headline: "Nobody works.", reason };
   }
   const reason = history.canStore(timeUs)
@@ -180,7 +179,8 @@ function describeLeader(pod, history, timeUs) {
   const worksWhileCutOff = isActive && history.has(pod, "cut", timeUs);
   const { resource } = resourceWords(history);
   const cutOff = worksWhileCutOff ? `It is cut off from the API server, but can still reach the ${resource}.` : "";
-  return { headline, reason: sentences(belief, cutOff, leaseSentence(history, timeUs)) };
+  const others = standbySentence(history, timeUs);
+  return { headline, reason: sentences(belief, cutOff, others) || "The record names it." };
 }
 
 /**
@@ -199,12 +199,19 @@ function describeActivity(pod, history, timeUs) {
 }
 
 /**
+ * Say how far the pods on standby have counted, or return "" if there are none. The record itself never runs out.
  * @param {ElectionHistory} history
  * @param {number} timeUs
  */
-function leaseSentence(history, timeUs) {
-  const leftUs = history.leaseLeftUs(timeUs);
-  if (leftUs) return `Its lease is valid for another ${secondsText(leftUs)}.`;
-  if (history.canStore(timeUs)) return "Its lease has run out, so another pod may take it.";
-  return "Its lease has run out, but no pod can take it while etcd cannot store anything.";
+function standbySentence(history, timeUs) {
+  const holder = history.version(timeUs)?.holder;
+  const standbys = history.picture.pods
+    .filter((pod) => pod !== holder && history.hasStarted(pod, timeUs))
+    .filter((pod) => !["down", "paused", "cut"].some((fault) => history.has(pod, fault, timeUs)));
+  if (standbys.length === 0) return "";
+  if (!history.canStore(timeUs)) return "No pod can take over while etcd cannot store anything.";
+  const ready = standbys.filter((pod) => history.hasWaitedEnough(pod, timeUs));
+  if (ready.length) return `${listed(ready)} ${ready.length === 1 ? "has" : "have"} waited long enough to take over.`;
+  if (standbys.length === 1) return `${standbys[0]} counts down on its own clock.`;
+  return "Each pod on standby counts down on its own clock.";
 }

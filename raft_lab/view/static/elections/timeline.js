@@ -18,7 +18,7 @@ const SHORTEST_WINDOW_US = 20 * US_PER_SECOND;
 /** The fraction of the width that shows the past. The rest stays free. */
 const PAST_FRACTION = 0.94;
 /** The kinds of bars, in the order in which they are drawn over each other. */
-const BAR_ORDER = ["paused", "down", "may", "believes", "works", "leads", "cut"];
+const BAR_ORDER = ["paused", "down", "named", "believes", "works", "leads", "cut"];
 /**
  * The names of the rows that are not pods.
  * @type {Record<string, string>}
@@ -26,8 +26,8 @@ const BAR_ORDER = ["paused", "down", "may", "believes", "works", "leads", "cut"]
 const ROW_NAMES = { api: "API server", raft: "Raft" };
 /** The names of the lines in a pod's row, by the kind of their bars or marks. */
 const LINE_NAMES = {
-  brief: { may: "lease valid", works: "works", accepted: "tickets" },
-  whole: { may: "lease valid", believes: "believes", works: "works", accepted: "writes" },
+  brief: { named: "holder", works: "works", accepted: "tickets" },
+  whole: { named: "holder", believes: "believes", works: "works", accepted: "writes" },
 };
 /** The grid uses the first of these distances that leaves enough room for its labels. */
 const GRID_SECONDS = [1, 2, 5, 10, 20];
