@@ -60,7 +60,7 @@ def _opening(day: _Day) -> Moment:
 
 
 def with_the_whole_log() -> DiskStory:
-    """S2 crashes, and rebuilds its seats from its log."""
+    """S2 crashes, and restarts. The story ends before any message reaches it, because its question does."""
     day = _day(cut=0)
     moments = (
         _opening(day),
@@ -72,13 +72,7 @@ def with_the_whole_log() -> DiskStory:
         Moment(
             day.restarted,
             "S2 restarts with five entries, and no sold seat.",
-            "The log does not say which entries are committed, so S2 applies none of them yet.",
-            is_answer=True,
-        ),
-        Moment(
-            day.caught_up,
-            "The seats return only with the leader’s next heartbeat.",
-            "Until now, S2 had none. The heartbeat says that all five entries are committed, so S2 applies them.",
+            "The log does not say which entries are committed, so S2 must wait for the leader’s next heartbeat.",
         ),
     )
     return DiskStory("What survives a crash?", "S2", Shop, _COLUMNS, [moments])

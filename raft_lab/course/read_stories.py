@@ -54,17 +54,17 @@ def of_an_old_leader() -> list[TimelineStep]:
             stale=(hasty.ben, hasty.mia),
         ),
         TimelineStep(
-            "Run 2: S1 sends a new heartbeat",
-            careful,
-            "S2 replies with term 2, so S1 steps down.",
-            "A heartbeat sent after Mia asked reveals the election. She must ask elsewhere.",
-        ),
-        TimelineStep(
-            "Run 3: a new heartbeat, and a later election",
+            "Run 2: a new heartbeat, and a later election",
             overlapping,
             "Mia hears “free”, and this time that is linearizable.",
             "Her bar overlaps Ben's. When the heartbeat left, she was waiting, and the seat was still free.",
             moment=(overlapping.heartbeat.begin, "Mia's point"),
+        ),
+        TimelineStep(
+            "Run 3: a new heartbeat, after the sale of run 1",
+            careful,
+            "S2 replies with term 2, so S1 steps down.",
+            "Only a heartbeat sent after Mia asked is sure to reveal the election. She must ask elsewhere.",
         ),
     ]
 

@@ -27,7 +27,6 @@ class Moment:
         flow: whether the server has copied its memory into the snapshot, or loaded it from there.
         note: words for the place after the log's last entry.
         stamp: the name of a disaster.
-        is_answer: whether it already answers the story's question. The last moment always does.
     """
 
     world: World
@@ -38,7 +37,6 @@ class Moment:
     flow: Literal["", "copy", "load"] = ""
     note: str = ""
     stamp: str = ""
-    is_answer: bool = False
 
 
 @dataclass(frozen=True)
@@ -68,7 +66,7 @@ def disk_picture(story: DiskStory, question: Question | None = None, *, shows_vo
 
     Args:
         story: the story.
-        question: a question that the story answers.
+        question: a question that the story's last moment answers.
         shows_vote: whether the disk shows the term and the vote. They are the answer to a graded task.
     """
     data: Json = {

@@ -8,10 +8,11 @@ import pkgutil
 import re
 from collections.abc import Callable, Iterator
 from importlib import import_module
+from typing import Any
 
 import pytest
 
-from course.outcomes import SHOWS_THE_ANSWER, WITHOUT_A_RUN
+from course.outcomes import LAST_FRAME_ANSWERS, SHOWS_THE_ANSWER, WITHOUT_A_RUN
 from lessons.cells import LESSONS, code_cells, with_its_scenes
 from raft_lab import Cluster
 from raft_lab.course import question, scenes
@@ -26,6 +27,7 @@ from raft_lab.view.lab.ask import asked
 pytestmark = pytest.mark.slow
 
 ASKED_IN_A_LAB = re.compile(r'ask=question\("([\w-]+)"\)')
+ASKED_IN_A_PICTURE = re.compile(r'_picture\(.*question\("([\w-]+)"\)')
 PUZZLES = [task.exercise.puzzle for task in GRADED.values() if isinstance(task.exercise, RunExercise)]
 
 
@@ -68,6 +70,24 @@ def test_the_run_stops_at_a_step_that_shows_the_answer(name: str) -> None:
     assert SHOWS_THE_ANSWER[name](cluster), cluster.history[-5:]
     assert decision.server in ("", *cluster.servers)
     assert any(cluster[server].log.last_index >= decision.index for server in cluster)
+
+
+@functools.cache
+def asked_in_pictures() -> dict[str, Callable[[], Any]]:
+    """Return the scene of each question of lessons 00 to 07 that a picture answers, by the question's name."""
+    todays = (scene for scene in all_scenes() if scene.__module__.startswith(scenes.__name__))
+    found = {name: scene for scene in todays for name in ASKED_IN_A_PICTURE.findall(inspect.getsource(scene))}
+    return {name: scene for name, scene in found.items() if name < "08"}
+
+
+def test_every_question_in_a_picture_is_checked_here() -> None:
+    assert set(asked_in_pictures()) == set(LAST_FRAME_ANSWERS)
+
+
+@pytest.mark.parametrize("name", LAST_FRAME_ANSWERS)
+def test_a_picture_ends_on_the_frame_that_answers_its_question(name: str) -> None:
+    """The marked answer stays beside the last frame, so that frame must not show what a wrong answer says."""
+    assert LAST_FRAME_ANSWERS[name](asked_in_pictures()[name]())
 
 
 @pytest.mark.parametrize("name", CLAIMS)

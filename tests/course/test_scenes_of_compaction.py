@@ -79,7 +79,7 @@ def test_every_cut_leads_to_the_same_seats() -> None:
 
 
 def test_a_restarted_server_has_its_entries_but_no_seats() -> None:
-    [[before, crashed, restarted, _]] = compaction.a_server_restarts().runs
+    [[before, crashed, restarted]] = compaction.a_server_restarts().runs
 
     assert [slip.get("outcome") for slip in before["slips"]] == [None, "sold", "too late", "sold", None]
     assert crashed["memory"] is None

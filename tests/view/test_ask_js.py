@@ -344,9 +344,9 @@ def test_after_the_mark_any_answer_is_explained_and_shown(lab: LabPage) -> None:
 
     asking.panel.locator(".rl-choice", has_text="Store it in place").get_by_role("button", name="Why not?").click()
     lab.button("See it happen").click()
-    asking.until("document.querySelector('.raft-lab').dataset.step == 7", presses_next=True)
+    asking.until("document.querySelector('.raft-lab').dataset.step == 3", presses_next=True)
 
-    assert [broken.invariant for broken in asking.session.cluster.tape[7].violations] == ["Log Matching"]
+    assert [broken.invariant for broken in asking.session.cluster.tape[3].violations] == ["Log Matching"]
 
 
 def test_without_a_decision_the_run_of_the_right_answer_decides(lab: LabPage) -> None:

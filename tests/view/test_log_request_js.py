@@ -12,12 +12,18 @@ pytestmark = pytest.mark.browser
 def test_the_reader_follows_a_refusal_a_retry_and_the_repair(blank_page: Page) -> None:
     shown = Shown(blank_page, replication.two_logs())
     request = shown.root.locator(".rl-ledger-request")
+    opened = request.get_attribute("aria-label").strip()
+    assert "term 4, prev_log_index 2, prev_log_term 3" in opened
+    assert opened.endswith("leader_commit 0.")
 
-    seen = {moment: request.get_attribute("aria-label").strip() for moment in shown.moments()}
+    next(moment for moment in shown.moments() if moment == "marked")
+    assert request.get_attribute("aria-label").strip() == f"{opened} term 3 ≠ term 2: refused"
 
-    assert "term 4, prev_log_index 2, prev_log_term 3" in seen["opened"]
-    assert seen["opened"].endswith("leader_commit 0.")
-    assert seen["answer-step-1"] == f"{seen['opened']} term 3 ≠ term 2: refused"
-    assert "prev_log_index 1, prev_log_term 1" in seen["answer-step-2"]
-    assert seen["answer-step-3"] == f"{seen['answer-step-2']} term 1 = term 1: accepted"
-    assert seen["marked"] == f"{seen['opened']} term 3 = term 3: accepted"
+    seen = []
+    for _ in range(7):  # S3's log is repaired in between
+        shown.click(shown.root.get_by_role("button", name="Step", exact=True))
+        seen += [label.get_attribute("aria-label").strip() for label in request.all()]
+    retry = seen[0]
+    assert "prev_log_index 1, prev_log_term 1" in retry
+    assert f"{retry} term 1 = term 1: accepted" in seen
+    assert seen[-1] == f"{opened} term 3 = term 3: accepted"

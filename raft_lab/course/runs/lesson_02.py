@@ -15,24 +15,13 @@ def cleo_orders_after_the_crash(cluster: Cluster) -> None:
 
 
 def entry_is_refused(cluster: Cluster) -> None:
-    """S2 receives S1's entry 3, and refuses it. In the figure of the talk, S1 then repairs S2's log."""
-    if cluster.world != log_conflict_start().world:  # the captions below are true only there
+    """S2 receives S1's entry 3, and refuses it."""
+    if cluster.world != log_conflict_start().world:  # the caption below is true only there
         run_until(cluster, lambda: any(message.src == "S2" for message in cluster.messages))
         return
-    director = Director(cluster)
-    director.deliver("S1", "S2").say(
+    Director(cluster).deliver("S1", "S2").say(
         "S2 refuses the message.", "The message names an entry 2 from term 3, but S2’s entry 2 is from term 2."
     )
-    director.deliver("S2", "S1").say(
-        "S1 goes back, and tries again.", "It lowers next_index to 2. So it sends entry 2, and names entry 1 before it."
-    )
-    director.deliver("S1", "S2").say(
-        "S2 accepts Command 2X.", "Entry 1 matches. Entry 2 conflicts, so S2 deletes Commands 2 and 3."
-    )
-    director.deliver("S2", "S1").say(
-        "S1 sends entry 3 again.", "S2 has confirmed entry 2, so match_index rises to 2, and next_index to 3."
-    )
-    director.deliver("S1", "S2").say("S2’s log now equals S1’s.", "It accepts the entry that it refused at first.")
 
 
 def own_term_protects(cluster: Cluster) -> None:

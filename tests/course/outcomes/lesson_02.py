@@ -5,7 +5,9 @@ from raft_lab.sim import scenarios
 
 SHOWS_THE_ANSWER = {
     "02-mos-plan": lambda c: [broken.invariant for broken in c.now.violations] == ["One Ticket per Seat"],
-    "02-check": lambda c: [step.world.server("S2").log.last_term for step in c.history] == [2, 2, 2, 3, 3, 4],
+    "02-check": lambda c: (
+        c["S2"].log == before(c).server("S2").log and [m.success for m in c.messages if m.src == "S2"] == [False]
+    ),
     "02-figure-7": lambda c: before(c).server("d").log.last_term == 7 and c["d"].log.last_term == 8,
     "02-second-try": lambda c: c["S5"].current_term > 4 and votes(c, "S5") == 2 and not c.leader,
 }

@@ -11,6 +11,11 @@ SHOWS_THE_ANSWER = {
     "03-spare": lambda c: "One Ticket per Seat" in {broken.invariant for broken in c.now.violations},
 }
 
+LAST_FRAME_ANSWERS = {
+    "03-restart": lambda picture: picture.runs[0][-1]["memory"] == {"last_applied": 0, "table": {}},
+    "03-mo": lambda picture: picture.runs[0][-1]["slips"][-1]["outcome"] == "refused",
+}
+
 WHAT_IT_LEADS_TO = {
     "a_tail_that_does_not_fit": (
         scenarios.stray_tail_start,

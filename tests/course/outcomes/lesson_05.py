@@ -5,6 +5,8 @@ from raft_lab.course.scenes import clients
 from raft_lab.sim import scenarios
 from raft_lab.sim.shop.harms import harms
 from raft_lab.sim.shop.orders import Ticket
+from raft_lab.view.payload import Json
+from raft_lab.view.widget import Picture
 
 
 def _told(cluster: Cluster, customer: str) -> object:
@@ -23,6 +25,21 @@ def _s2_has_taken_over(cluster: Cluster) -> bool:
     """Check the leader that the next scene of Dan's story names."""
     return isinstance(cluster["S2"].role, Leader)
 
+
+def _at_the_end(picture: Picture, words: str) -> Json:
+    """Return the lane of a timeline's last frame whose label has these words."""
+    [lane] = (lane for lane in picture.steps[-1]["lanes"] if words in lane["words"])
+    return lane
+
+
+LAST_FRAME_ANSWERS = {
+    "05-reply": lambda p: (
+        _at_the_end(p, "heartbeat")["begin"] >= _at_the_end(p, "Mia")["begin"] and not _at_the_end(p, "Mia")["result"]
+    ),
+    "05-new-leader": lambda p: (
+        _at_the_end(p, "no-op")["end"] <= _at_the_end(p, "Mia")["end"] and _at_the_end(p, "Mia")["result"] == "sold"
+    ),
+}
 
 SHOWS_THE_ANSWER = {
     "05-mia": lambda c: _told(c, "Mia") == "free" and _broken(c) == ["Sold Means Sold"],

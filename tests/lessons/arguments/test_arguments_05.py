@@ -23,14 +23,14 @@ def test_a_reply_to_an_earlier_heartbeat_hides_a_sale():
 
 
 def test_a_new_heartbeat_reveals_the_election():
-    election, _, mia, heartbeat = read_stories.of_an_old_leader()[3].lanes
+    election, _, mia, heartbeat = read_stories.of_an_old_leader()[4].lanes
 
     assert election.end < mia.begin == heartbeat.begin
     assert (heartbeat.result, mia.result) == ("term 2", "")
 
 
 def test_a_sale_after_the_heartbeat_overlaps_the_read():
-    _, ben, mia, heartbeat = read_stories.of_an_old_leader()[4].lanes
+    _, ben, mia, heartbeat = read_stories.of_an_old_leader()[3].lanes
 
     assert mia.begin == heartbeat.begin < ben.begin < ben.end < mia.end
     assert (ben.result, mia.result) == ("ticket", "free")
@@ -167,3 +167,17 @@ def test_an_old_order_runs_again_in_a_new_session_with_the_same_name():
 
 def heard_by(customer, cluster):
     return str(cluster.world.customers.latest(customer).answer)
+
+
+@pytest.mark.parametrize(("how", "waits"), [("lease", False), ("read-index", True)])
+def test_without_a_lease_a_read_is_correct_but_waits_for_a_round_of_heartbeats(how, waits):
+    cluster = Cluster(3, server=Shop, rules=["leader stickiness", "check-quorum"])
+    cluster.elect("S1")
+    cluster.order("Ben", seat=14)
+    cluster.run(100)
+
+    read = cluster.ask("Mia", seat=14, server="S1", how=how)
+
+    assert (read.status == "pending") == waits
+    cluster.run(50)
+    assert cluster.world.customers.visits["Mia"][-1].answer == "sold"

@@ -49,9 +49,9 @@ class DiskPicture {
     ignoreSecondClicks(this.#strip);
     this.#cut = this.lastCut;
     const saved = recall(model, "place");
-    if (saved && story.runs[saved.cut]?.[saved.position]) {
+    if (saved && story.runs[saved.cut]) {
       this.#cut = saved.cut;
-      this.#position = saved.position;
+      this.#position = Math.min(saved.position, this.lastPosition); // an older notebook may have had a longer story
     }
     if (recall(model, "is_solved")) this.question?.mark();
   }
@@ -74,7 +74,7 @@ class DiskPicture {
     this.#position = position;
     this.#isDraggedTooFar = false;
     if (position > 0) this.question?.lock();
-    if (this.#isAtEnd || this.#moment.is_answer) this.question?.mark();
+    if (this.#isAtEnd) this.question?.mark();
     if (this.#isAtEnd) remember(this.model, { is_solved: true });
     this.#rememberPlace();
     this.#paint();

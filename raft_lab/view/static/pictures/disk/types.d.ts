@@ -13,7 +13,6 @@ export interface Moment {
   flow: "" | "copy" | "load";
   note: string;
   stamp: string;
-  is_answer: boolean;
   /** It is null while the server is down. */
   memory: { last_applied: number; table: Table } | null;
   term: number;
