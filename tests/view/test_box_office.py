@@ -78,3 +78,17 @@ def test_a_watch_is_refused_with_advice():
 def test_an_unknown_fault_is_refused():
     with pytest.raises(ValueError, match='fault is "crash", "freeze" or ""'):
         box_office_picture(in_one_step, fault="pause")
+
+
+def test_a_lock_without_a_lease_can_be_crashed_and_then_stays_forever():
+    def with_an_eternal_lock(store, hall, customer):
+        lease = store.lease(5).keep_alive()
+        while not store.txn(create_revision("lock") == 0, Put("lock", customer)).succeeded:
+            store.wait(1)
+        lease.revoke()
+
+    frames = box_office_picture(with_an_eternal_lock, fault="crash").frames
+
+    ends = {tuple(worker["state"] for worker in frame["workers"]) for frame in frames if not frame["moves"]}
+    assert ("crashed", "waits") in ends
+    assert ("crashed", "done") not in ends

@@ -23,7 +23,7 @@ def box_office_picture(sell: Sell, *, fault: str = "") -> Picture:
     Args:
         sell: the workers' function. It gets a `KV`, the hall and the customer's name. The hall has the methods
             `is_free(seat)` and `print_ticket(seat, customer)`.
-        fault: what you can do, once, to a worker that has a key with a lease: "crash", "freeze", or "" for nothing.
+        fault: what you can do, once, to a worker whose key is in etcd: "crash", "freeze", or "" for nothing.
 
     Returns:
         The picture. Its `frames` are all states that can arise, and the last one is the beginning. Its `solution`

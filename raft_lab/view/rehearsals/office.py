@@ -23,12 +23,14 @@ class Worker(Value):
         customer: the customer's name.
         answers: the answers to its calls so far.
         revision: the store's revision at its latest call.
+        written: the revisions that its calls have created.
         fault: `CRASH` or `FREEZE` while it does not run; otherwise "".
     """
 
     customer: str
     answers: tuple[Any, ...] = ()
     revision: int = 0
+    written: tuple[int, ...] = ()
     fault: str = ""
 
     @property
@@ -123,7 +125,8 @@ class Rehearsal:
 
 
 def _holds_a_key(worker: Worker, store: Store) -> bool:
-    return any(kv.lease in worker.leases for kv in store.keys)
+    """Return whether a key is still as the worker wrote it. A lock without a lease counts, too."""
+    return any(kv.mod_revision in worker.written for kv in store.keys)
 
 
 def _call(worker: Worker, request: Any, office: Office) -> OfficeMove:
@@ -141,5 +144,7 @@ def _call(worker: Worker, request: Any, office: Office) -> OfficeMove:
         case _:
             store, answer = apply(store, request)
     served = replace(worker, answers=(*worker.answers, answer), revision=store.revision)
+    if store.revision != office.store.revision:
+        served = replace(served, written=(*worker.written, store.revision))
     after = office.with_worker(served)._replace(store=store, tickets=tickets)
     return OfficeMove(CALL, worker.customer, after, request, answer)

@@ -32,6 +32,8 @@ def words_of(move: OfficeMove, before: Office) -> MoveWords:
     worker = f"{move.customer}'s worker"
     if move.kind == CRASH:
         reason = "Its key is still in etcd, but nobody renews its lease. What happens if you let time pass?"
+        if not any(kv.lease for kv in before.store.keys):
+            reason = "Its key is still in etcd, and is attached to no lease. Who will delete it?"
         return MoveWords("Crash", "", f"{worker} crashes.", reason)
     if move.kind == FREEZE:
         return MoveWords("Freeze", "", f"{worker} freezes.", "The whole process stops, so nobody renews its lease.")
@@ -49,11 +51,14 @@ def words_of(move: OfficeMove, before: Office) -> MoveWords:
 
 def _expiry_words(move: OfficeMove, before: Office) -> MoveWords:
     ended = [lease for lease in before.store.leases.values() if lease.id not in move.after.store.leases]
+    has_deleted = move.after.store.revision != before.store.revision
     return MoveWords(
         f"Let {max(lease.ttl for lease in ended)} s pass",
         "",
         f"The lease of {move.customer}'s worker runs out.",
-        "etcd's leader notices it, and deletes the lease and its key through the log.",
+        "etcd's leader notices it, and deletes the lease and its key through the log."
+        if has_deleted
+        else "No key is attached to that lease, so etcd deletes none.",
     )
 
 

@@ -37,6 +37,7 @@ import { keyStepsOf } from "./key_steps.js";
 
 const WANTED_SEAT = "14";
 const TASK = `Can you sell seat ${WANTED_SEAT} twice?`;
+const TASK_WITH_CRASH = "Crash Ben's worker. Can Cleo still get a ticket?";
 /** The distance of each customer from the seat, in pixels. */
 const CUSTOMER_X = 140;
 /**
@@ -70,6 +71,7 @@ class BoxOffice {
     this.offices = frames;
     this.solution = solution && movesAlong(frames, solution);
     this.keySteps = keyStepsOf(this.solution ?? []);
+    this.asksAboutCrash = fault === "crash";
     this.invitation = INVITATIONS[fault];
     this.frame = new WidgetFrame(container, {
       label: "The box office",
@@ -132,9 +134,10 @@ class BoxOffice {
     this.#reveal();
   }
 
-  /** Begin to tell a shortest way to a double sale, or say that there is none. */
+  /** Begin to tell a shortest way to a double sale, or else show the answer to the task. */
   #reveal() {
     if (this.solution) return this.#tell(1);
+    if (this.asksAboutCrash) this.#goTo(movesWithCrash(this.offices));
     this.#showsProof = true;
     this.#paint();
   }
@@ -150,7 +153,7 @@ class BoxOffice {
     const { frame } = this;
     const isSoldTwice = office.sold_twice !== "";
     const focused = frame.picture.querySelector(":focus");
-    fill(frame.head)`${taskPart("Try it", TASK)}`;
+    fill(frame.head)`${taskPart("Try it", this.asksAboutCrash ? TASK_WITH_CRASH : TASK)}`;
     fill(frame.picture)`
       <div class="pic-office">
         ${hallPicture(office)}
@@ -171,9 +174,10 @@ class BoxOffice {
   }
 
   #caption() {
-    const { sold_twice, moves, workers } = this.#office;
+    const { sold_twice, moves } = this.#office;
     if (sold_twice) return { headline: "Two tickets. One seat.", reason: this.#whySoldTwice() };
     if (this.#showsProof) {
+      if (this.asksAboutCrash) return this.#ending("No sequence of calls sells the seat twice.");
       const reason = "The lab has tried every sequence of calls that these buttons allow.";
       return { headline: "No. These workers never sell the seat twice.", reason };
     }
@@ -181,9 +185,26 @@ class BoxOffice {
     const latest = this.#moves.at(-1);
     if (!latest) return { headline: `Ben and Cleo both want seat ${WANTED_SEAT}.`, reason: this.invitation };
     if (moves.length > 0) return latest;
+    return this.#ending(this.asksAboutCrash ? "" : "Could another sequence sell it twice?");
+  }
+
+  /**
+   * Say how the run has ended for the customers.
+   * @param {string} lastWords
+   */
+  #ending(lastWords) {
+    const { workers } = this.#office;
+    const waiting = workers.find(({ state }) => state === "waits");
     const owners = workers.filter(({ ticket }) => ticket).map(({ customer }) => customer);
-    const headline = owners.length === 1 ? `One ticket, and ${owners[0]} has it.` : "No seat was sold twice.";
-    return { headline, reason: `${latest.headline} Could another sequence sell it twice?` };
+    let headline = owners.length === 1 ? `One ticket, and ${owners[0]} has it.` : "No seat was sold twice.";
+    let reason = this.#moves.at(-1)?.headline ?? "";
+    if (waiting) {
+      headline = `${waiting.customer}'s worker waits forever.`;
+      reason = "It waits for a change in etcd, but nobody is left to make one.";
+    } else if (this.#moves.some(({ kind }) => kind === "expire") && this.asksAboutCrash) {
+      reason = "The lease of the crashed worker ran out, and the other worker went on.";
+    }
+    return { headline, reason: `${reason} ${lastWords}`.trim() };
   }
 
   #whySoldTwice() {
@@ -259,7 +280,7 @@ function movesAlong(offices, way) {
  * @param {number} position among the moves of both workers
  */
 function linePart({ kind, label, answer }, position) {
-  const events = { crash: "crashes", freeze: "freezes", wake: "wakes up", expire: "loses its lease, and its key" };
+  const events = { crash: "crashes", freeze: "freezes", wake: "wakes up", expire: "loses its lease" };
   const words = kind === "call" ? markup`<code>${label}</code> <b>→ ${answer}</b>` : markup`<em>${events[kind]}</em>`;
   return markup`<li><span class="pic-number">${position + 1}</span><span>${words}</span></li>`;
 }
@@ -292,6 +313,21 @@ function moodOf({ ticket, state }, { sold_twice }) {
   if (ticket) return "happy";
   if (state === "done" || state === "crashed") return "sad";
   return state === "frozen" ? "worried" : "waiting";
+}
+
+/**
+ * Return a whole run in which Ben's worker goes first, and crashes as soon as it can.
+ * @param {OfficeFrame[]} frames
+ */
+function movesWithCrash(frames) {
+  const way = [];
+  let { moves } = frames[frames.length - 1];
+  while (moves.length > 0) {
+    const move = moves.find(({ kind }) => kind === "crash") ?? moves[0];
+    way.push(move);
+    moves = frames[move.to].moves;
+  }
+  return way;
 }
 
 export default { initialize, render: rendererOf(BoxOffice) };
