@@ -49,7 +49,7 @@ def move_the_shop(lab: LabOnScreen) -> None:
     expect(lab.root.get_by_role("button", name="Apply")).to_have_attribute("aria-disabled", "true")
     skip_to(lab, 1, "Apply sends this change to S1")
     lab.press("Apply")
-    expect(lab.root).to_contain_text("Old group")
+    expect(lab.root).to_contain_text("Old list")
     skip_to(lab, 4, S4.commits(thing="its empty entry").headline)
 
     for name in ("S1", "S2", "S3"):
@@ -77,7 +77,7 @@ def test_a_student_rehearses_and_moves_the_shop(page: Page, jupyter: Jupyter) ->
     move_the_shop(lesson.lab_in("l4-move-puzzle"))
 
     expect(lesson.cell("l4-build-answer")).to_contain_text("TWO LEADERS")
-    expect(lesson.cell("l4-build-answer")).to_contain_text("Old group: votes for S4")
+    expect(lesson.cell("l4-build-answer")).to_contain_text("Old list: votes for S4")
     verdict = lesson.hand_in("l4-build-answer", DRAFT, SOLUTION)
     expect(verdict).to_contain_text("Your has_quorum does what")
     assert lesson.errors() == []

@@ -135,7 +135,7 @@ def test_a_second_leader_of_a_term_shows_its_votes_in_each_group(lab: LabPage) -
     cluster = scenarios.half_joint(_CountsOneList)
     Director(cluster).elect("S2", "S3", tries=1).elect("S4", "S1", "S5", tries=1)
     lab.show(Recorded(cluster), options=RING)
-    assert "Old group: votes for S4" in words(lab)
+    assert "Old list: votes for S4" in words(lab)
     assert words(lab, '.rl-group-count[data-group="old"] .rl-count')[:2] == ["1 of 3", "needs 2"]
 
 

@@ -67,7 +67,7 @@ def test_a_broken_promise_gets_its_stamp() -> None:
 
 
 def test_a_joint_configuration_has_two_groups_and_two_counts() -> None:
-    assert {"Old group", "New group", "old: 3 of 3", "new: 1 of 3"} <= set(words_in(scenarios.moving_house()))
+    assert {"Old list", "New list", "old: 3 of 3", "new: 1 of 3"} <= set(words_in(scenarios.moving_house()))
 
 
 def test_a_cut_link_is_named_and_does_not_tear_the_floor() -> None:

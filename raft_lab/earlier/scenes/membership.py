@@ -48,7 +48,7 @@ def ada_finishes_the_change() -> Lab:
             label="Repair the network",
             run=_reach_s2_and_s3,
             at="S2",
-            watch="Watch the old group's count.",
+            watch="Watch the old list's count.",
         ),
         Move(
             text="The joint entry is committed, so S1 has appended *the new list alone*. "

@@ -83,7 +83,7 @@ def both_lists() -> Lab:
             text="Now S1 cannot sell without S2 or S3. *Mend the network.*",
             label="Mend the network",
             run=_finish_the_change,
-            watch="Once both groups have agreed, S1 announces the new list alone.",
+            watch="Once both lists have agreed, S1 announces the new list alone.",
         ),
     )
     ending = "All five vote now. S1 needed S2 or S3, *so the two sides could never both sell.*"

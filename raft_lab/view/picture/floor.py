@@ -109,11 +109,11 @@ def _outlines(frame: Json, middles: dict[str, float], row_height: float) -> Iter
         return
     for left, width in _stretches(middles, old, padding=8):
         yield box(left, 19, width, row_height - 33, 16, fill="none", stroke=INK, stroke_width=2)
-        yield _tag(left + 54, 19, "Old group", INK)
+        yield _tag(left + 54, 19, "Old list", INK)
     for left, width in _stretches(middles, new, padding=13):
         yield box(left, 12, width, row_height - 20, 20, fill="none", stroke=ACCENT, stroke_width=5)
         yield box(left, 12, width, row_height - 20, 20, fill="none", stroke=PAPER)
-        yield _tag(left + width - 58, row_height - 8, "New group", ACCENT)
+        yield _tag(left + width - 58, row_height - 8, "New list", ACCENT)
 
 
 def _stretches(middles: dict[str, float], members: Group, padding: float) -> Iterator[tuple[float, float]]:

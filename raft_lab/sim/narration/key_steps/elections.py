@@ -57,7 +57,7 @@ def _is_vote(message: rpc.Message) -> bool:
 def _need(candidate: State, world: World) -> str:
     configuration = candidate.configuration
     if configuration.is_joint:
-        return f"Raft demands a majority of each group: {voters_of(configuration)}."
+        return f"Raft demands a majority of each list: {voters_of(configuration)}."
     count = len(configuration.voters)
     return sentences([own_list(candidate.id, world), f"A majority is {count // 2 + 1} of {count} votes."])
 
@@ -153,7 +153,7 @@ def _lack_of_votes(votes: frozenset[str], candidate: State) -> str:
         return ""
     if not configuration.is_joint:
         return f"That is not a majority of its voters, {listed(configuration.voters)}."
-    groups = {"the old group": configuration.old, "the new group": configuration.voters}
+    groups = {"the old list": configuration.old, "the new list": configuration.voters}
     lacking = " and of ".join(name for name, group in groups.items() if not Configuration(group).has_quorum(votes))
     return f"It has a joint configuration: {voters_of(configuration)}. It lacks a majority of {lacking}."
 

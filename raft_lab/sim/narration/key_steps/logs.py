@@ -42,7 +42,7 @@ def _shortfall(step: ServerStep, holders: set[str]) -> str:
     if not configuration.voters or configuration.has_quorum(holders):
         return ""
     if configuration.is_joint:
-        return f"That is too few, because Raft now needs a majority of each group: {voters_of(configuration)}."
+        return f"That is too few, because Raft now needs a majority of each list: {voters_of(configuration)}."
     return "That is too few for a majority."
 
 

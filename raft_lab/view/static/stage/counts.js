@@ -69,7 +69,7 @@ export function bubblePart(bubble, { servers }) {
 export function spokenCounts({ about, counts, why }) {
   const phrases = counts.map(({ name, members, have, need, plan = need }) => {
     const supporters = members.filter((member) => member.counts).map(({ id }) => id).join(", ");
-    const number = `${have} of ${members.length}${name && ` in the ${name} group`}`;
+    const number = `${have} of ${members.length}${name && ` in the ${name} list`}`;
     return `${number}, ${plan} needed${supporters && `: ${supporters}`}`;
   });
   return `${about} ${phrases.join("; ")}. ${why}`.trim();

@@ -154,14 +154,14 @@ function hungCounts(frame, layout, { copies, term }, gap) {
 }
 
 /**
- * Return the words above a count, such as "Old group: Ben’s order is on". If room is short, "group" is left out.
+ * Return the words above a count, such as "Old list: Ben’s order is on". If room is short, "list" is left out.
  * @param {"old" | "new"} group
  * @param {string} about
  * @param {number} width of the count
  */
 function titleOf(group, about, width) {
   const name = group === "old" ? "Old" : "New";
-  const title = `${name} group: ${about}`;
+  const title = `${name} list: ${about}`;
   return textWidth(title, { size: 13 }) <= width - 2 * COUNT_CORNER ? title : `${name}: ${about}`;
 }
 

@@ -177,7 +177,7 @@ const NARROW_STAGE = 420;
  * @param {Space} space
  */
 function titlePart(group, outline, space) {
-  const words = group === "old" ? "Old group" : "New group";
+  const words = group === "old" ? "Old list" : "New list";
   const style = {
     size: space.bounds.right - space.bounds.left < NARROW_STAGE ? 13 : 17,
     weight: BOLD,
