@@ -73,16 +73,22 @@ def test_a_slow_vote_from_term_1_would_give_term_2_two_leaders(server, winners):
 
 class ClearsItsVote(Server):
     def on_append_entries(self, m):
-        self.voted_for = None  # and it stores nothing, as if the message were a mere heartbeat
+        super().on_append_entries(m)
+        self.voted_for = None
 
 
-@pytest.mark.parametrize(("server", "winners"), [(Server, ["S1"]), (ClearsItsVote, ["S1", "S3"])])
-def test_a_vote_that_a_heartbeat_clears_would_elect_a_second_leader(server, winners):
-    director = Director(Cluster(3, server=server)).elect("S1", "S2").deliver("S1", "S2")
+@pytest.mark.parametrize(
+    ("server", "is_behind", "winners"),
+    [(Server, True, ["S1"]), (ClearsItsVote, True, ["S1", "S3"]), (ClearsItsVote, False, ["S1"])],
+)
+def test_a_vote_that_a_heartbeat_clears_would_elect_a_second_leader(server, is_behind, winners):
+    orders = [(1, "set x 1")]
+    cluster = Cluster(3, server=server, logs={"S1": orders, "S2": [] if is_behind else orders, "S3": orders})
+    director = Director(cluster).elect("S1", "S2").deliver("S1", "S2")
 
     director.elect("S3", "S2", tries=1)
 
-    assert leaders(director.cluster) == [(name, 1) for name in winners]
+    assert leaders(cluster) == [(name, 2) for name in winners]
 
 
 @pytest.mark.parametrize(("rules", "term", "is_unseated"), [([], 10, True), (["pre-vote"], 1, False)])

@@ -3,7 +3,7 @@
 import pytest
 
 from raft.states import answer, beat, entries, leader, receive, server, terms
-from raft_lab import AppendEntries, Shop, examine
+from raft_lab import AppendEntries, Cluster, Shop, examine
 from raft_lab.course.figure_8 import with_five_servers
 from raft_lab.sim import step_notes
 from raft_lab.sim.narration.key_steps.choice import key_steps
@@ -93,3 +93,33 @@ def test_even_with_a_fourth_copy_only_entry_1_is_safe(of_s4):
 @pytest.mark.parametrize(("of_s5", "can_occur"), [("1 3", True), ("1 3 2", False), ("1 3 4", False)])
 def test_which_logs_are_possible(of_s5, can_occur):
     assert examine(f"1 2 4 / 1 2 / 1 2 / 1 / {of_s5}").can_occur is can_occur
+
+
+def test_a_replaced_leaders_late_message_erases_a_committed_entry_but_not_on_the_majority():
+    cluster = Cluster(5, server=Shop)
+    cluster.elect("S1")
+    cluster.deliver_all()
+    cluster.order("Ben", seat=14)
+    Director(cluster).deliver("S1", "S2").lose_all()
+    bens_order = cluster["S2"].log.entry(2)
+    cluster.elect("S5", voters=["S3", "S4"])
+    late = [message for message in cluster.messages if isinstance(message, AppendEntries)]
+    for message in cluster.messages:
+        if message in late:
+            cluster.hold(message)
+        else:
+            cluster.drop(message)
+    cluster.partition({"S1", "S3", "S4"}, {"S2", "S5"})
+    cluster.heartbeat("S1")  # so it hears of term 2
+    cluster.deliver_all()
+    cluster.elect("S1")
+    cluster.deliver_all()
+    assert cluster["S1"].commit_index >= 2
+    assert cluster["S2"].log.entry(2) == bens_order
+
+    cluster.heal()
+    for message in late:
+        cluster.deliver(message)
+
+    assert [name for name in cluster if cluster[name].log.entry(2) == bens_order] == ["S1", "S3", "S4"]
+    assert not cluster.violations

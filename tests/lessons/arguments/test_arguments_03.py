@@ -180,3 +180,23 @@ def test_s2_loads_bens_seat_and_replays_mias_order(capsys):
     assert "Ben" in at_once
     assert "Mia" not in at_once
     assert "Mia" in later
+
+
+def test_a_leader_sends_an_entry_while_it_saves_it_and_a_crash_costs_only_an_uncounted_copy():
+    cluster = Cluster(3, server=Shop, rules=["slow disk"])
+    cluster.run_until(leader=True)
+    cluster.run(100)
+    leader = cluster.leader
+    cluster.order("Ben", seat=14)
+    assert (cluster[leader].log.last_index, cluster[leader].on_disk.log.last_index) == (2, 1)
+    first, _ = (message for message in cluster.messages if getattr(message, "entries", ()))
+
+    cluster.deliver(first)
+    cluster.write_disk(first.dst)
+    cluster.deliver(first.dst, leader)
+    assert cluster[leader].role.progress[first.dst].match_index == 2
+    assert cluster[leader].commit_index == 1
+
+    reboot(cluster, leader)
+    assert cluster[leader].log.last_index == 1
+    assert not cluster.violations

@@ -5,7 +5,7 @@ from itertools import combinations
 
 import pytest
 
-from raft_lab import Configuration, Shop
+from raft_lab import Cluster, Configuration, Shop
 from raft_lab.course.scenes.splits import stages
 from raft_lab.course.scenes.splits.picture import splits_picture
 from raft_lab.course.scenes.splits.stages import FIVE, THREE
@@ -201,3 +201,58 @@ def test_the_servers_that_commit_cleos_order_are_drawn_with_her_leaders_list():
 
     assert cleo.has_ticket
     assert {server.configuration for server in cleo.servers} == {cleo.seller.configuration}
+
+
+class CountsItsOwnCopy(Shop):
+    def quorum_min(self, value):
+        voters = self.configuration.voters
+        if self.configuration.old or self.id in voters:
+            return super().quorum_min(value)
+        return sorted(map(value, voters | {self.id}), reverse=True)[len(voters) // 2]
+
+
+@pytest.mark.parametrize(("server", "buyers"), [(Shop, []), (CountsItsOwnCopy, ["Ben"])])
+def test_a_removed_leader_that_counts_itself_commits_what_two_of_three_remaining_servers_lack(server, buyers):
+    cluster = scenarios.led(4, server)
+    cluster.reconfigure(voters=["S2", "S3", "S4"])
+    director = Director(cluster)
+    for follower in ("S2", "S3", "S4"):
+        director.ask("S1", follower)
+    assert not cluster["S1"].configuration.old
+    cluster.order("Ben", seat=14, server="S1")
+    for follower in ("S3", "S4"):  # they get the new list, but not the order, and their replies are lost
+        cluster.deliver(next(m for m in cluster.messages if m.dst == follower and "Ben" not in str(m)))
+    director.lose_all()
+    cluster.partition({"S1", "S2"})
+    cluster.heartbeat("S1")
+    cluster.deliver_all()
+
+    assert [ticket.customer for ticket in cluster.world.customers.tickets()] == buyers
+    assert can_win(cluster, "S3", "S4")
+    assert "Ben" not in str(cluster["S3"].log)
+
+
+@pytest.mark.parametrize(
+    ("rules", "is_sold"),
+    [
+        ([], True),
+        (["leader stickiness"], False),
+        (["pre-vote", "leader stickiness"], False),
+        (["leader stickiness", "check-quorum"], True),
+        (["pre-vote", "leader stickiness", "check-quorum"], True),
+    ],
+)
+def test_stickiness_without_check_quorum_closes_the_shop_if_s1_reaches_only_s2(rules, is_sold):
+    cluster = Cluster(5, server=Shop, rules=rules)
+    cluster.elect("S1")
+    cluster.run(100)
+    cluster.crash("S5")
+    for other in ("S3", "S4"):
+        cluster.cut("S1", other)
+        cluster.cut(other, "S1")
+    cluster.run(3000)
+
+    bens_order = cluster.order("Ben", seat=14)
+    cluster.run(500)
+
+    assert bens_order.is_answered == is_sold

@@ -3,6 +3,7 @@
 import pytest
 
 from lessons.cells import changed, run_alone, source_of
+from raft_lab import Electors
 from raft_lab.course.scenes import kubernetes
 from raft_lab.kube import scenarios
 from raft_lab.kube.api.requests import Delete
@@ -176,3 +177,39 @@ def test_deleting_the_lease_lets_two_pods_work_but_the_fence_holds():
     assert len(electors.workers) == 2
     assert electors.lease.leader_transitions == 0
     assert {write.who for write in electors.guarded.rejected} == {"pod-a"}
+
+
+def test_a_renew_deadline_of_14_s_lets_both_pods_work_in_some_runs_but_not_in_most():
+    overlaps = 0
+    for seed in range(8):
+        electors, renewed_s = just_renewed(renew_deadline=14, seed=seed)
+        electors.cut("pod-a")
+        stop_s, start_s = stop_and_start(electors, renewed_s)
+        assert round(stop_s) == 16
+        overlaps += start_s < stop_s
+
+    assert 0 < overlaps < 4
+
+
+@pytest.mark.parametrize(("renew_deadline", "both_work"), [(14, False), (17, True)])
+def test_the_lessons_own_loop_stays_safe_with_14_s_but_not_with_17(renew_deadline, both_work):
+    chart = run_alone(changed(source_of("l7-elector-loop"), "2, 10, 15", f"2, {renew_deadline}, 15"))
+
+    assert str(chart).startswith("Two pods lead") == both_work
+
+
+def test_a_late_release_erases_the_successor_so_that_two_pods_without_a_fault_work_for_10_s():
+    electors = Electors(3, release_on_cancel=True, request_timeout=0)
+    electors.run(4)
+    electors.pause("pod-a", 8)
+    electors.cut("pod-a")
+    electors.run(19.5)
+    assert electors.lease.holder_identity == "pod-c"
+
+    electors.mend("pod-a")
+    electors.run(25)
+
+    assert [version.writer for version in electors.leases if not version.record.holder_identity] == ["pod-a"]
+    overlap = electors.overlaps()[-1]
+    assert (overlap.first, overlap.second) == ("pod-c", "pod-b")
+    assert overlap.end_s - overlap.begin_s == pytest.approx(10, abs=1)
