@@ -9,6 +9,7 @@ PYTEST_DONT_REWRITE: `conftest.py` imports this plugin before pytest does.
 from __future__ import annotations
 
 import os
+import pathlib
 import shutil
 from collections.abc import Generator
 from importlib.util import find_spec
@@ -67,3 +68,11 @@ def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object
         return (yield)
     finally:
         _running.pop()
+
+
+def etcds_go_source() -> dict[str, str]:
+    """Return the environment in which Go builds a program with etcd's libraries, without a download."""
+    gopath = "/usr/share/gocode"
+    if not pathlib.Path(f"{gopath}/src/go.etcd.io/etcd/raft").is_dir():
+        missing("the source of etcd's libraries is not installed (apt install golang-etcd-server-dev)")
+    return os.environ | {"GO111MODULE": "off", "GOPATH": gopath}

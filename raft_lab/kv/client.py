@@ -24,6 +24,7 @@ from raft_lab.kv.election import Election, wait_for_turn
 from raft_lab.kv.lease_handle import Lease, LeaseHandle
 from raft_lab.kv.lock import Lock, warn_of_forgotten
 from raft_lab.kv.protocol import requests as etcd
+from raft_lab.kv.protocol.errors import LEASE_NOT_FOUND, EtcdError
 from raft_lab.kv.seconds import MAX_SECONDS, counts_seconds, in_seconds
 from raft_lab.kv.server import KVServer
 from raft_lab.kv.store.transactions import check_request
@@ -59,8 +60,8 @@ class KV:
         cluster: the number of servers for a new cluster, which has a leader, and the rule "check-quorum" as etcd does.
             Or a cluster of `KVServer`s, such as `Cluster(3, server=KVServer, seed=1)`, or another client's `cluster`.
         name: the client's name, which identifies its session (dissertation 6.3). If it is taken, a number is added.
-        member: send all requests to this server. It forwards them to the leader, as etcd's members do. By default, the
-            client finds the leader itself.
+        member: talk only to this server, also for watches and renewals. It forwards requests to the leader, as etcd's
+            members do. By default, the client finds the leader itself.
 
     Attributes:
         connection: how the client reaches the store.
@@ -412,6 +413,7 @@ class KV:
         """Start to collect every change of a key, or of a range of keys. Return the watch, whose `events` has them.
 
         Events arrive while time passes. A follower learns of a change later than the leader, so you may have to `wait`.
+        As in etcd, a watch stays at its member. If that is cut off from the leader, the watch falls silent.
 
         Args:
             key: the key, or the first key of the range.
@@ -421,7 +423,8 @@ class KV:
             revision: the first revision to report, which may be in the past; 0 means from now on.
             prev_kv: include the previous key and value in each event.
             filters: the event types to leave out: `NOPUT`, `NODELETE`.
-            member: the server to connect to first. If it fails, the watch continues at another one.
+            member: the server to connect to. If it crashes, the watch continues at another one, unless this client has
+                a `member` of its own. Then the watch waits for the restart.
 
         Raises:
             ValueError: if you give more than one of `range_end`, `prefix` and `from_key`.
@@ -478,6 +481,7 @@ class KV:
         Raises:
             TypeError: if `lease` is not what `KV.lease` returns.
             SessionExpired: from the `with` statement, if the lease ends before this client gets the lock.
+            ActionRefused: from the `with` statement in a simulated cluster, if nothing could ever end the wait.
 
         Example:
             >>> from raft_lab import KV
@@ -517,7 +521,12 @@ class KV:
                 yield turn
         finally:
             lease.let_go()  # so that the lock becomes free even if no server answers now
-        lease.revoke()  # after an error, this is skipped, and the lease expires by itself
+        try:
+            lease.revoke()  # after an error, this is skipped, and the lease expires by itself
+        except EtcdError as error:
+            if error != LEASE_NOT_FOUND:
+                raise
+            warn(f"The lease of the lock {name!r} ended inside the `with` block, so another client may have taken it.")
 
     def election(self, name: str | bytes, lease: LeaseHandle | None = None, *, ttl: int = _ELECTION_TTL_S) -> Election:
         """Return this client's part in an election. It becomes a candidate when it calls `campaign`; see `Election`.

@@ -7,13 +7,13 @@ from raft_lab.kv.clients.call import Caller
 from raft_lab.kv.clients.clients import Clients, clients_of
 from raft_lab.kv.clients.members import members_of
 from raft_lab.kv.clients.process import Program
-from raft_lab.kv.clients.queues import wait_in_queue
-from raft_lab.kv.clients.starters import LibraryCall, Turns, starter
+from raft_lab.kv.clients.starters import Turns
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.protocol.errors import NO_LEADER, EtcdError
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.kv.rebuilding import is_rebuilt
 from raft_lab.sim.cluster.cluster import Cluster
+from raft_lab.sim.earlier_rules import Edition, edition_of
 from raft_lab.sim.leading import newest_leader
 
 DOWN = "is down"
@@ -54,14 +54,7 @@ class ClusterConnection:
         """Run a program to its end, and return its result."""
         with self.cluster.lock:
             self._check_member()
-            process = self.clients.proceed(self.caller, program)
-            try:
-                match starter(program):
-                    case LibraryCall("acquire", (name, *_)):
-                        wait_in_queue(self.clients, process, name)
-                return self.clients.finish(process)
-            finally:
-                self.clients.stop(process)
+            return self.clients.finish(self.clients.proceed(self.caller, program))
 
     def _check_member(self) -> None:
         world = self.cluster.world
@@ -91,9 +84,21 @@ class ClusterConnection:
             for process in self.clients._processes_of(handle):
                 self.clients.stop(process)
 
+    def is_running(self, handle: str) -> bool:
+        """Return whether a program that `begin` has started is running at the present step."""
+        with self.cluster.lock:
+            self.clients.catch_up()
+            return bool(self.clients._processes_of(handle))
+
+    def result_of(self, handle: str) -> Any:
+        """Return the result of a program that `begin` has started to renew a lease. If it was stopped, return None."""
+        process = self.clients._ended_renewals.get(handle)
+        return None if process is None else process.result
+
     def watch(self, request: WatchCreate, member: str | None) -> BaseWatch:
         """Start a watch at `member`. By default, it begins at the server that gets this client's requests."""
-        return self.clients.watch(request, member or self._member or self.cluster.leader)
+        only_there = self._member is not None and edition_of(self.cluster.world.behaviour) >= Edition.V1_8
+        return self.clients._watch(request, member or self._member or self.cluster.leader, only_there)
 
     def follow(self, watch: Any, listener: Callable[[], object]) -> Callable[[], None]:
         """Call `listener` whenever a watch may have new events. Return a function to end this."""

@@ -74,8 +74,8 @@ class Election:
 
         Raises:
             SessionExpired: if the lease ends before this client is elected.
-            ActionRefused: in a simulated cluster, if an earlier candidate stays alive, and no program can make it
-                resign.
+            ActionRefused: in a simulated cluster, if nothing could ever end the wait. For example, an earlier candidate
+                stays alive, and no program can make it resign.
         """
         return wait_for_turn(self._store, self.name, self.lease, value)
 

@@ -67,13 +67,33 @@ class LeaseHandle:
         return self.id
 
     def keep_alive(self) -> LeaseHandle:
-        """Renew the lease three times per `ttl` from now on, and return this handle.
+        """Renew the lease at once, and then three times per `ttl`. Return this handle.
 
-        The renewals happen whenever time passes, whether this client, another cell or the lab runs the cluster.
+        The renewals happen whenever time passes, whether this client, another cell or the lab runs the cluster. Like
+        etcd's Go client, this gives up after one `ttl` without an answer. `is_kept_alive` is then false.
         """
         if not self._has_lost_its_id():
             self._renewal = self._store.connection.begin(concurrency.keep_alive(self.id, self.ttl), self._renewal)
         return self
+
+    @property
+    def is_kept_alive(self) -> bool:
+        """Whether the renewals of `keep_alive` still go on. Printing the handle shows why they have stopped.
+
+        The lease may outlive them for a while. And they notice only at the next renewal that the lease is gone.
+
+        Example:
+            >>> from raft_lab import KV
+            >>> store = KV(3)
+            >>> lease = store.lease(2).keep_alive()
+            >>> _ = store.cluster.crash("S1"), store.cluster.crash("S2")
+            >>> store.wait(3)
+            >>> lease.is_kept_alive
+            False
+            >>> lease
+            <lease 1 of 2 s: keep_alive gave up after 2 s without an answer>
+        """
+        return self._renewal is not None and self._store.connection.is_running(self._renewal)
 
     def let_go(self) -> LeaseHandle:
         """Stop renewing the lease, as if its holder had died, and return this handle."""
@@ -82,7 +102,7 @@ class LeaseHandle:
         return self
 
     def keep_alive_once(self) -> int:
-        """Renew the lease now, and return its new duration in seconds, or 0 if it has expired."""
+        """Renew the lease now, and return its new duration in seconds, or 0 if it has ended for good."""
         if self._has_lost_its_id():
             return 0
         return int(self._store.ask(etcd.LeaseKeepAlive(self.id)).ttl)
@@ -111,7 +131,14 @@ class LeaseHandle:
         return self.id
 
     def __repr__(self) -> str:
-        return f"<lease {self.id:x} of {self.ttl} s>"
+        lease = f"lease {self.id:x} of {self.ttl} s"
+        has_stopped = self._renewal is not None and not self.is_kept_alive
+        match self._store.connection.result_of(self._renewal) if has_stopped else None:
+            case concurrency.RenewalsEnd.NO_ANSWER:
+                return f"<{lease}: keep_alive gave up after {self.ttl} s without an answer>"
+            case concurrency.RenewalsEnd.REFUSED:
+                return f"<{lease}: it has ended, so its renewal was refused>"
+        return f"<{lease}>"
 
 
 def _latest_grant(store: KV, lease_id: int) -> int | None:

@@ -13,6 +13,7 @@ from raft_lab.kv.rebuilding import begin_rebuilding, continue_rebuilding
 from raft_lab.raft import Leader, Outcome, Server, State
 from raft_lab.raft.omissions import STRONG_READS
 from raft_lab.raft.state import Applied, ClientRequest, HeartbeatTimeout, PendingRead, ReadDone, ReadRequest
+from raft_lab.sim.earlier_rules import Edition
 
 _NO_ROUND = 0  # such a read waits for an entry, and not for a round of heartbeats
 
@@ -24,12 +25,15 @@ class EtcdOnAPage(Server):
     _notes_the_leader: ClassVar = True  # members forward requests, and a page need not remember its leader
 
     # server.py defines these
-    _follows_earlier_rules: ClassVar[bool]
+    _edition: ClassVar[Edition]
     has_leases_due: Callable[[], bool]
     _must_extend_leases: Callable[[], bool]
+    _may_refuse_renewal: Callable[[object], bool]
 
     def _handle(self, event: Any) -> None:
         was_leader, committed_before = isinstance(self.role, Leader), self.commit_index
+        if was_leader and isinstance(event, ClientRequest) and self._may_refuse_renewal(event.op):
+            self._propose(LeaseExpire())
         super()._handle(event)
         # A new leader may refuse commands at first. Then ask it again after each commit and each heartbeat.
         is_time_to_ask = not was_leader or self.commit_index > committed_before or isinstance(event, HeartbeatTimeout)
@@ -58,7 +62,7 @@ class EtcdOnAPage(Server):
     @classmethod
     def crashed(cls, state: State) -> State:
         after = super().crashed(state)
-        return after if cls._follows_earlier_rules else begin_rebuilding(state, after)
+        return after if cls._edition < Edition.V1_6 else begin_rebuilding(state, after)
 
     def _outcome(self, before: State) -> Outcome:
         return continue_rebuilding(before, super()._outcome(before))

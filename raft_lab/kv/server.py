@@ -15,8 +15,9 @@ from raft_lab.kv.store.store import Contents, Store, compact, store_of
 from raft_lab.kv.store.transactions import carry_out, check
 from raft_lab.kv.vocabulary import EtcdVocabulary
 from raft_lab.raft import Command, Entry, Leader, Log, Outcome, Rejected, Server, State
-from raft_lab.raft.state import ReadRequest
+from raft_lab.raft.state import ClientRequest, ReadRequest
 from raft_lab.raft.vocabulary import Vocabulary
+from raft_lab.sim.earlier_rules import TODAY, Edition
 from raft_lab.sim.saved import values
 
 MAX_REQUEST_BYTES = 3 * 2**19
@@ -84,8 +85,8 @@ class KVServer(Server):
     Its commands are requests, such as `Put("k", "v")`, or lines of etcdctl, such as "put k v". Its data is a `Store`.
     The client `KV` sends the requests for you and waits for the answers.
 
-    As in etcd, every lease starts again after an election, and a restarted member answers no read until it has rebuilt
-    its store.
+    As in etcd, only the present leader's clock ends a lease, and every lease starts again after an election. A
+    restarted member answers no read until it has rebuilt its store.
 
     Example:
         >>> from raft_lab import Cluster
@@ -101,7 +102,7 @@ class KVServer(Server):
     first_data: ClassVar[Any] = Store()
     vocabulary: ClassVar[Vocabulary] = EtcdVocabulary()
     _around_a_page: ClassVar[type[Server]] = EtcdOnAPage  # for `as_server`
-    _follows_earlier_rules: ClassVar[bool] = False  # see sim/earlier_rules.py
+    _edition: ClassVar[Edition] = TODAY
 
     def apply(self, data: Any, op: Any) -> tuple[Any, Any]:
         """Return the store after a request, and the response. For a refused request, the response is an `EtcdError`.
@@ -119,6 +120,38 @@ class KVServer(Server):
 
     # Leases
 
+    def _log_time(self, command: Command) -> int:
+        """Let the log's clock go back, too. Otherwise, leases would stand still after a leader with a fast clock."""
+        return command.time_us if self._edition >= Edition.V1_8 else super()._log_time(command)
+
+    def on_client_request(self, request: ClientRequest) -> None:
+        """Append the `request`. Before a renewal that may be too late, propose to end the expired leases."""
+        if self._may_refuse_renewal(request.op):
+            self._append_expiry()
+        super().on_client_request(request)
+
+    def _may_refuse_renewal(self, op: object) -> bool:
+        """Return whether `op` is a renewal that may find its lease expired, but not deleted yet.
+
+        The deletion must come first in the log. Otherwise, the next leader could revive a lease that has been refused.
+        """
+        renewal = _as_request(op)
+        if self._edition < Edition.V1_8 or not isinstance(renewal, etcd.LeaseKeepAlive):
+            return False
+        for command in self._unapplied_commands():  # the deadline that it will set may have passed already
+            sets_deadline = command.op == etcd.LeaseExtend() or _is_grant(command.op)
+            if sets_deadline and command.time_us + leases.MIN_TTL_S * 1_000_000 <= self.now:
+                return True
+        lease = self.machine.data.leases.get(renewal.id)
+        if lease is None or etcd.LeaseExtend() in self._unapplied_requests():
+            return False
+        return bool(lease.deadline_us <= self.now)
+
+    def _append_expiry(self) -> None:
+        """Leaders: propose to end all leases that have expired by now, unless leadership is being handed over."""
+        if isinstance(self.role, Leader) and self.role.transferee is None:
+            self.log = self.log.append(Entry(self.current_term, Command(etcd.LeaseExpire(), time_us=self.now)))
+
     def become_leader(self) -> None:
         """Become leader, and start every lease again: while there was no leader, nobody could renew it."""
         sent_before = len(self._outbox)
@@ -134,7 +167,7 @@ class KVServer(Server):
 
         The extension is the first command of its term, so no renewal or expiry in that term meets an old deadline.
         """
-        if self._follows_earlier_rules or not isinstance(self.role, Leader) or self._has_command_of_its_term():
+        if self._edition < Edition.V1_6 or not isinstance(self.role, Leader) or self._has_command_of_its_term():
             return False
         return bool(self.machine.data.leases) or any(map(_is_grant, self._unapplied_requests()))
 
@@ -147,9 +180,8 @@ class KVServer(Server):
 
     def on_heartbeat_timeout(self) -> None:
         """As a leader, also propose to end expired leases. No server ends a lease by its own clock."""
-        may_append = isinstance(self.role, Leader) and self.role.transferee is None  # not during a leadership transfer
-        if may_append and self.has_leases_due():
-            self.log = self.log.append(Entry(self.current_term, Command(etcd.LeaseExpire(), time_us=self.now)))
+        if self.has_leases_due():
+            self._append_expiry()
         super().on_heartbeat_timeout()
 
     def has_leases_due(self) -> bool:
@@ -157,12 +189,15 @@ class KVServer(Server):
         if not leases.due(self.machine.data, self.now):
             return False
         unapplied = self._unapplied_requests()
-        if etcd.LeaseExtend() in unapplied and not self._follows_earlier_rules:
+        if etcd.LeaseExtend() in unapplied and self._edition >= Edition.V1_6:
             return False
         return etcd.LeaseExpire() not in unapplied
 
+    def _unapplied_commands(self) -> list[Command]:
+        return [entry.value for entry in self.log.after(self.last_applied) if isinstance(entry.value, Command)]
+
     def _unapplied_requests(self) -> list[Any]:
-        return [entry.value.op for entry in self.log.after(self.last_applied) if isinstance(entry.value, Command)]
+        return [command.op for command in self._unapplied_commands()]
 
     # Restarts; see rebuilding.py
 
@@ -186,7 +221,7 @@ class KVServer(Server):
             state: the member's state right before the crash.
         """
         after = super().crashed(state)
-        return after if cls._follows_earlier_rules else begin_rebuilding(state, after)
+        return after if cls._edition < Edition.V1_6 else begin_rebuilding(state, after)
 
     def __init__(self, state: State, now: int = 0) -> None:
         super().__init__(state, now)
@@ -203,13 +238,16 @@ class KVServer(Server):
             super().on_read_request(read)
 
 
-def _is_grant(op: object) -> bool:
-    """Return whether a request or a line of etcdctl asks for a new lease."""
+def _as_request(op: object) -> object:
+    """Return the request that a valid line of etcdctl stands for. Return anything else as it is."""
     try:
-        request = parse_request(op) if isinstance(op, str) else op
+        return parse_request(op) if isinstance(op, str) else op
     except ValueError:
-        return False
-    return isinstance(request, etcd.LeaseGrant)
+        return op
+
+
+def _is_grant(op: object) -> bool:
+    return isinstance(_as_request(op), etcd.LeaseGrant)
 
 
 # Saved runs contain requests, responses and stores.

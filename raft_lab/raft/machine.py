@@ -28,7 +28,8 @@ class Machine(ShownValue):
     Attributes:
         data: what commands read and change. In the standard state machine, it maps keys to texts.
         sessions: the session of each client, by the client's name.
-        clock_us: log time: the latest time in any applied command. It is the same on all servers.
+        clock_us: log time: the latest time in any applied command. It is the same on all servers. In etcd's store, it
+            is the time of the last command, even if an earlier leader's clock was ahead.
 
     Example:
         >>> from raft_lab.sim import scenarios

@@ -1,43 +1,62 @@
-"""Runs of etcd's store that raft_lab 1.5 or earlier has saved keep the rules of that time.
+"""Runs of etcd's store that an earlier raft_lab has saved keep the rules of that time.
 
-Back then, a lease did not start again after an election, a restarted member answered before it had rebuilt its store,
-and clients did not follow a change of members. The version of a file or a line says which rules apply. An old run gets
-a marked subclass of its servers' class, and each `Swap` passes the mark on.
+The version of a file or a line says which `Edition` of the rules applies. An old run gets a marked subclass of its
+servers' class, and each `Swap` passes the mark on.
 """
 
 import functools
+from enum import IntEnum
 from typing import Any
 
 from raft_lab.raft import Server
 from raft_lab.raft.switching import base, derived
 from raft_lab.sim.traits import ServerTraits
 
-_MARK = "_follows_earlier_rules"  # `KVServer` sets it to False, and `Server` lacks it
+_MARK = "_edition"  # `KVServer` has it, and `Server` lacks it
 
 
-def follows_earlier_rules(behaviour: object) -> bool:
-    """Return whether these servers are etcd's store in a run that an earlier raft_lab has saved."""
-    return getattr(ServerTraits(behaviour).server, _MARK, None) is True
+class Edition(IntEnum):
+    """The rules of the store and its clients. Each edition is named after the version that introduced it.
+
+    Attributes:
+        V1_0: the first rules.
+        V1_6: a lease starts again after an election, a restarted member rebuilds its store before it answers, and
+            clients follow a change of members.
+        V1_8: a watch stays at a member that has no leader, a refused renewal is final, and only the present leader's
+            clock counts for leases.
+    """
+
+    V1_0 = 0
+    V1_6 = 1
+    V1_8 = 2
 
 
-def follows_newer_rules(behaviour: object) -> bool:
-    """Return whether these servers are etcd's store with today's rules, which an earlier raft_lab does not know."""
-    return getattr(ServerTraits(behaviour).server, _MARK, None) is False
+TODAY = max(Edition)
 
 
-def with_earlier_rules(server: Any) -> Any:
-    """Return the class that plays `server` in an old run. Without etcd's store, that is `server` itself."""
-    return _marked(server) if follows_newer_rules(server) else server
+def marked_edition(behaviour: object) -> Edition | None:
+    """Return the edition that these servers are marked with, or None if they have nothing to do with etcd's store."""
+    return getattr(ServerTraits(behaviour).server, _MARK, None)
+
+
+def edition_of(behaviour: object) -> Edition:
+    """Return the edition that these servers and their clients follow."""
+    marked = marked_edition(behaviour)
+    return TODAY if marked is None else marked
+
+
+def with_edition(server: Any, edition: Edition) -> Any:
+    """Return the class that plays `server` in a run of this edition. Without etcd's store, that is `server` itself."""
+    return server if marked_edition(server) in (None, edition) else _marked(server, edition)
 
 
 def with_rules_of(previous: object, server: Any) -> Any:
     """Return the class that plays `server` when it takes over from the class `previous`."""
-    if follows_earlier_rules(previous) and not follows_earlier_rules(server):
-        return _marked(server)
-    return server
+    edition = edition_of(previous)
+    return _marked(server, edition) if edition < edition_of(server) else server
 
 
 @functools.cache
-def _marked(server: Any) -> type[Server]:
-    attributes = {_MARK: True, "switched_from": base(server)}  # so that it is named and saved as `server` is
-    return derived(server.__name__, (server,), attributes, functools.partial(_marked, server))
+def _marked(server: Any, edition: Edition) -> type[Server]:
+    attributes = {_MARK: edition, "switched_from": base(server)}  # so that it is named and saved as `server` is
+    return derived(server.__name__, (server,), attributes, functools.partial(_marked, server, edition))

@@ -10,8 +10,9 @@ from pathlib import Path
 
 import pytest
 
+from compatibility.releases import release
 from raft_lab import Cluster, Command, TraceError, as_server
-from raft_lab.kv import KVServer
+from raft_lab.kv import KV, KVServer
 from raft_lab.kv.protocol.requests import LeaseExtend
 from raft_lab.kv.rebuilding import is_rebuilt
 from raft_lab.one_page import Raft
@@ -54,13 +55,23 @@ def test_an_old_run_keeps_the_earlier_rules(name, tmp_path):
         assert not extends_leases(again)
 
 
+def test_a_run_of_version_1_7_keeps_its_watches_and_its_version(tmp_path):
+    line = (release("e51caf33") / "saved/clients/cut_off/line.txt").read_text(encoding="utf-8").strip()
+    cluster = Cluster.from_share(line)
+    assert cluster.share(with_clients=True) == line
+    for again in copies_of(cluster, tmp_path):
+        (cut_off,) = (name for name in again.servers if again[name].leader_id is None)
+        assert KV(again, member=cut_off).watch("x").server != cut_off
+        assert again.share().startswith("raft-lab:3;")
+
+
 def test_a_new_run_keeps_todays_rules_in_versions_that_an_earlier_raft_lab_refuses(tmp_path):
     cluster = Cluster(3, server=KVServer)
     cluster.elect("S1")
     cluster.propose("lease grant 2")
     assert all(map(extends_leases, copies_of(cluster, tmp_path)))
-    assert cluster.share().startswith("raft-lab:3;")
-    assert json.loads((tmp_path / "run.json").read_bytes())["version"] == 4
+    assert cluster.share().startswith("raft-lab:4;")
+    assert json.loads((tmp_path / "run.json").read_bytes())["version"] == 5
 
 
 @pytest.mark.parametrize("site", [None, "https://example.org"])

@@ -56,6 +56,10 @@ class Member:
             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
         )  # fmt: skip
 
+    def wait_until_ready(self):
+        with grpc.insecure_channel(self.endpoint) as channel:
+            grpc.channel_ready_future(channel).result(timeout=60)
+
     def end(self):
         """Ask the process to end, even if it is paused, and wait until it has."""
         if self.process.poll() is None:
@@ -87,8 +91,7 @@ def real_cluster(directory: Path, count=3):
     members = [Member(directory, name, client, peer, cluster) for name, (client, peer) in urls.items()]
     try:
         for member in members:
-            with grpc.insecure_channel(member.endpoint) as channel:
-                grpc.channel_ready_future(channel).result(timeout=60)
+            member.wait_until_ready()
         yield members
     finally:
         for member in members:

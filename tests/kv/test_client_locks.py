@@ -6,7 +6,7 @@ from kv.quiet import quiet_cluster, requests_in
 from raft_lab.kv import KV, Clients, EtcdError, Event, KeyValue, Put, Range, Unknown, WatchCreate
 from raft_lab.kv.clients import concurrency
 from raft_lab.kv.clients.concurrency import SessionExpired, Turn
-from raft_lab.kv.clients.process import Pause
+from raft_lab.kv.clients.process import Pause, ReadClock, Within
 from raft_lab.kv.clients.watch import BaseWatch
 from raft_lab.kv.protocol.requests import LeaseKeepAlive, LeaseLeases
 from raft_lab.kv.protocol.responses import LeaseKeepAliveResponse, RangeResponse, WatchResponse
@@ -59,7 +59,7 @@ def test_a_handle_renews_inspects_and_revokes_its_lease(store):
     assert (lease.revoke().revision, store.get("x").count, lease.keep_alive_once()) == (3, 0, 0)
 
 
-def test_a_lease_is_renewed_three_times_per_ttl_while_it_is_kept_alive(cluster, store):
+def test_a_lease_is_renewed_at_once_and_three_times_per_ttl_while_it_is_kept_alive(cluster, store):
     lease = store.lease(3)
     assert lease.let_go() is lease.keep_alive().keep_alive() is lease
     store.wait(2.5)
@@ -69,20 +69,22 @@ def test_a_lease_is_renewed_three_times_per_ttl_while_it_is_kept_alive(cluster, 
     store.wait(1.2)
     lease.revoke()
 
-    assert renewal_times_us(cluster) == [1_000_000, 2_000_000, 4_500_000]
+    assert renewal_times_us(cluster) == [0, 1_000_000, 2_000_000, 3_500_000, 4_500_000]
     assert Clients(cluster).processes == []
 
 
-def test_renewals_go_on_after_errors_and_end_when_the_lease_has_expired():
-    program = concurrency.keep_alive(7, ttl=30)
-    pause = Pause(10_000_000)
+def test_renewals_go_on_after_errors_until_one_ttl_has_passed_without_an_answer():
+    program = concurrency.keep_alive(7, ttl=3)
+    renewal, clock = LeaseKeepAlive(7), ReadClock()
 
-    assert (next(program), next(program)) == (pause, LeaseKeepAlive(7))
-    assert (program.throw(Unknown(LeaseKeepAlive(7))), next(program)) == (pause, LeaseKeepAlive(7))
-    assert (program.throw(EtcdError("UNAVAILABLE", "")), next(program)) == (pause, LeaseKeepAlive(7))
-    assert (program.send(LeaseKeepAliveResponse(ttl=30)), next(program)) == (pause, LeaseKeepAlive(7))
-    with pytest.raises(StopIteration):
-        program.send(LeaseKeepAliveResponse(ttl=0))
+    assert (next(program), program.send(0), program.send(0)) == (clock, clock, Within(3_000_000, renewal))
+    assert (program.send(LeaseKeepAliveResponse(ttl=3)), program.send(100_000)) == (clock, Pause(1_000_000))
+    assert (next(program), program.send(1_100_000)) == (clock, Within(2_000_000, renewal))
+    assert (program.throw(EtcdError("UNAVAILABLE", "")), program.send(1_200_000)) == (clock, Pause(500_000))
+    assert (next(program), program.send(1_700_000)) == (clock, Within(1_400_000, renewal))
+    assert (program.throw(Unknown(renewal)), program.send(3_100_000)) == (clock, clock)
+    with pytest.raises(StopIteration, match="NO_ANSWER"):
+        program.send(3_100_000)
 
 
 # The queue

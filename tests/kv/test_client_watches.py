@@ -2,10 +2,10 @@
 
 import pytest
 
-from kv.quiet import broken, quiet_cluster, settle, store_after
+from kv.quiet import QUIET, broken, quiet_cluster, settle, store_after
 from raft_lab import Cluster
-from raft_lab.kv import KV, NOPUT, DeleteRange, Event, KeyValue, KVServer, Put, Txn, Watch, WatchCreate
-from raft_lab.kv.clients.watch import BaseWatch
+from raft_lab.kv import KV, NOPUT, Clients, DeleteRange, Event, KeyValue, KVServer, Put, Txn, Watch, WatchCreate
+from raft_lab.kv.clients.watch import BaseWatch, WatchThatNeedsLeader
 from raft_lab.kv.protocol.requests import Compaction
 from raft_lab.kv.protocol.responses import WatchResponse
 
@@ -137,7 +137,7 @@ def test_a_watch_stays_with_its_new_member_when_the_old_one_is_back():
     assert watch.serving(broken(crashed=["S3"])) == "S1"
 
 
-def test_a_watch_leaves_a_member_that_has_lost_its_leader(cluster):
+def test_a_watch_falls_silent_at_a_member_that_has_lost_its_leader(cluster):
     watch = KV(cluster).watch("x", member="S2")
     commit(cluster, Put("x", "1"))
     cluster.partition({"S2"})
@@ -145,8 +145,53 @@ def test_a_watch_leaves_a_member_that_has_lost_its_leader(cluster):
     assert (watch.server, revisions(watch)) == ("S2", [2])  # S2 still believes in S1
 
     cluster.timeout("S2")
+    assert (watch.server, watch.ended, revisions(watch)) == ("S2", False, [2])
 
+    cluster.crash("S2")
     assert (watch.server, revisions(watch)) == ("S3", [2, 3])
+
+
+def test_a_watch_like_that_of_kubernetes_leaves_a_member_that_has_lost_its_leader(cluster):
+    watch = WatchThatNeedsLeader(WatchCreate("x"), SERVERS, cluster.world, "S2")
+    cluster.partition({"S2"})
+    commit(cluster, Put("x", "1"))
+    cluster.timeout("S2")
+
+    watch.look(cluster.world)
+
+    assert (watch.server, revisions(watch)) == ("S3", [2])
+
+
+@pytest.mark.parametrize("member", SERVERS)
+def test_a_watch_begins_at_the_chosen_member_even_if_that_knows_no_leader_yet(member):
+    assert KV(3).watch("x", member=member).server == member
+
+
+@pytest.mark.parametrize("is_in_a_program", [False, True])
+@pytest.mark.parametrize(
+    ("fault", "repair"),
+    [
+        pytest.param(lambda cluster: cluster.partition({"S2"}), lambda cluster: cluster.heal(), id="cut off"),
+        pytest.param(lambda cluster: cluster.crash("S2"), lambda cluster: cluster.restart("S2"), id="crashed"),
+        pytest.param(lambda cluster: cluster.pause("S2"), lambda cluster: cluster.wake("S2"), id="paused"),
+    ],
+)
+def test_the_watch_of_a_client_of_one_member_waits_for_that_member(fault, repair, is_in_a_program):
+    cluster = Cluster(3, server=KVServer, timing=QUIET)
+    cluster.elect("S1")
+    settle(cluster)
+    client = KV(cluster, member="S2")
+    watch = client.ask(WatchCreate("x")) if is_in_a_program else client.watch("x")
+    fault(cluster)
+    commit(cluster, Put("x", "1"))
+    assert (revisions(watch), watch.ended) == ([], False)
+
+    (copy,) = Clients(Cluster.from_share(cluster.share(with_clients=True))).watches
+    assert revisions(copy) == []
+
+    repair(cluster)
+    client.wait(1)
+    assert (watch.server, revisions(watch)) == ("S2", [2])
 
 
 def test_a_watch_that_moves_to_a_member_that_is_behind_reports_nothing_twice(cluster):
@@ -163,15 +208,15 @@ def test_a_watch_that_moves_to_a_member_that_is_behind_reports_nothing_twice(clu
     assert revisions(watch) == [2, 3, 4]
 
 
-def test_a_watch_without_any_member_catches_up_when_one_has_a_leader_again():
+def test_a_watch_waits_at_its_member_for_the_first_leader():
     cluster = Cluster(3, server=KVServer)
     watch = KV(cluster).watch("x", revision=1, member="S1")
-    assert (watch.server, watch.look(cluster.world), watch.revision) == (None, 0, 0)
+    assert (watch.server, watch.look(cluster.world), watch.revision) == ("S1", 0, 1)
 
     cluster.elect("S3")
     commit(cluster, Put("x", "1"))
 
-    assert (watch.server, revisions(watch)) == ("S3", [2])
+    assert (watch.server, revisions(watch)) == ("S1", [2])
 
 
 def test_a_watch_that_loses_all_members_keeps_what_it_has(cluster):

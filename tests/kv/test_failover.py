@@ -9,7 +9,7 @@ import pytest
 
 from kv.real_etcd import Member, real_cluster
 from raft_lab import Cluster
-from raft_lab.kv import KV, EtcdError, KVServer, Unknown
+from raft_lab.kv import KV, EtcdError, KVServer, Unknown, WatchCreate
 
 pytestmark = pytest.mark.external
 
@@ -118,7 +118,8 @@ def test_without_a_majority_reads_fail_and_writes_are_unknown(members: list[Memb
     with pytest.raises(EtcdError, match=r"no answer within 3 s|etcdserver: "):
         store.get("x")
     with pytest.raises(EtcdError, match="no leader"):
-        store.watch("x")
+        store.connection.watch(WatchCreate("x"), None, needs_leader=True)
+    assert not store.watch("x").ended  # a plain watch only stays silent
 
     assert store.get("x", serializable=True).kvs[0].value == b"1"
     store.close()

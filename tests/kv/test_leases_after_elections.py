@@ -3,7 +3,7 @@
 import pytest
 
 from kv.quiet import QUIET, settle
-from raft_lab import Cluster, Command, as_server, check_linearizable
+from raft_lab import Cluster, Command, Timing, as_server, check_linearizable
 from raft_lab.kv import KV, KVServer, etcd
 from raft_lab.kv.protocol.requests import LeaseExtend, LeaseGrant, LeaseKeepAlive
 from raft_lab.one_page import Raft
@@ -103,3 +103,55 @@ def test_a_page_that_refuses_commands_at_first_is_asked_again():
     cluster.elect("S2")
     settle(cluster)
     assert requests_of_the_last_term(cluster["S2"]) == [LeaseExtend()]
+
+
+@pytest.mark.parametrize("renewal", [LeaseKeepAlive(7), "lease keep-alive --once 7"], ids=repr)
+def test_no_leader_revives_a_lease_whose_renewal_was_refused(cluster, renewal):
+    store = KV(cluster)
+    store.wait(ms=100)  # so that the lease expires between two heartbeats
+    store.put("worker", "alive", lease=store.lease(2, id=7))
+    store.wait(2.1)
+    assert 7 in cluster["S1"].machine.data.leases
+
+    refused = cluster.propose(renewal)
+    cluster.deliver_all()
+    cluster.crash("S1")
+    cluster.elect("S2")
+
+    assert (refused.result.ttl, store.ask(LeaseKeepAlive(7)).ttl, store.get("worker").count) == (0, 0, 0)
+    assert check_linearizable(store.history(), etcd()).linearizable
+
+
+def test_a_refusal_is_final_even_if_the_grant_had_not_been_committed(cluster):
+    cluster.partition({"S1"})
+    cluster.propose(LeaseGrant(2, id=7))
+    cluster.run(2100)
+    refused = cluster.propose(LeaseKeepAlive(7))
+    cluster.heal()
+    settle(cluster)
+
+    assert (refused.result.ttl, dict(cluster["S1"].machine.data.leases)) == (0, {})
+
+
+@pytest.mark.parametrize("server", [KVServer, as_server(Raft, KVServer)], ids=["engine", "page"])
+@pytest.mark.parametrize(("earlier", "present"), [(2, 1), (0.5, 1), (1, 2), (1, 0.5)])
+def test_only_the_clock_of_the_present_leader_ends_a_lease(server, earlier, present):
+    speeds = {"S1": earlier, "S2": present}
+    timing = Timing(latency_ms=(1, 1), heartbeat_ms=200, election_timeout_ms=(1e6, 2e6), speeds=speeds)
+    store = KV(cluster := Cluster(3, server=server, timing=timing))
+    cluster.elect("S1")
+    store.wait(8)
+    store.put("inherited", lease=store.lease(3))
+    cluster.crash("S1")
+    cluster.elect("S2")
+    store.put("new", lease=(lease := store.lease(2)))
+
+    store.wait(0.5 / present)
+    assert lease.time_to_live().ttl == 1
+    keys_every_2_s = []
+    for _ in range(3):
+        keys_every_2_s.append([kv.key for kv in store.get("", prefix=True).kvs])
+        store.wait(2 / present)
+
+    assert keys_every_2_s == [[b"inherited", b"new"], [b"inherited"], []]
+    assert check_linearizable(store.history(), etcd()).linearizable

@@ -480,7 +480,7 @@ def test_a_watch_continues_at_the_next_member_with_the_first_missing_revision(et
 
     assert [call.request for call in calls] == [WatchCreate("x", start_revision=n, prev_kv=True) for n in (0, 5, 7, 9)]
     assert (watch.responses, watch.ended, watch.server) == ([change_at(6), change_at(8), COMPACTED], True, A)
-    assert [call.metadata for call in calls] == [{"hasleader": "true"}] * 4
+    assert [call.metadata for call in calls] == [{}] * 4  # like a plain watch in Go, it does not ask for a leader
     assert (etcd.clock.pauses, etcd.asked()) == ([0.1] * 3, [])
     assert [list(call.later_requests) for call in calls] == [[]] * 4  # each stream was closed
     assert [(thread.daemon, thread.is_alive()) for thread in threads] == [(True, False)]
@@ -497,7 +497,7 @@ def test_a_watch_renews_the_users_token_first(etcd, connect, threads):
     store = connect(A, user="mia", password="secret")
     etcd[A].failures, etcd[A].watch_calls = [NO_USER], [call := WatchCall(CREATED, COMPACTED)]
 
-    store.watch("x")
+    store.connection.watch(WatchCreate("x"), None, needs_leader=True)
 
     assert call.metadata == {"hasleader": "true", "token": "mia/secret"}
 

@@ -1,6 +1,5 @@
 """etcd's own Raft library is a correct program. `etcd/` has the adapter."""
 
-import os
 import subprocess
 from pathlib import Path
 
@@ -16,7 +15,6 @@ from raft_lab.tools.programs.scenarios.catalog import play, scenarios_of
 
 pytestmark = pytest.mark.slow
 
-DEBIAN_GOPATH = Path("/usr/share/gocode")
 PLAIN = ()
 ALL_OPTIONS = ("-from-snapshot", "-pre-vote", "-check-quorum", "-read-index")
 both_ways = pytest.mark.parametrize("options", [PLAIN, ALL_OPTIONS], ids=["plain", "all options"])
@@ -25,10 +23,8 @@ both_ways = pytest.mark.parametrize("options", [PLAIN, ALL_OPTIONS], ids=["plain
 @pytest.fixture(scope="session")
 def etcd(go_compiler, tmp_path_factory):
     """The path of the adapter."""
-    if not (DEBIAN_GOPATH / "src/go.etcd.io/etcd/raft").is_dir():
-        needs.missing("the source of etcd's library is not installed (apt install golang-etcd-server-dev)")
     adapter = tmp_path_factory.mktemp("etcd") / "etcd-raft"
-    offline = os.environ | {"GO111MODULE": "off", "GOPATH": str(DEBIAN_GOPATH)}
+    offline = needs.etcds_go_source()
     subprocess.run([go_compiler, "build", "-o", adapter], cwd=Path(__file__).parent / "etcd", env=offline, check=True)
     return adapter
 

@@ -134,6 +134,7 @@ class Caller:
         self._session_is_open = False
         self._awaits_answer = False
         self._was_just_redirected = False
+        self._limit_us = self.patience.deadline_us  # how long the present call may take
 
     def begin_with(self, members: Sequence[str]) -> None:
         """Use these servers, and ask the first of them first."""
@@ -154,8 +155,13 @@ class Caller:
             self._command_count += 1
             call.seq = self._command_count
         self.call = call
+        self._limit_us = self.patience.deadline_us
         self._send_at(now_us)
         return call
+
+    def _give_up_after(self, limit_us: int) -> None:
+        """End the present call earlier than the client's patience would."""
+        self._limit_us = min(self._limit_us, limit_us)
 
     def send(self, world: World, now_us: int) -> Action | None:
         """Return what the client sends at `due_us`, or None if it cannot send anything now or gives up.
@@ -221,20 +227,23 @@ class Caller:
             self.target = self.servers[0]
 
     def _deadline_us(self, call: Call) -> int:
-        return call.begun_us + self.patience.deadline_us
+        return call.begun_us + self._limit_us
 
     def _outcome_after_deadline(self, call: Call) -> Outcome:
         """Return the error for a call without an answer. Only a write that is in some log may still happen."""
         if call.is_read:
             return TIMED_OUT
         if call.accepted:
-            return Unknown(call.request, self.patience.deadline_us)
+            return Unknown(call.request, self._limit_us)
         return NO_LEADER
 
     # Answers
 
-    def hear(self, action: Action, done: Transition, now_us: int) -> None:
-        """Process the answers of one step, if they concern the current call."""
+    def hear(self, action: Action, done: Transition, now_us: int, leaders_clock_us: int | None = None) -> None:
+        """Process the answers of one step, if they concern the current call.
+
+        Leases count by `leaders_clock_us`. By default, the leader's clock shows `now_us`.
+        """
         call = self.call
         if call is None or call.outcome is not None:
             return
@@ -251,7 +260,7 @@ class Caller:
                     if self._session_is_open:  # otherwise, the server has only accepted the command that opens it
                         call.accepted += 1
                 case ReadDone(read_id, _, store) if self._takes_answer_to(read_id, call, done.world):
-                    self._finish_read(call, store, now_us)
+                    self._finish_read(call, store, leaders_clock_us or now_us)
                 case Applied(_, command, reply) if command.client == self.session:
                     self._on_applied(call, command, reply, now_us)
 
@@ -310,9 +319,9 @@ class Caller:
             call.accepted = 0
             self._send_at(now_us)
 
-    def _finish_read(self, call: Call, store: Store, now_us: int) -> None:
+    def _finish_read(self, call: Call, store: Store, clock_us: int) -> None:
         """End a read. The server has answered with its whole store, so the client computes the response."""
-        _, response = apply(store, call.request, now_us)
+        _, response = apply(store, call.request, clock_us)
         self._finish(call, response)
 
     def _finish(self, call: Call, outcome: Outcome) -> None:

@@ -9,6 +9,7 @@ from raft_lab.kv.clients.forwarding import ForwardingCaller
 from raft_lab.kv.clients.process import Pause, Process, Program, TimedCall
 from raft_lab.kv.clients.replaying import Replaying, is_true_beginning
 from raft_lab.kv.clients.starters import WatchNumber, starter
+from raft_lab.kv.clients.waiting import MAX_STEPS, Lookout
 from raft_lab.kv.clients.watch import Watch
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.raft import Command
@@ -189,11 +190,15 @@ class Clients(Replaying):
             TypeError: `request` is not a `WatchCreate`.
             UnknownName: there is no such server.
         """
+        return self._watch(request, server, only_there=False)
+
+    def _watch(self, request: WatchCreate, server: str | None, only_there: bool) -> Watch:
         if not isinstance(request, WatchCreate):
             raise TypeError(f'watch takes a request such as WatchCreate("x"), not {request!r:.100}')
         if server is not None:
             self.cluster.world.server(server)  # raises an error if there is no such server
-        watch: Watch = self.instruct("", "watch", Arguments((request, server)))
+        options = FrozenMap(only_there=True) if only_there else FrozenMap()
+        watch: Watch = self.instruct("", "watch", Arguments((request, server), options))
         return watch
 
     # Time
@@ -298,7 +303,7 @@ class Clients(Replaying):
         """
         self.cluster.run(ms)
 
-    def run_until(self, condition: Callable[[], bool], max_steps: int = 100_000) -> None:
+    def run_until(self, condition: Callable[[], bool], max_steps: int = MAX_STEPS) -> None:
         """Run clients and servers until a condition holds.
 
         Args:
@@ -323,16 +328,16 @@ class Clients(Replaying):
             process: what `start` has returned.
 
         Raises:
-            ActionRefused: if the program has not ended after 100,000 steps. It is stopped then. Also if the cluster has
-                gone back to before its start.
+            ActionRefused: if the program waits for an event that cannot come, or has not ended after 100,000 steps. It
+                is stopped then. Also if the cluster has gone back to before its start.
         """
         self.catch_up()
         if not process.done and process not in self.processes:
             raise ActionRefused("this program runs on another cluster, or this one has gone back to before its start")
         try:
-            self.run_until(lambda: process.done)
+            self.run_until(Lookout(self, process).is_over)
         finally:
-            self.stop(process)  # if the wait was interrupted
+            self.stop(process)  # if the wait was given up or interrupted
         if process.error is not None:
             raise process.error
         return process.result

@@ -6,15 +6,17 @@ until all keys that were created earlier are gone. The key is attached to a leas
 Each function is a program (see `raft_lab.kv.clients.process`).
 """
 
-import contextlib
 from dataclasses import replace
+from enum import Enum, auto
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.values import Value
 from raft_lab.kv.clients.call import Unknown
-from raft_lab.kv.clients.process import Pause, Program
+from raft_lab.kv.clients.process import Pause, Program, ReadClock, Within
 from raft_lab.kv.protocol import requests as etcd
 from raft_lab.kv.protocol.errors import EtcdError
+
+_RETRY_US = 500_000  # as in the Go client
 
 
 class SessionExpired(RaftLabError):
@@ -46,7 +48,7 @@ def acquire(name: str | bytes, lease: int, value: str | bytes = b"") -> Program:
     Raises:
         SessionExpired: if the lease ends before it is this client's turn.
     """
-    queue = _queue_prefix(name)
+    queue = queue_prefix(name)
     key = key_of(name, lease)
     own_revision, is_first = yield from _join_queue(queue, key, lease, value)
     if is_first:
@@ -81,7 +83,8 @@ def _join_queue(queue: bytes, key: bytes, lease: int, value: str | bytes) -> Pro
     return own_revision, is_first
 
 
-def _queue_prefix(name: str | bytes) -> bytes:
+def queue_prefix(name: str | bytes) -> bytes:
+    """Return how the keys in the queue of a lock or an election begin."""
     return etcd.as_bytes(name) + b"/"
 
 
@@ -104,7 +107,7 @@ def _last_before(queue: bytes, revision: int) -> etcd.Range:
 
 def key_of(name: str | bytes, lease: int) -> bytes:
     """Return the key that represents a lease in the queue under `name`."""
-    return _queue_prefix(name) + f"{lease:x}".encode()
+    return queue_prefix(name) + f"{lease:x}".encode()
 
 
 def wait_for_earlier_keys(queue: bytes, revision: int) -> Program:
@@ -155,15 +158,34 @@ def _if_turn_lasts(turn: Turn, request: etcd.Operation) -> Program:
 
 def leader(name: str | bytes) -> Program:
     """Return the key of the current leader, which is the one that was created first, or None."""
-    response = yield _first_in(_queue_prefix(name))
+    response = yield _first_in(queue_prefix(name))
     return response.kvs[0] if response.kvs else None
 
 
+class RenewalsEnd(Enum):
+    """Why `keep_alive` has stopped."""
+
+    REFUSED = auto()
+    NO_ANSWER = auto()
+
+
 def keep_alive(lease: int, ttl: int) -> Program:
-    """Renew a lease three times per `ttl` until it has expired. If nobody answers, try again."""
-    while True:
-        yield Pause(ttl * 1_000_000 // 3)
-        with contextlib.suppress(EtcdError, Unknown):
-            response = yield etcd.LeaseKeepAlive(lease)
-            if response.ttl == 0:
-                return
+    """Renew a lease at once, and then three times per `ttl`. Return a `RenewalsEnd` when that stops.
+
+    Like etcd's Go client, it stops for good after one `ttl` without an answer, because the lease may be over by then.
+    """
+    ttl_us = ttl * 1_000_000
+    deadline_us = (yield ReadClock()) + ttl_us
+    while (now_us := (yield ReadClock())) < deadline_us:
+        try:
+            response = yield Within(deadline_us - now_us, etcd.LeaseKeepAlive(lease))
+        except (EtcdError, Unknown):
+            left_us = deadline_us - (yield ReadClock())
+            if left_us > 0:
+                yield Pause(min(_RETRY_US, left_us))
+            continue
+        if response.ttl == 0:
+            return RenewalsEnd.REFUSED
+        deadline_us = (yield ReadClock()) + ttl_us
+        yield Pause(ttl_us // 3)
+    return RenewalsEnd.NO_ANSWER

@@ -1,7 +1,7 @@
 """Requests that go through one member, which forwards them to the leader if necessary, as etcd's members do.
 
 There are no sessions, so each write is sent only once. After a server has appended it to its log, the client only
-waits. If no answer comes, the outcome is unknown.
+waits. If no answer comes, the outcome is unknown. Only a lease's renewal is repeated, if its leader has been replaced.
 
 The simulator has no messages for forwarding. The client asks the leader directly, but only if the member knows that
 leader and can reach it.
@@ -17,6 +17,7 @@ from raft_lab.kv.protocol.requests import LeaseKeepAlive, Range, Request, Txn, o
 from raft_lab.kv.rebuilding import is_rebuilt
 from raft_lab.raft.state import Accepted, Applied, Leader, ReadDone, Rejected
 from raft_lab.sim.actions import Action, Propose, Read
+from raft_lab.sim.earlier_rules import Edition, edition_of
 from raft_lab.sim.world import Transition, World
 
 PATIENCE = Patience(pause_us=10_000)
@@ -78,7 +79,14 @@ class ForwardingCaller(Caller):
             self._finish(call, self._outcome_after_deadline(call))
             return None
 
-        if self._entry is not None:  # a write is never sent twice
+        if self._entry is not None and self._reply is None and _is_repeated(call.request, world):
+            leader = leader_for(world, self.member)
+            if leader is None or world.servers[leader].current_term <= self._entry.term:
+                self._continue_in(self.patience.answer_us, call, now_us)
+                return None
+            self._forget_call()
+
+        if self._entry is not None:  # any other write is never sent twice
             self._finish_if_member_has_applied(call, world, now_us)
             return None
 
@@ -111,7 +119,7 @@ class ForwardingCaller(Caller):
     def sent(self, action: Action) -> None:
         self._last_sent = action
 
-    def hear(self, action: Action, done: Transition, now_us: int) -> None:
+    def hear(self, action: Action, done: Transition, now_us: int, leaders_clock_us: int | None = None) -> None:
         call = self.call
         if call is None or call.outcome is not None or self._last_sent is None:
             return
@@ -121,12 +129,14 @@ class ForwardingCaller(Caller):
                     self.due_us = now_us + self.patience.pause_us
                 case Accepted(index, term) if action is self._last_sent:
                     self._wait_for_entry(call, _EntryId(index, term))
+                    if _is_repeated(call.request, done.world):
+                        self._continue_in(self.patience.answer_us, call, now_us)
                 case Applied(index, _, reply) if self._entry == _applied_entry(done.world, action.actor, index):
                     self._reply = reply
                     self._finish_if_member_has_applied(call, done.world, now_us)
                 case ReadDone(read_id, _, store) if read_id == self._read_id and call.is_read:
                     if answer_reaches(done.world, action.actor, self.member):
-                        self._finish_read(call, store, now_us)
+                        self._finish_read(call, store, leaders_clock_us or now_us)
 
     def _continue_in(self, delay_us: int, call: Call, now_us: int) -> None:
         self.due_us = min(now_us + delay_us, self._deadline_us(call))
@@ -154,7 +164,7 @@ class ForwardingCaller(Caller):
         """Answer like etcd, whose clients cannot know that a write has reached no leader."""
         outcome = super()._outcome_after_deadline(call)
         if outcome is NO_LEADER:
-            return Unknown(call.request, self.patience.deadline_us, "context deadline exceeded")
+            return Unknown(call.request, self._limit_us, "context deadline exceeded")
         return outcome
 
     def _next_action(self, call: Call, world: World) -> Propose | Read | None:
@@ -175,6 +185,11 @@ class ForwardingCaller(Caller):
             return self.member
         running = (name for name in members_of(world) if name in world.servers and name not in world.crashed)
         return next((name for name in running if is_rebuilt(world.servers[name])), None)
+
+
+def _is_repeated(request: Request, world: World) -> bool:
+    """Return whether a member sends a request to the next leader, too. etcd's members do that for renewals."""
+    return isinstance(request, LeaseKeepAlive) and edition_of(world.behaviour) >= Edition.V1_8
 
 
 def _applied_entry(world: World, server: str, index: int) -> _EntryId:

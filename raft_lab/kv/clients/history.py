@@ -109,6 +109,13 @@ def _position_of_commit(index: int, path: Sequence[Step]) -> int:
     return bisect_left(path, index, key=lambda step: step.world.ghosts.committed.last_index)
 
 
+def _position_of_proposal(command: Command, term: int, path: Sequence[Step]) -> int:
+    """Return the position of the first step at a command's time, which is by the clock of its term's leader."""
+    leader = path[-1].world.ghosts.leader_of.get(term, "")
+    timing = path[-1].schedule.timing
+    return bisect_left(path, command.time_us, key=lambda step: timing.local(leader, step.schedule.now_us))
+
+
 def _expiries_of_leases(path: Sequence[Step]) -> Iterator[Operation]:
     """Yield an operation for each committed entry that ended leases. No client requests these entries."""
     world = path[-1].world
@@ -121,8 +128,7 @@ def _expiries_of_leases(path: Sequence[Step]) -> Iterator[Operation]:
         reply = world.ghosts.reply(index, world.behaviour)
         if not (isinstance(reply, LeaseExpireResponse) and reply.expired):
             continue
-        # The command has the time at which the leader proposed it. These are positions in `path`.
-        proposed_at = bisect_left(path, command.time_us, key=lambda step: step.schedule.now_us)
+        proposed_at = _position_of_proposal(command, committed.entry(index).term, path)
         committed_at = max(proposed_at, _position_of_commit(index, path))  # it must not return before it is called
         yield Operation(
             client="time",

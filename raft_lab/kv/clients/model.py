@@ -16,7 +16,7 @@ def etcd() -> Model:
     """Return a model of the store, which handles one request after another. Use it to check `KV.history()`.
 
     Its operations are `etcdctl` (the argument is the request) and `leases end` (the argument is the leases' ids).
-    Responses contain revisions, which restrict the possible orders a lot. Leases expire by the log's clock, which
+    Responses contain revisions, which restrict the possible orders a lot. Leases expire by the leader's clock, which
     clients cannot see. So the model ignores how much time a lease has left, and whether it could still be renewed.
 
     Example:

@@ -46,7 +46,18 @@ class Until(Value):
     us: int
 
 
-Instruction: TypeAlias = Request | Pause | Until | WatchCreate | Watch
+class ReadClock(Value):
+    """What a program yields to get the client's time in microseconds."""
+
+
+class Within(Value):
+    """What a program yields to send a `request`, and to wait at most `us` microseconds for its answer."""
+
+    us: int
+    request: Request
+
+
+Instruction: TypeAlias = Request | Pause | Until | ReadClock | Within | WatchCreate | Watch
 """What a program can yield."""
 
 Program: TypeAlias = Generator[Any, Any, Any]
@@ -117,7 +128,7 @@ class Process(FoundInCopies):
         self.watch: Watch | None = None
         self.wakes_us: int | None = None
         self.woken_at: Step | None = None
-        self._library_program = ""  # its name, if the program is one of those behind leases, locks and elections
+        self._queue_name: str | bytes | None = None  # the lock or the election that the program wants, if any
         self._renewed_lease: int | None = None  # the id of the lease that the program keeps alive, if any
         self._pause_us = 0  # the length of its last pause, for `wakes_by`
 

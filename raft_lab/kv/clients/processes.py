@@ -10,14 +10,26 @@ from typing import Any, NamedTuple
 from raft_lab.base.errors import RaftLabError
 from raft_lab.base.interrupts import DelayedInterrupts
 from raft_lab.kv.clients.call import Caller, Unknown
+from raft_lab.kv.clients.forwarding import ForwardingCaller
 from raft_lab.kv.clients.members import members_of
-from raft_lab.kv.clients.process import NOBODY, Instruction, Pause, Process, TimedCall, Until, call_at
-from raft_lab.kv.clients.watch import Watch
+from raft_lab.kv.clients.process import (
+    NOBODY,
+    Instruction,
+    Pause,
+    Process,
+    ReadClock,
+    TimedCall,
+    Until,
+    Within,
+    call_at,
+)
+from raft_lab.kv.clients.watch import Watch, WatchThatNeedsLeader
 from raft_lab.kv.protocol.errors import EtcdError
-from raft_lab.kv.protocol.requests import LeaseGrant, LeaseGrantResponse, WatchCreate
+from raft_lab.kv.protocol.requests import LeaseGrant, LeaseGrantResponse, Request, WatchCreate
 from raft_lab.sim import ActionRefused, Step
 from raft_lab.sim.actions import Action, Crash, Propose, Read
-from raft_lab.sim.earlier_rules import follows_earlier_rules
+from raft_lab.sim.earlier_rules import Edition, edition_of
+from raft_lab.sim.leading import newest_leader
 from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import Transition, World
 
@@ -71,6 +83,7 @@ class Processes:
         self._running = None
         self.watches: list[Watch] = []
         self._grants: dict[int, int] = {}  # for each lease id that the store has chosen, the last step that granted it
+        self._ended_renewals: dict[str, Process] = {}  # the last process that kept a lease alive, by its client
         self._open_watches: list[Watch] = []
         self._steps_before_requests: set[int] = set()  # after these steps, a client sends something at the same time
         self.asked: list[TimedCall] = []
@@ -95,6 +108,8 @@ class Processes:
         process.done = True
         if process in self.processes:
             self.processes.remove(process)
+        if process._renewed_lease is not None:
+            self._ended_renewals[process.name] = process
 
     def _close(self, process: Process) -> None:
         """Let a program run its `finally` blocks."""
@@ -121,6 +136,25 @@ class Processes:
         self.watches.append(watch)
         self._open_watches.append(watch)
         return watch
+
+    def _watch_for(self, caller: Caller, request: WatchCreate) -> Watch:
+        """Start the watch that a client's program has asked for."""
+        world = self.heard.world
+        if edition_of(world.behaviour) < Edition.V1_8:
+            return self.add_watch(request)
+        if isinstance(caller, ForwardingCaller) and caller.member:
+            return self.add_watch(request, caller.member, Watch._only_at(caller.member, request, world))
+        if self._belongs_to_user(caller):
+            leader = newest_leader(world)
+            return self.add_watch(request, leader.id if leader else None)
+        return self.add_watch(request, watch=WatchThatNeedsLeader(request, members_of(world), world))
+
+    def _belongs_to_user(self, caller: Caller) -> bool:
+        """Return whether a user has created a client, so that the tape must record what it is asked to do.
+
+        Other clients belong to a program, which starts them again by itself after going back.
+        """
+        return self.callers.get(caller.name) is caller
 
     def hear(self, step: Step) -> None:
         """Let the clients learn what happened in a step, and do what is due then."""
@@ -163,19 +197,27 @@ class Processes:
                 return
 
     def _pass_on_answers(self, action: Action, done: Transition) -> None:
+        leaders_clock_us = self._leaders_clock_us(action.actor, done.world)
         for process in list(self.processes):
             if process.asked is not None:
-                process.caller.hear(action, done, self.now_us)
+                process.caller.hear(action, done, self.now_us, leaders_clock_us)
                 self._resume_if_call_has_ended(process)
+
+    def _leaders_clock_us(self, server: str, world: World) -> int:
+        """Return what the clock of this server's leader shows. It says how much time a lease has left."""
+        timing = self.heard.schedule.timing
+        if not timing.speeds or server not in world.servers or edition_of(world.behaviour) < Edition.V1_8:
+            return self.now_us
+        return timing.local(world.servers[server].leader_id or server, self.now_us)
 
     def _update_watches(self, action: Action, before: World, world: World) -> None:
         # A commit can remove a member, or show that it no longer leads, without a step of that member.
         has_new_commits = world.ghosts.committed is not before.ghosts.committed
-        concerns_all = has_new_commits and not follows_earlier_rules(world.behaviour)
+        concerns_all = has_new_commits and edition_of(world.behaviour) >= Edition.V1_6
         self._open_watches = [watch for watch in self._open_watches if not watch.ended]
         for watch in self._open_watches:
             if concerns_all:
-                watch.servers = members_of(world)
+                watch._follow(members_of(world))
             if concerns_all or watch.server is None or watch.server == action.actor:
                 watch.look(world)
         watching = [process for process in self.processes if process.watch is not None]
@@ -218,7 +260,7 @@ class Processes:
             self._resume(process, None)
         else:  # this may replace an earlier choice, if that server has just crashed
             world = self.heard.world
-            if not follows_earlier_rules(world.behaviour):
+            if edition_of(world.behaviour) >= Edition.V1_6:
                 process.caller.follow(members_of(world))
             process.sends = process.caller.send(world, self.now_us)
             self._resume_if_call_has_ended(process)
@@ -290,18 +332,26 @@ class Processes:
                 process.sleep(max(round(us), 1), self.now_us)  # time must pass, or a loop of pauses would never end
             case Until(us):
                 process.sleep(us - self.now_us, self.now_us)
+            case ReadClock():
+                self._resume(process, self.now_us)
+            case Within(us, request):
+                self._begin_call(process, request)
+                process.caller._give_up_after(us)
             case WatchCreate():  # the program gets its watch at once
-                self._resume(process, self.add_watch(instruction))
+                self._resume(process, self._watch_for(process.caller, instruction))
             case Watch():
                 process.watch = instruction
                 self._resume_if_watch_has_news(process)
             case _ if not isinstance(instruction, ServerTraits(self.heard.world.behaviour).command_types):
                 expected = 'a program yields a request such as Put("x", "1"), a Pause(microseconds) or a watch'
                 self._resume(process, TypeError(f"{expected}, not {instruction!r:.100}"))
-            case _:  # a request
-                call = process.caller.ask(instruction, self.now_us)
-                process.asked = TimedCall(process.name, call, called=self.heard.id)
-                self.asked.append(process.asked)
+            case _:
+                self._begin_call(process, instruction)
+
+    def _begin_call(self, process: Process, request: Request) -> None:
+        call = process.caller.ask(request, self.now_us)
+        process.asked = TimedCall(process.name, call, called=self.heard.id)
+        self.asked.append(process.asked)
 
 
 def _has_hit_users_program(interrupt: KeyboardInterrupt) -> bool:

@@ -145,10 +145,11 @@ class Replaying(Processes):
         if isinstance(start, WatchNumber):
             start = self._users_watches.numbered(start.number)
         process = Process(caller, program_from(start, caller.turns))
-        if isinstance(start, LibraryCall):
-            process._library_program = start.name
-            if start.name == "keep_alive":
-                process._renewed_lease, _ = start.arguments
+        match start:
+            case LibraryCall("acquire", (queue_name, *_)):
+                process._queue_name = queue_name
+            case LibraryCall("renew" | "keep_alive", (lease, _)):
+                process._renewed_lease = lease
         return self.begin(process)
 
     def _caller_named(self, name: str, member: str | None, patience: Patience) -> Caller:
@@ -160,13 +161,6 @@ class Replaying(Processes):
 
     def _processes_of(self, name: str) -> list[Process]:
         return [process for process in self.processes if process.name == name]
-
-    def _belongs_to_user(self, caller: Caller) -> bool:
-        """Return whether a user has created a client, so that the tape must record what it is asked to do.
-
-        Other clients belong to a program, which starts them again by itself after going back.
-        """
-        return self.callers.get(caller.name) is caller
 
     def _is_on_tape(self, process: Process) -> bool:
         """Return whether an instruction has started a process: a user's program, or a request to the pods' API."""

@@ -7,6 +7,7 @@ from it. A file cannot contain a function, so single requests and the library's 
 import gc
 import inspect
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from types import FunctionType
@@ -14,20 +15,35 @@ from typing import Any, TypeAlias
 
 from raft_lab.base.values import Value
 from raft_lab.kv.clients import concurrency
-from raft_lab.kv.clients.call import Patience
+from raft_lab.kv.clients.call import Patience, Unknown
 from raft_lab.kv.clients.concurrency import Turn
 from raft_lab.kv.clients.process import Instruction, Pause, Program, one_request
+from raft_lab.kv.protocol.errors import EtcdError
+from raft_lab.kv.protocol.requests import LeaseKeepAlive
 from raft_lab.sim import ActionRefused
 from raft_lab.sim.saved import values
 
+
+def _keep_alive_forever(lease: int, ttl: int) -> Program:
+    """Renew a lease without ever giving up. The runs that raft_lab 1.6 and 1.7 have saved do that."""
+    while True:
+        yield Pause(ttl * 1_000_000 // 3)
+        with suppress(EtcdError, Unknown):
+            response = yield LeaseKeepAlive(lease)
+            if response.ttl == 0:
+                return concurrency.RenewalsEnd.REFUSED
+
+
 _LIBRARY: dict[str, Callable[..., Program]] = {  # saved runs contain these names, so they must never change
     "acquire": concurrency.acquire,
-    "keep_alive": concurrency.keep_alive,
+    "keep_alive": _keep_alive_forever,
     "leader": concurrency.leader,
     "leave": concurrency.leave,
     "proclaim": concurrency.proclaim,
     "release": concurrency.release,
+    "renew": concurrency.keep_alive,
 }
+_NAME_IN_LIBRARY = {program: name for name, program in _LIBRARY.items()}
 
 
 class LibraryCall(Value):
@@ -83,10 +99,8 @@ def starter(program: Program) -> Starter:
         request: Instruction = arguments["request"]
         return request
     repeat = _bind(function, arguments)
-    library_call = LibraryCall(function.__name__, repeat.args)
-    if function in _LIBRARY.values() and library_call.is_valid():
-        return library_call
-    return repeat
+    library_call = LibraryCall(_NAME_IN_LIBRARY.get(function, ""), repeat.args)
+    return library_call if library_call.is_valid() else repeat
 
 
 def program_from(start: Starter, turns: Turns) -> Program:

@@ -27,6 +27,7 @@ class RecordedWatch(Watch):
         assert isinstance(step.action, Instruct)
         request, self._wanted_server = step.action.how.by_place
         super().__init__(request, tuple(step.world.servers), step.world)
+        self._has_one_member = bool(step.action.how.by_name.get("only_there") and self._wanted_server)
         self._owner = owner
         self._step_id = step.id
         self._was_canceled = False  # on any branch

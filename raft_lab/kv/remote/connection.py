@@ -1,6 +1,7 @@
 """A client's connection to a real etcd. It runs the same programs as a simulated cluster, in real time."""
 
 import contextlib
+import math
 import threading
 import time
 from collections.abc import Callable
@@ -9,7 +10,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.clients.call import Unknown
-from raft_lab.kv.clients.process import Pause, Program
+from raft_lab.kv.clients.process import Pause, Program, ReadClock, Within
 from raft_lab.kv.clients.starters import Turns, noting_turns
 from raft_lab.kv.connection import DOWN, status_without_answer
 from raft_lab.kv.protocol import wire
@@ -40,6 +41,12 @@ class Credentials(NamedTuple):
     cacert: str | Path | None
     cert: str | Path | None
     key: str | Path | None
+
+
+class Background(threading.Event):
+    """A program that runs in a thread. The event is set to stop it, and when it has ended with its `result`."""
+
+    result: Any = None
 
 
 class RemoteConnection:
@@ -108,17 +115,21 @@ class RemoteConnection:
             return self._ask_until_timeout(request)
         return self._ask_for_write(request)
 
-    def _ask_until_timeout(self, request: Request) -> Any:
-        """Ask all members in turn, round after round. The request must be safe to repeat."""
+    def _ask_until_timeout(self, request: Request, limit_s: float = math.inf) -> Any:
+        """Ask all members in turn, round after round, for at most `limit_s`. The request must be safe to repeat."""
         started_s = time.monotonic()
         while True:
-            errors = []
+            errors: list[EtcdError] = []
             for index in self._members_from_current():
-                outcome = self._ask_member(index, request)
+                left_s = limit_s - (time.monotonic() - started_s)
+                if errors and left_s <= 0:
+                    break
+                outcome = self._ask_member(index, request, min(left_s, self.timeout_s))
                 if not isinstance(outcome, EtcdError):
                     return outcome
                 errors.append(outcome)
-            if time.monotonic() - started_s > self.timeout_s:
+            waited_s = time.monotonic() - started_s
+            if waited_s > self.timeout_s or waited_s + failures.RETRY_PAUSE_S >= limit_s:
                 raise self.no_answer(errors)
             time.sleep(failures.RETRY_PAUSE_S)
 
@@ -127,7 +138,7 @@ class RemoteConnection:
         started_s = time.monotonic()
         errors = []
         for index in self._members_from_current():
-            outcome = self._ask_member(index, request)
+            outcome = self._ask_member(index, request, self.timeout_s)
             if not isinstance(outcome, EtcdError):
                 return outcome
             may_have_happened = not failures.member_cannot_serve(outcome)
@@ -141,11 +152,12 @@ class RemoteConnection:
         current = self._current
         return [*range(current, len(self.channels)), *range(current)]
 
-    def _ask_member(self, index: int, request: Request) -> Any:
+    def _ask_member(self, index: int, request: Request, timeout_s: float) -> Any:
         """Switch to a member, and return its response or an `EtcdError`. If the error is final, raise it instead."""
         self._current = index
+        method, message = wire.method_of(request), wire.to_message(request)
         try:
-            return wire.to_value(self.call(self.channels[index], wire.method_of(request), wire.to_message(request)))
+            return wire.to_value(self.call(self.channels[index], method, message, timeout_s))
         except grpc.RpcError as grpc_error:
             error = wire.error_of(grpc_error)
         if self._is_final(error):
@@ -179,21 +191,22 @@ class RemoteConnection:
         if self.closed:
             raise ActionRefused(f"the connection to {self} was closed; KV.connect opens another one")
 
-    def call(self, channel: Any, method: str, message: Any) -> Any:
+    def call(self, channel: Any, method: str, message: Any, timeout_s: float | None = None) -> Any:
         """Call a method as our user, and return the response message. If etcd wants a new token, get one and repeat."""
+        timeout_s = timeout_s or self.timeout_s
         try:
-            return self._call_once(channel, method, message)
+            return self._call_once(channel, method, message, timeout_s)
         except grpc.RpcError as error:
             if not (self.credentials.user and failures.needs_new_token(wire.error_of(error))):
                 raise
         self._log_in(channel)
-        return self._call_once(channel, method, message)
+        return self._call_once(channel, method, message, timeout_s)
 
-    def _call_once(self, channel: Any, method: str, message: Any) -> Any:
+    def _call_once(self, channel: Any, method: str, message: Any, timeout_s: float) -> Any:
         call = wire.callable_of(channel, method)
         if wire.METHOD[method].stream_in:  # a stream with one request and one response
-            return next(call(iter([message]), timeout=self.timeout_s, metadata=self.token))
-        return call(message, timeout=self.timeout_s, metadata=self.token)
+            return next(call(iter([message]), timeout=timeout_s, metadata=self.token))
+        return call(message, timeout=timeout_s, metadata=self.token)
 
     def _log_in(self, channel: Any) -> None:
         credentials = self.credentials
@@ -224,41 +237,55 @@ class RemoteConnection:
             case Pause(us):
                 stopped.wait(us / 1e6)
                 return None
+            case ReadClock():
+                return time.monotonic_ns() // 1000
             case WatchCreate():
                 return self.watch(instruction, None)
             case RemoteWatch():
                 return instruction.wait_for_more()
         try:
+            if isinstance(instruction, Within):
+                return self._ask_until_timeout(instruction.request, instruction.us / 1e6)
             return self.ask(instruction)
         except (EtcdError, Unknown) as error:
             return error
 
-    def begin(self, program: Program, earlier: threading.Event | None = None) -> threading.Event:
-        """Start a program in a thread, unless the `earlier` one has not been stopped. Return a handle for `stop`."""
-        if earlier is not None and not earlier.is_set():
+    def begin(self, program: Program, earlier: Background | None = None) -> Background:
+        """Start a program in a thread, unless the `earlier` one is running. Return a handle for `stop`."""
+        if earlier is not None and self.is_running(earlier):
             return earlier
-        stopped = threading.Event()
-        self._stop_signals.append(stopped)
-        threading.Thread(target=self._run_in_background, args=(program, stopped), daemon=True).start()
-        return stopped
+        handle = Background()
+        self._stop_signals.append(handle)
+        threading.Thread(target=self._run_in_background, args=(program, handle), daemon=True).start()
+        return handle
 
-    def _run_in_background(self, program: Program, stopped: threading.Event) -> None:
+    def _run_in_background(self, program: Program, handle: Background) -> None:
         try:
             with contextlib.suppress(RaftLabError):  # the program has ended, so the lease that it kept alive expires
-                self.run(program, stopped)
+                handle.result = self.run(program, handle)
         except ValueError:  # gRPC raises this if the channel was closed
             if not self.closed:
                 raise
+        finally:
+            handle.set()
 
-    def stop(self, handle: threading.Event) -> None:
+    def stop(self, handle: Background) -> None:
         """End a program that `begin` has started."""
         handle.set()
 
-    def watch(self, request: WatchCreate, member: str | None) -> RemoteWatch:
-        """Start a watch, at the address `member` first if that is one of ours."""
+    def is_running(self, handle: Background) -> bool:
+        """Return whether a program that `begin` has started is still running."""
+        return not handle.is_set()
+
+    def result_of(self, handle: Background) -> Any:
+        """Return the result of a program that `begin` has started. If it was stopped, return None."""
+        return handle.result
+
+    def watch(self, request: WatchCreate, member: str | None, needs_leader: bool = False) -> RemoteWatch:
+        """Start a watch, at the address `member` first if that is one of ours. `RemoteWatch` explains the rest."""
         self._check_open()
         index = self.addresses.index(member) if member in self.addresses else self._current
-        return RemoteWatch(self, request, index)
+        return RemoteWatch(self, request, index, needs_leader)
 
     def follow(self, watch: Any, listener: Callable[[], object]) -> Callable[[], None]:
         """Call `listener` from the thread of a watch whenever it may have new events. Return a function to end this."""

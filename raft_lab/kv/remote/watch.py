@@ -23,18 +23,23 @@ _REQUIRE_LEADER = ("hasleader", "true")  # with this metadata, a member ends the
 
 
 class RemoteWatch(BaseWatch):
-    """A watch on a real etcd. When its member fails, it continues at another one without missing a change.
+    """A watch on a real etcd. When its connection breaks, it continues at another member without missing a change.
+
+    At a member that has no leader, it falls silent. With `needs_leader`, it moves on then, too.
 
     Attributes:
         listeners: functions to call after each response.
     """
 
-    def __init__(self, connection: RemoteConnection, request: WatchCreate, member_index: int) -> None:
+    def __init__(
+        self, connection: RemoteConnection, request: WatchCreate, member_index: int, needs_leader: bool
+    ) -> None:
         super().__init__(request)
         self.server = connection.addresses[member_index]
         self.listeners: set[Callable[[], object]] = set()
         self._connection = connection
         self._member_index = member_index
+        self._metadata = (_REQUIRE_LEADER,) if needs_leader else ()
         self._stream: Any = None  # gRPC's call
         self._new_response = threading.Condition()
         self._created = threading.Event()
@@ -83,7 +88,7 @@ class RemoteWatch(BaseWatch):
             self._connection.revision(channel)  # any call renews the token; a watch without one would be canceled
         call = wire.callable_of(channel, "Watch/Watch")
         outgoing = iter(requests.get, None)  # yields what is put into the queue, until that is None
-        self._stream = call(outgoing, metadata=(_REQUIRE_LEADER, *self._connection.token))
+        self._stream = call(outgoing, metadata=(*self._metadata, *self._connection.token))
         if self.ended:  # it was canceled before the stream existed
             self._stream.cancel()
         return self._stream

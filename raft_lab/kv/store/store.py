@@ -21,7 +21,7 @@ class GrantedLease(Value):
     Attributes:
         id: its id.
         ttl: its full duration ("time to live") in seconds.
-        deadline_us: when it expires, by the times in the log's entries.
+        deadline_us: when it expires, by the clock of the leader that has granted, renewed or inherited it.
         keys: the keys that are attached to it.
     """
 

@@ -8,7 +8,7 @@ from raft_lab.raft import state as events
 from raft_lab.sim.actions.action import Action, Braces, OnServer
 from raft_lab.sim.actions.clock import is_span
 from raft_lab.sim.actions.requests import Boot
-from raft_lab.sim.earlier_rules import follows_newer_rules
+from raft_lab.sim.earlier_rules import Edition, marked_edition
 from raft_lab.sim.world import Transition, World
 
 
@@ -47,7 +47,8 @@ class Wipe(Restart):
     def perform(self, world: World, now: int = 0) -> Transition:
         ghosts = replace(world.ghosts, wiped=world.ghosts.wiped | {self.server})
         with_empty_disk = Boot(self.server).perform(world).world  # replaces its state with that of a new server
-        if follows_newer_rules(world.behaviour):  # unlike a new member of etcd, it has a store to rebuild
+        edition = marked_edition(world.behaviour)
+        if edition is not None and edition >= Edition.V1_6:  # unlike a new member of etcd, it has a store to rebuild
             with_empty_disk = with_empty_disk.with_state(world.behaviour.crashed(with_empty_disk.servers[self.server]))
         return super().perform(replace(with_empty_disk, ghosts=ghosts), now)
 

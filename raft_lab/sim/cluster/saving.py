@@ -14,7 +14,7 @@ from raft_lab.sim.behaviour import behaviour_name
 from raft_lab.sim.cluster.clock import Clock
 from raft_lab.sim.cluster.history import TimeTravel
 from raft_lab.sim.cluster.long_runs import with_progress
-from raft_lab.sim.earlier_rules import follows_earlier_rules
+from raft_lab.sim.earlier_rules import TODAY, edition_of
 from raft_lab.sim.errors import ActionRefused, UnknownName
 from raft_lab.sim.saved import links, share, trace
 from raft_lab.sim.saved.class_table import SERVERS, load_class
@@ -269,7 +269,7 @@ class Saving(Clock, TimeTravel):
 
     def _keep_earlier_rules_in_code(self) -> None:
         """Let the code of an old run of etcd's store begin with a line. `Cluster(…)` would follow today's rules."""
-        if follows_earlier_rules(self.world.behaviour) and self.origin.startswith("cluster = Cluster("):
+        if edition_of(self.world.behaviour) < TODAY and self.origin.startswith("cluster = Cluster("):
             self.origin = _code_from_line(self.now)
 
     def share_way(self) -> str:

@@ -166,7 +166,7 @@ def read(text: str, limits: Limits) -> Link:
     spelled = line_in(_without_added_escapes(text), "raft-lab:")
     if end := _END.search(spelled):
         spelled = spelled[: end.end()]  # anything after it belongs to the sentence around the link
-    elif spelled.startswith((f"raft-lab:{share.VERSION}", f"raft-lab:{share.LATEST_VERSION}")):
+    elif spelled.startswith(tuple(f"raft-lab:{version}" for version in share.VERSIONS.values())):
         raise Unreadable("it was cut short. Copy the whole link again")
     if len(spelled) > limits.max_chars:
         raise too_long

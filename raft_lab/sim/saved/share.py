@@ -7,8 +7,8 @@ end. `step:23` stands for 23 steps that the clock chooses. `end` is a hash of th
 handlers have changed. In lines with clients, a hash of the line follows it.
 
 A line of version 2 must end with `end`, so it is refused if it was cut short. In version 1, `end` is optional: use that
-version to write a line by hand. Version 3 has the same form as version 2, and only the runs of versions.py use it.
-In versions 1 and 2, etcd's store follows its earlier rules (sim/earlier_rules.py).
+version to write a line by hand. Versions 3 and 4 have the same form as version 2. They say which rules etcd's store
+follows (versions.py).
 
 A "way" is a line without the settings. Students hand in ways as answers to puzzles.
 """
@@ -23,6 +23,7 @@ from raft_lab.base.files import Unreadable
 from raft_lab.raft import Server
 from raft_lab.sim.actions import Instruct
 from raft_lab.sim.behaviour import behaviour_name
+from raft_lab.sim.earlier_rules import Edition
 from raft_lab.sim.saved.action_text import FindAction, action_text, read_action
 from raft_lab.sim.saved.final_state import hashed_forms, to_hash
 from raft_lab.sim.saved.limits import OF_LINES, Limits
@@ -31,13 +32,14 @@ from raft_lab.sim.saved.prepared_start import PreparedStart
 from raft_lab.sim.saved.server_classes import ServerClasses
 from raft_lab.sim.saved.share_settings import is_new_cluster, read_start, write_start
 from raft_lab.sim.saved.values import fingerprint
-from raft_lab.sim.saved.versions import needs_latest_version
+from raft_lab.sim.saved.versions import edition_in, edition_needed
 from raft_lab.sim.tape import Step
 from raft_lab.sim.traits import ServerTraits
 
 BY_HAND = 1  # the versions
 VERSION = 2  # that of most lines, and of all ways
-LATEST_VERSION = 3
+LATEST_VERSION = 4
+VERSIONS = {Edition.V1_0: VERSION, Edition.V1_6: 3, Edition.V1_8: LATEST_VERSION}  # those that are written
 OF_WAYS = replace(OF_LINES, max_steps=100_000)  # fewer, because the grader repeats every way that students hand in
 
 _RUN = "raft-lab"  # how the line of a whole run begins
@@ -120,7 +122,7 @@ def part(step: Step) -> str | None:
 
 def beginning(start: Step) -> str:
     """Return the version and the settings of a line that begins at this step, or raise a `TraceError`."""
-    version = LATEST_VERSION if needs_latest_version(start) else VERSION
+    version = VERSIONS[edition_needed(start)]
     return ";".join([f"{_RUN}:{version}", *write_start(start)])
 
 
@@ -176,7 +178,7 @@ def read(text: str, known: ServerClasses, limits: Limits) -> tuple[dict[str, Any
     servers_part, *rest = parts
     settings = dict(setting.split("=", 1) for setting in rest if "=" in setting)
     moves = [move for move in rest if "=" not in move]
-    start = read_start(servers_part, settings, known, limits, has_earlier_rules=version < LATEST_VERSION)
+    start = read_start(servers_part, settings, known, limits, edition_in(version, VERSIONS))
     return start, _read_moves(moves, known, limits), end
 
 

@@ -16,7 +16,7 @@ from raft_lab.base.files import Unreadable
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import Server, base, switched
 from raft_lab.sim.arguments import server_names
-from raft_lab.sim.earlier_rules import with_earlier_rules
+from raft_lab.sim.earlier_rules import Edition, with_edition
 from raft_lab.sim.given_logs.contradictions import why_impossible
 from raft_lab.sim.ignored_timing import warn_about_ignored_timing
 from raft_lab.sim.saved import prepared_start
@@ -122,7 +122,7 @@ def _write_log(server: str, entries: list[tuple[int, str]]) -> str:
 
 
 def read_start(
-    servers: str, settings: Settings, known: ServerClasses, limits: Limits, has_earlier_rules: bool
+    servers: str, settings: Settings, known: ServerClasses, limits: Limits, edition: Edition
 ) -> dict[str, Any] | PreparedStart:
     """Return the arguments of `Cluster`, or the prepared state, that `write_start` described.
 
@@ -131,7 +131,7 @@ def read_start(
         settings: the other parts.
         known: the classes that the line may use.
         limits: how large the start may be.
-        has_earlier_rules: whether the line's version gives etcd's store its earlier rules.
+        edition: the rules that the line's version gives etcd's store.
 
     Raises:
         Unreadable: a setting is unknown, or its value is malformed or too large.
@@ -140,10 +140,8 @@ def read_start(
         "servers": int(servers) if servers.isdecimal() else tuple(map(unquote_plus, servers.split(","))),
         "seed": _read_value("seed", settings.pop("seed", "0"), _SEED),
         "timing": _read_timing(settings),
-        "server": read_handlers(settings, known, limits),
+        "server": with_edition(read_handlers(settings, known, limits), edition),
     }
-    if has_earlier_rules:
-        arguments["server"] = with_earlier_rules(arguments["server"])
     limits.check_timing(arguments["timing"])
     word = settings.pop("from", "")
     if not word and (logs := settings.pop("logs", "")):

@@ -5,8 +5,8 @@ handler has changed. Version 3 adds what users asked of pods and other clients. 
 are repeated with today's handlers. If these act differently from the ones of that time, the run opens as far as it can
 be repeated, and `Cluster.differs` says so.
 
-Only the runs of versions.py use version 4, which says in `with_clients` whether it has clients. In the versions before
-it, etcd's store follows its earlier rules (sim/earlier_rules.py).
+Versions 4 and 5 say which rules etcd's store follows (versions.py). Their key `with_clients` says whether they have
+clients.
 """
 
 import contextlib
@@ -25,14 +25,14 @@ from raft_lab.base.values import Value
 from raft_lab.raft import Server, switched
 from raft_lab.sim.actions import Instruct, Swap
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
-from raft_lab.sim.earlier_rules import with_earlier_rules
+from raft_lab.sim.earlier_rules import Edition, with_edition
 from raft_lab.sim.fitting import why_unfit
 from raft_lab.sim.saved.action_text import BY_VERB, FindAction, action_text, read_action
 from raft_lab.sim.saved.final_state import hashed_forms, to_hash
 from raft_lab.sim.saved.recorded import Writer, pack
 from raft_lab.sim.saved.server_classes import ServerClasses, saved_name, server_named
 from raft_lab.sim.saved.values import decode, encode, fingerprint
-from raft_lab.sim.saved.versions import needs_latest_version
+from raft_lab.sim.saved.versions import edition_in, edition_needed
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.tape import Step, Tape, Violation
 from raft_lab.sim.timing import Timing
@@ -40,9 +40,10 @@ from raft_lab.sim.traits import ServerTraits
 from raft_lab.sim.world import World
 
 FORMAT = "raft_lab trace"
-WITHOUT_CLIENTS = 2  # the three versions that are written
+WITHOUT_CLIENTS = 2  # the versions that are written
 WITH_CLIENTS = 3
-LATEST_VERSION = 4
+LATEST_VERSION = 5
+_LATER_VERSIONS = {Edition.V1_6: 4, Edition.V1_8: LATEST_VERSION}
 _BEGINNING = f'{{"format":"{FORMAT}"'  # of every file
 
 
@@ -107,8 +108,8 @@ def save(path: str | PathLike[str], tape: Tape, cursor: Step, origin: str, with_
 
 
 def _version_fields(start: Step, with_clients: bool) -> dict[str, Any]:
-    if needs_latest_version(start):
-        return {"version": LATEST_VERSION, "with_clients": with_clients}
+    if version := _LATER_VERSIONS.get(edition_needed(start)):
+        return {"version": version, "with_clients": with_clients}
     return {"version": WITH_CLIENTS if with_clients else WITHOUT_CLIENTS}
 
 
@@ -187,7 +188,7 @@ def _parse(text: str) -> object:
 
 def has_clients(content: dict[str, Any]) -> bool:
     """Return whether a file has what users asked of clients."""
-    if content["version"] < LATEST_VERSION:
+    if content["version"] <= WITH_CLIENTS:
         return bool(content["version"] == WITH_CLIENTS)
     return bool(decode(content["with_clients"], bool))
 
@@ -196,8 +197,7 @@ def start_of(content: dict[str, Any], known: ServerClasses) -> tuple[World, Sche
     """Return the state in which a saved run starts, and the Python code that created it."""
     # The class comes first: importing it registers the types of its commands and data, which the world contains.
     behaviour = _decode_behaviour(content["behaviour"], known)
-    if content["version"] < LATEST_VERSION:
-        behaviour = with_earlier_rules(behaviour)
+    behaviour = with_edition(behaviour, edition_in(content["version"], _LATER_VERSIONS))
     world = replace(decode(content["world"], World), behaviour=behaviour)
     if why := why_unfit(behaviour, world):
         raise Unreadable(why)

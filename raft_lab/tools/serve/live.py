@@ -22,6 +22,7 @@ from raft_lab.kv import KVServer, Watch
 from raft_lab.kv.clients.clients import clients_of
 from raft_lab.kv.clients.forwarding import ForwardingCaller
 from raft_lab.kv.clients.process import Process, Program
+from raft_lab.kv.clients.watch import WatchThatNeedsLeader
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.kv.protocol.responses import WatchResponse
 from raft_lab.raft import base, switched
@@ -261,19 +262,20 @@ class Live:
         return asyncio.run_coroutine_threadsafe(self.ask(program, member), self.loop)
 
     def watch(self, request: WatchCreate, tell: Tell, member: str | None = None) -> Watch:
-        """Start a watch, and return it. When its server fails, it continues at another one without missing a change.
+        """Start a watch, and return it. When its server crashes, it continues at another one without missing a change.
 
         Args:
             request: which keys to watch, and from which revision on.
             tell: called on the live thread with new responses: changes, or a cancellation. It must return quickly.
-            member: the server to connect to first.
+            member: the server to connect to first. Without one, the watch also leaves a server that has no leader.
 
         Raises:
             Stopped: the cluster is no longer live.
         """
         if not self._is_running:
             raise Stopped
-        watch = Watch(request, tuple(self.world.servers), self.world, member)
+        kind = Watch if member else WatchThatNeedsLeader
+        watch = kind(request, tuple(self.world.servers), self.world, member)
 
         def observe(world: World) -> None:
             """Let the watch collect new responses in `watch.responses`, and pass them on."""

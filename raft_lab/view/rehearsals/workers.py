@@ -134,6 +134,12 @@ class _Replay:
             self._renewals.remove(renewals)
             self.renews = False
 
+    def is_running(self, renewals: Program) -> bool:
+        return renewals in self._renewals
+
+    def result_of(self, _renewals: Program) -> None:
+        return None
+
     def watch(self, *_: object) -> NoReturn:
         raise RaftLabError("The box office has no watches, which store.lock needs too. Ask again after store.wait(1).")
 

@@ -111,7 +111,7 @@ def test_a_transaction_refuses_a_worker_that_has_lost_its_lock(store):
     assert not store.txn(owns_lock, Put("seat14", "Ben")).succeeded
 
 
-@pytest.mark.parametrize("outage_s", [6, 60])
+@pytest.mark.parametrize("outage_s", [2, 60])
 def test_a_lock_of_5_s_goes_6_s_after_the_next_election(outage_s):
     cluster = Cluster(3, server=KVServer, timing=QUIET)
     cluster.elect("S1")

@@ -8,6 +8,7 @@ from raft_lab.base.errors import RaftLabError
 from raft_lab.kv.client import KV
 from raft_lab.kv.clients.process import Program
 from raft_lab.kv.clients.watch import BaseWatch
+from raft_lab.kv.connection import ClusterConnection
 from raft_lab.kv.protocol.requests import WatchCreate
 from raft_lab.kv.protocol.responses import WatchResponse
 from raft_lab.tools.serve.event_loop import LoopThread
@@ -42,7 +43,9 @@ class EtcdWatch:
 
     def __init__(self, storage: EtcdStorage, request: WatchCreate, on_responses: Tell) -> None:
         self.revision = 0  # the watch has reported every change up to this revision
-        self._starting = storage.pool.submit(storage.kv.connection.watch, request, None)  # at any member
+        connection = storage.kv.connection
+        options = {} if isinstance(connection, ClusterConnection) else {"needs_leader": True}  # as the real API server
+        self._starting = storage.pool.submit(connection.watch, request, None, **options)  # at any member
         self._task = storage.loop.create_task(self._forward(storage, on_responses))
 
     async def _forward(self, storage: EtcdStorage, on_responses: Tell) -> None:
