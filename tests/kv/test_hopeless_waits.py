@@ -41,10 +41,10 @@ def a_follower(store):
 @pytest.mark.parametrize("wait", [take_lock, campaign])
 def test_a_key_without_a_lease_is_named(store, wait):
     store.put("path/1", "value")
-    store.put("unrelated", lease=store.lease(100))
+    store.put("path/2", lease=store.lease(300))
 
     assert "path/1 is ahead in the queue, and has no lease" in refusal_of(wait, store)
-    assert store.get("path/", prefix=True).count == 1
+    assert store.get("path/", prefix=True).count == 2
 
 
 def test_it_is_also_named_behind_another_waiter_and_beside_pods(store):

@@ -106,3 +106,26 @@ def test_a_lock_that_was_lost_inside_its_block_says_so(cluster):
 
     with pytest.warns(UserWarning, match="'door' ended inside"):
         work_through_an_outage()
+
+
+def test_a_renewal_may_take_longer_than_other_calls(cluster):
+    store = KV(cluster)
+    lease = store.lease(30).keep_alive()
+    store.wait(1)
+    for follower in ("S2", "S3"):
+        cluster.set_latency("S1", follower, ms=8000)
+
+    store.wait(45)
+
+    assert lease.is_kept_alive
+
+
+def test_a_client_waits_quietly_for_its_member_that_is_cut_off(cluster):
+    store = KV(cluster, member="S2")
+    store.lease(10).keep_alive()
+    cluster.run_until(lambda: cluster["S1"].log.last_index > cluster["S1"].commit_index)  # the first renewal
+    fault = cluster.partition({"S2"})
+
+    store.wait(5)
+
+    assert cluster.now.id - fault.id < 200

@@ -495,7 +495,8 @@ def test_others_than_this_machine_are_warned_of() -> None:
 def test_a_watch_that_the_store_does_not_let_begin_ends_with_an_error(
     k8s: Kubernetes, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def refuse(*_: object) -> None:
+    def refuse(*_: object, needs_leader: bool) -> None:
+        assert needs_leader
         raise EtcdError("UNAVAILABLE", "no answer from any member")
 
     with serve.etcd(Cluster(1, server=KVServer)) as endpoints, closing(KV.connect(endpoints[0])) as kv:

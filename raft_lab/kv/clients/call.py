@@ -160,8 +160,8 @@ class Caller:
         return call
 
     def _give_up_after(self, limit_us: int) -> None:
-        """End the present call earlier than the client's patience would."""
-        self._limit_us = min(self._limit_us, limit_us)
+        """Give the present call this much time, instead of the client's usual patience."""
+        self._limit_us = limit_us
 
     def send(self, world: World, now_us: int) -> Action | None:
         """Return what the client sends at `due_us`, or None if it cannot send anything now or gives up.

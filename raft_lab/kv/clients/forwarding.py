@@ -65,6 +65,9 @@ class ForwardingCaller(Caller):
         self._forget_call()
         return super().ask(request, now_us)
 
+    def _give_up_after(self, limit_us: int) -> None:
+        super()._give_up_after(min(limit_us, self.patience.deadline_us))  # the member itself gives up then
+
     def _forget_call(self) -> None:
         self._last_sent: Action | None = None
         self._read_id = ""
@@ -156,7 +159,8 @@ class ForwardingCaller(Caller):
         member = world.servers.get(self.member or "")  # None if the client has no member
         member_is_behind = member is not None and member.last_applied < self._entry.log_index
         if member_is_behind:
-            self._continue_in(_CATCH_UP_CHECK_US, call, now_us)
+            is_out_of_reach = leader_for(world, self.member) is None and edition_of(world.behaviour) >= Edition.V1_8
+            self._continue_in(self.patience.answer_us if is_out_of_reach else _CATCH_UP_CHECK_US, call, now_us)
         else:
             self._finish(call, self._reply)
 

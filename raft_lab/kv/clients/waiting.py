@@ -9,7 +9,7 @@ from raft_lab.kv.clients.forwarding import ForwardingCaller, leader_for, reaches
 from raft_lab.kv.clients.members import members_of
 from raft_lab.kv.clients.process import Process
 from raft_lab.kv.clients.replaying import Replaying
-from raft_lab.kv.clients.watch import Watch
+from raft_lab.kv.clients.watch import Watch, committed_store
 from raft_lab.kv.protocol.keys import FIRST_KEY, prefix_end, shown, span
 from raft_lab.kv.store.store import GrantedLease, Store
 from raft_lab.raft import State
@@ -21,6 +21,7 @@ MAX_STEPS = 100_000
 """How many steps a call waits at most."""
 
 _LONGEST_PAUSE_US = 5_000_000  # between two looks, for clusters whose elections are all started by hand
+_ROOM_FOR_CALM = 2  # a cluster may need fewer steps a second later on, when its requests have been answered
 
 
 class Lookout:
@@ -35,7 +36,7 @@ class Lookout:
         self._waiter = waiter
         self._steps = 0
         self._last_look = (0, clients.now_us)  # after how many steps, and when
-        self._reach_us = 0  # how much time the remaining steps will cover, at the present pace
+        self._reach_us = 0  # how much time the remaining steps can cover at most
         self._suspected_in_term: int | None = None
 
     def is_over(self) -> bool:
@@ -50,6 +51,7 @@ class Lookout:
         cause, watch, name = self._look(), self._waiter.watch, self._waiter._queue_name
         if watch is not None and name is not None and self._steps >= MAX_STEPS:
             cause = f"After {MAX_STEPS:,} steps, the key {shown(watch.request.key)} is still ahead in the queue"
+            cause = _key_without_lease(name, watch, committed_store(self._clients.heard.world)) or cause
         if watch is None or not cause:
             return False
         if name is None:
@@ -65,7 +67,8 @@ class Lookout:
         if passed_us < min(2 * election_timeout_us, _LONGEST_PAUSE_US):
             return ""
         self._last_look = (self._steps, now.schedule.now_us)
-        self._reach_us = (MAX_STEPS - self._steps) * passed_us // (self._steps - steps_then)
+        at_this_pace_us = (MAX_STEPS - self._steps) * passed_us // (self._steps - steps_then)
+        self._reach_us = _ROOM_FOR_CALM * at_this_pace_us
         cause = self._find_cause(now.world)
         term = now.world.ghosts.committed.last_term
         is_confirmed = term == self._suspected_in_term
@@ -85,11 +88,17 @@ class Lookout:
         if silence := _why_silent(watch, leader, world):
             return f"Its watch gets no changes, because {silence}"
         store: Store = leader.machine.data
-        if watch.revision < store.revision or self._will_a_watched_key_expire(leader):
+        name = self._waiter._queue_name
+        if watch.revision < store.revision:
             return ""
-        if self._waiter._queue_name is None:
+        blocked = "" if name is None else _key_without_lease(name, watch, store)
+        if blocked and all(map(_only_queues_or_renews, self._programs_that_count())):
+            return blocked  # no expiry can help, because none of these programs would delete that key
+        if self._will_a_watched_key_expire(leader):
+            return ""
+        if name is None:
             return "No other program is running, and none of these keys will expire soon"
-        return self._describe_key_ahead(self._waiter._queue_name, watch.request.key, leader)
+        return blocked or self._why_lease_stays(watch.request.key, leader)
 
     def _programs_that_count(self) -> list[Process]:
         """Return the processes that could end the wait. Pods never rest, but they leave locks and elections alone."""
@@ -122,19 +131,12 @@ class Lookout:
                     return True
         return False
 
-    def _describe_key_ahead(self, name: str | bytes, watched_key: bytes, leader: State) -> str:
-        """Say why a key in the queue of a lock or an election stays there."""
+    def _why_lease_stays(self, watched_key: bytes, leader: State) -> str:
+        """Say why the lease of the key before the waiter does not end."""
         store: Store = leader.machine.data
         watched = store.keys.get(watched_key)
         if watched is None:
             return ""
-        prefix = queue_prefix(name)
-        for kv in store.keys.between(prefix, prefix_end(prefix)):
-            if not kv.lease and kv.create_revision <= watched.create_revision:
-                return (
-                    f"The key {shown(kv.key)} is ahead in the queue, and has no lease, so it never expires. Every key "
-                    f"that begins with {shown(prefix)} is part of the queue. Delete that key, or choose another name"
-                )
         lease = store.leases[watched.lease]
         if self._is_kept_alive(lease, leader):
             return (
@@ -146,6 +148,22 @@ class Lookout:
             f"{self._left_us(lease, leader) / 1e6:,.0f} s. That takes more than the {MAX_STEPS:,} steps for which a "
             "call waits. Revoke that lease, or delete the key"
         )
+
+
+def _key_without_lease(name: str | bytes, watch: Watch, store: Store) -> str:
+    """Name a key that is ahead in the queue of a lock or an election, and never expires. Return '' if there is none."""
+    prefix, watched = queue_prefix(name), store.keys.get(watch.request.key)
+    for kv in store.keys.between(prefix, prefix_end(prefix)):
+        if not kv.lease and watched is not None and kv.create_revision <= watched.create_revision:
+            return (
+                f"The key {shown(kv.key)} is ahead in the queue, and has no lease, so it never expires. Every key "
+                f"that begins with {shown(prefix)} is part of the queue. Delete that key, or choose another name"
+            )
+    return ""
+
+
+def _only_queues_or_renews(process: Process) -> bool:
+    return process._queue_name is not None or process._renewed_lease is not None
 
 
 def _only_waits_or_renews(process: Process) -> bool:
