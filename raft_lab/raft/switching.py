@@ -201,8 +201,13 @@ def modified(server: Any) -> str:
 
     A server with optional rules is still Raft, so these are not mentioned.
     """
+    return ", ".join(modifications(server))
+
+
+def modifications(server: Any) -> list[str]:
+    """Return each of the differences that `modified` names."""
     if not (isinstance(server, type) and issubclass(server, Server)):
-        return ""
+        return []
     own = without_quorums(base(server))
     parts = []
     if is_all_ours(own) and "known_as" in vars(own):
@@ -213,8 +218,7 @@ def modified(server: Any) -> str:
         parts.append(HANDLERS_OF + own.__name__)
     if isinstance(server.quorums, Quorums) and not server.quorums.are_majorities:
         parts.append(str(server.quorums))
-    parts += [WITHOUT + name for name in server.rules_off]
-    return ", ".join(parts)
+    return parts + [WITHOUT + name for name in server.rules_off]
 
 
 def _has_other_handlers(server: type[Server]) -> bool:

@@ -15,7 +15,7 @@ from raft_lab.base.guesses import guides_guesses
 from raft_lab.base.showing import print_lines
 from raft_lab.base.values import Value, is_same
 from raft_lab.raft.log import Entry
-from raft_lab.raft.switching import modified
+from raft_lab.raft.switching import modifications, modified
 from raft_lab.sim.actions import Action, Instruct, Propose, Read, Swap, Wait
 from raft_lab.sim.schedule import Schedule
 from raft_lab.sim.world import Transition, World
@@ -121,13 +121,16 @@ class Step(Value, _WeaklyReferable):
     def _modified_by(self, steps: Iterable["Step"]) -> str:
         """Return `modified`, given at least those steps up to here that have swapped the servers' class."""
         at_present = modified(self.world.behaviour)
-        earlier: dict[str, str] = {}  # by modification, so that each is named once, with the last step that ended it
+        ended_at: dict[str, int] = {}  # by modification, so that each is named once, with the last step that had it
         for step in steps:
             if step.parent is not None and isinstance(step.action, Swap):
-                before = modified(step.parent.world.behaviour)
-                if before not in ("", at_present):
-                    earlier[before] = f"{before}{UNTIL_STEP}{step.id}"
-        return "; ".join(words for words in (at_present, *earlier.values()) if words)
+                ended_at |= dict.fromkeys(modifications(step.parent.world.behaviour), step.id)
+        earlier: dict[int, list[str]] = {}
+        for modification, step_id in ended_at.items():
+            if modification not in modifications(self.world.behaviour):
+                earlier.setdefault(step_id, []).append(modification)
+        periods = [f"{', '.join(ended)}{UNTIL_STEP}{step_id}" for step_id, ended in earlier.items()]
+        return "; ".join(words for words in (at_present, *periods) if words)
 
     def path(self) -> list["Step"]:
         """Return all steps from the beginning to this one."""

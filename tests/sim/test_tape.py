@@ -92,6 +92,13 @@ def test_a_step_names_each_earlier_change_of_the_rules_with_its_end():
     ]
 
 
+def test_a_rule_that_is_still_off_has_no_end():
+    cluster = Cluster(1)
+    cluster.switch("no-op", False)
+    assert cluster.switch("durable vote", False).modified == "without no-op, without durable vote"
+    assert cluster.switch("no-op", True).modified == "without durable vote; without no-op until step 3"
+
+
 def test_code_names_a_message_by_its_position_only_if_its_kind_is_not_enough():
     cluster = Cluster(3)
     cluster.timeout("S1")
