@@ -106,4 +106,18 @@ def test_without_a_clock_the_leader_counts_entries(missed, refused):
     for number in range(missed):
         cluster.propose(f"set x {number}")
         cluster.deliver_all()
+    cluster.heal()
     assert is_refused(cluster, "S3") == refused
+
+
+@pytest.mark.parametrize("trouble", ["down", "paused", "cut off"])
+@pytest.mark.parametrize("burst", [0, 50])
+def test_the_user_is_warned_if_the_leader_cannot_know_of_the_trouble_yet(trouble, burst):
+    cluster = with_learners("S3")
+    TROUBLES[trouble](cluster)
+    for number in range(burst):
+        cluster.propose(f"set x {number}")
+        cluster.run(1)
+
+    with pytest.warns(UserWarning, match="cannot reach {'S3'}"):
+        cluster.reconfigure(add={"S3"})

@@ -16,6 +16,7 @@ from raft_lab.sim.cluster.handles import Proposal, ReadHandle, Transfer
 from raft_lab.sim.cluster.rehearsal import Rehearsal
 from raft_lab.sim.cluster.simulation import Simulation
 from raft_lab.sim.errors import ActionRefused, UnknownName
+from raft_lab.sim.leading import supporters_of
 from raft_lab.sim.shop.arguments import check_numbered, checked_order
 from raft_lab.sim.start import check_handlers
 from raft_lab.sim.tape import Step
@@ -253,12 +254,21 @@ class Requests(Simulation):
             if isinstance(change.reply, Rejected):
                 if is_discarded_by_user():
                     warn(f"{target} has refused this change of members: {change.reply.reason}.")
+            elif (absent := self._out_of_reach(target, new_voters - present.voters)) and is_called_by_user():
+                warn(
+                    f"{target} has accepted this change, although it cannot reach {Braces(absent)}. "
+                    "If a majority needs a new voter that is down or cut off, nothing is committed."
+                )
             elif dropped and new_learners - present.learners and is_called_by_user():
                 warn(
                     f"This also removes {Braces(sorted(dropped))}, because learners= is the whole list. "
                     "Name each learner that should stay, and put the others into remove=."
                 )
             return change
+
+    def _out_of_reach(self, leader: str, names: frozenset[str]) -> list[str]:
+        """Return the servers that cannot answer the leader. It notices that only once they have fallen behind."""
+        return sorted(names.difference(supporters_of(self[leader], self.world)))
 
     def _refuse_unknown(self, names: frozenset[str]) -> None:
         if unknown := sorted(names.difference(self.servers)):
