@@ -295,7 +295,7 @@ RULES = (
         protects="Election Safety",
         statement="A server answers only after everything that the answer depends on is on disk.",
         methods=_replacing({Server.waits_for_disk: _never}),
-        caveat="Disks write at once, so this rule matters only if you also turn on “slow disk”.",
+        caveat="In the lab, a write to disk takes no time. So this rule matters only if you also turn on “slow disk”.",
         shows_with=("slow disk",),
     ),
     Rule(

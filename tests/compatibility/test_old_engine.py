@@ -35,6 +35,7 @@ def test_todays_methods_alone_would_not_repeat_it(name, monkeypatch):
 def test_new_steps_of_an_old_run_follow_todays_rules():
     cluster = Cluster.from_share(LINES["two-switches"])
     assert cluster.leader is None
+    assert "these steps end differently" in cluster.code()
     cluster.timeout("S3")
     cluster.deliver_all()
     assert cluster.leader == "S3"

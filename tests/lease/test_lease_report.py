@@ -266,6 +266,15 @@ OLD_ELECTOR = (
 LOCK = {"kind": "Lease", "metadata": {"name": "billing"}, "spec": {"holderIdentity": "a", "leaseDurationSeconds": 30}}
 
 
+def test_an_empty_log_is_named_and_the_rest_is_used(tmp_path):
+    log = tmp_path / "new-pod.log"
+    log.touch()
+    sources = Sources()
+    sources.read([log, LOCK])
+    assert sources.settle()[0].lease_duration == 30
+    assert any(log.name in remark for remark in sources.remarks)
+
+
 @pytest.mark.parametrize("lines", [1, 20_000], ids=["short", "too long for a manifest"])
 @pytest.mark.parametrize("other", [LOCK, json.dumps(LOCK), 30], ids=["dict", "text", "duration"])
 def test_a_log_without_known_lines_is_named_and_the_rest_is_used(tmp_path, other, lines):

@@ -627,7 +627,7 @@ CHECKS = {
         f["rule"] in s.done.world.behaviour.rules_off or f["rule"] not in s.done.world.behaviour.rules_on
     ),
     "may_break": lambda s, f: base(s.done.world.behaviour) is base(s.before.behaviour),
-    "caveat": lambda s, f: any(r.caveat == f["caveat"] and not r.holds(s.done.world.behaviour) for r in RULES),
+    "caveat": lambda s, f: any(r.caveat == f["caveat"] + "." and not r.holds(s.done.world.behaviour) for r in RULES),
     "unchanged": lambda s, f: s.old == s.new,
     "does_nothing": lambda s, f: s.old == s.new,
     # Programs

@@ -84,7 +84,7 @@ def test_a_state_set_up_by_hand_is_for_a_file():
 DAMAGED = {
     "nothing": ("", "does not begin with raft-lab:"),
     "another text": ("hello;5;seed=7", "does not begin with raft-lab:"),
-    "a later version": ("raft-lab:4;5", "reads up to 3: upgrade raft_lab"),
+    "a later version": ("raft-lab:5;5", "reads up to 4: upgrade raft_lab"),
     "cut off at once": ("raft-lab:1", "was it cut short?"),
     "a seed in letters": ("raft-lab:1;5;seed=x", "seed is 'x', which is not a number"),
     "an odd that is none": ("raft-lab:1;5;loss=2", "loss is a probability"),

@@ -96,7 +96,7 @@ def test_every_verdict_has_a_picture_that_is_well_formed(budget):
 
 def test_a_history_without_operations_has_a_picture_too():
     assert "0 operations of 0 clients" in mimebundle(Cluster(3).operations)["text/html"]
-    assert "✓ Linearizable." in html(History(()), check_linearizable(Cluster(3)))
+    assert "shows nothing" in html(History(()), check_linearizable(Cluster(3)))
 
 
 def test_what_was_in_the_logs_from_the_beginning_is_told_and_not_drawn():

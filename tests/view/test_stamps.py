@@ -274,6 +274,20 @@ def test_a_stale_read_of_a_store_gets_the_stamp(writes_at):
     assert stamp_at(cluster.now) == "STALE READ"
 
 
+def test_a_write_that_changes_nothing_also_tells_the_revision():
+    cluster = Cluster(3, server=without(KVServer, "read-index round"))
+    cluster.elect("S1")
+    cluster.run(100)
+    reader = KV(cluster, name="reader", member="S1")
+    reader.put("x", lease=reader.lease(2))
+    cluster.partition({"S1"})
+    cluster.elect("S2")
+    cluster.run(3200)
+    assert KV(cluster, name="writer", member="S2").delete("x").deleted == 0  # the lease has expired
+    reader.get("x")
+    assert stamp_at(cluster.now) == "STALE READ"
+
+
 # the other stamps
 
 

@@ -27,6 +27,8 @@ from raft_lab.sim.saved.values import decode
 from raft_lab.sim.saved.violations import with_servers
 from raft_lab.sim.tape import Step
 
+_NEEDS_1_7 = "\n# This run is from raft_lab 1.7 or earlier. With today's rules, these steps end differently."
+
 
 class Saving(Clock, TimeTravel):
     """Methods that save runs and open them again."""
@@ -108,7 +110,7 @@ class Saving(Clock, TimeTravel):
 
     def _repeated_as_in_1_7(self, start: Step, repeat: Callable[[Self], None]) -> Self | None:
         """Return a new cluster that has repeated a run with the methods of version 1.7, or None if they do not fit."""
-        cluster = type(self).resume(start.world, start.schedule, self.origin)
+        cluster = type(self).resume(start.world, start.schedule, self.origin + _NEEDS_1_7)
         try:
             with cluster._as_in_1_7():
                 repeat(cluster)

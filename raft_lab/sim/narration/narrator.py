@@ -153,7 +153,7 @@ def _explain_swap(old: Behaviour, new: Behaviour) -> Sentence:
         if rule.holds(old) and _is_promised(rule.protects, old):
             facts.append(Fact("may_break", data={"protects": rule.protects}))
         if rule.holds(old) and rule.caveat and not switches.intersection(rule.shows_with):
-            facts.append(Fact("caveat", data={"caveat": rule.caveat}))
+            facts.append(Fact("caveat", data={"caveat": rule.caveat.removesuffix(".")}))
     sentence = tell(facts)
     if len(switched) > 1:
         return sentence

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any
 
+from raft_lab.base.errors import RaftLabError
 from raft_lab.base.words import names, printable
 from raft_lab.kube.election.settings import Settings
 from raft_lab.kube.pasted.documents import Pasted
@@ -19,6 +20,7 @@ from raft_lab.tools.lease.guesses import completed
 from raft_lab.tools.lease.pod_logs import ElectorLog, Numbered, about_throttling, split_by_pod
 from raft_lab.tools.lease.texts import PASTED, beginning_of, texts_in
 from raft_lab.tools.replay.files.logs import Log
+from raft_lab.tools.replay.observation import ReplayError
 from raft_lab.tools.replay.readers.lease_lines import LeaseLineKind, lease_line, writer_of
 
 CALLED = NAMES | {
@@ -73,7 +75,7 @@ class Sources:
             has_durations: whether a duration is also given by its name.
         """
         listed: list[object] = []
-        refusals: list[BadRecord] = []
+        refusals: list[RaftLabError] = []
         given_all = _flattened(arguments)
         for given in given_all:
             if isinstance(given, str) and (durations := listed_in(given)):
@@ -130,9 +132,13 @@ class Sources:
         for setting, value in zip(NAMES, seconds, strict=False):
             self.add(setting, value, Origin.GIVEN)
 
-    def _read_texts(self, given: object) -> list[BadRecord]:
+    def _read_texts(self, given: object) -> list[RaftLabError]:
         """Read a text, a file or a folder, and remark on what is not used. If nothing is, also return the error."""
-        texts, unread = texts_in(given)
+        try:
+            texts, unread = texts_in(given)
+        except ReplayError as error:  # such as the empty log of a pod that has just started
+            self.remarks.append(f"Not read: {error}")
+            return [error]
         problems = [f"Not read: {file}" for file in unread if not file.is_harmless]
         useless, too_long = [], []
         for text in texts:

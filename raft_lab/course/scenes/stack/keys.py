@@ -112,8 +112,8 @@ def _put_without_majority(film: Film, page: WatchingPage) -> None:
         cluster.run(_UNTIL_TIMEOUT_MS)
         film.sum_up(
             "The put of navy times out.",
-            f"With {follower} down, only the leader stored the entry. One of three is no majority, so it could not "
-            "commit, and stepped down.",
+            f"With {follower} down, only the leader stored the entry. One of three is no majority, so the leader "
+            "could not commit, and stepped down.",
         )
     text = "Without a majority, nothing is committed, and Ada gives up. *But her entry is still in a log.*"
     with film.move(text, f"Restart {follower}", "Watch the page."):

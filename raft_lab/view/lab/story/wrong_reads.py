@@ -124,6 +124,6 @@ def _heard(step: Step, answered_at: AnsweredAt) -> Iterator[int]:
         if request.command is None and request.address in reads and request.address in ghosts.reads:
             yield reads[request.address].data.revision
         elif request.is_granted and ghosts.committed.first_index <= request.index <= ghosts.committed.last_index:
-            revision = ghosts.machine(request.index).data.revision
-            if revision > ghosts.machine(request.index - 1).data.revision:  # a new session, for one, is told none
-                yield revision
+            reply = ghosts.reply(request.index, step.world.behaviour)
+            if hasattr(reply, "revision"):  # a new session or an error tells none
+                yield reply.revision
