@@ -119,5 +119,14 @@ def test_the_user_is_warned_if_the_leader_cannot_know_of_the_trouble_yet(trouble
         cluster.propose(f"set x {number}")
         cluster.run(1)
 
-    with pytest.warns(UserWarning, match="cannot reach {'S3'}"):
+    with pytest.warns(UserWarning, match="cannot count on {'S3'}"):
+        cluster.reconfigure(add={"S3"})
+
+
+def test_the_user_is_warned_about_a_learner_that_has_just_lost_its_log():
+    cluster = with_learners("S3")
+    cluster.crash("S3")
+    cluster.wipe("S3")
+
+    with pytest.warns(UserWarning, match="cannot count on {'S3'}"):
         cluster.reconfigure(add={"S3"})

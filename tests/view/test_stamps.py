@@ -12,8 +12,9 @@ import pytest
 from raft_lab import Cluster, History, Server, Shop, check_linearizable, history_of, without
 from raft_lab.base.errors import RaftLabError
 from raft_lab.histories.models.state_machine import machine
-from raft_lab.kv import KV, KVServer, Put, Range, etcd
+from raft_lab.kv import KV, EtcdError, KVServer, Put, Range, etcd
 from raft_lab.kv.clients.clients import Clients
+from raft_lab.kv.protocol.requests import LeaseTimeToLive
 from raft_lab.raft import Applied, ReadDone
 from raft_lab.sim import Step
 from raft_lab.sim.tape import Violation, ViolationKind
@@ -272,6 +273,17 @@ def test_a_stale_read_of_a_store_gets_the_stamp(writes_at):
         KV(cluster, name="writer", member=writes_at).put("x", "1")
     reader.get("x")
     assert stamp_at(cluster.now) == "STALE READ"
+
+
+@pytest.mark.parametrize("read", [LeaseTimeToLive(7), Range("x", revision=99)], ids=str)
+def test_a_right_answer_of_a_member_that_is_behind_is_not_stale(read):
+    cluster = with_two_leaders(KVServer)
+    reader = KV(cluster, name="reader", member="S1")
+    KV(cluster, name="writer", member="S2").put("x", "1")
+    with contextlib.suppress(EtcdError):  # that revision does not exist
+        reader.ask(read)
+    assert check_linearizable(reader.history(), etcd())
+    assert stamp_at(cluster.now) == "UNSAFE READ"
 
 
 def test_a_write_that_changes_nothing_also_tells_the_revision():

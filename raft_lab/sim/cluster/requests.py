@@ -5,6 +5,7 @@ from typing import Any
 
 from raft_lab.base.defaults import Default
 from raft_lab.base.usage_warnings import is_called_by_user, is_discarded_by_user, warn
+from raft_lab.raft import Leader
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS
 from raft_lab.raft.server import Server
 from raft_lab.raft.state import Rejected
@@ -254,10 +255,10 @@ class Requests(Simulation):
             if isinstance(change.reply, Rejected):
                 if is_discarded_by_user():
                     warn(f"{target} has refused this change of members: {change.reply.reason}.")
-            elif (absent := self._out_of_reach(target, new_voters - present.voters)) and is_called_by_user():
+            elif (absent := self._not_ready_to_vote(target, new_voters - present.voters)) and is_called_by_user():
                 warn(
-                    f"{target} has accepted this change, although it cannot reach {Braces(absent)}. "
-                    "If a majority needs a new voter that is down or cut off, nothing is committed."
+                    f"{target} has accepted this change, although it cannot count on {Braces(absent)}. If a majority "
+                    "needs a new voter that is down, cut off or without its log, nothing is committed."
                 )
             elif dropped and new_learners - present.learners and is_called_by_user():
                 warn(
@@ -266,9 +267,12 @@ class Requests(Simulation):
                 )
             return change
 
-    def _out_of_reach(self, leader: str, names: frozenset[str]) -> list[str]:
-        """Return the servers that cannot answer the leader. It notices that only once they have fallen behind."""
-        return sorted(names.difference(supporters_of(self[leader], self.world)))
+    def _not_ready_to_vote(self, leader: str, names: frozenset[str]) -> list[str]:
+        """Return the servers that cannot answer the leader, or have lost their logs. It notices that only later."""
+        role = self[leader].role
+        known = role.progress if isinstance(role, Leader) else {}
+        wiped = {name for name in names if name in known and self[name].log.last_index < known[name].match_index}
+        return sorted(names.difference(supporters_of(self[leader], self.world)) | wiped)
 
     def _refuse_unknown(self, names: frozenset[str]) -> None:
         if unknown := sorted(names.difference(self.servers)):

@@ -108,10 +108,16 @@ def _before_the_call(read: ReadDone, step: Step, answered_at: AnsweredAt) -> Seq
         if not client and isinstance(action, actions.Read) and action.id == read.id:
             return path[:position]
         if isinstance(action, actions.Instruct) and action.what == "run" and client_name(action.client) == client:
-            return path[:position]
+            return path[:position] if _promises_latest_revision(action.how.by_place[0]) else ()
         if client and path[position] is not step and any(one.client == client for one in answered_at(path[position])):
             return path[: position + 1]
     return ()
+
+
+def _promises_latest_revision(request: object) -> bool:
+    """Return False for reads of the past and of leases. Their answers can be right, although the member is behind."""
+    is_about_leases = type(request).__name__ in ("LeaseTimeToLive", "LeaseLeases")  # most labs never import the store
+    return not is_about_leases and not getattr(request, "revision", 0)
 
 
 def _heard(step: Step, answered_at: AnsweredAt) -> Iterator[int]:
