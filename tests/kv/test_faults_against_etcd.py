@@ -126,7 +126,7 @@ def put_once(store, text):
     """Write the watched key once, however often a request gets no answer."""
     for _ in range(20):
         with contextlib.suppress(EtcdError, Unknown):
-            store.txn(value("seat") != text, Put("seat", text))
+            store.txn(value("seat") == text, failure=Put("seat", text))
             return
         store.wait(1)
     raise AssertionError("etcd takes no write")
