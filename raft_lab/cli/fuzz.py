@@ -115,7 +115,7 @@ def _add_options_for_classes(group: "argparse._ArgumentGroup") -> None:
     group.add_argument(
         "--actions", type=int, default=_DEFAULT_ACTIONS, metavar="N", help="actions per run (default: %(default)s)"
     )
-    group.add_argument("--without", action="append", default=[], metavar="RULE", help="turn this rule off")
+    group.add_argument("--without", action="append", default=[], metavar="RULE", help="turn off a rule or a clause")
     group.add_argument("--rules", action="append", default=[], metavar="RULE", help="turn this optional rule on")
     group.add_argument("--elect", type=int, metavar="N", help="how many votes make a leader; also give --commit")
     group.add_argument("--commit", type=int, metavar="N", help="how many copies commit an entry; also give --elect")

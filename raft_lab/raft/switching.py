@@ -5,13 +5,14 @@
 
 import copyreg
 import functools
+import itertools
 from collections.abc import Callable, Collection, Iterable
 from typing import Any
 
 from raft_lab.base.authorship import is_all_ours
 from raft_lab.base.errors import RaftLabError
 from raft_lab.raft.quorums import Quorums
-from raft_lab.raft.rules import RULES, rule
+from raft_lab.raft.rules import RULES, ClauseSwitch, catalogue, needed_by, rule
 from raft_lab.raft.server import Server
 from raft_lab.raft.state import OWN_FIELDS
 
@@ -21,15 +22,18 @@ def without(server: type[Server], *names: str) -> type[Server]:
 
     Args:
         server: `Server` or a subclass. It does not change.
-        *names: the names of the rules. `RULES` lists them.
+        *names: the names of the rules, as a lesson prints them or as `RULES` lists them, in any letter case. To strike
+            out one clause of a rule, add its name: "Joint consensus: each list". A clause of an optional rule turns
+            that rule on.
 
     Raises:
-        RaftLabError: `server` is not such a class, it has no such rule, or the rule is optional.
+        RaftLabError: `server` is not such a class, it has no such rule, the rule is an extra such as "pre-vote", or
+            two of the clauses cannot be combined.
 
     Example:
         >>> from raft_lab import Server, without
         >>> from raft_lab.sim import scenarios
-        >>> cluster = scenarios.two_candidates(without(Server, "one vote per term"))
+        >>> cluster = scenarios.two_candidates(without(Server, "One vote per term"))
         >>> [name for name in cluster.servers if cluster[name].is_leader]
         ['S1', 'S3']
     """
@@ -60,7 +64,7 @@ def switched(server: type[Server], *, off: Collection[str] = (), on: Collection[
 
     Args:
         server: `Server` or a subclass. It is returned itself if all these rules are already switched.
-        off: the names of rules that Raft needs.
+        off: the names of rules that Raft needs, or of the course's rules and clauses.
         on: the names of optional rules.
 
     Raises:
@@ -74,18 +78,33 @@ def switched(server: type[Server], *, off: Collection[str] = (), on: Collection[
     for name in (*off, *on):
         _check_applies(name, server)
     for name in off:
-        if rule(name).optional:
+        if rule(name).optional and not catalogue().is_in_the_course(name):
             raise RaftLabError(f"{name!r} is off unless you ask for it")
     for name in on:
         if not rule(name).optional:
             raise RaftLabError(f"{name!r} is on unless you turn it off")
-    if set(off) <= set(server.rules_off) and set(on) <= set(server.rules_on):
+    added = [*(rule(name).name for name in on), *(needed for name in off for needed in needed_by(name))]
+    struck = [rule(name).name for name in off if not rule(name).optional]
+    dropped = {rule(name).name for name in off if rule(name).optional}
+    return _with_switches(server, (*server.rules_off, *struck), (*server.rules_on, *added), dropped)
+
+
+def _with_switches(
+    server: type[Server], off: Collection[str], on: Collection[str], dropped: Collection[str] = ()
+) -> type[Server]:
+    """Return the class with exactly these switches, apart from the `dropped` optional rules and their clauses."""
+    off = [name for name in off if set(dropped).isdisjoint(needed_by(name))]
+    on = [name for name in on if name not in dropped]
+    if set(off) == set(server.rules_off) and set(on) == set(server.rules_on):
         return server
     original = base(server)
+    for name in original.rules_on:
+        if name in dropped:
+            raise RaftLabError(f"{original.__name__} itself was written with {name!r} on")
     # Do not switch the rules that `original` inherits again: that would replace the methods that it overrides.
-    all_off = _each_once((*server.rules_off, *off), but_not=original.rules_off)
-    all_on = _each_once((*server.rules_on, *on), but_not=original.rules_on)
-    return _subclass(original, all_off, all_on)
+    all_off = _each_once(off, but_not=original.rules_off)
+    all_on = _each_once(on, but_not=original.rules_on)
+    return _subclass(original, all_off, all_on) if all_off or all_on else original
 
 
 def _check_applies(name: str, server: type[Server]) -> None:
@@ -109,14 +128,20 @@ def turned(server: type[Server], name: str, on: bool) -> type[Server]:
         RaftLabError: there is no such rule, it is already on or off, or the class itself was defined that way.
     """
     _check_applies(name, server)
-    if rule(name).holds(server) == on:
+    switch = rule(name)
+    lacks = [needed for needed in needed_by(name) if needed not in server.rules_on]
+    if not on and lacks:
+        return switched(server, off=[name])
+    if switch.holds(server) == on:
         raise RaftLabError(f"{name!r} is already {'on' if on else 'off'}")
     original = base(server)
-    if name in (*original.rules_on, *original.rules_off):  # a student's class can extend one with switched rules
+    if switch.name in (*original.rules_on, *original.rules_off):  # a student's class can extend one with switched rules
         raise RaftLabError(f"{original.__name__} itself was written with {name!r} {'off' if on else 'on'}")
-    if rule(name).optional:
-        return switched(original, on=_toggled(server.rules_on, name), off=server.rules_off)
-    return switched(original, on=server.rules_on, off=_toggled(server.rules_off, name))
+    if not switch.optional:
+        return _with_switches(server, _toggled(server.rules_off, switch.name), server.rules_on)
+    if on:
+        return _with_switches(server, server.rules_off, (*server.rules_on, switch.name))
+    return _with_switches(server, server.rules_off, server.rules_on, dropped=[switch.name])
 
 
 def _toggled(names: tuple[str, ...], name: str) -> tuple[str, ...]:
@@ -188,7 +213,22 @@ def _subclass(server: type[Server], off: tuple[str, ...], on: tuple[str, ...]) -
         "switched_from": server,
     }
     again = functools.partial(switched, server, off=off, on=on)
-    return derived(server.__name__, (server,), {**methods, **marks}, again)
+    clauses = [switch for switch in map(rule, off) if isinstance(switch, ClauseSwitch)]
+    _check_can_be_combined([*server.rules_off, *server.rules_on, *off, *on])
+    # A class that already extends the struck one needs it no second time, and Python would refuse that order.
+    struck = [clause.struck for clause in clauses if not issubclass(server, clause.struck)]
+    return derived(server.__name__, (*struck, server), {**methods, **marks}, again)
+
+
+def _check_can_be_combined(names: Iterable[str]) -> None:
+    """Refuse a clause that changes the same method as another switch. One of the two would lose its effect."""
+    for one, other in itertools.combinations(map(rule, dict.fromkeys(names)), 2):
+        has_clause = isinstance(one, ClauseSwitch) or isinstance(other, ClauseSwitch)
+        if has_clause and (shared := sorted(one.methods.keys() & other.methods.keys())):
+            raise RaftLabError(
+                f"{one.name!r} and {other.name!r} cannot be switched together, because both change {shared[0]}. "
+                "Put one of them back first"
+            )
 
 
 # Saved pictures contain these words of `modified`, and `view/static/lab/step_caption.js` recognizes the first.

@@ -242,7 +242,7 @@ def test_switching_the_same_rules_gives_the_same_class():
 @pytest.mark.parametrize(
     ("call", "sentence"),
     [
-        (lambda: Cluster(3, rules=["telepathy"]), "there is no rule 'telepathy'; the rules are: election restriction"),
+        (lambda: Cluster(3, rules=["telepathy"]), "there is no rule 'telepathy'; the rules are: A higher term wins"),
         (lambda: Cluster(3, without=["telepathy"]), "there is no rule 'telepathy'"),
         (lambda: Cluster(3, without=["pre-vote"]), "'pre-vote' is off unless you ask for it"),
         (lambda: Cluster(3, rules=["durable vote"]), "'durable vote' is on unless you turn it off"),

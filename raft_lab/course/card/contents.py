@@ -3,8 +3,10 @@
 import functools
 import tomllib
 from pathlib import Path
+from typing import Any
 
 from raft_lab.base.values import Value
+from raft_lab.clauses.catalogue import CourseRule, course_rules
 
 
 class CardRule(Value):
@@ -89,6 +91,11 @@ class CardContents(Value):
 def contents() -> CardContents:
     """Return everything on the card."""
     table = tomllib.loads(Path(__file__).with_name("card.toml").read_text(encoding="utf-8"))
-    rules = tuple(CardRule(**rule) for rule in table.pop("rules"))
+    taught = {rule.name: rule for rule in course_rules()}
+    rules = tuple(_card_rule(fields, taught[fields["name"]]) for fields in table.pop("rules"))
     promises = tuple(Promise(rules=tuple(promise.pop("rules")), **promise) for promise in table.pop("promises"))
     return CardContents(rules=rules, promises=promises, **table)
+
+
+def _card_rule(fields: dict[str, Any], taught: CourseRule) -> CardRule:
+    return CardRule(exact=taught.text, lesson=taught.lesson, switch=taught.switch, **fields)

@@ -381,7 +381,7 @@ class Requests(Simulation):
         If the harm shows only with another setting, the step's sentence says which.
 
         Args:
-            rule: the name of the rule; `RULES` lists them.
+            rule: the name of a rule or of one of its clauses, as for `without`.
             on: True to turn it on, False to turn it off.
 
         Raises:
@@ -392,7 +392,8 @@ class Requests(Simulation):
             >>> from raft_lab import Cluster
             >>> cluster = Cluster(3)
             >>> cluster.switch("election restriction", on=False)
-            step 1: The rule “election restriction” is now off. Without it, Leader Completeness is no longer guaranteed.
+            step 1: The rule “The election restriction” is now off. Without it, Leader Completeness is no longer
+            guaranteed.
         """
         if not isinstance(on, bool):
             raise ActionRefused(f"a rule is switched on=True or on=False, not {on!r}"[:200])

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from raft_lab.base.words import counted, names
 from raft_lab.raft import base
-from raft_lab.raft.rules import RULES
+from raft_lab.raft.rules import catalogue
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
@@ -142,14 +142,15 @@ def _caption(
 
 def _explain_swap(old: Behaviour, new: Behaviour) -> Sentence:
     """Explain that the servers have other handlers now, or that rules were switched."""
-    switched = [rule for rule in RULES if rule.holds(old) != rule.holds(new)]
+    switched = [rule for rule, _, _ in catalogue().switches() if rule.holds(old) != rule.holds(new)]
     if base(old) is not base(new) or not switched:
         return tell([Fact("new_handlers", data={"handlers": behaviour_name(new)})])
     traits = ServerTraits(new)
     switches = {*traits.rules_on, *traits.rules_off}
     facts = []
     for rule in switched:
-        facts.append(Fact("rule_on" if rule.holds(new) else "rule_off", data={"rule": rule.name}))
+        title = catalogue().title_of(rule.name)
+        facts.append(Fact("rule_on" if rule.holds(new) else "rule_off", data={"rule": title}))
         if rule.holds(old) and _is_promised(rule.protects, old):
             facts.append(Fact("may_break", data={"protects": rule.protects}))
         if rule.holds(old) and rule.caveat and not switches.intersection(rule.shows_with):

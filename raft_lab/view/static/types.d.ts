@@ -292,8 +292,20 @@ interface Store {
 
 type StoredKey = { value: string; create_revision: number; mod_revision: number; version: number; lease: string };
 
-/** A rule of Raft. `protects` names an invariant, or is "". Pictures that were saved earlier have no `caveat`. */
-type Rule = { name: string; section: string; statement: string; caveat?: string; protects: string; optional: boolean };
+/** A switch for a rule of Raft. Pictures that were saved earlier lack the fields with a question mark. */
+interface Rule {
+  name: string;
+  /** Its name in the course. */
+  title?: string;
+  /** The number of the lesson that teaches it, or "". */
+  lesson?: string;
+  section: string;
+  statement: string;
+  caveat?: string;
+  /** The name of an invariant, or "". */
+  protects: string;
+  optional: boolean;
+}
 
 // The tape
 

@@ -53,6 +53,7 @@ ADVANCED = (
     "course/problems/",
     "course/quorum_questions.py",
     "course/read_stories.py",
+    "course/rules.py",
     "course/runs/lesson_09.py",
     "course/scenes/breaking/",
     "course/scenes/clients.py",
@@ -87,6 +88,7 @@ ADVANCED = (
     "view/histories/",
     "view/pair.py",
     "view/plain_charts.py",
+    "view/strips/",
     "view/tables.py",
 )
 """The folders and files of raft_lab that are in the pack "advanced"."""
@@ -180,6 +182,7 @@ _INTERNAL = (
     "base/",
     "check/fuzz/generation/",
     "check/fuzz/recovery/",
+    "clauses/",
     "compare/",
     "course/copies/",
     "course/exercises/feedback/",

@@ -1,6 +1,7 @@
 """The badge in a lab's band, which says how the servers differ from Raft."""
 
 from raft_lab.base.authorship import is_all_ours
+from raft_lab.clauses.catalogue import find
 from raft_lab.raft.switching import HANDLERS_OF, WITHOUT
 from raft_lab.sim import Step
 from raft_lab.sim.tape import UNTIL_STEP
@@ -30,7 +31,13 @@ def badge_of(step: Step) -> str:
         parts[0] = YOUR_CODE
     elif parts[0].startswith(HANDLERS_OF) and traits.is_page:
         parts[0] = "Raft on one page"
-    return ", ".join(_PLAIN_WORDS.get(part, part) for part in parts)
+    return ", ".join(_PLAIN_WORDS.get(part) or _with_name_of_clause(part) for part in parts)
+
+
+def _with_name_of_clause(part: str) -> str:
+    """Call a switch that strikes out a clause by that clause's name, even if it has an older one."""
+    named = find(part.removeprefix(WITHOUT)) if part.startswith(WITHOUT) else None
+    return WITHOUT + named.rule.name_of(named.clause) if named and named.clause else part
 
 
 def _without_name_of_relative(step: Step) -> str:

@@ -16,8 +16,8 @@ from collections.abc import Callable
 from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
+from raft_lab.clauses.catalogue import switches
 from raft_lab.raft import Command, State
-from raft_lab.raft.rules import RULES
 from raft_lab.sim import World, actions
 from raft_lab.sim.cluster.cluster import Cluster
 from raft_lab.sim.cluster.history import step_code
@@ -219,13 +219,15 @@ def rule_book(world: World | None = None) -> list[Json]:
     return [
         {
             "name": rule.name,
+            "title": title,
+            "lesson": lesson,
             "section": rule.section,
             "statement": rule.statement,
             "caveat": rule.caveat,
             "protects": rule.protects,
             "optional": rule.optional,
         }
-        for rule in RULES
+        for rule, title, lesson in switches()
         if world is None or rule.applies_to(world.behaviour)
     ]
 
@@ -352,7 +354,7 @@ def _cluster_fields(step: Step) -> Json:
             "learners": sorted(configuration.learners),
         },
         "next": _next_event_text(step),
-        "rules": {rule.name: rule.holds(world.behaviour) for rule in RULES},
+        "rules": {rule.name: rule.holds(world.behaviour) for rule, _, _ in switches()},
         "cuts": {f"{src}>{dst}": True for src, dst in sorted(world.cuts)},
         "latencies": _latencies_ms(step),
         **encode_relative(world),

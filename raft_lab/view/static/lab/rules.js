@@ -13,8 +13,23 @@ export function rulesDrawer(session, controls) {
       <p class="rl-quiet">Turn a rule off and see why ${
       session.frame.relative?.is_paxos ? "Paxos" : "Raft"
     } needs it. From then on, the run is marked as modified.</p>
-      <ul class="rl-rules-list">${session.rules.map((rule) => ruleItem(rule, session, controls))}</ul>`;
+      <div class="rl-rules-groups">${lessonsOf(session.rules).map(groupPart)}</div>`;
+  /** @param {string} lesson */
+  const groupPart = (lesson) => {
+    const rules = session.rules.filter((rule) => (rule.lesson ?? "") === lesson);
+    return markup`
+      <h4>${lesson ? `Lesson ${lesson}` : "Other switches"}</h4>
+      <ul class="rl-rules-list">${rules.map((rule) => ruleItem(rule, session, controls))}</ul>`;
+  };
   return new Drawer("rl-rules", () => titlePart(session), describeContent);
+}
+
+/**
+ * Return the lessons that teach these rules, in their order. "" stands for the rules that no lesson has.
+ * @param {Rule[]} rules
+ */
+function lessonsOf(rules) {
+  return [...new Set(rules.map((rule) => rule.lesson ?? ""))];
 }
 
 /**
@@ -45,15 +60,16 @@ function titlePart({ rules, frame }) {
  */
 function ruleItem(rule, { frame, isReadOnly, readOnlyReason }, controls) {
   const isChecked = isOn(rule, frame);
+  const title = rule.title ?? rule.name;
   const hint = isChecked
     ? "This rule is on. Click to turn it off from this step on."
     : "This rule is off. Click to turn it on from this step on.";
   const toggle = () => controls.perform({ verb: "switch", args: [rule.name, !isChecked] });
   return markup`
     <li>
-      <button class="rl-switch" role="switch" aria-label=${rule.name} aria-checked="${isChecked}"
+      <button class="rl-switch" role="switch" aria-label=${title} aria-checked="${isChecked}"
         aria-disabled=${isReadOnly} title=${readOnlyReason || hint} click=${toggle}>
-        <span class="rl-switch-knob" aria-hidden="true" />${rule.name}
+        <span class="rl-switch-knob" aria-hidden="true" />${title}
       </button>
       <p>${rule.statement}${rule.caveat ? ` ${rule.caveat}` : ""}</p>
       <p class="rl-quiet">${purposeText(rule)}</p>
@@ -61,13 +77,14 @@ function ruleItem(rule, { frame, isReadOnly, readOnlyReason }, controls) {
 }
 
 /**
- * Say what a rule is for, and where the paper describes it.
+ * Say what a rule is for, where the paper describes it, and which other name it has.
  * @param {Rule} rule
  */
-function purposeText({ protects, optional, section }) {
+function purposeText({ name, title = name, protects, optional, section }) {
   const facts = [];
   if (protects) facts.push(`protects ${protects}`);
   else if (optional) facts.push("optional");
   if (section) facts.push(section);
+  if (!title.toLowerCase().endsWith(name.toLowerCase())) facts.push(`also called “${name}”`);
   return facts.join(" · ");
 }

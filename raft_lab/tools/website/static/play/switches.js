@@ -25,7 +25,7 @@ export function showSwitches(element, { rules, frame, isReadOnly }, onSwitch) {
       <li>
         <button type="button" role="switch" aria-checked="${isOn(rule)}" aria-disabled="${isReadOnly}"
           aria-describedby=${id} click=${() => isReadOnly || onSwitch(rule.name, !isOn(rule))}>
-          <span class="rule-name">${rule.name}</span>
+          <span class="rule-name">${rule.title ?? rule.name}</span>
           <span class="rule-state" aria-hidden="true">${isOn(rule) ? "on" : "off"}</span>
           <span class="rule-knob" aria-hidden="true" />
         </button>

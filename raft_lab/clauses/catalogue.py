@@ -1,0 +1,210 @@
+"""Find a rule of the course, one of its clauses, or the switch that strikes it out.
+
+A rule is named as its lesson prints it, in any letter case. A clause is named after its rule, as in "Joint consensus:
+each list". The names in `RULES` are older, and stay valid; saved runs and `Server.rules_off` go on using them.
+"""
+
+import difflib
+import functools
+import re
+import tomllib
+from collections.abc import Iterator
+from dataclasses import dataclass
+from importlib import import_module
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from raft_lab.base.errors import RaftLabError
+from raft_lab.clauses.clause import Clause, Harm
+from raft_lab.raft.rules import RULES, ClauseSwitch, Rule
+from raft_lab.sim.shop.harms import TWO_TICKETS
+
+
+@dataclass(frozen=True)
+class CourseRule:
+    """A rule that a lesson teaches.
+
+    Attributes:
+        name: its name.
+        lesson: the number of that lesson, with two digits.
+        text: the rule in full, in Markdown.
+        without: what goes wrong without it. The lesson's table for revision says this.
+        source: where the paper or the dissertation states it, or ''.
+        clauses: the clauses that the lesson argues for. The rule's name alone strikes the first, whose harm is that of
+            `without`. In rules.toml, `module` names the file that has them.
+        only_with: what a class of servers must not leave out, or these clauses mean nothing; see `raft/omissions.py`.
+        switch: for a rule without clauses, the switch in `RULES` that gives the harm of `without`, or ''.
+        other_switches: the switches in `RULES` that turn off further parts of such a rule.
+    """
+
+    name: str
+    lesson: str
+    text: str
+    without: str
+    source: str = ""
+    clauses: tuple[Clause, ...] = ()
+    only_with: str = ""
+    switch: str = ""
+    other_switches: tuple[str, ...] = ()
+
+    def name_of(self, clause: Clause) -> str:
+        """Return the whole name of one of its clauses."""
+        return f"{self.name}: {clause.name}"
+
+
+class Switch(NamedTuple):
+    """A switch, as the lab offers it.
+
+    Attributes:
+        rule: what it switches.
+        title: its name in the course, or else its name in `RULES`.
+        lesson: the lesson that teaches it, or ''.
+    """
+
+    rule: Rule
+    title: str
+    lesson: str = ""
+
+
+class Named(NamedTuple):
+    """What a name stands for: a rule, and perhaps one of its clauses."""
+
+    rule: CourseRule
+    clause: Clause | None = None
+
+
+@functools.cache
+def course_rules() -> tuple[CourseRule, ...]:
+    """Return all rules, in the order of the course."""
+    table = tomllib.loads(Path(__file__).with_name("rules.toml").read_text(encoding="utf-8"))
+    return tuple(_read_rule(**fields) for fields in table["rules"])
+
+
+def _read_rule(module: str = "", other_switches: tuple[str, ...] = (), **fields: Any) -> CourseRule:
+    clauses = import_module(f"raft_lab.clauses.{module}").CLAUSES if module else ()
+    return CourseRule(clauses=clauses, other_switches=tuple(other_switches), **fields)
+
+
+def find(name: str) -> Named | None:
+    """Return the rule or the clause with this name, or None."""
+    return _by_name().get(_plain(name))
+
+
+@functools.cache
+def _by_name() -> dict[str, Named]:
+    names = {}
+    for rule in course_rules():
+        for name in (rule.name, rule.switch or rule.name):
+            names[_plain(name)] = Named(rule)
+        for clause in rule.clauses:
+            spellings = [rule.name_of(clause), f"{rule.name}: {clause.words}"]
+            if isinstance(clause.struck, str) and not _OLDER[clause.struck].optional:
+                spellings.append(clause.struck)
+            names |= dict.fromkeys(map(_plain, spellings), Named(rule, clause))
+    return names
+
+
+def _plain(name: str) -> str:
+    """Return a name without what people type differently: letter case, punctuation, and an article in front."""
+    return re.sub(r"^(the|a) ", "", " ".join(re.findall(r"[^\W_]+", name.casefold())))
+
+
+# Switches. The layers below this one reach these functions through `catalogue` in `raft/rules.py`.
+
+_OLDER = {rule.name: rule for rule in RULES}
+
+
+def switch_named(name: str) -> Rule:
+    """Return the switch that a name stands for.
+
+    Raises:
+        RaftLabError: there is no such name, or that rule has no switch.
+    """
+    named = find(name)
+    if named is None:
+        for older in RULES:
+            if _plain(older.name) == _plain(name):
+                return older
+        raise unknown(name)
+    rule, clause = named
+    if rule.clauses:
+        return _switch_of(rule, clause or rule.clauses[0])
+    if rule.switch:
+        return _OLDER[rule.switch]
+    parts = "".join(f" {other!r} turns off a part of it." for other in rule.other_switches)
+    raise RaftLabError(f"{rule.name!r} is a rule of lesson {rule.lesson}, but it has no switch.{parts}")
+
+
+def is_in_the_course(name: str) -> bool:
+    """Return whether this is the name of a rule or a clause of the course."""
+    return find(name) is not None
+
+
+def needed_by(name: str) -> tuple[str, ...]:
+    """Return the optional rules that are turned on when the clause with this name is struck."""
+    named = find(name)
+    return named.clause.needs if named and named.clause else ()
+
+
+def unknown(name: str) -> RaftLabError:
+    """Return the error for a name that is no rule, with the names that the user may have meant."""
+    problem = f"there is no rule {name[:100]!r}"
+    named = find(name.partition(":")[0])
+    if named and named.rule.clauses:
+        clauses = ", ".join(repr(named.rule.name_of(clause)) for clause in named.rule.clauses)
+        return RaftLabError(f"{problem}; the clauses of that rule are: {clauses}")
+    titles = [switch.title for switch in switches()]
+    candidates = {_plain(title): title for title in (*_OLDER, *titles, *(rule.name for rule in course_rules()))}
+    nearest = difflib.get_close_matches(_plain(name[:100]), candidates, n=1, cutoff=0.8)
+    guess = f" (did you mean {candidates[nearest[0]]!r}?)" if nearest else ""
+    return RaftLabError(f"{problem}{guess}; the rules are: {', '.join(titles)}")
+
+
+@functools.cache
+def _switch_of(rule: CourseRule, clause: Clause) -> Rule:
+    if isinstance(clause.struck, str):
+        return _OLDER[clause.struck]
+    own = {name: value for name, value in vars(clause.struck).items() if not name.startswith("__")}
+    return ClauseSwitch(
+        name=rule.name_of(clause),
+        section=rule.source.removeprefix("The paper, "),
+        protects=TWO_TICKETS if clause.harm is Harm.SOLD_TWICE else "",
+        statement=_sentence_with(clause, rule),
+        methods={name: value for name, value in own.items() if name not in ("durable", "volatile")},
+        struck=clause.struck,
+        only_with=rule.only_with,
+    )
+
+
+def _sentence_with(clause: Clause, rule: CourseRule) -> str:
+    """Return the rule's text up to the end of the sentence that has this clause."""
+    end = rule.text.index(".", rule.text.index(clause.words) + len(clause.words))
+    return rule.text[: end + 1]
+
+
+@functools.cache
+def switches() -> tuple[Switch, ...]:
+    """Return every switch once: first those of the course, in its order, and then the others."""
+    found: dict[str, Switch] = {}
+    of_the_course = (switch for rule in course_rules() for switch in _switches_of(rule))
+    for switch in (*of_the_course, *(Switch(rule, rule.name) for rule in RULES)):
+        found.setdefault(switch.rule.name, switch)
+    return tuple(found.values())
+
+
+def _switches_of(rule: CourseRule) -> Iterator[Switch]:
+    if rule.switch:
+        yield Switch(_OLDER[rule.switch], rule.name, rule.lesson)
+    for name in rule.other_switches:
+        yield Switch(_OLDER[name], name, rule.lesson)
+    for clause in rule.clauses:
+        switch = _switch_of(rule, clause)
+        if not switch.optional:
+            yield Switch(switch, rule.name_of(clause), rule.lesson)
+        elif clause is rule.clauses[0]:  # it stands for the whole rule. Another optional rule has a name of its own.
+            yield Switch(switch, rule.name, rule.lesson)
+
+
+def title_of(name: str) -> str:
+    """Return the name that we show for a switch, given the name that `rules_off` or `rules_on` has for it."""
+    return next((switch.title for switch in switches() if switch.rule.name == name), name)

@@ -1,0 +1,54 @@
+"""A clause is a part of a rule's text that could be left out, and for which the lesson gives a reason."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from enum import Enum, auto
+
+from raft_lab.clauses.script import Script
+from raft_lab.raft import Server
+from raft_lab.sim import Cluster
+
+
+class Harm(Enum):
+    """What a customer notices without a clause.
+
+    Attributes:
+        SOLD_TWICE: two customers have a ticket for seat 14.
+        CLOSED: nobody gets a ticket, although a majority of the servers is connected.
+        LONG_WAIT: Ben gets his ticket, but much later.
+    """
+
+    SOLD_TWICE = auto()
+    CLOSED = auto()
+    LONG_WAIT = auto()
+
+
+@dataclass(frozen=True)
+class Clause:
+    """A clause, the server that lacks it, and a run that shows the harm.
+
+    Attributes:
+        name: what follows the rule's name in its switch, as in "Joint consensus: each list". Saved runs contain it, so
+            it must never change. It has no comma, because a badge lists several switches.
+        words: the clause as the rule's text has it.
+        struck: how servers behave without it. This is a class whose methods come before those of the servers' own
+            class, or the name of a switch in `RULES`. An optional one is left out to strike the clause.
+        start: returns the cluster on which the script begins, given the class of its servers.
+        script: plays the same moves with and without the clause, and notes three to five moments.
+        harm: what a customer notices without it.
+        condition: the beginning of the sentence about the harm, such as "If the leader does not wait".
+        reason: why the clause prevents the harm, in one or two sentences.
+        needs: the optional rules that are turned on when the clause is struck.
+        setting: the optional rules of the run with the whole rule.
+    """
+
+    name: str
+    words: str
+    struck: type[Server] | str
+    start: Callable[[type[Server]], Cluster]
+    script: Callable[[Script], None]
+    harm: Harm
+    condition: str
+    reason: str
+    needs: tuple[str, ...] = ()
+    setting: tuple[str, ...] = ()

@@ -1,0 +1,1 @@
+"""The clauses of lesson 04, one file for each rule. `growing.py` has what several of their scripts share."""

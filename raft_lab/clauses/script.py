@@ -1,0 +1,182 @@
+"""Play the run of a clause, and note the moments that its strip shows.
+
+A script is played twice, with and without its clause. Its moves must not depend on which run it is in. So it hands over
+the captions for both runs, and only `moment` chooses between them.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import NamedTuple, Self
+
+from raft_lab.raft import Configuration, State
+from raft_lab.sim import Cluster, Step, World
+from raft_lab.sim.leading import can_work, newest_leader
+from raft_lab.sim.scenarios import Director
+from raft_lab.sim.shop.customers import Status
+from raft_lab.sim.traits import ServerTraits
+
+SEAT = 14
+JOINT = "joint"
+"""The name of every configuration that has two lists."""
+
+
+class Count(NamedTuple):
+    """Asks a panel to count, for each of these `lists`, the copies of a customer's order or the votes of a server."""
+
+    of: str
+    lists: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Caption:
+    """What a panel says about one of the two runs.
+
+    Attributes:
+        headline: what has happened, in a few words.
+        reason: why, in one or two short sentences.
+        fact: whether the run really is as the caption says.
+        notes: a few words beside a server, by its name.
+        count: what to count below the servers, if anything.
+    """
+
+    headline: str
+    reason: str
+    fact: bool = field(kw_only=True)
+    notes: Mapping[str, str] = field(default_factory=dict, kw_only=True)
+    count: Count | None = field(default=None, kw_only=True)
+
+
+class Moment(NamedTuple):
+    """A step of a run, with its caption, and the customers who have come to wait for a server that can sell."""
+
+    step: Step
+    caption: Caption
+    waiting: tuple[str, ...]
+
+
+def configuration_in_use(world: World, server: str) -> Configuration:
+    """Return the configuration by which a server counts. Without some clauses, it is not the latest in its log."""
+    configuration: Configuration = ServerTraits(world.behaviour).server(world.servers[server]).configuration
+    return configuration
+
+
+class Script(Director):
+    """A director that also notes moments, and knows the questions that captions ask about a run.
+
+    Args:
+        cluster: a shop.
+        is_struck: whether its servers lack the clause.
+        patience_s: after how many simulated seconds a customer stops waiting for a ticket.
+
+    Attributes:
+        moments: the moments so far.
+        rows: the servers, in the order in which the strip draws them.
+        lists: the lists of voters, by the names that the strip gives them.
+        earlier_entries: how many entries were there before the strip begins. It does not draw them.
+        patience_s: after how many simulated seconds a customer stops waiting.
+    """
+
+    def __init__(self, cluster: Cluster, is_struck: bool, patience_s: int) -> None:
+        super().__init__(cluster)
+        self.moments: list[Moment] = []
+        self.rows = tuple(cluster.servers)
+        self.lists: Mapping[str, frozenset[str]] = {}
+        self.earlier_entries = 0
+        self.patience_s = patience_s
+        self._is_struck = is_struck
+        self._came_ms: dict[str, float] = {}
+
+    def begin(self, rows: str, lists: Mapping[str, frozenset[str]] | None = None) -> Self:
+        """Let the strip begin here, with these `rows`, as in "S1 S4 S2", and these names for the `lists` of voters."""
+        self.rows = tuple(rows.split())
+        self.lists = lists or {}
+        self.earlier_entries = max(self.cluster[name].commit_index for name in self.cluster.servers)
+        return self
+
+    def moment(self, whole: Caption, struck: Caption | None = None) -> Self:
+        """Note the present step, with its caption for the `whole` rule. Give `struck` if the other run differs here."""
+        caption = struck if self._is_struck and struck else whole
+        if not caption.fact:
+            raise AssertionError(f"this caption does not fit its run: {caption.headline} {caption.reason}")
+        self.moments.append(Moment(self.cluster.now, caption, tuple(self._came_ms)))
+        return self.say(caption.headline, caption.reason)
+
+    # Moves
+
+    def tear(self, *servers: str) -> Self:
+        """Cut these servers off from all others, and lose the messages in flight."""
+        self.cluster.partition(set(servers))
+        return self.lose_all()
+
+    def restart(self, *servers: str) -> Self:
+        """Let these servers crash and start again."""
+        for server in servers:
+            self.attempt("crash", server).attempt("restart", server)
+        return self
+
+    def sell(self, customer: str, server: str) -> Self:
+        """Let a customer order the seat at a server, and deliver all messages that can arrive."""
+        self.cluster.order(customer, SEAT, server)
+        return self.heartbeat(server)
+
+    def arrive(self, customer: str) -> Self:
+        """Begin to count a customer's wait."""
+        self._came_ms[customer] = self.cluster.time_ms
+        return self
+
+    def run_until_served(self, customer: str) -> Self:
+        """Let time pass until a customer has a ticket, or gives up. He orders as soon as a leader can sell."""
+        gives_up_ms = self._came_ms[customer] + 1000 * self.patience_s
+        while not self.has_ticket(customer) and self.cluster.time_ms < gives_up_ms:
+            seller, visit = _seller(self.cluster.world), self.cluster.world.customers.latest(customer)
+            if seller and (visit is None or visit.status is Status.REFUSED):
+                self.cluster.order(customer, SEAT, seller.id)
+            self.cluster.step()
+        return self
+
+    # Facts
+
+    def has_ticket(self, customer: str) -> bool:
+        """Return whether a customer has a ticket."""
+        return bool(self.cluster.world.customers.tickets(customer))
+
+    def only_buyer_is(self, customer: str) -> bool:
+        """Return whether this customer has a ticket, and nobody else has."""
+        return [ticket.customer for ticket in self.cluster.world.customers.tickets()] == [customer]
+
+    @property
+    def is_sold_twice(self) -> bool:
+        """Whether both Ben and Cleo have a ticket."""
+        return self.has_ticket("Ben") and self.has_ticket("Cleo")
+
+    def waited_ms(self, customer: str) -> int:
+        """Return how long a customer has waited for a ticket. Without one, return the wait so far."""
+        served = (step for step in self.cluster.history if step.world.customers.tickets(customer))
+        return round(next(served, self.cluster.now).schedule.now_us / 1000 - self._came_ms[customer])
+
+    def leads(self, server: str) -> bool:
+        """Return whether a server believes that it leads."""
+        return self.cluster[server].is_leader
+
+    def name_of(self, configuration: Configuration) -> str:
+        """Return the strip's name for a configuration, or '' if it has none."""
+        if configuration.is_joint:
+            return JOINT
+        return next((name for name, voters in self.lists.items() if voters == configuration.voters), "")
+
+    def use(self, name: str, *servers: str) -> bool:
+        """Return whether all these servers count by the list with this name."""
+        return all(self.name_of(configuration_in_use(self.cluster.world, server)) == name for server in servers)
+
+    def lists_in(self, server: str) -> list[str]:
+        """Return the names of the configurations that a server's log has gained since the strip began."""
+        values = (entry.value for entry in self.cluster[server].log.after(self.earlier_entries))
+        return [self.name_of(value) for value in values if isinstance(value, Configuration)]
+
+
+def _seller(world: World) -> State | None:
+    """Return the leader if it reaches a quorum, and has committed an entry of its own term."""
+    leader = newest_leader(world)
+    if leader and can_work(leader, world) and leader.log.matches(leader.commit_index, leader.current_term):
+        return leader
+    return None

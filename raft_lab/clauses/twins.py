@@ -1,0 +1,46 @@
+"""Play a clause's script twice: on servers with the whole rule, and on servers that lack only this clause."""
+
+from typing import NamedTuple
+
+from raft_lab.clauses.catalogue import CourseRule
+from raft_lab.clauses.clause import Clause, Harm
+from raft_lab.clauses.script import SEAT, Script
+from raft_lab.raft.switching import with_rules, without
+from raft_lab.sim.shop.server import Shop
+
+PATIENCE_S = 2
+"""How long a strip lets Ben wait at a closed shop. The tests let him wait for 10 s."""
+
+
+class Twins(NamedTuple):
+    """The two runs of a clause."""
+
+    whole: Script
+    struck: Script
+
+
+def play(rule: CourseRule, clause: Clause, *, is_struck: bool, patience_s: int = PATIENCE_S) -> Script:
+    """Play one of a clause's two runs to its end."""
+    server = with_rules(Shop, *clause.setting)
+    if is_struck:
+        server = without(server, rule.name_of(clause))
+    script = Script(clause.start(server), is_struck, patience_s)
+    clause.script(script)
+    return script
+
+
+def play_both(rule: CourseRule, clause: Clause, patience_s: int = PATIENCE_S) -> Twins:
+    """Play both runs of a clause."""
+    return Twins(*(play(rule, clause, is_struck=is_struck, patience_s=patience_s) for is_struck in (False, True)))
+
+
+def harm_in_words(clause: Clause, twins: Twins) -> str:
+    """Say in one sentence who is harmed without a clause. A cost is measured in the two runs."""
+    match clause.harm:
+        case Harm.SOLD_TWICE:
+            return f"{clause.condition}, seat {SEAT} is sold twice."
+        case Harm.CLOSED:
+            return f"{clause.condition}, the shop stays closed."
+        case Harm.LONG_WAIT:
+            without_it, with_it = twins.struck.waited_ms("Ben"), twins.whole.waited_ms("Ben")
+            return f"{clause.condition}, Ben waits {without_it} ms instead of {with_it}."

@@ -1,0 +1,102 @@
+"""Each clause is needed: its script does no harm with the whole rule, and the promised harm without the clause.
+
+Playing a script also checks each caption's fact, in `Script.moment`.
+"""
+
+import functools
+
+import pytest
+
+from raft_lab import Cluster, Shop
+from raft_lab.clauses.catalogue import course_rules, switch_named
+from raft_lab.clauses.clause import Harm
+from raft_lab.clauses.script import Caption, Script
+from raft_lab.clauses.twins import play_both
+from raft_lab.raft import base
+from raft_lab.sim.shop.harms import TWO_TICKETS, harms
+
+pytestmark = pytest.mark.slow
+
+CLAUSES = [(rule, clause) for rule in course_rules() for clause in rule.clauses]
+TEN_SECONDS = 10
+
+
+def each_clause(harm=None):
+    chosen = [(rule, clause) for rule, clause in CLAUSES if harm in (None, clause.harm)]
+    return pytest.mark.parametrize(("rule", "clause"), chosen, ids=[rule.name_of(clause) for rule, clause in chosen])
+
+
+@functools.cache
+def twins(rule, clause):
+    return play_both(rule, clause, patience_s=TEN_SECONDS)
+
+
+@each_clause()
+def test_with_the_clause_nothing_breaks_and_the_shop_sells(rule, clause):
+    cluster = twins(rule, clause).whole.cluster
+
+    assert (cluster.violations, harms(cluster.world)) == ([], [])
+    assert len(cluster.world.customers.tickets()) == 1
+
+
+@each_clause(Harm.SOLD_TWICE)
+def test_without_the_clause_seat_14_is_sold_twice(rule, clause):
+    [harm] = harms(twins(rule, clause).struck.cluster.world)
+
+    assert (harm.invariant, harm.victims, harm.seat) == (TWO_TICKETS, ("Ben", "Cleo"), "14")
+
+
+@each_clause(Harm.CLOSED)
+def test_without_the_clause_no_server_sells_for_ten_seconds_although_a_majority_is_connected(rule, clause):
+    script = twins(rule, clause).struck
+    cluster = Cluster.at(script.cluster.world)
+    running = [name for name in cluster.servers if name not in cluster.world.crashed]
+    for number, name in enumerate(running):
+        cluster.order(f"Fan{number}", seat=number + 1, server=name)
+    cluster.run(1000)
+
+    assert script.waited_ms("Ben") >= 1000 * TEN_SECONDS
+    assert not cluster.world.customers.tickets()
+    assert not cluster.world._obstacle_to_election()
+
+
+@each_clause(Harm.LONG_WAIT)
+def test_without_the_clause_ben_waits_at_least_an_election_timeout_longer(rule, clause):
+    whole, struck = twins(rule, clause)
+
+    assert struck.has_ticket("Ben")
+    assert struck.waited_ms("Ben") > whole.waited_ms("Ben") + 150
+
+
+@each_clause()
+def test_the_two_runs_differ_in_one_switch_only(rule, clause):
+    whole, struck = (script.cluster.world.behaviour for script in twins(rule, clause))
+
+    assert base(whole) is base(struck) is Shop
+    assert not whole.rules_off
+    assert {*whole.rules_on} ^ {*struck.rules_on, *struck.rules_off} == {switch_named(rule.name_of(clause)).name}
+
+
+@each_clause()
+def test_a_clause_is_one_part_of_its_rule_and_has_three_to_five_moments(rule, clause):
+    whole, struck = twins(rule, clause)
+
+    assert rule.text.count(clause.words) == 1
+    assert "," not in clause.name
+    assert 3 <= len(whole.moments) == len(struck.moments) <= 5
+
+
+@each_clause()
+def test_a_run_without_a_clause_can_be_saved_shared_and_linked(rule, clause, tmp_path):
+    cluster = play_both(rule, clause).struck.cluster
+    cluster.save(tmp_path / "run.json")
+
+    for again in (Cluster.load(tmp_path / "run.json"), Cluster.from_share(cluster.share(site="https://example.org"))):
+        assert (again.differs, again.world) == ("", cluster.world)
+
+
+def test_a_caption_whose_fact_is_false_stops_the_script():
+    script = Script(Cluster(3, server=Shop), is_struck=True, patience_s=1)
+
+    with pytest.raises(AssertionError, match="S1 leads"):
+        script.moment(Caption("Nobody leads.", "", fact=True), Caption("S1 leads.", "", fact=script.leads("S1")))

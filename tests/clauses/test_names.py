@@ -1,0 +1,137 @@
+"""A rule is switched by the name that its lesson prints, and a clause by its rule's name and its own."""
+
+import itertools
+import pickle
+
+import pytest
+
+from raft_lab import RULES, Cluster, Paxos, RaftLabError, Server, Shop, as_server, with_rules, without
+from raft_lab.clauses.catalogue import course_rules, switches
+from raft_lab.one_page import Raft
+from raft_lab.raft.rules import ClauseSwitch, rule
+
+SAVED_NAMES = {
+    "Joint consensus: both lists",
+    "Joint consensus: waiting for the commit",
+    "The latest list counts: committed or not",
+    "The latest list counts: going back",
+    "A removed leader: leading until the commit",
+    "A removed leader: not counting itself",
+    "Single-server changes: one voter",
+    "Learners first: catching up",
+    "Leader stickiness: keeping its term",
+}
+"""Saved runs contain these. Add a new clause's name here, and never change one."""
+
+
+def test_the_names_in_saved_runs_stay():
+    assert {switch.rule.name for switch in switches() if isinstance(switch.rule, ClauseSwitch)} == SAVED_NAMES
+
+
+@pytest.mark.parametrize(
+    ("name", "switch"),
+    [
+        ("Joint consensus", "Joint consensus: both lists"),
+        ("JOINT CONSENSUS.", "Joint consensus: both lists"),
+        ("joint consensus: each list", "separate majorities"),
+        ("Joint consensus: Once the entry is committed", "Joint consensus: waiting for the commit"),
+        ("latest list counts", "The latest list counts: committed or not"),
+        ("single server changes", "Single-server changes: one voter"),
+        ("The commit rule", "current-term commit"),
+        ("Separate Majorities", "separate majorities"),
+        ("No-Op", "no-op"),
+    ],
+)
+def test_a_name_is_understood_as_people_type_it(name, switch):
+    assert without(Shop, name).rules_off == (switch,)
+    assert Cluster(3, without=[name]).world.behaviour.rules_off == (switch,)
+
+
+def test_every_older_name_keeps_its_meaning():
+    assert all(rule(each.name) is rule(each.name.upper()) is each for each in RULES)
+
+
+def test_a_rules_name_alone_strikes_its_first_clause():
+    for taught in course_rules():
+        if taught.clauses:
+            assert rule(taught.name) is rule(taught.name_of(taught.clauses[0]))
+
+
+def test_a_clause_is_switched_off_and_on_in_a_running_cluster():
+    cluster = Cluster(3, server=Shop)
+
+    off = cluster.switch("learners first", on=False)
+    assert "“Learners first: catching up” is now off" in off.sentence.text
+    assert Cluster.from_share(cluster.share()).world == cluster.world
+
+    cluster.switch("Learners first: catching up", on=True)
+    assert cluster.world.behaviour is Shop
+
+
+@pytest.mark.parametrize("server", [Shop, with_rules(Shop, "Leader stickiness", "check-quorum")])
+def test_an_optional_rule_is_turned_on_before_its_clause_is_struck(server):
+    assert without(server, "Leader stickiness: check-quorum").rules_on == ("leader stickiness",)
+    assert "leader stickiness" in without(server, "Leader stickiness: keeping its term").rules_on
+    assert "leader stickiness" not in without(server, "Leader stickiness").rules_on
+
+
+def test_a_clause_goes_with_its_optional_rule():
+    cluster = Cluster(3)
+    cluster.switch("Leader stickiness: keeping its term", on=False)
+
+    cluster.switch("leader stickiness", on=False)
+
+    assert cluster.world.behaviour is Server
+
+
+def test_two_switches_both_take_effect_or_refuse_each_other():
+    needed = [switch.rule for switch in switches() if not switch.rule.optional]
+    for one, other in itertools.permutations(needed, 2):
+        if not (isinstance(one, ClauseSwitch) or isinstance(other, ClauseSwitch)):
+            continue
+        if one.methods.keys() & other.methods.keys():
+            with pytest.raises(RaftLabError, match="cannot be switched together"):
+                without(without(Server, one.name), other.name)
+        else:
+            server = without(Server, one.name, other.name)
+            for name, method in (one.methods | other.methods).items():
+                assert next(vars(each)[name] for each in server.__mro__ if name in vars(each)) is method
+
+
+def test_a_clause_keeps_the_rest_of_the_users_class():
+    class Counting(Shop):
+        volatile = {"appended": 0}
+
+        def append_configuration(self, configuration):
+            self.appended += 1
+            super().append_configuration(configuration)
+
+    cluster = Cluster(3, server=Counting, without=["Joint consensus: waiting for the commit"])
+    cluster.elect("S1")
+    cluster.deliver_all()
+    cluster.reconfigure(remove={"S3"})
+
+    assert cluster["S1"].extra["appended"] == 2
+
+
+def test_a_class_without_a_clause_can_be_pickled():
+    server = without(Shop, "The latest list counts: going back", "Leader stickiness: keeping its term")
+
+    assert pickle.loads(pickle.dumps(server)) is server
+
+
+@pytest.mark.parametrize(
+    ("server", "name", "message"),
+    [
+        (Shop, "Joint consensus: every list", "the clauses of that rule are: 'Joint consensus: both lists'"),
+        (Shop, "Joint concensus", "did you mean 'Joint consensus'"),
+        (Shop, "Fencing", "a rule of lesson 07, but it has no switch"),
+        (Shop, "Install a snapshot", "'a tail must fit the snapshot' turns off a part of it"),
+        (Shop, "pre-vote", "is off unless you ask for it"),
+        (Paxos, "Joint consensus", "fixed members"),
+        (as_server(Raft), "Learners first", "fixed members"),
+    ],
+)
+def test_a_name_that_cannot_be_switched_says_why(server, name, message):
+    with pytest.raises(RaftLabError, match=message):
+        without(server, name)
