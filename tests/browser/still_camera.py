@@ -15,6 +15,7 @@ import sys
 from importlib.resources import files
 from pathlib import Path
 
+import zopfli.png
 from PIL import Image, ImageChops
 
 from browser.chromium import ARGUMENTS, find_chromium
@@ -147,4 +148,5 @@ def _compressed(png: bytes) -> str:
     picture.paste(transparent, mask=shot.getchannel("A").point(lambda alpha: 255 if alpha < _LEAST_ALPHA else 0))
     file = io.BytesIO()
     picture.save(file, "png", optimize=True, transparency=transparent)
-    return base64.b64encode(file.getvalue()).decode()
+    smaller = zopfli.png.optimize(file.getvalue(), filter_strategies="0")  # the same pixels in a seventh fewer bytes
+    return base64.b64encode(smaller).decode()

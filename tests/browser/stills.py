@@ -1,6 +1,6 @@
 """Renew the pictures that are stored in lessons 00 to 07, so that these can be read without running them.
 
-    python -m browser.stills          # in the folder tests; needs pillow and the font Inter
+    python -m browser.stills          # in the folder tests; needs pillow, zopfli and the font Inter
     python -m browser.stills 03 05    # only these lessons
 
 A picture that looks as before keeps its bytes. `lessons/stills.py` decides what each one shows.

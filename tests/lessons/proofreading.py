@@ -75,9 +75,6 @@ def remarks():
     for lesson in LESSONS:
         for cell in text_cells(lesson):
             yield from (f"{cell.id}: {remark}" for remark in remarks_on_cell(cell))
-    for rule in contents().rules:
-        if rule.exact not in open_text(LESSONS[int(rule.lesson)]):
-            yield f"lesson {rule.lesson} does not quote the card's rule {rule.name!r} in the open"
     for stage in range(1, 6):
         for code, duty in brief_of(stage).write.items():
             if duty not in open_text(LESSONS[14]):

@@ -15,6 +15,7 @@ LAB = re.compile(
 )
 WORDS_A_MINUTE = 180
 LAB_MINUTES = 1.5  # to step through a run
+STRIP_MINUTES = 1.5  # to read a rule and one strip, and to put its clause back
 PUZZLE_MINUTES = 3  # to build one
 LEVEL_MINUTES = 3  # to play a level of the game
 QUESTION_MINUTES = 0.5  # to think, beyond reading the question, its answers and one explanation
@@ -62,6 +63,7 @@ def _counted_minutes(cell):
         return total
     total += LINE_MINUTES * sum(bool(line.strip()) and "import " not in line for line in cell.source.splitlines())
     total += LAB_MINUTES * len(LAB.findall(source))
+    total += STRIP_MINUTES * cell.source.count("course.rule(")
     total += PUZZLE_MINUTES * len(re.findall(r"(?<!raft_lab)\.play\(|review\(|quorum_grid\(", source))
     total += LEVEL_MINUTES * _levels_played(source)
     for asked in map(question, re.findall(r'(?:ask|question|review)\("(\d\d-[\w-]+)"', source)):

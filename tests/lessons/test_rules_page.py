@@ -1,23 +1,46 @@
-"""The page of rules is made from the lessons."""
+"""The lessons, their tables for revision and the page of all rules agree with the catalogue in `raft_lab/clauses`."""
 
+import re
+
+import nbformat
 import pytest
-from nbformat.v4 import new_markdown_cell
 
-from lessons.rules_page import PAGE, rules_page, section_of
+from lessons.cells import COURSE
+from lessons.rules_page import PAGE, quotation_of, rules_page
+from raft_lab.clauses.catalogue import course_rules, find
 
 pytestmark = pytest.mark.slow
 
+each_lesson = pytest.mark.parametrize("lesson", COURSE, ids=lambda lesson: lesson.stem)
+QUOTATION = re.compile(r"(?m)^> (\*\*[^*]+\.\*\* .*)$")
+CARD = re.compile(r'course\.rule\("(.+)"\)')
+ROW = re.compile(r"(?m)^\| (.+?) \| (.+?) \|$")
 
-def test_a_rule_comes_with_what_goes_wrong_without_it():
-    cells = [
-        new_markdown_cell("# 01 · Voting\n\n> **One vote.** Vote once.\n\n> A mere quotation."),
-        new_markdown_cell("| rule | without it |\n|---|---|\n| One vote | Two leaders. |", id="l1-revise"),
-    ]
 
-    heading, _, *rules = section_of(cells, "01-voting.ipynb")
+def cells_of(lesson):
+    return nbformat.read(lesson, as_version=4).cells
 
-    assert heading == "## 01 Voting"
-    assert rules == ["**One vote.** Vote once.", "> *Without it:* Two leaders."]
+
+def rules_of(lesson):
+    return [rule for rule in course_rules() if rule.lesson == lesson.name[:2]]
+
+
+@each_lesson
+def test_a_lesson_states_each_of_its_rules_once_and_in_the_catalogues_words(lesson):
+    stated = []
+    for cell in cells_of(lesson):
+        stated += QUOTATION.findall(cell.source)
+        stated += [quotation_of(find(name).rule) for name in CARD.findall(cell.source) if cell.cell_type == "code"]
+
+    assert stated == [quotation_of(rule) for rule in rules_of(lesson)]
+
+
+@each_lesson
+def test_the_table_for_revision_has_the_catalogues_harms(lesson):
+    [table] = [cell.source for cell in cells_of(lesson) if cell.id.endswith("-revise")]
+    _heading, *rows = ROW.findall(table)
+
+    assert dict(rows) == {rule.name: rule.without for rule in rules_of(lesson)}
 
 
 def test_the_page_has_the_present_rules():

@@ -82,7 +82,7 @@ def _content(frame: Json, name: str, is_victim: bool) -> Block:
         label(_WORDS_LEFT, 14, name, room, Font(14, True)),
         label(_WORDS_LEFT, 30, client["words"], room),
         label(_WORDS_LEFT, 45, asked if server else "", room, QUIET),
-        placed(_PANEL_WIDTH - 42, 24, _ticket(tickets[-1]), turn=-6) if tickets else "",
+        placed(_PANEL_WIDTH - 42, 24, ticket(tickets[-1]), turn=-6) if tickets else "",
     ]
     blocks = [Block("".join(head), 52)]
     if copies := client.get("copies"):
@@ -93,18 +93,24 @@ def _content(frame: Json, name: str, is_victim: bool) -> Block:
 
 
 def _customer(client: Json, is_victim: bool) -> str:
-    """Draw a head with shoulders around (0, 0). The mouth shows what has become of the order."""
-    mouth = _SHOCKED_MOUTH if is_victim else _MOUTHS[client["state"]]
+    """Draw a head with shoulders around (0, 0)."""
+    clothes = _CLOTHES[client["rank"] % len(_CLOTHES)]
+    shoulders = element("path", d="M-19 31q0-18 19-18t19 18z", fill=clothes, stroke=INK)
+    return shoulders + customer_head(client["state"], is_victim=is_victim)
+
+
+def customer_head(state: str, *, is_victim: bool) -> str:
+    """Draw a head around (0, 0). The mouth shows what has become of the order."""
     parts = [
-        element("path", d="M-19 31q0-18 19-18t19 18z", fill=_CLOTHES[client["rank"] % len(_CLOTHES)]),
         element("circle", r=16, fill=PAPER),
         element("path", d="M-5.5-3v1M5.5-3v1", stroke_width=3.4),
-        element("path", d=mouth, fill="none"),
+        element("path", d=_SHOCKED_MOUTH if is_victim else _MOUTHS[state], fill="none"),
     ]
     return element("g", "".join(parts), stroke=INK)
 
 
-def _ticket(seat: str) -> str:
+def ticket(seat: str) -> str:
+    """Draw a ticket around (0, 0)."""
     paper = element("path", d=_TICKET_OUTLINE, fill=TICKET, stroke=INK)
     size = 19 if len(seat) <= 3 else 12
     return paper + label(0, -6, "SEAT", 46, BOLD, "middle") + label(0, 15, seat, 48, Font(size, True), "middle")

@@ -1,25 +1,19 @@
-"""The examples with which lesson 04 argues, and the bug of 2015 in lesson 09."""
+"""The examples with which lesson 04 argues in words, and the bug of 2015 in lesson 09. tests/clauses has its strips."""
 
-from dataclasses import replace
 from itertools import combinations
 
 import pytest
 
-from raft_lab import Cluster, Configuration, Shop
+from raft_lab import Cluster, Configuration, Shop, without
 from raft_lab.course.scenes.splits import stages
 from raft_lab.course.scenes.splits.picture import splits_picture
 from raft_lab.course.scenes.splits.stages import FIVE, THREE
 from raft_lab.course.scenes.tour.preparing import order, settle
-from raft_lab.raft.state import Follower
 from raft_lab.sim import scenarios
 from raft_lab.sim.scenarios import Director
 from raft_lab.sim.scenarios.director import committed, from_now_on
 
 NEW_THREE = ("S4", "S5", "S6")
-
-
-def buyers_without_s2_and_s3(cluster):
-    return [side.customer for side in stages.DIRECT.play(cluster, frozenset({"S2", "S3"})) if side.has_ticket]
 
 
 def can_win(cluster, candidate, *voters):
@@ -70,57 +64,8 @@ def test_after_the_joint_commit_the_old_list_elects_nobody():
     assert can_win(cluster, "S2", "S3", "S4")
 
 
-def test_a_leader_that_does_not_await_the_joint_commit_sells_twice():
-    class Impatient(Shop):
-        def append_configuration(self, configuration):
-            super().append_configuration(configuration)
-            if configuration.is_joint:
-                super().append_configuration(replace(configuration, old=frozenset()))
-
-    cluster = scenarios.ready_to_grow(Impatient)
-    cluster.reconfigure(voters=FIVE)
-    assert buyers_without_s2_and_s3(cluster) == ["Ben", "Cleo"]
-
-
-class CountsWithCommittedList(Shop):
-    def has_quorum(self, servers):
-        return self.log.configuration_at(self.commit_index).has_quorum(servers)
-
-    def quorum_min(self, value):
-        return self.log.configuration_at(self.commit_index).quorum_min(value)
-
-
-@pytest.mark.parametrize(("server", "s2_wins"), [(Shop, False), (CountsWithCommittedList, True)])
-def test_a_list_must_count_as_soon_as_it_is_stored(server, s2_wins):
-    cluster = scenarios.ready_to_grow(server)
-    cluster.reconfigure(voters=FIVE)
-    committed(cluster)
-    for name in ("S2", "S3"):
-        cluster.crash(name)
-        cluster.restart(name)
-
-    ben, cleo = stages.DIRECT.play(cluster, frozenset({"S2", "S3"}))
-    assert ben.has_ticket
-    assert cleo.seller.is_leader == s2_wins
-
-
-def test_a_leader_without_the_joint_entry_brings_the_old_list_back():
-    cluster = Director(stages.ENTERING_JOINT.start()).ask("S1", "S4").lose_all().cluster
-    assert cluster["S4"].configuration.is_joint
-
-    Director(cluster).elect("S2", "S3").heartbeat("S2")
-    assert cluster["S4"].configuration.voters == THREE
-
-
 def test_leaders_that_step_down_too_early_can_take_turns_without_end():
-    class LeavesEarly(Shop):
-        def replicate(self):
-            if self.configuration.is_voter(self.id):
-                super().replicate()
-            else:
-                self.role = Follower()
-
-    cluster = moving_to_three_new_servers(LeavesEarly)
+    cluster = moving_to_three_new_servers(without(Shop, "A removed leader"))
     cluster.deliver_all()
     for old_server in ("S2", "S1", "S2", "S1"):
         assert cluster.leader is None
@@ -162,40 +107,6 @@ def test_majorities_share_a_server_if_the_lists_differ_by_one_voter():
     assert can_decide_apart(THREE, {"S1", "S2", "S4"})
 
 
-def test_two_single_changes_at_once_sell_twice():
-    class Overlapping(Shop):
-        def last_change_is_done(self):
-            return True
-
-    cluster = scenarios.ready_to_grow(Overlapping)
-    for newcomer in ("S4", "S5"):
-        cluster.reconfigure(add={newcomer}, single=True)
-    assert buyers_without_s2_and_s3(cluster) == ["Ben", "Cleo"]
-
-
-def test_s1_returns_in_term_3_unless_s2_has_committed_in_its_own_term():
-    cluster = stages.AS_PUBLISHED.start()
-    _, cleo = stages.AS_PUBLISHED.play(cluster, frozenset({"S1", "S4", "S5"}))
-    assert (cleo.seller.id, cleo.seller.current_term) == ("S1", 3)
-
-    cluster.partition({"S1", "S5"})
-    order("Ben", "S2", cluster)
-    cluster.heal()
-    assert not can_win(cluster, "S1", "S2", "S3", "S4", "S5")
-
-
-@pytest.mark.parametrize(("rules", "keeps_leading"), [([], False), (["leader stickiness"], True)])
-def test_a_removed_server_unseats_the_leader_without_stickiness(rules, keeps_leading):
-    cluster = scenarios.led(3, Shop)
-    cluster.swap(Shop, rules=rules)
-    cluster.reconfigure(remove={"S3"})
-    assert committed(cluster)["S3"].configuration.is_voter("S3")
-
-    cluster.timeout("S3")
-    cluster.deliver_all()
-    assert cluster["S1"].is_leader == keeps_leading
-
-
 def test_the_servers_that_commit_cleos_order_are_drawn_with_her_leaders_list():
     _, cleo = stages.AS_PUBLISHED.play(stages.AS_PUBLISHED.start(), frozenset({"S1", "S4", "S5"}))
 
@@ -203,56 +114,23 @@ def test_the_servers_that_commit_cleos_order_are_drawn_with_her_leaders_list():
     assert {server.configuration for server in cleo.servers} == {cleo.seller.configuration}
 
 
-class CountsItsOwnCopy(Shop):
-    def quorum_min(self, value):
-        voters = self.configuration.voters
-        if self.configuration.old or self.id in voters:
-            return super().quorum_min(value)
-        return sorted(map(value, voters | {self.id}), reverse=True)[len(voters) // 2]
+def test_without_the_joint_entry_a_replacement_takes_two_entries():
+    entries = []
+    for struck in ([], ["Joint consensus: both lists"]):
+        cluster = Cluster(3, server=Shop, without=struck)
+        cluster.elect("S1")
+        cluster.crash("S3")
+        cluster.run_until(cluster.reconfigure(learners={"S4"}))
+        cluster.run_until(cluster.reconfigure(add={"S4"}, remove={"S3"}))
+        entries.append(sum(isinstance(entry.value, Configuration) for _, entry in cluster["S1"].log))
+
+    assert entries == [3, 2]
 
 
-@pytest.mark.parametrize(("server", "buyers"), [(Shop, []), (CountsItsOwnCopy, ["Ben"])])
-def test_a_removed_leader_that_counts_itself_commits_what_two_of_three_remaining_servers_lack(server, buyers):
-    cluster = scenarios.led(4, server)
-    cluster.reconfigure(voters=["S2", "S3", "S4"])
-    director = Director(cluster)
-    for follower in ("S2", "S3", "S4"):
-        director.ask("S1", follower)
-    assert not cluster["S1"].configuration.old
-    cluster.order("Ben", seat=14, server="S1")
-    for follower in ("S3", "S4"):  # they get the new list, but not the order, and their replies are lost
-        cluster.deliver(next(m for m in cluster.messages if m.dst == follower and "Ben" not in str(m)))
-    director.lose_all()
-    cluster.partition({"S1", "S2"})
-    cluster.heartbeat("S1")
-    cluster.deliver_all()
+def test_a_majority_with_the_no_op_of_s2_refuses_s1():
+    cluster = stages.AS_REPAIRED.start()
+    cluster.partition({"S1", "S5"})
+    order("Ben", "S2", cluster)
+    cluster.heal()
 
-    assert [ticket.customer for ticket in cluster.world.customers.tickets()] == buyers
-    assert can_win(cluster, "S3", "S4")
-    assert "Ben" not in str(cluster["S3"].log)
-
-
-@pytest.mark.parametrize(
-    ("rules", "is_sold"),
-    [
-        ([], True),
-        (["leader stickiness"], False),
-        (["pre-vote", "leader stickiness"], False),
-        (["leader stickiness", "check-quorum"], True),
-        (["pre-vote", "leader stickiness", "check-quorum"], True),
-    ],
-)
-def test_stickiness_without_check_quorum_closes_the_shop_if_s1_reaches_only_s2(rules, is_sold):
-    cluster = Cluster(5, server=Shop, rules=rules)
-    cluster.elect("S1")
-    cluster.run(100)
-    cluster.crash("S5")
-    for other in ("S3", "S4"):
-        cluster.cut("S1", other)
-        cluster.cut(other, "S1")
-    cluster.run(3000)
-
-    bens_order = cluster.order("Ben", seat=14)
-    cluster.run(500)
-
-    assert bens_order.is_answered == is_sold
+    assert not can_win(cluster, "S1", "S2", "S3", "S4", "S5")

@@ -10,6 +10,7 @@ from manual.reference.links import links_on
 from manual.reference.signatures import literal
 from manual.reference.sources import parse
 from raft_lab import RULES, Cluster, Paxos, Server
+from raft_lab.clauses.catalogue import Switch, switches
 from raft_lab.raft.rules import Rule
 from raft_lab.sim import scenarios
 from raft_lab.sim.invariants import Invariant
@@ -27,9 +28,12 @@ Algorithm (Extended Version)*. "Dissertation" is Ongaro's *Consensus: Bridging T
 RULES_OPENING = """\
 # Rules
 
-You can turn off each rule that Raft needs, to see what it is for. You can also turn on optional rules. Pass a rule's
-name exactly as it is written below. The guide to [handlers](../handlers.md) shows how to find a run in which a rule
-matters.
+You can turn off each rule that Raft needs, to see what it is for. You can also turn on optional rules. Pass one of the
+names below, in any letter case. Where the course has another name, both work, and saved runs contain the second. The
+guide to [handlers](../handlers.md) shows how to find a run in which a rule matters.
+
+In lesson 04, each clause of a rule has a switch, and the rule's name alone stands for its first clause. A clause of an
+optional rule turns that rule on. [All rules of the course](../course-rules.md) says who is harmed without each clause.
 
 ```python
 from raft_lab import Cluster, Server, with_rules, without
@@ -41,7 +45,7 @@ Polite = with_rules(Server, "pre-vote", "leader stickiness", "check-quorum")
 
 `raft-lab fuzz` takes the same names after `--without` and `--rules`. A switch replaces the method of `Server` that the
 table names. If two switches replace the same method, the stronger one wins, in whichever order you turn them. It comes
-first in the table."""
+first in `RULES`. A clause that is not in `RULES` refuses such a combination instead."""
 
 INVARIANTS_OPENING = """\
 # Invariants
@@ -121,8 +125,8 @@ TOPICS = {
 
 
 def rules_page() -> list[str]:
-    needed = [(*_rule(rule), _link_to_invariant(rule.protects)) for rule in RULES if not rule.optional]
-    optional = [_rule(rule) for rule in RULES if rule.optional]
+    needed = [(*_rule(one), _link_to_invariant(one.rule.protects)) for one in switches() if not one.rule.optional]
+    optional = [_rule(one) for one in switches() if one.rule.optional]
     not_in_paxos = [_why_not_in_paxos(rule) for rule in RULES if not rule.applies_to(Paxos)]
     return [
         RULES_OPENING,
@@ -138,10 +142,12 @@ def rules_page() -> list[str]:
     ]
 
 
-def _rule(rule: Rule) -> tuple[str, ...]:
+def _rule(switch: Switch) -> tuple[str, ...]:
+    rule = switch.rule
     link = links_on("rules.md")
     methods = ", ".join(md.code(method, link(f"Server.{method}")) for method in rule.methods)
-    name = md.anchor(md.slug("rule", rule.name)) + md.code(rule.name)
+    spellings = [rule.name] if switch.title.lower() == rule.name.lower() else [switch.title, rule.name]
+    name = md.anchor(md.slug("rule", rule.name)) + ", or ".join(map(md.code, spellings))
     return name, md.inline(f"{rule.statement} {rule.caveat}".strip()), md.inline(rule.section), methods
 
 

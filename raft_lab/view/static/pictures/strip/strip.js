@@ -1,0 +1,229 @@
+/** A rule whose clauses the reader can strike out. A strip shows the harm, or the same moves with the whole rule. */
+
+import { placedPart } from "../../art/pen.js";
+import { facePart } from "../../art/people.js";
+import { fill, make, markup } from "../../common/dom.js";
+import { isDisconnected } from "../../common/model.js";
+import { initialize } from "../../common/saved_widget.js";
+import { buttonPart, pressedByKey } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { KernelLink } from "../../frame/kernel_link.js";
+import { Lab } from "../../lab/lab.js";
+import { taskPart } from "../picture.js";
+import { innerLabModel } from "./inner_lab.js";
+
+/**
+ * From `view/strips/card.py`.
+ * @typedef {{svg: string, description: string, headline: string, reason: string}} Panel
+ * @typedef {{panels: Panel[], headline: string, reason: string}} Strip
+ * @typedef {{words: string, switch: string, key: string, parting: number, panel_width: number, whole: Strip,
+ *   struck: Strip}} Clause
+ * @typedef {{words: string, clause?: number}} Piece a piece of the rule's text
+ * @typedef {{name: string, source: string, pieces: Piece[], clauses: Clause[], opens_with: number | null}} RuleData
+ */
+
+const FACE_SCALE = 0.5;
+
+class RuleWithStrip {
+  /**
+   * The number of the clause whose strip is shown, or null while the card is the rule alone.
+   * @type {number | null}
+   */
+  #chosen;
+  #isStruck = true;
+  /** @type {Lab | undefined} */
+  #lab;
+  /** @type {Map<Panel, Element>} */
+  #drawings = new Map();
+  #link = new KernelLink({
+    onMessage: (content, isAnswer) => isAnswer && content.opened && this.#showLab(content.opened),
+    onChange: () => this.#paintNotice(),
+    stillPossible: "The strips work without it.",
+  });
+  /** Only a reader who has asked for the lab needs to hear about the kernel. */
+  #wantsLab = false;
+
+  /**
+   * @param {HTMLElement} container
+   * @param {Model} model
+   */
+  constructor(container, model) {
+    this.model = model;
+    /** @type {RuleData} */
+    this.rule = model.get("data");
+    this.#chosen = this.rule.opens_with;
+    this.frame = new WidgetFrame(container, {
+      label: `The rule “${this.rule.name}”`,
+      kind: "strip-card",
+      remote: { back: () => this.#turn(-1), forward: () => this.#turn(1) },
+    });
+    this.#link.attach(model, () => isDisconnected(this.frame.root));
+    this.#paint();
+    this.frame.measure();
+  }
+
+  close() {
+    this.#lab?.close();
+    this.#link.detach(this.model);
+    this.frame.close();
+  }
+
+  /**
+   * @param {number | null} clause
+   * @param {boolean} isStruck
+   */
+  #show(clause, isStruck) {
+    this.#chosen = clause;
+    this.#isStruck = isStruck;
+    this.#wantsLab = false;
+    this.#paint();
+  }
+
+  /** @param {number} clause */
+  #toggle(clause) {
+    const wasClosed = this.#chosen === null;
+    this.#show(clause, clause !== this.#chosen || !this.#isStruck);
+    if (wasClosed && this.frame.root.offsetHeight <= this.frame.height) {
+      this.frame.root.scrollIntoView({ block: "nearest" });
+    }
+  }
+
+  /**
+   * For a presenter: strike out each clause in turn, and put it back.
+   * @param {-1 | 1} direction
+   */
+  #turn(direction) {
+    if (this.#lab) return this.#leaveLab();
+    const present = this.#chosen === null ? -1 : 2 * this.#chosen + (this.#isStruck ? 0 : 1);
+    const next = present + direction;
+    if (next < -1 || next >= 2 * this.rule.clauses.length) return false;
+    this.#show(next < 0 ? null : Math.floor(next / 2), next % 2 !== 1);
+  }
+
+  #paint() {
+    const { frame, rule } = this;
+    const clause = this.#chosen === null ? undefined : rule.clauses[this.#chosen];
+    fill(frame.head)`
+      <div class="strip-rule">
+        <p class="strip-name">
+          <b>${rule.name}</b>
+          <span class="strip-invitation">Click a marked part of the rule to strike it out.</span>
+          <cite>${rule.source}</cite>
+        </p>
+        <p class="strip-text">${rule.pieces.map((piece) => this.#piecePart(piece))}</p>
+        <p class="rl-sr">${clause && this.#isStruck ? `Struck out: “${clause.words}”.` : ""}</p>
+      </div>`;
+    frame.band.hidden = !clause;
+    frame.showDisaster(Boolean(clause) && this.#isStruck);
+    this.#paintNotice();
+    if (!clause) return fill(frame.picture)``;
+
+    const strip = this.#isStruck ? clause.struck : clause.whole;
+    fill(frame.picture)`
+      <ol class="strip-panels" style="--strip-panel: ${clause.panel_width}px">
+        ${strip.panels.map((panel, position) => this.#panelPart(panel, position, position === clause.parting))}
+      </ol>
+      <p class="strip-key">${clause.key}
+        <span class="strip-python">In Python: <code>without(Shop, "${clause.switch}")</code></span></p>`;
+    frame.caption.show({ headline: strip.headline, reason: strip.reason });
+    const toggle = () => this.#show(this.#chosen, !this.#isStruck);
+    fill(frame.buttons)`
+      ${buttonPart(this.#isStruck ? "Put it back" : "Strike it out", toggle, { isPrimary: true })}
+      ${buttonPart("Open in the lab", () => this.#askForLab())}`;
+  }
+
+  /** @param {Piece} piece */
+  #piecePart({ words, clause }) {
+    if (clause === undefined) return markup`<span>${words}</span>`;
+    const isChosen = clause === this.#chosen;
+    const toggle = () => this.#toggle(clause);
+    // A real button would not break at the end of a line.
+    return markup`
+      <span class="strip-clause" role="button" tabindex="0" title="Strike it out, or put it back"
+        aria-pressed="${isChosen && this.#isStruck}" data-chosen=${isChosen} click=${toggle}
+        keydown=${pressedByKey(toggle)}>${words}</span>`;
+  }
+
+  /**
+   * @param {Panel} panel
+   * @param {number} position
+   * @param {boolean} isParting
+   */
+  #panelPart(panel, position, isParting) {
+    return markup`
+      <li data-parting=${isParting}>
+        <p class="strip-headline"><span title=${isParting && "The two runs part here."}>${position + 1}</span>
+          ${panel.headline}</p>
+        <p class="strip-reason">${panel.reason}</p>
+        <div class="strip-drawing" role="img" aria-label=${panel.description}>${this.#drawingOf(panel)}</div>
+      </li>`;
+  }
+
+  /**
+   * Return Python's drawing of a panel, with the customers' own faces in place of its plain ones.
+   * @param {Panel} panel
+   */
+  #drawingOf(panel) {
+    const known = this.#drawings.get(panel);
+    if (known) return known;
+    const drawing = new DOMParser().parseFromString(panel.svg, "image/svg+xml").documentElement;
+    drawing.classList.add("rl-art");
+    drawing.setAttribute("aria-hidden", "true"); // the panel has a description
+    document.adoptNode(drawing);
+    for (const head of drawing.querySelectorAll("[data-customer]")) {
+      const mood = /** @type {import("../../art/people.js").Mood} */ (head.getAttribute("data-mood"));
+      const face = facePart(head.getAttribute("data-customer") ?? "", mood);
+      head.replaceChildren();
+      fill(head)`${placedPart({ x: 0, y: 3, scale: FACE_SCALE }, face)}`;
+    }
+    this.#drawings.set(panel, drawing);
+    return drawing;
+  }
+
+  // The lab
+
+  #askForLab() {
+    this.#wantsLab = true;
+    this.#link.request({ do: "open", clause: this.#chosen, is_struck: this.#isStruck });
+    this.#paintNotice();
+  }
+
+  #paintNotice() {
+    this.frame?.showNotice(this.#wantsLab && !this.#lab ? this.#link.notice : { kind: "", text: "" });
+  }
+
+  /** @param {Record<string, unknown>} state */
+  #showLab(state) {
+    if (!this.#wantsLab || this.#lab || this.#chosen === null) return; // the reader has gone on meanwhile
+    const { frame } = this;
+    const holder = make("div");
+    const tag = this.#isStruck ? "Struck out" : "With the whole rule";
+    const back = buttonPart("Back to the rule", () => this.#leaveLab());
+    fill(frame.head)`${taskPart(tag, this.rule.clauses[this.#chosen].switch, back)}`;
+    fill(frame.picture)`${holder}`;
+    frame.band.hidden = true;
+    frame.showDisaster(false);
+    frame.measure();
+    this.#lab = new Lab(innerLabModel(this.model, state), holder, { label: "The run of this strip", parent: frame });
+    this.#paintNotice();
+    this.#lab.root.focus({ preventScroll: true });
+    frame.root.scrollIntoView({ block: "nearest" });
+  }
+
+  #leaveLab() {
+    this.#lab?.close();
+    this.#lab = undefined;
+    fill(this.frame.head)``;
+    this.#show(this.#chosen, this.#isStruck);
+    this.frame.buttons.querySelector("button")?.focus();
+  }
+}
+
+export default {
+  initialize,
+  /** @param {{model: Model, el: HTMLElement}} context */
+  render({ model, el }) {
+    const card = new RuleWithStrip(el, model);
+    return () => card.close();
+  },
+};

@@ -1,0 +1,125 @@
+"""The widget of a rule: the reader strikes out a clause, and sees who is harmed.
+
+It brings all its strips along, so it needs a kernel only for "Open in the lab". That lab has no widget of its own:
+its messages travel inside this widget's, under the key "lab". `static/pictures/strip/inner_lab.js` is the other end.
+"""
+
+from os import PathLike
+from pathlib import Path
+
+from raft_lab.base.files import write_whole
+from raft_lab.clauses.catalogue import CourseRule
+from raft_lab.clauses.clause import Clause
+from raft_lab.clauses.twins import play
+from raft_lab.view.lab.session import LabSession
+from raft_lab.view.payload import Json
+from raft_lab.view.request_numbers import RequestNumbers
+from raft_lab.view.strips.figure import figure
+from raft_lab.view.strips.panel import description_of, drawing_of, svg_of
+from raft_lab.view.strips.strip import Strip, Strips, rule_in_words, strips_of
+from raft_lab.view.widget import Picture
+
+
+class RuleWithStrip(Picture):
+    """A rule whose clauses the reader can strike out. `course.rule` makes one. Printing it tells the whole argument."""
+
+    def __init__(self, rule: CourseRule, clause: Clause | None) -> None:
+        self._rule = rule
+        self._clause = clause
+        self._numbers = RequestNumbers()
+        self._lab: LabSession | None = None
+        data = {
+            "name": rule.name,
+            "source": rule.source,
+            "pieces": _pieces_of(rule),
+            "clauses": [_encode_clause(rule, each) for each in rule.clauses],
+            "opens_with": None if clause is None else rule.clauses.index(clause),
+        }
+        super().__init__("pictures/strip/strip.js", data, rule_in_words(rule))
+        self.on_msg(self._receive)
+
+    def save_svg(self, path: str | PathLike[str], *, struck: bool = True) -> Path:
+        """Write the rule and the strip with which it opens as an SVG figure, for slides. Return the file's path.
+
+        If the card opens as the rule alone, the figure has the strip of the rule's main clause.
+
+        Args:
+            path: the file to write.
+            struck: False draws the same moves with the clause put back.
+
+        Raises:
+            TraceError: if the figure cannot be written.
+
+        Example:
+            >>> from raft_lab import course
+            >>> course.rule("Joint consensus: each list").save_svg("each-list.svg").name
+            'each-list.svg'
+        """
+        return write_whole(path, figure(self._rule, self._clause or self._rule.clauses[0], is_struck=struck) + "\n")
+
+    def __str__(self) -> str:
+        return str(self.text)
+
+    def _draw(self) -> dict[str, str]:
+        return {"text/plain": self.text, "image/svg+xml": figure(self._rule, self._clause)}
+
+    def _receive(self, _widget: object, request: object, _buffers: object) -> None:
+        match request:
+            case {"lab": for_the_lab}:
+                if self._lab is not None:
+                    self._lab.receive(for_the_lab)
+            case {"do": "open", "clause": int(number), "is_struck": bool(is_struck)}:
+                self._numbers.read(request)
+                if 0 <= number < len(self._rule.clauses):
+                    self.send(self._numbers.stamped({"opened": self._open_lab(self._rule.clauses[number], is_struck)}))
+
+    def _open_lab(self, clause: Clause, is_struck: bool) -> Json:
+        """Play a run again for a lab of its own, which opens at the first moment. Return that lab's state."""
+        script = play(self._rule, clause, is_struck=is_struck)
+        script.cluster.goto(script.moments[0].step)
+        self._lab = LabSession(
+            script.cluster,
+            send=lambda message: self.send({"lab": message}),
+            publish=lambda _name, _value: None,  # it has neither a question nor a goal
+            show=["large-logs", "commands", "network", "members"],
+        )
+        return {"tape": self._lab.tape(), "options": self._lab.options}
+
+
+def _pieces_of(rule: CourseRule) -> list[Json]:
+    """Cut the rule's text into plain pieces, and pieces that have the number of their clause."""
+    pieces: list[Json] = []
+    rest = rule.text
+    for number, clause in sorted(enumerate(rule.clauses), key=lambda each: rule.text.index(each[1].words)):
+        before, _, rest = rest.partition(clause.words)
+        pieces += [{"words": before}, {"words": clause.words, "clause": number}]
+    return [*pieces, {"words": rest}]
+
+
+def _encode_clause(rule: CourseRule, clause: Clause) -> Json:
+    strips = strips_of(rule, clause)
+    return {
+        "words": clause.words,
+        "switch": rule.name_of(clause),
+        "key": strips.key,
+        "parting": strips.parting,
+        "panel_width": strips.layout.width,
+        "whole": _encode_strip(strips.whole, strips),
+        "struck": _encode_strip(strips.struck, strips),
+    }
+
+
+def _encode_strip(strip: Strip, strips: Strips) -> Json:
+    layout = strips.layout
+    panels = [
+        {
+            "svg": svg_of(
+                drawing_of(panel, layout, is_parting=position == strips.parting), layout.width, layout.height
+            ),
+            "description": description_of(panel),
+            "headline": headline,
+            "reason": reason,
+        }
+        for position, (panel, (headline, reason)) in enumerate(zip(strip.panels, strip.captions, strict=True))
+    ]
+    return {"panels": panels, "headline": strip.headline, "reason": strip.reason}

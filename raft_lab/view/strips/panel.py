@@ -1,0 +1,236 @@
+"""Draw one panel of a strip: a row for each server, a count, and the customers.
+
+It uses the parts of the still picture, in the colours of the light theme. `strip.css` exchanges these in a dark one.
+"""
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from itertools import accumulate, zip_longest
+from typing import NamedTuple
+
+from raft_lab.base.words import counted, names
+from raft_lab.view.palette import ACCENT, ALARM_GROUND, FLOOR, FONT, INK, OFF, PAPER, SOFT, WIRE, hue_of
+from raft_lab.view.picture.cards import slip_paper
+from raft_lab.view.picture.clients import customer_head, ticket
+from raft_lab.view.picture.pen import BOLD, CROWN, PLAIN, QUIET, SMALLEST_SIZE, Font, box, element, label, placed
+from raft_lab.view.strips.facts import Customer, Facts, Row, Slip, Tally
+
+_PADDING = 8
+_GAP = 2.5
+_HEADING_HEIGHT = 15
+_ROW_HEIGHT = 26
+_SLIP_HEIGHT = 22
+_BASELINE = 15.5  # of the words in a row
+_TEAR_HEIGHT = 9
+_CARD_WIDTH = 80
+_TERM_WIDTH = 14  # the coloured end of a slip
+_LIST_WIDTH = 32  # the column with the list that a server uses
+_COUNT_HEIGHT = 20
+_CUSTOMERS_HEIGHT = 42
+_CUSTOMER_WIDTH = 146
+_NARROWEST = 312  # three such panels fit into JupyterLab on a laptop, and one into a phone
+_NO_OP = "–"
+_HUES = 8  # as in theme.css
+
+
+class Panel(NamedTuple):
+    """What a panel draws.
+
+    Attributes:
+        facts: the servers and the customers.
+        notes: a few words beside a server, by its name.
+        counted: what the `tallies` count, such as "Ben’s order", or ''.
+        tallies: the count on each list.
+    """
+
+    facts: Facts
+    notes: Mapping[str, str]
+    counted: str
+    tallies: Sequence[Tally]
+
+
+class Layout:
+    """The places that all panels of a clause share, so that nothing moves when the reader puts the clause back."""
+
+    def __init__(self, panels: Sequence[Panel]) -> None:
+        rows = [row for panel in panels for row in panel.facts.rows]
+        columns = zip_longest(*(map(_slip_width, row.slips) for row in rows), fillvalue=0)
+        self.lefts = list(accumulate((max(column) + _GAP for column in columns), initial=_PADDING + _CARD_WIDTH + 4))
+        self.has_lists = any(row.uses for row in rows)
+        ends = (
+            self.note_left(row) + _note_width(panel.notes.get(row.name, ""))
+            for panel in panels
+            for row in panel.facts.rows
+        )
+        self.width = max(_NARROWEST, round(max(ends)) + (_LIST_WIDTH if self.has_lists else 0) + _PADDING)
+
+        tears = {tear for panel in panels for tear in panel.facts.tears}
+        self.tops = []
+        y = _PADDING + (_HEADING_HEIGHT - 4 if self.has_lists else 0)
+        for number in range(len(panels[0].facts.rows)):
+            y += _TEAR_HEIGHT if number in tears else 0
+            self.tops.append(y)
+            y += _ROW_HEIGHT
+        self.count_top = y
+        self.customers_top = y + (_COUNT_HEIGHT if any(panel.tallies for panel in panels) else 0)
+        self.height = self.customers_top + _CUSTOMERS_HEIGHT + 4
+
+    def note_left(self, row: Row) -> float:
+        """Return where a row's log ends."""
+        return self.lefts[len(row.slips)] + (QUIET.width_of(_lack_in_words(row)) if row.lacks else 0)
+
+
+def _slip_width(slip: Slip) -> int:
+    return _TERM_WIDTH + round(PLAIN.width_of(slip.words or _NO_OP) * 0.9) + 5
+
+
+def _note_width(words: str) -> float:
+    return round(BOLD.width_of(words) * 0.86) + 14 if words else 0
+
+
+def _lack_in_words(row: Row) -> str:
+    return f"lacks {counted(row.lacks, 'entry', 'entries')}"
+
+
+def drawing_of(panel: Panel, layout: Layout, *, is_parting: bool) -> str:
+    """Draw a panel from (0, 0). The one in which the two runs part gets a blue frame."""
+    facts = panel.facts
+    ground = ALARM_GROUND if facts.is_disaster else FLOOR
+    frame: dict[str, str | float] = {"stroke": ACCENT, "stroke_width": 3} if is_parting else {}
+    parts = [box(1.5, 1.5, layout.width - 3, layout.height - 3, 12, fill=ground, **frame)]
+    if layout.has_lists:
+        parts.append(label(layout.width - _PADDING, _HEADING_HEIGHT + 2, "uses", _LIST_WIDTH, QUIET, "end"))
+    for row, top in zip(facts.rows, layout.tops, strict=True):
+        parts.append(placed(0, top, _row(row, panel.notes.get(row.name, ""), layout)))
+    parts += [_tear(layout.tops[row] - _TEAR_HEIGHT / 2 - 2, layout.width) for row in facts.tears]
+    if panel.tallies:
+        parts.append(label(_PADDING, layout.count_top + 13, _count_in_words(panel), layout.width - 2 * _PADDING))
+    for number, customer in enumerate(facts.customers):
+        left = _PADDING + number * _CUSTOMER_WIDTH
+        parts.append(placed(left, layout.customers_top + _CUSTOMERS_HEIGHT / 2 - 1, _customer(customer, facts)))
+    return "".join(parts)
+
+
+def svg_of(drawing: str, width: float, height: float, **attributes: str) -> str:
+    """Return a whole picture with the pen's usual settings."""
+    return element(
+        "svg",
+        drawing,
+        xmlns="http://www.w3.org/2000/svg",
+        viewBox=f"0 0 {width:g} {height:g}",
+        width=width,
+        height=height,
+        font_family=FONT,
+        font_size=SMALLEST_SIZE,
+        fill=INK,
+        stroke_width=1.4,
+        stroke_linecap="round",
+        stroke_linejoin="round",
+        **attributes,
+    )
+
+
+def _row(row: Row, note: str, layout: Layout) -> str:
+    parts = [placed(_PADDING, 0, _card(row))]
+    for slip, left, right in zip(row.slips, layout.lefts, layout.lefts[1:], strict=False):
+        parts.append(placed(left, 0, _slip(slip, right - left - _GAP)))
+    if row.lacks:
+        parts.append(label(layout.lefts[0], _BASELINE, _lack_in_words(row), 2 * _CARD_WIDTH, QUIET))
+    if note:
+        width = _note_width(note)
+        words = label(width / 2, _BASELINE, note, width + 4, Font(is_bold=True, colour=PAPER), "middle")
+        parts.append(placed(layout.note_left(row), 0, box(0, 1, width, _SLIP_HEIGHT - 2, 10, fill=ACCENT), words))
+    parts.append(label(layout.width - _PADDING, _BASELINE, row.uses, _LIST_WIDTH + 4, BOLD, "end"))
+    return "".join(parts)
+
+
+def _card(row: Row) -> str:
+    hue = hue_of(row.term)
+    paper, ink = (OFF, SOFT) if row.is_down else (hue.colour, hue.text)
+    parts = [
+        box(0, 0, _CARD_WIDTH, _SLIP_HEIGHT, 6, fill=paper, stroke=SOFT if row.is_down else INK),
+        label(5, _BASELINE, row.name, 20, Font(is_bold=True, colour=ink)),
+        label(_CARD_WIDTH - 4, _BASELINE, "down" if row.is_down else f"term {row.term}", 46, Font(colour=ink), "end"),
+    ]
+    if row.leads:
+        parts.append(placed(29.5, 11, element("g", CROWN.replace(PAPER, ink), transform="scale(.85)")))
+    return "".join(parts)
+
+
+def _slip(slip: Slip, width: float) -> str:
+    hue = hue_of(slip.term)
+    middle = (_TERM_WIDTH + width) / 2
+    parts = [
+        slip_paper(width, _SLIP_HEIGHT, slip.term, slip.is_committed),
+        box(2, 2.5, _TERM_WIDTH - 2, _SLIP_HEIGHT - 5, 4.5, fill=hue.colour),
+        label(_TERM_WIDTH / 2 + 1, _BASELINE, str(slip.term), _TERM_WIDTH, Font(colour=hue.text), "middle"),
+        label(middle, _BASELINE, slip.words or _NO_OP, width, PLAIN, "middle"),
+    ]
+    return element("g", "".join(parts), data_slip="true", data_hue=str((slip.term - 1) % _HUES))
+
+
+def _tear(y: float, width: float) -> str:
+    tooth = 12
+    teeth = int(width - 2 * _PADDING) // (2 * tooth)
+    return element("path", d=f"M{_PADDING} {y + 2:g}" + f"l{tooth}-4 {tooth} 4" * teeth, fill="none", stroke=WIRE)
+
+
+def _count_in_words(panel: Panel) -> str:
+    counts = (f"{one.have} of {one.of} ({one.list_name}) {'✓' if one.is_majority else '✗'}" for one in panel.tallies)
+    return f"{panel.counted}: {', '.join(counts)}"
+
+
+def _customer(customer: Customer, facts: Facts) -> str:
+    """Draw a customer, with the middle of the head at y = 0. The widget puts the customer's own face in its place."""
+    if facts.is_disaster:
+        mood, state = "shocked", "served"
+    elif customer.seat:
+        mood, state = "happy", "served"
+    else:
+        mood, state = ("waiting", "waiting") if customer.is_waiting else ("sad", "refused")
+    head = element("g", customer_head(state, is_victim=facts.is_disaster), transform="scale(.85)")
+    parts = [placed(18, 0, element("g", head, data_customer=customer.name, data_mood=mood))]
+    if customer.seat:
+        parts += [
+            label(39, 5, customer.name, 34, BOLD),
+            placed(104, 0, element("g", ticket(customer.seat), fill=INK), turn=-5),
+        ]
+    else:
+        parts += [label(39, -2, customer.name, 100, BOLD), label(39, 12, _without_ticket(customer), 100, QUIET)]
+    return "".join(parts)
+
+
+def _without_ticket(customer: Customer) -> str:
+    return "waits" if customer.is_waiting else "has no ticket"
+
+
+def description_of(panel: Panel) -> str:
+    """Say what a panel shows, for a reader who cannot see it."""
+    facts = panel.facts
+    alike: defaultdict[str, list[str]] = defaultdict(list)
+    for row in facts.rows:
+        alike[_describe_row(row, panel.notes.get(row.name, ""))].append(row.name)
+    sentences = [f"{names(servers)}: {description}." for description, servers in alike.items()]
+    sentences += [
+        f"{names([row.name for row in facts.rows[tear:]])} are cut off from the rest." for tear in facts.tears
+    ]
+    for tally in panel.tallies:
+        verdict = "a majority" if tally.is_majority else "no majority"
+        sentences.append(f"{panel.counted}, on the list “{tally.list_name}”: {tally.have} of {tally.of}, {verdict}.")
+    for customer in facts.customers:
+        has = f"has a ticket for seat {customer.seat}" if customer.seat else _without_ticket(customer)
+        sentences.append(f"{customer.name} {has}.")
+    return " ".join(sentences)
+
+
+def _describe_row(row: Row, note: str) -> str:
+    if row.is_down:
+        return "down"
+    parts = [f"leads term {row.term}" if row.leads else f"term {row.term}"]
+    if row.lacks:
+        parts.append(_lack_in_words(row))
+    if row.slips:
+        parts.append(f"added {names([f'“{slip.words}”' if slip.words else 'a no-op' for slip in row.slips])}")
+    if row.uses:
+        parts.append(f"using “{row.uses}”")
+    return ", ".join(parts) + (f" ({note})" if note else "")

@@ -1,0 +1,105 @@
+"""The two strips of a clause: without it, and with the whole rule."""
+
+import functools
+from typing import NamedTuple
+
+from raft_lab.base.words import names
+from raft_lab.clauses.catalogue import CourseRule
+from raft_lab.clauses.clause import Clause
+from raft_lab.clauses.script import JOINT, Moment, Script
+from raft_lab.clauses.twins import harm_in_words, play_both
+from raft_lab.view.strips.facts import facts_at, tallies
+from raft_lab.view.strips.panel import Layout, Panel
+
+
+class Strip(NamedTuple):
+    """One run of a clause.
+
+    Attributes:
+        panels: what each of its moments shows.
+        captions: the headline and the reason below each panel.
+        headline: how the run ends.
+        reason: why.
+    """
+
+    panels: list[Panel]
+    captions: list[tuple[str, str]]
+    headline: str
+    reason: str
+
+
+class Strips(NamedTuple):
+    """Both runs of a clause.
+
+    Attributes:
+        whole: the run with the whole rule.
+        struck: the run without the clause.
+        layout: the places that their panels share.
+        parting: the position of the first panel in which they differ, from 0.
+        key: what the names and the signs in the panels mean.
+    """
+
+    whole: Strip
+    struck: Strip
+    layout: Layout
+    parting: int
+    key: str
+
+
+@functools.cache
+def strips_of(rule: CourseRule, clause: Clause) -> Strips:
+    """Play both runs of a clause, and return what their strips show."""
+    twins = play_both(rule, clause)
+    whole, struck = ([_panel(moment, script) for moment in script.moments] for script in twins)
+    parting = [one.facts == other.facts for one, other in zip(whole, struck, strict=True)].index(False)
+    no_harm = "With the whole rule, the same moves do no harm."
+    return Strips(
+        Strip(whole, _captions(twins.whole), no_harm, f"The runs part in picture {parting + 1}."),
+        Strip(struck, _captions(twins.struck), harm_in_words(clause, twins), clause.reason),
+        Layout([*whole, *struck]),
+        parting,
+        _key(twins.whole, [*whole, *struck]),
+    )
+
+
+def _panel(moment: Moment, script: Script) -> Panel:
+    world, count = moment.step.world, moment.caption.count
+    if count is None:
+        return Panel(facts_at(moment, script), moment.caption.notes, "", [])
+    counted = f"Votes for {count.of}" if count.of in world.servers else f"{count.of}’s order"
+    return Panel(facts_at(moment, script), moment.caption.notes, counted, tallies(count, world, script))
+
+
+def _captions(script: Script) -> list[tuple[str, str]]:
+    return [(moment.caption.headline, moment.caption.reason) for moment in script.moments]
+
+
+def _key(script: Script, panels: list[Panel]) -> str:
+    """Explain the names of the lists, and those signs of the logs that occur."""
+    rows = [row for panel in panels for row in panel.facts.rows]
+    lists = [f"{name} = {names(sorted(voters))}" for name, voters in script.lists.items()]
+    if any(row.uses == JOINT for row in rows):
+        lists.append(f"{JOINT} = both lists")
+    sentences = [f"Lists: {'; '.join(lists)}."] if lists else []
+    sentences.append("Each new entry shows its term, and is dashed until its server knows that it is committed.")
+    if any(not slip.words for row in rows for slip in row.slips):
+        sentences.append("A dash is a no-op.")
+    return " ".join(sentences)
+
+
+def rule_in_words(rule: CourseRule) -> str:
+    """Tell the whole argument of a rule: its text, and both runs of each clause."""
+    source = f" ({rule.source})" if rule.source else ""
+    lines = [f"{rule.name}. {rule.text}{source}"]
+    for clause in rule.clauses:
+        strips = strips_of(rule, clause)
+        lines += ["", f"Strike out “{clause.words}”, with without(Shop, {rule.name_of(clause)!r}):"]
+        lines += _numbered(strips.struck, first=0)
+        lines += [f"{strips.struck.headline} {clause.reason}", "With the whole rule, the same moves go on like this:"]
+        lines += _numbered(strips.whole, first=strips.parting)
+    return "\n".join(lines)
+
+
+def _numbered(strip: Strip, first: int) -> list[str]:
+    captions = enumerate(strip.captions[first:], start=first + 1)
+    return [f"  {number}. {headline} {reason}" for number, (headline, reason) in captions]
