@@ -313,9 +313,16 @@ def _symmetry_misses_nothing(world: World, bounds: Bounds, invariants: Iterable[
     """Return whether servers are known to be interchangeable. The docstring of `explore` gives the reasons."""
     if len(world.servers) > MAX_SERVERS_WITH_SYMMETRY or base(world.behaviour) not in (Server, Shop):
         return False
+    if _own_fields(world):  # a struck clause can bring one along
+        return False
     if bounds.reconfigurations or bounds.single_changes or _members_have_changed(world):
         return False
     return not any(map(is_users_own, invariants))
+
+
+def _own_fields(world: World) -> list[str]:
+    """Return the names of the fields that the servers' class declares."""
+    return [name for state in world.servers.values() for name in state.extra if name != REBUILDS_UP_TO]
 
 
 def _members_have_changed(world: World) -> bool:
@@ -345,7 +352,7 @@ def _check_symmetry(symmetry: object, world: World) -> None:
             f"symmetry renames servers, but {behaviour_name(world.behaviour)} chooses its own terms, "
             "which may depend on a server's name: leave symmetry out"
         )
-    if own_fields := [name for state in world.servers.values() for name in state.extra if name != REBUILDS_UP_TO]:
+    if own_fields := _own_fields(world):
         raise ValueError(
             f"symmetry renames servers, but {min(own_fields)}, a field that {behaviour_name(world.behaviour)} "
             "declares, may contain their names: leave symmetry out"

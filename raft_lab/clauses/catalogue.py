@@ -146,6 +146,18 @@ def needed_by(name: str) -> tuple[str, ...]:
     return named.clause.needs if named and named.clause else ()
 
 
+def struck_in(server: object) -> list[str]:
+    """Return the names of the clauses that are struck out in a class. To lack a whole optional rule is not that."""
+    return [
+        rule.name_of(clause)
+        for rule in course_rules()
+        for clause in rule.clauses
+        if not (switch := _switch_of(rule, clause)).holds(server)
+        and (clause.needs or not switch.optional)
+        and all(_OLDER[name].holds(server) for name in clause.needs)
+    ]
+
+
 def unknown(name: str) -> RaftLabError:
     """Return the error for a name that is no rule, with the names that the user may have meant."""
     problem = f"there is no rule {name[:100]!r}"
@@ -168,9 +180,10 @@ def _switch_of(rule: CourseRule, clause: Clause) -> Rule:
     return ClauseSwitch(
         name=rule.name_of(clause),
         section=rule.source.removeprefix("The paper, "),
-        protects=TWO_TICKETS if clause.harm is Harm.SOLD_TWICE else "",
+        protects=TWO_TICKETS if clause.harm is Harm.SOLD_TWICE else clause.protects,
         statement=_sentence_with(clause, rule),
         methods={name: value for name, value in own.items() if name not in ("durable", "volatile")},
+        caveat=clause.caveat,
         struck=clause.struck,
         only_with=rule.only_with,
     )

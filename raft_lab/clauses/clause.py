@@ -38,6 +38,8 @@ class Clause:
         harm: what a customer notices without it.
         condition: the beginning of the sentence about the harm, such as "If the leader does not wait".
         reason: why the clause prevents the harm, in one or two sentences.
+        protects: an invariant that other runs can break without it, although its script only closes the shop.
+        caveat: what else a user of its switch should know; see `Rule.caveat`.
         needs: the optional rules that are turned on when the clause is struck.
         setting: the optional rules of the run with the whole rule.
     """
@@ -50,5 +52,7 @@ class Clause:
     harm: Harm
     condition: str
     reason: str
+    protects: str = ""
+    caveat: str = ""
     needs: tuple[str, ...] = ()
     setting: tuple[str, ...] = ()

@@ -18,13 +18,19 @@ from raft_lab.sim.traits import ServerTraits
 SEAT = 14
 JOINT = "joint"
 """The name of every configuration that has two lists."""
+MERGED = "merged"
+"""The name of all servers on any list, for a `Count`."""
 
 
 class Count(NamedTuple):
-    """Asks a panel to count, for each of these `lists`, the copies of a customer's order or the votes of a server."""
+    """Asks a panel to count, for each of these `lists`, the copies of a customer's order or the votes of a server.
+
+    An `outsider` is counted too, although it is not on the list.
+    """
 
     of: str
     lists: tuple[str, ...]
+    outsider: str = ""
 
 
 @dataclass(frozen=True)
@@ -52,12 +58,6 @@ class Moment(NamedTuple):
     step: Step
     caption: Caption
     waiting: tuple[str, ...]
-
-
-def configuration_in_use(world: World, server: str) -> Configuration:
-    """Return the configuration by which a server counts. Without some clauses, it is not the latest in its log."""
-    configuration: Configuration = ServerTraits(world.behaviour).server(world.servers[server]).configuration
-    return configuration
 
 
 class Script(Director):
@@ -166,7 +166,8 @@ class Script(Director):
 
     def use(self, name: str, *servers: str) -> bool:
         """Return whether all these servers count by the list with this name."""
-        return all(self.name_of(configuration_in_use(self.cluster.world, server)) == name for server in servers)
+        traits = ServerTraits(self.cluster.world.behaviour)
+        return all(self.name_of(traits.configuration_of(self.cluster[server])) == name for server in servers)
 
     def lists_in(self, server: str) -> list[str]:
         """Return the names of the configurations that a server's log has gained since the strip began."""

@@ -34,6 +34,13 @@ def play_both(rule: CourseRule, clause: Clause, patience_s: int = PATIENCE_S) ->
     return Twins(*(play(rule, clause, is_struck=is_struck, patience_s=patience_s) for is_struck in (False, True)))
 
 
+def outcome_in_words(clause: Clause, twins: Twins) -> str:
+    """Say in one sentence how the run with the whole rule ends."""
+    if clause.harm is Harm.SOLD_TWICE:
+        return f"With the whole rule, seat {SEAT} is sold only once."
+    return f"With the whole rule, Ben has his ticket after {twins.whole.waited_ms('Ben')} ms."
+
+
 def harm_in_words(clause: Clause, twins: Twins) -> str:
     """Say in one sentence who is harmed without a clause. A cost is measured in the two runs."""
     match clause.harm:

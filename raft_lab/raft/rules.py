@@ -104,6 +104,7 @@ class Catalogue(Protocol):
     switch_named: Callable[[str], Rule]
     is_in_the_course: Callable[[str], bool]
     needed_by: Callable[[str], tuple[str, ...]]
+    struck_in: Callable[[object], list[str]]
     switches: Callable[[], tuple[tuple[Rule, str, str], ...]]
     title_of: Callable[[str], str]
 
@@ -217,6 +218,7 @@ RULES = (
             "a crash."
         ),
         methods=_replacing({Server.crashed: classmethod(_forgets_its_vote)}),
+        caveat="With this switch off, a restarted server forgets only its vote. It keeps its term and its log.",
     ),
     Rule(
         name="step down on a higher term",

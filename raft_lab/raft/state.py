@@ -247,7 +247,8 @@ class State(ShownValue):
     def configuration(self) -> Configuration:
         """The configuration in use: the latest in the log (dissertation 4.1), unless a program reports another."""
         if MEMBERS_IN_USE in self.extra:
-            return Configuration(frozenset(self.extra[MEMBERS_IN_USE]))
+            in_use = self.extra[MEMBERS_IN_USE]
+            return in_use if isinstance(in_use, Configuration) else Configuration(frozenset(in_use))
         return self.log.configuration
 
     @property

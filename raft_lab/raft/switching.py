@@ -80,6 +80,8 @@ def switched(server: type[Server], *, off: Collection[str] = (), on: Collection[
     for name in off:
         if rule(name).optional and not catalogue().is_in_the_course(name):
             raise RaftLabError(f"{name!r} is off unless you ask for it")
+        if not needed_by(name) and rule(name) in map(rule, on):
+            raise RaftLabError(f"{name!r} cannot be both on and off")
     for name in on:
         if not rule(name).optional:
             raise RaftLabError(f"{name!r} is on unless you turn it off")
@@ -132,8 +134,12 @@ def turned(server: type[Server], name: str, on: bool) -> type[Server]:
     lacks = [needed for needed in needed_by(name) if needed not in server.rules_on]
     if not on and lacks:
         return switched(server, off=[name])
+    if lacks:
+        raise RaftLabError(f"{name!r} is a clause of {lacks[0]!r}, which is off. Turn that rule on")
     if switch.holds(server) == on:
-        raise RaftLabError(f"{name!r} is already {'on' if on else 'off'}")
+        struck = ", ".join(map(repr, catalogue().struck_in(server))) if on else ""
+        advice = f". To put back a clause, give its whole name: {struck}" if struck else ""
+        raise RaftLabError(f"{name!r} is already {'on' if on else 'off'}{advice}")
     original = base(server)
     if switch.name in (*original.rules_on, *original.rules_off):  # a student's class can extend one with switched rules
         raise RaftLabError(f"{original.__name__} itself was written with {name!r} {'off' if on else 'on'}")
@@ -225,8 +231,9 @@ def _check_can_be_combined(names: Iterable[str]) -> None:
     for one, other in itertools.combinations(map(rule, dict.fromkeys(names)), 2):
         has_clause = isinstance(one, ClauseSwitch) or isinstance(other, ClauseSwitch)
         if has_clause and (shared := sorted(one.methods.keys() & other.methods.keys())):
+            first, second = (catalogue().title_of(each.name) for each in (one, other))
             raise RaftLabError(
-                f"{one.name!r} and {other.name!r} cannot be switched together, because both change {shared[0]}. "
+                f"{first!r} and {second!r} cannot be switched together, because both change {shared[0]}. "
                 "Put one of them back first"
             )
 

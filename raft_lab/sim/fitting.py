@@ -23,6 +23,9 @@ def why_no_swap(server: type[Server], world: World) -> str:
         return "terms mean different things in Raft and Paxos, so one cannot take over the other: start a new cluster"
     if new.quorums != old.quorums:
         return "other quorums might miss what the present ones have decided, so the sizes stay: start a new cluster"
+    for state in world.servers.values():
+        if state.is_leader and new.configuration_of(state) != old.configuration_of(state):
+            return f"{state.id} would suddenly lead other members: let its change of members end first"
     return why_unfit(server, world)
 
 

@@ -5,9 +5,10 @@ from types import CodeType
 from typing import Any, Literal
 
 from raft_lab.base.authorship import is_all_ours, is_ours
-from raft_lab.raft import Event, Server, State
+from raft_lab.raft import Configuration, Event, Server, State
 from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS, why_left_out
 from raft_lab.raft.quorums import MAJORITIES, Quorums
+from raft_lab.raft.rules import rule
 from raft_lab.raft.state import OWN_FIELDS
 from raft_lab.raft.switching import modified
 from raft_lab.sim.external import ExternalServer
@@ -138,6 +139,18 @@ class ServerTraits:
     def uses_latest_configuration(self) -> bool:
         """Whether a server always uses the latest configuration in its log, as `Server` does."""
         return getattr(self.server, "configuration", Server.configuration) is Server.configuration
+
+    @property
+    def lacks_clause_on_lists(self) -> bool:
+        """Whether a struck clause lets servers count by another configuration than the latest in their logs."""
+        return not self.uses_latest_configuration and any(
+            "configuration" in rule(name).methods for name in self.rules_off
+        )
+
+    def configuration_of(self, state: State) -> Configuration:
+        """Return the configuration by which a server counts, as far as that is known without running a user's code."""
+        configuration: Configuration = (self.server(state) if self.lacks_clause_on_lists else state).configuration
+        return configuration
 
     # The state machine and its clients
 

@@ -1,8 +1,8 @@
 // For still_camera.py: a function that returns what an output says about itself, as sentences for a screen reader.
 // It reads only what is on the screen, so it cannot give away an answer that the picture hides.
 (output) => {
-  // A still has no controls. But the button at the start of a log names its server.
-  const SILENT = "button:not(th *, [role=rowheader] *), select, summary, style, .rl-band-buttons, [aria-hidden=true]";
+  // A still has no controls. But the button at the start of a log names its server. A strip's captions tell its run.
+  const SILENT = "button:not(th *, [role=rowheader] *), select, summary, style, .rl-band-buttons, .strip-drawing, [aria-hidden=true]";
   const NAMED = "[aria-label]:is(button, td, li, [role=button], [role=img], [role=cell])";
   const CHART_WORDS = { "A chart": ".gtitle", "Its axes": ".xtitle, .ytitle", "Its rows": ".ytick", "Its legend": ".legendtext" };
   const BREAK = "\n";

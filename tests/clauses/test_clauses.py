@@ -78,6 +78,29 @@ def test_the_two_runs_differ_in_one_switch_only(rule, clause):
 
 
 @each_clause()
+def test_the_moves_do_not_depend_on_which_run_the_script_is_in(rule, clause):
+    class WithTheWholeRulesCaptions(Script):
+        def moment(self, whole, _struck=None):
+            return super().moment(whole)
+
+    whole = twins(rule, clause).whole.cluster
+    misled = WithTheWholeRulesCaptions(clause.start(whole.world.behaviour), is_struck=True, patience_s=TEN_SECONDS)
+    clause.script(misled)
+
+    assert [step.action for step in misled.cluster.history] == [step.action for step in whole.history]
+
+
+@each_clause(Harm.LONG_WAIT)
+def test_with_the_clause_the_leader_is_not_unseated_just_after_the_strip_ends(rule, clause):
+    cluster = play_both(rule, clause).whole.cluster
+    leader = cluster[cluster.leader]
+
+    cluster.run(3000)
+
+    assert (cluster.leader, cluster[leader.id].current_term) == (leader.id, leader.current_term)
+
+
+@each_clause()
 def test_a_clause_is_one_part_of_its_rule_and_has_three_to_five_moments(rule, clause):
     whole, struck = twins(rule, clause)
 

@@ -120,7 +120,7 @@ def test_every_promise_of_paxos_has_words_that_do_not_blame_raft(server: type) -
 
 def test_the_lab_offers_exactly_the_rules_that_paxos_has() -> None:
     offered = {rule["name"] for rule in frames.rule_book(Cluster(3, server=Paxos).world)}
-    assert offered == {rule.name for rule in RULES if rule.applies_to(Paxos)}
+    assert offered == {rule.name for rule in RULES if rule.applies_to(Paxos)} | {"Leader stickiness: keeping its term"}
     assert "disk before answer" in offered
     assert not offered & {"election restriction", "current-term commit"}
 

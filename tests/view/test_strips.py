@@ -24,7 +24,8 @@ def test_the_panels_show_the_facts_of_their_runs():
     _, sold, last = strips.struck.panels
 
     assert strips.parting == 1
-    assert sold.tallies == strips.whole.panels[1].tallies == [Tally("old", 1, 3), Tally("new", 3, 5)]
+    assert strips.whole.panels[1].tallies == [Tally("old", 1, 3), Tally("new", 3, 5)]
+    assert sold.tallies == [Tally("merged", 3, 5)]
     assert [row.name for row in last.facts.rows if row.leads] == ["S1", "S2"]
     assert [slip.words for slip in last.facts.rows[3].slips] == ["", "Cleo"]
     assert (last.facts.tears, [customer.seat for customer in last.facts.customers]) == ((3,), ["14", "14"])
@@ -116,7 +117,7 @@ def test_the_keyboard_strikes_out_a_clause_and_puts_it_back(show):
     assert "Cleo has a ticket for seat 14" in shown.root.locator(".strip-drawing").nth(2).get_attribute("aria-label")
 
     clause.press("Space")
-    assert (clause.get_attribute("aria-pressed"), "no harm" in headline_of(shown)) == ("false", True)
+    assert (clause.get_attribute("aria-pressed"), "only once" in headline_of(shown)) == ("false", True)
 
 
 @each_rule

@@ -132,6 +132,8 @@ def _all_clear(report: "FuzzReport") -> list[str]:
     if broken := list(dict.fromkeys(f"“{finding.violation.invariant}”" for finding in report.findings)):
         rules = f"{inflected(len(broken), 'rule')} {names(broken)}"
         lines.append(f"The change breaks Raft's inner {rules}, so the paper's proof may not cover it.")
+    for name in report._struck_clauses:
+        lines.append(f'But the class lacks a clause, and course.rule("{name}") shows who is harmed by that.')
     return lines
 
 

@@ -4,11 +4,9 @@ from dataclasses import replace
 
 from raft_lab.clauses.clause import Clause, Harm
 from raft_lab.clauses.lesson_04.growing import FIVE, ROWS, THREE, s2_sells_to_cleo
-from raft_lab.clauses.script import JOINT, Caption, Count, Script
+from raft_lab.clauses.script import JOINT, MERGED, Caption, Count, Script
 from raft_lab.raft import Configuration, Server
 from raft_lab.sim.scenarios.membership import SwitchesAtOnce, ready_to_grow
-
-_BOTH_COUNTS = Count("Ben", ("old", "new"))
 
 
 def _ask_for_five_voters(s: Script) -> Caption:
@@ -28,7 +26,7 @@ def _ben_orders(s: Script) -> Caption:
         "Ben has to wait.",
         "Three of the new five store his order. But S1 also needs two of the old three.",
         fact=not s.has_ticket("Ben") and s.use(JOINT, "S1"),
-        count=_BOTH_COUNTS,
+        count=Count("Ben", ("old", "new")),
     )
 
 
@@ -64,9 +62,9 @@ def _count_all_together(s: Script) -> None:
         _ben_orders(s),
         Caption(
             "S1 counts all five as one list.",
-            "Three copies seem enough, although only one is on the old list. Ben gets a ticket.",
-            fact=s.has_ticket("Ben") and not s.lists_in("S2") and not s.lists_in("S3"),
-            count=_BOTH_COUNTS,
+            "Three copies seem enough, with only one on the old list. It ends the change, and sells.",
+            fact=s.has_ticket("Ben") and s.use("new", "S1") and not s.lists_in("S2") and not s.lists_in("S3"),
+            count=Count("Ben", (MERGED,)),
         ),
     )
     s2_sells_to_cleo(s)
@@ -113,7 +111,7 @@ CLAUSES = (
         script=_count_all_together,
         harm=Harm.SOLD_TWICE,
         condition="If the two lists are counted as one",
-        reason="Servers that lack the joint entry still use the old list. Only a majority of that list stops them.",
+        reason="Servers without the joint entry can still elect a leader, unless a majority of the old list has it.",
     ),
     Clause(
         name="waiting for the commit",
@@ -123,6 +121,6 @@ CLAUSES = (
         script=_do_not_wait,
         harm=Harm.SOLD_TWICE,
         condition="If the leader does not wait",
-        reason="The old list loses its power only when the joint entry is committed.",
+        reason="Until the joint entry is committed, a majority of the old list can lack it, and elect a leader.",
     ),
 )

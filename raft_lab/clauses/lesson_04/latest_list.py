@@ -9,6 +9,11 @@ from raft_lab.clauses.script import JOINT, Caption, Count, Script
 from raft_lab.raft import AppendEntries, Configuration, Server
 from raft_lab.sim.scenarios.membership import ready_to_grow
 
+_STATES_SHOW_THE_LOG = (
+    "Without this clause, a server may count by another list than the latest in its log. The lab's picture and "
+    "State.configuration still show that latest one."
+)
+
 
 class WaitsForTheCommit(Server):
     """Uses a list only once it knows that its entry is committed, as it does with an order."""
@@ -60,7 +65,7 @@ def _forget_the_commit(s: Script) -> None:
         ),
         Caption(
             "Two of the old three sell to Cleo.",
-            "S2 wins by the old list, and commits her order before it finds the new list committed.",
+            "S2 wins by the old list. Its first commit includes her order. Only then does it switch lists.",
             fact=s.leads("S2") and s.is_sold_twice,
             count=Count("Cleo", ("old",)),
         ),
@@ -106,12 +111,12 @@ def _overwrite_the_change(s: Script) -> None:
     s.moment(
         Caption(
             "S2’s no-op overwrites that entry.",
-            "S2 was elected without it. S1 goes back to the old list.",
+            "S2 was elected without it. The no-op reaches only S1, which goes back to the old list.",
             fact=is_overwritten and s.use("old", "S1"),
         ),
         Caption(
             "S2’s no-op overwrites that entry.",
-            "S2 was elected without it. But S1 goes on counting with both lists.",
+            "S2 was elected without it. The no-op reaches only S1, which goes on using both lists.",
             fact=is_overwritten and s.use(JOINT, "S1"),
             notes={"S1": "keeps both lists"},
         ),
@@ -129,7 +134,7 @@ def _overwrite_the_change(s: Script) -> None:
         ),
         Caption(
             "S2 fails, and nobody can win.",
-            "S3’s log is too short. S1 waits for a third vote, from S4 or S5, which are off.",
+            "S3 lacks the no-op. S1 waits for a third vote, but the unused S4 and S5 are switched off.",
             fact=s.cluster.leader is None and s.cluster["S3"].log.last_index < s.cluster["S1"].log.last_index,
         ),
     )
@@ -145,6 +150,7 @@ CLAUSES = (
         harm=Harm.SOLD_TWICE,
         condition="If a list counts only once it is committed",
         reason="A commit proves that a majority has stored the entry, but not that it knows of the commit.",
+        caveat=_STATES_SHOW_THE_LOG,
     ),
     Clause(
         name="going back",
@@ -155,5 +161,7 @@ CLAUSES = (
         harm=Harm.CLOSED,
         condition="If a server keeps an overwritten list",
         reason="That change never happened, so its new servers may never be there to vote.",
+        protects="Leader Completeness",
+        caveat=_STATES_SHOW_THE_LOG,
     ),
 )

@@ -48,7 +48,7 @@ def _replace_all_three(s: Script) -> None:
         ),
         Caption(
             "S1 appends the new list, and steps down.",
-            "The others have only the joint entry. Nobody leads, so nobody takes Ben’s order.",
+            "It has not sent that list yet, so the others still use both. Nobody takes Ben’s order.",
             fact=only_s1_has_it and cluster.leader is None,
             notes={"S1": "steps down"},
         ),
@@ -64,7 +64,7 @@ def _replace_all_three(s: Script) -> None:
         ),
         Caption(
             f"{second} wins, and steps down, too.",
-            "With the joint entry, an old server can still win. It appends the new list, and leaves.",
+            "With the joint entry, an old server can still win. It appends the new list, and leaves before sending it.",
             fact=second in THREE and cluster.leader is None and s.use("new", second),
             notes={second: "steps down"},
         ),
@@ -125,7 +125,7 @@ def _remove_s1(s: Script) -> None:
             "One of them is its own. Of the new list, only S2 has his order.",
             fact=s.has_ticket("Ben") and s.cluster["S3"].log.last_index < s.cluster["S2"].log.last_index,
             notes={"S1": "then leaves"},
-            count=count,
+            count=Count("Ben", ("new",), outsider="S1"),
         ),
     )
 
@@ -157,6 +157,7 @@ CLAUSES = (
         harm=Harm.LONG_WAIT,
         condition="If the leader steps down at once",
         reason="Until the new list is committed, old servers can win. Each turn stops sales for an election timeout.",
+        setting=("leader stickiness", "check-quorum"),  # or the removed servers would unseat the new leader later
     ),
     Clause(
         name="not counting itself",

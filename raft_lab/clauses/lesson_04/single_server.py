@@ -137,7 +137,7 @@ def _two_leaders_change_one_each(s: Script) -> None:
         ),
         Caption(
             "S1 wins again, and sells to Cleo.",
-            "Its list has S1 and S5, and S2’s has neither. So their majorities share no server.",
+            "Its list has S1 and S5, and S2’s has neither. So their majorities need not share a server.",
             fact=s.leads("S1") and s.is_sold_twice,
             count=count,
         ),
@@ -163,7 +163,7 @@ CLAUSES = (
         script=_add_one_and_another,
         harm=Harm.SOLD_TWICE,
         condition="If a leader does not wait for its previous change",
-        reason="Once three of the four have the first change, S2 or S3 has it, and the list of three can elect nobody.",
+        reason="Had S1 waited, S2 or S3 would have the first change, and the old list could elect nobody.",
     ),
     Clause(
         name="an entry of its own term",
@@ -173,6 +173,6 @@ CLAUSES = (
         script=_two_leaders_change_one_each,
         harm=Harm.SOLD_TWICE,
         condition="If a new leader changes the list at once",
-        reason="A majority of the old list that has its no-op refuses an earlier leader with an unfinished change.",
+        reason="Had S2 committed its no-op first, three of the old four would refuse to vote for S1.",
     ),
 )

@@ -65,7 +65,7 @@ def _unseat_two_leaders(s: Script) -> None:
     s.moment(
         _s1_has_led_all_the_time(s),
         Caption(
-            "S3 unseats the next leader, too.",
+            "S3 unseats the leader again.",
             f"{leader} has won an election, and sold to Ben at last. But it sends S3 no heartbeats either.",
             fact=s.has_ticket("Ben") and s.cluster.leader is None,
             notes={"S3": "asks again"},
@@ -174,7 +174,7 @@ CLAUSES = (
         script=_reach_only_s2,
         harm=Harm.CLOSED,
         condition="Without check-quorum",
-        reason="A leader that has lost its majority must step down, or its last followers never vote again.",
+        reason="With it, a leader that has lost its majority steps down, and its last followers vote again.",
         needs=("leader stickiness",),
         setting=_WHOLE_RULE,
     ),

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from raft_lab.base.words import counted, names
 from raft_lab.raft import base
-from raft_lab.raft.rules import catalogue
+from raft_lab.raft.rules import catalogue, needed_by
 from raft_lab.sim import actions
 from raft_lab.sim.actions import Action
 from raft_lab.sim.behaviour import Behaviour, behaviour_name
@@ -148,6 +148,7 @@ def _explain_swap(old: Behaviour, new: Behaviour) -> Sentence:
     traits = ServerTraits(new)
     switches = {*traits.rules_on, *traits.rules_off}
     facts = []
+    switched = [rule for rule in switched if switches.issuperset(needed_by(rule.name))]  # a clause goes with its rule
     for rule in switched:
         title = catalogue().title_of(rule.name)
         facts.append(Fact("rule_on" if rule.holds(new) else "rule_off", data={"rule": title}))

@@ -16,7 +16,7 @@ from raft_lab.view.payload import Json
 from raft_lab.view.request_numbers import RequestNumbers
 from raft_lab.view.strips.figure import figure
 from raft_lab.view.strips.panel import description_of, drawing_of, svg_of
-from raft_lab.view.strips.strip import Strip, Strips, rule_in_words, strips_of
+from raft_lab.view.strips.strip import Strip, Strips, python_for, rule_in_words, strips_of
 from raft_lab.view.widget import Picture
 
 
@@ -81,7 +81,7 @@ class RuleWithStrip(Picture):
             script.cluster,
             send=lambda message: self.send({"lab": message}),
             publish=lambda _name, _value: None,  # it has neither a question nor a goal
-            show=["large-logs", "commands", "network", "members"],
+            show=["large-logs", "next-event", "commands", "network", "members"],
         )
         return {"tape": self._lab.tape(), "options": self._lab.options}
 
@@ -101,6 +101,7 @@ def _encode_clause(rule: CourseRule, clause: Clause) -> Json:
     return {
         "words": clause.words,
         "switch": rule.name_of(clause),
+        "python": python_for(rule, clause),
         "key": strips.key,
         "parting": strips.parting,
         "panel_width": strips.layout.width,

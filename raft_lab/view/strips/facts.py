@@ -2,12 +2,13 @@
 
 from typing import NamedTuple
 
-from raft_lab.clauses.script import Count, Moment, Script, configuration_in_use
+from raft_lab.clauses.script import MERGED, Count, Moment, Script
 from raft_lab.raft import Command, Configuration, Entry, State
 from raft_lab.sim import World
 from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.harms import harms
 from raft_lab.sim.shop.orders import shop_order_of
+from raft_lab.sim.traits import ServerTraits
 
 
 class Slip(NamedTuple):
@@ -90,7 +91,7 @@ def _row(state: State, world: World, script: Script) -> Row:
     is_down = state.id in world.crashed
     entries = enumerate(state.log.after(script.earlier_entries), start=script.earlier_entries + 1)
     slips = tuple(Slip(entry.term, _words_on(entry, script), index <= state.commit_index) for index, entry in entries)
-    uses = "" if is_down else script.name_of(configuration_in_use(world, state.id))
+    uses = "" if is_down else script.name_of(ServerTraits(world.behaviour).configuration_of(state))
     lacks = max(script.earlier_entries - state.log.last_index, 0)
     return Row(state.id, state.current_term, state.is_leader, is_down, lacks, slips, uses)
 
@@ -121,4 +122,9 @@ def tallies(count: Count, world: World, script: Script) -> list[Tally]:
         visit = world.customers.latest(count.of)
         assert visit is not None
         counted = {name for name, one in world.servers.items() if one.log.matches(visit.index, visit.term)}
-    return [Tally(name, len(counted & script.lists[name]), len(script.lists[name])) for name in count.lists]
+    lists = {**script.lists, MERGED: frozenset().union(*script.lists.values())}
+    addition = f", plus {count.outsider}’s own" if count.outsider else ""
+    return [
+        Tally(name + addition, len(counted & (lists[name] | {count.outsider})), len(lists[name]))
+        for name in count.lists
+    ]

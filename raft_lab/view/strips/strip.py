@@ -7,7 +7,7 @@ from raft_lab.base.words import names
 from raft_lab.clauses.catalogue import CourseRule
 from raft_lab.clauses.clause import Clause
 from raft_lab.clauses.script import JOINT, Moment, Script
-from raft_lab.clauses.twins import harm_in_words, play_both
+from raft_lab.clauses.twins import harm_in_words, outcome_in_words, play_both
 from raft_lab.view.strips.facts import facts_at, tallies
 from raft_lab.view.strips.panel import Layout, Panel
 
@@ -52,9 +52,9 @@ def strips_of(rule: CourseRule, clause: Clause) -> Strips:
     twins = play_both(rule, clause)
     whole, struck = ([_panel(moment, script) for moment in script.moments] for script in twins)
     parting = [one.facts == other.facts for one, other in zip(whole, struck, strict=True)].index(False)
-    no_harm = "With the whole rule, the same moves do no harm."
+    difference = f"The moves are the same. The two runs first differ in picture {parting + 1}, which has a blue frame."
     return Strips(
-        Strip(whole, _captions(twins.whole), no_harm, f"The runs part in picture {parting + 1}."),
+        Strip(whole, _captions(twins.whole), outcome_in_words(clause, twins), difference),
         Strip(struck, _captions(twins.struck), harm_in_words(clause, twins), clause.reason),
         Layout([*whole, *struck]),
         parting,
@@ -81,10 +81,16 @@ def _key(script: Script, panels: list[Panel]) -> str:
     if any(row.uses == JOINT for row in rows):
         lists.append(f"{JOINT} = both lists")
     sentences = [f"Lists: {'; '.join(lists)}."] if lists else []
-    sentences.append("Each new entry shows its term, and is dashed until its server knows that it is committed.")
+    if any(row.slips for row in rows):
+        sentences.append("Earlier entries are hidden. Dashed: not yet known to be committed.")
     if any(not slip.words for row in rows for slip in row.slips):
-        sentences.append("A dash is a no-op.")
+        sentences.append("“–” is a no-op.")
     return " ".join(sentences)
+
+
+def python_for(rule: CourseRule, clause: Clause) -> str:
+    """Return the code for a cluster without a clause. It needs only the imports of a lesson's first cell."""
+    return f'Cluster(3, server=Shop, without=["{rule.name_of(clause)}"])'
 
 
 def rule_in_words(rule: CourseRule) -> str:
@@ -93,7 +99,7 @@ def rule_in_words(rule: CourseRule) -> str:
     lines = [f"{rule.name}. {rule.text}{source}"]
     for clause in rule.clauses:
         strips = strips_of(rule, clause)
-        lines += ["", f"Strike out “{clause.words}”, with without(Shop, {rule.name_of(clause)!r}):"]
+        lines += ["", f"Strike out “{clause.words}”, as in {python_for(rule, clause)}:"]
         lines += _numbered(strips.struck, first=0)
         lines += [f"{strips.struck.headline} {clause.reason}", "With the whole rule, the same moves go on like this:"]
         lines += _numbered(strips.whole, first=strips.parting)

@@ -83,6 +83,8 @@ def _configurations_used(step: ServerStep) -> dict[int, Configuration]:
     A leader uses its latest one. Once it has committed C_old,new, it appends C_new, and may commit more with that.
     """
     old, new = step.old.log, step.new.log
+    if step.traits.lacks_clause_on_lists and step.old.configuration != old.configuration:
+        return {old.configuration_index: step.old.configuration}
     by_index = {}
     if not isinstance(step.action, Reconfigure):  # that request replaces the old one before anything is committed
         by_index[old.configuration_index] = old.configuration

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from raft_lab.raft import Entry, Log, State
 from raft_lab.raft.messages import Message
+from raft_lab.raft.state import MEMBERS_IN_USE
 from raft_lab.sim.actions import Action, Deliver
 from raft_lab.sim.narration.wording import Fact
 from raft_lab.sim.state_diff import StateDiff
@@ -38,6 +39,11 @@ class ServerStep:
         self.message = action.message if isinstance(action, Deliver) else None
         self.traits = ServerTraits(before.behaviour)
         self.quorums = self.traits.quorums
+        if self.traits.lacks_clause_on_lists:
+            self.old, self.new = map(self._with_configuration_in_use, (self.old, self.new))
+
+    def _with_configuration_in_use(self, state: State) -> State:
+        return replace(state, extra=state.extra.with_item(MEMBERS_IN_USE, self.traits.configuration_of(state)))
 
     def fact(self, kind: str, **data: object) -> Fact:
         """Return a fact about this server. `kind` is a key in wording.toml, and `data` fills the gaps in its text."""

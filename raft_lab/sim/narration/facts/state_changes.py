@@ -186,7 +186,8 @@ def _appended(step: ServerStep, entries: Entries, leader: str) -> Fact:
         index = entries.last
         if index >= log.first_index and isinstance(log.entry(index).value, Noop):
             return step.fact("appends_noop", entries=entries)
-        if log.first_index <= index == log.configuration_index:
+        is_in_use = not step.traits.lacks_clause_on_lists or step.new.configuration == log.configuration
+        if log.first_index <= index == log.configuration_index and is_in_use:
             kind = "appends_joint" if log.configuration.is_joint else "appends_configuration"
             return step.fact(kind, configuration=log.configuration)
     return step.fact("stores", entries=entries)

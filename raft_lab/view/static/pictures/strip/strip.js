@@ -16,8 +16,8 @@ import { innerLabModel } from "./inner_lab.js";
  * From `view/strips/card.py`.
  * @typedef {{svg: string, description: string, headline: string, reason: string}} Panel
  * @typedef {{panels: Panel[], headline: string, reason: string}} Strip
- * @typedef {{words: string, switch: string, key: string, parting: number, panel_width: number, whole: Strip,
- *   struck: Strip}} Clause
+ * @typedef {{words: string, switch: string, python: string, key: string, parting: number, panel_width: number,
+ *   whole: Strip, struck: Strip}} Clause
  * @typedef {{words: string, clause?: number}} Piece a piece of the rule's text
  * @typedef {{name: string, source: string, pieces: Piece[], clauses: Clause[], opens_with: number | null}} RuleData
  */
@@ -107,7 +107,7 @@ class RuleWithStrip {
       <div class="strip-rule">
         <p class="strip-name">
           <b>${rule.name}</b>
-          <span class="strip-invitation">Click a marked part of the rule to strike it out.</span>
+          <span class="strip-invitation">Click a marked part of the rule to strike it out, or to put it back.</span>
           <cite>${rule.source}</cite>
         </p>
         <p class="strip-text">${rule.pieces.map((piece) => this.#piecePart(piece))}</p>
@@ -123,8 +123,7 @@ class RuleWithStrip {
       <ol class="strip-panels" style="--strip-panel: ${clause.panel_width}px">
         ${strip.panels.map((panel, position) => this.#panelPart(panel, position, position === clause.parting))}
       </ol>
-      <p class="strip-key">${clause.key}
-        <span class="strip-python">In Python: <code>without(Shop, "${clause.switch}")</code></span></p>`;
+      <p class="strip-key">${clause.key}<span class="strip-python">Try it: <code>${clause.python}</code></span></p>`;
     frame.caption.show({ headline: strip.headline, reason: strip.reason });
     const toggle = () => this.#show(this.#chosen, !this.#isStruck);
     fill(frame.buttons)`
@@ -152,7 +151,7 @@ class RuleWithStrip {
   #panelPart(panel, position, isParting) {
     return markup`
       <li data-parting=${isParting}>
-        <p class="strip-headline"><span title=${isParting && "The two runs part here."}>${position + 1}</span>
+        <p class="strip-headline"><span title=${isParting && "The two runs first differ here."}>${position + 1}</span>
           ${panel.headline}</p>
         <p class="strip-reason">${panel.reason}</p>
         <div class="strip-drawing" role="img" aria-label=${panel.description}>${this.#drawingOf(panel)}</div>

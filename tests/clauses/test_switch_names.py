@@ -2,10 +2,11 @@
 
 import itertools
 import pickle
+import re
 
 import pytest
 
-from raft_lab import RULES, Cluster, Paxos, RaftLabError, Server, Shop, as_server, with_rules, without
+from raft_lab import RULES, Cluster, Paxos, RaftLabError, Server, Shop, as_server, explore, fuzz, with_rules, without
 from raft_lab.clauses.catalogue import course_rules, switches
 from raft_lab.one_page import Raft
 from raft_lab.raft.rules import ClauseSwitch, rule
@@ -79,8 +80,9 @@ def test_a_clause_goes_with_its_optional_rule():
     cluster = Cluster(3)
     cluster.switch("Leader stickiness: keeping its term", on=False)
 
-    cluster.switch("leader stickiness", on=False)
+    step = cluster.switch("leader stickiness", on=False)
 
+    assert "keeping its term" not in step.sentence.text
     assert cluster.world.behaviour is Server
 
 
@@ -112,6 +114,69 @@ def test_a_clause_keeps_the_rest_of_the_users_class():
     cluster.reconfigure(remove={"S3"})
 
     assert cluster["S1"].extra["appended"] == 2
+
+
+@pytest.mark.parametrize(
+    ("server", "clauses"),
+    [
+        (without(Shop, "Learners first"), ["Learners first: catching up"]),
+        (with_rules(Shop, "leader stickiness"), ["Leader stickiness: check-quorum"]),
+        (with_rules(Shop, "leader stickiness", "check-quorum"), []),
+        (Shop, []),
+    ],
+)
+def test_an_all_clear_of_fuzz_names_the_harm_that_the_course_knows(server, clauses):
+    answer = str(fuzz(server, seeds=1, actions=200, mix="undisturbed", progress=False))
+
+    assert re.findall(r'course\.rule\("(.+)"\)', answer) == clauses
+
+
+def test_a_clause_whose_strip_only_closes_the_shop_may_still_be_needed_for_safety():
+    name = "The latest list counts: going back"
+
+    assert str(fuzz(without(Shop, name), progress=False)).startswith("Not safe: a new leader lacks a committed entry.")
+    assert rule(name).protects == "Leader Completeness"
+
+
+@pytest.mark.parametrize("name", sorted(SAVED_NAMES))
+def test_explore_takes_every_clause(name):
+    assert explore(Cluster(3, without=[name]), term=1).counterexample is None
+
+
+def test_sentences_count_by_the_list_that_the_leader_really_uses():
+    cluster = Cluster(3, without=["The latest list counts"])
+    cluster.elect("S3")
+    cluster.deliver_all()
+    cluster.reconfigure(remove=["S1"], single=True)
+    appended = cluster.now.sentence
+    cluster.deliver("S3", "S1")
+    committed = cluster.deliver("S1", "S3").sentence
+
+    assert "at once" not in f"{appended.text} {appended.reason}"
+    assert "S1 and S3" in committed.text
+
+
+@pytest.mark.parametrize("is_on", [True, False])
+def test_a_leader_does_not_switch_its_list_in_the_middle_of_a_change(is_on):
+    cluster = Cluster(3, without=[] if is_on else ["The latest list counts"])
+    cluster.run(1000)
+    cluster.reconfigure(learners=["S4"])
+
+    with pytest.raises(RaftLabError, match="let its change of members end first"):
+        cluster.switch("The latest list counts", on=not is_on)
+    cluster.run(500)
+    cluster.switch("The latest list counts", on=not is_on)
+    cluster.run(500)
+    assert not cluster.violations
+
+
+def test_a_switch_that_cannot_mean_what_it_says_is_refused():
+    with pytest.raises(RaftLabError, match="both on and off"):
+        Cluster(3, rules=["leader stickiness"], without=["Leader stickiness"])
+    with pytest.raises(RaftLabError, match="Turn that rule on"):
+        Cluster(3).switch("Leader stickiness: check-quorum", on=True)
+    with pytest.raises(RaftLabError, match="give its whole name: 'Joint consensus: each list'"):
+        Cluster(3, without=["Joint consensus: each list"]).switch("Joint consensus", on=True)
 
 
 def test_a_class_without_a_clause_can_be_pickled():
