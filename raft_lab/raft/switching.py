@@ -137,8 +137,9 @@ def turned(server: type[Server], name: str, on: bool) -> type[Server]:
     if lacks:
         raise RaftLabError(f"{name!r} is a clause of {lacks[0]!r}, which is off. Turn that rule on")
     if switch.holds(server) == on:
-        struck = ", ".join(map(repr, catalogue().struck_in(server))) if on else ""
-        advice = f". To put back a clause, give its whole name: {struck}" if struck else ""
+        its_rule = catalogue().title_of(switch.name).partition(":")[0]
+        struck = [repr(clause) for clause in catalogue().struck_in(server) if clause.startswith(its_rule)]
+        advice = f". To put back a clause, give its whole name: {', '.join(struck)}" if on and struck else ""
         raise RaftLabError(f"{name!r} is already {'on' if on else 'off'}{advice}")
     original = base(server)
     if switch.name in (*original.rules_on, *original.rules_off):  # a student's class can extend one with switched rules

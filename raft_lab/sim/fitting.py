@@ -25,7 +25,8 @@ def why_no_swap(server: type[Server], world: World) -> str:
         return "other quorums might miss what the present ones have decided, so the sizes stay: start a new cluster"
     for state in world.servers.values():
         if state.is_leader and new.configuration_of(state) != old.configuration_of(state):
-            return f"{state.id} would suddenly lead other members: let its change of members end first"
+            advice = "let its change of members end first, if there is one, or let another server lead"
+            return f"{state.id} would suddenly lead other members: {advice}"
     return why_unfit(server, world)
 
 

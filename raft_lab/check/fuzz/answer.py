@@ -133,7 +133,7 @@ def _all_clear(report: "FuzzReport") -> list[str]:
         rules = f"{inflected(len(broken), 'rule')} {names(broken)}"
         lines.append(f"The change breaks Raft's inner {rules}, so the paper's proof may not cover it.")
     for name in report._struck_clauses:
-        lines.append(f'But the class lacks a clause, and course.rule("{name}") shows who is harmed by that.')
+        lines.append(f'But a clause is switched off, and course.rule("{name}") shows who can be harmed by that.')
     return lines
 
 

@@ -163,7 +163,7 @@ CLAUSES = (
         script=_add_one_and_another,
         harm=Harm.SOLD_TWICE,
         condition="If a leader does not wait for its previous change",
-        reason="Had S1 waited, S2 or S3 would have the first change, and the old list could elect nobody.",
+        reason="S1 may add S5 only once S2 or S3 has the first change. Then the old list can elect nobody.",
     ),
     Clause(
         name="an entry of its own term",

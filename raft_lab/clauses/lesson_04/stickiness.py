@@ -89,7 +89,7 @@ def _unseat_without_a_vote(s: Script) -> None:
         _s1_has_led_all_the_time(s),
         Caption(
             f"Ben has his ticket after {s.waited_ms('Ben')} ms.",
-            f"Sales have stopped until {s.cluster.leader} won an election.",
+            f"Sales stopped until {s.cluster.leader} won an election.",
             fact=s.has_ticket("Ben") and s.cluster["S1"].current_term > 2,
         ),
     )
@@ -161,7 +161,7 @@ CLAUSES = (
         start=partial(led_by_s1, 3),
         script=_unseat_without_a_vote,
         harm=Harm.LONG_WAIT,
-        condition="If they only refuse their votes",
+        condition="If servers only refuse their votes",
         reason="A candidate need not win to do harm. Its higher term alone makes the leader step down.",
         needs=("leader stickiness",),
         setting=_WHOLE_RULE,

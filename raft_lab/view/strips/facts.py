@@ -123,7 +123,7 @@ def tallies(count: Count, world: World, script: Script) -> list[Tally]:
         assert visit is not None
         counted = {name for name, one in world.servers.items() if one.log.matches(visit.index, visit.term)}
     lists = {**script.lists, MERGED: frozenset().union(*script.lists.values())}
-    addition = f", plus {count.outsider}’s own" if count.outsider else ""
+    addition = f", wrongly counting {count.outsider}" if count.outsider else ""
     return [
         Tally(name + addition, len(counted & (lists[name] | {count.outsider})), len(lists[name]))
         for name in count.lists

@@ -1,6 +1,7 @@
 """The two strips of a clause: without it, and with the whole rule."""
 
 import functools
+import json
 from typing import NamedTuple
 
 from raft_lab.base.words import names
@@ -90,7 +91,9 @@ def _key(script: Script, panels: list[Panel]) -> str:
 
 def python_for(rule: CourseRule, clause: Clause) -> str:
     """Return the code for a cluster without a clause. It needs only the imports of a lesson's first cell."""
-    return f'Cluster(3, server=Shop, without=["{rule.name_of(clause)}"])'
+    rest_of_the_rule = [name for name in clause.setting if name not in (*clause.needs, clause.struck)]
+    rules = f"rules={json.dumps(rest_of_the_rule)}, " if clause.needs and rest_of_the_rule else ""
+    return f'Cluster(3, server=Shop, {rules}without=["{rule.name_of(clause)}"])'
 
 
 def rule_in_words(rule: CourseRule) -> str:
