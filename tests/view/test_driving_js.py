@@ -229,9 +229,9 @@ def test_a_rule_says_what_it_protects_and_a_click_turns_it_off(lab: LabPage) -> 
     cluster = Cluster(3)
     show(lab, cluster)
     lab.page.get_by_text("Rules", exact=True).click()
-    switch = lab.page.get_by_role("switch", name="durable vote")
+    switch = lab.page.get_by_role("switch", name="Save before you send")
     assert switch.get_attribute("aria-checked") == "true"
-    assert "protects Election Safety · Figure 2" in lab.text(".rl-rules li:has([aria-label='durable vote'])")
+    assert "protects Election Safety · Figure 2" in lab.text(".rl-rules li:has([aria-label='Save before you send'])")
     switch.click()
     assert lab.sent("act") == [{"do": "act", "at": 0, "verb": "switch", "args": ["durable vote", False]}]
     answer(lab, cluster, steps=[frames.encode_step(cluster.switch("durable vote", on=False))])

@@ -59,7 +59,7 @@ def test_the_address_is_the_run(open_page, server):
     assert switch.get_attribute("aria-checked") == "false"
     button(page, "Back").click()
     page.wait_for_url(f"{server.address}play.html")
-    page.get_by_role("switch", name="durable vote").click()  # a second branch
+    page.get_by_role("switch", name="Save before you send").click()  # a second branch
     page.wait_for_url(re.compile(r"without~durable\+vote;end="))
     button(page, "Step").click()
     page.wait_for_url(re.compile(r"vote;step:1;end="))
@@ -73,7 +73,7 @@ def test_the_address_is_the_run(open_page, server):
     page.wait_for_url(re.compile("crash:pod-a"))
     assert Electors.from_share(page.url)["pod-a"].state == "crashed"
     page.go_back()
-    page.get_by_role("switch", name="durable vote", checked=False).wait_for()
+    page.get_by_role("switch", name="Save before you send", checked=False).wait_for()
     assert copied_link(page) == page.url == link
 
     button(page, "Embed").first.click()
