@@ -97,7 +97,8 @@ def test_a_new_server_counts_once_its_entry_is_applied(etcd, options):
     cluster.compact("S1")
     cluster.boot("S4")
     cluster.partition({"S1", "S2"}, {"S3", "S4"})
-    cluster.reconfigure({"S1", "S2", "S3", "S4"}, single=True)
+    with pytest.warns(UserWarning, match="cannot count on {'S4'}"):
+        cluster.reconfigure({"S1", "S2", "S3", "S4"}, single=True)
     assert not cluster["S1"].configuration.is_voter("S4")
     deliver_all(cluster)  # two of the three old members commit the change
     assert cluster["S1"].configuration.is_voter("S4")
