@@ -232,6 +232,11 @@ def rule_book(world: World | None = None) -> list[Json]:
     ]
 
 
+def packed_rule_book(world: World) -> list[str]:
+    """Return each rule's values as one line with tabs. A saved notebook has this list once for each lab."""
+    return ["\t".join(str(value or "") for value in rule.values()) for rule in rule_book(world)]
+
+
 # --- Steps ---
 def encode_step(step: Step) -> Json:
     """Encode a step without its key-value store."""

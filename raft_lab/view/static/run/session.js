@@ -102,7 +102,7 @@ export class Session {
 
   /**
    * @param {TapeState} state
-   * @param {{speed?: unknown, rules?: Rule[], recording?: boolean, reads?: string, entry?: number,
+   * @param {{speed?: unknown, rules?: (Rule | string)[], recording?: boolean, reads?: string, entry?: number,
    *   names?: Record<string, string>}} options
    */
   constructor(state, { speed, rules, recording, reads, entry, names }) {
@@ -110,7 +110,7 @@ export class Session {
     /** The index that the logs keep in a frame, if any. */
     this.watchedIndex = entry;
     if (typeof speed === "number" && speed > 0) this.speed = clamp(speed, SLOWEST_SPEED, FASTEST_SPEED);
-    this.rules = rules ?? [];
+    this.rules = (rules ?? []).map(unpackedRule);
     /** The kind of read with which the menus let a customer ask about a seat. */
     this.customersRead = reads ?? "read-index";
     this.link = new KernelLink({
@@ -596,4 +596,15 @@ export class Session {
     if (answered === "act") this.tape.beginAttempt(cursor, this.#loadedSize);
     this.#moveCursor(cursor, { skips: answered === "run" });
   }
+}
+
+/**
+ * Read a line of `packed_rule_book` in `view/lab/encoding/frames.py`. Web pages and older notebooks have whole rules.
+ * @param {Rule | string} rule
+ * @returns {Rule}
+ */
+function unpackedRule(rule) {
+  if (typeof rule !== "string") return rule;
+  const [name, title, lesson, section, statement, caveat, protects, optional] = rule.split("\t");
+  return { name, title, lesson, section, statement, caveat, protects, optional: Boolean(optional) };
 }
