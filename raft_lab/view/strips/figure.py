@@ -77,5 +77,6 @@ def _band(strip: Strip, room: float, *, is_loud: bool) -> Block:
     ink, soft = (PAPER, PAPER) if is_loud else (INK, SOFT)
     headline = paragraph(2 * MARGIN, strip.headline, room - 2 * MARGIN, Font(20, True, ink))
     words = stacked(headline, paragraph(2 * MARGIN, strip.reason, room - 2 * MARGIN, Font(14, colour=soft)), padding=10)
-    ground = box(MARGIN, 0, room, words.height, 9, fill=ALARM if is_loud else PAPER, stroke=None if is_loud else LINE)
+    fill, border = (ALARM, None) if is_loud else (PAPER, LINE)
+    ground = box(MARGIN, 0, room, words.height, 9, fill=fill, stroke=border)
     return Block(ground + words.drawing, words.height)
