@@ -3,8 +3,11 @@
 Those that only earlier editions of the lessons ask are in `earlier/predictions/`.
 
 Answers are shuffled, because authors tend to write the right one in the same place. A question whose answers have a
-natural order, such as numbers or "True" and "False", keeps it with `ordered = true`. The question before an experiment
-has `waits_for_chart = true`: its guess is marked only when the reader has seen the chart.
+natural order, such as numbers or "True" and "False", keeps it with `ordered = true`. A lesson has few questions, so the
+shuffle can favour one place by chance. In that case, `right_place = 2` makes a shuffled question's right answer second.
+
+The question before an experiment has `waits_for_chart = true`: its guess is marked only when the reader has seen the
+chart.
 
 An answer can be shown on the student's cluster. Then it has either `show`, the name of a function in `runs/`, or
 `way`, the actions of a share line. An answer with `hint = true` only asks for help.
@@ -55,11 +58,18 @@ def _table_of(name: str) -> dict[str, Any]:
 
 
 def _read_question(name: str, table: dict[str, Any]) -> Question:
-    answers = table["answers"]
-    if not table.get("ordered"):
-        answers = sorted(answers, key=lambda answer: draw(name, answer["text"]))  # the same order for everyone
+    answers = table["answers"] if table.get("ordered") else _shuffled_answers(name, table)
     options = tuple(_read_option(name, **answer) for answer in answers)
     return Question(_in_one_line(table["question"]), options, _read_decision(name, table, options))
+
+
+def _shuffled_answers(name: str, table: dict[str, Any]) -> list[dict[str, Any]]:
+    answers = sorted(table["answers"], key=lambda answer: draw(name, answer["text"]))  # the same order for everyone
+    if place := table.get("right_place"):
+        right = next(answer for answer in answers if answer.get("right"))
+        answers.remove(right)
+        answers.insert(place - 1, right)
+    return answers
 
 
 def _read_decision(name: str, table: dict[str, Any], options: tuple[Option, ...]) -> Decision | None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import tomllib
 from collections import Counter
 from pathlib import Path
@@ -11,10 +12,17 @@ import pytest
 from course.outcomes import WHAT_IT_LEADS_TO
 from lessons.cells import LESSONS, code_cells, with_its_scenes
 from raft_lab.course import ask
+from raft_lab.course.claims import CLAIMS
 from raft_lab.course.questions import _run_of, questions
 from raft_lab.sim import scenarios
 
 PREDICTIONS = Path(__file__).parents[2] / "raft_lab" / "course" / "predictions"
+
+
+def tables_of(lessons: str) -> dict[str, dict]:
+    """Return the questions that these lessons ask today, by name. `lessons` is a pattern for their numbers."""
+    files = [tomllib.loads(path.read_text(encoding="utf-8")) for path in PREDICTIONS.glob(f"{lessons}-*.toml")]
+    return {name: table for file in files for name, table in file.items()}
 
 
 @pytest.mark.slow
@@ -31,6 +39,22 @@ def test_the_right_answer_is_in_each_place_about_as_often_as_in_the_others() -> 
     places = Counter([option.right for option in question.options].index(True) for question in questions().values())
 
     assert max(places.values()) < 0.4 * len(questions()), places
+
+
+@pytest.mark.parametrize("lessons", [*sorted(path.name[:2] for path in PREDICTIONS.glob("*.toml")), "0[3-5]", "0[0-7]"])
+def test_no_place_is_right_for_more_than_a_third_of_the_questions(lessons: str) -> None:
+    """Claims do not count, because "Sign it" and "Strike it" are in the same places for all of them."""
+    asked = [questions()[name] for name in tables_of(lessons) if name not in CLAIMS]
+
+    for place in (0, 1, 2, -1):
+        wins = sum(question.options[place].right for question in asked)
+        assert wins <= math.ceil(len(asked) / 3), f"move a right answer away from index {place} with `right_place`"
+
+
+def test_a_right_answer_is_in_the_place_that_its_author_chose() -> None:
+    for name, table in tables_of("*").items():
+        if "right_place" in table:
+            assert questions()[name].options[table["right_place"] - 1].right, name
 
 
 def test_the_order_of_the_answers_is_the_same_on_every_machine() -> None:
@@ -59,9 +83,7 @@ def test_every_question_is_asked_in_its_lesson() -> None:
         if f'{how}("{name}"' in text.get(name[:2], "")
     }
 
-    files = PREDICTIONS.glob("*.toml")
-    tables = [tomllib.loads(path.read_text(encoding="utf-8")) for path in files]
-    assert asked == {name for table in tables for name in table}
+    assert asked == set(tables_of("*"))
 
 
 def test_an_unknown_question_is_refused_with_the_names_that_there_are() -> None:

@@ -191,6 +191,24 @@ def test_a_result_that_the_reader_should_guess_comes_only_after_run(open_page, s
 
 
 @pytest.mark.usefixtures("without_python")
+def test_a_guess_keeps_its_meaning_when_the_answers_change_places(open_page):
+    earlier_order = [
+        "The resourceVersion at which it took the lease",
+        "renewTime, which grows with every renewal of the lease",
+        "leaseTransitions, which counts the changes of leader",
+    ]
+    stored = {KEY.format("guess", f"l7-token-ask {'|'.join(earlier_order)}"): json.dumps({"chosen": earlier_order[:1]})}
+    page = open_page("glossary.html")
+    page.evaluate("(stored) => Object.assign(localStorage, stored)", stored)
+    page.goto(page.url.replace("glossary.html", LESSON))
+
+    expect_to_see(page, "l7-token-ask", "You guessed it")
+    quiz = page.locator("#l7-token-ask")
+    expect(quiz.get_by_role("radio", name=earlier_order[0])).to_be_checked()
+    expect(quiz.get_by_role("radio").first).not_to_be_checked()
+
+
+@pytest.mark.usefixtures("without_python")
 def test_code_from_a_removed_cell_is_shown_and_downloaded(open_page, tmp_path):
     page = open_page("glossary.html")
     stored = {

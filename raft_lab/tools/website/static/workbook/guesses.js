@@ -2,7 +2,7 @@
  * Remember the answers that the reader chooses in a cell's questions, and choose them again on the next visit.
  *
  * Quizzes, labs and pictures all show their answers on the card of frame/question.js, so this works on that card. A
- * question is known by the words of its answers. If the author changes them, the question is open again.
+ * question is known by the words of its answers, in any order. If the author changes the words, it is open again.
  */
 
 import { readItems, writeItem } from "./store.js";
@@ -19,7 +19,7 @@ export function rememberGuesses(element, name) {
   if (saved.size) chooseAgain(element, new Map(saved));
 
   function save() {
-    for (const [question, inputs] of questionsIn(element)) {
+    for (const [question, inputs] of questionsIn(element, [...saved.keys()])) {
       const chosen = inputs.filter((input) => input.checked).map(wordsOf);
       if (!chosen.length || String(chosen) === String(saved.get(question)?.chosen)) continue;
       saved.set(question, { chosen });
@@ -39,7 +39,7 @@ export function rememberGuesses(element, name) {
  */
 function chooseAgain(element, waiting) {
   const observer = new MutationObserver(() => {
-    for (const [question, inputs] of questionsIn(element)) {
+    for (const [question, inputs] of questionsIn(element, [...waiting.keys()])) {
       const chosen = waiting.get(question)?.chosen ?? [];
       waiting.delete(question);
       for (const input of inputs) {
@@ -54,12 +54,24 @@ function chooseAgain(element, waiting) {
 /**
  * Return the inputs of each question, by the words of its answers.
  * @param {HTMLElement} element
+ * @param {string[]} savedNames
  */
-function questionsIn(element) {
+function questionsIn(element, savedNames) {
   // In practice, different questions have the same answers.
   const questions = element.querySelectorAll(".rl-choices:not(.rl-practice *)");
   const groups = [...questions].map((group) => [...group.querySelectorAll("input")]);
-  return new Map(groups.map((inputs) => [inputs.map(wordsOf).join("|"), inputs]));
+  return new Map(groups.map((inputs) => [nameOf(inputs, savedNames), inputs]));
+}
+
+/**
+ * Return a question's name. If a guess was saved when the answers had another order, the question keeps that name.
+ * @param {HTMLInputElement[]} inputs
+ * @param {string[]} savedNames
+ */
+function nameOf(inputs, savedNames) {
+  const sorted = (/** @type {string} */ words) => words.split("|").sort().join("|");
+  const name = inputs.map(wordsOf).join("|");
+  return savedNames.find((saved) => sorted(saved) === sorted(name)) ?? name;
 }
 
 /** @param {HTMLInputElement} input */
