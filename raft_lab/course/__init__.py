@@ -8,7 +8,7 @@ capstone/            the check of lesson 14
 progress/            ticks, the map of the course, and the folder `my_raft`
 problems/            practice questions, made from a seed
 examining/           `examine`
-card/, proof/        the rule card, and the proof of lesson 13
+card/, proof/        the rule card, and the proofs of lessons 02 and 13
 rules.py             a rule whose clauses the reader can strike out
 records/, proxies/   how an answer gets to the grader, and runs there in another process
 quiz/, homework.py   a quiz in a student's notebook, and an instructor's own tasks

@@ -128,6 +128,9 @@ class Picture(Widget):
         else:
             self.data = {**self.data, name: value}
 
+    def __str__(self) -> str:
+        return self.text
+
     def __dir__(self) -> list[str]:
         return [*super().__dir__(), *self.data]
 

@@ -28,13 +28,13 @@ def test_a_student_stops_a_trick_builds_the_proof_and_practises(page: Page, jupy
     expect(tricks).to_contain_text("Seat 14 is sold twice.")
 
     lines = lesson.cell("l13-lines-picture")
-    for move, times in (("Move down: S5 had", 3), ("Move down: S5’s log", 3), ("Move up: Suppose", 1)):
+    for move, times in (("Move down: So the winner", 3), ("Move down: The winner’s log", 3), ("Move up: Suppose", 1)):
         for _ in range(times):
             press(lines, move)
     press(lines, "Check")
     for rules in ([14], [6], [2, 4, 10], [8], [7, 9, 12]):
         press(lines, *(f"Rule {rule}" for rule in rules), "Check")
-    expect(lines).to_contain_text("Lines 1 and 5 contradict each other")
+    expect(lines).to_contain_text("line 5 keeps it true")
 
     questions = lesson.cell("l13-practice-mixed")
     drill = practice("win")._drills["win"]  # it has the same seed as the kernel's; see tests/conftest.py

@@ -12,7 +12,17 @@ from raft_lab.course.leases import lease_picture
 from raft_lab.course.majorities import two_majorities_picture
 from raft_lab.course.quiz.codes import PuzzleCode, content_of
 from raft_lab.course.quorum_grid import quorum_grid
-from raft_lab.course.scenes import clients, compaction, design, etcd, incident, kubernetes, membership, proof
+from raft_lab.course.scenes import (
+    clients,
+    compaction,
+    design,
+    etcd,
+    incident,
+    kubernetes,
+    membership,
+    proof,
+    replication,
+)
 from raft_lab.course.scenes.breaking import pictures
 from raft_lab.course.scenes.breaking.fuzz_chart import FuzzChart
 from raft_lab.course.scenes.breaking.search_chart import chart
@@ -84,6 +94,7 @@ def every_widget() -> list[Widget]:
         pictures.ravis_test(),
         proof.nine_tricks(),
         proof.five_lines(),
+        replication.why_no_leader_loses_the_order(),
     ]
     # anywidget gives each widget a subclass of its own, with the same name.
     missing = {kind.__name__ for kind in widget_classes()} - {type(widget).__name__ for widget in widgets}

@@ -1,4 +1,4 @@
-"""The two widgets of lesson 13 on a plain page, with this process as their kernel."""
+"""The proofs of lessons 02 and 13 on a plain page, with this process as their kernel."""
 
 import itertools
 import re
@@ -9,10 +9,10 @@ from browser.driver import expect
 from raft_lab.course.card.contents import contents as card
 from raft_lab.course.progress import answers, folder
 from raft_lab.course.proof.contents import contents
-from raft_lab.course.scenes import proof
+from raft_lab.course.scenes import proof, replication
 from raft_lab.view.assets import STATIC
-from view.fit import fit_problems
-from view.gallery import NOTEBOOK_ON_A_LAPTOP, Shown
+from view.fit import fit_problems, phone_problems
+from view.gallery import NOTEBOOK_ON_A_LAPTOP, PHONE, Shown
 
 pytestmark = pytest.mark.browser
 
@@ -123,9 +123,10 @@ def test_exactly_the_orders_that_prove_it_are_accepted(page):
 
 def test_the_proof_is_built_by_keyboard_and_its_tick_survives_a_restart(page):
     shown = Shown(page, proof.five_lines())
+    assert fit_problems(shown.root) == []
     press(page, "Check")
     expect_caption(page, "Line 1 comes too early.")
-    for move, times in (("Move down: S5 had", 3), ("Move down: S5’s log", 2), ("Move up: Suppose", 1)):
+    for move, times in (("Move down: So the winner", 3), ("Move down: The winner’s log", 2), ("Move up: Suppose", 1)):
         press(page, move)
         for _ in range(times - 1):
             page.keyboard.press("Enter")  # the focus moves with the line
@@ -144,7 +145,38 @@ def test_the_proof_is_built_by_keyboard_and_its_tick_survives_a_restart(page):
     answers.memory.clear()
 
     again = Shown(page, proof.five_lines())
-    expect_caption(page, "Lines 1 and 5 contradict each other")
+    expect_caption(page, "line 5 keeps it true")
     assert fit_problems(again.root) == []
     press(page, "Build it again", "Check")
     expect_caption(page, "Line 1 comes too early.")
+
+
+@pytest.mark.parametrize("scene", [replication.why_one_comparison_is_enough, replication.why_no_leader_loses_the_order])
+@pytest.mark.parametrize(("size", "problems_of"), [(NOTEBOOK_ON_A_LAPTOP, fit_problems), (PHONE, phone_problems)])
+def test_each_part_of_a_proof_marks_its_entries_and_fits(page, scene, size, problems_of):
+    page.set_viewport_size(size)
+    shown = Shown(page, scene())
+    parts = [part for line in shown.widget.lines for part in line["parts"]]
+    expect(page.locator(".proof-steps p:visible")).to_have_text([part["why"] for part in parts])
+    height = shown.root.bounding_box()["height"]
+
+    for part in parts:
+        expect(page.locator("[aria-current=step]")).to_have_text(part["why"])
+        expect(page.locator(".proof-label")).to_have_text(list((part["labels"] or {}).values()))
+        for number, column in enumerate(page.locator(".proof-column").all(), start=1):
+            marks = column.locator("li").evaluate_all("(slips) => slips.map((slip) => slip.ariaCurrent)")
+            assert [index for index, mark in enumerate(marks, start=1) if mark] == part["entries"].get(f"S{number}", [])
+        assert problems_of(shown.root) == []
+        assert size == PHONE or shown.root.bounding_box()["height"] == height
+        shown.root.press("ArrowRight")
+
+    press(page, "Start again", "Previous", "Next")
+    expect_caption(page, parts[1]["headline"])
+
+
+def test_a_click_on_a_claim_shows_its_logs(page):
+    Shown(page, replication.why_no_leader_loses_the_order())
+
+    page.locator(".proof-steps b").nth(1).click()
+
+    expect(page.locator("[data-label=witness] + .proof-column")).to_contain_text("S3")

@@ -9,7 +9,7 @@ from raft_lab import Cluster, examine, play
 from raft_lab.course import practice
 from raft_lab.course.examining.examination import picture_for
 from raft_lab.course.quorum_grid import quorum_grid
-from raft_lab.course.scenes import clients, etcd, incident, kubernetes, tour
+from raft_lab.course.scenes import clients, etcd, incident, kubernetes, replication, tour
 from raft_lab.earlier.timeouts import timeout_slider
 from raft_lab.view.pair import side_by_side
 from raft_lab.view.widget import Widget
@@ -76,6 +76,7 @@ def projector(blank_page: Page) -> Iterator[Page]:
         (tour.three_pods, "Its lease starts over."),
         (kubernetes.the_leader_is_cut_off, "2 + 10 is less than 15."),
         (kubernetes.a_pause_uses_up_the_gap, "a pause that is too long."),
+        (replication.why_one_comparison_is_enough, "identical up to entry 3."),
         (tour.a_frozen_pod, "is sold twice."),
         (lambda: play(3), "no customer is cheated."),
     ],

@@ -1,5 +1,5 @@
-"""The proof of Leader Completeness by hand (lesson 13): nine tricks that fail, and the five lines that say why.
+"""The course's proofs. Lesson 02 goes through Log Matching and Leader Completeness, and lesson 13 attacks the latter.
 
-`proof.toml` has the words, and `scripts.py` the runs. `moments.py` reads from a run what the picture shows, and
-`pictures.py` makes the widgets, whose scripts are in `view/static/pictures/proof/`.
+`proof.toml` has the words, and `moments.py` reads from a run what a picture shows. `illustrated.py` has the runs and
+widgets of lesson 02; `scripts.py` and `pictures.py` have those of lesson 13. `view/static/pictures/proof/` draws them.
 """

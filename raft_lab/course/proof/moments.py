@@ -1,4 +1,4 @@
-"""Read from a trick's run what its picture shows: the logs, the two majorities, and who has a ticket."""
+"""Read from a run what its picture shows: the logs, the two majorities, and who has a ticket."""
 
 from raft_lab.course.proof.scripts import SEAT, TrickRun
 from raft_lab.raft import AppendEntries, Entry, Leader, State
@@ -11,9 +11,14 @@ from raft_lab.view.payload import Json
 
 def moment_at(step: Step) -> Json:
     """Describe a step as a `Moment` of `static/pictures/proof/board.js`."""
+    tickets = sorted(ticket.customer for ticket in step.world.customers.tickets() if ticket.seat == str(SEAT))
+    return {"servers": columns_at(step, _votes_for_s5(step)), "confirmed": _confirmed_until(step), "tickets": tickets}
+
+
+def columns_at(step: Step, votes: dict[str, bool]) -> list[Json]:
+    """Describe each server as a `Column` of that script, with its answer to a candidate if `votes` has one."""
     world = step.world
     committed = _committed_until(step)
-    votes = _votes_for_s5(step)
     servers = []
     for name in sorted(world.servers):
         state = world.servers[name]
@@ -24,8 +29,7 @@ def moment_at(step: Step) -> Json:
         servers.append(
             {"name": name, "term": state.current_term, "role": world.role(name), "log": log, "vote": votes.get(name)}
         )
-    tickets = sorted(ticket.customer for ticket in world.customers.tickets() if ticket.seat == str(SEAT))
-    return {"servers": servers, "confirmed": _confirmed_until(step), "tickets": tickets}
+    return servers
 
 
 def held_message(run: TrickRun) -> Json | None:

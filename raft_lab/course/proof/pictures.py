@@ -1,4 +1,4 @@
-"""The two widgets of the proof. They bring all runs and answers along, and need a kernel only to keep their ticks."""
+"""The two widgets of lesson 13. They bring all runs and answers along, and need a kernel only to keep their ticks."""
 
 import functools
 from collections.abc import Sequence
@@ -17,7 +17,7 @@ from raft_lab.view.widget import Picture
 
 _LESSON = 13
 _PROOF_GOAL = "13-proof"
-_SHUFFLED = ("vote", "contradiction", "witness", "suppose", "keeps")
+_SHUFFLED = ("vote", "winner", "witness", "suppose", "keeps")
 
 
 class _Ticks:

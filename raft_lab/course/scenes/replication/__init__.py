@@ -4,6 +4,8 @@ from raft_lab.course.scenes.replication.labs import (
     a_little_later,
     mos_plan,
     two_logs,
+    why_no_leader_loses_the_order,
+    why_one_comparison_is_enough,
     you_deliver_the_messages,
     your_follower,
 )
@@ -11,6 +13,14 @@ from raft_lab.earlier.names import earlier_scenes
 
 __getattr__ = earlier_scenes(__name__)
 
-__all__ = ["a_little_later", "mos_plan", "two_logs", "you_deliver_the_messages", "your_follower"]
+__all__ = [
+    "a_little_later",
+    "mos_plan",
+    "two_logs",
+    "why_no_leader_loses_the_order",
+    "why_one_comparison_is_enough",
+    "you_deliver_the_messages",
+    "your_follower",
+]
 # These are retired, but `import *` has always given them.
 __all__ += ["bens_order_arrives", "figure_7", "ticket_after", "your_commit_rule"]  # noqa: F822

@@ -8,6 +8,7 @@ from raft_lab.sim import actions, scenarios, step_notes
 from raft_lab.sim.scenarios import Director
 from raft_lab.view.lab import Lab
 from raft_lab.view.questions import Progress
+from raft_lab.view.widget import Picture
 
 SEAT = 14
 _FEWEST_MESSAGES = 4  # two copies, and their replies
@@ -50,6 +51,20 @@ def your_follower() -> Lab:
     """Show Figure 7 with the reader's handler of AppendEntries."""
     cluster = scenarios.figure_7_start(my_answer(APPEND_ENTRIES))
     return cluster.lab(title="The followers run your handler", show=["large-logs", "play"], speed=4)
+
+
+def why_one_comparison_is_enough() -> Picture:
+    """Show the proof of Log Matching, one step at a time, beside the logs that it speaks of."""
+    from raft_lab.course.proof import illustrated  # the site loads this later than the lesson's first lab
+
+    return illustrated.log_matching_picture()
+
+
+def why_no_leader_loses_the_order() -> Picture:
+    """Show the proof of Leader Completeness, one step at a time, beside the logs and voters that it speaks of."""
+    from raft_lab.course.proof import illustrated  # the site loads this later than the lesson's first lab
+
+    return illustrated.leader_completeness_picture()
 
 
 # --- The puzzle in which the reader finds out which messages a ticket has to wait for ---

@@ -70,10 +70,12 @@ export function signPart(isTick) {
 }
 
 /**
- * @param {Moment} moment
+ * Describe a server with its log.
+ * @param {Pick<Moment, "servers" | "message">} moment
  * @param {number} position
+ * @param {number[]} [marked] the indexes of the entries to point at
  */
-function columnPart({ servers, message }, position) {
+export function columnPart({ servers, message }, position, marked = []) {
   const { name, term, role, log, vote } = servers[position];
   const isReplaced = servers.some((other) => other.role === "leader" && other.term > term);
   const leaderHat = isReplaced ? plainHatPart("old leader", HAT_WIDTH, "") : leaderHatPart(role, HAT_WIDTH, false);
@@ -84,7 +86,7 @@ function columnPart({ servers, message }, position) {
         ${role === "candidate" && candidateHatPart(role, HAT_WIDTH, false)}
       </svg>
       <p class="proof-server"><b>${name}</b> <span>in term ${term}</span></p>
-      <ol class="proof-list">${log.map(entryPart)}</ol>
+      <ol class="proof-list">${log.map((entry, at) => entryPart(entry, marked.includes(at + 1)))}</ol>
       ${message?.dst === name && messagePart(message)}
       ${vote !== null && markup`<p class="proof-vote">${signPart(vote)}${vote ? "votes" : "refuses"}</p>`}
     </div>`;
@@ -95,16 +97,21 @@ function messagePart({ src, entries }) {
   return markup`
     <div class="proof-message" role="group" aria-label="A message on its way">
       <p>↑ from ${src}</p>
-      ${entries.length ? markup`<ol class="proof-list">${entries.map(entryPart)}</ol>` : "Vote for me?"}
+      ${
+    entries.length ? markup`<ol class="proof-list">${entries.map((entry) => entryPart(entry))}</ol>` : "Vote for me?"
+  }
     </div>`;
 }
 
-/** @param {Slip} entry */
-function entryPart({ term, customer, isCommitted }) {
+/**
+ * @param {Slip} entry
+ * @param {boolean} [isMarked]
+ */
+function entryPart({ term, customer, isCommitted }, isMarked = false) {
   const face = customer && markup`
     <svg class="rl-art" viewBox="-40 -46 80 80" aria-hidden="true">${facePart(customer)}</svg>`;
   return markup`
-    <li class="proof-slip" data-hue=${hueOf(term)} data-committed=${isCommitted}
+    <li class="proof-slip" data-hue=${hueOf(term)} data-committed=${isCommitted} aria-current=${isMarked}
       title=${isCommitted && "committed"}>
       ${face}<b>${customer || "no-op"}</b><span>term ${term}</span>
     </li>`;

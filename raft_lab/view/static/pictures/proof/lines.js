@@ -22,7 +22,7 @@ const OPENING = {
   reason: "Move the lines with their arrows. More than one order is right.",
 };
 const CONCLUSION = {
-  headline: "Lines 1 and 5 contradict each other, so there is no such leader.",
+  headline: "Line 1 is true of S1, and line 5 keeps it true for each next leader.",
   reason: "Every later leader has Ben’s order. By Log Matching, it also has all entries before the order.",
 };
 
@@ -184,7 +184,7 @@ class Lines {
     return markup`
       <li class="proof-line" key=${line.name} aria-current=${isMarked}>
         <span class="proof-position" aria-hidden="true">${position + 1}</span>
-        <p class="proof-anchor" tabindex="-1"><b>${line.claim}</b> ${line.why}</p>
+        <p class="proof-anchor" tabindex="-1"><b>${line.claim}</b> ${line.why.join(" ")}</p>
         <div class="proof-beside">
           ${this.#phase === "order" ? this.#arrowsPart(line, position) : this.#rulesPart(line, position)}
         </div>

@@ -2,7 +2,7 @@
 
 /**
  * `course/proof/contents.py` explains the fields.
- * @typedef {{name: string, claim: string, why: string, after: Record<string, string>, needs: Record<string, string>,
+ * @typedef {{name: string, claim: string, why: string[], after: Record<string, string>, needs: Record<string, string>,
  *   allows: number[], subject: string}} ProofLine
  */
 

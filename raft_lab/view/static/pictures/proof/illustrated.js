@@ -1,0 +1,112 @@
+/** A whole proof beside the logs of a run. The logs mark what the current part of the argument speaks of. */
+
+import { fill, markup } from "../../common/dom.js";
+import { horizontalDirection } from "../../common/keyboard.js";
+import { initialize } from "../../common/saved_widget.js";
+import { buttonPart } from "../../frame/buttons.js";
+import { WidgetFrame } from "../../frame/frame.js";
+import { rendererOf, taskPart } from "../picture.js";
+import { columnPart } from "./board.js";
+
+/**
+ * `course/proof/contents.py` explains the fields. Those who confirmed are the first servers, and the voters the last.
+ * @typedef {{why: string, moment: string, headline: string, reason: string, entries: Record<string, number[]>,
+ *   labels: Record<string, string> | null}} ArgumentPart
+ * @typedef {{claim: string, parts: ArgumentPart[]}} IllustratedLine
+ * @typedef {{servers: import("./board.js").Column[], confirmed?: string[]}} Logs
+ */
+
+class IllustratedProof {
+  #position = 0;
+
+  /**
+   * @param {HTMLElement} container
+   * @param {{name: string, question: string, lines: IllustratedLine[], moments: Record<string, Logs>}} data
+   */
+  constructor(container, data) {
+    this.data = data;
+    this.parts = data.lines.flatMap((line) => line.parts);
+    const columns = Object.values(data.moments).flatMap(({ servers }) => servers);
+    this.longestLog = Math.max(...columns.map(({ log }) => log.length));
+    this.frame = new WidgetFrame(container, {
+      label: `The proof of ${data.name}`,
+      remote: { back: () => this.#goTo(this.#position - 1), forward: () => this.#goTo(this.#position + 1) },
+      onKey: (event) => {
+        const direction = horizontalDirection(event);
+        if (direction) this.#goTo(this.#position + direction);
+        return direction !== 0;
+      },
+    });
+    fill(this.frame.head)`${taskPart(data.name, data.question)}`;
+    this.#goTo(0);
+  }
+
+  /**
+   * Show a part of the argument, and return whether there is one at this position.
+   * @param {number} position
+   */
+  #goTo(position) {
+    const { frame, data, parts } = this;
+    const part = parts[position];
+    if (!part) return false;
+    this.#position = position;
+    const isLast = part === parts.at(-1);
+    fill(frame.picture)`
+      <div class="proof-illustrated">
+        <ol class="proof-list proof-steps">${data.lines.map((line, at) => this.#linePart(line, at + 1))}</ol>
+        ${logsPart(data.moments[part.moment], part, this.longestLog)}
+      </div>`;
+    fill(frame.buttons)`
+      ${buttonPart("Previous", () => this.#goTo(position - 1), { isOff: position === 0 })}
+      ${
+      buttonPart(isLast ? "Start again" : "Next", () => this.#goTo(isLast ? 0 : position + 1), { isPrimary: !isLast })
+    }`;
+    frame.caption.show({ headline: part.headline, reason: part.reason });
+    return true;
+  }
+
+  /**
+   * @param {IllustratedLine} line
+   * @param {number} number
+   */
+  #linePart({ claim, parts }, number) {
+    const current = this.parts[this.#position];
+    const show = (/** @type {ArgumentPart} */ part) => () => this.#goTo(this.parts.indexOf(part));
+    return markup`
+      <li data-current=${parts.includes(current)}>
+        <b click=${show(parts[0])}><span>${number}.</span> ${claim}</b>
+        ${
+      parts.map((part) => markup`<p aria-current=${part === current && "step"} click=${show(part)}>${part.why}</p>`)
+    }
+      </li>`;
+  }
+}
+
+/**
+ * @param {Logs} logs
+ * @param {ArgumentPart} part
+ * @param {number} rows the same at all moments, so that the buttons stay in their place
+ */
+function logsPart({ servers, confirmed }, { entries, labels }, rows) {
+  const indexes = Array.from({ length: rows }, (_, at) => markup`<p>${at + 1}</p>`);
+  const votes = servers.filter(({ vote }) => vote).length;
+  const copies = confirmed && markup`
+    <p class="proof-group proof-confirmed" style="grid-column: 1 / span ${confirmed.length}">S1 counted these copies</p>`;
+  const voters = votes > 0 && markup`
+    <p class="proof-group proof-asked" style="grid-column: span ${votes} / -1">the winner’s voters</p>`;
+  const columns = servers.map(({ name }, position) => {
+    const label = labels?.[name] && markup`
+      <p class="proof-label" data-label=${labels[name]} style="grid-column: ${position + 1}">${labels[name]}</p>`;
+    return markup`${label}${columnPart({ servers }, position, entries[name])}`;
+  });
+  return markup`
+    <div class="proof-example">
+      <div class="proof-logs" style="--servers: ${servers.length}; --entries: ${rows}">
+        ${copies}${voters}${columns}
+        <aside class="proof-indexes" aria-hidden="true">${indexes}</aside>
+        ${confirmed && markup`<p class="proof-key">dashed: not committed</p>`}
+      </div>
+    </div>`;
+}
+
+export default { initialize, render: rendererOf(IllustratedProof) };
