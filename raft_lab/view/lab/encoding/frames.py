@@ -202,7 +202,7 @@ def _in_chunks(steps: list[Json]) -> list[str]:
 
 
 def compress(steps: list[Json]) -> str:
-    """Return encoded steps as one chunk of text, which the browser unpacks."""
+    """Return encoded steps, or other records, as one chunk of text, which the browser unpacks."""
     text = json.dumps(steps, ensure_ascii=False, separators=(",", ":"))
     return base64.b64encode(zlib.compress(text.encode())).decode()
 
@@ -232,9 +232,10 @@ def rule_book(world: World | None = None) -> list[Json]:
     ]
 
 
-def packed_rule_book(world: World) -> list[str]:
-    """Return each rule's values as one line with tabs. A saved notebook has this list once for each lab."""
-    return ["\t".join(str(value or "") for value in rule.values()) for rule in rule_book(world)]
+def packed_rule_book(world: World) -> str:
+    """Return the `rule_book` as one chunk, or '' if it is empty. A saved notebook has it once for each lab."""
+    rules = rule_book(world)
+    return compress(rules) if rules else ""
 
 
 # --- Steps ---

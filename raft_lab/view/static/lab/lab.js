@@ -139,7 +139,7 @@ export class Lab {
       shareDrawer(session, this.stage.picture, this.root, this.model.get("options")?.link),
       new Drawer("rl-legend", () => "How to read this", () => legendPart(session.frame.relative)),
     ];
-    return session.rules.length ? [rulesDrawer(session, this.controls), ...drawers] : drawers;
+    return session.hasRules ? [rulesDrawer(session, this.controls), ...drawers] : drawers;
   }
 
   #listenToUser() {

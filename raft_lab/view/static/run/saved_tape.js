@@ -98,10 +98,11 @@ async function packChunk(steps) {
 }
 
 /**
+ * Return the steps, or the rules, in a chunk.
  * @param {string} chunk
- * @returns {Promise<Step[]>}
+ * @returns {Promise<any[]>}
  */
-function unpackChunk(chunk) {
+export function unpackChunk(chunk) {
   const bytes = Uint8Array.from(atob(chunk), (character) => character.charCodeAt(0));
   const json = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate"));
   return new Response(json).json();

@@ -14,7 +14,7 @@ import { KernelLink, NO_MESSAGE } from "../frame/kernel_link.js";
 import { EarlierSteps } from "./earlier_steps.js";
 import { EVENT_MARKS } from "./key_steps.js";
 import { Player } from "./player.js";
-import { SavedTape, sessionsByState, unpackSteps } from "./saved_tape.js";
+import { SavedTape, sessionsByState, unpackChunk, unpackSteps } from "./saved_tape.js";
 import { NO_STEP, Tape } from "./tape.js";
 import { Telling } from "./telling.js";
 
@@ -99,10 +99,11 @@ export class Session {
   #reportTimer = 0;
   /** How many steps the tape had when it was loaded. */
   #loadedSize = 0;
+  #packedRules;
 
   /**
    * @param {TapeState} state
-   * @param {{speed?: unknown, rules?: (Rule | string)[], recording?: boolean, reads?: string, entry?: number,
+   * @param {{speed?: unknown, rules?: string | (Rule | string)[], recording?: boolean, reads?: string, entry?: number,
    *   names?: Record<string, string>}} options
    */
   constructor(state, { speed, rules, recording, reads, entry, names }) {
@@ -110,7 +111,10 @@ export class Session {
     /** The index that the logs keep in a frame, if any. */
     this.watchedIndex = entry;
     if (typeof speed === "number" && speed > 0) this.speed = clamp(speed, SLOWEST_SPEED, FASTEST_SPEED);
-    this.rules = (rules ?? []).map(unpackedRule);
+    this.hasRules = Boolean(rules?.length);
+    /** The switches. If they come packed, they are here as soon as the steps are. */
+    this.rules = Array.isArray(rules) ? rules.map(unpackedRule) : [];
+    this.#packedRules = typeof rules === "string" ? rules : "";
     /** The kind of read with which the menus let a customer ask about a seat. */
     this.customersRead = reads ?? "read-index";
     this.link = new KernelLink({
@@ -235,8 +239,10 @@ export class Session {
    */
   #open(state) {
     if (!state.packed) return this.#load(state.steps ?? [], state);
-    this.loaded = unpackSteps(state.packed).then(
-      (steps) => {
+    const rules = this.#packedRules ? unpackChunk(this.#packedRules) : this.rules;
+    this.loaded = Promise.all([unpackSteps(state.packed), rules]).then(
+      ([steps, unpackedRules]) => {
+        this.rules = unpackedRules;
         this.#load(steps, state);
         this.notify("notice");
         this.notify("steps");
@@ -599,7 +605,7 @@ export class Session {
 }
 
 /**
- * Read a line of `packed_rule_book` in `view/lab/encoding/frames.py`. Web pages and older notebooks have whole rules.
+ * Read a rule that is not in a chunk. Web pages have whole rules, and some older notebooks a line of values for each.
  * @param {Rule | string} rule
  * @returns {Rule}
  */

@@ -39,7 +39,7 @@ function showRules() {
   const { session, state } = place;
   const section = find(".play-rules");
   section.inert = state !== "open";
-  if (state !== "opening" || place.showsLogs) section.hidden = !session?.rules.length;
+  if (state !== "opening" || place.showsLogs) section.hidden = !session?.hasRules;
   if (session) showSwitches(find("#rules"), session, switchRule);
 }
 
