@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 
 from raft_lab.base.errors import RaftLabError
 from raft_lab.clauses.clause import Clause, Harm
+from raft_lab.raft.omissions import RAFTS_HANDLERS
 from raft_lab.raft.rules import RULES, ClauseSwitch, Rule
 from raft_lab.sim.shop.harms import TWO_TICKETS
 
@@ -34,7 +35,7 @@ class CourseRule:
             `without`. In rules.toml, `module` names the file that has them.
         only_with: what a class of servers must not leave out, or these clauses mean nothing; see `raft/omissions.py`.
         switch: for a rule without clauses, the switch in `RULES` that gives the harm of `without`, or ''.
-        other_switches: the switches in `RULES` that turn off further parts of such a rule.
+        other_switches: the switches in `RULES` that turn off further parts of the rule, and have no strip.
     """
 
     name: str
@@ -43,7 +44,7 @@ class CourseRule:
     without: str
     source: str = ""
     clauses: tuple[Clause, ...] = ()
-    only_with: str = ""
+    only_with: str = RAFTS_HANDLERS
     switch: str = ""
     other_switches: tuple[str, ...] = ()
 
@@ -131,8 +132,7 @@ def switch_named(name: str) -> Rule:
         return _switch_of(rule, clause or rule.clauses[0])
     if rule.switch:
         return _OLDER[rule.switch]
-    parts = "".join(f" {other!r} turns off a part of it." for other in rule.other_switches)
-    raise RaftLabError(f"{rule.name!r} is a rule of lesson {rule.lesson}, but it has no switch.{parts}")
+    raise RaftLabError(f"{rule.name!r} is a rule of lesson {rule.lesson}, but it has no switch.")
 
 
 def is_in_the_course(name: str) -> bool:
@@ -208,14 +208,14 @@ def switches() -> tuple[Switch, ...]:
 def _switches_of(rule: CourseRule) -> Iterator[Switch]:
     if rule.switch:
         yield Switch(_OLDER[rule.switch], rule.name, rule.lesson)
-    for name in rule.other_switches:
-        yield Switch(_OLDER[name], name, rule.lesson)
     for clause in rule.clauses:
         switch = _switch_of(rule, clause)
         if not switch.optional:
             yield Switch(switch, rule.name_of(clause), rule.lesson)
         elif clause is rule.clauses[0]:  # it stands for the whole rule. Another optional rule has a name of its own.
             yield Switch(switch, rule.name, rule.lesson)
+    for name in rule.other_switches:
+        yield Switch(_OLDER[name], name, rule.lesson)
 
 
 def title_of(name: str) -> str:

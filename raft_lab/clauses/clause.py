@@ -6,7 +6,10 @@ from enum import Enum, auto
 
 from raft_lab.clauses.script import Script
 from raft_lab.raft import Server
+from raft_lab.raft.switching import with_rules
 from raft_lab.sim import Cluster
+from raft_lab.sim.scenarios.director import Director, committed, led_by_s1
+from raft_lab.sim.shop.server import Shop
 
 
 class Harm(Enum):
@@ -16,14 +19,32 @@ class Harm(Enum):
         SOLD_TWICE: two customers have a ticket for seat 14.
         CLOSED: nobody gets a ticket, although a majority of the servers is connected.
         LONG_WAIT: Ben gets his ticket, but much later.
+        NO_ANSWER: a leader takes Ben's order, and never answers it. Another leader could sell.
+        OLD_ANSWER: long after Ben has his ticket, Cleo hears that his seat is free.
     """
 
     SOLD_TWICE = auto()
     CLOSED = auto()
     LONG_WAIT = auto()
+    NO_ANSWER = auto()
+    OLD_ANSWER = auto()
 
 
-@dataclass(frozen=True)
+def open_shop(server: type[Server], servers: int = 3, seed: int = 1) -> Cluster:
+    """Return a shop that S1 leads. Up to now, it has had all rules, because some servers could not elect a leader."""
+    cluster = led_by_s1(servers, with_rules(Shop, *server.rules_on), seed=seed)
+    committed(Director(cluster).write().cluster)
+    if server.rules_off:
+        cluster.swap(server)
+    return cluster
+
+
+def new_shop(server: type[Server], servers: int = 3) -> Cluster:
+    """Return a shop before its first election."""
+    return Cluster(servers, server=server)
+
+
+@dataclass(frozen=True, kw_only=True)
 class Clause:
     """A clause, the server that lacks it, and a run that shows the harm.
 
@@ -47,7 +68,7 @@ class Clause:
     name: str
     words: str
     struck: type[Server] | str
-    start: Callable[[type[Server]], Cluster]
+    start: Callable[[type[Server]], Cluster] = open_shop
     script: Callable[[Script], None]
     harm: Harm
     condition: str

@@ -38,6 +38,8 @@ def outcome_in_words(clause: Clause, twins: Twins) -> str:
     """Say in one sentence how the run with the whole rule ends."""
     if clause.harm is Harm.SOLD_TWICE:
         return f"With the whole rule, seat {SEAT} is sold only once."
+    if clause.harm is Harm.OLD_ANSWER:
+        return f"With the whole rule, Cleo hears that seat {SEAT} is sold."
     return f"With the whole rule, Ben has his ticket after {twins.whole.waited_ms('Ben')} ms."
 
 
@@ -48,6 +50,10 @@ def harm_in_words(clause: Clause, twins: Twins) -> str:
             return f"{clause.condition}, seat {SEAT} is sold twice."
         case Harm.CLOSED:
             return f"{clause.condition}, the shop stays closed."
+        case Harm.NO_ANSWER:
+            return f"{clause.condition}, Ben never gets an answer."
+        case Harm.OLD_ANSWER:
+            return f"{clause.condition}, Cleo hears that a sold seat is free."
         case Harm.LONG_WAIT:
             without_it, with_it = twins.struck.waited_ms("Ben"), twins.whole.waited_ms("Ben")
             return f"{clause.condition}, Ben waits {without_it} ms instead of {with_it}."

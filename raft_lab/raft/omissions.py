@@ -8,6 +8,7 @@ SNAPSHOTS = "snapshots"
 CHANGES_OF_MEMBERS = "changes of members"
 STRONG_READS = "strong reads"
 TRANSFERS = "leadership transfers"
+RAFTS_HANDLERS = "Raft's handlers"  # the clauses of lessons 01 to 03 change these
 
 
 def why_left_out(server: object, name: str) -> str:

@@ -26,7 +26,7 @@ from typing import ClassVar
 from raft_lab.base.values import FrozenMap
 from raft_lab.raft import AppendEntries, Candidate, Entry, Leader, Noop
 from raft_lab.raft.messages import RequestVote, RequestVoteReply, VoteWithEntries
-from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, SNAPSHOTS
+from raft_lab.raft.omissions import CHANGES_OF_MEMBERS, RAFTS_HANDLERS, SNAPSHOTS
 from raft_lab.raft.state import Progress
 from raft_lab.relatives.fixed_members import FixedMembers
 from raft_lab.relatives.promises import OF_PAXOS
@@ -183,6 +183,7 @@ class Paxos(OwnTerms):
     leaves_out: ClassVar = {
         SNAPSHOTS: "the lab's Paxos has no snapshots, because each vote carries the whole log",
         CHANGES_OF_MEMBERS: "the lab's Paxos has fixed members, because the terms are divided among them",
+        RAFTS_HANDLERS: "that clause belongs to Raft, and Paxos elects and replicates in its own way",
         "election restriction": "Paxos elects a candidate with any log, and the votes bring what it lacks",
         "later term before longer log": "Paxos does not compare logs before it votes",
         "one vote per term": "in Paxos, each term has only one candidate",

@@ -36,7 +36,7 @@ def test_with_the_clause_nothing_breaks_and_the_shop_sells(rule, clause):
     cluster = twins(rule, clause).whole.cluster
 
     assert (cluster.violations, harms(cluster.world)) == ([], [])
-    assert len(cluster.world.customers.tickets()) == 1
+    assert [ticket.seat for ticket in cluster.world.customers.tickets()].count("14") == 1
 
 
 @each_clause(Harm.SOLD_TWICE)
@@ -56,8 +56,28 @@ def test_without_the_clause_no_server_sells_for_ten_seconds_although_a_majority_
     cluster.run(1000)
 
     assert script.waited_ms("Ben") >= 1000 * TEN_SECONDS
-    assert not cluster.world.customers.tickets()
+    assert cluster.world.customers.tickets() == script.moments[0].step.world.customers.tickets()
+    assert not script.has_ticket("Ben")
     assert not cluster.world._obstacle_to_election()
+
+
+@each_clause(Harm.NO_ANSWER)
+def test_without_the_clause_a_leader_takes_bens_order_and_gives_no_answer_for_ten_seconds(rule, clause):
+    whole, struck = twins(rule, clause)
+    cluster = Cluster.at(struck.cluster.world)
+    cluster.run(seconds=TEN_SECONDS)
+    visit = cluster.world.customers.latest("Ben")
+
+    assert whole.has_ticket("Ben")
+    assert (visit.index > 0, visit.status) == (True, "waiting")
+
+
+@each_clause(Harm.OLD_ANSWER)
+def test_without_the_clause_cleo_hears_that_bens_seat_is_free(rule, clause):
+    whole, struck = twins(rule, clause)
+
+    assert struck.has_ticket("Ben")
+    assert (whole.answer_to("Cleo"), struck.answer_to("Cleo")) == ("sold", "free")
 
 
 @each_clause(Harm.LONG_WAIT)
@@ -116,6 +136,14 @@ def test_a_run_without_a_clause_can_be_saved_shared_and_linked(rule, clause, tmp
 
     for again in (Cluster.load(tmp_path / "run.json"), Cluster.from_share(cluster.share(site="https://example.org"))):
         assert (again.differs, again.world) == ("", cluster.world)
+
+
+def test_an_arrow_without_its_message_stops_the_script():
+    script = Script(Cluster(3, server=Shop), is_struck=False, patience_s=1).elect("S1", "S2")
+    script.moment(Caption("S2 votes.", "", fact=True, arrow=("S2", "S1")))
+
+    with pytest.raises(AssertionError, match="S2 votes again"):
+        script.moment(Caption("S2 votes again.", "", fact=True, arrow=("S2", "S1")))
 
 
 def test_a_caption_whose_fact_is_false_stops_the_script():

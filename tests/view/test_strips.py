@@ -37,7 +37,7 @@ def test_a_row_shows_the_list_that_its_server_uses_and_not_that_of_its_log():
     whole, struck = (strip.panels[1].facts.rows[3] for strip in (strips.whole, strips.struck))
 
     assert whole.slips == struck.slips
-    assert (whole.uses, struck.uses) == ("new", "old")
+    assert (whole.aside, struck.aside) == ("new", "old")
 
 
 @each_rule
@@ -74,7 +74,7 @@ def test_a_figure_has_the_rule_and_its_captions_and_cuts_nothing_short(rule, str
 def test_the_code_below_a_strip_strikes_out_no_other_clause(rule):
     for clause in rule.clauses:
         cluster = eval(python_for(rule, clause), {"Cluster": Cluster, "Shop": Shop})
-        is_plain_raft = clause.struck == "leader stickiness"
+        is_plain_raft = rule.name.lower() == clause.struck in clause.setting
 
         assert struck_in(cluster.world.behaviour) == ([] if is_plain_raft else [rule.name_of(clause)])
 
@@ -87,7 +87,7 @@ def test_the_dark_theme_exchanges_only_colours_of_the_palette():
 
 @pytest.mark.parametrize(
     ("name", "message"),
-    [("Fencing", "These have some: 'Joint consensus'"), ("Joint consensus: all", "each list"), (4, "by its name")],
+    [("Fencing", "These have some: .*'Joint consensus'"), ("Joint consensus: all", "each list"), (4, "by its name")],
 )
 def test_a_name_without_strips_leads_to_those_with_some(name, message):
     with pytest.raises(RaftLabError, match=message):

@@ -3,6 +3,7 @@
 from functools import partial
 
 from raft_lab.clauses.clause import Clause, Harm
+from raft_lab.clauses.lesson_01.check_quorum import TWO_TIMEOUTS_MS
 from raft_lab.clauses.lesson_04.growing import THREE
 from raft_lab.clauses.script import JOINT, Caption, Script
 from raft_lab.raft import Message, Server
@@ -10,7 +11,6 @@ from raft_lab.sim.scenarios.director import led_by_s1
 
 _WHOLE_RULE = ("leader stickiness", "check-quorum")
 _CUT_OFF = dict.fromkeys(("S3", "S4"), "cut off from S1")
-_TWO_TIMEOUTS_MS = 600  # check-quorum has noticed a lost majority by then
 
 
 def _remove_s3_and_let_it_ask(s: Script, struck_reason: str) -> None:
@@ -110,7 +110,7 @@ def _reach_only_s2(s: Script) -> None:
     )
 
     cluster.run_until(lambda: cluster["S3"].current_term > 1 or cluster["S4"].current_term > 1)
-    cluster.run_until(lambda: not s.leads("S1"), at_most_ms=_TWO_TIMEOUTS_MS)
+    cluster.run_until(lambda: not s.leads("S1"), at_most_ms=TWO_TIMEOUTS_MS)
     s.moment(
         Caption(
             "S1 steps down.",

@@ -368,7 +368,7 @@ class Requests(Simulation):
             >>> from raft_lab import Cluster, Server
             >>> cluster = Cluster(3)
             >>> cluster.swap(Server, rules=["pre-vote"])
-            step 1: The rule “pre-vote” is now on.
+            step 1: The rule “Pre-vote” is now on.
         """
         if isinstance(server, type) and issubclass(server, Server):
             server = switched(server, on=rule_names(rules), off=rule_names(without))
@@ -392,7 +392,8 @@ class Requests(Simulation):
             >>> from raft_lab import Cluster
             >>> cluster = Cluster(3)
             >>> cluster.switch("election restriction", on=False)
-            step 1: The rule “The election restriction” is now off. Without it, Leader Completeness is no longer
+            step 1: The rule “The election restriction: comparing logs” is now off. Without it, Leader Completeness is
+            no longer
             guaranteed.
         """
         if not isinstance(on, bool):

@@ -1,22 +1,28 @@
 """Read from a moment of a script what its panel shows. Everything here is a fact of that step."""
 
+from collections.abc import Iterator
 from typing import NamedTuple
 
-from raft_lab.clauses.script import MERGED, Count, Moment, Script
-from raft_lab.raft import Command, Configuration, Entry, State
+from raft_lab.clauses.script import MERGED, OTHER_SEATS, Column, Count, Moment, Script, customer_of, owner_in
+from raft_lab.raft import Configuration, Entry, State
 from raft_lab.sim import World
 from raft_lab.sim.shop.customers import Status
 from raft_lab.sim.shop.harms import harms
-from raft_lab.sim.shop.orders import shop_order_of
 from raft_lab.sim.traits import ServerTraits
+
+SNAPSHOT = "snapshot"
 
 
 class Slip(NamedTuple):
-    """An entry: its term, the customer or the list that it names, and whether its server knows it to be committed."""
+    """An entry: its term, the customer or the list that it names, and whether its server knows it to be committed.
+
+    A snapshot is a slip, too. It has the term of its last entry, and takes the `places` of all its entries.
+    """
 
     term: int
     words: str
     is_committed: bool
+    places: int = 1
 
 
 class Row(NamedTuple):
@@ -29,7 +35,7 @@ class Row(NamedTuple):
         is_down: whether it has crashed.
         lacks: how many of the entries before the strip it lacks.
         slips: its entries since the strip began.
-        uses: the name of the list by which it counts, or ''.
+        aside: what the strip's column says about it, or ''.
     """
 
     name: str
@@ -38,7 +44,12 @@ class Row(NamedTuple):
     is_down: bool
     lacks: int
     slips: tuple[Slip, ...]
-    uses: str
+    aside: str
+
+    @property
+    def places(self) -> int:
+        """How many entries its slips stand for."""
+        return sum(slip.places for slip in self.slips)
 
 
 class Tally(NamedTuple):
@@ -55,11 +66,12 @@ class Tally(NamedTuple):
 
 
 class Customer(NamedTuple):
-    """A customer, with the seat on his or her ticket. Without a ticket, `seat` is ''."""
+    """A customer, with the seat on his or her ticket. Without a ticket, `seat` is '', and `fate` says why."""
 
     name: str
     seat: str
     is_waiting: bool
+    fate: str
 
 
 class Facts(NamedTuple):
@@ -67,12 +79,14 @@ class Facts(NamedTuple):
 
     Attributes:
         rows: the servers, from top to bottom.
+        column: what their rows say beside their logs.
         tears: the rows above which the network is torn.
-        customers: those who have come so far.
+        customers: those who have come for seat 14 so far.
         is_disaster: whether the shop has broken a promise to them.
     """
 
     rows: tuple[Row, ...]
+    column: Column
     tears: tuple[int, ...]
     customers: tuple[Customer, ...]
     is_disaster: bool
@@ -84,24 +98,43 @@ def facts_at(moment: Moment, script: Script) -> Facts:
     rows = tuple(_row(world.servers[name], world, script) for name in script.rows)
     tears = tuple(row for row in range(1, len(rows)) if _is_torn(script.rows[:row], script.rows[row:], world))
     names = dict.fromkeys([*moment.waiting, *world.customers.visits])
-    return Facts(rows, tears, tuple(_customer(name, world) for name in names), is_disaster=bool(harms(world)))
+    customers = tuple(_customer(name, world) for name in names if name not in OTHER_SEATS)
+    return Facts(rows, script.column, tears, customers, is_disaster=bool(harms(world)))
 
 
 def _row(state: State, world: World, script: Script) -> Row:
     is_down = state.id in world.crashed
-    entries = enumerate(state.log.after(script.earlier_entries), start=script.earlier_entries + 1)
-    slips = tuple(Slip(entry.term, _words_on(entry, script), index <= state.commit_index) for index, entry in entries)
-    uses = "" if is_down else script.name_of(ServerTraits(world.behaviour).configuration_of(state))
     lacks = max(script.earlier_entries - state.log.last_index, 0)
-    return Row(state.id, state.current_term, state.is_leader, is_down, lacks, slips, uses)
+    aside = "" if is_down else _aside(state, world, script)
+    return Row(state.id, state.current_term, state.is_leader, is_down, lacks, tuple(_slips(state, script)), aside)
+
+
+def _slips(state: State, script: Script) -> Iterator[Slip]:
+    snapshot = state.log.snapshot
+    if (replaced := snapshot.last_included_index - script.earlier_entries) > 0:
+        yield Slip(snapshot.last_included_term, SNAPSHOT, is_committed=True, places=replaced)
+    for index, entry in state.log:
+        if index > script.earlier_entries:
+            yield Slip(entry.term, _words_on(entry, script), index <= state.commit_index)
+
+
+def _aside(state: State, world: World, script: Script) -> str:
+    match script.column:
+        case Column.NONE:
+            return ""
+        case Column.LIST:
+            return script.name_of(ServerTraits(world.behaviour).configuration_of(state))
+        case Column.VOTE:
+            return state.voted_for or "none"
+        case Column.OWNER:
+            return owner_in(state) or "free"
 
 
 def _words_on(entry: Entry, script: Script) -> str:
     """Return the name of an entry's list or customer. A no-op has no words."""
     if isinstance(entry.value, Configuration):
         return script.name_of(entry.value)
-    order = shop_order_of(entry.value.op) if isinstance(entry.value, Command) else None
-    return order.customer if order else ""
+    return customer_of(entry)
 
 
 def _is_torn(above: tuple[str, ...], below: tuple[str, ...], world: World) -> bool:
@@ -110,7 +143,12 @@ def _is_torn(above: tuple[str, ...], below: tuple[str, ...], world: World) -> bo
 
 def _customer(name: str, world: World) -> Customer:
     tickets, visit = world.customers.tickets(name), world.customers.latest(name)
-    return Customer(name, tickets[0].seat if tickets else "", visit is None or visit.status is Status.WAITING)
+    seat = tickets[0].seat if tickets else ""
+    if visit is None or visit.status is Status.WAITING:
+        return Customer(name, seat, True, "waits")
+    return Customer(
+        name, seat, False, f"hears “{visit.answer}”" if visit.status is Status.ANSWERED else "has no ticket"
+    )
 
 
 def tallies(count: Count, world: World, script: Script) -> list[Tally]:
@@ -122,6 +160,8 @@ def tallies(count: Count, world: World, script: Script) -> list[Tally]:
         visit = world.customers.latest(count.of)
         assert visit is not None
         counted = {name for name, one in world.servers.items() if one.log.matches(visit.index, visit.term)}
+    if not count.lists:
+        return [Tally("", len(counted), len(script.rows))]
     lists = {**script.lists, MERGED: frozenset().union(*script.lists.values())}
     addition = f", wrongly counting {count.outsider}" if count.outsider else ""
     return [

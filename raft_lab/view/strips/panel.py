@@ -5,7 +5,7 @@ It uses the parts of the still picture, in the colours of the light theme. `stri
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from itertools import accumulate, zip_longest
+from itertools import accumulate, pairwise, zip_longest
 from typing import NamedTuple
 
 from raft_lab.base.words import counted, names
@@ -24,7 +24,9 @@ _BASELINE = 15.5  # of the words in a row
 _TEAR_HEIGHT = 9
 _CARD_WIDTH = 80
 _TERM_WIDTH = 14  # the coloured end of a slip
-_LIST_WIDTH = 32  # the column with the list that a server uses
+_COLUMN_WIDTH = 32  # beside the logs
+_ARROW_WIDTH = 16
+_NO_OP_WIDTH = 26
 _COUNT_HEIGHT = 20
 _CUSTOMERS_HEIGHT = 42
 _CUSTOMER_WIDTH = 146
@@ -41,12 +43,14 @@ class Panel(NamedTuple):
         notes: a few words beside a server, by its name.
         counted: what the `tallies` count, such as "Ben’s order", or ''.
         tallies: the count on each list.
+        arrow: the sender and the receiver of the deciding message, if there is one.
     """
 
     facts: Facts
     notes: Mapping[str, str]
     counted: str
     tallies: Sequence[Tally]
+    arrow: tuple[str, str] | None
 
 
 class Layout:
@@ -54,19 +58,16 @@ class Layout:
 
     def __init__(self, panels: Sequence[Panel]) -> None:
         rows = [row for panel in panels for row in panel.facts.rows]
-        columns = zip_longest(*(map(_slip_width, row.slips) for row in rows), fillvalue=0)
+        columns = zip_longest(*map(_widths_of_places, rows), fillvalue=0)
         self.lefts = list(accumulate((max(column) + _GAP for column in columns), initial=_PADDING + _CARD_WIDTH + 4))
-        self.has_lists = any(row.uses for row in rows)
-        ends = (
-            self.note_left(row) + _note_width(panel.notes.get(row.name, ""))
-            for panel in panels
-            for row in panel.facts.rows
-        )
-        self.width = max(_NARROWEST, round(max(ends)) + (_LIST_WIDTH if self.has_lists else 0) + _PADDING)
+        self.has_column = bool(panels[0].facts.column)
+        ends = [self._right_of(row, panel) for panel in panels for row in panel.facts.rows]
+        ends += [self.arrow_left(panel) + _ARROW_WIDTH for panel in panels if panel.arrow]
+        self.width = max(_NARROWEST, round(max(ends)) + (_COLUMN_WIDTH if self.has_column else 0) + _PADDING)
 
         tears = {tear for panel in panels for tear in panel.facts.tears}
         self.tops = []
-        y = _PADDING + (_HEADING_HEIGHT - 4 if self.has_lists else 0)
+        y = _PADDING + (_HEADING_HEIGHT - 4 if self.has_column else 0)
         for number in range(len(panels[0].facts.rows)):
             y += _TEAR_HEIGHT if number in tears else 0
             self.tops.append(y)
@@ -77,11 +78,28 @@ class Layout:
 
     def note_left(self, row: Row) -> float:
         """Return where a row's log ends."""
-        return self.lefts[len(row.slips)] + (QUIET.width_of(_lack_in_words(row)) if row.lacks else 0)
+        return self.lefts[row.places] + (QUIET.width_of(_lack_in_words(row)) if row.lacks else 0)
+
+    def _right_of(self, row: Row, panel: Panel) -> float:
+        return self.note_left(row) + _note_width(panel.notes.get(row.name, ""))
+
+    def arrow_left(self, panel: Panel) -> float:
+        """Return where the longest of the rows ends that a panel's arrow passes."""
+        first, last = sorted(_rows_of_arrow(panel))
+        return max(self._right_of(row, panel) for row in panel.facts.rows[first : last + 1])
+
+
+def _rows_of_arrow(panel: Panel) -> list[int]:
+    servers = [row.name for row in panel.facts.rows]
+    return [servers.index(name) for name in panel.arrow or ()]
+
+
+def _widths_of_places(row: Row) -> list[float]:
+    return [_slip_width(slip) / slip.places for slip in row.slips for _ in range(slip.places)]
 
 
 def _slip_width(slip: Slip) -> int:
-    return _TERM_WIDTH + round(PLAIN.width_of(slip.words or _NO_OP) * 0.9) + 5
+    return _TERM_WIDTH + round(PLAIN.width_of(slip.words) * 0.9) + 5 if slip.words else _NO_OP_WIDTH
 
 
 def _note_width(words: str) -> float:
@@ -98,11 +116,14 @@ def drawing_of(panel: Panel, layout: Layout, *, is_parting: bool) -> str:
     ground = ALARM_GROUND if facts.is_disaster else FLOOR
     frame: dict[str, str | float] = {"stroke": ACCENT, "stroke_width": 3} if is_parting else {}
     parts = [box(1.5, 1.5, layout.width - 3, layout.height - 3, 12, fill=ground, **frame)]
-    if layout.has_lists:
-        parts.append(label(layout.width - _PADDING, _HEADING_HEIGHT + 2, "uses", _LIST_WIDTH, QUIET, "end"))
+    if layout.has_column:
+        parts.append(label(layout.width - _PADDING, _HEADING_HEIGHT + 2, facts.column, layout.width, QUIET, "end"))
     for row, top in zip(facts.rows, layout.tops, strict=True):
         parts.append(placed(0, top, _row(row, panel.notes.get(row.name, ""), layout)))
     parts += [_tear(layout.tops[row] - _TEAR_HEIGHT / 2 - 2, layout.width) for row in facts.tears]
+    if panel.arrow:
+        start, end = (layout.tops[row] + _SLIP_HEIGHT / 2 for row in _rows_of_arrow(panel))
+        parts.append(_arrow(layout.arrow_left(panel) + 3, start, end))
     if panel.tallies:
         parts.append(label(_PADDING, layout.count_top + 13, _count_in_words(panel), layout.width - 2 * _PADDING))
     for number, customer in enumerate(facts.customers):
@@ -132,7 +153,8 @@ def svg_of(drawing: str, width: float, height: float, **attributes: str) -> str:
 
 def _row(row: Row, note: str, layout: Layout) -> str:
     parts = [placed(_PADDING, 0, _card(row))]
-    for slip, left, right in zip(row.slips, layout.lefts, layout.lefts[1:], strict=False):
+    edges = [layout.lefts[place] for place in accumulate((slip.places for slip in row.slips), initial=0)]
+    for slip, (left, right) in zip(row.slips, pairwise(edges), strict=True):
         parts.append(placed(left, 0, _slip(slip, right - left - _GAP)))
     if row.lacks:
         parts.append(label(layout.lefts[0], _BASELINE, _lack_in_words(row), 2 * _CARD_WIDTH, QUIET))
@@ -140,7 +162,7 @@ def _row(row: Row, note: str, layout: Layout) -> str:
         width = _note_width(note)
         words = label(width / 2, _BASELINE, note, width + 4, Font(is_bold=True, colour=PAPER), "middle")
         parts.append(placed(layout.note_left(row), 0, box(0, 1, width, _SLIP_HEIGHT - 2, 10, fill=ACCENT), words))
-    parts.append(label(layout.width - _PADDING, _BASELINE, row.uses, _LIST_WIDTH + 4, BOLD, "end"))
+    parts.append(label(layout.width - _PADDING, _BASELINE, row.aside, _COLUMN_WIDTH + 4, BOLD, "end"))
     return "".join(parts)
 
 
@@ -175,8 +197,16 @@ def _tear(y: float, width: float) -> str:
     return element("path", d=f"M{_PADDING} {y + 2:g}" + f"l{tooth}-4 {tooth} 4" * teeth, fill="none", stroke=WIRE)
 
 
+def _arrow(x: float, start: float, end: float) -> str:
+    curve = f"M{x:g} {start:g}h3c11 0 11 {end - start:g} 0 {end - start:g}h-3"
+    return element("path", d=f"{curve}m4.5-4.5-4.5 4.5 4.5 4.5", fill="none", stroke=ACCENT, stroke_width=1.8)
+
+
 def _count_in_words(panel: Panel) -> str:
-    counts = (f"{one.have} of {one.of} ({one.list_name}) {'✓' if one.is_majority else '✗'}" for one in panel.tallies)
+    counts = []
+    for tally in panel.tallies:
+        its_list = f" ({tally.list_name})" if tally.list_name else ""
+        counts.append(f"{tally.have} of {tally.of}{its_list} {'✓' if tally.is_majority else '✗'}")
     return f"{panel.counted}: {', '.join(counts)}"
 
 
@@ -196,12 +226,8 @@ def _customer(customer: Customer, facts: Facts) -> str:
             placed(104, 0, element("g", ticket(customer.seat), fill=INK), turn=-5),
         ]
     else:
-        parts += [label(39, -2, customer.name, 100, BOLD), label(39, 12, _without_ticket(customer), 100, QUIET)]
+        parts += [label(39, -2, customer.name, 100, BOLD), label(39, 12, customer.fate, 100, QUIET)]
     return "".join(parts)
-
-
-def _without_ticket(customer: Customer) -> str:
-    return "waits" if customer.is_waiting else "has no ticket"
 
 
 def description_of(panel: Panel) -> str:
@@ -209,28 +235,33 @@ def description_of(panel: Panel) -> str:
     facts = panel.facts
     alike: defaultdict[str, list[str]] = defaultdict(list)
     for row in facts.rows:
-        alike[_describe_row(row, panel.notes.get(row.name, ""))].append(row.name)
+        alike[_describe_row(row, facts.column, panel.notes.get(row.name, ""))].append(row.name)
     sentences = [f"{names(servers)}: {description}." for description, servers in alike.items()]
-    sentences += [
-        f"{names([row.name for row in facts.rows[tear:]])} are cut off from the rest." for tear in facts.tears
-    ]
+    sentences += [f"Cut off from the rest: {names([row.name for row in facts.rows[tear:]])}." for tear in facts.tears]
+    if panel.arrow:
+        sentences.append("A message from {} has reached {}.".format(*panel.arrow))
     for tally in panel.tallies:
         verdict = "a majority" if tally.is_majority else "no majority"
-        sentences.append(f"{panel.counted}, on the list “{tally.list_name}”: {tally.have} of {tally.of}, {verdict}.")
+        its_list = f", on the list “{tally.list_name}”" if tally.list_name else ""
+        sentences.append(f"{panel.counted}{its_list}: {tally.have} of {tally.of}, {verdict}.")
     for customer in facts.customers:
-        has = f"has a ticket for seat {customer.seat}" if customer.seat else _without_ticket(customer)
+        has = f"has a ticket for seat {customer.seat}" if customer.seat else customer.fate
         sentences.append(f"{customer.name} {has}.")
     return " ".join(sentences)
 
 
-def _describe_row(row: Row, note: str) -> str:
+def _describe_slip(slip: Slip) -> str:
+    return f"“{slip.words or 'no-op'}” of term {slip.term}"
+
+
+def _describe_row(row: Row, column: str, note: str) -> str:
     if row.is_down:
         return "down"
     parts = [f"leads term {row.term}" if row.leads else f"term {row.term}"]
     if row.lacks:
         parts.append(_lack_in_words(row))
     if row.slips:
-        parts.append(f"added {names([f'“{slip.words}”' if slip.words else 'a no-op' for slip in row.slips])}")
-    if row.uses:
-        parts.append(f"using “{row.uses}”")
+        parts.append(f"has {names([_describe_slip(slip) for slip in row.slips])}")
+    if row.aside:
+        parts.append(f"{column} “{row.aside}”")
     return ", ".join(parts) + (f" ({note})" if note else "")

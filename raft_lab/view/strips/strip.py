@@ -7,7 +7,7 @@ from typing import NamedTuple
 from raft_lab.base.words import names
 from raft_lab.clauses.catalogue import CourseRule
 from raft_lab.clauses.clause import Clause
-from raft_lab.clauses.script import JOINT, Moment, Script
+from raft_lab.clauses.script import JOINT, OTHER_SEATS, Moment, Script
 from raft_lab.clauses.twins import harm_in_words, outcome_in_words, play_both
 from raft_lab.view.strips.facts import facts_at, tallies
 from raft_lab.view.strips.panel import Layout, Panel
@@ -52,7 +52,9 @@ def strips_of(rule: CourseRule, clause: Clause) -> Strips:
     """Play both runs of a clause, and return what their strips show."""
     twins = play_both(rule, clause)
     whole, struck = ([_panel(moment, script) for moment in script.moments] for script in twins)
-    parting = [one.facts == other.facts for one, other in zip(whole, struck, strict=True)].index(False)
+    parting = [
+        (one.facts, one.notes) == (other.facts, other.notes) for one, other in zip(whole, struck, strict=True)
+    ].index(False)
     difference = f"The moves are the same. The two runs first differ in picture {parting + 1}, which has a blue frame."
     return Strips(
         Strip(whole, _captions(twins.whole), outcome_in_words(clause, twins), difference),
@@ -64,11 +66,12 @@ def strips_of(rule: CourseRule, clause: Clause) -> Strips:
 
 
 def _panel(moment: Moment, script: Script) -> Panel:
-    world, count = moment.step.world, moment.caption.count
-    if count is None:
-        return Panel(facts_at(moment, script), moment.caption.notes, "", [])
+    world, caption = moment.step.world, moment.caption
+    panel = Panel(facts_at(moment, script), caption.notes, "", [], caption.arrow)
+    if (count := caption.count) is None:
+        return panel
     counted = f"Votes for {count.of}" if count.of in world.servers else f"{count.of}’s order"
-    return Panel(facts_at(moment, script), moment.caption.notes, counted, tallies(count, world, script))
+    return panel._replace(counted=counted, tallies=tallies(count, world, script))
 
 
 def _captions(script: Script) -> list[tuple[str, str]]:
@@ -79,11 +82,15 @@ def _key(script: Script, panels: list[Panel]) -> str:
     """Explain the names of the lists, and those signs of the logs that occur."""
     rows = [row for panel in panels for row in panel.facts.rows]
     lists = [f"{name} = {names(sorted(voters))}" for name, voters in script.lists.items()]
-    if any(row.uses == JOINT for row in rows):
+    if any(row.aside == JOINT for row in rows):
         lists.append(f"{JOINT} = both lists")
     sentences = [f"Lists: {'; '.join(lists)}."] if lists else []
     if any(row.slips for row in rows):
-        sentences.append("Earlier entries are hidden. Dashed: not yet known to be committed.")
+        if script.earlier_entries:
+            sentences.append("Entry 1 is hidden." if script.earlier_entries == 1 else "Earlier entries are hidden.")
+        sentences.append("Dashed: not yet known to be committed.")
+    if others := [name for name in OTHER_SEATS if any(slip.words == name for row in rows for slip in row.slips)]:
+        sentences.append(f"{names(others)} order other seats." if others[1:] else f"{others[0]} orders another seat.")
     if any(not slip.words for row in rows for slip in row.slips):
         sentences.append("“–” is a no-op.")
     return " ".join(sentences)
@@ -92,7 +99,8 @@ def _key(script: Script, panels: list[Panel]) -> str:
 def python_for(rule: CourseRule, clause: Clause) -> str:
     """Return the code for a cluster without a clause. It needs only the imports of a lesson's first cell."""
     rest_of_the_rule = [name for name in clause.setting if name not in (*clause.needs, clause.struck)]
-    rules = f"rules={json.dumps(rest_of_the_rule)}, " if clause.needs and rest_of_the_rule else ""
+    is_plain_raft = clause.struck in clause.setting and not clause.needs
+    rules = f"rules={json.dumps(rest_of_the_rule)}, " if rest_of_the_rule and not is_plain_raft else ""
     return f'Cluster(3, server=Shop, {rules}without=["{rule.name_of(clause)}"])'
 
 

@@ -1,0 +1,1 @@
+"""The clauses of lesson 01, one file for each rule."""

@@ -1,0 +1,1 @@
+"""The clauses of lesson 02, one file for each rule."""
